@@ -65,7 +65,7 @@ describeInBrowser('the debugger', () => {
 
   test('the page opens on the story, and one click later it marks the vote that changed', async () => {
     await page.locator('.story-broken').waitFor();
-    expect(await page.locator('#scene').isVisible()).toBe(false);
+    expect(await page.locator('#stage').isVisible()).toBe(false);
     await page.getByRole('button', { name: 'Open the run' }).click();
     expect(await page.locator('#place').textContent()).toMatch(/^Step \d · [\d.]+ ms$/);
     await page.getByText('The run ends here: violation, one vote per term.', { exact: true }).waitFor();
@@ -91,18 +91,77 @@ describeInBrowser('the debugger', () => {
     await arriveAt(40);
     await page.keyboard.press('x');
     await page.getByText('open', { exact: true }).waitFor();
-    await page.keyboard.press('5');
+    await page.keyboard.press('4');
     await page.getByText(/^Branch 1, from [\d.]+ ms$/).waitFor();
     await page.keyboard.press('s');
     await page.getByRole('button', { name: /\.replay\.json$/ }).waitFor();
     expect(complaints).toEqual([]);
   });
 
-  test('a store crashes, and is down in its lane', async () => {
+  test('a store crashes, and is down in the picture', async () => {
     await page.getByRole('button', { name: 'store 3', exact: true }).click();
     await page.keyboard.press('c');
     await page.keyboard.press('1');
     await page.locator('#state-panel .role-down').waitFor();
+    expect(await page.locator('#stage .story-off .story-head').innerText()).toMatch(/^store 3\s+down/);
     expect(complaints).toEqual([]);
+  });
+
+  test('the timeline replaces the picture on request, and has the same pending events', async () => {
+    const count = await page.locator('#pending .event').count();
+    await page.getByRole('button', { name: 'Timeline' }).click();
+    expect([await page.isVisible('#stage'), await page.locator('#scene .event').count()]).toEqual([false, count]);
+    await page.getByRole('button', { name: 'Timeline' }).click();
+    expect([await page.isVisible('#stage'), await page.isVisible('#scene')]).toEqual([true, false]);
+  });
+
+  describe('in a free run', () => {
+    const position = async (): Promise<number> => Number(await page.inputValue('#step'));
+    const entries = (): Promise<string[]> => page.locator('#stage .story-leader .story-slot b').allTextContents();
+
+    beforeAll(async () => {
+      const file = join(folder, 'free-run.html');
+      const files = {
+        ...below('/typekv', givenSources(PROJECT_ROOT)),
+        ...below(FOLDER, sourcesIn(join(PROJECT_ROOT, 'reference', 'lab2a'))),
+      };
+      const run = { ...mistakenElections(), testId: 'lab2ac/free-run-3-1', files };
+      writeFileSync(file, renderDebugger({ run, ...(await debuggerPrograms()) }));
+      await page.goto(pathToFileURL(file).href);
+    });
+
+    test('the page opens on the stores, and a follower refuses a proposal', async () => {
+      await page.locator('#stage .story-clients', { hasText: 'propose "1.0" → refused: NotLeader' }).waitFor();
+      expect(await page.locator('#stage .story-standing').allTextContents()).toEqual(Array(3).fill('follower'));
+    });
+
+    test('Play continues by itself until another button is pressed', async () => {
+      await page.getByRole('button', { name: 'Play' }).click();
+      await page.locator('#stage .story-leader').waitFor();
+      await page.getByRole('button', { name: 'Back' }).click();
+      expect(await page.textContent('#play')).toBe('Play');
+      await page.locator('#stage .story-leader').waitFor({ state: 'detached' });
+      const paused = await position();
+      await page.waitForTimeout(1500);
+      expect(await position()).toBe(paused);
+    });
+
+    test('Play stops at the end of the run', async () => {
+      const last = Number(await page.getAttribute('#step', 'max'));
+      await page.locator('#step').fill(String(last - 5));
+      await arriveAt(last - 5);
+      await page.getByLabel('Speed').selectOption('16×');
+      await page.getByRole('button', { name: 'Play' }).click();
+      await page.getByText('The run ends here: pass.').waitFor();
+      await page.getByRole('button', { name: 'Play' }).waitFor();
+      expect(await position()).toBe(last);
+    });
+
+    test('a long log shows its last entries with index and term, and the earlier ones on request', async () => {
+      expect(await entries()).toEqual(['5@1', '6@1', '7@1', '8@1', '9@1', '10@1']);
+      await page.getByRole('button', { name: 'Earlier entries' }).click();
+      expect(await entries()).toEqual(['1@1', '2@1', '3@1', '4@1', '5@1', '6@1']);
+      expect(complaints).toEqual([]);
+    });
   });
 });

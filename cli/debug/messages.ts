@@ -234,6 +234,8 @@ export interface PeerState {
   readonly range?: { readonly start: string; readonly end: string };
   /** `role`, `term`, `vote`, `commit`, `applied`, `leader` and others, in the order in which they are shown. */
   readonly fields: Readonly<Record<string, string | number | boolean>>;
+  /** The last entry that the log has discarded, if there is one. */
+  readonly snapshot?: Pick<LogEntry, 'index' | 'term'>;
   readonly log: readonly LogEntry[];
 }
 

@@ -23,6 +23,11 @@ export const MESSAGES_MAX = 2;
 export const ACTORS_MAX = 5;
 export const TINTS = 5;
 
+/** The tint of the log entries of a term. */
+export function termTint(term: number): number {
+  return ((term + TINTS - 2) % TINTS) + 1;
+}
+
 export interface Actor {
   /** The name in the trace: `client 1`, `store 2`, `node 3`. Unique in a story. */
   readonly name: string;

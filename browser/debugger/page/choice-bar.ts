@@ -7,6 +7,7 @@ import type { PageSession } from './session';
 
 /** The keyboard shortcuts for decisions about the selected event or store. */
 const KEYS: Readonly<Partial<Record<Decision['do'], string>>> = {
+  run: '⏎',
   drop: 'x',
   duplicate: 'd',
   delay: 'l',
@@ -24,8 +25,7 @@ function keyOf(decision: Decision): string | undefined {
 }
 
 /**
- * The bar at the bottom of the page. It shows the selection, the main action that continues the run, and the other
- * actions.
+ * The bar at the bottom of the page. It shows the selected event or store, and what the user can do with it.
  */
 export class ChoiceBar {
   constructor(
@@ -72,21 +72,12 @@ export class ChoiceBar {
 
   private event(event: PendingEvent): HTMLElement[] {
     const { from, actor, kind } = event;
-    const [first, ...others] = event.offers;
     const route = kind === 'message' ? `${from} → ${actor}` : kind === 'test' ? 'test' : actor;
-    const main = button(`${first!.label} `, { class: 'main', 'data-main': '' }, () => this.session.take(first!));
-    main.append(element('kbd', {}, '⏎'));
+    // Next and Play run any event, so only a message, which can have several fates, needs buttons.
+    const offers = kind === 'message' ? event.offers.map((offer) => this.offer(offer)) : [];
     return [
-      main,
       element('span', { class: 'about' }, element('strong', {}, route), ` ${eventSummary(event)}`),
-      ...(others.length === 0
-        ? []
-        : [
-            group(
-              'or',
-              others.map((offer) => this.offer(offer)),
-            ),
-          ]),
+      ...(offers.length === 0 ? [] : [group('', offers)]),
     ];
   }
 
@@ -131,16 +122,11 @@ export class ChoiceBar {
 
   private atEnd(): HTMLElement[] {
     const { end } = this.session.moment;
-    const main = button('Go back ', { class: 'main' }, () => this.session.back());
-    main.append(element('kbd', {}, '⌫'));
     const text =
       end === undefined
         ? 'Nothing is left to happen.'
         : `The run ends here: ${end.verdict}${end.property === '' ? '' : `, ${end.property}`}.`;
-    return [
-      main,
-      element('span', { class: 'about' }, `${text} Go back to see what led to it, or to decide something else.`),
-    ];
+    return [element('span', { class: 'about' }, `${text} Go back to see what led to it, or to decide something else.`)];
   }
 
   /**

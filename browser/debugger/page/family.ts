@@ -16,6 +16,6 @@ export function familyOf({ kind, from = '', actor, summary }: PendingEvent): str
 }
 
 /** The text of a pending event. For a message, it omits the type, sender and receiver, which the page already shows. */
-export function eventSummary({ kind, summary }: PendingEvent): string {
+export function eventSummary({ kind, summary }: Pick<PendingEvent, 'kind' | 'summary'>): string {
   return kind === 'message' ? summary.replace(/(^|; )([^:;]+): \2 (?:\d+→\d+ )?/g, '$1$2: ') : summary;
 }

@@ -1,9 +1,10 @@
 import type { ChoiceBar } from './choice-bar';
 import type { Mark } from './marks';
 import type { DebuggerPicture } from './picture';
+import type { Playback } from './playback';
 import type { PageSession } from './session';
 
-const TABS = ['state', 'log', 'disk', 'keys', 'steps'];
+const TABS = ['state', 'disk', 'keys', 'steps'];
 
 /** The keyboard shortcuts of the page. Its help text lists them. */
 export class DebuggerKeyboard {
@@ -14,6 +15,8 @@ export class DebuggerKeyboard {
     ArrowRight: () => this.choose(0),
     Enter: () => this.bar.confirm(),
     Backspace: () => this.session.back(),
+    ' ': () => this.playback.toggle(),
+    t: () => document.getElementById('timeline')!.click(),
     n: () => this.session.forward(),
     Home: () => this.session.go(() => 0),
     End: () => this.session.go(() => this.session.branch.steps),
@@ -27,6 +30,7 @@ export class DebuggerKeyboard {
     private readonly session: PageSession,
     private readonly bar: ChoiceBar,
     private readonly picture: DebuggerPicture,
+    private readonly playback: Playback,
     private readonly marks: () => readonly Mark[],
   ) {
     document.addEventListener('keydown', (event) => this.handle(event));
@@ -38,14 +42,15 @@ export class DebuggerKeyboard {
     if (!document.getElementById('story')!.hidden) return;
     const { target, key } = event;
     const isControl =
-      target instanceof Element && target.closest('input, summary, [role="tab"], [role="tabpanel"]') !== null;
+      target instanceof Element && target.closest('input, select, summary, [role="tab"], [role="tabpanel"]') !== null;
     // In a form control, these keys keep their usual meaning.
     if (isControl && (/^(Arrow|Home|End|Enter)/.test(key) || key === ' ')) return;
-    if (key === 'Enter' && target instanceof HTMLButtonElement) return;
+    if ((key === 'Enter' || key === ' ') && target instanceof HTMLButtonElement) return;
     const tab = TABS[Number(key) - 1];
     const action = tab === undefined ? this.actions[key] : () => document.getElementById(`${tab}-tab`)!.click();
     if (action !== undefined) action();
     else if (!this.bar.press(key)) return;
+    if (key !== ' ') this.playback.pause();
     event.preventDefault();
   }
 

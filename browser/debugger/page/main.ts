@@ -14,10 +14,10 @@ import { openingPosition } from './opening';
 import { diskPanel, filePanel } from './panels/disks';
 import { KeptOpen } from './panels/kept-open';
 import { keyPanel } from './panels/keys';
-import { logPanel } from './panels/logs';
 import { statePanel } from './panels/state';
 import { stepPanel } from './panels/steps';
 import { DebuggerPicture } from './picture';
+import { Playback } from './playback';
 import { PageSession } from './session';
 import { StoryView } from './story-view';
 import { Travel } from './travel';
@@ -40,7 +40,7 @@ class Page {
       say: (message) => this.say(message),
     },
   );
-  private readonly picture = new DebuggerPicture(byId('scene'), this.session);
+  private readonly picture = new DebuggerPicture(byId('scene'), this.session, () => this.draw());
   private readonly bar = new ChoiceBar(byId('choice'), this.session);
   private readonly travel = new Travel(this.session);
   private readonly story = new StoryView(this.session);
@@ -58,7 +58,7 @@ class Page {
     );
     // Only the visible panel is rendered, so render again when the tab changes.
     for (const tab of document.querySelectorAll('[role="tab"]')) tab.addEventListener('click', () => this.fillPanel());
-    new DebuggerKeyboard(this.session, this.bar, this.picture, () => this.allMarks);
+    new DebuggerKeyboard(this.session, this.bar, this.picture, new Playback(this.session), () => this.allMarks);
     const run = (JSON.parse(byId(START_ID).textContent ?? '') as DebuggedRun | null) ?? (await runFromOpener());
     this.isFreeRun = run.testId.includes('/free-run-');
     byId('test').textContent = `${run.testId} · seed ${run.seed}`;
@@ -132,7 +132,6 @@ class Page {
           story: storyMarks(this.session.branch.explained),
           session: this.session,
         }),
-      'log-panel': () => logPanel(stores, before),
       'disk-panel': () =>
         filePanel(this.session.branch.trace.filter(({ step }) => step <= moment.step)) ?? diskPanel(stores, before),
       'keys-panel': () => keyPanel(stores),

@@ -1,5 +1,5 @@
 import type { PendingEvent } from '#cli/debug/messages';
-import { button, element } from '#browser/report/element';
+import { button, byId, element } from '#browser/report/element';
 import { isClientActor } from '#harness/report/model/event-data';
 import { actorsOf } from '#harness/report/report-events';
 import { SIMULATION_ACTOR } from '#harness/trace/vocabulary';
@@ -8,6 +8,7 @@ import { familyOf, eventSummary } from './family';
 import { drawHistory } from './history';
 import { type Geometry, type Lane, Lanes, type Place, TEST_LANE } from './lanes';
 import type { PageSession } from './session';
+import { StoresView } from './stores/stores-view';
 import { type Recent, recentSteps } from './window';
 
 /**
@@ -22,12 +23,16 @@ const COLUMN_MAX = 60;
 const CLIENTS_ABOVE_MAX = 5;
 
 /**
- * The debugger's diagram: recent steps on the left, and pending events on the right, each in the lane where it will
- * happen.
+ * The debugger's picture. It shows the stores, with the pending events in a list. On request, it shows the timeline
+ * instead: recent steps on the left, and pending events on the right, each in the lane where it will happen.
  */
 export class DebuggerPicture {
   private readonly lanes = new Lanes();
-  private places: readonly Place[] = [];
+  private readonly stores: StoresView;
+  private readonly toggle = byId<HTMLButtonElement>('timeline');
+  private wantsTimeline = false;
+  /** The pending events, from the top. */
+  events: readonly PendingEvent[] = [];
   private readonly seen = new Set<string>();
   /** The trace that was last scanned for actors. */
   private read: unknown;
@@ -35,19 +40,48 @@ export class DebuggerPicture {
   constructor(
     private readonly root: HTMLElement,
     private readonly session: PageSession,
-  ) {}
-
-  /** The pending events, from the top. */
-  get events(): readonly PendingEvent[] {
-    return this.places.map(({ event }) => event);
+    redraw: () => void,
+  ) {
+    this.stores = new StoresView(session, redraw);
+    this.toggle.addEventListener('click', () => {
+      this.wantsTimeline = !this.wantsTimeline;
+      redraw();
+    });
   }
 
-  /** @returns the steps that were drawn, for use by other parts of the page */
+  /** @returns the last steps, for use by other parts of the page */
   draw(): Recent {
+    // A test that only calls functions has no stores to draw.
+    this.toggle.disabled = this.session.moment.stores.length === 0;
+    const isTimeline = this.wantsTimeline || this.toggle.disabled;
+    const hadFocus = document.activeElement?.matches('.happen, #scene .actor');
+    this.toggle.ariaPressed = String(isTimeline);
+    this.root.hidden = !isTimeline;
+    for (const id of ['stores', 'log-tools', 'pending']) byId(id).hidden = isTimeline;
+    (isTimeline ? byId('pending-events') : this.root).replaceChildren();
+    const recent = isTimeline ? this.drawTimeline() : this.drawStores();
+    if (hadFocus) this.focus();
+    return recent;
+  }
+
+  private drawStores(): Recent {
+    const { moment, branch } = this.session;
+    const actors = this.actors();
+    this.stores.draw(actors);
+    this.events = moment.pending;
+    const items = moment.pending.map((event) => {
+      const { from, actor } = event;
+      return this.event(event, `${from === undefined ? '' : `${from} → `}${actor}: `);
+    });
+    byId('pending-events').replaceChildren(...items);
+    return recentSteps(branch.trace, moment.step, { columns: 1, actors });
+  }
+
+  private drawTimeline(): Recent {
     const { root, session } = this;
     const { moment, branch, chosen } = session;
     const actors = this.actors();
-    const size = { width: Math.max(320, root.clientWidth), height: root.parentElement!.clientHeight };
+    const size = { width: Math.max(320, root.clientWidth), height: root.parentElement!.clientHeight - root.offsetTop };
     const geometry = this.lanes.place([...actors, TEST_LANE], moment.pending, size);
     const past = geometry.now - geometry.left;
     const recent = recentSteps(branch.trace, moment.step, {
@@ -57,25 +91,23 @@ export class DebuggerPicture {
     const column = Math.min(COLUMN_MAX, past / (recent.steps.length + 1));
     const drawn = document.createElement('template');
     drawn.innerHTML = drawHistory(recent, { ...geometry, column }, chosen);
-    this.places = geometry.places;
+    this.events = geometry.places.map(({ event }) => event);
     this.replace(geometry, drawn.content);
     return recent;
   }
 
   private replace({ height, lanes, places }: Geometry, drawn: Node): void {
     const { root } = this;
-    const hadFocus = root.contains(document.activeElement);
     root.style.height = `${height}px`;
-    root.replaceChildren(drawn, ...lanes.map((lane) => this.name(lane)), ...places.map((place) => this.event(place)));
-    if (hadFocus) this.focus();
+    root.replaceChildren(drawn, ...lanes.map((lane) => this.name(lane)), ...places.map((place) => this.placed(place)));
   }
 
   /** Moves the keyboard focus to the selected element. */
   focus(): void {
-    this.root
-      .querySelector<HTMLElement>('.event.chosen .happen, .actor[aria-current="true"]')
-      ?.focus({ preventScroll: true });
-    this.root.querySelector('.event.chosen, .actor[aria-current="true"]')?.scrollIntoView({ block: 'nearest' });
+    const chosen = [...document.querySelectorAll<HTMLElement>('.event.chosen .happen, .actor[aria-current="true"]')];
+    const visible = chosen.find(({ offsetParent }) => offsetParent !== null);
+    visible?.focus({ preventScroll: true });
+    visible?.scrollIntoView({ block: 'nearest' });
   }
 
   /** All actors that were seen in any branch, so that a lane never disappears. */
@@ -105,13 +137,20 @@ export class DebuggerPicture {
     return made;
   }
 
-  private event({ event, left, top, width, isSmall }: Place): HTMLElement {
+  private placed({ event, left, top, width, isSmall }: Place): HTMLElement {
+    const made = this.event(event, event.from === undefined ? '' : `${event.from}: `, isSmall);
+    Object.assign(made.style, { left: `${left}px`, top: `${top}px`, width: `${width}px` });
+    return made;
+  }
+
+  /** @param where the text before the event's summary */
+  private event(event: PendingEvent, where: string, isSmall = false): HTMLElement {
     const { session } = this;
-    const { id, from, at, behind } = event;
+    const { id, at, behind } = event;
     const isChosen = session.chosen?.kind === 'event' && session.chosen.id === id;
     const isFirst = session.moment.pending[0] === event;
     const later = Math.max(0, at - session.moment.at) / 1000;
-    const text = `${from === undefined ? '' : `${from}: `}${eventSummary(event)}${behind > 0 ? ` (+${behind})` : ''}`;
+    const text = `${where}${eventSummary(event)}${behind > 0 ? ` (+${behind})` : ''}`;
     const happen = button('', { class: 'happen', title: text }, () => session.take(event.offers[0]!));
     happen.append(
       element('span', { class: 'what-text' }, isSmall ? 'timer' : text),
@@ -123,13 +162,11 @@ export class DebuggerPicture {
     );
     const choose = (): void => session.choose({ kind: 'event', id });
     const more = button('⋯', { class: 'more', 'aria-label': `Other choices: ${text}`, tabindex: '-1' }, choose);
-    const made = element(
+    return element(
       'div',
       { class: `event ${familyOf(event)}${isChosen ? ' chosen' : ''}` },
       happen,
       event.offers.length > 1 ? more : undefined,
     );
-    Object.assign(made.style, { left: `${left}px`, top: `${top}px`, width: `${width}px` });
-    return made;
   }
 }

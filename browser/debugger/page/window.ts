@@ -72,6 +72,11 @@ export function recentSteps(
   return { run: runModelOf({ ...NO_REPORT, actors, events }), steps, times, lastStep };
 }
 
+/** Whether a step has only routine events, such as a timer without an effect. */
+export function isRoutineStep(trace: readonly StepEvent[], step: number): boolean {
+  return trace.slice(firstAfter(trace, step - 1), firstAfter(trace, step)).every(({ kind }) => ROUTINE.has(kind));
+}
+
 /** The index of the first event after `step`. It uses binary search, because a trace can have 100,000 events. */
 export function firstAfter(trace: readonly StepEvent[], step: number): number {
   let [low, high] = [0, trace.length];

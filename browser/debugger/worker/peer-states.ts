@@ -27,7 +27,7 @@ export function peerStates(node: SimulatedNode<unknown>): readonly PeerState[] {
     // In a scripted test, the node's service is the `RaftDriver` itself. In other tests, the service has the driver as
     // a field.
     const driver = service instanceof RaftDriver ? service : service.driver;
-    if (driver !== undefined) return [plainNode(driver.node.inspect())];
+    if (driver !== undefined) return [plainNode(driver)];
     const peers = service.store?.allPeers?.() ?? [];
     return peers.map((peer) => {
       const state = peer.inspect();
@@ -36,7 +36,7 @@ export function peerStates(node: SimulatedNode<unknown>): readonly PeerState[] {
         region: peer.regionId,
         ...rangeOf(peer.region),
         fields: fieldsOf(state, leader, describePeer(peer)),
-        log: logOf(state, ({ data }) => describeEntryData(data)),
+        ...logOf(state, ({ data }) => describeEntryData(data)),
       };
     });
   } catch {
@@ -52,12 +52,17 @@ function plainNodeOnDisk(disk: RaftDisk): PeerState {
 }
 
 function describePlain(entry: Entry): string {
-  return isConfChange(entry) ? 'members' : printBytes(entry.data);
+  if (isConfChange(entry)) return 'members';
+  return entry.data.length === 0 ? 'no-op' : printBytes(entry.data);
 }
 
-function plainNode(state: Readonly<RaftState>): PeerState {
+function plainNode({ node, disk }: RaftDriver): PeerState {
+  const state = node.inspect();
+  // Parts 2aa and 2ab never advance `log.stable`, so ask the disk which entries it has.
+  const onDisk = new Map(disk.storage.entries().map(({ index, term }) => [index, term]));
+  const stable = state.log.entries.findLast(({ index, term }) => onDisk.get(index) === term)?.index ?? 0;
   const fields = fieldsOf(state, state.leader, describeState(state, actorName));
-  return { region: 0, fields, log: logOf(state, describePlain) };
+  return { region: 0, fields, ...logOf(state, describePlain, stable) };
 }
 
 function rangeOf(region: Region): Pick<PeerState, 'range'> {
@@ -66,7 +71,7 @@ function rangeOf(region: Region): Pick<PeerState, 'range'> {
   return { range: { start: text(region.startKey), end: text(region.endKey) } };
 }
 
-/** The fields of a peer, without its log, which has its own panel. */
+/** The fields of a peer, without its log, which the picture shows. */
 function fieldsOf(
   state: Readonly<RaftState>,
   leader: number,
@@ -88,8 +93,15 @@ function fieldsOf(
   return Object.fromEntries(Object.entries(all).flatMap(([name, value]) => (isShown(value) ? [[name, value]] : [])));
 }
 
-function logOf({ log }: Readonly<RaftState>, describe: (entry: Entry) => string): readonly LogEntry[] {
-  return log.entries.map((entry) => logEntry(entry, describe(entry), log.committed, log.stable));
+function logOf(
+  { log }: Readonly<RaftState>,
+  describe: (entry: Entry) => string,
+  stable = log.stable,
+): Pick<PeerState, 'snapshot' | 'log'> {
+  return {
+    ...(log.snapshotIndex > 0 && { snapshot: { index: log.snapshotIndex, term: log.snapshotTerm } }),
+    log: log.entries.map((entry) => logEntry(entry, describe(entry), log.committed, stable)),
+  };
 }
 
 function logEntry({ index, term }: Entry, text: string, committed: number, stable: number): LogEntry {

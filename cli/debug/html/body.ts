@@ -1,9 +1,9 @@
 /** The text of the debugger's help. `page/keyboard.ts` implements the keys. */
 const KEYS = `<h2>You decide what happens next</h2>
-<p>Each row of the picture is a client or a store. To the left of the line is the past. \
-To the right is what can happen next, in the row where it
-will happen. <strong>Click an event, and it happens now.</strong> Click ⋯ to lose, duplicate or delay it. \
-Click the name of a store to crash it or to cut its
+<p>The picture shows the clients and the stores after the last event. What this event has changed is yellow.
+The list shows what can happen next. <strong>Click an event, and it happens now.</strong> \
+Click ⋯ to lose, duplicate or delay it. \
+Click a store to crash it or to cut its
 links. You can always go back and try something else: the run that you leave is kept as a branch.</p>
 <dl class="keys">
 <dt><kbd>↑</kbd> <kbd>↓</kbd></dt><dd>choose an event</dd>
@@ -16,10 +16,12 @@ links. You can always go back and try something else: the run that you leave is 
 <dt><kbd>e</kbd> <kbd>E</kbd></dt><dd>the chosen store starts an election, or becomes leader, before the others try</dd>
 <dt><kbd>u</kbd></dt><dd>continue until the chosen store acts</dd>
 <dt><kbd>h</kbd></dt><dd>heal: all faults end</dd>
+<dt><kbd>Space</kbd></dt><dd>play or pause</dd>
 <dt><kbd>Backspace</kbd> <kbd>n</kbd></dt><dd>the previous event, and the next event of this branch</dd>
 <dt><kbd>[</kbd> <kbd>]</kbd></dt><dd>the previous and the next important event</dd>
 <dt><kbd>Home</kbd> <kbd>End</kbd></dt><dd>the start and the end of the run</dd>
-<dt><kbd>1</kbd> … <kbd>5</kbd></dt><dd>state, logs, disks, keys, events</dd>
+<dt><kbd>1</kbd> … <kbd>4</kbd></dt><dd>state, disks, keys, events</dd>
+<dt><kbd>t</kbd></dt><dd>the timeline instead of the stores, or back</dd>
 <dt><kbd>s</kbd></dt><dd>save the run, to grade it again</dd>
 <dt><kbd>?</kbd></dt><dd>this help</dd>
 </dl>`;
@@ -43,22 +45,33 @@ Go through its events, look at the state of each store, and decide what happens 
 </section>
 <nav id="travel" aria-label="The position in the run">
   <button type="button" id="back" title="Backspace">← Back</button>
+  <button type="button" id="play" class="main" title="Space">Play</button>
   <button type="button" id="next" title="n: the next event of this branch">Next →</button>
+  <select id="speed" aria-label="Speed"><option value="0.5">0.5×</option><option value="1" selected>1×</option>\
+<option value="4">4×</option><option value="16">16×</option></select>
   <div class="slider"><canvas id="marks" height="10" aria-hidden="true"></canvas>\
 <input type="range" id="step" min="0" max="0" value="0" aria-label="Position"></div>
   <output id="place" for="step"></output>
   <span id="until" role="group" aria-label="Continue until"></span>
 </nav>
 <main>
-  <section id="picture" aria-label="The last events, and what can happen next">
-    <div id="scene"></div>
+  <section id="picture" aria-label="The run">
+    <div id="views">
+      <span id="log-tools"><select id="region" aria-label="Region" hidden></select>
+        <span id="log-pages" hidden><button type="button" id="earlier">↑ Earlier entries</button>
+        <button type="button" id="later">↓ Later entries</button></span></span>
+      <button type="button" id="timeline" title="t" aria-pressed="false">Timeline</button>
+    </div>
+    <div id="stores"><div class="story"><div class="story-stage" id="stage"></div></div></div>
+    <div id="scene" hidden></div>
   </section>
   <aside>
+    <section id="pending"><h2>What can happen next</h2><div id="pending-events"></div></section>
     <div class="tabs" role="tablist" aria-label="Details">
-      ${tab('state', 'State', true)}${tab('log', 'Logs')}${tab('disk', 'Disks')}\
+      ${tab('state', 'State', true)}${tab('disk', 'Disks')}\
 ${tab('keys', 'Keys')}${tab('steps', 'Events')}
     </div>
-    ${panel('state')}${panel('log')}${panel('disk')}${panel('keys')}${panel('steps')}
+    ${panel('state')}${panel('disk')}${panel('keys')}${panel('steps')}
   </aside>
 </main>
 <footer id="choice" aria-label="The next event"></footer>

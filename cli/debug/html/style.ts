@@ -1,9 +1,10 @@
 import { FRAME_STYLE } from '#harness/look/frame';
 import { TRACE_COLORS } from '#harness/look/trace-colors';
+import { FIGURE_STYLE } from '#harness/story/html/figure-style';
 import { STORY_STYLE } from '#harness/story/html/style';
 
 /** The style sheet of the debugger. */
-export const STYLE = `${FRAME_STYLE}${TRACE_COLORS}${STORY_STYLE}
+export const STYLE = `${FRAME_STYLE}${TRACE_COLORS}${STORY_STYLE}${FIGURE_STYLE}
 html, body { height: 100%; }
 body { display: flex; flex-direction: column; font-size: 14px; line-height: 1.45; }
 p, h1, h2, dl, ol, ul { margin: 0; }
@@ -37,14 +38,52 @@ header pre { max-height: 30vh; margin: 6px 0 0; overflow: auto; white-space: pre
 .slider { position: relative; flex: 1; min-width: 120px; }
 .slider input { display: block; width: 100%; margin: 0; accent-color: var(--blue); }
 .slider canvas { display: block; width: 100%; height: 10px; }
-#place { min-width: 150px; color: var(--soft); font-variant-numeric: tabular-nums; text-align: center; }
+#play { min-width: 72px; }
+#place { min-width: 130px; color: var(--soft); font-variant-numeric: tabular-nums; text-align: center; }
 #until { display: flex; gap: 5px; align-items: center; color: var(--soft); font-size: 12.5px; }
 #until button { color: var(--ink); }
 
 /* The bar at the bottom may become higher without moving the picture. */
 main { display: flex; flex: 1; min-height: 0; margin-bottom: 48px; }
-#picture { flex: 1; min-width: 0; overflow: hidden auto; background: var(--card); }
-#scene { position: relative; font-size: 12px; }
+#picture { position: relative; flex: 1; min-width: 0; overflow: hidden auto; background: var(--stage); }
+#views { display: flex; gap: 6px; align-items: start; padding: 6px 12px 0; font-size: 13px; }
+#views :is(button, select) { max-width: 100%; min-height: 28px; padding-block: 0; }
+#views [aria-disabled='true'] { color: var(--edge); }
+#log-tools { min-width: 0; }
+#timeline { margin-left: auto; }
+#timeline[aria-pressed='true'] { border-color: var(--blue); background: var(--blue-soft); }
+
+/* A figure of a lesson knows all of its texts in advance. Here, texts get a fixed room, so that the boxes stay put. */
+#stores { overflow-x: auto; margin: 0; border: 0; border-radius: 0; background: none; }
+#stores .story { display: block; min-width: calc(var(--machines) * 68px); }
+#stage { --wide: max(2, var(--machines)); min-height: 0; padding-block: 6px 8px; }
+#stores.story-numbered .story-scene { padding-left: 22px; }
+#stage .story-slot > i { font-size: 11px; }
+#stage .story-gap { height: 96px; }
+#stage .story-clients .story-actor { width: min(260px, 100% - var(--between)); height: 68px; overflow: hidden;
+  padding: 4px; }
+#stage .story-clients .story-head { justify-items: center; }
+#stage .story-beliefs { min-height: 23px; }
+#stage .story-beliefs .story-cell { padding-inline: 3px; }
+#stage .story-beliefs .story-cell b { font-size: 12px; line-height: 16px; }
+#stage :is(.story-lane p, .story-clients .story-cell b) { display: -webkit-box; overflow: hidden;
+  -webkit-box-orient: vertical; -webkit-line-clamp: 2; }
+#stage .story-lane p { padding-block: 0; border: solid transparent; border-width: 4px 0; }
+#stage .story-slots { gap: 4px; }
+#stage .story-slot .story-cell { padding-block: 0; }
+#stage .story-slot .story-cell b { line-height: 17px; }
+#stage .story-slot .story-cell > :is(b, small) { overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
+#stage .actor { min-height: 0; padding: 0; border: 0; background: none; color: inherit; font: inherit; }
+#stage .story-actor:has(.actor) { cursor: pointer; }
+#stage .story-actor:has(.actor):hover { border-color: var(--blue); }
+#stage .story-actor:has([aria-current='true']) { outline: 3px solid var(--blue); }
+#pending { flex: none; padding: 8px 16px; border-bottom: 1px solid var(--line); }
+#pending-events { display: grid; grid-template-columns: minmax(0, 1fr); align-content: start; gap: 3px; height: 156px;
+  overflow-y: auto; }
+#pending .event { position: static; }
+#pending .event button { min-height: 0; }
+
+#scene { position: relative; margin-top: 6px; background: var(--card); font-size: 12px; }
 #scene svg { display: block; position: absolute; inset: 0; }
 #scene .stripe { fill: var(--paper); }
 #scene .edge { stroke: var(--line); }
@@ -100,7 +139,8 @@ aside { display: flex; flex: 0 0 400px; flex-direction: column; min-width: 0; mi
   background: none; color: var(--soft); font-size: 13px; }
 .tabs button[aria-selected='true'] { border-bottom-color: var(--blue); color: var(--ink); font-weight: 600; }
 [role='tabpanel'] { flex: 1; min-height: 0; overflow: auto; padding: 12px 16px; font-size: 13px; }
-[role='tabpanel'] h2 { margin: 14px 0 4px; font-size: 11px; letter-spacing: 0.05em; text-transform: uppercase;
+[role='tabpanel'] h2 { margin-top: 14px; }
+aside h2 { margin-bottom: 4px; font-size: 11px; letter-spacing: 0.05em; text-transform: uppercase;
   color: var(--soft); font-weight: 600; }
 .happened { padding: 8px 11px; border-left: 3px solid var(--blue); border-radius: 0 6px 6px 0;
   background: var(--blue-soft); overflow-wrap: anywhere; }
@@ -115,18 +155,6 @@ td:first-child { white-space: nowrap; }
   font-weight: 600; }
 .old { color: var(--soft); font-weight: 400; text-decoration: line-through; }
 
-.log { display: grid; gap: 3px; overflow-x: auto; padding: 2px 2px 8px 0; font-size: 12px; }
-.log span { max-width: 150px; padding: 1px 5px; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
-.log .name { position: sticky; left: 0; background: var(--card); font-weight: 600; }
-.log .entry { border: 1.5px solid; border-radius: 4px; }
-.log .term-0 { border-color: var(--edge); }
-.log .term-1 { border-color: var(--tint-1); }
-.log .term-2 { border-color: var(--tint-2); }
-.log .term-3 { border-color: var(--tint-3); }
-.log .term-4 { border-color: var(--tint-4); }
-.log .term-5 { border-color: var(--tint-5); }
-.log .open { border-style: dashed; }
-.log .volatile { border-style: dotted; color: var(--soft); font-style: italic; }
 .records { padding: 0; list-style: none; font-size: 12px; overflow-wrap: anywhere; }
 .records li { padding: 2px 0; border-top: 1px solid var(--line); }
 .tag { padding: 0 6px; border-radius: 99px; background: var(--slow-soft); color: var(--slow); font-size: 11px;
@@ -148,7 +176,6 @@ td:first-child { white-space: nowrap; }
   align-items: center; min-height: 48px; padding: 8px 20px; border-top: 1px solid var(--line);
   background: var(--card); }
 #choice .about { flex: 0 1 auto; min-width: 0; overflow-wrap: anywhere; }
-#choice .main kbd { border-color: transparent; background: none; color: inherit; }
 #choice .group { display: inline-flex; flex-wrap: wrap; gap: 5px; align-items: center; padding-left: 10px;
   border-left: 1px solid var(--line); color: var(--soft); font-size: 12.5px; }
 #choice .group button { color: var(--ink); }
@@ -169,17 +196,19 @@ dialog h2 { margin-bottom: 6px; font-size: 17px; }
   .top { gap: 4px; }
   .top button { padding-inline: 6px; font-size: 13px; }
   #travel { flex-wrap: wrap; padding: 6px 12px; }
-  #travel .slider { order: 2; flex-basis: 100%; }
+  #travel .slider { order: 2; flex-basis: 60%; }
   #until { flex-wrap: wrap; order: 3; }
-  #place { flex: 1; }
   main { flex-direction: column; margin: 0; }
-  #picture { flex: none; max-height: 62vh; overflow: auto; }
+  #picture { flex: none; }
+  #scene { overflow: hidden; }
   aside { flex: none; border-top: 1px solid var(--line); border-left: 0; }
   #choice { position: sticky; padding: 8px 12px; }
   /* It stays in view, so it must leave space to read. */
-  #choice .about { flex: 1 1 0; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
+  #choice .about { flex: 1 1 50%; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
   #choice .group { padding-left: 0; border-left: 0; }
-  #place { min-width: 0; font-size: 13px; }
+  #choice .group:not(:last-child) { order: 1; }
+  #place { order: 2; min-width: 0; width: 30%; font-size: 13px; }
+  #until button { padding-inline: 5px; }
   footer kbd { display: none; }
 }
 `;

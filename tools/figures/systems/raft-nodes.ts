@@ -1,7 +1,7 @@
 import type { RaftNode } from '#cluster/raft-node';
 import { RaftDisk } from '#harness/scenario/raft/raft-disk';
 import { RaftDriver } from '#harness/scenario/raft/raft-driver';
-import { type ActorState, type Cell, type StoryMessage, TINTS } from '#harness/story/story';
+import { type ActorState, type Cell, type StoryMessage, termTint } from '#harness/story/story';
 import { bytesOf, textOf } from '#kit/bytes';
 import type { RaftConfig } from '#kit/raft/config';
 import { makeEntry, messageName } from '#kit/raft/message';
@@ -163,7 +163,7 @@ function entryCell(entry: Entry, { commit }: RaftStatus): Cell {
     text: nameEntry(entry),
     note,
     index,
-    tint: ((term + TINTS - 2) % TINTS) + 1,
+    tint: termTint(term),
     is: index > commit ? 'pending' : undefined,
   };
 }
