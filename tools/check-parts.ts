@@ -117,9 +117,12 @@ function checkPage({ name, folder, page, title }: Part): Finding[] {
   const findings: Finding[] = [];
   if (page === name && !text.startsWith(`# ${name}: ${title}\n`))
     findings.push(missing('has another title than kit/parts.json', `begin it with "# ${name}: ${title}"`));
-  if (!new RegExp(`^::: graded-tests ${name}$`, 'm').test(text))
+  if (!new RegExp(`^<!-- generated: graded-tests ${name} -->$`, 'm').test(text))
     findings.push(
-      missing('has no table of the graded tests', `add a block "::: graded-tests ${name}", then a line ":::"`),
+      missing(
+        'has no table of the graded tests',
+        `add the lines "<!-- generated: graded-tests ${name} -->" and "<!-- end generated -->"`,
+      ),
     );
   if (!NAVIGATION.some(({ files }) => files.includes(file)))
     findings.push(missing('is not in the navigation', 'add it to cli/docs/navigation.ts'));

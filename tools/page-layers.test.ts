@@ -1,17 +1,17 @@
 import { missingLayers } from './page-layers';
 
-const ANSWER = 'Why?\n\n::: answer\nFor a reason.\n:::\n\n';
+const ANSWER = 'Why?\n\n<details class="answer">\n<summary>Answer</summary>\n\nFor a reason.\n\n</details>\n\n';
 
 const PAGE = `# Title
 
-::: simulation lost-write
-:::
+<!-- generated: simulation lost-write -->
+<!-- end generated -->
 
 ## The contract
 
-::: graded-tests lab1
+<!-- generated: graded-tests lab1 -->
 | a table |
-:::
+<!-- end generated -->
 
 ## Hints
 
@@ -33,7 +33,7 @@ ${ANSWER.repeat(3)}`;
 test.each([
   ['nothing', '', []],
   ['the contract', '## The contract', ['lacks a layer']],
-  ['the figure', '::: simulation lost-write', ['has no figure in its lesson']],
+  ['the figure', '<!-- generated: simulation lost-write -->', ['has no figure in its lesson']],
   ['an answer', ANSWER, ['has the wrong number of answers (2)']],
   ['the link of its hints', '(#durability)', ['has no hints for lab1/crash']],
   ['the hints of a group', '<details>', ['has no hints for lab1/crash']],

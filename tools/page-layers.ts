@@ -1,7 +1,6 @@
 /** Checks that the page of a part has its layers: see "The page of a part" in CONTRIBUTING.md. */
 import type { Finding } from '#cli/checkout';
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { hintsAsBlocks } from '#grader/next/closed-hints';
 
 const CONTRACT = '## The contract';
 const HINTS = '## Hints';
@@ -21,16 +20,19 @@ export function missingLayers(
   if (!(0 <= contract && contract < hints && hints < questions))
     return [{ problem: 'lacks a layer', action: `add "${CONTRACT}", "${HINTS}" and "${QUESTIONS}", in this order` }];
   const findings: Omit<Finding, 'where'>[] = [];
-  if (!/^::: simulation /m.test(page.slice(0, contract)))
-    findings.push({ problem: 'has no figure in its lesson', action: 'add a block "::: simulation NAME"' });
-  const answers = page.slice(questions).match(/^ *::: answer\b/gm)?.length ?? 0;
+  if (!/^<!-- generated: simulation /m.test(page.slice(0, contract)))
+    findings.push({
+      problem: 'has no figure in its lesson',
+      action: 'add a block "<!-- generated: simulation NAME -->"',
+    });
+  const answers = page.slice(questions).match(/^ *<details class="answer">/gm)?.length ?? 0;
   if (answers < ANSWERS_MIN || answers > ANSWERS_MAX) {
-    const action = `write ${ANSWERS_MIN} to ${ANSWERS_MAX} questions, each with a block "::: answer"`;
+    const action = `write ${ANSWERS_MIN} to ${ANSWERS_MAX} questions, each with a block <details class="answer">`;
     findings.push({ problem: `has the wrong number of answers (${answers})`, action });
   }
-  const groups = hintsAsBlocks(page.slice(hints, questions)).split(/^(?=### )/m);
+  const groups = page.slice(hints, questions).split(/^(?=### )/m);
   const links = groups
-    .filter((group) => /^::: hint /m.test(group))
+    .filter((group) => /^<details>$/m.test(group))
     .flatMap((group) => group.match(/^About: .*/m) ?? []);
   for (const { id, docsAnchor } of tests)
     if (!links.some((line) => line.includes(`](#${docsAnchor})`)))

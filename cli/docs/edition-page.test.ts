@@ -35,7 +35,8 @@ test('a comment with an unknown condition stays, so that somebody sees it', () =
 });
 
 test('only instructors with the reference have the answers', () => {
-  const page = '1. Why?\n\n::: answer\nBecause.\n:::\n\n2. How?\n\n   ::: answer\n   So.\n   :::\n';
+  const answer = '<details class="answer">\n<summary>Answer</summary>\n\nBecause.\n\n</details>';
+  const page = `1. Why?\n\n${answer}\n\n2. How?\n\n${answer.replace(/^(?=.)/gm, '   ')}\n`;
   expect(pageFor({ ...edition('lab1'), kind: 'instructors' }, page)).toBe(page);
   for (const other of [edition('lab1'), { ...edition(), kind: 'checkout' } as const])
     expect(pageFor(other, page)).toBe('1. Why?\n\n2. How?\n\n');

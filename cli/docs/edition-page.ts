@@ -10,7 +10,8 @@
  * The conditions are `checkout`, `instructors` (their package or a checkout), `reference` (of any part), and
  * `reference lab1,lab2a` (of all these parts).
  *
- * The blocks `::: answer` are for instructors: only their editions keep them, and only with the reference.
+ * The blocks `<details class="answer">` are for instructors: only their editions keep them, and only with the
+ * reference.
  */
 import { CLUSTER_LABS, type EditionKind, hasReferenceOf, includesKind } from '#grader/edition';
 
@@ -18,7 +19,7 @@ const MARKED_LINE = /^(.*?) ?<!-- only if ([^>]*?) -->(.*\n)/gm;
 /** Matches an innermost conditional passage. Passages can be nested. */
 const PASSAGE = /<!-- if ([^>]*?) -->((?:(?!<!-- if )[^])*?)<!-- (?:end|else: ([^>]*?)) -->/g;
 /** Matches an answer, which may be indented in a list, and the empty line after it. */
-const ANSWER = /^ *::: answer\b[^]*?^ *::: *$\n{0,2}/gm;
+const ANSWER = /^ *<details class="answer">[^]*?^ *<\/details> *$\n{0,2}/gm;
 
 /** Matches an innermost passage that `pageFor` has left open. These brackets pass through Markdown, HTML and JSON. */
 const OPEN_PASSAGE = /⟦if ([^⟧]*)⟧([^⟦]*)⟦else⟧([^⟦]*)⟦end⟧/g;

@@ -22,13 +22,19 @@ More.
 
 About: [Requests](#requests), [Group commit](#group-commit): group commit.
 
-::: hint 1. A question
-Which *one*?
-:::
+<details>
+<summary>1. A question</summary>
 
-::: hint 2. What you need
+Which *one*?
+
+</details>
+
+<details>
+<summary>2. What you need</summary>
+
 Nothing.
-:::
+
+</details>
 `;
 
 test('a section has its heading, its line, its first paragraph, and the first hint about it, without marks', () => {
@@ -83,7 +89,8 @@ test('the section of every graded test is found, and most have a hint', () => {
 });
 
 test('a hint belongs to the error or the property that its group names, and other failures do not get it', () => {
-  const about = (line: string, hint: string): string => `About: ${line}\n\n::: hint 1. A question\n${hint}\n:::\n`;
+  const about = (line: string, hint: string): string =>
+    `About: ${line}\n\n<details>\n<summary>1. A question</summary>\n\n${hint}\n\n</details>\n`;
   const page =
     `${PAGE}\n${about('[Requests](#requests): ReaderClosed.', 'Closed?')}\n` +
     `${about('[More](#more): answers, last put.', 'Put?')}`;

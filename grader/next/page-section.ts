@@ -1,4 +1,3 @@
-import { hintsAsBlocks } from './closed-hints';
 import { plain, plainBlocks } from './plain-text';
 import { slug } from './slug';
 
@@ -41,7 +40,7 @@ export function findSection(
   anchor: string,
   { topics = [], isCrash = false }: AboutFailure = {},
 ): PageSection | undefined {
-  const lines = hintsAsBlocks(page).split('\n');
+  const lines = page.split('\n');
   const at = lines.findIndex((line) => line.startsWith('#') && slug(headingOf(line)) === anchor);
   if (at < 0) return undefined;
   const groups = groupsOfHints(lines);
@@ -118,8 +117,9 @@ function groupsOfHints(lines: readonly string[]): readonly HintGroup[] {
     if (!about.startsWith('About: ')) return [];
     const length = lines.slice(at).findIndex((line) => /^#{2,} /.test(line));
     const ofGroup = lines.slice(at, length < 0 ? undefined : at + length);
+    // The line after `<details>` has the hint's title.
     const hints = ofGroup.flatMap((line, begin) =>
-      line.startsWith('::: hint ') ? [plainBlocks(ofGroup.slice(begin + 1, ofGroup.indexOf(':::', begin)))] : [],
+      line === '<details>' ? [plainBlocks(ofGroup.slice(begin + 2, ofGroup.indexOf('</details>', begin)))] : [],
     );
     return { about, topics: topicsOf(about), hints };
   });

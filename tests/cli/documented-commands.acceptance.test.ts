@@ -130,8 +130,8 @@ describe.each([
     expect(late).toEqual(await renderedPages(edition));
   });
 
-  test('have no broken link, and no comment that is left over', async () => {
-    expect(lines.filter((line) => line.includes('<!--'))).toEqual([]);
+  test('have no broken link, and no condition that is left over', async () => {
+    expect(lines.filter((line) => /<!--(?! (?:end )?(?:generated|tile)\b)/.test(line))).toEqual([]);
     expect(await buildSite({ output: undefined, edition })).toBeGreaterThan(100);
   });
 });

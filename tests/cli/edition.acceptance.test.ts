@@ -105,7 +105,7 @@ describe('a new project', () => {
     expect(textsIn(join(project.path, 'labs'), /\.ts$/).filter((text) => text.includes('@hint'))).toEqual([]);
     const pages = [...textsIn(join(home, 'docs'), /\.md$/), ...textsIn(join(home, 'dist', 'site'), /\.html$/)];
     expect(pages.filter((text) => text.includes('Questions about what you built')).length).toBeGreaterThan(1);
-    expect(pages.filter((text) => /^ *::: answer|class="hint answer"/m.test(text))).toEqual([]);
+    expect(pages.filter((text) => /class="(?:hint )?answer"/.test(text))).toEqual([]);
   });
 
   test('a student installs no tools of people who work on TypeKV', () => {

@@ -3,7 +3,7 @@
  * skipped:
  *
  * - code blocks, headings, table headers and questions;
- * - blocks between `:::` (questions, hints, tables of tests);
+ * - block quotes (questions and notes), and generated blocks (figures and tables);
  * - explanatory paragraphs (examples, reasons, common mistakes, help with failures);
  * - the section about the graded tests, and everything after it.
  */
@@ -20,11 +20,13 @@ interface Paragraph {
 const EXPLANATION = /^\*(Examples?|Why|Common mistakes|How to read a failure)\b/;
 /** After the requirements come tables of tests, hints and suggestions. */
 const END_OF_REQUIREMENTS = '## The graded tests';
+const GENERATED = /^<!-- generated: [^]*?^<!-- end generated -->$/gm;
 const ITEM = /^\s*(?:[-*]|\d+\.)\s+/;
 
 export function pageSentences(page: string): readonly PageSentence[] {
+  const written = page.replaceAll(GENERATED, (block) => block.replaceAll(/.+/g, ''));
   // Comments mark the passages that some editions leave out.
-  return paragraphs(page.replaceAll(/<!--.*?-->/g, ''))
+  return paragraphs(written.replaceAll(/<!--.*?-->/g, ''))
     .filter(({ lines }) => !EXPLANATION.test(lines[0]!))
     .flatMap(sentencesOf);
 }
@@ -36,14 +38,14 @@ function paragraphs(page: string): readonly Paragraph[] {
   const all = page.split('\n');
   const end = all.indexOf(END_OF_REQUIREMENTS);
   for (const [index, line] of (end < 0 ? all : all.slice(0, end)).entries()) {
-    const opening = /^(```|:::)/.exec(line)?.[1];
+    const opening = /^```/.exec(line)?.[0];
     if (closing !== undefined) {
       if (line.trimEnd() === closing) closing = undefined;
       continue;
     }
     closing = opening;
     const isTableHead = line.startsWith('|') && /^\|[-| ]+\|$/.test(all[index + 1] ?? '');
-    if (line.trim() === '' || line.startsWith('#') || opening !== undefined || isTableHead) {
+    if (line.trim() === '' || /^[#>]/.test(line) || opening !== undefined || isTableHead) {
       current = undefined;
       continue;
     }

@@ -111,9 +111,11 @@ test('code, blocks, examples, headers of tables, questions and hints are no requ
     'must();',
     '```',
     '',
-    '::: hint 1. It must not count',
+    '> It must not count.',
+    '',
+    '<!-- generated: parts -->',
     'It must not count.',
-    ':::',
+    '<!-- end generated -->',
     '',
     '*Example.* It must not count.',
     '',
@@ -130,6 +132,6 @@ test('code, blocks, examples, headers of tables, questions and hints are no requ
   expect(pageSentences(text).filter(isRequirement)).toEqual([
     { line: 3, text: 'a must link it, and so must b.' },
     { line: 4, text: 'See Ongaro et al. It must count.' },
-    { line: 18, text: 'it must count' },
+    { line: 20, text: 'it must count' },
   ]);
 });

@@ -16,7 +16,7 @@ const NAMES = [...SCENE_FILES.keys()];
 test('each figure has a scene, and each scene is on a page', () => {
   expect(readdirSync(FIGURES_FOLDER).sort()).toEqual(NAMES.flatMap((name) => [`${name}.json`, `${name}.svg`]).sort());
   const pages = DOCUMENTS.map((file) => readFileSync(join(PROJECT_ROOT, file), 'utf8')).join('\n');
-  expect(NAMES.filter((name) => !pages.includes(`\n::: simulation ${name}\n`))).toEqual([]);
+  expect(NAMES.filter((name) => !pages.includes(`\n<!-- generated: simulation ${name} -->\n`))).toEqual([]);
 });
 
 test('the names and numbers of a figure occur in the prose of its lesson', () => {

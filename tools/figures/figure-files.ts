@@ -33,7 +33,7 @@ export function stripOf({ actors, steps }: Story): Story {
 }
 
 /**
- * The content of a block `::: simulation NAME`, for readers of the Markdown. The steps after the question are in a
+ * The content of a block `simulation NAME`, for readers of the Markdown. The steps after the question are in a
  * closed block.
  * @returns `undefined` if no figure has this name
  */
@@ -58,8 +58,10 @@ export function figureMarkdown([name = '', mode]: readonly string[]): string | u
 export function differencesFromLessons(name: string): string[] {
   return lessonFiles(PARTS).flatMap((file) => {
     const page = decodeText(readFileSync(join(PROJECT_ROOT, file)));
-    if (!page.includes(`::: simulation ${name}\n`)) return [];
-    const prose = page.split('\n## The contract')[0]!.replace(/^::: simulation [^]*?^:::$/gm, '');
+    if (!page.includes(`<!-- generated: simulation ${name} -->\n`)) return [];
+    const prose = page
+      .split('\n## The contract')[0]!
+      .replace(/^<!-- generated: simulation [^]*?^<!-- end generated -->$/gm, '');
     return compareWithLesson(readFigure(name)!, prose).map((difference) => `${file}, figure ${name}: ${difference}`);
   });
 }

@@ -93,11 +93,13 @@ describe('a site', () => {
   test('has notes, questions, and closed hints', async () => {
     project = new SmallProject({
       'docs/index.md':
-        '# H\n\n::: note\none\n:::\n\n::: question Why?\ntwo\n:::\n\n::: hint 1. A <question>\n*three*\n:::\n',
+        '# H\n\n> **Note**\n>\n> one\n\n> **Think first**\n>\n> two\n\n> **Only** a quote\n\n' +
+        '<details>\n<summary>1. A <question></summary>\n\n*three*\n</details>\n',
     });
     await project.build(['docs/index.md']);
     expect(page('index.html')).toContain('<p class="box-title">Note</p>\n<p>one</p>');
-    expect(page('index.html')).toContain('<p class="box-title">Why?</p>\n<p>two</p>');
+    expect(page('index.html')).toContain('question"><p class="box-title">Think first</p>\n<p>two</p>\n</aside>');
+    expect(page('index.html')).toContain('<blockquote>\n<p><strong>Only</strong> a quote</p>');
     expect(page('index.html')).toContain(
       '<details class="hint"><summary>1. A &lt;question&gt;</summary>\n<p><em>three</em></p>\n</details>',
     );
@@ -106,7 +108,9 @@ describe('a site', () => {
   test('has a search index of all sections, as a script', async () => {
     project = new SmallProject({
       'docs/index.md':
-        '# Home\n\nWords.\n\n## Deep\n\nA rare `wombat`.\n\n::: hint\nkoala\n:::\n\n::: answer\nnumbat\n:::\n',
+        '# Home\n\nWords.\n\n## Deep\n\nA rare `wombat`.\n\n' +
+        '<details>\n<summary>Hint</summary>\n\nkoala\n\n</details>\n\n' +
+        '<details class="answer">\n<summary>Answer</summary>\n\nnumbat\n\n</details>\n',
     });
     await project.build(['docs/index.md']);
     const index = page('assets/search-index.js');
@@ -168,10 +172,19 @@ describe('a document with a mistake is refused with file and line', () => {
       '# H\n\n[a](../docs)\n',
       "docs/index.md:3: docs is a folder: link to a file in it, or write its name without a link (link to '../docs')",
     ],
-    ['an unknown container', '# H\n\n::: nots\nx\n:::\n', 'docs/index.md:3: unknown container: ::: nots'],
+    [
+      'an unknown container',
+      '# H\n\n<!-- generated: nots -->\n<!-- end generated -->\n',
+      'docs/index.md:3: unknown container: nots',
+    ],
+    [
+      'a block without an end',
+      '# H\n\n<details>\n<summary>A</summary>\n\n<details>\n<summary>B</summary>\n\n</details>\n',
+      'docs/index.md:3: this marker is malformed or lacks its partner: <details>',
+    ],
     [
       'graded tests of an unknown part',
-      '# H\n\n::: graded-tests lab9\n:::\n',
+      '# H\n\n<!-- generated: graded-tests lab9 -->\n<!-- end generated -->\n',
       `docs/index.md:3: unknown part 'lab9'. Available parts: ${PARTS.map(({ name }) => name).join(', ')}`,
     ],
     [

@@ -3,11 +3,13 @@ import { PARTS } from '#kit/parts';
 
 import type { Problem } from './broken-docs';
 import type { Generators } from './cache/generators';
+import { isContainer } from './containers';
 import type { Document } from './document';
 import type { Token } from './markdown-types';
 import { isFigurePicture, isScene } from './figures';
 import { ILLUSTRATIONS } from './layout/illustrations';
 import { LANGUAGES } from './markdown';
+import { isMarker } from './marked-blocks';
 
 /** Finds mistakes in a page: a missing title; an unknown container, part or code language; or an image. */
 export function checkBlocks({ file, headings, tokens }: Document): Problem[] {
@@ -31,7 +33,10 @@ export function checkInterfaces({ file, tokens }: Document, generators: Generato
 }
 
 function problemOf({ type, content, info, children }: Token): string | undefined {
-  if (type === 'inline' && content.startsWith(':::')) return `unknown container: ${content.split('\n')[0]}`;
+  const marker = type === 'inline' ? content.split('\n').find(isMarker) : undefined;
+  if (marker !== undefined) return `this marker is malformed or lacks its partner: ${marker}`;
+  const container = /^container_(.*)_open$/.exec(type)?.[1];
+  if (container !== undefined && !isContainer(container)) return `unknown container: ${container}`;
   if (type === 'container_simulation_open') return problemOfFigure(info.trim().split(/\s+/)[1]);
   if (type === 'container_tile_open') return problemOfTile(info.trim().split(/\s+/)[1]);
   if (type === 'container_graded-tests_open') return problemOfPart(info.trim().split(/\s+/)[1] ?? '');

@@ -1,4 +1,3 @@
-import container from 'markdown-it-container';
 import { type PageEdition, pageFor } from '#cli/docs/edition-page';
 import { escapeMarkup } from '#harness/story/html/escape';
 import { RENAMED_EXPORTS } from '#releases/first-release';
@@ -7,11 +6,12 @@ import { figureHtml } from './figures';
 import { codeCell, htmlTable } from './html-table';
 import { ILLUSTRATIONS } from './layout/illustrations';
 import type { Markdown, Token } from './markdown-types';
+import { parseMarkedBlocks } from './marked-blocks';
 
 /**
- * Adds the containers, which are blocks between `:::` lines:
+ * Renders the containers, which are the blocks that `marked-blocks.ts` parses:
  *
- * - `note`, `question`, `hint` and `answer` contain Markdown and may have a title. A hint or an answer is collapsed
+ * - `note`, `question`, `hint` and `answer` contain Markdown and have a title. A hint or an answer is collapsed
  *   until the reader opens it.
  * - `kit MODULE…` contains the generated sections about these modules of the kit.
  * - `simulation NAME` becomes a figure, and `simulation NAME strip` shows its steps side by side.
@@ -25,21 +25,16 @@ import type { Markdown, Token } from './markdown-types';
  * - `metrics` and `sql-…` become the tables of `database-tables.ts`.
  */
 export function addContainers(markdown: Markdown, edition: PageEdition, generators: Generators): void {
-  add(markdown, 'note', 'Note', (title) => [
-    `<aside class="box note"><p class="box-title">${title}</p>\n`,
-    '</aside>\n',
-  ]);
-  add(markdown, 'question', 'Think first', (title) => [
+  parseMarkedBlocks(markdown, (name) => name === 'simulation' || Object.hasOwn(TABLES, name));
+  add(markdown, 'note', (title) => [`<aside class="box note"><p class="box-title">${title}</p>\n`, '</aside>\n']);
+  add(markdown, 'question', (title) => [
     `<aside class="box question"><p class="box-title">${title}</p>\n`,
     '</aside>\n',
   ]);
-  add(markdown, 'hint', 'Hint', (title) => [`<details class="hint"><summary>${title}</summary>\n`, '</details>\n']);
-  add(markdown, 'answer', 'Answer', (title) => [
-    `<details class="hint answer"><summary>${title}</summary>\n`,
-    '</details>\n',
-  ]);
-  add(markdown, 'kit', '', () => ['', '']);
-  add(markdown, 'tile', '', (name) => [`<div class="tile">${ILLUSTRATIONS[name] ?? ''}\n`, '</div>\n']);
+  add(markdown, 'hint', (title) => [`<details class="hint"><summary>${title}</summary>\n`, '</details>\n']);
+  add(markdown, 'answer', (title) => [`<details class="hint answer"><summary>${title}</summary>\n`, '</details>\n']);
+  add(markdown, 'kit', () => ['', '']);
+  add(markdown, 'tile', (name) => [`<div class="tile">${ILLUSTRATIONS[name] ?? ''}\n`, '</div>\n']);
   addFigure(markdown);
   for (const [name, table] of Object.entries(TABLES))
     addTable(markdown, name, (words) => pageFor(edition, table(generators, words)));
@@ -62,35 +57,36 @@ export const TABLES: Readonly<Record<string, (from: Generators, words: readonly 
   'sql-ignored': (from) => from('database-tables').ignoredTable(),
 };
 
+/** Whether a page may have a container with this name. */
+export function isContainer(name: string): boolean {
+  return (
+    ['note', 'question', 'hint', 'answer', 'kit', 'tile', 'simulation'].includes(name) || Object.hasOwn(TABLES, name)
+  );
+}
+
 type Tags = readonly [open: string, close: string];
 
-function add(markdown: Markdown, name: string, defaultTitle: string, tags: (title: string) => Tags): void {
-  markdown.use(container, name, {
-    render(tokens: Token[], index: number): string {
-      const { nesting, info } = tokens[index]!;
-      const title = info.trim().slice(name.length).trim() || defaultTitle;
-      const [open, close] = tags(escapeMarkup(title));
-      return nesting === 1 ? open : close;
-    },
-  });
+function add(markdown: Markdown, name: string, tags: (title: string) => Tags): void {
+  const tagsOf = ({ info }: Token): Tags => tags(escapeMarkup(info.slice(name.length).trim()));
+  markdown.renderer.rules[`container_${name}_open`] = (tokens, index) => tagsOf(tokens[index]!)[0];
+  markdown.renderer.rules[`container_${name}_close`] = (tokens, index) => tagsOf(tokens[index]!)[1];
+}
+
+/** Renders HTML instead of a block's content. */
+function replace(markdown: Markdown, name: string, html: (token: Token) => string): void {
+  markdown.renderer.rules[`container_${name}_open`] = (tokens, index) => html(tokens[index]!);
+  markdown.renderer.rules[`container_${name}_close`] = () => '';
 }
 
 function addFigure(markdown: Markdown): void {
-  markdown.use(container, 'simulation', {
-    render(tokens: Token[], index: number): string {
-      const { nesting, info } = tokens[index]!;
-      return nesting === 1 ? figureHtml(info.trim().split(/\s+/).slice(1)) : '';
-    },
-  });
+  replace(markdown, 'simulation', ({ info }) => figureHtml(info.trim().split(/\s+/).slice(1)));
   // Drop images: they are only for readers of the Markdown file.
   markdown.renderer.rules['image'] = () => '';
 }
 
 /** A table is made only when it is needed, so a page does not wait for the tables of other pages. */
 function addTable(markdown: Markdown, name: string, table: (words: readonly string[]) => string): void {
-  markdown.use(container, name, {
-    render: (tokens: Token[], index: number): string => (tokens[index]!.nesting === 1 ? tableOf(tokens[index]!) : ''),
-  });
+  replace(markdown, name, tableOf);
   markdown.core.ruler.push(`table of ${name}`, ({ tokens }) => {
     for (const token of tokens)
       if (token.type === `container_${name}_open`)

@@ -1,7 +1,4 @@
-import { hintsAsBlocks } from '#grader/next/closed-hints';
-
 import type { Markdown, Token } from './markdown-types';
-import { withoutTables } from './table-copies';
 
 /** A parsed document. Its page, the links to it and the search index are made from this. */
 export interface Document {
@@ -20,7 +17,7 @@ export interface Heading {
 }
 
 export function parseDocument(markdown: Markdown, file: string, text: string): Document {
-  const tokens = markdown.parse(hintsAsBlocks(withoutTables(text)), { file });
+  const tokens = markdown.parse(text, { file });
   const headings = tokens.flatMap((token, i) => (token.type === 'heading_open' ? [headingAt(tokens, i)] : []));
   return { file, title: headings.find(({ level }) => level === 1)?.text ?? file, headings, tokens };
 }

@@ -24,7 +24,7 @@ export function isScene(name: string | undefined): boolean {
   return readFigure(name ?? '') !== undefined;
 }
 
-/** The HTML of a block `::: simulation NAME`, or of `::: simulation NAME strip`, which shows it as a report would. */
+/** The HTML of a block `simulation NAME`, or of `simulation NAME strip`, which shows it as a report would. */
 export function figureHtml([name = '', mode]: readonly string[]): string {
   const figure = readFigure(name)!;
   if (mode === 'strip') return renderStory(stripOf(figure));

@@ -39,7 +39,7 @@ export async function codeHighlighter(generators: Generators): Promise<Highlight
   };
 }
 
-/** The Markdown of the course's pages. Raw HTML is shown as text; pages use containers instead. */
+/** The Markdown of the course's pages. Raw HTML is shown as text, except for the markers of `marked-blocks.ts`. */
 export async function makeMarkdown(
   highlight: Highlighter,
   edition: PageEdition = thisEdition(),

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { DOCUMENTS } from '#cli/docs/navigation';
 import { PROJECT_ROOT } from '#grader/root';
 
-import { withTables, withoutTables } from './table-copies';
+import { withTables } from './table-copies';
 
 const read = (file: string): string => readFileSync(join(PROJECT_ROOT, file), 'utf8');
 
@@ -13,12 +13,15 @@ test.each(DOCUMENTS)('the file %s has the generated tables of today; if not, run
 });
 
 test('a table is readable without the site', () => {
-  const page = withTables('# H\n\n::: graded-tests lab1\n:::\n\n::: note\nx\n:::\n');
+  const page = withTables('# H\n\n<!-- generated: graded-tests lab1 -->\n<!-- end generated -->\n');
   expect(page).toContain(
     '\n\n| Title | Points | Seeds | Faults | Property |\n| --- | --- | --- | --- | --- |\n| A get returns',
   );
   expect(page).toContain('<br>`put-then-get` | 3 | 5 |  | [requests](#requests) |\n');
   expect(withTables(page)).toBe(page);
-  expect(withoutTables(page)).toMatch(/^# H\n\n::: graded-tests lab1\n+:::\n\n::: note\nx\n:::\n$/);
-  expect(withoutTables(page).split('\n')).toHaveLength(page.split('\n').length);
+});
+
+test('a block without an end does not overwrite the text up to the end of the next block', () => {
+  const page = '<!-- generated: parts -->\n\nKept.\n\n<!-- generated: parts -->\n<!-- end generated -->\n';
+  expect(withTables(page)).toContain('Kept.');
 });

@@ -7,17 +7,17 @@ import { figureMarkdown } from '#tools/figures/figure-files';
 import { type Generators, UNCACHED } from './cache/generators';
 import { TABLES } from './containers';
 
-/** A block of a page: its name, the words after it, and its content. */
-const BLOCK = /^::: (\S+)(.*)\n([\s\S]*?)^:::$/gm;
+/** A generated block: its name, and the words after it. A block without an end does not reach into the next one. */
+const BLOCK = /^<!-- generated: (\S+)(.*) -->\n(?:(?!<!-- generated).*\n)*?<!-- end generated -->$/gm;
 
 /**
  * Writes the generated tables into a page's Markdown, so that they can be read in an editor and on a Git host. The site
- * does not use these copies; see `withoutTables`.
+ * does not use these copies.
  */
 export function withTables(page: string, generators = UNCACHED): string {
   return page.replace(BLOCK, (block: string, name: string, words: string) => {
     const copy = generated(name, words.trim().split(/\s+/), generators);
-    return copy === undefined ? block : `::: ${name}${words}\n\n${copy}\n\n:::`;
+    return copy === undefined ? block : `<!-- generated: ${name}${words} -->\n\n${copy}\n\n<!-- end generated -->`;
   });
 }
 
@@ -27,13 +27,6 @@ function generated(name: string, words: readonly string[], generators: Generator
   if (name === 'simulation') return figureMarkdown(words);
   const table = TABLES[name];
   return table && markdownTable(table(generators, words));
-}
-
-/** Removes the copies of the generated tables from a page. Line numbers are preserved. */
-export function withoutTables(page: string): string {
-  return page.replace(BLOCK, (block: string, name: string, words: string, content: string) =>
-    name in TABLES || name === 'simulation' ? `::: ${name}${words}\n${content.replace(/.+/g, '')}:::` : block,
-  );
 }
 
 /**

@@ -29,7 +29,7 @@ export function kitImports(): KitImport[] {
 }
 
 /**
- * The Markdown of the block `::: kit MODULE…`.
+ * The Markdown of the generated block `kit MODULE…`.
  * @returns `undefined` in a checkout without the reference, which cannot tell which parts use a module
  */
 export function kitSections(modules: readonly string[]): string | undefined {

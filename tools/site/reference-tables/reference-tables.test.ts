@@ -13,7 +13,9 @@ const read = (page: string): string => readFileSync(join(PROJECT_ROOT, 'docs', `
 test('each command has a section with the table of its options', () => {
   const sections = (name: string): string[] => read(commandPage(name)).split(/^#+ /m);
   const hasSection = (name: string): boolean =>
-    sections(name).some((text) => text.startsWith(`${name}\n`) && text.includes(`\n::: options ${name}\n`));
+    sections(name).some(
+      (text) => text.startsWith(`${name}\n`) && text.includes(`\n<!-- generated: options ${name} -->\n`),
+    );
   expect(Object.keys(commandsIn('checkout')).filter((name) => !hasSection(name))).toEqual([]);
 });
 
@@ -42,7 +44,9 @@ test('a format has the fields of nested, inherited and imported types', () => {
 
 test('each field of a documented format has a comment', () => {
   const pages = read('results') + read('contributor-commands');
-  const fields = [...pages.matchAll(/^::: json (\S+) (\w+)$/gm)].flatMap(([, file, name]) => jsonFields(file!, name!));
+  const fields = [...pages.matchAll(/^<!-- generated: json (\S+) (\w+) -->$/gm)].flatMap(([, file, name]) =>
+    jsonFields(file!, name!),
+  );
   expect(fields.length).toBeGreaterThan(100);
   expect(fields.filter(({ comment }) => comment === '').map(({ name }) => name)).toEqual([]);
 });
