@@ -3,24 +3,74 @@ import { once } from 'node:events';
 import { canRedraw } from '#grader/output/terminal';
 import { watchFiles } from '#server/system/watch-files';
 
-import type { ExitCode } from './exit-codes';
+import { EXIT, type ExitCode } from './exit-codes';
 import { print } from './print';
 import { hideProgress } from './progress/progress';
+
+/** Runs work in rounds. A change in the solution ends a round, even if its work is not done, and starts the next. */
+export class SolutionWatch {
+  private round = new AbortController();
+  private isStopped = false;
+
+  constructor(private readonly folder: string) {}
+
+  /**
+   * Returns after `stop`, or when the output is closed and the work of the round is done.
+   * @param work gets a signal that is aborted at the end of its round. It need not return after that
+   */
+  async run(work: (signal: AbortSignal) => Promise<void>): Promise<void> {
+    const unread = once(process.stdout, 'error');
+    while (!this.isStopped) {
+      this.round = new AbortController();
+      const { signal } = this.round;
+      // Watch before the work starts, so that a save during the work counts.
+      const changed = watchFiles(this.folder, /\.ts$/i)(signal);
+      try {
+        await Promise.race([changed, Promise.all([unread, work(signal)]).then(() => this.stop())]);
+      } catch (error) {
+        // `changed` rejects when `restart` or `stop` ends the round.
+        if (!signal.aborted) throw error;
+      } finally {
+        this.round.abort();
+      }
+    }
+  }
+
+  /** Ends the round, as a change does. */
+  restart(): void {
+    this.round.abort();
+  }
+
+  stop(): void {
+    this.isStopped = true;
+    this.round.abort();
+  }
+}
+
+export function clearScreen(): void {
+  if (canRedraw(process.stdout)) process.stdout.write('\x1b[2J\x1b[H');
+}
+
+export function waitingFor(folder: string): string {
+  return `Waiting for a change in ${folder}. Press Ctrl-C to stop.`;
+}
 
 /**
  * Runs `grade`, and reruns it after each change in `folder`, until the process is interrupted or its output is closed.
  */
-export async function watchSolution(folder: string, grade: () => Promise<ExitCode>): Promise<ExitCode> {
-  let isRead = true;
-  const unread = once(process.stdout, 'error').then(() => (isRead = false));
-  for (;;) {
-    // Watch before grading starts, so that a save during the grade counts.
-    const changed = watchFiles(folder, /\.ts$/i);
-    const code = await grade();
+export async function watchSolution(
+  folder: string,
+  grade: (signal: AbortSignal) => Promise<ExitCode>,
+): Promise<ExitCode> {
+  let code: ExitCode = EXIT.pass;
+  let rounds = 0;
+  await new SolutionWatch(folder).run(async (signal) => {
+    if (rounds++ > 0) clearScreen();
+    const graded = await grade(signal);
+    if (signal.aborted) return;
+    code = graded;
     hideProgress();
-    print(`\nWaiting for a change in ${folder}. Press Ctrl-C to stop.`);
-    await Promise.race([changed(), unread]);
-    if (!isRead) return code;
-    if (canRedraw(process.stdout)) process.stdout.write('\x1b[2J\x1b[H');
-  }
+    print(`\n${waitingFor(folder)}`);
+  });
+  return code;
 }

@@ -1,18 +1,17 @@
-import { existsSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 
 import type { Command } from 'commander';
 
 import { type RenderOptions, fromCheckout, requireCheckout, requireTeach } from '#cli/checkout';
 import { projectSite, publicSite } from '#cli/docs/project-site';
 import { SiteStamp } from '#cli/docs/site-stamp';
-import { REDIRECT, checkWritable, filesOfSite, writeSite } from '#cli/docs/write-site';
+import { checkWritable, filesOfSite, writeSite } from '#cli/docs/write-site';
 import { IS_INSTALLED } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import type { Action } from '#cli/commands';
-import { openInBrowser } from '#cli/debug/open-in-browser';
 import { findPage, pageNamed } from '#cli/docs/find-page';
+import { openPage, pageUrl } from '#cli/docs/open-page';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { checkoutOption, instructorOption } from '#cli/options';
@@ -89,11 +88,7 @@ async function checkPages(page: string | undefined, flags: DocsFlags): Promise<E
 
 /** @param address a URL relative to the site: `lab1.html#durability` */
 function show(address: string, { output, open }: DocsFlags): ExitCode {
-  print(`Open this page in a browser:\n${new URL(address, pathToFileURL(resolve(output, 'index.html'))).href}`);
-  if (!open || !process.stdout.isTTY) return EXIT.pass;
-  // Windows and macOS drop the `#fragment` when they open a file, so open a page that redirects to the full address.
-  const redirect = resolve(output, REDIRECT);
-  writeFileSync(redirect, `<!doctype html>\n<meta http-equiv="refresh" content="0; url=${address}">\n`);
-  openInBrowser(redirect);
+  print(`Open this page in a browser:\n${pageUrl(output, address)}`);
+  if (open && process.stdout.isTTY) openPage(output, address);
   return EXIT.pass;
 }

@@ -127,7 +127,7 @@ function printFirstSteps(project: string, isInstalled: boolean): void {
   if (folder !== '') print(`  ${shellCommand(['cd', folder])}`);
   if (!isInstalled) print(`  ${packageManagerOf(project)} install`);
   print('  npm run docs');
-  print('  npx typekv next lab1');
+  print('  npx typekv next --watch');
 }
 
 /** npm's limit for the length of a package name. */

@@ -12,11 +12,11 @@ import { EarlierParts } from '#grader/run/explain/earlier-parts';
 import { guesser } from '#grader/guess/guesser';
 import { OldReports } from '#grader/output/old-reports';
 import { printDifference } from '#grader/output/print-difference';
-import { printResults } from '#grader/output/print-results';
+import { type PrintOptions, printResults } from '#grader/output/print-results';
 import { printRun } from '#grader/output/print-run';
 import { type GradeProgress, makeProgress } from '#grader/output/progress';
 import { reportSource } from '#grader/output/report-source';
-import { styleFor } from '#grader/output/terminal';
+import { type TextStyle, styleFor } from '#grader/output/terminal';
 import { Reports, explanationOf } from '#grader/output/write-report';
 import { checkWritable, writeResults } from '#grader/output/write-results';
 import { gradeBudget } from '#grader/run/budgets';
@@ -75,7 +75,8 @@ export async function gradeParts(
   const selection = select({ parts, ...flags }, SUITES);
   const solution = findSolution(flags.solution);
   checkWritable(flags);
-  const run = (): Promise<ExitCode> => new Grading(selection, solution, flags, takePool()).run();
+  const run = (signal?: AbortSignal): Promise<ExitCode> =>
+    new Grading(selection, solution, flags, takePool(), { signal }).run();
   return flags.watch === true ? watchSolution(solution.folder, run) : run();
 }
 
@@ -88,8 +89,22 @@ Without --in-process, the message is of a smaller run, which can have other valu
 To debug the smaller run, replace --seed by --replay and the .replay.json file that is beside the report.
 `;
 
+/** The results of a grade, with everything that explains them. */
+export interface Graded extends Omit<PrintOptions, keyof TextStyle> {
+  readonly results: GradeResults;
+  /** Why reports are missing. */
+  readonly problems: readonly string[];
+}
+
+interface GradingControl {
+  /** Abandons the grade: its processes end, it shows and saves nothing more, and `run` may never return. */
+  readonly signal?: AbortSignal | undefined;
+  /** Gets the results, which are then not printed. */
+  readonly receive?: (graded: Graded) => void;
+}
+
 /** One grade, from the first test to the final table of points. */
-class Grading {
+export class Grading {
   private readonly begun = process.hrtime.bigint();
   private readonly folders: PartFolders;
   /**
@@ -114,6 +129,7 @@ class Grading {
     private readonly solution: Solution,
     private readonly flags: GradeFlags,
     private readonly pool: GradePool,
+    private readonly control: GradingControl = {},
   ) {
     this.folders = foldersFor(solution, selection.parts, selection.assumed);
     if (flags.typeCheck && flags.inProcess !== true) this.slips = new SlipCheck(solution.folder, this.folders);
@@ -130,6 +146,10 @@ class Grading {
     // Use `on`, not `once`: Ctrl-C arrives twice, from the terminal and from npm. The second signal must not kill the
     // process.
     process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
+    this.control.signal?.addEventListener('abort', () => {
+      process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
+      this.abandon();
+    });
     const tests = runTests(this.pool, this.folders, this.known.plans, {
       progressed: (run) => this.progress.update(run),
       finished: (run) => this.testFinished(run),
@@ -214,6 +234,14 @@ class Grading {
     void this.show().then(endCommand);
   }
 
+  private abandon(): void {
+    if (this.state === 'running') this.progress.stop();
+    this.state = 'interrupted';
+    this.interrupt();
+    this.reportsEndAt = 0;
+    this.pool.close();
+  }
+
   private async show(): Promise<ExitCode> {
     this.progress.stop(this.state === 'interrupted');
     this.pool.close();
@@ -221,6 +249,7 @@ class Grading {
     const results = this.results();
     const typeErrors = results.interrupted ? [] : ((await this.types?.errors()) ?? []);
     const slips = results.interrupted ? [] : await this.slips?.slips();
+    if (this.control.signal?.aborted === true) return EXIT.interrupted;
     const omitsReasons = this.isWhole && !results.interrupted && hasOnlyStubFailures(results);
     const options = {
       typeErrors,
@@ -229,13 +258,16 @@ class Grading {
       omitsReasons,
       explanations: this.reports.explanations,
     };
+    if (this.control.receive !== undefined) {
+      this.remember(results);
+      this.control.receive({ ...options, results, problems: this.reports.problems });
+      return exitCode(results);
+    }
     process.stdout.write(printResults(results, { ...options, ...styleFor(process.stdout) }));
     process.stdout.write(printSkippedGates(this.selection, results, styleFor(process.stdout).columns));
     if (this.flags.inProcess === true && this.flags.seed !== undefined && hasFailure(results))
       process.stdout.write(NOT_SHRUNK);
-    this.known.save(results, this.types);
-    if (this.hasDefaultSeeds)
-      new OldReports(this.solution, this.selection.assumed).update(results.parts.flatMap(({ tests }) => tests));
+    this.remember(results);
     process.stdout.write(printDifference(this.difference(results), styleFor(process.stdout).columns));
     const { solution, selection, folders, isWhole } = this;
     const { columns } = styleFor(process.stdout);
@@ -243,6 +275,12 @@ class Grading {
     const problems = [...this.reports.problems, ...writeResults(results, this.flags)];
     for (const problem of problems) printError(problem);
     return problems.length > 0 && !results.interrupted ? EXIT.internalError : exitCode(results);
+  }
+
+  private remember(results: GradeResults): void {
+    this.known.save(results, this.types);
+    if (this.hasDefaultSeeds)
+      new OldReports(this.solution, this.selection.assumed).update(results.parts.flatMap(({ tests }) => tests));
   }
 
   /** Whether all tests of the parts run, with their default seeds. */

@@ -20,6 +20,8 @@ export interface FindNextOptions {
   readonly workers: number | undefined;
   /** Called before a part is graded. */
   readonly grading: (part: Part) => void;
+  /** Abandons the search: the workers end, and `findNext` may never return. */
+  readonly signal?: AbortSignal;
 }
 
 /**
@@ -36,10 +38,19 @@ export async function findNext(
   const remembered = new RememberedResults(solution, foldersFor(solution, parts, options.assumed ?? new Set()));
   for (const part of parts) {
     const grading = new PartGrading(solution, part, remembered, options);
-    const next = await grading.firstFailure().finally(() => grading.close());
+    const close = (): void => grading.close();
+    options.signal?.addEventListener('abort', close);
+    const next = await grading.firstFailure().finally(close);
+    options.signal?.removeEventListener('abort', close);
     if (next !== undefined) return next;
   }
   return undefined;
+}
+
+/** The tests of a part in the groups in which they run: those of each task, and then those on real sockets. */
+export function stepsOf(tests: readonly PlannedTest[]): readonly (readonly PlannedTest[])[] {
+  const real = tests.filter(({ test }) => test.kind === 'real');
+  return [...tasksOf(tests.filter(({ test }) => test.kind === 'simulated')), ...(real.length === 0 ? [] : [real])];
 }
 
 /** Groups the tests of a part by the task of the lab's instructions that they check, in the order of these tasks. */
@@ -64,16 +75,13 @@ class PartGrading {
   async firstFailure(): Promise<TestResult | undefined> {
     const failed: TestResult[] = [];
     const tests = this.options.tests.filter(({ test }) => test.part === this.part.name);
-    for (const task of tasksOf(tests.filter(({ test }) => test.kind === 'simulated'))) {
+    for (const task of stepsOf(tests)) {
+      // Tests on real sockets run only if all others pass, because their results are not cached.
+      if (task[0]!.test.kind === 'real' && failed.length > 0) break;
       failed.push(...(await this.resultsOf(task)).filter(({ failure }) => failure !== undefined));
       // If a test failed because code is still a stub, that failure will be shown first in any case. So skip the tests
       // for the later tasks of the lab's instructions.
       if (failed.map(kindOf).some(isMissing)) break;
-    }
-    // Tests on real sockets run last, because their results are not cached.
-    if (failed.length === 0) {
-      const results = await this.resultsOf(tests.filter(({ test }) => test.kind === 'real'));
-      failed.push(...results.filter(({ failure }) => failure !== undefined));
     }
     return reasonsOf(failed)[0]?.[0];
   }

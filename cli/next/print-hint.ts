@@ -15,7 +15,11 @@ export function printHint({ test, page, docs, section, hints, command, columns }
   if (number === 0) return [...title, '', `The page has no hint about this failure. Read: ${read}`, ''].join('\n');
   const next =
     number < hints.length ? `Next hint: ${hintCommand(test.id, command)}` : `This is the last hint. Read: ${read}`;
+  return [...title, '', ...hintLines(hints, number, columns), '', next, ''].join('\n');
+}
+
+/** @param number the 1-based number of the hint */
+export function hintLines(hints: readonly string[], number: number, columns: number): string[] {
   const lines = pagePaths(hints[number - 1]!).split('\n');
-  const text = lines.flatMap((line) => wrap(`  ${line}`, columns));
-  return [...title, '', `Hint ${number} of ${hints.length}:`, ...text, '', next, ''].join('\n');
+  return [`Hint ${number} of ${hints.length}:`, ...lines.flatMap((line) => wrap(`  ${line}`, columns))];
 }

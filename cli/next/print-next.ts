@@ -1,15 +1,18 @@
 import { quantity } from '#kit/quantity';
 import { relative } from 'node:path';
 
-import type { NextStep } from '#grader/next/next-step';
+import { hintsOfPart } from '#grader/next/hints-of-part';
+import { type NextStep, nextStep } from '#grader/next/next-step';
 import type { PageSection } from '#grader/next/page-section';
 import { pagePaths } from '#grader/output/page-path';
 import { IS_INSTALLED } from '#grader/root';
 import { type GradedCode, commandFor } from '#grader/run/explain/replay-command';
+import type { TestTexts } from '#grader/run/plan/plan';
+import { foldersFor } from '#grader/run/plan/solution';
 import type { TestFailure, TestResult } from '#grader/run/results';
 import { hintCommand } from '#harness/report/hint-command';
 import { wrap } from '#harness/report/text/wrap';
-import type { Part } from '#kit/parts';
+import { PARTS, type Part } from '#kit/parts';
 import { visibleTexts } from '#kit/visible-text';
 import { withSlashes } from '#server/system/paths';
 
@@ -22,10 +25,32 @@ export interface NextTest extends NextStep {
   readonly columns: number;
 }
 
+export function describeTest(test: TestResult, { solution, assumed }: GradedCode, columns: number): NextTest {
+  const part = PARTS.find(({ name }) => test.id.startsWith(`${name}/`))!;
+  return {
+    test,
+    ...nextStep(test, Object.values(foldersFor(solution, [part], assumed)), hintsOfPart(part)),
+    // Remove the seed from the replay command, so that it runs all seeds of this test.
+    command: test.failure!.replay.replace(/ --seed \d+/, ''),
+    columns,
+  };
+}
+
 const MESSAGE_LINES_MAX = 8;
 
 export function printNext(next: NextTest): string {
-  const { test, docs, page, section, stub, command, columns, hints } = visibleTexts(next);
+  const { test, command, hints } = visibleTexts(next);
+  return [
+    ...printAssignment(next),
+    `Run it: ${command}`,
+    ...(hints.length === 0 ? [] : [`Next hint: ${hintCommand(test.id, command)}`]),
+    '',
+  ].join('\n');
+}
+
+/** Says what to write or to correct, and what to read. */
+export function printAssignment(next: NextTest): string[] {
+  const { test, docs, page, section, stub, columns } = visibleTexts(next);
   const { id, name, points, failure } = test;
   const title = [name, `(${id}, ${quantity(points, 'point')})`];
   return [
@@ -36,10 +61,7 @@ export function printNext(next: NextTest): string {
     ...(stub === undefined ? message(failure!.rule, failure!.message, columns) : []),
     ...cause(failure!, columns),
     ...about(page, docs, section, columns),
-    `Run it: ${command}`,
-    ...(hints.length === 0 ? [] : [`Next hint: ${hintCommand(id, command)}`]),
-    '',
-  ].join('\n');
+  ];
 }
 
 function message(rule: string, text: string, columns: number): string[] {
@@ -78,6 +100,10 @@ export interface NextPartOptions {
   readonly course: readonly Part[];
   readonly code: GradedCode;
   readonly columns: number;
+}
+
+export function printMatchingPass(text: TestTexts): string {
+  return `All tests that match '${[text].flat().join("' or '")}' pass.\n`;
 }
 
 export function printAllPass(graded: readonly Part[], options: NextPartOptions): string {

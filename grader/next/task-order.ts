@@ -5,7 +5,16 @@ import { readPage } from './lesson-page';
 
 /** The position of the test's task on the page of its part: see `taskOf`. Without the page, all tests have the same. */
 export function taskOfTest(id: string): number {
-  return taskOf(readPage(pageFile(suiteOfTest(id)!)), id);
+  return taskOf(pageOfTest(id), id);
+}
+
+/** The heading of the test's task: `Task 1: the storage`. `undefined` if no task names the test. */
+export function taskHeading(id: string): string | undefined {
+  return pageOfTest(id).match(/(?<=^### )Task .*/gm)?.[taskOfTest(id)];
+}
+
+function pageOfTest(id: string): string {
+  return readPage(pageFile(suiteOfTest(id)!));
 }
 
 /**

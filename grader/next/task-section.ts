@@ -27,6 +27,6 @@ export function findTask(page: string, name: string): PageSection | undefined {
 }
 
 function textOfTask(lines: readonly string[], at: number): string {
-  const end = lines.findIndex((line, i) => i > at && /^##/.test(line));
+  const end = lines.findIndex((line, i) => i > at && /^###? /.test(line));
   return lines.slice(at + 1, end < 0 ? undefined : end).join('\n');
 }

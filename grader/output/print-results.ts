@@ -10,7 +10,7 @@ import { quantity } from '#kit/quantity';
 import { visibleText, visibleTexts } from '#kit/visible-text';
 
 import { failedTests } from './failure-reasons';
-import type { Explanation } from './print-failure';
+import type { Explanation, FailureStyle } from './print-failure';
 import { printFigures } from './print-figures';
 import { printReasons } from './print-reasons';
 import { printTable } from './print-table';
@@ -62,7 +62,11 @@ export function printResults(graded: GradeResults, options: PrintOptions): strin
 
 const INDENT = '    ';
 
-function printFindings({ typeErrors, slips = [] }: PrintOptions, { colors, columns }: Paint): string[] {
+/** Prints the slips and the type errors. */
+export function printFindings(
+  { typeErrors, slips = [] }: Pick<PrintOptions, 'typeErrors' | 'slips'>,
+  { colors, columns }: FailureStyle,
+): string[] {
   const print = ({ title, lines }: Findings): string[] => [
     ...wrap(title, columns).map((line) => colors.yellow(line)),
     ...lines.flatMap((text) => wrap(visibleText(text), columns - INDENT.length)).map((line) => `${INDENT}${line}`),

@@ -12,12 +12,13 @@ const POLL_MS = 150;
 
 /**
  * Remembers the state of the files below `folder` whose paths match `pattern`.
- * @returns a function that waits until one of them has been changed, added or removed since then
+ * @returns a function that waits until one of them has been changed, added or removed since then. It rejects
+ *   if its signal is aborted
  */
-export function watchFiles(folder: string, pattern: RegExp): () => Promise<void> {
+export function watchFiles(folder: string, pattern: RegExp): (signal?: AbortSignal) => Promise<void> {
   const first = describeFiles(folder, pattern);
-  return async () => {
-    for (let previous = first; ; await sleep(POLL_MS)) {
+  return async (signal) => {
+    for (let previous = first; ; await sleep(POLL_MS, undefined, { signal })) {
       const current = describeFiles(folder, pattern);
       // Editors save in several steps, so wait until two polls agree.
       if (current !== first && current === previous) return;

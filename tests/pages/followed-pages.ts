@@ -89,7 +89,7 @@ export const WALKS: readonly Walk[] = [
   {
     page: 'docs/start.md',
     written: [],
-    skipped: { 'npx ./typekv.tgz': EDITION },
+    skipped: { 'npx ./typekv.tgz': EDITION, 'npx typekv next --watch': 'tests/cli/watch.acceptance.test.ts runs it' },
     before: {
       'cd my-kv': (reader) => reader.type('mkdir my-kv && mv labs my-kv'),
       'npx typekv grade lab1 --test reader': ({ home }) => writeUnsyncedLab1(join(home, 'my-kv')),

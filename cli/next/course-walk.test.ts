@@ -1,0 +1,59 @@
+import { select } from '#grader/run/plan/plan';
+import type { Graded } from '#cli/grade/grading';
+
+import { CourseWalk, type Task, tasksOfCourse } from './course-walk';
+
+const { parts, tests } = select({ parts: ['lab1', 'lab2aa', 'lab2ab'] });
+const tasks = tasksOfCourse(parts, tests);
+const [first, second] = tasks as [Task, Task];
+const [elections, replication] = ['lab2aa', 'lab2ab'].map((name) => tasks.find(({ part }) => part.name === name)!);
+
+/** A student whose tasks in `failing` fail. `save` returns the position, and what was run to find it. */
+function student(...failing: Task[]) {
+  const code = { failing, lab1: 'first version' };
+  let runs: string[] = [];
+  const walk = new CourseWalk(tasks, {
+    async grade(task) {
+      runs.push(task.title);
+      const failed = code.failing.includes(task) ? [{ failure: {} }] : [];
+      return { results: { parts: [{ tests: failed }] } } as unknown as Graded;
+    },
+    async findNext(searched) {
+      runs.push(searched.map(({ name }) => name).join());
+      return code.failing.find(({ part }) => searched.includes(part))?.tests[0]!.test.id;
+    },
+    fingerprints: () => new Map(parts.map((part) => [part, code.lab1])),
+  });
+  return async (changes: Partial<typeof code> = {}) => {
+    Object.assign(code, changes);
+    runs = [];
+    const { failing: now, completed } = await walk.advance(new AbortController().signal);
+    return { task: now?.task, completed, runs };
+  };
+}
+
+test('each test is in one task, which has the heading of the lesson', () => {
+  expect(tasks.flatMap((task) => task.tests)).toHaveLength(tests.length);
+  expect(first.title).toBe('lab1, Task 1: the storage');
+});
+
+test('while a task fails, a save runs only its tests', async () => {
+  const save = student(second, elections!);
+  await save();
+  expect(await save()).toEqual({ task: second, completed: undefined, runs: [second.title] });
+});
+
+test('a task that passes leads to the next task, the next part, and the end', async () => {
+  const save = student(first, second, elections!);
+  expect(await save()).toMatchObject({ task: first, completed: undefined });
+  expect(await save({ failing: [second, elections!] })).toMatchObject({ task: second, completed: first });
+  expect(await save({ failing: [elections!] })).toMatchObject({ task: elections, completed: second });
+  expect(await save({ failing: [] })).toMatchObject({ task: undefined, completed: elections });
+});
+
+test('an earlier part is graded again only if its code has changed', async () => {
+  const save = student(elections!, replication!);
+  await save();
+  expect((await save({ failing: [replication!] })).runs).toContain('lab2aa,lab2ab');
+  expect(await save({ failing: [first], lab1: 'second version' })).toMatchObject({ task: first });
+});
