@@ -14,6 +14,12 @@ Write the constructor and \`start\`.
 
 In \`raw-api.ts\`, write \`rawScan\`.
 
+#### Limits
+
+Also write \`limitOf\`.
+
+| \`inTable\` | is called last |
+
 ## The contract
 
 \`rawGet\` reads.
@@ -22,6 +28,8 @@ In \`raw-api.ts\`, write \`rawScan\`.
 test.each([
   ['Storage.constructor', 'Task 1: the storage', 'The constructor takes an engine.'],
   ['Storage.start', 'Task 1: the storage', 'start must make the engine ready.'],
+  ['limitOf', 'Task 2: scans', 'Also write limitOf.'],
+  ['inTable', 'Task 2: scans', 'In raw-api.ts, write rawScan.'],
   ['rawScan', 'Task 2: scans', 'In raw-api.ts, write rawScan.'],
 ])('the stub of %s is explained by "%s"', (stub, heading, beginning) => {
   expect(findTask(PAGE, stub)).toMatchObject({ heading, beginning, hint: undefined });

@@ -16,7 +16,9 @@ export function findTask(page: string, name: string): PageSection | undefined {
   if (at < 0) return undefined;
   const blocks = textOfTask(lines, at).split(/\n\n|\n(?=- |\d+\. )/);
   const items = blocks.filter((block) => /^(?:-|\d+\.) /.test(block));
-  const about = items.find(names) ?? blocks.find(names)!;
+  // A table or a code block cannot be quoted as a sentence. Instead, quote how the task begins.
+  const prose = blocks.filter((block) => /^\s*(?:\w|`\w)/.test(block));
+  const about = items.find(names) ?? prose.find(names) ?? prose[0] ?? '';
   return {
     heading: lines[at]!.replace('### ', ''),
     line: at + 1,
