@@ -20,6 +20,7 @@ import {
 export function define(command: Command): Action {
   command
     .argument('[parts...]', 'labs or parts, such as lab2 or lab2b, or production (default: all but optional ones)')
+    .option('--part-of <file>', 'grade the part to which this file belongs, instead of named parts')
     .addOption(solutionOption('labs'))
     .addOption(assumeOption())
     .addOption(testOption())
@@ -30,6 +31,7 @@ export function define(command: Command): Action {
       integer,
     )
     .option('--replay <file>', 'the run in this .replay.json file, which is beside a report')
+    .option('--last-failure', 'only the failing run that was last shown for this solution')
     .option('--seeds <n>', 'number of seeds per test (default: from the catalogue)', positiveInteger)
     .option('--seed-base <n>', 'the first seed (default: 1)', integer)
     .option('--json <file>', 'write the results as JSON')
@@ -43,6 +45,7 @@ export function define(command: Command): Action {
       'write the results for Gradescope. After an unknown verdict or an interruption, the file has only the ' +
         'reason, so that Gradescope reports a failure instead of a low score',
     )
+    .option('--problems', 'also print one line for each place that an editor should underline')
     .option('--report <dir>', 'folder for the reports of failures', 'reports')
     .option('--fresh', 'run all tests, even those that passed before with the same code')
     .option('--no-type-check', 'do not look for type errors and slips of JavaScript')
@@ -50,7 +53,7 @@ export function define(command: Command): Action {
     .option(
       '--in-process',
       'run one seed in this process, for a debugger, without watchdog, type check, shrinking and report; ' +
-        'needs --seed or --replay',
+        'needs --seed, --replay or --last-failure',
     )
     .addOption(workersOption());
   return grade;
@@ -58,7 +61,11 @@ export function define(command: Command): Action {
 
 export const optionRules: OptionRules<GradingFile.GradeFlags> = {
   ...always('solution', 'assume', 'test', 'course', 'replay', 'json', 'junit', 'gradescope', 'report'),
-  ...always('fresh', 'typeCheck', 'watch', 'inProcess'),
+  ...always('fresh', 'typeCheck', 'watch', 'inProcess', 'problems'),
+  partOf: (_, parts) => parts.length > 0 && 'with the name of a part',
+  lastFailure: ({ partOf, test, seed, seeds, seedBase, replay, assume, course }, parts) =>
+    [parts[0], partOf, test, seed, seeds, seedBase, replay, assume, course].some((choice) => choice !== undefined) &&
+    'with a part, or with another option that chooses the run',
   seed: (flags) => seedRule(flags.seed, flags),
   seedBase: (flags) => seedRule(flags.seedBase, flags),
   seeds: ({ seeds, seed, replay }) =>
@@ -67,7 +74,7 @@ export const optionRules: OptionRules<GradingFile.GradeFlags> = {
 };
 
 async function grade(parts: readonly string[], flags: GradingFile.GradeFlags): Promise<ExitCode> {
-  if (flags.inProcess === true && flags.seed === undefined && flags.replay === undefined)
+  if (flags.inProcess === true && flags.seed === undefined && flags.replay === undefined && flags.lastFailure !== true)
     throw new UsageError('--in-process runs one seed: add --seed N or --replay FILE, for example --seed 1.');
   const makePoolFor = (): GradePool => (flags.inProcess === true ? loadInProcessPool() : makePool(flags.workers));
   // Start a worker now, so that it boots while this process loads the rest of the program and the tests.

@@ -8,6 +8,7 @@ import { PARTS } from '#kit/parts';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
+import { LastFailure } from '#cli/grade/last-failure';
 import { findNext } from '#cli/next/find-next';
 import { printHint } from '#cli/next/print-hint';
 import { describeTest, printAllPass, printMatchingPass, printNext } from '#cli/next/print-next';
@@ -67,6 +68,7 @@ async function next(
     process.stdout.write(printAllPass(graded, { course: PARTS, code: { solution, assumed }, columns }));
     return EXIT.pass;
   }
+  new LastFailure(solution).save([test], assumed);
   const described = describeTest(test, { solution, assumed }, styleFor(process.stdout).columns);
   const shown = new ShownHints(solution, test.id, described.hints);
   // The first hint of the page counts as shown, because a failure and its report show it too, also on other machines.

@@ -2,7 +2,9 @@ import { fromTeach, requireTeach } from '#cli/checkout';
 import { endCommand } from '#cli/end-command';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { KnownResults, isForPerson } from '#cli/grade/known-results';
+import { LastFailure } from '#cli/grade/last-failure';
 import { hasOnlyStubFailures, printWhatNext } from '#cli/grade/print-what-next';
+import { partsOfFile, printProblems } from '#cli/grade/problems';
 import { printError } from '#cli/print';
 import { watchSolution } from '#cli/watch-solution';
 import { SUITES } from '#grader/catalogue/suite-list';
@@ -22,6 +24,7 @@ import { checkWritable, writeResults } from '#grader/output/write-results';
 import { gradeBudget } from '#grader/run/budgets';
 import { collect, testResult } from '#grader/run/collect';
 import { type GradeDifference, compareGrades } from '#grader/run/compare-grades';
+import { partOf } from '#grader/run/gates';
 import type { GradePool } from '#grader/run/make-pool';
 import { type Selection, type TestTexts, select } from '#grader/run/plan/plan';
 import { type Solution, findSolution, foldersFor } from '#grader/run/plan/solution';
@@ -39,16 +42,19 @@ import { visibleTexts } from '#kit/visible-text';
 
 export interface GradeFlags {
   readonly solution: string;
+  readonly partOf?: string;
   readonly assume?: string;
   readonly test?: TestTexts;
   readonly course?: string;
   readonly seed?: number;
   readonly replay?: string;
+  readonly lastFailure?: boolean;
   readonly seeds?: number;
   readonly seedBase?: number;
   readonly json?: string;
   readonly junit?: string;
   readonly gradescope?: string;
+  readonly problems?: boolean;
   readonly report: string;
   readonly watch?: boolean;
   readonly workers?: number;
@@ -64,10 +70,11 @@ export interface GradeFlags {
  * @throws UsageError for an invalid name or file
  */
 export async function gradeParts(
-  parts: readonly string[],
-  flags: GradeFlags,
+  named: readonly string[],
+  given: GradeFlags,
   takePool: () => GradePool,
 ): Promise<ExitCode> {
+  const { parts, flags } = chooseRun(named, given);
   if (flags.course !== undefined) {
     requireTeach('--course');
     fromTeach('tryOwnTests')(flags.course);
@@ -78,6 +85,14 @@ export async function gradeParts(
   const run = (signal?: AbortSignal): Promise<ExitCode> =>
     new Grading(selection, solution, flags, takePool(), { signal }).run();
   return flags.watch === true ? watchSolution(solution.folder, run) : run();
+}
+
+/** Replaces `--part-of` and `--last-failure` with the parts and options that they stand for. */
+function chooseRun(parts: readonly string[], flags: GradeFlags): { parts: readonly string[]; flags: GradeFlags } {
+  if (flags.partOf !== undefined) return { parts: partsOfFile(flags.partOf, findSolution(flags.solution)), flags };
+  if (flags.lastFailure !== true) return { parts, flags };
+  const run = new LastFailure(findSolution(flags.solution)).read();
+  return { parts: [partOf(run.test)], flags: { ...flags, ...run } };
 }
 
 /** The time budget for writing reports after an interrupt, so that the results appear within about a second. */
@@ -272,6 +287,7 @@ export class Grading {
     const { solution, selection, folders, isWhole } = this;
     const { columns } = styleFor(process.stdout);
     process.stdout.write(printWhatNext(results, { solution, assumed: selection.assumed, folders, isWhole, columns }));
+    if (this.flags.problems === true) process.stdout.write(printProblems(results, folders, options));
     const problems = [...this.reports.problems, ...writeResults(results, this.flags)];
     for (const problem of problems) printError(problem);
     return problems.length > 0 && !results.interrupted ? EXIT.internalError : exitCode(results);
@@ -279,8 +295,15 @@ export class Grading {
 
   private remember(results: GradeResults): void {
     this.known.save(results, this.types);
-    if (this.hasDefaultSeeds)
-      new OldReports(this.solution, this.selection.assumed).update(results.parts.flatMap(({ tests }) => tests));
+    const tests = results.parts.flatMap((part) => part.tests);
+    const last = new LastFailure(this.solution);
+    if (this.hasDefaultSeeds) {
+      new OldReports(this.solution, this.selection.assumed).update(tests);
+      last.forgetIfPassed(tests);
+    }
+    // A run under a debugger has no report, so it must not replace the shrunk run.
+    if (results.interrupted || this.flags.inProcess === true) return;
+    last.save(tests, this.selection.assumed, this.flags.course);
   }
 
   /** Whether all tests of the parts run, with their default seeds. */

@@ -5,6 +5,8 @@ import { guidedStubs, stubTexts } from '#cli/pack/stub-texts';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 
+import { EXTENSIONS, GRADED_TESTS_FILE, editorFiles, gradedTestsFile } from './editor-files';
+
 /**
  * Files that are the same in every project, by their names in `template/`. The names there differ, because npm does not
  * pack dotfiles unchanged.
@@ -12,6 +14,8 @@ import { decodeText } from '#kit/decode-text';
 const COPIED: Readonly<Record<string, string>> = {
   'README.md': 'cli/project/template/README.md',
   '.gitignore': 'cli/project/template/gitignore',
+  // Prettier looks for this name last, so a configuration of the student's own takes precedence.
+  '.prettierrc.toml': 'cli/project/template/prettierrc.toml',
   '.github/workflows/grade.yml': 'cli/project/template/grade.yml',
   'labs/tsconfig.json': 'labs/tsconfig.json',
   'labs/lab1/raw-api.test.ts': 'docs/examples/raw-api.test.ts',
@@ -44,8 +48,8 @@ export async function projectFiles(
     ['package.json', json(packageFile(name, dependency))],
     ['pnpm-workspace.yaml', PNPM_SETTINGS],
     ['tsconfig.json', json(compilerSettings())],
-    ['.vscode/launch.json', json(debuggerSettings())],
-    ['.vscode/settings.json', json(EDITOR_SETTINGS)],
+    ...Object.entries(editorFiles(readProjectFile)).map(([path, value]) => [path, json(value)] as const),
+    [GRADED_TESTS_FILE, gradedTestsFile()],
     [CONTAINER, json(containerSettings())],
   ]);
 }
@@ -100,7 +104,12 @@ function packageFile(name: string, dependency: string): object {
   return {
     name,
     private: true,
-    scripts: { grade: 'typekv grade', test: 'jest', docs: 'typekv docs' },
+    scripts: {
+      grade: 'typekv grade',
+      test: 'jest',
+      'test:graded': `jest --testMatch "**/${GRADED_TESTS_FILE}"`,
+      docs: 'typekv docs',
+    },
     imports: { '#kit/*': 'typekv/kit/*', '#cluster/*': 'typekv/cluster/*', '#labs/*': './labs/*.ts' },
     jest: { preset: 'typekv' },
     dependencies: { typekv: dependency },
@@ -133,31 +142,6 @@ function compilerSettings(): object {
   };
 }
 
-interface LaunchFile {
-  readonly configurations: readonly { readonly args: readonly string[] }[];
-}
-
-/** The project's debugger configuration: that of a checkout, adapted to the programs of the package. */
-function debuggerSettings(): object {
-  const text = readProjectFile('.vscode/launch.json').replaceAll('}/typekv"', '}/node_modules/typekv/typekv"');
-  const launch = JSON.parse(text) as LaunchFile;
-  // Remove jest's `--selectProjects unit` from the arguments, because a student's project has only one kind of tests.
-  const argsOf = (args: readonly string[]): readonly string[] =>
-    args.filter((word) => !['--selectProjects', 'unit'].includes(word));
-  return { ...launch, configurations: launch.configurations.map((each) => ({ ...each, args: argsOf(each.args) })) };
-}
-
-const EDITOR_SETTINGS = {
-  'typescript.tsdk': 'node_modules/typescript/lib',
-  // Never suggest an import that a solution may not have. TypeScript ignores the `null`s of `exports` when it suggests.
-  'typescript.preferences.autoImportSpecifierExcludeRegexes': [
-    '^typekv(?!/kit/)',
-    '^typekv/kit/(engines/(?!engine-backend)|make-folder)',
-  ],
-  'files.exclude': { '.typekv': true },
-  'search.exclude': { reports: true, site: true, 'package-lock.json': true },
-};
-
 /** The extension Live Preview serves the project's files on the first port, and reloads them through the second. */
 const PREVIEW_PORTS = [3000, 3001];
 
@@ -174,6 +158,6 @@ function containerSettings(): object {
     postCreateCommand: 'npm install',
     forwardPorts: PREVIEW_PORTS,
     portsAttributes: { [PREVIEW_PORTS[0]!]: { label: 'Pages, reports and the debugger' } },
-    customizations: { vscode: { extensions: ['ms-vscode.live-server'] } },
+    customizations: { vscode: { extensions: ['ms-vscode.live-server', ...EXTENSIONS] } },
   };
 }

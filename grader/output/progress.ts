@@ -43,20 +43,24 @@ export interface ProgressPlan extends Pick<Selection, 'tests'> {
 }
 
 export function makeProgress(plan: ProgressPlan, out: NodeJS.WriteStream): GradeProgress {
-  return canRedraw(out) ? new TerminalProgress(plan, out) : new PlainProgress(out);
+  return canRedraw(out) ? new TerminalProgress(plan, out) : new PlainProgress(plan, out);
 }
 
 class PlainProgress implements GradeProgress {
   private hasFailed = false;
 
-  constructor(private readonly out: NodeJS.WriteStream) {}
+  constructor(
+    private readonly plan: ProgressPlan,
+    private readonly out: NodeJS.WriteStream,
+  ) {}
 
   update(): void {
     // A log file has no status line to update.
   }
 
   finished(run: TestRun): void {
-    if (run.verdict() === 'pass' || this.hasFailed) return;
+    // The result of a single test follows at once.
+    if (run.verdict() === 'pass' || this.hasFailed || this.plan.tests.length === 1) return;
     this.hasFailed = true;
     this.out.write('A test has failed. The results follow when all tests have run.\n');
   }

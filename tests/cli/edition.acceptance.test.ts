@@ -262,6 +262,16 @@ describe('a project with a complete solution', () => {
     expect(stdout).not.toContain('A guess');
   });
 
+  test('jest runs a graded test, and fails with the explanation of the grader', async () => {
+    const [path, command] = ['labs/lab1/raw-api.ts', 'npm run test:graded -- -t lab1/put-then-get:'];
+    const code = project.read(path);
+    project.write(path, `${code}\nthrow new Error('my mistake');\n`);
+    const failed = await project.run(command);
+    project.write(path, code);
+    expect([failed.status, failed.stderr]).toEqual([1, expect.stringMatching(/FAILED .*my mistake/s)]);
+    expect((await project.run(command)).stderr).toMatch(/^Tests: +\d+ skipped, 1 passed/m);
+  });
+
   test("npm test runs the student's tests, such as the example that docs/debugging.md copies", async () => {
     await project.output('cp node_modules/typekv/docs/examples/election.test.ts labs/lab2a/');
     expect(await project.run('npm test')).toMatchObject({

@@ -23,7 +23,8 @@ export function mergeFile(path: string, { base, own, given }: FileVersions): Mer
   if (own === undefined) return { text: undefined, conflicts: [] };
   const conflict = { name: undefined, before: base ?? '', now: given };
   const kept = { text: own, conflicts: base === given ? [] : [conflict] };
-  if (base === undefined) return kept;
+  // The student may have made a file of settings before TypeKV had one.
+  if (base === undefined) return (path.endsWith('.json') ? mergeJson({ base: '{}', own, given }) : undefined) ?? kept;
   // Code is merged even if TypeKV has not changed the file, because its comments may be older than the base.
   if (path.endsWith('.ts')) return mergeDeclarations({ base, own, given }) ?? kept;
   if (base === given) return kept;

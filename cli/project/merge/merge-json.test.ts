@@ -30,3 +30,27 @@ test('a file with comments keeps them', () => {
   const merged = mergeFile('tsconfig.json', { base, own: `// Mine.\n${base}`, given });
   expect(merged).toEqual({ text: `// Mine.\n${given}`, conflicts: [] });
 });
+
+test("new launch configurations join the student's own, and the student's changes stay", () => {
+  const launch = (...configurations: object[]): string => text({ configurations });
+  const versions = {
+    base: launch({ name: 'seed', args: ['a'] }, { name: 'old' }),
+    own: launch({ name: 'seed', args: ['b'] }, { name: 'old' }, { name: 'mine' }),
+    given: launch({ name: 'new' }, { name: 'seed', args: ['a'], cwd: '.' }),
+  };
+  const merged = launch({ name: 'seed', args: ['b'], cwd: '.' }, { name: 'mine' }, { name: 'new' });
+  expect(mergeFile('.vscode/launch.json', versions)).toEqual({ text: merged, conflicts: [] });
+});
+
+test.each([
+  ['tasks', { label: 'mine' }, { label: 'new' }],
+  ['recommendations', 'my.extension', 'new.extension'],
+])('%s are added to a file that the student made before TypeKV had one', (list, mine, added) => {
+  const versions = { base: undefined, own: text({ [list]: [mine] }), given: text({ [list]: [added] }) };
+  expect(mergeFile('.vscode/file.json', versions)).toEqual({ text: text({ [list]: [mine, added] }), conflicts: [] });
+});
+
+test('two tasks of the student with the same label both stay', () => {
+  const own = text({ tasks: [{ label: 'a' }, { label: 'a', command: 'b' }] });
+  expect(mergeFile('.vscode/tasks.json', { base: undefined, own, given: text({ tasks: [] }) }).text).toBe(own);
+});

@@ -41,8 +41,29 @@ function mergeValue({ base, own, given }: Versions<unknown>, path: readonly stri
   if (isDeepStrictEqual(base, own)) return given;
   if (isObject(own) && isObject(given))
     return mergeFields({ base: isObject(base) ? base : {}, own, given }, path, conflicts);
+  const [baseItems, ownItems, givenItems] = [base ?? [], own, given].map((list) => itemsByName(path.join('.'), list));
+  if (baseItems && ownItems && givenItems)
+    return Object.values(mergeFields({ base: baseItems, own: ownItems, given: givenItems }, path, conflicts));
   if (own !== undefined) conflicts.push({ name: path.join('.'), before: formatJson(base), now: formatJson(given) });
   return own;
+}
+
+/** The lists of VS Code whose items are independent of each other, and the field that names an item. */
+const NAMED_LISTS = new Map([
+  ['configurations', 'name'],
+  ['inputs', 'id'],
+  ['tasks', 'label'],
+  // An item of this list is its own name.
+  ['recommendations', ''],
+]);
+
+/** Returns `undefined` unless the value is one of `NAMED_LISTS`, and each item has a name of its own. */
+function itemsByName(path: string, list: unknown): Fields | undefined {
+  const field = NAMED_LISTS.get(path);
+  if (field === undefined || !Array.isArray(list)) return undefined;
+  const names = list.map((item: unknown) => (isObject(item) ? item[field] : item));
+  if (!names.every((name) => typeof name === 'string') || new Set(names).size < names.length) return undefined;
+  return Object.fromEntries(names.map((name, i): [string, unknown] => [name, list[i]]));
 }
 
 function parse(text: string): unknown {

@@ -1,0 +1,69 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+
+import { reasonsOf } from '#grader/output/failure-reasons';
+import { SolutionCache } from '#grader/remembered/solution-cache';
+import { commandFor } from '#grader/run/explain/replay-command';
+import type { Solution } from '#grader/run/plan/solution';
+import type { TestResult } from '#grader/run/results';
+import { UsageError } from '#grader/usage-error';
+
+/** The options of `grade` that repeat a failing run. */
+export interface FailingRun {
+  /** The test's id. */
+  readonly test: string;
+  readonly seed?: number;
+  /** The replay file of the shrunk run. */
+  readonly replay?: string;
+  readonly assume: string;
+  readonly course?: string;
+}
+
+/** Remembers the failure that was last shown for a solution, so that an editor can debug it without questions. */
+export class LastFailure {
+  private readonly cache: SolutionCache<FailingRun>;
+
+  constructor(private readonly solution: Solution) {
+    this.cache = new SolutionCache('last-failure', solution);
+  }
+
+  /**
+   * Remembers the failure that a grade with these results shows first. Does nothing if there is none.
+   * @param course the value of `--course`
+   */
+  save(results: readonly TestResult[], assumed: ReadonlySet<string>, course?: string): void {
+    const first = reasonsOf(results.filter(({ failure }) => failure !== undefined))[0]?.[0];
+    if (first === undefined) return;
+    const { seed, report } = first.failure!;
+    const run: FailingRun = {
+      test: first.id,
+      seed: seed ?? undefined,
+      replay: report === null ? undefined : resolve(report.replace(/\.html$/, '.replay.json')),
+      assume: [...assumed].join(','),
+      course: course && resolve(course),
+    };
+    this.cache.write({ run });
+  }
+
+  /** Forgets the failure if its test is among these results, and passes. */
+  forgetIfPassed(results: readonly TestResult[]): void {
+    const { run } = this.cache.read();
+    if (results.some(({ id, verdict }) => id === run?.test && verdict === 'pass')) this.cache.write({});
+  }
+
+  /**
+   * Returns the shrunk run, or the whole seed if there is no replay file.
+   * @throws UsageError if no failure is remembered
+   */
+  read(): FailingRun {
+    const { run } = this.cache.read();
+    if (run === undefined)
+      throw new UsageError(
+        'There is no failure to repeat: no test has failed, or the last one passes now.\n' +
+          'Grade your code first, with Run Build Task in VS Code or with ' +
+          commandFor(['next'], { solution: this.solution, assumed: new Set() }),
+      );
+    const hasReplay = run.replay !== undefined && existsSync(run.replay);
+    return hasReplay ? { ...run, seed: undefined } : { ...run, replay: undefined };
+  }
+}

@@ -1,0 +1,76 @@
+/** What an editor needs from a grade: the parts of its open file, and the lines to underline. */
+import { existsSync } from 'node:fs';
+import { basename, relative, resolve, sep } from 'node:path';
+
+import { findStub } from '#grader/next/find-stub';
+import { failedTests, reasonsOf } from '#grader/output/failure-reasons';
+import type { Explanation } from '#grader/output/print-failure';
+import type { Solution } from '#grader/run/plan/solution';
+import type { GradeResults, TestResult } from '#grader/run/results';
+import type { Slip } from '#grader/slips/slip';
+import { UsageError } from '#grader/usage-error';
+import type { PartFolders } from '#grader/worker/task';
+import { showPath } from '#harness/workers/loader/show-path';
+import { PARTS } from '#kit/parts';
+import { visibleText } from '#kit/visible-text';
+import { realPath } from '#server/system/files';
+
+/**
+ * Returns the names of the parts that own a file. A file that the student has added belongs to all parts of its folder.
+ * @throws UsageError if the file is not in the folder of a part
+ */
+export function partsOfFile(file: string, solution: Solution): readonly string[] {
+  if (!existsSync(file)) throw new UsageError(`--part-of ${file}: there is no such file.`);
+  const [folder] = relative(realPath(solution.folder), realPath(file)).split(sep);
+  const inFolder = PARTS.filter((part) => part.folder === folder);
+  if (inFolder.length === 0)
+    throw new UsageError(
+      `--part-of: ${showPath(resolve(file))} is not in the folder of a part.\n` +
+        'Open a file of the part that you want to grade, such as labs/lab1/raw-api.ts.',
+    );
+  const owners = inFolder.filter(({ files }) => files?.includes(basename(file)));
+  return (owners.length > 0 ? owners : inFolder).map(({ name }) => name);
+}
+
+export interface ProblemSources {
+  readonly typeErrors: readonly string[];
+  readonly slips?: readonly Slip[];
+  readonly explanations: ReadonlyMap<string, Explanation>;
+}
+
+interface Problem {
+  readonly file: string;
+  readonly line: number;
+  readonly severity: 'error' | 'warning';
+  readonly message: string;
+}
+
+/**
+ * Prints one line per problem, for the problem matchers of `.vscode/tasks.json`. Type errors keep the compiler's
+ * format. Slips and the first failure have the format `FILE:LINE: error: MESSAGE`.
+ */
+export function printProblems(results: GradeResults, folders: PartFolders, sources: ProblemSources): string {
+  const first = reasonsOf(failedTests(results))[0]?.[0];
+  const problems: readonly Problem[] = [
+    ...(sources.slips ?? []).map((slip) => ({ ...slip, severity: 'warning' as const })),
+    ...(first === undefined ? [] : problemOf(first, sources.explanations.get(first.id), folders)),
+  ];
+  const lines = problems.map(
+    ({ file, line, severity, message }) => `${showPath(resolve(file))}:${line}: ${severity}: ${message}`,
+  );
+  return [...sources.typeErrors, ...lines].map((line) => `${visibleText(line.replace(/\s*\n\s*/g, ' '))}\n`).join('');
+}
+
+/** Returns the first place that a failure marks, or nothing if no place is known. */
+function problemOf({ id, failure }: TestResult, explanation: Explanation | undefined, folders: PartFolders): Problem[] {
+  const stub = findStub(failure!.cause, Object.values(folders));
+  if (stub !== undefined) return [{ ...stub, severity: 'error', message: `Write ${stub.name}: ${id} calls it.` }];
+  const fails = `${id} fails: ${failure!.message.split('\n', 1)[0]!}`;
+  const [clue] = explanation?.clues ?? [];
+  if (clue === undefined)
+    return (failure!.stack ?? []).slice(0, 1).map((frame) => ({ ...frame, severity: 'error', message: fails }));
+  const claim = clue.claim.replaceAll('`', '').replace(/(?<![.?])$/, '.');
+  return clue.kind === 'guess'
+    ? [{ ...clue.place, severity: 'warning', message: `A guess, which can be wrong: ${claim} ${fails}` }]
+    : [{ ...clue.place, severity: 'error', message: `${claim} ${fails}` }];
+}

@@ -1,0 +1,73 @@
+/** The files that connect a student's project to VS Code. */
+import { isInEdition } from '#grader/catalogue/extra-tests';
+import { testsOf } from '#grader/catalogue/suites';
+import { PARTS } from '#kit/parts';
+
+export const EXTENSIONS = ['orta.vscode-jest', 'esbenp.prettier-vscode'];
+
+/**
+ * The content of each file in `.vscode/`, by path.
+ * @param read returns the text of a file of TypeKV itself
+ */
+export function editorFiles(read: (path: string) => string): Readonly<Record<string, object>> {
+  const ofCheckout = (path: string): object =>
+    JSON.parse(read(path).replaceAll('}/typekv"', '}/node_modules/typekv/typekv"')) as object;
+  return {
+    '.vscode/extensions.json': { recommendations: EXTENSIONS },
+    '.vscode/launch.json': debuggerSettings(ofCheckout('.vscode/launch.json') as LaunchFile),
+    '.vscode/settings.json': EDITOR_SETTINGS,
+    '.vscode/tasks.json': ofCheckout('.vscode/tasks.json'),
+  };
+}
+
+interface LaunchFile {
+  readonly configurations: readonly { readonly args: readonly string[] }[];
+}
+
+/** The project's debugger configuration: that of a checkout, adapted to the programs of the package. */
+function debuggerSettings(launch: LaunchFile): object {
+  // Remove jest's `--selectProjects unit` from the arguments, because a student's project has only one kind of tests.
+  const argsOf = (args: readonly string[]): readonly string[] =>
+    args.filter((word) => !['--selectProjects', 'unit'].includes(word));
+  return { ...launch, configurations: launch.configurations.map((each) => ({ ...each, args: argsOf(each.args) })) };
+}
+
+const EDITOR_SETTINGS = {
+  'typescript.tsdk': 'node_modules/typescript/lib',
+  // Never suggest an import that a solution may not have. TypeScript ignores the `null`s of `exports` when it suggests.
+  'typescript.preferences.autoImportSpecifierExcludeRegexes': [
+    '^typekv(?!/kit/)',
+    '^typekv/kit/(engines/(?!engine-backend)|make-folder)',
+  ],
+  // With these settings, the built-in formatter changes no stub. Prettier reads `.prettierrc.toml`.
+  '[typescript]': { 'editor.tabSize': 2, 'editor.insertSpaces': true },
+  'typescript.format.insertSpaceAfterOpeningAndBeforeClosingEmptyBraces': false,
+  // By default, the Jest extension would run tests after each save.
+  'jest.runMode': 'on-demand',
+  'jest.useJest30': true,
+  'jest.virtualFolders': [
+    { name: 'Graded tests', jestCommandLine: 'npm run -s test:graded --' },
+    { name: 'Your own tests', jestCommandLine: 'npm test -s --' },
+  ],
+  'files.exclude': { '.typekv': true },
+  'search.exclude': { reports: true, site: true, 'package-lock.json': true },
+};
+
+/** This file is outside of `labs/`, so `npm test` does not run it. */
+export const GRADED_TESTS_FILE = 'graded.test.js';
+
+/** Writes out one call per graded test, because a test explorer finds tests by parsing a file, without running it. */
+export function gradedTestsFile(): string {
+  const parts = PARTS.map((part) => {
+    const calls = testsOf(part)
+      .filter(({ id }) => isInEdition(id))
+      .map(({ id, title }) => `  test(${JSON.stringify(`${id}: ${title}`)}, () => gradeTest(${JSON.stringify(id)}));`);
+    return `describe(${JSON.stringify(part.name)}, () => {\n${calls.join('\n')}\n});\n`;
+  });
+  return [
+    '// The graded tests, for a test explorer or for `npm run test:graded -- -t lab1/delete`.',
+    '// `npx typekv update` keeps this list current. Changing it does not change your grade.',
+    'const { gradeTest } = require("typekv/grade-test");\n',
+    ...parts,
+  ].join('\n');
+}

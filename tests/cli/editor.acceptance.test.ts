@@ -1,0 +1,125 @@
+/**
+ * Goal: the files in a project's `.vscode/` work with the grader. Method: run their commands as VS Code would, and
+ * apply their patterns and settings to the real output and the real stubs.
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { runInNewContext } from 'node:vm';
+
+import * as ts from 'typescript';
+
+import { EXIT } from '#cli/exit-codes';
+import { partsOfFile } from '#cli/grade/problems';
+import { guidedStubs, stubTexts } from '#cli/pack/stub-texts';
+import { editorFiles } from '#cli/project/editor-files';
+import { readProjectFile } from '#cli/project/project-files';
+import { PROJECT_ROOT } from '#grader/root';
+import { findSolution } from '#grader/run/plan/solution';
+import { type BrokenSolution, inDelete } from '#grader/run/testing/broken-solution';
+import { bytesOf } from '#kit/bytes';
+
+import { type Ended, runTypekv } from './testing/run-typekv';
+
+const files = editorFiles(readProjectFile);
+const [task] = (
+  files['.vscode/tasks.json'] as {
+    tasks: [{ args: string[]; problemMatcher: [string, { pattern: { regexp: string } }] }];
+  }
+).tasks;
+const [launch] = (
+  files['.vscode/launch.json'] as { configurations: [{ args: string[]; customPropertiesGenerator: string }] }
+).configurations;
+
+/** The file, line, severity and message of each line that the task's own problem matcher accepts. */
+function problemsIn({ stdout }: Ended): string[][] {
+  const matches = [...stdout.matchAll(new RegExp(task.problemMatcher[1].pattern.regexp, 'gm'))];
+  return matches.map(([, file, ...rest]) => [resolve(PROJECT_ROOT, file!), ...rest]);
+}
+
+describe('a solution with a mistake', () => {
+  const MISTAKE = "const wrong: number = 'text'; if (wrong) throw new Error('my mistake');";
+  let solution: BrokenSolution;
+  beforeAll(() => (solution = inDelete(MISTAKE)));
+  afterAll(() => solution.discard());
+
+  const run = (...words: string[]): Promise<Ended> =>
+    runTypekv(...words, '--solution', solution.folder, '--workers', '1');
+  const grade = (...words: string[]): Promise<Ended> => {
+    const args = task.args.slice(1).map((word) => word.replace(/^\$\{file\}$/, solution.file('raw-api.ts')));
+    return run(...args, '--test', 'delete', '--report', join(solution.folder, 'reports'), ...words);
+  };
+
+  test('the task marks it, and the debugger repeats it until it is corrected', async () => {
+    const file = solution.file('raw-api.ts');
+    const code = readFileSync(file, 'utf8');
+    const none = { status: EXIT.usage, stderr: expect.stringContaining('There is no failure') as string };
+    expect(await run(...launch.args)).toMatchObject(none);
+
+    const graded = await grade();
+    const line = code.split('\n').indexOf(MISTAKE) + 1;
+    expect(problemsIn(graded)).toEqual([[file, String(line), 'error', expect.stringContaining('my mistake')]]);
+    expect(graded.stdout).toMatch(new RegExp(String.raw`^\S.*raw-api\.ts\(${line},7\): error TS2322: `, 'm'));
+
+    const { status, stdout } = await run(...launch.args);
+    expect([status, stdout]).toEqual([EXIT.pointsLost, expect.stringContaining('my mistake')]);
+    expect(stdout).not.toContain('the run of the seed itself');
+
+    writeFileSync(file, code.replace(MISTAKE, ''));
+    expect(problemsIn(await grade('--no-type-check'))).toEqual([]);
+    expect(await run(...launch.args)).toMatchObject(none);
+  });
+});
+
+test('the task marks the stub that a test calls', async () => {
+  const words = ['grade', 'lab1', '--test', 'put-then-get', '--problems', '--no-type-check', '--workers', '1'];
+  const [[file, line, , message]] = problemsIn(await runTypekv(...words)) as [string[]];
+  expect(readFileSync(file!, 'utf8').split('\n')[Number(line) - 1]).toContain('throw new NotImplemented');
+  expect(message).toMatch(/^Write StandaloneStorage/);
+});
+
+test('a file selects its own part, also in a folder with several parts', () => {
+  const partsOf = (path: string): readonly string[] => partsOfFile(join(PROJECT_ROOT, path), findSolution('labs'));
+  expect(partsOf('labs/lab2a/replication.ts')).toEqual(['lab2ab']);
+  expect(partsOf('labs/lab2b/apply.ts')).toEqual(['lab2b']);
+  expect(() => partsOf('README.md')).toThrow('Open a file of the part');
+  expect(() => partsOf('labs/lab1/missing.ts')).toThrow('no such file');
+});
+
+// VS Code's debugger does not apply `customDescriptionGenerator` to arrays, so their owner's properties are replaced.
+test('the debugger shows bytes as text, and changes no object', () => {
+  const generator = runInNewContext(`(${launch.customPropertiesGenerator})`) as () => { key: unknown; term: unknown };
+  const scope = { key: bytesOf('key\0\\'), term: 3 };
+  const { key, term } = generator.call(scope);
+  expect([String(key), term]).toEqual([String.raw`bytes(5) "key\x00\x5c"`, 3]);
+  expect(scope.key).toBeInstanceOf(Uint8Array);
+  const map = new Map();
+  expect(generator.call(map)).toBe(map);
+});
+
+test("VS Code's formatter changes no stub", async () => {
+  const settings = files['.vscode/settings.json'] as Record<string, boolean> & {
+    '[typescript]': { 'editor.tabSize': number };
+  };
+  const options = {
+    ...ts.getDefaultFormatCodeSettings('\n'),
+    indentSize: settings['[typescript]']['editor.tabSize'],
+    insertSpaceAfterOpeningAndBeforeClosingEmptyBraces:
+      settings['typescript.format.insertSpaceAfterOpeningAndBeforeClosingEmptyBraces'] ?? true,
+  };
+  for (const stubs of [await stubTexts(), await guidedStubs()]) {
+    const service = ts.createLanguageService({
+      ...ts.sys,
+      useCaseSensitiveFileNames: () => true,
+      getCompilationSettings: () => ({}),
+      getDefaultLibFileName: ts.getDefaultLibFilePath,
+      getScriptFileNames: () => [],
+      getScriptVersion: () => '',
+      getScriptSnapshot: (path) => ts.ScriptSnapshot.fromString(stubs.get(path)!),
+    });
+    for (const [path, text] of stubs) {
+      const edits = service.getFormattingEditsForDocument(path, options);
+      const changes = edits.filter(({ span, newText }) => text.slice(span.start, span.start + span.length) !== newText);
+      expect([path, changes]).toEqual([path, []]);
+    }
+  }
+});
