@@ -1,6 +1,7 @@
 import type { Node } from 'acorn';
 
 import { LOOPS, parseCode } from '#grader/run/explain/find-loop';
+import { stackFramesIn, standardStack } from '#harness/trace/stack-frame';
 import { childrenOf } from '#harness/workers/loader/syntax-tree';
 import type { StackFrame } from '#harness/workers/pool/protocol';
 
@@ -81,15 +82,11 @@ export function spinReporter(
   };
 }
 
-const CHROMIUM_FRAME = /^\s*at (?:(?:async )?(?<name>.*) \()?(?<file>.+?):(?<line>\d+):(?<column>\d+)\)?$/;
-/** Matches a stack frame in the format of Firefox and Safari. */
-const OTHER_FRAME = /^(?<name>[^@]*)@(?<file>.+?):(?<line>\d+):(?<column>\d+)$/;
-
 export function readStack(stack: string): readonly StackFrame[] {
-  return stack.split('\n').flatMap((text) => {
-    const { name, file, line, column } = (CHROMIUM_FRAME.exec(text) ?? OTHER_FRAME.exec(text))?.groups ?? {};
-    return file === undefined
-      ? []
-      : [{ name: name || '(anonymous)', file, line: Number(line), column: Number(column) }];
-  });
+  return stackFramesIn(standardStack(stack, '')).map(({ name, file, line, column = 1 }) => ({
+    name: name || '(anonymous)',
+    file,
+    line,
+    column,
+  }));
 }

@@ -1,5 +1,6 @@
 import { runTask } from '#grader/worker/run-task';
 import type { GradeTask, TaskResult } from '#grader/worker/task';
+import { describeThrown } from '#harness/simulation/failure-from';
 
 import { writeFiles } from '#browser/host/file-system';
 import { callInLoops } from '#browser/host/javascript';
@@ -36,7 +37,7 @@ export function startWorker(): void {
       });
       post({ kind: 'done', result });
     } catch (error) {
-      post({ kind: 'broken', message: error instanceof Error ? (error.stack ?? error.message) : String(error) });
+      post({ kind: 'broken', message: describeThrown(error) });
     }
   }
 

@@ -14,6 +14,7 @@ import { loadPrograms } from '#cli/debug/programs';
 import { below, givenSources, sourcesIn } from '#cli/debug/solution-files';
 import { withLicences } from '#grader/output/licence-notices';
 import { PROJECT_ROOT } from '#grader/root';
+import { isForSolutions, standardName } from '#harness/workers/loader/import-rules';
 import { decodeText } from '#kit/decode-text';
 import { PARTS, lessonFiles } from '#kit/parts';
 import { listNames } from '#server/system/list-files';
@@ -75,15 +76,16 @@ const LANGUAGE = /^lib\.(?:es(?:\d+|next)(?:\..+)?|decorators(?:\.legacy)?)\.d\.
 
 /**
  * The files that the compiler needs to type-check a solution: TypeScript's standard library declarations, those of the
- * language of solutions, and the given code in `kit/`.
+ * language of solutions, and the files of `kit/` that a solution may import.
  */
 export function typeFiles(): Readonly<Record<string, string>> {
   const folder = dirname(require.resolve('typescript'));
   const library = listNames(folder).filter((name) => LANGUAGE.test(name));
+  const kit = Object.entries(below('kit', sourcesIn(join(PROJECT_ROOT, 'kit'))));
   return {
     ...Object.fromEntries(library.map((name) => [name, read(join(folder, name))])),
     ...below('language', sourcesIn(join(PROJECT_ROOT, 'harness', 'language'))),
-    ...below('kit', sourcesIn(join(PROJECT_ROOT, 'kit'))),
+    ...Object.fromEntries(kit.filter(([path]) => isForSolutions(standardName(`#${path}`)))),
   };
 }
 

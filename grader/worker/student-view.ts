@@ -199,6 +199,8 @@ function isInternal(line: string, root: string): boolean {
     isGiven ||
     line.includes(`${sep}node_modules${sep}`) ||
     line.includes('node:') ||
+    // In a browser, TypeKV is one script with such an address.
+    /[( ]blob:/.test(line) ||
     line.includes('(<anonymous>)') ||
     /at new Promise|at async Promise/.test(line)
   );

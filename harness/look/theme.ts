@@ -4,8 +4,8 @@ export const THEME_EVENT = 'typekv-theme';
 /**
  * The script of the theme switch. It also gives the root element the class `scripted`.
  *
- * The choice is stored in the browser, and other open pages follow it. If a page has no storage, which can happen to a
- * file on disk, the choice applies to that page only.
+ * The choice is stored in the browser, and other open pages follow it. Firefox gives each file on disk a storage of its
+ * own, so such a page also keeps the choice in a cookie, which these files share.
  */
 export const THEME_SCRIPT = `
 (() => {
@@ -19,13 +19,15 @@ export const THEME_SCRIPT = `
   };
   root.classList.add('scripted');
   try {
-    apply(localStorage.getItem(KEY));
+    apply(document.cookie.match(KEY + '=(light|dark)')?.[1] ?? localStorage.getItem(KEY));
   } catch {}
   addEventListener('click', ({ target }) => {
     if (!target.closest?.('#theme')) return;
     const isDark = root.dataset.theme === undefined ? system.matches : root.dataset.theme === 'dark';
     apply(isDark ? 'light' : 'dark');
     try {
+      if (location.protocol === 'file:')
+        document.cookie = KEY + '=' + root.dataset.theme + '; path=/; max-age=31536000';
       localStorage.setItem(KEY, root.dataset.theme);
     } catch {}
   });

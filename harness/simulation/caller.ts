@@ -1,7 +1,7 @@
 import type { CodeSource, Frame, SourceLine } from '#harness/simulation/code-source';
 import { describeThrown } from '#harness/simulation/failure-from';
 import { milestones } from '#harness/simulation/milestones';
-import { type PrintedFrame, stackFramesIn } from '#harness/trace/stack-frame';
+import { type PrintedFrame, stackFramesIn, standardStack } from '#harness/trace/stack-frame';
 import type { LineFields } from '#harness/trace/vocabulary';
 
 /** The maximum number of stack frames in the description of a caller. */
@@ -81,18 +81,13 @@ function currentFrames(): readonly Frame[] {
   wantsFrames = true;
   try {
     const stack: unknown = new Error().stack;
-    return Array.isArray(stack) ? (stack as Frame[]) : String(stack).split('\n').flatMap(parseFrame);
+    return Array.isArray(stack) ? (stack as Frame[]) : stackFramesIn(standardStack(String(stack), '')).map(asCallSite);
   } finally {
     wantsFrames = false;
     if (!isFrozen) formats.prepareStackTrace = format;
   }
 }
 
-/** Parses a frame of Firefox (`write@/labs/lab1/raw.ts:54:7`) or of V8 (`at write (/labs/lab1/raw.ts:54:7)`). */
-function parseFrame(text: string): Frame[] {
-  const [, file, line, column] = /[@( ](\/.+):(\d+):(\d+)\)?$/.exec(text) ?? [];
-  if (file === undefined) return [];
-  return [
-    { getScriptNameOrSourceURL: () => file, getLineNumber: () => Number(line), getColumnNumber: () => Number(column) },
-  ];
+function asCallSite({ file, line, column = 1 }: PrintedFrame): Frame {
+  return { getScriptNameOrSourceURL: () => file, getLineNumber: () => line, getColumnNumber: () => column };
 }

@@ -29,3 +29,23 @@ test('an error with a code that nothing caught is shown as an error that was thr
     /^The error "UnknownColumnFamily: there is no column family "x"" was thrown, and nothing caught it\.\n +at /,
   );
 });
+
+test("an error of Firefox is reported with its message, and with frames in V8's format", () => {
+  const stack = 'write@/labs/lab1/a.ts:65:6\nrawScan/<@/labs/lab1/b.ts:3:1\nasync*rawPut@/labs/lab1/b.ts:9:2\n';
+  expect(failureFrom(Object.assign(new TypeError('key is undefined'), { stack })).message.split('\n')).toEqual([
+    'TypeError: key is undefined',
+    '    at write (/labs/lab1/a.ts:65:6)',
+    '    at /labs/lab1/b.ts:3:1',
+    '    at rawPut (/labs/lab1/b.ts:9:2)',
+  ]);
+});
+
+test.each([
+  ['"term" is read-only', 'the field `term`'],
+  [`can't define property "term": Object is not extensible`, 'the field `term`'],
+  [`property "term" is non-configurable and can't be deleted`, 'the field `term`'],
+  ['0 is read-only', 'an array'],
+  ["can't define array index property past the end of an array with non-writable length", 'an array'],
+])("Firefox's refusal to change frozen data is explained: %s", (message, what) => {
+  expect(failureFrom(new TypeError(message)).message).toContain(`Your code changed ${what}`);
+});

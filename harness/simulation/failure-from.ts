@@ -1,4 +1,4 @@
-import { type PrintedFrame, stackFramesIn } from '#harness/trace/stack-frame';
+import { type PrintedFrame, stackFramesIn, standardStack } from '#harness/trace/stack-frame';
 import type { Cause, Diagnosis } from '#harness/verdict/cause';
 import { RunFailed, crash, shorten } from '#harness/verdict/verdict';
 import type { NotImplemented, TypeKVError } from '#kit/errors';
@@ -12,6 +12,12 @@ const KNOWN: Readonly<Record<string, string>> = {
 
 /** How V8 refuses to change a frozen object or array. The group is the name of the field, unless it is an index. */
 const FROZEN = /^Cannot (?:(?:assign to read only|add|define|delete) property '?([a-z]\w*)?|\S+ \w+ array elements)/;
+
+/** How Firefox refuses the same. */
+const FROZEN_IN_FIREFOX = [
+  /^(?:property )?(?:"([a-z]\w*)"|\S+) is (?:read-only|non-configurable)/,
+  /^can't define (?:array index property|property (?:"([a-z]\w*)"|\S+): \w+ is not extensible)/,
+];
 
 /** How V8 refuses to call an import that does not exist. Compiled code calls it as `(0, _rawapi.rawScan)`. */
 const NOT_EXPORTED = /\(0 , (?:_\w+|\w+_\d+)\.(\w+)\) is not a function/g;
@@ -35,8 +41,8 @@ export function failureFrom(error: unknown): RunFailed {
     const uncaught = `The error "${cause.error}" was thrown, and nothing caught it.`;
     return crashWith('exception', [uncaught, ...framesOf(stack)].join('\n'));
   }
-  const refused = name === 'TypeError' ? FROZEN.exec(message) : null;
-  if (refused !== null) {
+  const refused = [FROZEN, ...FROZEN_IN_FIREFOX].map((words) => words.exec(message)).find((found) => found !== null);
+  if (name === 'TypeError' && refused !== undefined) {
     const what = refused[1] === undefined ? 'an array' : `the field \`${refused[1]}\` of an object`;
     return changedInPlace(`Your code changed ${what}`, framesOf(stack));
   }
@@ -107,13 +113,18 @@ function isError(value: unknown): value is Error {
 
 function fieldsOf(error: Error): { name: string; message: string; stack: string } {
   const [name, message] = [fieldOf(error, 'name') ?? 'Error', fieldOf(error, 'message') ?? ''];
-  return { name, message, stack: fieldOf(error, 'stack') ?? `${name}: ${message}` };
+  const heading = `${name}: ${message}`;
+  return { name, message, stack: fieldOf(error, 'stack', (stack) => standardStack(stack, heading)) ?? heading };
 }
 
 /** Reads a field of an error defensively: a solution may have replaced the field, even with a getter that throws. */
-function fieldOf(error: Error, name: 'name' | 'message' | 'stack'): string | undefined {
+function fieldOf(
+  error: Error,
+  name: 'name' | 'message' | 'stack',
+  convert = (text: string): string => text,
+): string | undefined {
   const value = attempt(() => error[name]);
-  return typeof value === 'string' ? shorten(withoutCompiledNames(value)) : undefined;
+  return typeof value === 'string' ? shorten(withoutCompiledNames(convert(value))) : undefined;
 }
 
 /** Removes compiler artifacts from a message. */

@@ -25,7 +25,7 @@ function printDenials(answer: unknown): string {
 
 function print(value: unknown, printKnown?: PrintKnown): string {
   if (value instanceof Uint8Array) return printBytes(value);
-  if (Array.isArray(value)) return `[${value.map((item) => print(item, printKnown)).join(', ')}]`;
+  if (Array.isArray(value)) return `[${value.map((item) => print(item ?? 'nothing', printKnown)).join(', ')}]`;
   if (typeof value === 'object' && value !== null) return printKnown?.(value) ?? printFields(value, printKnown);
   return value === undefined || value === null ? '' : String(value);
 }

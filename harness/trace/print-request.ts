@@ -8,12 +8,13 @@ import type { Call } from './printers';
 
 /** Prints a request as one line. Transactional requests are described by their content. */
 export function printRequest({ name, method, request }: Call): string {
+  if (method === 'readPlaces' && Array.isArray(request)) return `read ${request.length} keys at once`;
   return isDescribed(method) ? (tryTo(() => describeRequest(method, request as never)) ?? name) : name;
 }
 
 /** A short name for a request, to print beside its response: `prewrite of transaction 1267.0`, `get "a" at 1267.0`. */
 export function nameRequest(call: Call): string {
-  return isDescribed(call.method) ? /^(?:[^",:]|"[^"]*")*/.exec(printRequest(call))![0] : call.name;
+  return isDescribed(call.method) ? /^(?:[^",:]|"[^"]*")*/.exec(printRequest(call))![0] : printRequest(call);
 }
 
 /** Describes the response to a request in one short line. */

@@ -31,6 +31,27 @@ export function stackFramesIn(text: string): PrintedFrame[] {
   return text.split('\n').flatMap((line) => parseStackFrame(line) ?? []);
 }
 
+/** A frame of Firefox or Safari: `write@/labs/lab1/raw.ts:54:7`. A prefix such as `async*` says how it was called. */
+const GECKO_FRAME = /^(?:[^@*]*\*)?(?<name>[^@]*)@(?<place>.+:\d+:\d+)$/;
+
+/**
+ * Converts the `stack` of an error to V8's format, which all our code reads and prints. Firefox and Safari write their
+ * frames differently, and leave out the error's name and message.
+ *
+ * @param heading the first line, if the stack has none: `TypeError: key is undefined`
+ */
+export function standardStack(stack: string, heading: string): string {
+  if (stack.includes('\n    at ')) return stack;
+  const frames = stack.split('\n').flatMap((line) => {
+    const { name = '', place } = GECKO_FRAME.exec(line)?.groups ?? {};
+    if (place === undefined) return [];
+    // Firefox names a function after those around it: `rawScan/visit`, or `rawScan/<` if it has no name of its own.
+    const own = name.split('/').at(-1)!;
+    return own === '' || own.endsWith('<') ? `    at ${place}` : `    at ${own} (${place})`;
+  });
+  return frames.length === 0 && stack !== '' ? stack : [heading, ...frames].join('\n');
+}
+
 /** Prints a frame as a stack does: `rawPut (labs/lab1/raw-api.ts:61:13)`. */
 export function printFrame({ name, file, line, column }: PrintedFrame): string {
   const place = `${file}:${line}${column === undefined ? '' : `:${column}`}`;

@@ -1,4 +1,5 @@
 /** The entry point of the debugger's worker, which runs the simulation and the student's code. */
+import { describeThrown } from '#harness/simulation/failure-from';
 import type { Answer, DebuggedRun, FromDebugger, Question, ToDebugger } from '#cli/debug/messages';
 import { writeFiles } from '#browser/host/file-system';
 import { prepareWorker } from '#browser/worker/prepare-worker';
@@ -30,7 +31,7 @@ async function answerOne(question: number, asked: Question): Promise<void> {
   try {
     post({ question, ...(await answer(question, asked)) });
   } catch (error) {
-    const message = error instanceof Error ? (error.stack ?? error.message) : String(error);
+    const message = describeThrown(error);
     post({ question, kind: 'refused', message: `The debugger itself failed: ${message}` });
   }
 }

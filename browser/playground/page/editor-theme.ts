@@ -16,6 +16,13 @@ const LOOK = EditorView.theme({
   '.cm-cursor': { borderLeftColor: 'var(--ink)' },
   '.cm-gutters': { color: 'var(--soft)', backgroundColor: 'var(--card)', border: 'none' },
   '.cm-activeLine': { backgroundColor: ACTIVE_LINE },
+  '.cm-line.marked-line': {
+    '--mark': 'var(--red)',
+    backgroundColor: 'color-mix(in srgb, var(--mark) 12%, transparent)',
+    boxShadow: 'inset 3px 0 var(--mark)',
+  },
+  '.cm-line.guess': { '--mark': 'var(--yellow)' },
+  '.cm-line.guess::after': { content: '"  ← a guess"', color: 'var(--soft)' },
   '.cm-activeLineGutter': { color: 'var(--ink)', backgroundColor: ACTIVE_LINE },
   '&.cm-focused > .cm-scroller > .cm-selectionLayer .cm-selectionBackground, .cm-selectionBackground': {
     background: 'color-mix(in srgb, var(--blue) 18%, transparent)',

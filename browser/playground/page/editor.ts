@@ -1,10 +1,12 @@
-import { indentWithTab } from '@codemirror/commands';
+import { indentWithTab, isolateHistory } from '@codemirror/commands';
 import { javascript } from '@codemirror/lang-javascript';
 import { Annotation, EditorState, type Extension, type StateEffect, Transaction } from '@codemirror/state';
 import { EditorView, keymap } from '@codemirror/view';
 import { basicSetup } from 'codemirror';
 
 import { EDITOR_THEME } from './editor-theme';
+import type { MarkedLine, Place } from './linked-text';
+import { MARKED_LINE, MARK_LINE } from './panes/marked-line';
 import { textDifference } from './text-difference';
 import type { TypeChecker } from './type-checker';
 import { CHECK_AGAIN, typeSupport } from './type-support';
@@ -37,6 +39,8 @@ export interface EditorOptions {
   /** Called after each edit of the user. */
   readonly edited: (path: string, text: string) => void;
   readonly run: () => void;
+  /** Called when the cursor has moved, or another file is shown. */
+  readonly moved: () => void;
 }
 
 interface OutsideChange {
@@ -54,14 +58,17 @@ export class Editor {
   private readonly states = new Map<string, EditorState>();
   private readonly scrolled = new Map<string, StateEffect<unknown>>();
   private readonly extensions: Extension;
+  private readonly moved: () => void;
 
   /** The editor lives in a shadow root, where it can add styles despite the page's content security policy. */
-  constructor(host: HTMLElement, { edited, run }: EditorOptions) {
+  constructor(host: HTMLElement, { edited, run, moved }: EditorOptions) {
+    this.moved = moved;
     const root = host.attachShadow({ mode: 'open' });
     this.extensions = [
       keymap.of([{ key: 'Mod-Enter', run: () => (run(), true) }, indentWithTab]),
       basicSetup,
       TYPE_OVER_LINES,
+      MARKED_LINE,
       EditorView.lineWrapping,
       javascript({ typescript: true }),
       typeSupport({ checker: () => this.types, path: () => this.path }),
@@ -71,13 +78,20 @@ export class Editor {
         tabindex: '0',
         'aria-description': 'To leave the editor, press Escape, then Tab.',
       }),
-      EditorView.updateListener.of(({ transactions, state }) => {
+      EditorView.updateListener.of(({ transactions, state, selectionSet }) => {
         const isEdit = transactions.some((each) => each.docChanged && each.annotation(FROM_OUTSIDE) === undefined);
         if (isEdit) edited(this.path, state.doc.toString());
+        if (selectionSet) moved();
       }),
       EDITOR_THEME,
     ];
     this.view = new EditorView({ parent: root, root });
+  }
+
+  get cursor(): Place {
+    const { doc, selection } = this.view.state;
+    const { number, from } = doc.lineAt(selection.main.head);
+    return { path: this.path, line: number, column: selection.main.head - from + 1 };
   }
 
   /**
@@ -95,6 +109,7 @@ export class Editor {
     const scrolled = this.scrolled.get(path);
     if (scrolled === undefined) this.view.scrollDOM.scrollTop = 0;
     else this.view.dispatch({ effects: scrolled });
+    this.moved();
   }
 
   /**
@@ -121,7 +136,8 @@ export class Editor {
     const changes = textDifference(state.doc.toString(), after);
     const transaction = state.update({
       changes,
-      annotations: [FROM_OUTSIDE.of(true), Transaction.addToHistory.of(canUndo)],
+      // Undo must not join this change with an edit that the user made just before.
+      annotations: [FROM_OUTSIDE.of(true), Transaction.addToHistory.of(canUndo), isolateHistory.of('full')],
     });
     if (path === this.path) this.view.dispatch(transaction);
     else this.states.set(path, transaction.state);
@@ -148,6 +164,20 @@ export class Editor {
     const { from, to } = doc.line(Math.min(Math.max(line, 1), doc.lines));
     const anchor = Math.min(from + column - 1, to);
     this.view.dispatch({ selection: { anchor }, effects: EditorView.scrollIntoView(anchor, { y: 'center' }) });
+  }
+
+  /** Marks a line of the open file, and scrolls to it. The cursor stays where it is. */
+  mark({ line, isGuess }: MarkedLine): void {
+    const { doc } = this.view.state;
+    const { from } = doc.line(Math.min(line, doc.lines));
+    const scroll = EditorView.scrollIntoView(from, { y: 'center' });
+    this.view.dispatch({ effects: [MARK_LINE.of({ from, isGuess }), scroll] });
+  }
+
+  unmark(): void {
+    const effects = MARK_LINE.of(undefined);
+    this.view.dispatch({ effects });
+    for (const [path, state] of this.states) this.states.set(path, state.update({ effects }).state);
   }
 
   /** Like `reveal`, and gives the editor the focus. */

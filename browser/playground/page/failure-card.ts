@@ -8,7 +8,7 @@ import { quantity } from '#kit/quantity';
 import { visibleText } from '#kit/visible-text';
 
 import type { FailedRun, FailureDetails, FailureHelp, PassedRun } from '../program/interface';
-import { type Place, linkedText } from './linked-text';
+import { type MarkedLine, type Place, linkedText } from './linked-text';
 
 export interface FailureActions {
   /** Shows a source location of the solution in the editor. */
@@ -25,6 +25,8 @@ export interface FailureActions {
    * @param id the test's id: `lab1/scan-bounds`
    */
   run(id: string): void;
+  /** Called when the user has selected a test. */
+  selected(): void;
 }
 
 /**
@@ -54,6 +56,14 @@ export function failureCard(
       ),
     button('Run only this test', { title: id }, () => actions.run(id)),
   );
+}
+
+/** The line of the first clue, or else the line that threw. A function that is not written yet is no mistake. */
+export function markedLine({ failure }: TestResult, details: FailureDetails | undefined): MarkedLine | undefined {
+  if (details === undefined || details.help.stub !== undefined) return undefined;
+  const [clue] = details.report?.clues ?? [];
+  const place = clue?.place ?? failure?.stack?.[0];
+  return place && { path: place.file.replace(/^labs\//, ''), line: place.line, isGuess: clue?.kind === 'guess' };
 }
 
 /** The card that shows what correct code did in one run. */
@@ -104,7 +114,7 @@ function message(text: string, { show }: FailureActions): HTMLElement {
 
 /** Renders the help for a failure: a link to the relevant section of the lab's instructions, and a collapsed hint. */
 function help({ docs, heading, beginning, hint, stub }: FailureHelp, { show }: FailureActions): HTMLElement {
-  const link = element('a', { href: docs.replace(/^docs\//, '').replace('.md', '.html'), target: '_blank' }, heading);
+  const link = element('a', { href: docs.replace(/^docs\//, '').replace('.md', '.html') }, heading);
   return element(
     'div',
     { class: 'help' },

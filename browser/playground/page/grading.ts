@@ -1,3 +1,4 @@
+import { loadScript } from '#browser/host/load-script';
 import { byId } from '#browser/report/element';
 import type { TestResult } from '#grader/run/results';
 import type { Part } from '#kit/parts';
@@ -6,7 +7,7 @@ import type { FailedRun, Files, GradeEvents, PlaygroundGrader, RunningGrade } fr
 import type { TypeError } from '../types/messages';
 import type { AssumedParts } from './assumed-parts';
 import { ClickGuard } from './click-guard';
-import type { Place } from './linked-text';
+import type { MarkedLine, Place } from './linked-text';
 import { openDebugger } from './open-debugger';
 import { precompileSolution } from './precompile-solution';
 import { ReportPane } from './report-pane';
@@ -22,6 +23,9 @@ export interface GradingOptions {
   readonly typeErrors: (part: Part) => Promise<readonly TypeError[]>;
   /** Shows a source location of the solution in the editor. */
   readonly show: (place: Place) => void;
+  /** Marks the line of a failure in the editor. `undefined` removes the mark. */
+  readonly mark: (line: MarkedLine | undefined) => void;
+  readonly started: () => void;
   /** Called at the end of a grade that was not stopped, with its tests, and whether the code was edited since. */
   readonly graded: (tests: readonly TestResult[], isOutdated: boolean) => void;
 }
@@ -45,6 +49,7 @@ export class PlaygroundGrading {
     run: (test) => this.start([test]),
     showTrace: (report, event) => this.report.open(report, event),
     debug: (run) => this.debug(run),
+    selected: () => this.markLine(),
   });
 
   constructor(private readonly options: GradingOptions) {
@@ -72,6 +77,7 @@ export class PlaygroundGrading {
     const attempt: Attempt = { files: this.options.files(), assumes: this.options.assumed.isChosen };
     const isSameCode = this.attempt !== undefined && !this.isOutdated();
     this.replaceAttempt(attempt);
+    this.options.started();
     this.results.begin(tests, { isSameCode });
     this.run(attempt, this.part!, tests).catch((error: Error) => {
       if (this.attempt !== attempt) return;
@@ -86,7 +92,13 @@ export class PlaygroundGrading {
     this.attempt = attempt;
     byId('stop').hidden = true;
     this.report.close();
+    this.options.mark(undefined);
     this.markOutdated();
+  }
+
+  /** Marks the line of the failure that is shown, unless the code has changed since. */
+  private markLine(): void {
+    if (!this.isOutdated()) this.options.mark(this.results.markedLine());
   }
 
   private isOutdated(): boolean {
@@ -119,6 +131,7 @@ export class PlaygroundGrading {
       byId('stop').hidden = true;
       this.results.end(outcome);
       if (outcome !== undefined) this.options.graded(outcome.result.tests, this.isOutdated());
+      this.markLine();
     });
   }
 
@@ -152,4 +165,20 @@ export class PlaygroundGrading {
       this.results.say(error.message),
     );
   }
+}
+
+declare global {
+  /**
+   * Set by `grader.js`. A page that was opened from disk may run scripts but not read them, so the program is a
+   * function whose source text the page can get.
+   */
+  var TYPEKV_GRADER: { readonly program: () => void; readonly given: Files; readonly pages: Files };
+}
+
+/** Loads the grader, which is larger than the page. */
+export async function loadGrader(): Promise<PlaygroundGrader> {
+  await loadScript('assets/playground/grader.js');
+  const { program, given, pages } = TYPEKV_GRADER;
+  program();
+  return makePlaygroundGrader(`(${String(program)})()`, given, pages);
 }

@@ -13,6 +13,11 @@ export interface Place {
   readonly column: number;
 }
 
+/** The line that a failure points to. */
+export interface MarkedLine extends Pick<Place, 'path' | 'line'> {
+  readonly isGuess: boolean;
+}
+
 /** Renders a message as text, with a button for each source location in the solution. */
 export function linkedText(message: string, show: (place: Place) => void): readonly (string | HTMLElement)[] {
   const pieces: (string | HTMLElement)[] = [];

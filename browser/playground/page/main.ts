@@ -12,14 +12,6 @@ parts.append(
 );
 
 const playground = new Playground();
-
-function showPart(): void {
-  const named = PARTS.find(({ name, folder }) => [name, folder].includes(location.hash.slice(1)));
-  const part = named ?? PARTS[0]!;
-  parts.value = part.name;
-  playground.showPart(part);
-}
-
 parts.addEventListener('change', () => (location.hash = parts.value));
-addEventListener('hashchange', showPart);
-showPart();
+addEventListener('hashchange', () => playground.showAddress(location.hash));
+playground.resume();

@@ -1,18 +1,20 @@
-import { loadScript } from '#browser/host/load-script';
 import { button, byId } from '#browser/report/element';
 import type { TestResult } from '#grader/run/results';
 import { PARTS, type Part } from '#kit/parts';
-import type { Files, PlaygroundGrader } from '../program/interface';
+import type { Files } from '../program/interface';
 import type { TypeError } from '../types/messages';
 import { AssumedParts } from './assumed-parts';
 import { Editor } from './editor';
 import { filesMenu } from './files/files-menu';
 import { OwnFiles } from './files/own-files';
 import { SavedFiles } from './files/saved-files';
+import { isTestFile, ownPaths, tabPaths } from './files/solution-paths';
 import { StorageWarnings } from './files/storage-warnings';
 import { VersionStorage, openStorage, pathOf } from './files/version-storage';
-import { PlaygroundGrading } from './grading';
-import type { Place } from './linked-text';
+import { PlaygroundGrading, loadGrader } from './grading';
+import type { MarkedLine, Place } from './linked-text';
+import { Divider } from './panes/divider';
+import { parseHash, readBookmark, saveBookmark } from './tasks/bookmark';
 import { PassedTests } from './tasks/passed-tests';
 import { type Task, type Tasks, type Work, lineOfStub } from './tasks/task';
 import { TaskPane } from './tasks/task-pane';
@@ -42,7 +44,10 @@ export class Playground {
     work: () => this.work(),
     open: (task) => this.openTask(task),
     run: (tests) => this.grading.start(tests),
+    moved: () => this.saveBookmark(),
   });
+  private readonly taskPane = new Divider({ name: 'task', side: 'left', percent: 32, storage: openStorage() });
+  private readonly resultPane = new Divider({ name: 'grade', side: 'bottom', percent: 32, storage: openStorage() });
   private readonly editor: Editor;
   private readonly grading: PlaygroundGrading;
   private readonly types: Promise<TypeChecker>;
@@ -59,25 +64,69 @@ export class Playground {
       files: () => this.files.all(),
       typeErrors: (part) => this.typeErrors(part),
       show: (place) => this.showPlace(place),
+      mark: (line) => this.mark(line),
+      started: () => this.resultPane.setOpen(true),
       graded: (tests, isOutdated) => this.graded(tests, isOutdated),
     });
     const run = (): void => this.grading.start(undefined);
-    this.editor = new Editor(byId('editor'), { run, edited: (path, text) => this.edited(path, text) });
+    this.editor = new Editor(byId('editor'), {
+      run,
+      edited: (path, text) => this.edited(path, text),
+      moved: () => this.saveBookmark(),
+    });
     byId('run').addEventListener('click', run);
     this.assumed.choice.addEventListener('change', () => this.grading.markOutdated());
     byId('saved').before(this.assumed.choice, this.makeFilesMenu());
+    byId('panes').addEventListener('click', (event) => this.followLink(event));
     this.watchStorage();
   }
 
-  showPart(part: Part): void {
+  /** Opens the page's address. Without one, and after a reload, it returns to where the student was. */
+  resume(): void {
+    const bookmark = readBookmark(openStorage());
+    this.showAddress(location.hash || (bookmark?.hash ?? ''));
+    if (bookmark?.hash !== location.hash || !this.files.has(bookmark.cursor.path)) return;
+    const { path, line, column } = bookmark.cursor;
+    this.tasks.scrollTop = bookmark.scrollTop;
+    this.openFile(path);
+    this.editor.reveal(line, column);
+  }
+
+  /** Shows the task of an address. If the address names none, it shows the current task of the part. */
+  showAddress(hash: string): void {
+    const { part, task } = parseHash(hash) ?? { part: this.part };
     this.part = part;
+    byId<HTMLSelectElement>('part').value = part.name;
     this.assumed.showPart(part);
     this.grading.showPart(part);
-    this.tasks.showPart(part);
+    this.tasks.showPart(part, task);
+  }
+
+  private saveBookmark(): void {
+    saveBookmark(openStorage(), { hash: location.hash, scrollTop: this.tasks.scrollTop, cursor: this.editor.cursor });
+  }
+
+  /** Opens a link to a file of the solution in the editor, and a link to another page of the site beside it. */
+  private followLink(event: MouseEvent): void {
+    const link = (event.target as Element).closest('a');
+    if (link === null || link.target !== '' || event.ctrlKey || event.metaKey || event.shiftKey) return;
+    if (link.pathname === location.pathname) return;
+    event.preventDefault();
+    const [, path = ''] = /\/source\/labs\/(.+)\.html$/.exec(link.pathname) ?? [];
+    if (this.files.has(path)) return this.openFile(path);
+    this.taskPane.setOpen(true);
+    this.tasks.reader.open(link);
+  }
+
+  private mark(marked: MarkedLine | undefined): void {
+    this.editor.unmark();
+    if (marked === undefined || !this.files.has(marked.path)) return;
+    this.openFile(marked.path);
+    this.editor.mark(marked);
   }
 
   private work(): Work {
-    const [files, paths] = [this.files.all(), this.pathsOf(this.part)];
+    const [files, paths] = [this.files.all(), ownPaths(this.part, this.files.all(), TYPEKV_STUBS)];
     return { passed: this.passed.ids, files, hasBegun: paths.some((path) => files[path] !== TYPEKV_STUBS[path]) };
   }
 
@@ -101,6 +150,7 @@ export class Playground {
       edited: () => this.files.edited(),
       replace: (path, text) => this.replace(path, text),
       own: new OwnFiles({
+        replace: (path, text) => this.replace(path, text),
         stubs: TYPEKV_STUBS,
         all: () => this.files.all(),
         openPath: () => this.editor.path,
@@ -140,15 +190,12 @@ export class Playground {
 
   private async typeErrors(part: Part): Promise<readonly TypeError[]> {
     const types = await this.types.catch(() => undefined);
-    return types === undefined
-      ? []
-      : (await Promise.all(this.pathsOf(part).map((path) => types.ask('errors', path)))).flat();
+    const paths = this.pathsOf(part).filter((path) => !isTestFile(path));
+    return types === undefined ? [] : (await Promise.all(paths.map((path) => types.ask('errors', path)))).flat();
   }
 
-  private pathsOf({ folder, files }: Part): readonly string[] {
-    const inFolder = Object.keys(this.files.all()).filter((path) => path.startsWith(`${folder}/`));
-    const given = files?.map((file) => `${folder}/${file}`) ?? inFolder.filter((path) => path in TYPEKV_STUBS);
-    return [...given, ...inFolder.filter((path) => !(path in TYPEKV_STUBS))];
+  private pathsOf(part: Part): readonly string[] {
+    return tabPaths(part, this.files.all(), TYPEKV_STUBS);
   }
 
   private openFile(path: string): void {
@@ -236,20 +283,4 @@ export class Playground {
     const { complete, conflicts } = this.files;
     this.warnings.show({ isAvailable: this.storage.isAvailable, complete, conflicts });
   }
-}
-
-declare global {
-  /**
-   * Set by `grader.js`. A page that was opened from disk may run scripts but not read them, so the program is a
-   * function whose source text the page can get.
-   */
-  var TYPEKV_GRADER: { readonly program: () => void; readonly given: Files; readonly pages: Files };
-}
-
-/** Loads the grader, which is larger than the page. */
-async function loadGrader(): Promise<PlaygroundGrader> {
-  await loadScript('assets/playground/grader.js');
-  const { program, given, pages } = TYPEKV_GRADER;
-  program();
-  return makePlaygroundGrader(`(${String(program)})()`, given, pages);
 }

@@ -6,7 +6,8 @@ import { PARTS, type Part } from '#kit/parts';
 import { quantity } from '#kit/quantity';
 import type { ElsewhereTest, GradeOutcome } from '../program/interface';
 import type { TypeError } from '../types/messages';
-import { type FailureActions, failureCard, loopCard, passedCard } from './failure-card';
+import { type FailureActions, failureCard, loopCard, markedLine, passedCard } from './failure-card';
+import type { MarkedLine } from './linked-text';
 import { nextTest, withNewResults } from './shown-results';
 import { typeErrorList } from './type-error-list';
 
@@ -24,12 +25,14 @@ export class ResultView {
   /** The outcome of the last full grade, updated with single tests that ran later on the same code. */
   private outcome: GradeOutcome | undefined;
   private failures: GradeOutcome['failures'] = {};
-  /** Whether the last grade ran only some tests. */
-  private isPartial = false;
+  /** The ids of the tests of the last grade; `undefined` if it ran all tests. */
+  private chosen: readonly string[] | undefined;
   /** The failure that is shown while the grade runs, until the user selects a test. */
   private firstFailure: TestResult | undefined;
   /** The id of the test that the user has selected. */
   private selected: string | undefined;
+  /** The id of the test whose card is shown. */
+  private shown: string | undefined;
   private readonly tests = element('ul', { class: 'tests', 'aria-label': 'Tests' });
 
   constructor(
@@ -51,6 +54,12 @@ export class ResultView {
 
   say(text: string): void {
     this.status.textContent = text;
+  }
+
+  /** The line that the shown failure points to. */
+  markedLine(): MarkedLine | undefined {
+    const test = this.results.get(this.shown ?? '');
+    return test && markedLine(test, this.failures[test.id]);
   }
 
   /** Replaces the results with the introduction to this part. */
@@ -85,8 +94,9 @@ export class ResultView {
     this.progress.value = 0;
     this.progress.hidden = false;
     this.selected = tests?.length === 1 ? tests[0] : undefined;
-    this.isPartial = tests !== undefined;
+    this.chosen = tests;
     this.firstFailure = undefined;
+    this.shown = undefined;
     if (tests === undefined || this.outcome === undefined || !isSameCode) this.clear();
     for (const shown of [this.loop, this.typeErrors, this.details]) shown.replaceChildren();
   }
@@ -103,12 +113,15 @@ export class ResultView {
 
   /**
    * Handles a finished test. The first failure is shown immediately, because grading can take long if the code has an
-   * endless loop. If a later test fails with an endless loop, that failure replaces the one that is shown.
+   * endless loop. If a later test fails with an endless loop, that failure replaces the one that is shown. So does the
+   * failure of an earlier test of the task, so that the card does not depend on which worker was faster.
    */
   finished(test: TestResult): void {
     this.list(test);
     if (test.failure === undefined || hasEndlessLoop(this.firstFailure)) return;
-    if (this.firstFailure !== undefined && !hasEndlessLoop(test)) return;
+    const position = ({ id }: TestResult): number => this.chosen?.indexOf(id) ?? 0;
+    const isLater = this.firstFailure !== undefined && position(test) >= position(this.firstFailure);
+    if (isLater && !hasEndlessLoop(test)) return;
     this.firstFailure = test;
     if (this.selected !== undefined) return;
     if (hasEndlessLoop(test)) this.loop.replaceChildren();
@@ -127,7 +140,8 @@ export class ResultView {
   end(outcome: GradeOutcome | undefined): void {
     this.progress.hidden = true;
     if (outcome !== undefined) this.loop.replaceChildren();
-    if (outcome !== undefined && this.outcome === undefined && this.isPartial) return this.showPartial(outcome);
+    if (outcome !== undefined && this.outcome === undefined && this.chosen !== undefined)
+      return this.showPartial(outcome);
     if (outcome !== undefined)
       this.outcome = this.outcome === undefined ? outcome : withNewResults(this.outcome, outcome);
     if (this.outcome !== undefined) this.show(this.outcome);
@@ -178,9 +192,11 @@ export class ResultView {
     this.selected = id;
     this.showTest(id);
     this.details.scrollIntoView({ block: 'nearest' });
+    this.actions.selected();
   }
 
   private showTest(id: string): void {
+    this.shown = id;
     this.details.replaceChildren(failureCard(this.results.get(id)!, this.failures[id], this.actions));
   }
 

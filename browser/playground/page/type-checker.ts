@@ -1,7 +1,7 @@
 import { loadScript } from '#browser/host/load-script';
 import type { Precompiled } from '#cli/debug/precompiled';
 import type { Files } from '../program/interface';
-import type { CompileRequest, FromTypes, ToTypes, TypeQuestion, TypeRequests } from '../types/messages';
+import type { CompileRequest, CompletionName, FromTypes, ToTypes, TypeQuestion, TypeRequests } from '../types/messages';
 
 declare global {
   /** Set by `types.js`: the program of the worker, the compiler, and the files that the compiler needs. */
@@ -47,10 +47,15 @@ export class TypeChecker {
   }
 
   /** @param path the file, relative to `labs/`: `lab1/raw-api.ts` */
-  ask<Ask extends keyof TypeRequests>(ask: Ask, path: string, position = 0): Promise<ReturnType<TypeRequests[Ask]>> {
+  ask<Ask extends keyof TypeRequests>(
+    ask: Ask,
+    path: string,
+    position = 0,
+    name?: CompletionName,
+  ): Promise<ReturnType<TypeRequests[Ask]>> {
     const { changed } = this;
     this.changed = {};
-    return this.send({ changed, ask, path: `labs/${path}`, position });
+    return this.send({ changed, ask, path: `labs/${path}`, position, name });
   }
 
   /** @param path the file, relative to `labs/` */

@@ -1,10 +1,18 @@
-import { type CompletionContext, type CompletionResult, autocompletion } from '@codemirror/autocomplete';
+import {
+  type Completion,
+  type CompletionContext,
+  type CompletionResult,
+  autocompletion,
+  insertCompletionText,
+  pickedCompletion,
+} from '@codemirror/autocomplete';
 import { localCompletionSource } from '@codemirror/lang-javascript';
 import { type Diagnostic, linter } from '@codemirror/lint';
 import { type Extension, StateEffect, type StateEffectType } from '@codemirror/state';
 import { EditorView, closeHoverTooltips, hoverTooltip, tooltips } from '@codemirror/view';
 import { element } from '#browser/report/element';
 
+import type { CompletionName } from '../types/messages';
 import type { TypeChecker } from './type-checker';
 
 export interface TypeSource {
@@ -27,7 +35,8 @@ export function typeSupport({ checker, path }: TypeSource): Extension {
     const from = context.matchBefore(NAME)?.from ?? context.pos;
     const isMember = context.state.sliceDoc(from - 1, from) === '.';
     if (from === context.pos && !isMember && !context.explicit) return null;
-    const options = await types.ask('names', path(), context.pos);
+    const names = await types.ask('names', path(), context.pos);
+    const options = names.map((name) => (name.detail === undefined ? name : withImport(name, { checker, path })));
     return options.length === 0 ? null : { from, options, validFor: /^[\w$]*$/ };
   }
 
@@ -62,6 +71,20 @@ export function typeSupport({ checker, path }: TypeSource): Extension {
       },
     }),
   ];
+}
+
+/** A completion that also imports its name. Names that are in scope already are listed before it. */
+function withImport(name: CompletionName, { checker, path }: TypeSource): Completion {
+  async function apply(view: EditorView, completion: Completion, from: number, to: number): Promise<void> {
+    const inserted = insertCompletionText(view.state, name.label, from, to);
+    view.dispatch({ ...inserted, annotations: pickedCompletion.of(completion) });
+    const [file, before] = [path(), view.state];
+    const changes = await checker()!.ask('imports', file, from + name.label.length, name);
+    // The student may have typed meanwhile. The edits still fit if the text up to them is the same.
+    const end = Math.max(0, ...changes.map((change) => change.to));
+    if (path() === file && view.state.sliceDoc(0, end) === before.sliceDoc(0, end)) view.dispatch({ changes });
+  }
+  return { ...name, boost: -1, apply: (...picked) => void apply(...picked) };
 }
 
 function widthOf(dom: HTMLElement): { readonly left: number; readonly right: number } {

@@ -6,6 +6,8 @@ export interface TypeRequests {
   errors(path: string): readonly TypeError[];
   /** The completions at a position. */
   names(path: string, position: number): readonly CompletionName[];
+  /** The edits that import a completed name. `position` is at the end of the name. */
+  imports(path: string, position: number, name: CompletionName): readonly TextEdit[];
   /** The type and the comment of the name at a position; empty if there is none. */
   describe(path: string, position: number): string;
 }
@@ -26,6 +28,16 @@ export interface CompletionName {
   readonly label: string;
   /** The kind of the name: `function`, `class`, `property` … */
   readonly type: string;
+  /** Only for a name that is not imported yet: its module, such as `#kit/limits`. */
+  readonly detail?: string;
+  /** With `detail`: how the compiler identifies the export. */
+  readonly data?: unknown;
+}
+
+export interface TextEdit {
+  readonly from: number;
+  readonly to: number;
+  readonly insert: string;
 }
 
 export type ToTypes = { readonly id: number } & (TypeQuestion | CompileRequest);
@@ -43,6 +55,7 @@ export interface TypeQuestion {
   readonly ask: keyof TypeRequests;
   readonly path: string;
   readonly position: number;
+  readonly name: CompletionName | undefined;
 }
 
 export interface FromTypes {

@@ -1,6 +1,6 @@
 import ts from 'typescript';
 import type { Files } from '../program/interface';
-import type { CompletionName, TypeError, TypeRequests } from './messages';
+import type { CompletionName, TextEdit, TypeError, TypeRequests } from './messages';
 
 /** The project's compiler options that affect which errors are reported. */
 const OPTIONS: ts.CompilerOptions = {
@@ -20,9 +20,21 @@ const OPTIONS: ts.CompilerOptions = {
   esModuleInterop: true,
   skipLibCheck: true,
   types: [],
+  // These only tell the compiler how to spell an import that it adds. `resolveImport` finds the files.
+  paths: { '#kit/*': ['./kit/*'], '#labs/*': ['./labs/*'] },
 };
 
-/** The compiler, for files that are in memory. */
+const PREFERENCES: ts.UserPreferences = {
+  includeCompletionsForModuleExports: true,
+  allowIncompleteCompletions: true,
+  preferTypeOnlyAutoImports: true,
+  quotePreference: 'single',
+  importModuleSpecifierEnding: 'minimal',
+  // Whether a part may import another one depends on the course, so only its own folder and the kit are offered.
+  autoImportSpecifierExcludeRegexes: ['^#labs/', '^\\.\\./'],
+};
+
+/** The compiler, for files that are in memory. It gets their paths with a leading `/`, which `paths` requires. */
 export class TypeService implements TypeRequests {
   private readonly files = new Map<string, string>();
   private readonly versions = new Map<string, number>();
@@ -36,15 +48,15 @@ export class TypeService implements TypeRequests {
   /** A file without a text is deleted. */
   write(files: Partial<Files>): void {
     for (const [path, text] of Object.entries(files)) {
-      if (text === undefined) this.files.delete(path);
-      else this.files.set(path, text);
-      this.versions.set(path, (this.versions.get(path) ?? 0) + 1);
+      if (text === undefined) this.files.delete(`/${path}`);
+      else this.files.set(`/${path}`, text);
+      this.versions.set(`/${path}`, (this.versions.get(`/${path}`) ?? 0) + 1);
     }
   }
 
   errors(path: string): readonly TypeError[] {
-    const ofSyntax = this.service.getSyntacticDiagnostics(path);
-    const found = [...ofSyntax, ...this.service.getSemanticDiagnostics(path)];
+    const ofSyntax = this.service.getSyntacticDiagnostics(`/${path}`);
+    const found = [...ofSyntax, ...this.service.getSemanticDiagnostics(`/${path}`)];
     return found.flatMap(({ file, start = 0, length = 0, messageText, code }, i) => {
       if (file === undefined) return [];
       const { line, character } = file.getLineAndCharacterOfPosition(start);
@@ -64,12 +76,32 @@ export class TypeService implements TypeRequests {
   }
 
   names(path: string, position: number): readonly CompletionName[] {
-    const found = this.service.getCompletionsAtPosition(path, position, {});
-    return (found?.entries ?? []).map(({ name, kind }) => ({ label: name, type: TYPES[kind] ?? 'variable' }));
+    const found = this.service.getCompletionsAtPosition(`/${path}`, position, PREFERENCES);
+    return (found?.entries ?? []).map(({ name, kind, source, data }) => ({
+      label: name,
+      type: TYPES[kind] ?? 'variable',
+      ...(data !== undefined && { detail: source!, data }),
+    }));
+  }
+
+  imports(path: string, position: number, { label, detail, data }: CompletionName): readonly TextEdit[] {
+    const format = ts.getDefaultFormatCodeSettings('\n');
+    const entry = data as ts.CompletionEntryData;
+    const details = this.service.getCompletionEntryDetails(
+      `/${path}`,
+      position,
+      label,
+      format,
+      detail,
+      PREFERENCES,
+      entry,
+    );
+    const edits = details?.codeActions?.[0]?.changes.flatMap(({ textChanges }) => textChanges) ?? [];
+    return edits.map(({ span, newText }) => ({ from: span.start, to: span.start + span.length, insert: newText }));
   }
 
   describe(path: string, position: number): string {
-    const info = this.service.getQuickInfoAtPosition(path, position);
+    const info = this.service.getQuickInfoAtPosition(`/${path}`, position);
     return info === undefined
       ? ''
       : [info.displayParts, info.documentation].map(ts.displayPartsToString).filter(Boolean).join('\n\n');
@@ -79,11 +111,11 @@ export class TypeService implements TypeRequests {
     const { files, versions } = this;
     return {
       getCompilationSettings: () => OPTIONS,
-      getScriptFileNames: () => [...files.keys()].filter((path) => /^(?:labs|language)\//.test(path)),
+      getScriptFileNames: () => [...files.keys()].filter((path) => /^\/(?:labs|language|kit)\//.test(path)),
       getScriptVersion: (path) => String(versions.get(path) ?? 0),
       getScriptSnapshot: (path) => (files.has(path) ? ts.ScriptSnapshot.fromString(files.get(path)!) : undefined),
-      getCurrentDirectory: () => '',
-      getDefaultLibFileName: () => 'lib.es2025.d.ts',
+      getCurrentDirectory: () => '/',
+      getDefaultLibFileName: () => '/lib.es2025.d.ts',
       fileExists: (path) => files.has(path),
       readFile: (path) => files.get(path),
       resolveModuleNameLiterals: (literals, importer) =>
@@ -109,20 +141,20 @@ const TYPES: Readonly<Record<string, string>> = {
 };
 
 /**
- * The files that an import can name: `#kit/errors` → `kit/errors.ts`.
+ * The files that an import can name: `#kit/errors` → `/kit/errors.ts`.
  *
- * @param importer the importing file: `labs/lab1/raw-api.ts`
+ * @param importer the importing file: `/labs/lab1/raw-api.ts`
  * @returns none for a package
  */
 function resolveImport(name: string, importer: string): readonly string[] {
-  const file = name.startsWith('.') ? new URL(name, `file:///${importer}`).pathname.slice(1) : inFolder(name);
+  const file = name.startsWith('.') ? new URL(name, `file://${importer}`).pathname : inFolder(name);
   return file === undefined ? [] : [file.replace(/(?:\.[jt]s)?$/, '.ts'), file.replace(/\/?$/, '/index.ts')];
 }
 
 function inFolder(name: string): string | undefined {
-  if (name.startsWith('typekv/kit/')) return name.slice('typekv/'.length);
+  if (name.startsWith('typekv/kit/')) return name.slice('typekv'.length);
   if (!name.startsWith('#')) return undefined;
   const path = name.slice(1);
   // Solutions that were written for TypeKV's first release import parts as `#lab1/…`. Map these imports to `labs/`.
-  return /^lab\d/.test(path) ? `labs/${path}` : path;
+  return /^lab\d/.test(path) ? `/labs/${path}` : `/${path}`;
 }

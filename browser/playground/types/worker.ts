@@ -19,5 +19,5 @@ addEventListener('message', ({ data }: MessageEvent<Files | ToTypes>) => {
 function answer(types: TypeService, request: ToTypes): unknown {
   if (request.ask === 'compile') return precompile(request.path, request.text);
   types.write(request.changed);
-  return types[request.ask](request.path, request.position);
+  return types[request.ask](request.path, request.position, request.name!);
 }

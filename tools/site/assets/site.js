@@ -15,6 +15,14 @@
     menu.setAttribute('aria-expanded', String(open));
   });
 
+  // The playground shows pages in a frame beside its editor. A link that leaves the lessons must leave the frame.
+
+  if (window.name === 'typekv-lesson') {
+    document.documentElement.classList.add('beside-editor');
+    for (const link of document.querySelectorAll('a[href^="http"]')) link.target = '_blank';
+    for (const link of document.querySelectorAll('a[href*="playground.html"]')) link.target = '_top';
+  }
+
   // A link to a target inside a closed hint opens the hint.
 
   function openTarget() {

@@ -81,15 +81,22 @@ ${pagesMenu(sidebar, PLAYGROUND_PAGE)}
 <button type="button" id="run" title="Grade the whole part (Ctrl+Enter)">Run</button>
 <button type="button" id="stop" hidden>Stop</button>
 <p id="saved" role="status"></p>
+<div class="toggles" role="group" aria-label="Panes">
+<button type="button" id="task-toggle" aria-pressed="true" title="Show or hide the task">Task</button>
+<button type="button" id="grade-toggle" aria-pressed="true" title="Show or hide the results">Results</button>
+</div>
 </div>
 <div id="warnings" role="alert"></div>
-<div class="panes">
+<div id="panes" class="panes">
 <section id="task" aria-label="Task"></section>
+<div id="task-divider" role="separator" tabindex="0" aria-orientation="vertical" aria-controls="task" \
+aria-label="Width of the task"></div>
 <section class="code" aria-label="Code">
 <div id="files" role="tablist" aria-label="Files"></div>
 <div id="editor"></div>
 </section>
-<div class="grade">
+<div id="grade-divider" role="separator" tabindex="0" aria-controls="grade" aria-label="Height of the results"></div>
+<div id="grade" class="grade">
 <p id="outdated" role="status" hidden>These results are about older code. \
 Press <strong>Run</strong> to grade the current code.</p>
 <section id="outcome" tabindex="-1" aria-label="Results"></section>

@@ -13,7 +13,7 @@ import { describeInBrowser } from '#harness/report/testing/chromium';
 
 import { accessibilityProblems, overflowOf } from './testing/page-checks';
 import { readPickedFolder, saveInFolder } from './testing/picked-folder';
-import { GRADED_TEST, PlaygroundSite, SOLUTION, paste, playgroundFiles } from './testing/playground-site';
+import { GRADED_TEST, PlaygroundSite, SOLUTION, paste, playgroundFiles, untilShown } from './testing/playground-site';
 
 const MISTAKE = "throw new Error('a <b>mistake</b>');";
 
@@ -127,9 +127,8 @@ describeInBrowser('the playground', () => {
     await page.route(/grader\.js$/, (route) => route.abort());
 
     await page.reload();
-    expect(await page.getByRole('textbox', { name: 'Code' }).textContent()).toContain(
-      SOLUTION['raw-api.ts']!.split('\n')[1],
-    );
+    await page.getByRole('textbox', { name: 'Code' }).press('Control+Home');
+    await untilShown(page, SOLUTION['raw-api.ts']!.split('\n')[1]!);
   });
 
   test('the command line continues with a saved folder, and gives the same points', async () => {

@@ -1,13 +1,52 @@
+import { join } from 'node:path';
+
+import { tabPaths } from '#browser/playground/page/files/solution-paths';
 import type { Tasks } from '#browser/playground/page/tasks/task';
+import { sourcesIn } from '#cli/debug/solution-files';
+import { outputPath } from '#cli/docs/output-path';
 import { testsOf } from '#grader/catalogue/suites';
-import { PARTS } from '#kit/parts';
+import { PROJECT_ROOT } from '#grader/root';
+import { COURSE_PARTS, PARTS } from '#kit/parts';
+import type { Library } from '#tools/site/read-documents';
 
 import { taskList } from './task-list';
 import { readOurPages } from './testing/our-pages';
 
 let tasks: Tasks['byPart'];
 
-beforeAll(async () => (tasks = taskList(await readOurPages()).byPart));
+let pages: Library;
+
+beforeAll(async () => {
+  pages = await readOurPages();
+  tasks = taskList(pages).byPart;
+});
+
+test('each task of a lesson is in the playground, with all its text up to the next section', () => {
+  const inLessons = pages.published
+    .filter(({ file }) => PARTS.some(({ page }) => outputPath(file) === `${page}.html`))
+    .flatMap(({ file, tokens }) => {
+      const sections = pages.markdown.renderer.render(tokens, pages.markdown.options, {}).split(/(?=<h[23] )/);
+      return sections.flatMap((section) => {
+        const [, anchor, html] = /^<h3 id="(task-\d[^"]*)".*?<\/h3>(.*)/s.exec(section) ?? [];
+        return html === undefined ? [] : [[`${outputPath(file)}#${anchor}`, html.trim()] as const];
+      });
+    });
+  const shown = Object.values(tasks).flatMap((ofPart) => ofPart.map(({ address, html }) => [address, html.trim()]));
+  expect(Object.fromEntries(shown)).toEqual(Object.fromEntries(inLessons));
+});
+
+test.each(COURSE_PARTS.map((part) => [part.name, part] as const))(
+  'each task of %s has its own number, and a tab for each stub that it names',
+  (name, part) => {
+    const stubs = sourcesIn(join(PROJECT_ROOT, 'labs'));
+    const inTabs = tabPaths(part, stubs, stubs)
+      .map((path) => stubs[path])
+      .join('');
+    const named = tasks[name]!.flatMap((task) => task.stubs);
+    expect(named.filter((stub) => !inTabs.includes(`NotImplemented('${stub}')`))).toEqual([]);
+    expect(new Set(tasks[name]!.map(({ number }) => number)).size).toBe(tasks[name]!.length);
+  },
+);
 
 test.each(PARTS.map((part) => [part.name, part] as const))(
   'each test of %s that a browser can run belongs to one of its tasks',
@@ -30,9 +69,9 @@ test('the first task begins at the constructor of the storage', () => {
   });
 });
 
-test('no task has an open hint, an inline style, or a command that a button replaces', () => {
+test('no task has an open hint or an inline style', () => {
   const texts = Object.values(tasks).flatMap((ofPart) => ofPart.map(({ html }) => html));
-  expect(texts.filter((html) => /<details[^>]* open| style="|\$ npx typekv grade /.test(html))).toEqual([]);
+  expect(texts.filter((html) => /<details[^>]* open| style="/.test(html))).toEqual([]);
 });
 
 test('a task that opens a file has a stub to begin at, also if it names only the file', () => {

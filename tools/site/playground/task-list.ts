@@ -17,7 +17,7 @@ import type { Library } from '#tools/site/read-documents';
 
 type Pages = Pick<Library, 'markdown' | 'published' | 'generators'>;
 
-/** A heading of a page, with the tokens up to the next heading. */
+/** A heading of a page, with the tokens below it, including those of its subsections. */
 interface Section extends Heading {
   readonly tokens: readonly Token[];
 }
@@ -46,10 +46,14 @@ export function taskList(pages: Pages, stubFiles?: ReadonlyMap<string, string>):
       text: text!,
     })),
   );
-  const steps = sectionsOf(documentOf(pages, 'playground')).find(({ level }) => level === 2)!;
+  const [firstSteps, ...manual] = sectionsOf(documentOf(pages, 'playground'))
+    .filter(({ level }) => level === 2)
+    .map((section) => ({ title: section.text, html: render(section, pages) }));
   return {
     byPart: Object.fromEntries(PARTS.map((part) => [part.name, tasksOf(part, pages, stubs)])),
-    firstSteps: { title: steps.text, html: render(steps, pages) },
+    sections: Object.fromEntries(PARTS.map((part) => [part.name, mainSections(documentOf(pages, part.page))])),
+    firstSteps: firstSteps!,
+    manual,
   };
 }
 
@@ -60,7 +64,16 @@ function documentOf({ published }: Pages, page: string): Document {
 function sectionsOf({ tokens, headings }: Document): readonly Section[] {
   const starts = tokens.flatMap(({ type }, i) => (type === 'heading_open' ? [i] : []));
   // A heading has three tokens: its start, its text and its end.
-  return headings.map((heading, i) => ({ ...heading, tokens: tokens.slice(starts[i]! + 3, starts[i + 1]) }));
+  return headings.map((heading, i) => {
+    const next = headings.findIndex(({ level }, at) => at > i && level <= heading.level);
+    return { ...heading, tokens: tokens.slice(starts[i]! + 3, starts[next]) };
+  });
+}
+
+function mainSections({ file, headings }: Document): Tasks['sections'][string] {
+  return headings
+    .filter(({ level }) => level === 2)
+    .map(({ text, anchor }) => ({ title: text, address: `${outputPath(file)}#${anchor}` }));
 }
 
 function tasksOf(part: Part, pages: Pages, allStubs: readonly Stub[]): readonly Task[] {
@@ -73,8 +86,9 @@ function tasksOf(part: Part, pages: Pages, allStubs: readonly Stub[]): readonly 
     );
   const tests = testsOf(part).filter(({ kind }) => kind === 'simulated');
   const tasks = sectionsOf(document)
-    .filter(({ level, text }) => level === 3 && text.startsWith('Task '))
+    .filter(({ level, text }) => level === 3 && /^Task \d/.test(text))
     .map((section, position) => ({
+      number: Number(/\d+/.exec(section.text)![0]),
       title: section.text,
       address: `${outputPath(document.file)}#${section.anchor}`,
       html: render(section, pages),
@@ -102,12 +116,6 @@ function codeOf({ tokens }: Section, stubs: readonly Stub[]): Pick<Task, 'path' 
   return { path: (inFiles[0] ?? named[0])?.path, stubs: [...new Set(texts)] };
 }
 
-/** Renders a section. Its commands that grade are left out, because the playground has a button for them. */
 function render({ tokens }: Section, { markdown }: Pages): string {
-  const plain = tokens.map((token) => {
-    if (token.type !== 'fence') return token;
-    const content = token.content.replace(/^\$ npx typekv grade .*\n/gm, '');
-    return Object.assign(Object.create(token) as Token, { type: content === '' ? 'html_block' : 'fence', content });
-  });
-  return markdown.renderer.render(plain, markdown.options, {});
+  return markdown.renderer.render([...tokens], markdown.options, {});
 }

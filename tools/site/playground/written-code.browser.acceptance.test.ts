@@ -32,10 +32,14 @@ const SENTENCE = '// the quick brown fox jumps over the lazy dog';
 const MISS_EVENTS =
   "for (const name of ['storage', 'visibilitychange']) addEventListener(name, (event) => " +
   'event.stopImmediatePropagation(), true)';
+/** A tab saves its own place when it opens. That is no write of code. */
 const COUNT_WRITES = `globalThis.writes = 0;
   for (const name of ['setItem', 'removeItem']) {
     const write = Storage.prototype[name];
-    Storage.prototype[name] = function (...values) { writes++; write.apply(this, values); };
+    Storage.prototype[name] = function (...values) {
+      if (values[0] !== 'typekv-playground-bookmark') writes++;
+      write.apply(this, values);
+    };
   }`;
 const FILL_STORAGE =
   `for (let size = 2 ** 22; size >= 1; size /= 2) try { localStorage.setItem('full' + size, ` +

@@ -21,8 +21,8 @@ export interface FilesMenuOptions {
 }
 
 /**
- * The menu for adding, renaming and deleting files. It also imports and exports the solution, to move it between the
- * playground and a project on the command line.
+ * The menu for adding, renaming, resetting and deleting files. It also imports and exports the solution, to move it
+ * between the playground and a project on the command line.
  */
 export function filesMenu({ stubs, edited, replace, own, say }: FilesMenuOptions): HTMLElement {
   const menu = element('details', { class: 'menu-of-files' });
@@ -93,6 +93,7 @@ export function filesMenu({ stubs, edited, replace, own, say }: FilesMenuOptions
       {},
       button('New file …', {}, () => void act(() => own.add())),
       button('Rename this file …', {}, () => void act(() => own.rename())),
+      button('Reset this file …', {}, () => void act(() => own.reset())),
       button('Delete this file …', {}, () => void act(() => own.delete())),
       button('Download as zip', {}, () => void act(download)),
       typeof showDirectoryPicker === 'function' ? button('Save in a folder …', {}, () => void act(save)) : undefined,

@@ -11,11 +11,13 @@ export interface OwnFilesOptions {
   /** Creates a file, and opens it. */
   readonly add: (path: string, text: string) => void;
   readonly remove: (path: string) => void;
+  /** Replaces the text of a file, so that the student can undo it. */
+  readonly replace: (path: string, text: string) => void;
 }
 
 /**
- * The actions that add, rename and delete a student's own files. Each returns its outcome as a sentence, and throws an
- * `AbortError` if the student cancels.
+ * The actions that add, rename and delete a student's own files, and that reset a given file. Each returns its
+ * outcome as a sentence, and throws an `AbortError` if the student cancels.
  */
 export class OwnFiles {
   constructor(private readonly options: OwnFilesOptions) {}
@@ -44,6 +46,19 @@ export class OwnFiles {
     await ask(`Delete labs/${path}?`, 'Delete', element('p', {}, 'You cannot undo this.'));
     this.options.remove(path);
     return `Deleted labs/${path}.`;
+  }
+
+  async reset(): Promise<string> {
+    const { stubs, all, openPath, replace } = this.options;
+    const path = openPath();
+    const stub = stubs[path];
+    if (stub === undefined) return `labs/${path} is your own file, so it has no stub to return to.`;
+    if (all()[path] === stub) return `You have not changed labs/${path}.`;
+    const effect =
+      'The stub replaces all your code in this file. You can undo this until you leave or reload the page.';
+    await ask(`Reset labs/${path}?`, 'Reset', element('p', {}, effect));
+    replace(path, stub);
+    return `Reset labs/${path}. To undo this, press Ctrl+Z in it.`;
   }
 
   /** Asks for a path in the folder of the open file's part. The dialog stays open until the path is valid. */

@@ -22,7 +22,7 @@ test('of a checkout, only labs/ is taken', () => {
 });
 
 test('other files are left out', () => {
-  expect(pathsIn('lab1/notes.md', 'lab9/a.ts', 'a.ts')).toEqual([]);
+  expect(pathsIn('lab1/notes.md', 'lab1/raw-api.test.ts', 'lab9/a.ts', 'a.ts')).toEqual([]);
 });
 
 test('a new file must be TypeScript inside of its part, with a name that no other file has in any case', () => {

@@ -1,4 +1,4 @@
-import { PART_FOLDERS } from '#kit/parts';
+import { PARTS, PART_FOLDERS, type Part } from '#kit/parts';
 
 import type { Files } from '../../program/interface';
 
@@ -13,7 +13,7 @@ export function solutionFiles<Content>(files: ReadonlyMap<string, Content>): Rea
   const found = [...files].flatMap(([path, content]) => {
     const folders = path.split('/');
     const at = folders.findIndex((folder) => PART_FOLDERS.includes(folder));
-    if (at < 0 || !path.endsWith('.ts') || folders.includes('node_modules')) return [];
+    if (at < 0 || !path.endsWith('.ts') || isTestFile(path) || folders.includes('node_modules')) return [];
     return [{ home: folders.slice(0, at).join('/'), path: folders.slice(at).join('/'), content }];
   });
   const homes = [...new Set(found.map(({ home }) => home))];
@@ -21,6 +21,24 @@ export function solutionFiles<Content>(files: ReadonlyMap<string, Content>): Rea
   // `labs/`.
   const home = homes.find((each) => each.split('/').at(-1) === 'labs') ?? homes[0];
   return new Map(found.filter((file) => file.home === home).map(({ path, content }) => [path, content]));
+}
+
+/** Whether a file is one of the student's own tests. They need jest, which a browser lacks. */
+export function isTestFile(path: string): boolean {
+  return /\.(?:test|spec)\.ts$/.test(path);
+}
+
+/** The paths of a part's stubs, and of the student's own files in its folder. */
+export function ownPaths({ folder, files }: Part, all: Files, stubs: Files): readonly string[] {
+  const inFolder = Object.keys(all).filter((path) => path.startsWith(`${folder}/`));
+  const given = files?.map((file) => `${folder}/${file}`) ?? inFolder.filter((path) => path in stubs);
+  return [...given, ...inFolder.filter((path) => !(path in stubs))];
+}
+
+/** The files that have a tab. A part continues those of the earlier parts in its folder, as lab2ab does `log.ts`. */
+export function tabPaths(part: Part, all: Files, stubs: Files): readonly string[] {
+  const earlier = PARTS.slice(0, PARTS.indexOf(part)).filter(({ folder }) => folder === part.folder);
+  return [...new Set([part, ...earlier].flatMap((each) => ownPaths(each, all, stubs)))];
 }
 
 /** Paths as in a checkout, so that the files can be unpacked there. */

@@ -1,6 +1,8 @@
 import { button, element } from '#browser/report/element';
 import { PARTS, type Part } from '#kit/parts';
 
+import { LessonReader } from '../panes/lesson-reader';
+import { taskHash } from './bookmark';
 import { type Task, type Tasks, type Work, currentTask, isDone } from './task';
 
 export interface TaskPaneOptions {
@@ -10,11 +12,14 @@ export interface TaskPaneOptions {
   readonly open: (task: Task) => void;
   /** Runs the tests with these ids. */
   readonly run: (tests: readonly string[]) => void;
+  /** Called when another task is shown, or its text has scrolled. */
+  readonly moved: () => void;
 }
 
 /** Shows one task beside the editor, and moves on when the student has done it. */
 export class TaskPane {
-  private tasks: readonly Task[] = [];
+  readonly reader = new LessonReader();
+  private part = PARTS[0]!;
   /** The position of the first task that was not done after the last run. */
   private current = 0;
   /** The position of the task that is shown. The student can choose any task. */
@@ -24,7 +29,8 @@ export class TaskPane {
   private readonly news = element('p', { class: 'news', role: 'status' });
   private readonly text = element('div');
   private readonly tests = element('div');
-  private readonly scrolled = element('div', { class: 'task-text', tabindex: '0' }, this.news, this.text, this.tests);
+  private readonly sections = element('div');
+  private readonly scrolled = element('div', { class: 'task-text', tabindex: '0' });
   private readonly runButton = button('Test this task', { class: 'main' }, () =>
     this.options.run(this.task.tests.map(({ id }) => id)),
   );
@@ -34,24 +40,53 @@ export class TaskPane {
     host: HTMLElement,
     private readonly options: TaskPaneOptions,
   ) {
+    const manual = options.tasks.manual.map(({ title, html }) =>
+      element('details', {}, element('summary', {}, title), rendered(html, '')),
+    );
+    this.scrolled.append(this.news, this.text, this.tests, this.sections);
+    this.scrolled.append(element('h3', {}, 'About the playground'), ...manual);
+    this.scrolled.addEventListener('scroll', options.moved);
     host.append(
       element('div', { class: 'task-head' }, this.steps, this.lesson),
       this.scrolled,
+      this.reader.pane,
       element('div', { class: 'task-actions' }, this.runButton, this.openButton),
     );
+  }
+
+  get scrollTop(): number {
+    return this.scrolled.scrollTop;
+  }
+
+  set scrollTop(pixels: number) {
+    this.scrolled.scrollTop = pixels;
+  }
+
+  private get tasks(): readonly Task[] {
+    return this.options.tasks.byPart[this.part.name]!;
   }
 
   private get task(): Task {
     return this.tasks[this.shown]!;
   }
 
-  /** Shows the current task of a part, and opens its file. */
-  showPart({ name, page }: Part): void {
-    this.tasks = this.options.tasks.byPart[name]!;
-    this.lesson.replaceChildren(element('a', { href: `${page}.html`, target: '_blank' }, 'Read the lesson'));
+  /**
+   * Shows a task of a part, and opens its file.
+   * @param number the task's number. If the part has no such task, its current task is shown
+   */
+  showPart(part: Part, number: number | undefined): void {
+    this.part = part;
+    const links = this.options.tasks.sections[part.name]!.map(({ title, address }) =>
+      element('li', {}, element('a', { href: address }, title)),
+    );
+    this.sections.replaceChildren(element('h3', {}, 'In the lesson'), element('ul', {}, ...links));
     this.steps.replaceChildren(...this.tasks.map((_, position) => button('', {}, () => this.choose(position))));
     this.current = currentTask(this.tasks, this.options.work());
-    this.choose(this.current);
+    const named = this.tasks.findIndex((task) => task.number === number);
+    const position = named < 0 ? this.current : named;
+    // Complete the address without a new entry in the history. Otherwise Back would lead here again.
+    history.replaceState(null, '', taskHash(part, this.tasks[position]!.number));
+    this.choose(position);
   }
 
   /**
@@ -77,28 +112,32 @@ export class TaskPane {
 
   private show(position: number): void {
     this.shown = position;
-    const { title, address, html, tests, path } = this.task;
+    const { number, title, address, html, tests, path } = this.task;
+    const [hash, page] = [taskHash(this.part, number), address.split('#')[0]!];
+    if (location.hash !== hash) history.pushState(null, '', hash);
+    document.title = `${this.part.name}, ${title} · TypeKV`;
+    this.reader.close();
     this.news.textContent = '';
-    this.text.replaceChildren(element('h2', {}, element('a', { href: address }, title)), rendered(html));
-    if (this.task === this.options.tasks.byPart[PARTS[0]!.name]![0]) this.text.append(this.firstSteps());
-    // A link must not replace the page: a grade may be running.
-    for (const link of this.text.querySelectorAll('a')) link.target = '_blank';
+    this.lesson.replaceChildren(element('a', { href: page }, 'Read the lesson'));
+    this.text.replaceChildren(element('h2', {}, element('a', { href: address }, title)), rendered(html, page));
+    if (position === 0) this.text.prepend(this.part === PARTS[0] ? this.firstSteps(page) : readFirst(page));
     this.runButton.hidden = tests.length === 0;
     this.openButton.hidden = path === undefined;
     this.scrolled.scrollTop = 0;
     this.showProgress();
+    this.options.moved();
   }
 
-  private firstSteps(): HTMLElement {
+  private firstSteps(page: string): HTMLElement {
     const { title, html } = this.options.tasks.firstSteps;
-    return element('div', { class: 'box note' }, element('p', { class: 'box-title' }, title), rendered(html));
+    return element('div', { class: 'box note' }, element('p', { class: 'box-title' }, title), rendered(html, page));
   }
 
   private showProgress(): void {
     const work = this.options.work();
     for (const [position, task] of this.tasks.entries()) {
       const [step, done] = [this.steps.children[position]!, isDone(task, work)];
-      step.textContent = `${/\d+/.exec(task.title)?.[0] ?? ''}${done ? ' ✓' : ''}`;
+      step.textContent = `${task.number}${done ? ' ✓' : ''}`;
       step.setAttribute('aria-label', `${task.title}${done ? ' (done)' : ''}`);
       step.setAttribute('title', task.title);
       step.setAttribute('aria-current', position === this.shown ? 'step' : 'false');
@@ -107,10 +146,25 @@ export class TaskPane {
   }
 }
 
-/** @param html markup from the build of the site, never from a student */
-function rendered(html: string): HTMLElement {
+function readFirst(page: string): HTMLElement {
+  const link = element('a', { href: page }, 'the lesson');
+  return element('p', { class: 'elsewhere' }, 'Before you begin, read ', link, ' up to this task.');
+}
+
+/**
+ * @param html markup from the build of the site, never from a student
+ * @param page the page that the markup comes from, and to which its links with only an anchor lead
+ */
+function rendered(html: string, page: string): HTMLElement {
   const made = element('div');
   made.innerHTML = html;
+  // The id of a heading could equal an id of the playground.
+  for (const heading of made.querySelectorAll(':is(h4, h5, h6)[id]')) heading.removeAttribute('id');
+  for (const link of made.querySelectorAll('a')) {
+    const href = link.getAttribute('href') ?? '';
+    if (href.startsWith('#')) link.href = page + href;
+    else if (/^\w+:/.test(href)) link.target = '_blank';
+  }
   return made;
 }
 
@@ -124,6 +178,7 @@ function testList({ tests }: Task, { passed }: Work): readonly HTMLElement[] {
   const count = tests.filter(({ id }) => passed.has(id)).length;
   return [
     element('h3', {}, count === 0 ? 'The tests of this task' : `Tests: ${count} of ${tests.length} passed`),
+    element('p', {}, 'You need no command here: ', element('strong', {}, 'Test this task'), ' runs these tests.'),
     element('ul', { class: 'tests' }, ...items),
   ];
 }

@@ -1,7 +1,15 @@
 import { type Task, currentTask } from './task';
 
 function task(tests: readonly string[], stubs: readonly string[] = []): Task {
-  return { title: '', address: '', html: '', path: undefined, tests: tests.map((id) => ({ id, title: id })), stubs };
+  return {
+    number: 1,
+    title: '',
+    address: '',
+    html: '',
+    path: undefined,
+    tests: tests.map((id) => ({ id, title: id })),
+    stubs,
+  };
 }
 
 const TASKS = [task([]), task([], ['lab: persist']), task(['a', 'b']), task(['c'])];

@@ -2,11 +2,13 @@ import type { Files } from '#browser/playground/program/interface';
 
 /** A section `### Task …` of a part's page. */
 export interface Task {
+  /** The number in the heading. */
+  readonly number: number;
   /** The heading: `Task 1: the storage`. */
   readonly title: string;
   /** The address of the section in the site: `lab1.html#task-1-the-storage`. */
   readonly address: string;
-  /** The text below the heading, rendered by the build of the site. */
+  /** The text below the heading, with its subsections, rendered by the build of the site. */
   readonly html: string;
   /** The graded tests that can pass after this task, and that a browser can run. */
   readonly tests: readonly { readonly id: string; readonly title: string }[];
@@ -19,8 +21,12 @@ export interface Task {
 export interface Tasks {
   /** The tasks in the order of the page, by the name of the part. */
   readonly byPart: Readonly<Record<string, readonly Task[]>>;
+  /** The main sections of each part's lesson, such as its contract and its hints, by the name of the part. */
+  readonly sections: Readonly<Record<string, readonly Pick<Task, 'title' | 'address'>[]>>;
   /** The steps to the first passing test of the course. */
   readonly firstSteps: Pick<Task, 'title' | 'html'>;
+  /** The other sections of `docs/playground.md`. In the site, the playground takes the place of that page. */
+  readonly manual: readonly Pick<Task, 'title' | 'html'>[];
 }
 
 /** What a student has done in a part. */

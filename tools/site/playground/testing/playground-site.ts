@@ -58,6 +58,14 @@ export async function playgroundFiles(options: { hasReference: boolean }): Promi
   return withPlaygroundData(await playgroundAssets(), new Set(options.hasReference ? PART_FOLDERS : []));
 }
 
+/** Writes a site that has only the playground, and returns its temporary folder. */
+export async function writePlayground(assets: ReadonlyMap<string, string>): Promise<string> {
+  const home = mkdtempSync(join(tmpdir(), 'typekv-playground-'));
+  const tasks = tasksScript(await readOurPages());
+  writeSite(home, new Map([['playground.html', playgroundPage([])], tasks, ...siteAssets(), ...assets]));
+  return home;
+}
+
 /** A site that has only the playground, and a Chromium that opens it. */
 export class PlaygroundSite {
   /** The exceptions that no page has caught, and the errors and warnings in the console. */
@@ -69,9 +77,7 @@ export class PlaygroundSite {
   ) {}
 
   static async start(assets: ReadonlyMap<string, string>): Promise<PlaygroundSite> {
-    const home = mkdtempSync(join(tmpdir(), 'typekv-playground-'));
-    const tasks = tasksScript(await readOurPages());
-    writeSite(home, new Map([['playground.html', playgroundPage([])], tasks, ...siteAssets(), ...assets]));
+    const home = await writePlayground(assets);
     // Use a small viewport, because the browser renders it faster.
     const browser = await chromium.launchPersistentContext(join(home, 'profile'), {
       ...CHROMIUM,
