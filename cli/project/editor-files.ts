@@ -49,6 +49,8 @@ const EDITOR_SETTINGS = {
     { name: 'Graded tests', jestCommandLine: 'npm run -s test:graded --' },
     { name: 'Your own tests', jestCommandLine: 'npm test -s --' },
   ],
+  // The sticky command would cover the first line of `next --watch`.
+  'terminal.integrated.stickyScroll.enabled': false,
   'files.exclude': { '.typekv': true },
   'search.exclude': { reports: true, site: true, 'package-lock.json': true },
 };
