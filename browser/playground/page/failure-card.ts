@@ -40,14 +40,18 @@ export function failureCard(
 ): HTMLElement {
   const { id, verdict, failure } = test;
   const { report, run } = details ?? {};
+  const evidence = [
+    // A function that is not written yet needs no story.
+    details?.help.stub === undefined ? report && story(report, actions) : undefined,
+    failure && message(failure.message, actions),
+  ];
   return element(
     'section',
     { class: `card ${verdict === 'pass' ? 'passed' : 'failed'}`, 'aria-label': 'Test' },
     element('h2', {}, titleOf(test)),
     element('p', { class: 'verdict' }, failure === undefined ? verdict : `${verdict}: ${failure.rule}`),
-    // A function that is not written yet needs no story.
-    details?.help.stub === undefined ? report && story(report, actions) : undefined,
-    ...(failure === undefined ? [] : [message(failure.message, actions)]),
+    // The message of an exception says more than the steps that led to it.
+    ...(verdict === 'crash' ? evidence.toReversed() : evidence),
     ...(details === undefined ? [] : [help(details.help, actions)]),
     report && button(`Raw trace: all ${quantity(report.events.length, 'event')}`, {}, () => actions.showTrace(report)),
     run &&

@@ -60,6 +60,7 @@ needing(program, existsSync(executablePath)).describe('the playground in Firefox
     const mistake = "throw new Error('my ' + 'message');";
     const results = await grade(SOLUTION['standalone-storage.ts']!.replace(/async write\(.*\n/, `$&${mistake}\n`));
     expect(results).toMatch(/Error: my message\n\s+at write \(labs\/lab1\/standalone-storage\.ts:\d+/);
+    expect(results).toMatch(/crash: exception\s+Error: my message/);
     expect(results).not.toContain('blob:');
     expect(await markedLine()).toContain(mistake);
   });
