@@ -98,18 +98,20 @@ allowBuilds:
 ${WITH_INSTALL_SCRIPT.map((name) => `  '${name}': false`).join('\n')}
 `;
 
+export const PROJECT_SCRIPTS: Readonly<Record<string, string>> = {
+  grade: 'typekv grade',
+  test: 'jest',
+  'test:graded': `jest --testMatch "**/${GRADED_TESTS_FILE}"`,
+  docs: 'typekv docs',
+};
+
 function packageFile(name: string, dependency: string): object {
   const { dependencies, devDependencies } = JSON.parse(readProjectFile('package.json')) as PackageFile;
   const versions = { ...dependencies, ...devDependencies };
   return {
     name,
     private: true,
-    scripts: {
-      grade: 'typekv grade',
-      test: 'jest',
-      'test:graded': `jest --testMatch "**/${GRADED_TESTS_FILE}"`,
-      docs: 'typekv docs',
-    },
+    scripts: PROJECT_SCRIPTS,
     imports: { '#kit/*': 'typekv/kit/*', '#cluster/*': 'typekv/cluster/*', '#labs/*': './labs/*.ts' },
     jest: { preset: 'typekv' },
     dependencies: { typekv: dependency },

@@ -6,6 +6,7 @@ import { commandsIn } from '#cli/commands';
 import { type PageEdition, pageFor, withReference } from '#cli/docs/edition-page';
 import { DOCUMENTS, navigationOf } from '#cli/docs/navigation';
 import { makeProgram } from '#cli/program';
+import { PROJECT_SCRIPTS } from '#cli/project/project-files';
 import { CLUSTER_LABS, hasReferenceOf } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
 import { select } from '#grader/run/plan/plan';
@@ -68,10 +69,10 @@ function mistakeOfTest(rest: readonly string[]): string | undefined {
   }
 }
 
-test('every npm script that is mentioned exists', () => {
+test('every npm script that is mentioned exists in a checkout or in a project', () => {
   const all = mentions(/npm run (?:-s )?[a-z]/);
   expect(all.length).toBeGreaterThan(5);
-  const wrong = all.filter((mention) => scripts[words(mention)[2]!] === undefined);
+  const wrong = all.filter((mention) => !(words(mention)[2]! in { ...scripts, ...PROJECT_SCRIPTS }));
   expect(wrong).toEqual([]);
 });
 
@@ -109,9 +110,9 @@ describe.each([
 
   test('name no command, script or option that only a checkout has', () => {
     const missing = Object.keys(commandsIn('checkout')).filter((name) => !(name in commandsIn('students')));
-    const scriptsAndOptions =
-      'npm ci|npm run (?!grade|docs)|--selectProjects|--later-stubs|--queue|--check\\b|--without-solutions';
-    const ofCheckouts = new RegExp(`${scriptsAndOptions}|npx typekv (?:${missing.join('|')})\\b`);
+    const otherScripts = `npm ci|npm run (?!${Object.keys(PROJECT_SCRIPTS).join('|')})`;
+    const options = '--selectProjects|--later-stubs|--queue|--check\\b|--without-solutions';
+    const ofCheckouts = new RegExp(`${otherScripts}|${options}|npx typekv (?:${missing.join('|')})\\b`);
     expect(lines.length).toBeGreaterThan(5_000);
     expect(lines.filter((line) => ofCheckouts.test(line))).toEqual([]);
   });

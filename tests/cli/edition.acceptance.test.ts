@@ -359,5 +359,5 @@ test("update adds scripts and hints to a project of an earlier release, and keep
   await project.output('npx typekv update --no-install --guided');
   expect(project.read('labs/lab2b/propose.ts')).toContain('@hint');
   const { scripts } = JSON.parse(project.read('package.json')) as { scripts: object };
-  expect(Object.keys(scripts)).toEqual(['mine', 'grade', 'test', 'docs']);
+  expect(Object.keys(scripts)).toEqual(['mine', 'grade', 'test', 'test:graded', 'docs']);
 });
