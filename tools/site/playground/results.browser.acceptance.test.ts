@@ -47,7 +47,7 @@ describeInBrowser('the results in the playground', () => {
     await page.getByLabel('Part', { exact: true }).selectOption('lab2aa');
     await page.getByRole('tab', { name: 'election.ts' }).waitFor();
     expect(await page.locator('#report').isVisible()).toBe(false);
-    expect(await results().textContent()).toContain('Write this part');
+    expect(await results().textContent()).toContain('The results appear here');
   });
 
   test('results say so while the code differs from the graded code, also if another tab has changed it', async () => {
