@@ -80,6 +80,7 @@ test('the task marks the stub that a test calls', async () => {
 test('a file selects its own part, also in a folder with several parts', () => {
   const partsOf = (path: string): readonly string[] => partsOfFile(join(PROJECT_ROOT, path), findSolution('labs'));
   expect(partsOf('labs/lab2a/replication.ts')).toEqual(['lab2ab']);
+  expect(partsOf('labs/lab2a/log.ts')).toEqual(['lab2aa', 'lab2ab']);
   expect(partsOf('labs/lab2b/apply.ts')).toEqual(['lab2b']);
   expect(() => partsOf('README.md')).toThrow('Open a file of the part');
   expect(() => partsOf('labs/lab1/missing.ts')).toThrow('no such file');
