@@ -13,9 +13,9 @@ import type { StorePeer } from '#kit/store/store-peer';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
 /**
- * Proposes `command`, whether it is a read or a write, to the peer's Raft node,
- * and adds the proposal to `peer.proposals`. If this peer cannot propose the
- * command, the callback gets a refusal at once.
+ * Proposes `command` to the peer's Raft node, and adds the proposal to
+ * `peer.proposals`. If this peer cannot propose the command, the callback gets
+ * a refusal at once.
  *
  * The rules are in "Requests", "Not leader" and "Callbacks":
  * `npx typekv docs lab2b#requests`.

@@ -38,8 +38,8 @@ export function proposeChangePeer(
  * The rules are in "Applying a change of peers" and "Removing this peer":
  * `npx typekv docs lab3b#applying-a-change-of-peers`.
  *
- * @returns the response with the new region, and in `afterWrite` anything that
- *   has to wait until the batch is written
+ * @returns the response, and in `afterWrite` anything that has to wait until
+ *   the batch is written
  */
 export function applyChangePeer(
   peer: RegionPeer,

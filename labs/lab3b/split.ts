@@ -40,8 +40,8 @@ export function proposeSplit(
  * The rules are in "Applying a split" and the two sections after it:
  * `npx typekv docs lab3b#applying-a-split`.
  *
- * @returns the response with both halves, the left one first, and in
- *   `afterWrite` anything that has to wait until the batch is written
+ * @returns the response, and in `afterWrite` anything that has to wait until
+ *   the batch is written
  */
 export function applySplit(
   peer: RegionPeer,

@@ -11,8 +11,7 @@ import type {
 } from '#kit/wire/kvrpc';
 
 /**
- * Rolls back the transaction `request.startVersion` on all of `request.keys`,
- * or on none of them.
+ * Rolls back the transaction `request.startVersion` on `request.keys`.
  *
  * The rules are in "Rollback" and "Committed transactions":
  * `npx typekv docs lab4c#rollback`.

@@ -71,7 +71,7 @@ function confChange(changeType: ConfChangeType, { id: nodeId }: Peer): ConfChang
  * The rules are in "Applying a change of peers" and "Removing this peer":
  * `npx typekv docs lab3b#applying-a-change-of-peers`.
  *
- * @returns the response with the new region, and in `afterWrite` anything that has to wait until the batch is written
+ * @returns the response, and in `afterWrite` anything that has to wait until the batch is written
  *
  * @hint
  * Build a new region object, set `peer.region`, and call `raft.applyConfChange` at once: the next entry of the batch is

@@ -45,7 +45,7 @@ function refusalOf({ id, startKey, peers }: Region, { splitKey, newPeerIds }: Sp
  *
  * The rules are in "Applying a split" and the two sections after it: `npx typekv docs lab3b#applying-a-split`.
  *
- * @returns the response with both halves, the left one first, and in `afterWrite` anything that has to wait until the
+ * @returns the response, and in `afterWrite` anything that has to wait until the
  *   batch is written
  *
  * @hint
