@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { ownLabSource } from '#grader/catalogue/own-labs';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { PART_FOLDERS, partsNamed } from '#kit/parts';
 
@@ -19,8 +20,13 @@ export interface Edition {
 
 /** Returns the edition of the running TypeKV. */
 export function thisEdition(): Edition {
-  const reference = PART_FOLDERS.filter((folder) => existsSync(join(PROJECT_ROOT, 'reference', folder)));
+  const reference = PART_FOLDERS.filter((folder) => existsSync(referencePath(folder)));
   return { kind: thisKind(), reference: new Set(reference) };
+}
+
+/** The folder with the reference solution of a part, if this edition has it. An own lab's is in the lab's folder. */
+export function referencePath(folder: string): string {
+  return ownLabSource(folder)?.solution ?? join(PROJECT_ROOT, 'reference', folder);
 }
 
 export function thisKind(): EditionKind {

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type { Finding } from '#cli/checkout';
-import { NAVIGATION } from '#cli/docs/navigation';
+import { NAVIGATION, cheatSheetFile } from '#cli/docs/navigation';
 import { loadSuite, suiteFile } from '#cli/parts/load-suite';
 import { slug } from '#grader/next/slug';
 import { PROJECT_ROOT } from '#grader/root';
@@ -10,10 +10,10 @@ import { readMutantsFolder } from '#grader/zoo/mutants-file';
 import { decodeText } from '#kit/decode-text';
 import { type Part, countedAs, pageFile } from '#kit/parts';
 import { treeFiles } from '#server/system/list-files';
+import { UnstubbableReference } from '#teach/stubs/errors';
 
 import { checkCopiedFacts } from './copied-facts';
 import { missingLayers } from './page-layers';
-import { UnstubbableReference } from './stubs/errors';
 import { generateStubs } from './stubs/generate-stubs';
 
 /** The total points that the tests of each lab must have. In an optional lab, each part must have this total. */
@@ -33,6 +33,7 @@ export async function checkParts(parts: readonly Part[], stubs?: readonly string
     ...checkStubs(part, stubs),
     ...checkTests(part),
     ...checkPage(part),
+    ...checkCheatSheet(part, parts),
     ...checkMutants(part),
   ]);
   findings.push(...totals.flatMap((total) => checkPoints(total, parts)));
@@ -102,6 +103,13 @@ function checkTests({ name, folder }: Part): Finding[] {
     return [{ where: name, problem: `${file} is missing`, action: 'export the list "tests" from it' }];
   if (tests.some(({ part }) => part === name)) return [];
   return [{ where: name, problem: `${file} has no test of this part`, action: `add a test with part: '${name}'` }];
+}
+
+/** The parts of a folder share one cheat sheet. It is reported for the first of them. */
+function checkCheatSheet({ name, folder }: Part, parts: readonly Part[]): Finding[] {
+  const file = cheatSheetFile(folder);
+  if (parts.find((part) => part.folder === folder)!.name !== name || existsSync(join(PROJECT_ROOT, file))) return [];
+  return [{ where: name, problem: `${file} is missing`, action: 'write the cheat sheet of the part' }];
 }
 
 function checkPage({ name, folder, page, title }: Part): Finding[] {

@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 
 import { renderDebugger } from '#cli/debug/html/page';
 import { loadPrograms } from '#cli/debug/programs';
-import { SUITES } from '#grader/catalogue/suite-list';
+import { courseSuites } from '#grader/catalogue/suite-list';
 import { isWriteError, reasonOf } from '#grader/file-error';
 import { type Selection, select } from '#grader/run/plan/plan';
 import { readReplay } from '#grader/run/plan/replay-file';
@@ -81,7 +81,7 @@ function selectRun(part: string | undefined, flags: DebugFlags): Selection | Pro
   const { stores, clients, seed, replay, solution } = flags;
   // A replay file names its part. The solution need not have the later ones.
   const name = part ?? (replay === undefined ? undefined : readReplay(replay).test.split('/')[0]);
-  const selection = select({ ...flags, parts: name === undefined ? [] : [name] }, SUITES);
+  const selection = select({ ...flags, parts: name === undefined ? [] : [name] }, courseSuites());
   if (stores !== undefined) return withFreeRun(selection, stores, clients, seed);
   return seed === undefined && replay === undefined ? withFailingRun(selection, solution) : selection;
 }

@@ -2,7 +2,7 @@ import { quantity } from '#kit/quantity';
 import type { Command } from 'commander';
 
 import { type MadeFolders, fromCheckout, fromTeach, requireCheckout, requireTeach } from '#cli/checkout';
-import { SUITES, isWithoutPoints } from '#grader/catalogue/suite-list';
+import { courseSuites, isWithoutPoints } from '#grader/catalogue/suite-list';
 import { UsageError } from '#grader/usage-error';
 import { applyGates } from '#grader/run/gates';
 import { type Selection, select } from '#grader/run/plan/plan';
@@ -78,7 +78,7 @@ async function soak(named: readonly string[], flags: SoakFlags): Promise<ExitCod
   if (parts.length === 0) throw new UsageError('Name the part to soak, for example: npx typekv soak lab1');
   if (!(flags.minutes > 0)) throw new UsageError(`--minutes ${flags.minutes}: expected a number above 0.`);
   checkWritable(flags);
-  const selection = select({ parts, assume: flags.assume }, SUITES);
+  const selection = select({ parts, assume: flags.assume }, courseSuites());
   const suite = parts.find(isWithoutPoints);
   if (suite !== undefined && (flags.queue !== undefined || flags.laterStubs === true))
     throw new UsageError(`--queue and --later-stubs are for parts. Soak ${suite} without them.`);

@@ -1,5 +1,5 @@
 import type { EditionKind } from '#grader/edition';
-import { COURSE_PARTS, PARTS, PART_FOLDERS, lessonFiles } from '#kit/parts';
+import { COURSE_PARTS, TYPEKV_FOLDERS, TYPEKV_PARTS, lessonFiles } from '#kit/parts';
 
 /** A group of pages in the sidebar. */
 export interface NavigationGroup {
@@ -9,10 +9,12 @@ export interface NavigationGroup {
 }
 
 const LAB_PAGES = lessonFiles(COURSE_PARTS);
-const OPTIONAL_PAGES = lessonFiles(PARTS.filter(({ optional }) => optional === true));
+const OPTIONAL_PAGES = lessonFiles(TYPEKV_PARTS.filter(({ optional }) => optional === true));
 
 /** Each folder of `labs/` has one cheat sheet. */
-const CHEAT_SHEETS = PART_FOLDERS.map((folder) => `docs/cheatsheets/${folder}.md`);
+export function cheatSheetFile(folder: string): string {
+  return `docs/cheatsheets/${folder}.md`;
+}
 
 /** The pages of the site in their order. The sidebar shows this order, and "Next" follows it. */
 export const NAVIGATION: readonly NavigationGroup[] = [
@@ -31,7 +33,7 @@ export const NAVIGATION: readonly NavigationGroup[] = [
       'docs/production-suite.md',
     ],
   },
-  { title: 'Cheat sheets', files: CHEAT_SHEETS },
+  { title: 'Cheat sheets', files: TYPEKV_FOLDERS.map(cheatSheetFile) },
   { title: 'How it works', files: ['docs/tour.md', 'docs/architecture.md', 'docs/performance.md'] },
   {
     title: 'Reference',
@@ -45,6 +47,7 @@ export const NAVIGATION: readonly NavigationGroup[] = [
       'docs/course-file.md',
       'docs/gradebook.md',
       'docs/exam.md',
+      'docs/write-a-lab.md',
       'docs/instructor-commands.md',
       'docs/systems.md',
       'docs/upgrading.md',
@@ -79,7 +82,8 @@ export const NAVIGATION: readonly NavigationGroup[] = [
 
 const FOR_CHECKOUTS =
   /^(?:docs\/(?:architecture|contributor-commands|performance|decisions\/.*)|CONTRIBUTING|SECURITY)\.md$/;
-const FOR_INSTRUCTORS = /^docs\/(?:course-file|exam|gradebook|instructor-commands|instructors|submissions)\.md$/;
+const FOR_INSTRUCTORS =
+  /^docs\/(?:course-file|exam|gradebook|instructor-commands|instructors|submissions|write-a-lab)\.md$/;
 
 /** Whether an edition has a file, as far as the pages decide that. */
 export function hasPage(kind: EditionKind, file: string): boolean {

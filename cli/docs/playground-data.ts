@@ -16,7 +16,7 @@ import { withLicences } from '#grader/output/licence-notices';
 import { PROJECT_ROOT } from '#grader/root';
 import { isForSolutions, standardName } from '#harness/workers/loader/import-rules';
 import { decodeText } from '#kit/decode-text';
-import { PARTS, lessonFiles } from '#kit/parts';
+import { TYPEKV_PARTS, lessonFiles } from '#kit/parts';
 import { listNames } from '#server/system/list-files';
 
 import { pageFor } from './edition-page';
@@ -66,7 +66,7 @@ export function codeScripts(reference: ReadonlySet<string>): readonly (readonly 
 
 /** The pages of the parts as students get them, without answers, for `next` and the hints. */
 function pages(): Readonly<Record<string, string>> {
-  const names = [...lessonFiles(PARTS).map((file) => basename(file)), 'debugging.md'];
+  const names = [...lessonFiles(TYPEKV_PARTS).map((file) => basename(file)), 'debugging.md'];
   const edition = { kind: 'students', reference: new Set<string>() } as const;
   return Object.fromEntries(names.map((name) => [name, pageFor(edition, read(join(PROJECT_ROOT, 'docs', name)))]));
 }

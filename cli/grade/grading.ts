@@ -7,7 +7,7 @@ import { hasOnlyStubFailures, printWhatNext } from '#cli/grade/print-what-next';
 import { partsOfFile, printProblems } from '#cli/grade/problems';
 import { printError } from '#cli/print';
 import { watchSolution } from '#cli/watch-solution';
-import { SUITES } from '#grader/catalogue/suite-list';
+import { courseSuites } from '#grader/catalogue/suite-list';
 import { testsOf } from '#grader/catalogue/suites';
 import { isFileError, reasonOf } from '#grader/file-error';
 import { EarlierParts } from '#grader/run/explain/earlier-parts';
@@ -79,7 +79,7 @@ export async function gradeParts(
     requireTeach('--course');
     fromTeach('tryOwnTests')(flags.course);
   }
-  const selection = select({ parts, ...flags }, SUITES);
+  const selection = select({ parts, ...flags }, courseSuites());
   const solution = findSolution(flags.solution);
   checkWritable(flags);
   const run = (signal?: AbortSignal): Promise<ExitCode> =>

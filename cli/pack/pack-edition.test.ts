@@ -25,7 +25,8 @@ function importedIn(folders: readonly string[]): ReadonlySet<string> {
 test('the package has the dependencies of teach/, and an edition lacks exactly those that only teach/ imports', () => {
   const { dependencies } = JSON.parse(readProjectFile('package.json')) as { dependencies: object };
   const ofStudents = importedIn(['kit', 'cluster', 'server', 'sql', 'harness', 'grader', 'cli']);
-  const ofTeach = [...importedIn(['teach'])];
+  // The example of a lab imports TypeKV itself.
+  const ofTeach = [...importedIn(['teach'])].filter((name) => name !== 'typekv');
   expect(ofTeach.filter((name) => !(name in dependencies))).toEqual([]);
   expect(ofTeach.filter((name) => !ofStudents.has(name)).sort()).toEqual(
     NOT_FOR_STUDENTS.filter((name) => name in dependencies),

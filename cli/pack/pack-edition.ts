@@ -3,9 +3,11 @@ import { dirname, join } from 'node:path';
 
 import { EXTRA_TESTS_FILE, EXTRA_TESTS_FOLDER, type ExtraTestFiles } from '#grader/catalogue/extra-tests';
 import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
+import { type OwnLab, ownLabSource, ownLabs } from '#grader/catalogue/own-labs';
 import { fromCheckout } from '#cli/checkout';
 import { runNpm } from '#cli/package-manager';
 import { readProjectFile } from '#cli/project/project-files';
+import { sourcesIn } from '#cli/debug/solution-files';
 import { pageFor, withReference } from '#cli/docs/edition-page';
 import { hasPage } from '#cli/docs/navigation';
 import { SITES } from '#cli/docs/project-site';
@@ -16,6 +18,7 @@ import { areGuessesOn } from '#grader/guess/setting';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
+import { pageFile } from '#kit/parts';
 import { copyFiles, discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { isLitter, listNames, treeFiles } from '#server/system/list-files';
 
@@ -44,7 +47,8 @@ async function pack(file: string, options: PackOptions): Promise<void> {
   const { reference = thisEdition().reference, extraTests, guided = false } = options;
   showProgress('Making the stubs');
   const edition: Edition = { kind: 'students', reference };
-  const stubs = await stubTexts();
+  const labs = extraTests?.labs ?? ownLabs();
+  const stubs = await stubTexts(labs);
   const folder = makeTemporaryFolder('typekv-pack-');
   try {
     showProgress('Copying the files of the package');
@@ -56,6 +60,7 @@ async function pack(file: string, options: PackOptions): Promise<void> {
     choosePassages(join(folder, 'dist', SITES.students), reference);
     for (const [path, text] of stubs) write(join(folder, path), text);
     if (extraTests !== undefined) writeExtraTests(join(folder, EXTRA_TESTS_FOLDER), extraTests);
+    for (const lab of extraTests?.labs ?? []) writeOwnLab(folder, lab, reference.has(lab.name));
     writeFileSync(join(folder, 'package.json'), packageFile(guided));
     showProgress('Compressing the package');
     copyFiles(packFolder(folder), file);
@@ -67,7 +72,7 @@ async function pack(file: string, options: PackOptions): Promise<void> {
 /** A checkout has more modules than an edition, such as test helpers, so a test may load only there. */
 function checkImports(tests: ExtraTestFiles, files: readonly string[]): void {
   const packed = new Set(files.map((path) => join(PROJECT_ROOT, path)));
-  const loader = new ExtraTestLoader(tests.sources, EXTRA_TESTS_FOLDER, (file) => packed.has(file));
+  const loader = new ExtraTestLoader(tests, EXTRA_TESTS_FOLDER, (file) => packed.has(file));
   for (const path of [...tests.public, ...tests.hidden]) loader.testsIn(path);
 }
 
@@ -83,6 +88,14 @@ function choosePassages(site: string, reference: ReadonlySet<string>): void {
 function writeExtraTests(folder: string, files: ExtraTestFiles): void {
   write(join(folder, EXTRA_TESTS_FILE), JSON.stringify(files));
   for (const [path, text] of Object.entries(files.sources)) write(join(folder, `${path}.txt`), text);
+}
+
+/** A grade takes the page from the data of the lab, and the copy is for readers. */
+function writeOwnLab(edition: string, { name, page }: OwnLab, hasSolution: boolean): void {
+  write(join(edition, pageFile({ page: name })), page);
+  if (!hasSolution) return;
+  const { solution } = ownLabSource(name)!;
+  for (const [path, text] of Object.entries(sourcesIn(solution))) write(join(edition, 'reference', name, path), text);
 }
 
 /** All files of the installed package, except files that TypeKV has written there since the installation. */
@@ -119,7 +132,9 @@ export const NOT_FOR_STUDENTS = [
   'grpc-tools',
   'ioredis',
   'luxon',
+  'markdown-it',
   'tar',
+  'ts-morph',
   'yaml',
   'yauzl',
 ];

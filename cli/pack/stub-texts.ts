@@ -1,4 +1,5 @@
 import { fromCheckout } from '#cli/checkout';
+import { type OwnLab, stubsOfOwnLabs } from '#grader/catalogue/own-labs';
 import { withoutHints } from '#grader/next/hint-tag';
 import { packedGuidedStubs } from '#grader/next/hints-of-part';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
@@ -6,16 +7,19 @@ import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 /** The text of each stub by its path: `labs/lab1/raw-api.ts`. */
 export type Stubs = ReadonlyMap<string, string>;
 
-/** The stubs whose comments have only the contract. */
-export async function stubTexts(): Promise<Stubs> {
-  return new Map([...(await guidedStubs())].map(([path, text]) => [path, withoutHints(text)]));
+/**
+ * The stubs whose comments have only the contract.
+ * @param labs default: the own labs of this process
+ */
+export async function stubTexts(labs?: readonly OwnLab[]): Promise<Stubs> {
+  return new Map([...(await guidedStubs(labs))].map(([path, text]) => [path, withoutHints(text)]));
 }
 
 let guided: Promise<Stubs> | undefined;
 
 /** The stubs whose comments also have hints. In a checkout they are generated, because `labs/` may have been edited. */
-export function guidedStubs(): Promise<Stubs> {
-  return (guided ??= readOrGenerate());
+export async function guidedStubs(labs?: readonly OwnLab[]): Promise<Stubs> {
+  return new Map([...(await (guided ??= readOrGenerate())), ...stubsOfOwnLabs(labs)]);
 }
 
 async function readOrGenerate(): Promise<Stubs> {

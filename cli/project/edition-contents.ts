@@ -34,7 +34,7 @@ export function contentsOf(root: string): EditionContents {
 function testsIn(root: string): readonly string[] {
   const files = readExtraTests(join(root, EXTRA_TESTS_FOLDER, EXTRA_TESTS_FILE));
   if (files === undefined) return [];
-  const loader = new ExtraTestLoader(files.sources, EXTRA_TESTS_FOLDER);
+  const loader = new ExtraTestLoader(files, EXTRA_TESTS_FOLDER);
   return files.public.flatMap((path) => {
     try {
       return loader.testsIn(path).map(({ id }) => id);

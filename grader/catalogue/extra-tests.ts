@@ -12,6 +12,7 @@ import { decodeText } from '#kit/decode-text';
 
 import type { GradedTest } from './graded-test';
 import type * as LoaderFile from './load-extra-tests';
+import { type OwnLab, useOwnLabs } from './own-labs';
 
 /** The source files of extra tests. Paths are relative to the course file, and use `/`. */
 export interface ExtraTestFiles {
@@ -21,6 +22,8 @@ export interface ExtraTestFiles {
   readonly hidden: readonly string[];
   /** The texts of these files and of the helper files that they import, by path. */
   readonly sources: Readonly<Record<string, string>>;
+  /** The instructor's own labs, whose tests are among these files. */
+  readonly labs?: readonly OwnLab[];
 }
 
 /** The folder of an edition that has its extra tests, and the file in it that has their `ExtraTestFiles` as JSON. */
@@ -36,20 +39,29 @@ interface Extra {
 
 /** The extra tests of this process; `undefined` until they are set or first needed. */
 let current: Extra | undefined;
-let courseFile: string | undefined;
+let findOptions: readonly string[] | undefined;
 
 /**
  * Sets the extra tests of this process. Without a call, they are those of the edition.
  *
- * @param course the course file, if the reader of this process's output can pass it to `grade --course`
+ * @param options the options of `grade` with which the reader of this process's output finds the tests, if any
  */
-export function useExtraTests(files: ExtraTestFiles | undefined, course?: string): void {
-  courseFile = course;
+export function useExtraTests(files: ExtraTestFiles | undefined, options?: readonly string[]): void {
+  findOptions = options;
   if (current === undefined || JSON.stringify(current.files) !== JSON.stringify(files)) current = load(files);
 }
 
 function extra(): Extra {
-  return (current ??= load(readExtraTests(join(PROJECT_ROOT, EXTRA_TESTS_FOLDER, EXTRA_TESTS_FILE))));
+  return (current ??= load(filesOfEdition()));
+}
+
+function filesOfEdition(): ExtraTestFiles | undefined {
+  return readExtraTests(join(PROJECT_ROOT, EXTRA_TESTS_FOLDER, EXTRA_TESTS_FILE));
+}
+
+/** Adds the own labs of this edition to the parts, without loading their tests. Call it before the parts are read. */
+export function useLabsOfEdition(): void {
+  useOwnLabs(filesOfEdition()?.labs ?? []);
 }
 
 /** Reads a JSON file that TypeKV has written. `undefined` if there is no such file. */
@@ -59,12 +71,10 @@ export function readExtraTests(file: string): ExtraTestFiles | undefined {
 
 function load(files: ExtraTestFiles | undefined): Extra {
   if (files === undefined) return { files, tests: [], hidden: new Set() };
+  useOwnLabs(files.labs ?? []);
   // Loaded only when it is needed, so that a grade without extra tests starts fast.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
-  const loader = new (require('./load-extra-tests') as typeof LoaderFile).ExtraTestLoader(
-    files.sources,
-    EXTRA_TESTS_FOLDER,
-  );
+  const loader = new (require('./load-extra-tests') as typeof LoaderFile).ExtraTestLoader(files, EXTRA_TESTS_FOLDER);
   const testsIn = (paths: readonly string[]): GradedTest[] => paths.flatMap((path) => loader.testsIn(path));
   const [shown, hidden] = [testsIn(files.public), testsIn(files.hidden)];
   // Hidden tests come last, so that the positions of the others do not depend on them.
@@ -89,6 +99,11 @@ export function placeInExtraTest(frame: PrintedFrame): string | undefined {
   return extra().loader?.placeOf(frame);
 }
 
+/** The file and line at which a test is declared with `typekv/lab`. */
+export function placeOfExtraTest(test: GradedTest): string | undefined {
+  return extra().loader?.placeOfTest(test);
+}
+
 export function isHiddenTest(id: string): boolean {
   return extra().hidden.has(id);
 }
@@ -103,7 +118,7 @@ export function extraFilesOf(id: string): ExtraTestFiles | undefined {
  * no hidden test.
  */
 export function optionsToFind(id: string): readonly string[] | undefined {
-  if (courseFile !== undefined && isExtraTest(id)) return ['--course', courseFile];
+  if (findOptions !== undefined && isExtraTest(id)) return findOptions;
   return isHiddenTest(id) ? undefined : [];
 }
 

@@ -43,6 +43,8 @@ export interface SimulatedTest extends About, Scenario {
    * See `ScenarioContext.hasPart`. Default: none.
    */
   readonly coverageOfParts?: Readonly<Record<string, readonly string[]>>;
+  /** Whether the test is written with `typekv/lab`. Default: false. */
+  readonly usesLabApi?: boolean;
 }
 
 /** A test on real sockets and clocks: it has no seed and no trace hash. */

@@ -2,22 +2,38 @@ import { join, posix } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { compileFunction } from 'node:vm';
 
+import { type DeclaredTest, collectTests } from '#grader/lab/declare-test';
+import { setScopeOfRun, standInFor } from '#grader/lab/solution-module';
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
-import type { PrintedFrame } from '#harness/trace/stack-frame';
+import { type PrintedFrame, stackFramesIn } from '#harness/trace/stack-frame';
 import { loadCompiler } from '#harness/typescript/load-compiler';
+import { standardName } from '#harness/workers/loader/import-rules';
 import { originalLine } from '#harness/workers/loader/javascript';
+import { PARTS } from '#kit/parts';
 import { CHANGED_MODULES } from '#releases/test-imports';
 
 import type { GradedTest } from './graded-test';
+import { type OwnLab, SOLUTION_FOLDER } from './own-labs';
 
 type Exports = Readonly<Record<string, unknown>>;
 
-/** The modules that a test may import: they exist in every edition, and in the sandbox of a class. */
+/** See `ExtraTestFiles`. */
+interface TestSources {
+  readonly sources: Readonly<Record<string, string>>;
+  readonly labs?: readonly OwnLab[];
+}
+
+const LAB_API = 'typekv/lab';
+
+/** The other modules that a test may import: they exist in every edition, and in the sandbox of a class. */
 const AVAILABLE = /^(?!.*\.\.)(?:node:|#(?:kit|cluster|server|sql|harness|grader\/(?:catalogue|scenarios|suites))\/)/;
 
 const NOT_AVAILABLE =
-  'it is not available wherever tests run. Import only what the graded tests in grader/suites/ import.';
+  'it is not available wherever tests run. Import only typekv/lab, typekv/kit/…, modules of Node, and your files.';
+const NOT_IN_STUB =
+  "its stub has no such export. Write 'export function' or 'export class', or give a constant the doc comment " +
+  '/** @given */.';
 const UPGRADING = 'If an earlier version had it, see docs/upgrading.md.';
 
 /** The paths that a relative import can mean, in the order in which they are tried. */
@@ -31,27 +47,48 @@ export function pathsOfImport(importer: string, name: string): readonly string[]
  * such as `#kit/bytes` have a meaning only inside our package.
  */
 export class ExtraTestLoader {
-  private readonly modules = new Map<string, { exports: Exports }>();
+  private readonly modules = new Map<string, { exports: Exports; declared: readonly DeclaredTest[] }>();
+  /** The texts of the files by path. Stubs take the place of the solutions of own labs. */
+  private readonly sources: Readonly<Record<string, string>>;
+  private readonly labs: readonly OwnLab[];
 
   /**
-   * @param sources the texts of the files, by path
    * @param folder where stack traces locate the files, relative to the root of TypeKV
    * @param isPacked whether a file of TypeKV is in the edition for which the tests are meant
    */
   constructor(
-    private readonly sources: Readonly<Record<string, string>>,
+    { sources, labs = [] }: TestSources,
     private readonly folder: string,
     private readonly isPacked: (file: string) => boolean = () => true,
-  ) {}
+  ) {
+    const stubs = labs.flatMap((lab) =>
+      Object.entries(lab.stubs).map(([path, text]) => [solutionPrefix(lab) + path, text] as const),
+    );
+    this.sources = { ...sources, ...Object.fromEntries(stubs) };
+    this.labs = labs;
+  }
 
   /**
-   * The tests that a file exports, alone or in lists. The list `tests` comes first, and so decides the order.
+   * The tests that a file declares with `typekv/lab`, and then those that it exports, alone or in lists. The list
+   * `tests` comes first among them, and so decides their order.
    *
    * @throws UsageError if the file does not load
    */
   testsIn(path: string): readonly GradedTest[] {
     const { tests, ...others } = this.load(path);
-    return [...new Set([tests, ...Object.values(others)].flat().filter(isTest))];
+    const declared = this.modules.get(path)!.declared.map(({ test }) => test);
+    return [...new Set([declared, tests, ...Object.values(others)].flat().filter(isTest))];
+  }
+
+  /** The place of the call of `test` that has declared a test: `commit/tests.ts:12`. */
+  placeOfTest(test: GradedTest): string | undefined {
+    const declared = [...this.modules.values()].flatMap((module) => module.declared);
+    return this.placeOfError(declared.find((each) => each.test === test)?.origin);
+  }
+
+  private placeOfError(error: unknown): string | undefined {
+    const frames = stackFramesIn((error as Partial<Error> | undefined)?.stack ?? '');
+    return frames.map((frame) => this.placeOf(frame)).find((place) => place !== undefined);
   }
 
   /** The path and the source line of a stack frame; `undefined` if it is not in one of the files. */
@@ -69,49 +106,83 @@ export class ExtraTestLoader {
   private load(path: string): Exports {
     const known = this.modules.get(path);
     if (known !== undefined) return known.exports;
-    const module = { exports: {} };
+    const module = { exports: {}, declared: [] as readonly DeclaredTest[] };
     this.modules.set(path, module);
     try {
       const filename = this.fileName(path);
       const source = this.sources[path]!;
       const run = compileFunction(compile(path, source, 'commonjs'), ['require', 'module', 'exports'], { filename });
       this.checkImports(path, source);
-      (run as (...values: unknown[]) => void)((name: string) => this.require(path, name), module, module.exports);
+      const values = [(name: string) => this.require(path, name), module, module.exports];
+      // No run is active while files load.
+      setScopeOfRun(undefined);
+      module.declared = collectTests(this.partWith(path), () => (run as (...values: unknown[]) => void)(...values));
     } catch (error) {
       if (error instanceof UsageError) throw error;
-      throw new UsageError(`${path} does not load: ${reasonOf(error)}`);
+      throw new UsageError(`${this.placeOfError(error) ?? path} does not load: ${reasonOf(error)}`);
     }
     return module.exports;
   }
 
-  /** Refuses a value that a module of TypeKV does not export. In CommonJS, it would be `undefined` until it is used. */
+  /**
+   * Refuses a value that a module of TypeKV or a stub does not export. In CommonJS, it would be `undefined` until it is
+   * used.
+   */
   private checkImports(path: string, source: string): void {
     // The compiler removes the imports that are used only as types.
     for (const statement of loadCompiler().parseSync(compile(path, source, 'es6')).body) {
-      if (statement.type !== 'ImportDeclaration' || !statement.source.value.startsWith('#')) continue;
+      if (statement.type !== 'ImportDeclaration') continue;
       const module = statement.source.value;
+      const isStub = this.findStub(path, module) !== undefined;
+      if (!isStub && !/^(?:#(?!labs\/)|typekv\/)/.test(module)) continue;
       const exports = this.require(path, module);
       const missing = statement.specifiers
         .flatMap((each) => (each.type === 'ImportSpecifier' ? (each.imported ?? each.local).value : []))
         .find((name) => !(name in exports));
       if (missing !== undefined)
         throw new UsageError(
-          `${path} cannot import ${missing} from '${module}': there is no such export. ${UPGRADING}`,
+          `${this.placeOfImport(path, module)} cannot import ${missing} from '${module}': ` +
+            (isStub ? NOT_IN_STUB : `there is no such export. ${UPGRADING}`),
         );
     }
   }
 
-  private require(importer: string, name: string): Exports {
+  /** The lab in whose folder a file is. A student's file is in `labs/`, and belongs to the last part of its folder. */
+  private partWith(path: string): string | undefined {
+    const lab = this.labs.find(({ folder }) => path.startsWith(`${folder}/`));
+    return (lab ?? PARTS.findLast(({ folder }) => path.startsWith(`labs/${folder}/`)))?.name;
+  }
+
+  private placeOfImport(importer: string, name: string): string {
+    const lines = this.sources[importer]!.split('\n');
+    const line = lines.findIndex((text) => [`'${name}'`, `"${name}"`].some((quoted) => text.includes(quoted)));
+    return line < 0 ? importer : `${importer}:${line + 1}`;
+  }
+
+  private findSource(importer: string, name: string): string | undefined {
+    if (!name.startsWith('.')) return undefined;
+    return pathsOfImport(importer, name).find((each) => Object.hasOwn(this.sources, each));
+  }
+
+  /** If a test imports a file of a lab's solution: the path of its stub, and its name in a solution. */
+  private findStub(importer: string, name: string): { path: string; module: string } | undefined {
+    const path = this.findSource(importer, name);
+    const lab = this.labs.find((each) => path?.startsWith(solutionPrefix(each)));
+    if (path === undefined || lab === undefined || importer.startsWith(solutionPrefix(lab))) return undefined;
+    return { path, module: `#labs/${lab.name}/${path.slice(solutionPrefix(lab).length, -'.ts'.length)}` };
+  }
+
+  private require(importer: string, written: string): Exports {
     const refuse = (reason: string): never => {
-      throw new UsageError(`${importer} cannot import '${name}': ${reason}`);
+      throw new UsageError(`${this.placeOfImport(importer, written)} cannot import '${written}': ${reason}`);
     };
-    if (name.startsWith('.')) {
-      const path = pathsOfImport(importer, name).find((each) => Object.hasOwn(this.sources, each));
-      return this.load(path ?? refuse('there is no such file.'));
-    }
-    if (name.startsWith('#lab'))
-      refuse("a test loads the solution with code.load in context.store. For types, write 'import type'.");
-    if (!AVAILABLE.test(name)) refuse(NOT_AVAILABLE);
+    const stub = this.findStub(importer, written);
+    if (stub !== undefined) return standInFor(stub.module, this.load(stub.path));
+    if (written.startsWith('.'))
+      return this.load(this.findSource(importer, written) ?? refuse('there is no such file.'));
+    if (written.startsWith('#labs/')) return standInFor(written.replace(/\.[jt]s$/, ''));
+    const name = written === LAB_API ? '#grader/lab/index' : standardName(written);
+    if (written !== LAB_API && !AVAILABLE.test(name)) refuse(NOT_AVAILABLE);
     const load = (current: string): Exports => {
       try {
         require.resolve(current);
@@ -124,6 +195,10 @@ export class ExtraTestLoader {
     };
     return CHANGED_MODULES.get(name)?.(load, name) ?? load(name);
   }
+}
+
+function solutionPrefix({ folder }: OwnLab): string {
+  return `${folder}/${SOLUTION_FOLDER}/`;
 }
 
 function compile(path: string, source: string, type: 'commonjs' | 'es6'): string {

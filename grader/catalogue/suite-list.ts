@@ -1,4 +1,4 @@
-import { PARTS, type Part } from '#kit/parts';
+import { PARTS, type Part, TYPEKV_PARTS } from '#kit/parts';
 
 /**
  * A named list of tests, with a folder in `grader/suites/`, a folder in `grader/zoo/`, and a page. Each part of the
@@ -26,17 +26,22 @@ const PRODUCTION: Suite = {
   page: 'production-suite',
   optional: true,
   loads: {
-    required: PARTS.filter(({ optional }) => optional !== true),
+    required: TYPEKV_PARTS.filter(({ optional }) => optional !== true),
     optional: [['lab5a'], ['lab5b'], ['lab5c'], ['lab6a', 'lab6b'], ['lab6c']],
   },
 };
 
-/** The suites of all parts, in the order of the course, and then the other suites. */
-export const SUITES: readonly Suite[] = [...PARTS, PRODUCTION];
+/** The suites that come with TypeKV: those of the parts, in the order of the course, and then the others. */
+export const SUITES: readonly Suite[] = [...TYPEKV_PARTS, PRODUCTION];
+
+/** Like `SUITES`, with the instructor's own labs. */
+export function courseSuites(): readonly Suite[] {
+  return [...PARTS, PRODUCTION];
+}
 
 /** @param testId for example `lab1/delete` */
 export function suiteOfTest(testId: string): Suite | undefined {
-  return SUITES.find(({ name }) => testId.startsWith(`${name}/`));
+  return courseSuites().find(({ name }) => testId.startsWith(`${name}/`));
 }
 
 /** Whether `name` names a suite that is not a part of the course, and so has no score. */

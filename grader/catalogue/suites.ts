@@ -34,15 +34,16 @@ function loadSuite(folder: string): SuiteFile {
  * that a grade of one part starts fast.
  */
 export function testsOf(part: Part): readonly GradedTest[] {
-  return [...suiteOf(part.folder), ...extraTests()].filter((test) => test.part === part.name);
+  const ours = part.isOwnLab === true ? [] : suiteOf(part.folder);
+  return [...ours, ...extraTests()].filter((test) => test.part === part.name);
 }
 
 /**
  * Returns the free run with this id, if any. A free run is the debugger's ungraded scenario, in which the user decides
  * what happens. It can be replayed like a test.
  */
-function freeRun(id: string, { folder }: Part): GradedTest | undefined {
-  if (!id.includes('/free-run-')) return undefined;
+function freeRun(id: string, { folder, isOwnLab }: Part): GradedTest | undefined {
+  if (isOwnLab === true || !id.includes('/free-run-')) return undefined;
   // Loaded only when it is needed, so that a worker starts fast.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   return (require('../scenarios/free-run/free-run') as typeof FreeRunFile).freeRunById(id, loadSuite(folder).freeRun);

@@ -1,13 +1,10 @@
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-
 import { isInEdition } from '#grader/catalogue/extra-tests';
 import { isWithoutPoints } from '#grader/catalogue/suite-list';
-import { PROJECT_ROOT } from '#grader/root';
 import { partOf } from '#grader/run/gates';
 import { PARTS } from '#kit/parts';
 
 import { hintsOfPart } from './hints-of-part';
+import { readPage } from './lesson-page';
 import { type FailedResult, nextStep } from './next-step';
 
 export interface FirstHint {
@@ -33,8 +30,7 @@ export function firstHint(result: FailedResult): FirstHint | undefined {
   if (failure === undefined || verdict === 'unknown' || failure.rule === 'not implemented') return undefined;
   if (part === undefined || !hasHints(id)) return undefined;
   // A browser may not have the pages.
-  if (!existsSync(join(PROJECT_ROOT, failure.docs.split('#')[0]!)))
-    return failure.clause && { text: failure.clause.hint, count: 1 };
+  if (readPage(failure.docs.split('#')[0]!) === '') return failure.clause && { text: failure.clause.hint, count: 1 };
   const { section, hints } = nextStep(result, [], hintsOfPart(part));
   return section?.hint === undefined ? undefined : { text: section.hint, count: hints.length };
 }

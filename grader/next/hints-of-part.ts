@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
+import { ownLab } from '#grader/catalogue/own-labs';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 import { PARTS, type Part } from '#kit/parts';
@@ -28,6 +29,8 @@ export function hintsOfPart(part: Part): readonly CommentHint[] {
 
 /** A checkout reads the comments from the reference, because generating the guided stubs takes seconds. */
 function sourcesOf(folder: string): readonly (readonly [path: string, text: string])[] {
+  const own = ownLab(folder);
+  if (own !== undefined) return Object.entries(own.stubs);
   if (IS_INSTALLED) return [...packedGuidedStubs()].filter(([path]) => path.startsWith(`labs/${folder}/`));
   const reference = join(PROJECT_ROOT, 'reference', folder);
   const names = existsSync(reference) ? listNames(reference).filter((name) => /^\w.*\.ts$/.test(name)) : [];

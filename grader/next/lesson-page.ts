@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { ownLabs } from '#grader/catalogue/own-labs';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 import { PARTS, type Part, lessonFiles, pageFile } from '#kit/parts';
@@ -15,6 +16,8 @@ const pages = new Map<string, string>();
  * @param file for example `docs/lab1.md`
  */
 export function readPage(file: string): string {
+  const own = ownLabs().find(({ name }) => pageFile({ page: name }) === file);
+  if (own !== undefined) return own.page;
   const path = join(PROJECT_ROOT, file);
   if (!pages.has(file)) pages.set(file, existsSync(path) ? decodeText(readFileSync(path)) : '');
   return pages.get(file)!;

@@ -1,16 +1,12 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-
-import { PROJECT_ROOT } from '#grader/root';
 import type { FailedClause, TestFailure, TestResult } from '#grader/run/results';
 import type { Diagnosis } from '#harness/verdict/cause';
-import { decodeText } from '#kit/decode-text';
 
 import { commentHints, printCommentHint } from './comment-hints';
 import { topicsOf } from './failure-topics';
 import { type StubPlace, findStub } from './find-stub';
 import { functionHints } from './function-hints';
 import type { CommentHint } from './hint-tag';
+import { readPage } from './lesson-page';
 import { type PageSection, anchorAbout, findSection } from './page-section';
 import { slug } from './slug';
 import { findTask } from './task-section';
@@ -48,7 +44,7 @@ export function nextStep(
 ): NextStep {
   const { docs, cause, stack } = failure!;
   const [page, anchor] = docs.split('#') as [string, string];
-  const text = decodeText(readFileSync(join(PROJECT_ROOT, page)));
+  const text = readPage(page);
   const stub = findStub(cause, folders);
   const missing = stub?.name ?? (cause?.kind === 'missing export' ? cause.name : undefined);
   if (missing === undefined) {

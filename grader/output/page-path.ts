@@ -1,9 +1,18 @@
+import { relative } from 'node:path';
+
+import { ownLabSource } from '#grader/catalogue/own-labs';
 import { IS_INSTALLED } from '#grader/root';
+import { withSlashes } from '#server/system/paths';
 
 /**
  * Rewrites page names in a text (`docs/lab1.md#durability`) so that the user can open them. A checkout has these files;
- * a project that uses the npm package gets a command instead: `npx typekv docs lab1#durability`.
+ * a project that uses the npm package gets a command instead: `npx typekv docs lab1#durability`. The author of a lab
+ * gets the path of its page.
  */
 export function pagePaths(text: string, isInstalled = IS_INSTALLED): string {
-  return isInstalled ? text.replaceAll(/(?<![\w/])docs\/([\w-]+)\.md/g, 'npx typekv docs $1') : text;
+  return text.replaceAll(/(?<![\w/])docs\/([\w-]+)\.md/g, (path, name: string) => {
+    const own = ownLabSource(name);
+    if (own !== undefined) return withSlashes(relative('.', own.page));
+    return isInstalled ? `npx typekv docs ${name}` : path;
+  });
 }

@@ -1,30 +1,37 @@
 /** Tells a mistake in an instructor's test from one in the solution. */
-import { placeInExtraTest } from '#grader/catalogue/extra-tests';
+import { placeInExtraTest, placeOfExtraTest } from '#grader/catalogue/extra-tests';
+import type { GradedTest } from '#grader/catalogue/graded-test';
+import { MISTAKE_IN_TEST } from '#grader/lab/arguments';
 import { isGivenFile } from '#harness/trace/stack-frame';
 import type { CauseKind } from '#harness/verdict/cause';
 import type { Failure } from '#harness/verdict/verdict';
 import { isBelow } from '#server/system/paths';
-
-/** The property of such a failure. */
-export const MISTAKE_IN_TEST = 'error in the test';
 
 /** The errors that JavaScript throws by itself. A test may throw any other error on purpose, as `node:assert` does. */
 const PROGRAMMING_ERRORS: readonly CauseKind[] = ['programming error', 'missing function', 'missing export'];
 
 /**
  * Replaces a failure with "no verdict" if the test's own code, or a helper that it has called, has caused a programming
- * error. `undefined` for any other failure.
+ * error. A test that is written with `typekv/lab` fails a run with `check`, so any other error of it counts, too.
+ * `undefined` for any other failure.
  *
  * @param solution the folders and helper files of the solution
  */
 export function mistakeInTest(
-  { verdict, property, cause, stack = [] }: Failure,
+  test: GradedTest,
+  { verdict, property, message, cause, stack = [] }: Failure,
   solution: readonly string[],
 ): Failure | undefined {
+  if (property === MISTAKE_IN_TEST) {
+    const place = stack.map(placeInExtraTest).find((found) => found !== undefined) ?? placeOfExtraTest(test);
+    return { verdict, property, message: `The test is wrong at ${place}: ${message}.\nIts author must correct it.` };
+  }
   const isOfFrozenData = property === 'unmodified input';
   const isProgrammingError = verdict === 'crash' && cause !== undefined && PROGRAMMING_ERRORS.includes(cause.kind);
-  if (!isOfFrozenData && !isProgrammingError) return undefined;
-  const error = cause?.error ?? 'it has changed frozen data';
+  const usesLabApi = test.kind === 'simulated' && test.usesLabApi === true;
+  const isThrown = usesLabApi && verdict === 'crash' && property === 'exception' && cause?.kind !== 'missing export';
+  if (!isOfFrozenData && !isProgrammingError && !isThrown) return undefined;
+  const error = isOfFrozenData ? 'it has changed frozen data' : (cause?.error ?? message.split('\n', 1)[0]!);
   for (const frame of stack) {
     const place = placeInExtraTest(frame);
     if (place !== undefined) return { verdict: 'unknown', property: MISTAKE_IN_TEST, message: advice(place, error) };

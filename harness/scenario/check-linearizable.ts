@@ -2,6 +2,7 @@ import type { IllegalExplanation } from '#harness/checkers/linearizability/expla
 import { checkLinearizability } from '#harness/checkers/linearizability/linearizability';
 import type { SequentialModel } from '#harness/checkers/linearizability/model';
 import type { History } from '#harness/scenario/history';
+import type { Property } from '#harness/verdict/property';
 import { unknown, violation } from '#harness/verdict/verdict';
 
 /** The checker's initial step budget, which takes about one second. */
@@ -16,13 +17,14 @@ export function checkLinearizable<State, Input, Output>(
   model: SequentialModel<State, Input, Output>,
   history: Pick<History<Input, Output>, 'operations' | 'nameOf'>,
   describe: (explanation: IllegalExplanation<Input, Output>) => string = ({ message }) => message,
+  property: Property = 'linearizability',
 ): void {
   for (const maxSteps of [STEPS, 10 * STEPS]) {
     const result = checkLinearizability(model, history.operations, { maxSteps });
     if (result.verdict === 'illegal') {
       const { stuck, named } = result.explanation;
       const illegal = stuck.slice(0, 1).flatMap((operation) => history.nameOf(operation) ?? []);
-      throw violation('linearizability', describe(result.explanation), illegal, () => ({
+      throw violation(property, describe(result.explanation), illegal, () => ({
         requests: named.flatMap((operation) => history.nameOf(operation) ?? []),
       }));
     }

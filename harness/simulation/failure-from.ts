@@ -59,7 +59,7 @@ function causeOf(thrown: unknown): Cause | undefined {
   const [name, message] = [errorName(thrown)!, fieldOf(thrown, 'message') ?? ''];
   if (name === 'NotImplemented') {
     const what = attempt(() => shorten(String((thrown as NotImplemented).what))) ?? '';
-    const [, folder, stub] = /^(\w+): ([\w.]+)/.exec(what) ?? [];
+    const [, folder, stub] = /^([\w-]+): ([\w.]+)/.exec(what) ?? [];
     return stub === undefined ? { kind: 'stub' } : { kind: 'stub', name: stub, folder: folder! };
   }
   if (name === 'TypeKVError') {

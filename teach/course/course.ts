@@ -1,4 +1,5 @@
 /** An assignment of the course file, as `readAssignment` returns it. `docs/course-file.md` describes the keys. */
+import type { OwnLabSource } from '#grader/catalogue/own-labs';
 
 /** Where something is written, for messages: `course.yml:12`. */
 export type Place = string;
@@ -14,6 +15,8 @@ export interface Assignment {
   readonly lateBudget?: LateBudget;
   /** The students who have left the course. They are the same for all assignments of a file. */
   readonly withdrawn?: readonly NamedStudent[];
+  /** The instructor's own labs. They are the same for all assignments of a file. */
+  readonly labs?: readonly OwnLabSource[];
   /** Empty if all scores are given by hand, as for an exam. */
   readonly parts: readonly WeightedParts[];
   /** The highest score of an assignment without parts. */

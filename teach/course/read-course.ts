@@ -1,12 +1,15 @@
 /** Reads and checks the course file. A mistake in any assignment is refused, with its line. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 
 import { IANAZone } from 'luxon';
 
+import { type OwnLabSource, useOwnLabSources } from '#grader/catalogue/own-labs';
 import { UsageError } from '#grader/usage-error';
 import { NotText, decodeText } from '#kit/decode-text';
 import { LABS, PARTS, PART_FOLDERS, partsNamed } from '#kit/parts';
+import { isBelow } from '#server/system/paths';
+import { findLab } from '#teach/labs/lab-folder';
 
 import type { Assignment, LateBudget, NamedStudent, OwnTestFile, StudentSettings, WeightedParts } from './course';
 import { withPlainLayout, withPlainPunctuation } from './pasted-text';
@@ -20,11 +23,15 @@ interface Course {
   readonly hasGuesses: boolean;
   readonly lateBudget?: LateBudget;
   readonly withdrawn: readonly NamedStudent[];
+  readonly labs: readonly OwnLabSource[];
   /** The folder of the course file, where its paths start. */
   readonly folder: string;
 }
 
-/** @throws UsageError */
+/**
+ * Also adds the labs of the course file to the parts of this process.
+ * @throws UsageError
+ */
 export function readCourse(file: string): readonly Assignment[] {
   if (!isFile(file)) throw new UsageError(`--course ${file}: there is no such file.`);
   try {
@@ -45,7 +52,7 @@ export function parseCourse(text: string, file: string): readonly Assignment[] {
 }
 
 function assignmentsOf(root: Setting, file: string): readonly Assignment[] {
-  const fields = root.fields(['timezone', 'guesses', 'late-budget', 'students', 'assignments']);
+  const fields = root.fields(['timezone', 'guesses', 'late-budget', 'students', 'labs', 'assignments']);
   const { timezone, guesses, assignments } = fields;
   const zone = timezone?.text() ?? root.refuse("timezone is missing. Add a line such as 'timezone: Europe/Berlin'.");
   // Abbreviations are refused, because they have several meanings or ignore daylight saving time.
@@ -58,11 +65,30 @@ function assignmentsOf(root: Setting, file: string): readonly Assignment[] {
   const budgets = students.flatMap(({ id, place, budget }) => (budget === undefined ? [] : [{ id, place, budget }]));
   const lateBudget = budgetOf(fields['late-budget'], budgets);
   const withdrawn = students.filter(({ isWithdrawn }) => isWithdrawn).map(({ id, place }) => ({ id, place }));
-  const course = { zone, hasGuesses, lateBudget, withdrawn, folder: dirname(resolve(file)) };
+  const folder = dirname(resolve(file));
+  const labs = labsOf(fields.labs, folder);
+  useOwnLabSources(labs);
+  const course = { zone, hasGuesses, lateBudget, withdrawn, labs, folder };
   const all = entries.map((entry) => assignmentOf(entry, course));
   if (all.every(({ late }) => late.budget === undefined))
     fields['late-budget']?.refuse("no assignment can use it. Add 'late: { penalty: 10%, last-day: 3 }' to one.");
   return all;
+}
+
+function labsOf(setting: Setting | undefined, folder: string): readonly OwnLabSource[] {
+  const labs: OwnLabSource[] = [];
+  for (const item of setting?.items() ?? []) {
+    const path = resolve(folder, item.text().replaceAll('\\', '/'));
+    if (path === folder || !isBelow(folder, path)) item.refuse('a lab must be a folder below that of the course file.');
+    if (labs.some(({ name }) => name === basename(path))) item.refuse(`two labs have the name ${basename(path)}.`);
+    try {
+      labs.push(findLab(path));
+    } catch (error) {
+      if (error instanceof UsageError) item.refuse(error.message);
+      throw error;
+    }
+  }
+  return labs;
 }
 
 /** An entry of `students` at the top level. */
@@ -89,8 +115,8 @@ const KEYS = [
 
 function assignmentOf(setting: Setting, course: Course): Assignment {
   const fields = setting.fields(KEYS);
-  const { zone, hasGuesses, lateBudget, withdrawn } = course;
-  const common = { name: setting.key, place: setting.place, zone, hasGuesses, lateBudget, withdrawn };
+  const { zone, hasGuesses, lateBudget, withdrawn, labs } = course;
+  const common = { name: setting.key, place: setting.place, zone, hasGuesses, lateBudget, withdrawn, labs };
   if (fields.parts === undefined && fields['out-of'] !== undefined) return { ...common, ...examOf(setting) };
   const parts = partsOf(fields.parts ?? setting.refuse(NEEDS_PARTS));
   (fields['out-of'] ?? fields.reason)?.refuse('this key is only for an assignment without parts, such as an exam.');

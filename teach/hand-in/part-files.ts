@@ -3,29 +3,32 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { ownLab } from '#grader/catalogue/own-labs';
 import { PROJECT_ROOT } from '#grader/root';
 import type { Selection } from '#grader/run/plan/plan';
 import { isSimilar } from '#harness/workers/loader/similar-names';
 import { NotText, decodeText } from '#kit/decode-text';
-import { PARTS, PART_FOLDERS } from '#kit/parts';
+import { TYPEKV_FOLDERS, partsLoadedBy } from '#kit/parts';
 import { isForeign, listNames, treeFiles } from '#server/system/list-files';
 
 /** The maximum size of a source file. The loader has the same limit. */
 export const FILE_BYTES_MAX = 1_000_000;
 
-/** The folders that a student hands in: the graded parts and the parts before them, unless they are assumed. */
+/** The folders that a student hands in: the graded parts and those that they build on, unless they are assumed. */
 export function neededFolders({ parts, assumed }: Selection): readonly string[] {
-  const last = Math.max(...parts.map((part) => PARTS.indexOf(part)));
-  return [...new Set(PARTS.slice(0, last + 1).flatMap(({ name, folder }) => (assumed.has(name) ? [] : [folder])))];
+  return [...new Set(partsLoadedBy(parts).flatMap(({ name, folder }) => (assumed.has(name) ? [] : [folder])))];
 }
 
-let standard: ReadonlyMap<string, readonly string[]> | undefined;
+const standard = new Map<string, readonly string[]>();
 
 /** The names of the **standard files** of a part: the files that a new project has in the part's folder. */
 export function standardFiles(part: string): readonly string[] {
-  const namesIn = (folder: string): string[] => (existsSync(folder) ? listNames(folder).filter(isSource) : []);
-  standard ??= new Map(PART_FOLDERS.map((each) => [each, namesIn(join(PROJECT_ROOT, 'labs', each))]));
-  return standard.get(part) ?? [];
+  const own = ownLab(part);
+  if (own !== undefined) return Object.keys(own.stubs);
+  if (!TYPEKV_FOLDERS.includes(part)) return [];
+  const folder = join(PROJECT_ROOT, 'labs', part);
+  if (!standard.has(part)) standard.set(part, existsSync(folder) ? listNames(folder).filter(isSource) : []);
+  return standard.get(part)!;
 }
 
 export function isSource(name: string): boolean {

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 
 import { folded } from '#harness/workers/loader/find-file';
 import { importedPaths } from '#harness/workers/loader/helper-files';
-import { PARTS, type Part } from '#kit/parts';
+import { PARTS, type Part, partsLoadedBy } from '#kit/parts';
 
 import type { HandInOptions } from './hand-in';
 import { standardFiles } from './part-files';
@@ -29,10 +29,7 @@ export function ownFiles({ folder, files }: Part): readonly string[] {
 /** The part itself, and the earlier parts whose code its tests run. */
 export function usedParts(part: Part): readonly Part[] {
   const earlier = EARLIER_FOLDERS[part.folder];
-  const position = PARTS.findIndex(({ name }) => name === part.name);
-  return PARTS.slice(0, position + 1).filter(
-    ({ folder }) => folder === part.folder || (earlier?.includes(folder) ?? true),
-  );
+  return partsLoadedBy([part]).filter(({ folder }) => folder === part.folder || (earlier?.includes(folder) ?? true));
 }
 
 /**

@@ -1,8 +1,10 @@
 import { EXTRA_TESTS_FOLDER, type ExtraTestFiles } from '#grader/catalogue/extra-tests';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
+import { useOwnLabs } from '#grader/catalogue/own-labs';
 import { suiteOf } from '#grader/catalogue/suites';
 import { findPageWith } from '#grader/next/lesson-page';
+import { pagePaths } from '#grader/output/page-path';
 import { UsageError } from '#grader/usage-error';
 import { KINDS, isFaultKind } from '#harness/simulation/faults/kinds';
 import { PARTS, type Part, pageFile } from '#kit/parts';
@@ -14,21 +16,21 @@ import { PARTS, type Part, pageFile } from '#kit/parts';
  * @throws UsageError that names the file and the test
  */
 export function checkTests(files: ExtraTestFiles, partsFor: (path: string) => readonly string[]): void {
-  const loader = new ExtraTestLoader(files.sources, EXTRA_TESTS_FOLDER);
+  useOwnLabs(files.labs ?? []);
+  const loader = new ExtraTestLoader(files, EXTRA_TESTS_FOLDER);
   const fileOfTest = new Map<string, string>();
   for (const path of [...files.public, ...files.hidden]) {
     const tests = loader.testsIn(path);
     if (tests.length === 0)
-      throw new UsageError(
-        `${path} exports no tests. Write: export const tests = [gradedTest('lab1', 'NAME', { … })];`,
-      );
+      throw new UsageError(`${path} has no tests. Import test from 'typekv/lab', and call it at the top level.`);
     const parts = partsFor(path);
     for (const test of tests) {
       const other = fileOfTest.get(test.id);
       const problem =
         other === undefined ? problemOf(test, parts) : `has the id of a test in ${other}. Choose another name.`;
-      if (problem !== undefined) throw new UsageError(`${path}: the test ${test.id} ${problem}`);
-      fileOfTest.set(test.id, path);
+      const place = loader.placeOfTest(test) ?? path;
+      if (problem !== undefined) throw new UsageError(`${place}: the test ${test.id} ${problem}`);
+      fileOfTest.set(test.id, place);
     }
   }
 }
@@ -43,7 +45,7 @@ function problemOf(test: GradedTest, parts: readonly string[]): string | undefin
   // The name becomes a word of commands, and a part of the file names of reports.
   if (!new RegExp(`^${part.name}/[a-z0-9][a-z0-9-]{0,79}$`).test(test.id))
     return "needs a name of at most 80 lower-case letters, digits and '-', such as 'large-values'.";
-  if (suiteOf(part.folder).some(({ id }) => id === test.id))
+  if (part.isOwnLab !== true && suiteOf(part.folder).some(({ id }) => id === test.id))
     return 'has the id of a test of TypeKV. Choose another name.';
   return problemOfFields(test) ?? problemOfAnchor(test, part);
 }
@@ -62,11 +64,14 @@ function problemOfFields(test: GradedTest): string | undefined {
   return undefined;
 }
 
-function problemOfAnchor({ docsAnchor }: GradedTest, part: Part): string | undefined {
+function problemOfAnchor(test: GradedTest, part: Part): string | undefined {
+  const { docsAnchor } = test;
   const isGiven = typeof docsAnchor === 'string' && docsAnchor !== '';
   if (isGiven && findPageWith(docsAnchor, part) !== undefined) return undefined;
-  const tests = suiteOf(part.folder).filter((test) => test.part === part.name);
-  const usual = [...new Set(tests.map((test) => test.docsAnchor))];
+  if (test.kind === 'simulated' && test.usesLabApi === true)
+    return `names the section '${docsAnchor}', but ${pagePaths(pageFile(part))} has no such heading.`;
+  const tests = suiteOf(part.folder).filter((each) => each.part === part.name);
+  const usual = [...new Set(tests.map((each) => each.docsAnchor))];
   return (
     `${isGiven ? `has the unknown docsAnchor '${docsAnchor}'` : 'has no docsAnchor'}. ` +
     `Name the heading of ${pageFile(part)} that explains the property, for example: ${usual.join(', ')}.`

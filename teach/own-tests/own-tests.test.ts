@@ -80,18 +80,18 @@ test('a hidden file in the checkout is refused, because an edition could include
 
 test.each([
   ['export const =', /a\.ts does not load:[^]*export const =/],
-  ["throw new Error('oops');", 'a.ts does not load: oops'],
+  ["throw new Error('oops');", 'a.ts:1 does not load: oops'],
   ["import './c';", "a.ts cannot import './c': there is no c.ts."],
   ["import '../c';", 'outside of the folder of the course file'],
-  ["import '#kit/nothing';", "a.ts cannot import '#kit/nothing': there is no such module."],
+  ["import '#kit/nothing';", "a.ts:1 cannot import '#kit/nothing': there is no such module."],
   [
     "import { lineOfSolution as line } from '#harness/simulation/caller'; export const later = () => line();",
-    "a.ts cannot import lineOfSolution from '#harness/simulation/caller': there is no such export.",
+    "a.ts:1 cannot import lineOfSolution from '#harness/simulation/caller': there is no such export.",
   ],
-  ["import '#labs/lab1/raw-api';", 'a test loads the solution with code.load'],
+  ["import { rawGet } from '#labs/lab1/raw-api'; rawGet();", 'rawGet belongs to the solution, so call it inside'],
   ["import 'fast-check';", 'it is not available wherever tests run'],
   ["import '#kit/../teach/queued-rounds';", 'it is not available wherever tests run'],
-  ['export const tests = [];', 'a.ts exports no tests.'],
+  ['export const tests = [];', 'a.ts has no tests.'],
   [testSource('a', '', 'lab2'), "a.ts: the test lab2/a names the unknown part 'lab2'. Available parts: lab1, lab2aa"],
   [testSource('a', '', 'lab4a'), 'would never count: the assignment that lists this file grades only lab1.'],
   [testSource('delete'), 'the test lab1/delete has the id of a test of TypeKV.'],

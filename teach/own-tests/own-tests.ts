@@ -1,4 +1,4 @@
-/** Reads the tests that a course file lists, and makes them the extra tests of this process or of an edition. */
+/** Reads the tests and the labs that a course file lists, and makes them the extra tests of this process or of an edition. */
 import { dirname, resolve } from 'node:path';
 
 import { type ExtraTestFiles, useExtraTests } from '#grader/catalogue/extra-tests';
@@ -24,9 +24,9 @@ export function tryOwnTests(course: string): void {
   useGuessSetting({ course });
   if (tests === undefined && areGuessesOn())
     throw new UsageError(
-      `--course ${course}: it lists no tests and leaves guesses on. grade uses nothing else of a course file.`,
+      `--course ${course}: it lists no tests or labs, and leaves guesses on. grade uses nothing else of a course file.`,
     );
-  useExtraTests(tests?.all, course);
+  useExtraTests(tests?.all, ['--course', course]);
 }
 
 /** The files that students may get; `undefined` if there are no public tests. */
@@ -42,9 +42,13 @@ export function publicTests(flags: CourseFlags): ExtraTestFiles | undefined {
 function readOwnTests(flags: CourseFlags): TestFilesFile.OwnTests | undefined {
   const { course } = flags;
   const selected = readAssignments(flags);
-  if (course === undefined || selected.every(({ tests }) => tests.length === 0)) return undefined;
+  const allLabs = selected[0]?.labs ?? [];
+  const labs = allLabs.filter(({ name }) => flags.assignment === undefined || partsOf(selected).includes(name));
+  if (course === undefined || (labs.length === 0 && selected.every(({ tests }) => tests.length === 0)))
+    return undefined;
+  const all = readAssignments({ course });
   // A file is hidden if any assignment hides it, also one that is not selected.
-  const secret = filesOf(readAssignments({ course }), true);
+  const secret = filesOf(all, true);
   // Loaded only here, because these files need two compilers.
   /* eslint-disable @typescript-eslint/no-require-imports */
   const { readTestFiles } = require('./test-files') as typeof TestFilesFile;
@@ -52,8 +56,10 @@ function readOwnTests(flags: CourseFlags): TestFilesFile.OwnTests | undefined {
   /* eslint-enable @typescript-eslint/no-require-imports */
   const folder = dirname(resolve(course));
   try {
-    const tests = readTestFiles(folder, { public: filesOf(selected, false), hidden: filesOf(selected, true) }, secret);
-    checkTests(tests.all, (path) => partsFor(readAssignments({ course }), resolve(folder, path)));
+    const shown = [...new Set([...labs.map(({ tests }) => tests), ...filesOf(selected, false)])];
+    const listed = { public: shown, hidden: filesOf(selected, true) };
+    const tests = readTestFiles(folder, listed, secret, { used: labs, all: allLabs });
+    checkTests(tests.all, (path) => partsFor(all, resolve(folder, path)));
     return tests;
   } catch (error) {
     throw error instanceof UsageError ? new UsageError(`${course}: ${error.message}`) : error;
@@ -65,8 +71,13 @@ function filesOf(assignments: readonly Assignment[], hidden: boolean): readonly 
   return [...new Set(listed.map(({ file }) => file))];
 }
 
-/** The parts of the assignments that list a file. */
+/** The lab whose tests are in a file, or else the parts of the assignments that list the file. */
 function partsFor(assignments: readonly Assignment[], file: string): readonly string[] {
-  const listing = assignments.filter(({ tests }) => tests.some((test) => test.file === file));
-  return [...new Set(listing.flatMap(({ parts }) => parts.flatMap((each) => each.parts)))];
+  const lab = assignments[0]!.labs?.find(({ tests }) => tests === file);
+  if (lab !== undefined) return [lab.name];
+  return partsOf(assignments.filter(({ tests }) => tests.some((test) => test.file === file)));
+}
+
+function partsOf(assignments: readonly Assignment[]): readonly string[] {
+  return [...new Set(assignments.flatMap(({ parts }) => parts.flatMap((each) => each.parts)))];
 }

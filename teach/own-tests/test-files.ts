@@ -5,11 +5,13 @@ import { preProcessFile } from 'typescript';
 
 import type { ExtraTestFiles } from '#grader/catalogue/extra-tests';
 import { pathsOfImport } from '#grader/catalogue/load-extra-tests';
+import type { OwnLabSource } from '#grader/catalogue/own-labs';
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
 import { realPath } from '#server/system/files';
 import { isBelow, withSlashes } from '#server/system/paths';
+import { SolutionImports } from '#teach/labs/solution-imports';
 
 /** The test files that a course file lists. The paths are absolute, and the files exist. */
 export type ListedTests = Pick<ExtraTestFiles, 'public' | 'hidden'>;
@@ -21,22 +23,36 @@ export interface OwnTests {
   readonly forStudents: ExtraTestFiles | undefined;
 }
 
+/** The own labs of a course file, and those of them whose tests are listed. */
+export interface ListedLabs {
+  readonly all: readonly OwnLabSource[];
+  readonly used: readonly OwnLabSource[];
+}
+
 /**
- * Reads the listed files, and all files that they import with relative names.
+ * Reads the listed files, and all files that they import with relative names. Of the solution of a lab, the result has
+ * only stubs.
  *
  * @param folder the folder of the course file
  * @param secret the files that no public test may import
  * @throws UsageError if an imported file is missing, or if a hidden file could reach an edition
  */
-export function readTestFiles(folder: string, listed: ListedTests, secret: readonly string[]): OwnTests {
+export function readTestFiles(
+  folder: string,
+  listed: ListedTests,
+  secret: readonly string[],
+  { all, used }: ListedLabs = { all: [], used: [] },
+): OwnTests {
   const pathsOf = (names: readonly string[]): string[] => names.map((name) => listedPath(folder, name));
   const [shown, hidden] = [pathsOf(listed.public), pathsOf(listed.hidden)];
-  const [ofShown, ofHidden] = [withImports(folder, shown), withImports(folder, hidden)];
+  const solutions = new SolutionImports(folder, all, used);
+  const [ofShown, ofHidden] = [withImports(folder, shown, solutions), withImports(folder, hidden, solutions)];
   refuseHiddenFiles(
     folder,
     ofShown,
     secret.map((file) => withSlashes(relative(folder, file))),
   );
+  const labs = used.length === 0 ? {} : { labs: solutions.readLabs() };
   const packed = [...ofHidden.keys()].find((path) => isBelow(realFile(PROJECT_ROOT, '.'), realFile(folder, path)));
   if (packed !== undefined)
     throw new UsageError(
@@ -44,8 +60,8 @@ export function readTestFiles(folder: string, listed: ListedTests, secret: reado
         'Move the course file and its tests to another folder.',
     );
   return {
-    all: { public: shown, hidden, sources: sourcesOf(new Map([...ofShown, ...ofHidden])) },
-    forStudents: shown.length === 0 ? undefined : { public: shown, hidden: [], sources: sourcesOf(ofShown) },
+    all: { public: shown, hidden, sources: sourcesOf(new Map([...ofShown, ...ofHidden])), ...labs },
+    forStudents: shown.length === 0 ? undefined : { public: shown, hidden: [], sources: sourcesOf(ofShown), ...labs },
   };
 }
 
@@ -67,15 +83,18 @@ function listedPath(folder: string, name: string): string {
 }
 
 /** Imports of types count too: a reader of the test needs these files. */
-function withImports(folder: string, paths: readonly string[]): SourceFiles {
-  const read = (path: string): string => decodeText(readFileSync(join(folder, path)));
+function withImports(folder: string, paths: readonly string[], solutions: SolutionImports): SourceFiles {
+  const read = (path: string): string => {
+    solutions.refuseAsTest(path);
+    return decodeText(readFileSync(join(folder, path)));
+  };
   const files = new Map<string, SourceFile>(paths.map((path) => [path, { text: read(path), importer: undefined }]));
   // The loop also visits the entries that it adds.
   for (const [importer, { text }] of files) {
     const names = preProcessFile(text, true, true).importedFiles.map(({ fileName }) => fileName);
     for (const name of names.filter((each) => each.startsWith('.'))) {
       const path = importedPath(folder, importer, name);
-      if (!files.has(path)) files.set(path, { text: read(path), importer });
+      if (!files.has(path) && !solutions.take(importer, path)) files.set(path, { text: read(path), importer });
     }
   }
   return files;

@@ -62,7 +62,7 @@ describe.each(RELEASES)('release %s', (release) => {
       `import '${module}';`,
       ...names.map((name) => `import { ${name} as ${name}_${i} } from '${module}'; void ${name}_${i};`),
     ]);
-    const loader = new ExtraTestLoader({ 'imports.ts': lines.join('\n') }, EXTRA_TESTS_FOLDER);
+    const loader = new ExtraTestLoader({ sources: { 'imports.ts': lines.join('\n') } }, EXTRA_TESTS_FOLDER);
     expect(() => loader.testsIn('imports.ts')).not.toThrow();
   });
 });

@@ -3,8 +3,8 @@ import type { Command } from 'commander';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
-import { UnsavedWork, UnstubbableReference } from '#tools/stubs/errors';
-import { generateStubs, type StubOptions } from '#tools/stubs/generate-stubs';
+import { UnstubbableReference } from '#teach/stubs/errors';
+import { UnsavedWork, generateStubs, type StubOptions } from '#tools/stubs/generate-stubs';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';

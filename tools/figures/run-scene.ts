@@ -6,7 +6,7 @@ import { runScenario } from '#harness/scenario/run-scenario';
 import type { Figure } from '#harness/story/figure';
 import type { Story } from '#harness/story/story';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
-import { PART_FOLDERS } from '#kit/parts';
+import { TYPEKV_FOLDERS } from '#kit/parts';
 import { treeFiles } from '#server/system/list-files';
 
 import { checkFigure } from './check-figure';
@@ -22,7 +22,7 @@ export const SCENE_FILES: ReadonlyMap<string, string> = new Map(
 
 const REFERENCE = new ModuleLoader({
   root: PROJECT_ROOT,
-  parts: new Map(PART_FOLDERS.map((part) => [part, join(PROJECT_ROOT, 'reference', part)])),
+  parts: new Map(TYPEKV_FOLDERS.map((part) => [part, join(PROJECT_ROOT, 'reference', part)])),
   requireShared: require,
 });
 

@@ -2,7 +2,7 @@ import type { GradedTest, SimulatedTest } from '#grader/catalogue/graded-test';
 import { isTactic } from '#harness/simulation/faults/kinds';
 import { suiteOf } from '#grader/catalogue/suites';
 import { escapeMarkup } from '#harness/story/html/escape';
-import { COURSE_PARTS, PARTS, type Part } from '#kit/parts';
+import { COURSE_PARTS, TYPEKV_PARTS, type Part } from '#kit/parts';
 
 import { cell, htmlTable, numberCell } from './html-table';
 
@@ -42,7 +42,7 @@ function testRow(test: GradedTest): string[] {
  * Its links are relative to `docs/`.
  */
 export function partsTable([kind]: readonly string[]): string {
-  const parts = kind === 'optional' ? PARTS.filter((part) => part.optional === true) : COURSE_PARTS;
+  const parts = kind === 'optional' ? TYPEKV_PARTS.filter((part) => part.optional === true) : COURSE_PARTS;
   return htmlTable({
     label: kind === 'optional' ? 'Optional parts' : 'Parts',
     columns: ['Part', 'Title', 'Tests', 'Points'],
@@ -67,7 +67,7 @@ export function listTests(part: string): readonly Pick<GradedTest, 'id' | 'title
 
 /** Loads a suite only when a table needs it, because `parts --check` imports this file while one may be missing. */
 function testsOf(part: string): readonly GradedTest[] {
-  const suite = PARTS.filter(({ name }) => name === part).flatMap(({ folder }) => suiteOf(folder));
+  const suite = TYPEKV_PARTS.filter(({ name }) => name === part).flatMap(({ folder }) => suiteOf(folder));
   return suite.filter((test) => test.part === part);
 }
 

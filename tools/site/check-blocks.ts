@@ -1,5 +1,5 @@
 import { commandsIn } from '#cli/commands';
-import { PARTS } from '#kit/parts';
+import { TYPEKV_PARTS } from '#kit/parts';
 
 import type { Problem } from './broken-docs';
 import type { Generators } from './cache/generators';
@@ -60,7 +60,7 @@ function problemOfTile(name: string | undefined): string | undefined {
 }
 
 function problemOfPart(part: string): string | undefined {
-  const names = PARTS.map(({ name }) => name);
+  const names = TYPEKV_PARTS.map(({ name }) => name);
   return names.includes(part) ? undefined : `unknown part '${part}'. Available parts: ${names.join(', ')}`;
 }
 

@@ -2,7 +2,7 @@ import { outputPath, relativeAddress } from '#cli/docs/output-path';
 import { topBar } from '#harness/look/frame';
 import { FAVICON } from '#harness/look/logo';
 import { escapeMarkup } from '#harness/story/html/escape';
-import { PARTS, lessonFiles } from '#kit/parts';
+import { TYPEKV_PARTS, lessonFiles } from '#kit/parts';
 
 import type { Heading } from './document';
 import { figureScript, hasFigure } from './figures';
@@ -127,7 +127,7 @@ function groupOf(sidebar: readonly SidebarGroup[], page: string): SidebarGroup |
 /** The text of a page. Above its title is a small line: the part's name in a lesson, and otherwise the page's group. */
 function article(parts: PageParts): string {
   const { page, body } = parts;
-  if (lessonFiles(PARTS).map(outputPath).includes(page)) {
+  if (lessonFiles(TYPEKV_PARTS).map(outputPath).includes(page)) {
     const text = body.replace(/(<h1 .*?>)(\w+): /, '$1<span class="kicker">$2<span>: </span></span>');
     return `<article>\n${text}</article>`;
   }

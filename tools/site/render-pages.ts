@@ -6,7 +6,7 @@ import { outputPath, sourcePath } from '#cli/docs/output-path';
 import { OWN_FILE } from '#cli/docs/project-site';
 import { escapeMarkup } from '#harness/story/html/escape';
 import { decodeText } from '#kit/decode-text';
-import { PARTS } from '#kit/parts';
+import { TYPEKV_PARTS } from '#kit/parts';
 
 import type { Document } from './document';
 import type { Markdown } from './markdown-types';
@@ -48,7 +48,7 @@ export function pageRenderers(
 
 /** The page of a part links to the playground, where its tasks begin. */
 function withPlaygroundLink(body: string, page: string): string {
-  const part = PARTS.find((each) => `${each.page}.html` === page);
+  const part = TYPEKV_PARTS.find((each) => `${each.page}.html` === page);
   if (part === undefined) return body;
   const href = `${PLAYGROUND_PAGE}#${part.name}`;
   const link = `<p><a class="in-browser" href="${href}">Write this part in the browser</a></p>`;

@@ -3,15 +3,18 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import * as path from 'node:path';
 import { withoutHints } from '#grader/next/hint-tag';
-import { assert } from '#kit/assert';
 import { decodeText } from '#kit/decode-text';
 import { PARTS } from '#kit/parts';
 import { removeFile } from '#server/system/files';
 import { treeFiles } from '#server/system/list-files';
-import { checkStub } from './check-stub';
-import { UnsavedWork, UnstubbableReference } from './errors';
+import { checkedStub } from '#teach/stubs/checked-stub';
+import { UnstubbableReference } from '#teach/stubs/errors';
 import { laidOut } from './layout';
-import { stubFile } from './stub-file';
+
+/** Writing the stubs would overwrite work that exists only in labs/. */
+export class UnsavedWork extends Error {
+  override readonly name = 'UnsavedWork';
+}
 
 export interface StubOptions {
   /** Only compare; write nothing. */
@@ -73,11 +76,8 @@ function isTest(name: string): boolean {
 function stubOf(root: string, name: string): string {
   const part = name.split('/')[1]!;
   try {
-    const stub = stubFile(part, decodeText(readFileSync(path.join(root, name))));
-    refuseMisplacedTags(stub);
+    const stub = checkedStub(part, decodeText(readFileSync(path.join(root, name))));
     refuseImportsWithoutStub(name, stub);
-    const complaints = checkStub(stub);
-    assert(complaints.length === 0, `the stub contains more than it should: ${complaints.join('; ')}`);
     return stub;
   } catch (error) {
     if (error instanceof Error) error.message = `${name}: ${error.message}`;
@@ -91,15 +91,6 @@ function refuseImportsWithoutStub(name: string, stub: string): void {
     if (!hasStub(path.posix.join(path.posix.dirname(name), `${specifier}.ts`)))
       throw new UnstubbableReference(`the stub imports ${specifier}, which is no entry point: use only types of kit`);
   }
-}
-
-/** Throws if a hint would stay in the plain stub, or if a tag of the contract would be removed with a hint. */
-function refuseMisplacedTags(stub: string): void {
-  const stray = /^.*@hint\b.*$/m.exec(withoutHints(stub))?.[0];
-  if (stray !== undefined)
-    throw new UnstubbableReference(`put @hint on a line of its own in a doc comment, not in "${stray.trim()}"`);
-  const late = /@hint\b(?:(?!\*\/)[^])*?\* (@(?:given|param|returns|throws))\b/.exec(stub)?.[1];
-  if (late !== undefined) throw new UnstubbableReference(`move ${late} before @hint, which ends a doc comment`);
 }
 
 async function readTree(root: string): Promise<Map<string, string>> {

@@ -1,20 +1,31 @@
+import { isExtraTest } from '#grader/catalogue/extra-tests';
 import { anchorOf } from '#grader/catalogue/property-anchors';
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { SUITES } from '#grader/catalogue/suite-list';
+import { type Suite, courseSuites } from '#grader/catalogue/suite-list';
 import { findPageWith } from '#grader/next/lesson-page';
-import { pageFile } from '#kit/parts';
+import { slug } from '#grader/next/slug';
+import { TYPEKV_PARTS, lessonFiles, pageFile } from '#kit/parts';
 
 /**
  * Returns the page and heading that explain `property`: `docs/lab1.md#durability`. If the property has no section,
  * returns the test's own section.
  */
-export function docsOf({ part, docsAnchor }: GradedTest, property: string): string {
-  const suite = SUITES.find(({ name }) => name === part)!;
-  const { page, entryPoints } = suite;
-  const anchor = anchorOf(property, page);
+export function docsOf({ id, part, docsAnchor }: GradedTest, property: string): string {
+  const suite = courseSuites().find(({ name }) => name === part)!;
+  const isExtra = isExtraTest(id);
+  // In an instructor's test, any heading can be a property.
+  const withHeading = isExtra ? findPageWith(slug(property), suite) : undefined;
+  if (withHeading !== undefined) return `${withHeading}#${slug(property)}`;
+  const [page, heading] = anchorOf(property, suite.page)?.split('#') ?? [];
+  if (page !== undefined && fits(page, suite, isExtra)) return `${pageFile({ page })}#${heading}`;
+  return `${findPageWith(docsAnchor, suite) ?? pageFile(suite)}#${docsAnchor}`;
+}
+
+/** Whether a test of `suite` may send a student to the page on which TypeKV explains a property of the same name. */
+function fits(page: string, suite: Suite, isExtra: boolean): boolean {
   // The pages of other parts explain a property for our design, so they would mislead a student who chooses the design.
-  const fits = anchor !== undefined && (entryPoints === undefined || anchor.startsWith(`${page}#`));
-  if (!fits) return `${findPageWith(docsAnchor, suite) ?? pageFile(suite)}#${docsAnchor}`;
-  const [file, heading] = anchor.split('#');
-  return `docs/${file}.md#${heading}`;
+  if (suite.entryPoints !== undefined || suite.isOwnLab === true) return page === suite.page;
+  // An instructor may mean something else by the name than another lab does.
+  const otherLessons = lessonFiles(TYPEKV_PARTS.filter(({ folder }) => folder !== suite.folder));
+  return !isExtra || !otherLessons.includes(pageFile({ page }));
 }

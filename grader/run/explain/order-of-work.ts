@@ -1,4 +1,4 @@
-import { SUITES } from '#grader/catalogue/suite-list';
+import { courseSuites } from '#grader/catalogue/suite-list';
 import { testById, testsOf } from '#grader/catalogue/suites';
 import { taskOfTest } from '#grader/next/task-order';
 
@@ -56,7 +56,7 @@ type Place = readonly number[];
 /** @param shown the sections of the properties that were violated in the tests that are about them */
 function placeOf(failure: FailureKind, unfinished: ReadonlySet<string>, shown: ReadonlySet<string>): Place {
   const test = testById(failure.testId);
-  const part = SUITES.findIndex(({ name }) => name === test.part);
+  const part = courseSuites().findIndex(({ name }) => name === test.part);
   // A failure that is not a violation, such as an exception, has no property that another test could show better.
   const isShownBetter =
     failure.verdict === 'violation' && !isAboutTitle(failure) && shown.has(violatedSection(failure));
@@ -67,7 +67,7 @@ function placeOf(failure: FailureKind, unfinished: ReadonlySet<string>, shown: R
     test.kind === 'real' ? 1 : 0,
     levelOf(failure),
     isShownBetter ? 1 : 0,
-    testsOf(SUITES[part]!).indexOf(test),
+    testsOf(courseSuites()[part]!).indexOf(test),
   ];
 }
 

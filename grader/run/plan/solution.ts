@@ -1,11 +1,12 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 
+import { ownLabSource } from '#grader/catalogue/own-labs';
 import type { LoadedParts, Suite } from '#grader/catalogue/suite-list';
 import { hasReferenceOf, thisEdition } from '#grader/edition';
 import { hasStubs } from '#grader/next/find-stub';
 import { findFile } from '#harness/workers/loader/find-file';
-import { PARTS, PART_FOLDERS, type Part } from '#kit/parts';
+import { PARTS, PART_FOLDERS, type Part, partsLoadedBy } from '#kit/parts';
 import { UsageError } from '#grader/usage-error';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import type { PartFolders } from '#grader/worker/task';
@@ -83,14 +84,13 @@ export function referenceFolder(what: string, instead: string, root = PROJECT_RO
 export function foldersFor(solution: Solution, parts: readonly Suite[], assumed: ReadonlySet<string>): PartFolders {
   const [first] = parts;
   if (first?.loads !== undefined) return foldersOfSuite(solution, first.name, first.loads, assumed);
-  const last = Math.max(...parts.map((part) => PARTS.indexOf(part)));
   // An edition may include the reference solution of an optional lab, but not that of an earlier optional lab.
   const isLeftOut = (part: Part): boolean =>
     solution.name === 'reference' &&
     part.optional === true &&
     !parts.includes(part) &&
     !existsSync(join(solution.folder, part.folder));
-  const needed = PARTS.slice(0, last + 1).filter((part) => !isLeftOut(part));
+  const needed = partsLoadedBy(parts).filter((part) => !isLeftOut(part));
   const folderOf = ({ name, folder }: Part): string =>
     assumed.has(name)
       ? referenceOf(folder, `--assume ${folder}`, 'The part must be in your solution.')
@@ -125,7 +125,7 @@ function foldersOfSuite(
 
 /** Returns the folder of one part's reference solution. An edition may include the reference of only some parts. */
 function referenceOf(part: string, what: string, instead: string): string {
-  const folder = join(referenceFolder(what, instead), part);
+  const folder = ownLabSource(part)?.solution ?? join(referenceFolder(what, instead), part);
   if (!existsSync(folder))
     throw new UsageError(`${what}: this edition of the course has no reference solution of ${part}. ${instead}`);
   return folder;

@@ -44,7 +44,7 @@ export class DesignGroup {
       }),
     );
     if (context.simulation.trace.keepsEvents)
-      context.simulation.invariant(() => this.running.forEach((node) => node.noteDescription()));
+      context.simulation.invariant(() => this.running.forEach((node) => node.description.note()));
   }
 
   /** Starts the servers that are down. */

@@ -1,10 +1,11 @@
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { NodeDescription } from '#harness/scenario/node-description';
 import { printObject } from '#harness/scenario/print-object';
 import { type Address, actorName, isClient } from '#harness/simulation/address';
 import type { NodeInterfaces } from '#harness/simulation/simulated-node';
 import { printMessage } from '#harness/trace/print-message';
-import type { Description, Node, TypedMessage } from '#kit/design/replicated-store';
+import type { Node, TypedMessage } from '#kit/design/replicated-store';
 import type { Engine } from '#kit/engine';
 
 export interface Costs {
@@ -16,8 +17,7 @@ export interface Costs {
 export class DesignNode {
   /** The sender of the last message, and its arrival in virtual microseconds. */
   lastHeard: { readonly from: Address; readonly at: number } | undefined;
-  private describe: () => Description = () => ({});
-  private shown: string | undefined;
+  readonly description: NodeDescription;
 
   constructor(
     private readonly context: ScenarioContext,
@@ -25,8 +25,7 @@ export class DesignNode {
     private readonly servers: readonly Address[],
     private readonly costs: Costs,
   ) {
-    this.shown = isClient(interfaces.address) ? '{}' : undefined;
-    this.noteDescription();
+    this.description = new NodeDescription(context.simulation, interfaces);
   }
 
   node(): Node<TypedMessage> {
@@ -41,7 +40,7 @@ export class DesignNode {
           this.lastHeard = { from, at: this.context.simulation.now };
           receive(from, body as TypedMessage);
         }),
-      onDescribe: (describe) => void (this.describe = describe),
+      onDescribe: (describe) => void (this.description.describe = describe),
     });
   }
 
@@ -59,26 +58,6 @@ export class DesignNode {
         return engine.write(batch, options);
       },
     });
-  }
-
-  /** Records for reports what the solution says about itself, if that has changed. */
-  noteDescription(): void {
-    const { simulation } = this.context;
-    if (!simulation.trace.keepsEvents || !this.interfaces.isAlive()) return;
-    const description = this.description();
-    const text = JSON.stringify(description);
-    if (text !== this.shown) simulation.note(actorName(this.interfaces.address), 'description', () => description);
-    this.shown = text;
-  }
-
-  /** An error must not end the run, because only a run that keeps its events asks for descriptions. */
-  private description(): Description {
-    try {
-      const fields = Object.entries(this.describe());
-      return Object.fromEntries(fields.filter(([, value]) => ['string', 'number', 'boolean'].includes(typeof value)));
-    } catch {
-      return { error: 'the function given to onDescribe has thrown' };
-    }
   }
 
   private send(to: Address, message: TypedMessage): void {

@@ -23,6 +23,8 @@ export interface FaultSpace {
   readonly stores: readonly number[];
   /** The other participants of the network: clients, the scheduler. */
   readonly others: readonly Address[];
+  /** Faults start at this virtual time or later. Default: 0. */
+  readonly fromMs?: number;
   /** Faults start before this virtual time. */
   readonly untilMs: number;
   /** The maximum duration of a fault, such as a store's downtime or a partition, in virtual milliseconds. */
@@ -75,7 +77,8 @@ export class FaultDraw {
   }
 
   atMs(): number {
-    return this.choices.choose(WHEN, this.subject, this.number, this.space.untilMs);
+    const { fromMs = 0, untilMs } = this.space;
+    return fromMs + this.choices.choose(WHEN, this.subject, this.number, untilMs - fromMs);
   }
 
   downMs(): number {

@@ -52,6 +52,8 @@ export interface Message {
    * individually.
    */
   readonly region?: number;
+  /** The scenario holds the message back for this time, in virtual milliseconds. `Infinity`: it is lost. */
+  readonly heldMs?: number;
   /** The message's number, which the network assigns. It is unique in a run. */
   readonly number?: number;
 }
@@ -170,7 +172,10 @@ export class SimulatedNetwork {
       isDelivered: false,
     };
     if (region !== undefined) link.batches.begin(flight);
-    this.depart(flight, this.faults.link(from, to));
+    const { heldMs } = message;
+    if (heldMs === Infinity) return this.lose(flight, 'loss');
+    if (heldMs === undefined) this.depart(flight, this.faults.link(from, to));
+    else this.simulation.schedule(toMicroseconds(heldMs), () => this.depart(flight, this.faults.link(from, to)));
     if (this.remembers && !isOnConnection(flight)) this.remember(flight, type);
   }
 

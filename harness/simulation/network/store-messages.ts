@@ -12,6 +12,8 @@ export interface SendOptions<Body> {
    * individually.
    */
   readonly region?: number;
+  /** See `Message.heldMs`. */
+  readonly heldMs?: number;
 }
 
 /**
@@ -38,9 +40,14 @@ export class SimulatedMessages implements StoreMessages {
     private readonly address: Address,
   ) {}
 
-  send<Body>(to: Address, type: string, body: Body, { summary, sending, region }: SendOptions<Body> = {}): void {
+  send<Body>(
+    to: Address,
+    type: string,
+    body: Body,
+    { summary, sending, region, heldMs }: SendOptions<Body> = {},
+  ): void {
     if (!this.incarnation.alive) return;
-    const message = { type, body, region, summary: summary as ((copy: unknown) => string) | undefined };
+    const message = { type, body, region, heldMs, summary: summary as ((copy: unknown) => string) | undefined };
     this.network.send(this.address, to, message, sending as ((copy: unknown) => void) | undefined);
     this.incarnation.countCall();
   }

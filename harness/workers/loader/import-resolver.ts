@@ -93,9 +93,15 @@ export class ImportResolver {
 
   /** The name of a file as an import: `#cluster/raft-node`, `#labs/lab2a/log` or `#labs/util`. */
   importName(file: string): string {
-    const part = this.nearestPart(file);
-    const path = part === undefined ? relative(this.options.root, file) : join('labs', relative(dirname(part), file));
-    return `#${path.split(sep).join('/').replace(/\.ts$/, '')}`;
+    return `#${this.importPath(file).split(sep).join('/').replace(/\.ts$/, '')}`;
+  }
+
+  private importPath(file: string): string {
+    // The folder of a part may have another name than the part, as the solution of an instructor's own lab has.
+    for (const [name, folder] of this.options.parts)
+      if (file.startsWith(folder + sep)) return join('labs', name, relative(folder, file));
+    const beside = this.nearestPart(file);
+    return beside === undefined ? relative(this.options.root, file) : join('labs', relative(dirname(beside), file));
   }
 
   /**

@@ -14,13 +14,14 @@ export function standardName(written: string): string {
 
 /**
  * Whether a solution may import this shared module. Engines and `make-folder` are excluded because they reach the real
- * disk, and names with `..` because they could lead anywhere. The interface that lab7a implements is not an engine.
+ * disk, `part-list` because it has state, and names with `..` because they could lead anywhere. The interface that
+ * lab7a implements is not an engine.
  */
 export function isForSolutions(name: string): boolean {
   if (name === '#kit/engines/engine-backend' || isOfferedNodeModule(name)) return true;
   const [folder, ...path] = name.split(/[\\/]/);
   if (path.length === 0 || path.some((step) => step === '..' || step === '.' || step === '')) return false;
-  return folder === '#labs' || (folder === '#kit' && !/^(?:engines$|make-folder)/i.test(path[0]!));
+  return folder === '#labs' || (folder === '#kit' && !/^(?:engines$|make-folder|part-list)/i.test(path[0]!));
 }
 
 /**

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
-import { PART_FOLDERS } from '#kit/parts';
+import { TYPEKV_FOLDERS } from '#kit/parts';
 import { treeFiles } from '#server/system/list-files';
 
 import { type Declaration, readModule } from './declarations';
@@ -49,7 +49,7 @@ function section(name: string, imports: readonly KitImport[]): string {
   const module = readModule(name);
   // The protocol has many messages that only given code uses.
   const exports = name.startsWith('wire/') ? reachable(module.exports, imports) : module.exports;
-  const parts = PART_FOLDERS.filter((part) => imports.some(({ folder }) => folder === part));
+  const parts = TYPEKV_FOLDERS.filter((part) => imports.some(({ folder }) => folder === part));
   const usedIn = parts.length === 0 ? '' : `Used in ${parts.join(', ')}. `;
   const paragraphs = [
     `### #kit/${name}`,

@@ -2,8 +2,3 @@
 export class UnstubbableReference extends Error {
   override readonly name = 'UnstubbableReference';
 }
-
-/** Writing the stubs would overwrite work that exists only in labs/. */
-export class UnsavedWork extends Error {
-  override readonly name = 'UnsavedWork';
-}

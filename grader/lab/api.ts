@@ -1,0 +1,186 @@
+/** The types of `typekv/lab`. The package ships their declarations, so this file imports only `kit/`. */
+import type { TypedMessage } from '#kit/design/replicated-store';
+import type { Node } from '#kit/node';
+
+/** The result of a call without an answer. The request may have taken effect, may do so later, or never. */
+export const NO_ANSWER: unique symbol = Symbol('no answer');
+
+/** The kinds of random faults. Each seed uses some of the kinds that a test lists. */
+export const FAULTS = [
+  'crash',
+  'crash after send',
+  'pause',
+  'slow disk',
+  'clock',
+  'loss',
+  'duplication',
+  'reordering',
+  'delay',
+  'cut',
+  'partition',
+] as const;
+
+export interface TestOptions {
+  /** The name in commands and results: lower-case letters, digits and `-`. Default: the words of the title. */
+  readonly id?: string;
+  /** A whole number. A solution earns all of them or none. Default: 1. */
+  readonly points?: number;
+  /** The heading of the page to read after a failure that no check has reported, such as an exception. */
+  readonly section?: string;
+  /** The number of runs, each with other latencies, random numbers and faults. Default: 20. */
+  readonly seeds?: number;
+  /** The kinds of faults that `World.underFaults` injects. */
+  readonly faults?: readonly (typeof FAULTS)[number][];
+  /** While a gate fails, the other tests of its lab earn nothing. Default: false. */
+  readonly gate?: boolean;
+  /** The part to which the test belongs, such as `lab2b`. Default: the lab or part in whose folder the file is. */
+  readonly part?: string;
+}
+
+/** Runs at each start of a node. It returns the node's **service**: an object whose methods clients can call. */
+// With `any`, a test can pass the node on to a function that declares the messages of its protocol.
+// eslint-disable-next-line @typescript-eslint/no-explicit-any
+export type Start<Service> = (node: Node<any>) => Service | Promise<Service>;
+
+/** The simulation of one run. All times are virtual milliseconds. A message takes 1 to 5 ms unless a fault delays it. */
+export interface World {
+  /** The time since the start of the run. */
+  readonly now: number;
+  /**
+   * Creates a node, and starts it. The asynchronous methods of the world and of its clients first wait until all new
+   * nodes have started.
+   */
+  node<Service>(name: string, start: Start<Service>): NodeHandle<Service>;
+  /** Creates a group of nodes with the names `NAME 1`, `NAME 2` and so on. */
+  nodes<Service>(count: number, name: string, start: Start<Service>): NodeHandle<Service>[];
+  /** Creates a client, which waits `timeoutMs` for each answer. Default: 200. */
+  client(options?: { readonly timeoutMs?: number }): Client;
+  sleep(milliseconds: number): Promise<void>;
+  /** An integer from 0 to `bound` - 1. */
+  random(bound: number): number;
+
+  /** Drops all messages between `side` and `others`, until the returned function is called. Default: all the rest. */
+  partition(side: readonly Actor[], others?: readonly Actor[]): () => void;
+  /**
+   * Calls `decide` before each message leaves a node, until the returned function is called. It can count or check the
+   * message, drop or delay it, or crash a node. If it crashes the sender, the message does not leave.
+   */
+  intercept<Message extends TypedMessage>(
+    decide: (message: Message, from: string, to: string) => 'drop' | { readonly delayMs: number } | void,
+  ): () => void;
+  /** Ends all partitions and pauses, and restarts the nodes that are down. It does not end `intercept`. */
+  heal(): Promise<void>;
+  /**
+   * Runs `work` while random faults of the kinds in `TestOptions.faults` happen. After `forMs`, it heals the world.
+   * It resolves when `work` has ended, too. A test can call it once.
+   */
+  underFaults(period: FaultPeriod, work: () => Promise<unknown>): Promise<void>;
+
+  /** Runs `checks` after every event from now on. */
+  invariant(checks: () => void): void;
+  /** Like `check`, but it asks `found` again and again, and fails only if the value is still wrong after `withinMs`. */
+  eventually<Value>(
+    property: string,
+    expectation: Expectation<Value> & { readonly found: () => Value | Promise<Value>; readonly withinMs: number },
+  ): Promise<void>;
+  /** Checks that all calls of clients to `nodes` so far are linearizable. Methods that the model lacks are ignored. */
+  checkLinearizable<Service, State>(
+    property: string,
+    nodes: readonly NodeHandle<Service>[],
+    model: Model<NoInfer<Service>, State>,
+  ): void;
+}
+
+export interface FaultPeriod {
+  readonly forMs: number;
+  /** The longest duration of one fault, such as a node's downtime. Default: a quarter of `forMs`. */
+  readonly longestMs?: number;
+  /** The nodes that can crash, pause, or get a slow disk or a wrong clock. Default: all. */
+  readonly nodes?: readonly NodeHandle<unknown>[];
+}
+
+/** A node or a client. */
+export interface Actor {
+  readonly name: string;
+}
+
+/** The test's control of a node. */
+export interface NodeHandle<Service> extends Actor {
+  readonly isUp: boolean;
+  /** Cuts the power: the node loses its variables and timers, and possibly the writes in flight. */
+  crash(): void;
+  /** Crashes the node if it is up, and starts it. Resolves when it has started, or has crashed again. */
+  restart(): Promise<void>;
+  /** Suspends the node until `resume`. Its messages and timers wait, but its clock runs. */
+  pause(): void;
+  resume(): void;
+  /**
+   * Calls a synchronous method of the service directly, without the network, as an invariant needs it. Returns
+   * `NO_ANSWER` while the node is down or starting.
+   */
+  inspect<Name extends Method<Service>>(
+    method: Name,
+    ...request: Arguments<Service, Name>
+  ): Response<Service, Name> | typeof NO_ANSWER;
+}
+
+export interface Client extends Actor {
+  /** Calls a method of a node's service over the network, with at most one argument of plain data. */
+  call<Service, Name extends Method<Service>>(
+    node: NodeHandle<Service>,
+    method: Name,
+    ...request: Arguments<Service, Name>
+  ): Promise<Response<Service, Name> | typeof NO_ANSWER>;
+  /**
+   * Runs `step` with the numbers 1 to `times`, one after another. To shorten a failing run, shrinking leaves steps out.
+   * So correct code must pass with any subset of them. `random` is like that of the world.
+   */
+  repeat(times: number, step: (number: number, random: (bound: number) => number) => Promise<unknown>): Promise<void>;
+}
+
+export interface Expectation<Value> {
+  /** What is checked, for the message: `the outcome of transaction 7`. */
+  readonly what: string;
+  /** The correct value, compared by content. With `holds`, a text that describes the correct values. */
+  readonly expected: unknown;
+  /** Whether a value is correct. Default: whether it equals `expected`. */
+  readonly holds?: (found: Value) => boolean;
+  /** The nodes whose state is wrong. The story of a failure follows the messages that led to their state. */
+  readonly at?: Actor | readonly Actor[];
+}
+
+/** What the methods of a service would answer if it ran on one machine, and handled one request at a time. */
+export interface Model<Service, State> {
+  /** Plain data. The functions below get a copy of the state. */
+  readonly initial: State;
+  readonly reads?: {
+    readonly [Name in Method<Service>]?: (state: State, request: Request<Service, Name>) => Response<Service, Name>;
+  };
+  readonly writes: {
+    readonly [Name in Method<Service>]?: (
+      state: State,
+      request: Request<Service, Name>,
+    ) => { readonly state: State; readonly response: Response<Service, Name> };
+  };
+  /** Requests with different keys are independent: each key has a state of its own. Default: one state. */
+  readonly key?: (request: Request<Service, Method<Service>>) => string;
+  /** Whether a response says that the request had no effect, as "not the leader" does. Default: none does. */
+  readonly isRefusal?: (response: Response<Service, Method<Service>>) => boolean;
+}
+
+type Method<Service> = {
+  [Name in keyof Service]: Service[Name] extends (request: never) => unknown ? Name : never;
+}[keyof Service] &
+  string;
+
+type Arguments<Service, Name extends keyof Service> = Service[Name] extends (...request: infer List) => unknown
+  ? List
+  : never;
+
+type Request<Service, Name extends keyof Service> = Name extends unknown ? Arguments<Service, Name>[0] : never;
+
+type Response<Service, Name extends keyof Service> = Name extends unknown
+  ? Service[Name] extends (request: never) => infer Result
+    ? Awaited<Result>
+    : never
+  : never;

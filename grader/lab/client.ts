@@ -1,0 +1,68 @@
+import type { ScenarioContext } from '#harness/scenario/context';
+import { purpose } from '#harness/simulation/choices/choices';
+import type { SimulatedClient } from '#harness/simulation/simulated-client';
+
+import { NO_ANSWER } from './api';
+import { requireFunction, requireInteger, requireText, requireThat } from './arguments';
+import { printData } from './data';
+import type { CallLog } from './linearizability';
+import { LabNode } from './node';
+
+const STEP_RANDOM = purpose('lab: a random number of a step');
+
+/** More than the number of clients in a run. */
+const CLIENTS_MAX = 1_000;
+
+/** Implements `Client`. */
+export class LabClient {
+  readonly name: string;
+  readonly simulated: SimulatedClient;
+  private steps = 0;
+  private calls = 0;
+
+  /** @param nodesStarted resolves when the new nodes of the world have started */
+  constructor(
+    private readonly context: ScenarioContext,
+    private readonly log: CallLog,
+    private readonly timeoutMs: number,
+    private readonly nodesStarted: () => Promise<unknown>,
+  ) {
+    this.simulated = context.client();
+    this.name = this.simulated.actor;
+  }
+
+  async call(node: LabNode, method: string, ...values: unknown[]): Promise<unknown> {
+    requireThat(node instanceof LabNode, 'the first argument of call', 'a node', node);
+    requireText('the method', method);
+    requireThat(values.length <= 1, 'the request', 'one value, such as an object', values);
+    const [request] = values;
+    await this.nodesStarted();
+    const name = `${method}(${values.map(printData).join()})`;
+    const call = { client: this.simulated.id, operation: ++this.calls, node, name, method, request };
+    const ended = this.log.begin(call);
+    const result = await this.simulated.call(node.simulated, name, method, request, this.timeoutMs);
+    ended(result);
+    return result.kind === 'answered' ? result.response : NO_ANSWER;
+  }
+
+  async repeat(times: number, run: (number: number, random: (bound: number) => number) => unknown): Promise<void> {
+    requireInteger('the first argument of repeat', times, 0);
+    requireFunction('the second argument of repeat', run);
+    const { context } = this;
+    const { id } = this.simulated;
+    const before = this.steps;
+    this.steps += times;
+    await this.nodesStarted();
+    for (let number = 1; number <= times; number++) {
+      const step = before + number;
+      if (!context.shouldRun(id, step)) continue;
+      await context.untilDue(id, step);
+      // Each step has its own draws, so that it does the same if shrinking leaves out another step.
+      let draws = 0;
+      await run(number, (bound) => {
+        requireInteger('the bound of random', bound, 1);
+        return context.simulation.choices.choose(STEP_RANDOM, step * CLIENTS_MAX + id, ++draws, bound);
+      });
+    }
+  }
+}

@@ -1,0 +1,117 @@
+/** Records the calls of all clients, and gives them to the linearizability checker with a test's `Model`. */
+import type { Operation } from '#harness/checkers/linearizability/history';
+import { ILLEGAL, type SequentialModel } from '#harness/checkers/linearizability/model';
+import { checkLinearizable } from '#harness/scenario/check-linearizable';
+import type { CallResult } from '#harness/simulation/node-call';
+import type { Property } from '#harness/verdict/property';
+
+import type { Model } from './api';
+import { requireFunction, requireKeys, requireThat } from './arguments';
+import { canonical, isSameData, printData } from './data';
+import type { LabNode, Methods } from './node';
+
+export interface Call {
+  readonly client: number;
+  /** The number of the call among those of its client, as the trace has it. */
+  readonly operation: number;
+  readonly node: LabNode;
+  /** The method with its argument: `put({key: "x"})`. */
+  readonly name: string;
+  readonly method: string;
+  readonly request: unknown;
+}
+
+/** The checker takes an output that is `undefined` for a missing answer, so a response is wrapped. */
+interface Answer {
+  readonly response: unknown;
+}
+
+interface LoggedCall extends Call {
+  readonly invokedAt: number;
+  returnedAt: number;
+  /** `unknown` while the call is in flight. */
+  result: CallResult<unknown>;
+}
+
+export class CallLog {
+  private readonly calls: LoggedCall[] = [];
+  private positions = 0;
+
+  /** Returns the function to call when the call ends. The log keeps copies, because the test may change its values. */
+  begin(call: Call): (result: CallResult<unknown>) => void {
+    const logged: LoggedCall = {
+      ...call,
+      request: structuredClone(call.request),
+      invokedAt: ++this.positions,
+      returnedAt: Infinity,
+      result: { kind: 'unknown' },
+    };
+    this.calls.push(logged);
+    return (result) => {
+      logged.result = structuredClone(result);
+      if (result.kind === 'answered') logged.returnedAt = ++this.positions;
+    };
+  }
+
+  /** One line per call, in the order of the calls. */
+  print(): string {
+    const outcome = ({ result }: LoggedCall): string =>
+      printData(result.kind === 'answered' ? result.response : result.kind).replace(/^"(unknown|refused)"$/, '$1');
+    return this.calls
+      .map((call) => `client ${call.client} at ${call.node.name}: ${call.name} → ${outcome(call)}`)
+      .join('\n');
+  }
+
+  checkLinearizable(property: string, nodes: readonly LabNode[], model: Model<Methods, unknown>): void {
+    requireModel(model);
+    const { reads = {}, writes, isRefusal } = model;
+    const mayMatter = ({ node, method, result }: LoggedCall): boolean => {
+      if (!nodes.includes(node) || result.kind === 'refused') return false;
+      if (result.kind === 'unknown') return Object.hasOwn(writes, method);
+      return (Object.hasOwn(writes, method) || Object.hasOwn(reads, method)) && isRefusal?.(result.response) !== true;
+    };
+    const operations = this.calls.filter(mayMatter).map((call): Operation<Call, Answer> => ({
+      client: call.client,
+      input: call,
+      output: call.result.kind === 'answered' ? { response: call.result.response } : undefined,
+      invokedAt: call.invokedAt,
+      returnedAt: call.returnedAt,
+    }));
+    const nameOf = ({ input }: Operation<Call, Answer>) => ({
+      actor: `client ${input.client}`,
+      operation: input.operation,
+    });
+    checkLinearizable(sequentialModel(model), { operations, nameOf }, undefined, property as Property);
+  }
+}
+
+function requireModel(model: Model<Methods, unknown>): void {
+  requireKeys('the model', model, ['initial', 'reads', 'writes', 'key', 'isRefusal']);
+  const { reads = {}, writes, key = String, isRefusal = Boolean } = model;
+  requireThat(typeof writes === 'object' && writes !== null, 'writes', 'an object with functions', writes);
+  for (const [name, value] of Object.entries({ ...reads, ...writes, key, isRefusal })) requireFunction(name, value);
+}
+
+function sequentialModel(model: Model<Methods, unknown>): SequentialModel<unknown, Call, Answer> {
+  const { initial, reads = {}, writes, key } = model;
+  const apply = (before: unknown, { method, request }: Call): { state: unknown; response: unknown } => {
+    const [state, copy] = [structuredClone(before), structuredClone(request)];
+    if (!Object.hasOwn(writes, method)) return { state: before, response: reads[method]!(state, copy) };
+    const result = writes[method]!(state, copy);
+    requireThat(Object.hasOwn(Object(result), 'state'), `the result of ${method}`, '{ state, response }', result);
+    return result;
+  };
+  return {
+    name: 'model of the test',
+    initial: () => initial,
+    step(before, call, answer) {
+      const { state, response } = apply(before, call);
+      return answer === undefined || isSameData(response, answer.response) ? state : ILLEGAL;
+    },
+    fingerprint: (state) => canonical(state),
+    identify: ({ method, request }, answer) => canonical([method, request, answer]),
+    isReadOnly: ({ method }) => !Object.hasOwn(writes, method),
+    ...(key && { partition: ({ request }) => String(key(request)) }),
+    describe: ({ name }, answer) => `${name} → ${answer === undefined ? '?' : printData(answer.response)}`,
+  };
+}

@@ -1,0 +1,261 @@
+import type { ScenarioContext } from '#harness/scenario/context';
+import { NodeDescription } from '#harness/scenario/node-description';
+import { clientAddress } from '#harness/simulation/address';
+import { purpose } from '#harness/simulation/choices/choices';
+import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
+import type { TypedMessage } from '#kit/design/replicated-store';
+
+import type { Actor, Expectation, FaultPeriod, Model, Start, World } from './api';
+import {
+  misuse,
+  requireDuration,
+  requireFunction,
+  requireInteger,
+  requireKeys,
+  requireText,
+  requireThat,
+} from './arguments';
+import { LabClient } from './client';
+import { checkExpectation, isAsExpected, requireExpectation } from './expectation';
+import { CallLog } from './linearizability';
+import { LabNode, type Methods, type Neighbours, nodeFor } from './node';
+import { setScopeOfNode, setScopeOfRun } from './solution-module';
+
+const RANDOM = purpose('lab: a random number of the test');
+
+const DEFAULT_TIMEOUT_MS = 200;
+const NODES_MAX = 100;
+
+/** How often `eventually` asks for the value again. */
+const POLLS = 20;
+
+/** Reports give these names to other actors. */
+const RESERVED_NAMES = /^(?:client|(?:world|simulation|test)$)/;
+
+type Decide = Parameters<World['intercept']>[0];
+
+/** Implements `World` with the `ScenarioContext` of one run. */
+export class LabWorld {
+  private readonly simulation: Simulation;
+  private readonly byName = new Map<string, LabNode>();
+  private readonly calls = new CallLog();
+  private readonly descriptions = new Map<string, NodeDescription>();
+  private readonly interceptors = new Set<{ readonly decide: Decide }>();
+  /** The functions that end the scripted partitions. */
+  private readonly partitions = new Set<() => void>();
+  private readonly firstStarts: Promise<void>[] = [];
+  private draws = 0;
+  private hasInjectedFaults = false;
+
+  /** @param hasFaults whether the test lists kinds of random faults */
+  constructor(
+    private readonly context: ScenarioContext,
+    private readonly hasFaults: boolean,
+  ) {
+    this.simulation = context.simulation;
+    context.describe = () => this.calls.print();
+    if (this.simulation.trace.keepsEvents)
+      this.simulation.invariant(() => this.descriptions.forEach((description) => description.note()));
+  }
+
+  async run(test: (world: World) => Promise<void> | void): Promise<void> {
+    setScopeOfRun(() => this.context.clientCode());
+    // The types of `World` relate each call to the methods of a service. At run time, that is checked by name.
+    await test(this as unknown as World);
+    if (this.hasFaults && !this.hasInjectedFaults)
+      throw misuse('the test lists faults, but they happen only during world.underFaults');
+  }
+
+  get now(): number {
+    return this.simulation.now / MICROSECONDS_PER_MILLISECOND;
+  }
+
+  node(name: string, start: Start<Methods>): LabNode {
+    return this.createGroup([name], start)[0]!;
+  }
+
+  nodes(count: number, name: string, start: Start<Methods>): LabNode[] {
+    requireInteger('the number of nodes', count, 1);
+    requireText('the name of the nodes', name);
+    requireThat(count <= NODES_MAX, 'the number of nodes', `at most ${NODES_MAX}`, count);
+    const names = Array.from({ length: count }, (_, i) => `${name} ${i + 1}`);
+    return this.createGroup(names, start);
+  }
+
+  private createGroup(group: readonly string[], start: Start<Methods>): LabNode[] {
+    requireFunction('the function that starts a node', start);
+    const nodes = group.map((name) => this.createNode(name, group, start));
+    for (const node of nodes) this.firstStarts.push(node.restart());
+    return nodes;
+  }
+
+  private createNode(name: string, group: readonly string[], start: Start<Methods>): LabNode {
+    requireText('the name of a node', name);
+    const isFree = !RESERVED_NAMES.test(name) && !this.byName.has(name);
+    requireThat(isFree, 'the name of a node', 'unique, and not client…, world, simulation or test', name);
+    requireThat(this.byName.size < NODES_MAX, 'the number of nodes', `at most ${NODES_MAX}`, NODES_MAX + 1);
+    const neighbours: Neighbours = {
+      group,
+      nodes: this.byName,
+      nameOf: (address) => [...this.byName.values()].find(({ simulated }) => simulated.id === address)!.name,
+      intercept: (message, from, to) => this.askInterceptors(message, from, to),
+    };
+    const simulated = this.context.store<Methods>(async (interfaces, code) => {
+      await interfaces.engine.open();
+      const description = new NodeDescription(this.simulation, interfaces);
+      this.descriptions.set(name, description);
+      const given = nodeFor(name, interfaces, description, neighbours);
+      setScopeOfNode(given, code);
+      return (await start(given)) ?? {};
+    });
+    const node = new LabNode(name, simulated, this.simulation);
+    simulated.callListener = {
+      called: (_, { method }) => this.guard(() => node.requireMethod(method)),
+      answered: () => undefined,
+    };
+    this.simulation.note(simulated.actor, 'subject', () => ({ name, kind: 'shared' }));
+    this.byName.set(name, node);
+    return node;
+  }
+
+  client(options: { readonly timeoutMs?: number } = {}): LabClient {
+    requireKeys('the options of client', options, ['timeoutMs']);
+    const { timeoutMs = DEFAULT_TIMEOUT_MS } = options;
+    requireDuration('timeoutMs', timeoutMs);
+    return new LabClient(this.context, this.calls, timeoutMs, () => this.nodesStarted());
+  }
+
+  private nodesStarted(): Promise<unknown> {
+    return Promise.all(this.firstStarts);
+  }
+
+  async sleep(milliseconds: number): Promise<void> {
+    requireDuration('the argument of sleep', milliseconds);
+    await this.nodesStarted();
+    await this.simulation.sleep(milliseconds);
+  }
+
+  random(bound: number): number {
+    requireInteger('the bound of random', bound, 1);
+    return this.simulation.choices.choose(RANDOM, 0, ++this.draws, bound);
+  }
+
+  partition(side: readonly Actor[], others?: readonly Actor[]): () => void {
+    const from = others && addressesOf(others);
+    const endFault = this.context.startFault({ kind: 'partition', side: addressesOf(side), ...(from && { from }) });
+    const end = (): void => void (this.partitions.delete(end) && endFault());
+    this.partitions.add(end);
+    return end;
+  }
+
+  intercept(decide: Decide): () => void {
+    requireFunction('the argument of intercept', decide);
+    const interceptor = { decide };
+    this.interceptors.add(interceptor);
+    return () => void this.interceptors.delete(interceptor);
+  }
+
+  /** Each interceptor sees the message. The longest delay applies, and a loss is an endless delay. */
+  private askInterceptors(message: TypedMessage, from: string, to: string): number | undefined {
+    const delays = [...this.interceptors].flatMap(
+      ({ decide }) => this.guard(() => delayFor(decide, message, from, to)) ?? [],
+    );
+    return delays.length === 0 ? undefined : Math.max(...delays);
+  }
+
+  /** Runs code of the test inside of an event. Its error ends the run, and never reaches the solution. */
+  private guard<Result>(run: () => Result): Result | undefined {
+    try {
+      return run();
+    } catch (error) {
+      this.simulation.failWith(error);
+      return undefined;
+    }
+  }
+
+  async heal(): Promise<void> {
+    for (const end of this.partitions) end();
+    const nodes = [...this.byName.values()];
+    for (const node of nodes) node.resume();
+    await Promise.all(nodes.map((node) => (node.isUp ? node.started : node.restart())));
+  }
+
+  async underFaults(period: FaultPeriod, work: () => Promise<unknown>): Promise<void> {
+    requireKeys('the period of underFaults', period, ['forMs', 'longestMs', 'nodes']);
+    const { forMs, longestMs = Math.ceil(forMs / 4), nodes = [...this.byName.values()] } = period;
+    requireInteger('forMs', forMs, 1);
+    requireInteger('longestMs', longestMs, 1);
+    requireFunction('the second argument of underFaults', work);
+    const victims = labNodes(nodes).map(({ simulated }) => simulated);
+    if (!this.hasFaults) throw misuse("underFaults needs an option of the test, such as faults: ['crash']");
+    if (this.hasInjectedFaults) throw misuse('a test can call underFaults only once');
+    this.hasInjectedFaults = true;
+    await this.nodesStarted();
+    const fromMs = Math.ceil(this.now);
+    this.context.injectFaults(victims, { fromMs, untilMs: fromMs + forMs, longestMs });
+    const healing = async (): Promise<void> => {
+      await this.simulation.sleep(forMs);
+      const healed = this.heal();
+      this.context.heal();
+      await healed;
+    };
+    await Promise.all([healing(), work()]);
+  }
+
+  invariant(checks: () => void): void {
+    requireFunction('the argument of invariant', checks);
+    this.simulation.invariant(() => {
+      const result: unknown = checks();
+      // A test that returns a condition, or awaits something, would check nothing.
+      requireThat(result === undefined, 'the result of an invariant, which calls check,', 'undefined', result);
+    });
+  }
+
+  async eventually<Value>(
+    property: string,
+    given: Expectation<Value> & { readonly found: () => Value | Promise<Value>; readonly withinMs: number },
+  ): Promise<void> {
+    requireExpectation(property, given, ['withinMs']);
+    const { found: find, withinMs, ...expectation } = given;
+    requireFunction('found', find);
+    requireDuration('withinMs', withinMs);
+    await this.nodesStarted();
+    const deadline = this.simulation.now + Math.round(withinMs * MICROSECONDS_PER_MILLISECOND);
+    const leftMs = (): number => (deadline - this.simulation.now) / MICROSECONDS_PER_MILLISECOND;
+    let found = await find();
+    while (!isAsExpected(expectation, found) && leftMs() > 0) {
+      await this.simulation.sleep(Math.min(leftMs(), Math.max(1, withinMs / POLLS)));
+      found = await find();
+    }
+    checkExpectation(property, { ...expectation, what: `${expectation.what} after ${withinMs} ms`, found });
+  }
+
+  checkLinearizable(property: string, nodes: readonly Actor[], model: Model<Methods, unknown>): void {
+    requireText('the property', property);
+    this.calls.checkLinearizable(property, labNodes(nodes), model);
+  }
+}
+
+function delayFor(decide: Decide, message: TypedMessage, from: string, to: string): number | undefined {
+  const decision: unknown = decide(message, from, to);
+  if (decision === undefined || decision === 'drop') return decision && Infinity;
+  const { delayMs } = Object(decision) as { delayMs?: number };
+  requireThat(delayMs !== undefined, 'the result of an interceptor', "'drop', { delayMs } or nothing", decision);
+  requireDuration('delayMs', delayMs);
+  return delayMs;
+}
+
+function labNodes(nodes: readonly Actor[]): readonly LabNode[] {
+  const isList = Array.isArray(nodes) && nodes.length > 0 && nodes.every((node) => node instanceof LabNode);
+  requireThat(isList, 'nodes', 'a list of nodes', nodes);
+  return nodes;
+}
+
+function addressesOf(actors: readonly Actor[]): number[] {
+  requireThat(Array.isArray(actors), 'a side of a partition', 'a list', actors);
+  return actors.map((actor) => {
+    if (actor instanceof LabClient) return clientAddress(actor.simulated.id);
+    requireThat(actor instanceof LabNode, 'each member of a side', 'a node or a client', actor);
+    return actor.simulated.id;
+  });
+}

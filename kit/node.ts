@@ -1,0 +1,38 @@
+/** What the code of a node gets in a lab that an instructor has written. */
+import type { Description, TypedMessage } from '#kit/design/replicated-store';
+import type { Runtime } from '#kit/runtime';
+
+/**
+ * A simulated machine. After a crash, its code starts again with new variables, and finds only the disk.
+ *
+ * @typeParam Message the messages of the protocol: plain data with a `type`, by which reports name them
+ */
+export interface Node<Message extends TypedMessage = TypedMessage> {
+  /** The address of this node, such as `replica 2`. It is the same after a restart. */
+  readonly name: string;
+  /** The names of the nodes that were created together with this one, in order, including its own. */
+  readonly group: readonly string[];
+  /** The clock, timers, random numbers and the log. */
+  readonly runtime: Runtime;
+  readonly disk: Disk;
+  /** Sends a copy of the message. Under faults, it may arrive late, twice or never. */
+  send(to: string, message: Message): void;
+  /** Calls `receive` for each message. Messages that have arrived since the start of the node wait for this call. */
+  onMessage(receive: (from: string, message: Message) => void | Promise<void>): void;
+  /** Reports call `describe` after each event, and show what has changed. It must change nothing. No test reads it. */
+  onDescribe(describe: () => Description): void;
+}
+
+/**
+ * A durable map from texts to JSON values. Each call takes virtual time. A write is durable when its promise resolves.
+ * If the node crashes earlier, the write happens completely or not at all. Writes happen in the order of their calls.
+ */
+export interface Disk {
+  /** `undefined` if the key has no value. */
+  get<Value>(key: string): Promise<Value | undefined>;
+  /** @throws TypeKVError `InvalidArgument` if JSON cannot represent the value, such as a `Map` */
+  put(key: string, value: unknown): Promise<void>;
+  delete(key: string): Promise<void>;
+  /** All keys with their values, in the order of the keys' UTF-8 bytes. */
+  entries<Value>(): Promise<[key: string, value: Value][]>;
+}

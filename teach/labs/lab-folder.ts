@@ -1,0 +1,72 @@
+/** Finds the files of an instructor's own lab. It is quick, because every command that reads a course file needs it. */
+import { readFileSync, statSync } from 'node:fs';
+import { basename, join, relative } from 'node:path';
+
+import { DOCUMENTS } from '#cli/docs/navigation';
+import { type OwnLabSource, SOLUTION_FOLDER } from '#grader/catalogue/own-labs';
+import { UsageError } from '#grader/usage-error';
+import { NotText, decodeText } from '#kit/decode-text';
+import { withSlashes } from '#server/system/paths';
+
+export const PAGE_FILE = 'lab.md';
+export const TESTS_FILE = 'tests.ts';
+
+/** The name becomes a word of commands, a folder in every project, and the name of a page. */
+const NAME = /^[a-z][a-z\d-]{1,39}$/;
+
+/** Names that have a meaning among the folders of a solution or the files of the site, or for Windows. */
+const RESERVED = /^(?:lab\d.*|labs|reference|production|overlay|testing|open|assets|con|prn|aux|nul|com\d|lpt\d)$/;
+
+/** Why a lab cannot have this name; `undefined` if it can. */
+export function problemOfName(name: string): string | undefined {
+  if (!NAME.test(name))
+    return `'${name}' cannot be the name of a lab. Use 2 to 40 lower-case letters, digits and '-', such as 'gossip'.`;
+  if (RESERVED.test(name) || DOCUMENTS.includes(`docs/${name}.md`))
+    return `TypeKV itself uses the name '${name}'. Give the lab another one, such as 'my-${name}'.`;
+  return undefined;
+}
+
+/**
+ * @param folder the absolute path. Its last name is the name of the lab
+ * @throws UsageError if a file is missing, or the page has no title
+ */
+export function findLab(folder: string): OwnLabSource {
+  const name = basename(folder);
+  const kindOf = (path: string): string | undefined => {
+    const status = statSync(path, { throwIfNoEntry: false });
+    return status && (status.isDirectory() ? 'folder' : 'file');
+  };
+  if (kindOf(folder) !== 'folder')
+    throw new UsageError(`there is no folder ${shown(folder)}. Paths start at the folder of the course file.`);
+  const problem = problemOfName(name);
+  if (problem !== undefined) throw new UsageError(problem);
+  const existing = (entry: string, kind: string, content: string): string => {
+    const path = join(folder, entry);
+    if (kindOf(path) !== kind) throw new UsageError(`there is no ${kind} ${shown(path)}. A lab has ${content} there.`);
+    return path;
+  };
+  const page = existing(PAGE_FILE, 'file', 'its page');
+  const tests = existing(TESTS_FILE, 'file', 'its tests');
+  const solution = existing(SOLUTION_FOLDER, 'folder', 'its solution');
+  return { name, title: titleOf(page), folder, page, tests, solution };
+}
+
+function titleOf(page: string): string {
+  const [, title] = /^\s*# +(\S.*?) *$/m.exec(readLabFile(page).trimStart().split('\n', 1)[0]!) ?? [];
+  if (title === undefined) throw new UsageError(`${shown(page)}:1: begin the page with its title, as in '# Gossip'.`);
+  return title;
+}
+
+/** The text of a file, whose lines end with `\n`. @throws UsageError if it is not text */
+export function readLabFile(file: string): string {
+  try {
+    return decodeText(readFileSync(file)).replace(/\r\n?/g, '\n');
+  } catch (error) {
+    throw error instanceof NotText ? new UsageError(`${shown(file)}: ${error.message}.`) : error;
+  }
+}
+
+/** A path for messages. */
+export function shown(path: string): string {
+  return withSlashes(relative('.', path)) || '.';
+}
