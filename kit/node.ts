@@ -15,7 +15,7 @@ export interface Node<Message extends TypedMessage = TypedMessage> {
   /** The clock, timers, random numbers and the log. */
   readonly runtime: Runtime;
   readonly disk: Disk;
-  /** Sends a copy of the message. Under faults, it may arrive late, twice or never. */
+  /** Sends a copy of the message, which cannot have a `Set` or `Map`. Faults can delay, duplicate or drop it. */
   send(to: string, message: Message): void;
   /** Calls `receive` for each message. Messages that have arrived since the start of the node wait for this call. */
   onMessage(receive: (from: string, message: Message) => void | Promise<void>): void;
@@ -26,6 +26,7 @@ export interface Node<Message extends TypedMessage = TypedMessage> {
 /**
  * A durable map from texts to JSON values. Each call takes virtual time. A write is durable when its promise resolves.
  * If the node crashes earlier, the write happens completely or not at all. Writes happen in the order of their calls.
+ * A read may miss a write whose promise has not resolved yet.
  */
 export interface Disk {
   /** `undefined` if the key has no value. */

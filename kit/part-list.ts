@@ -48,7 +48,7 @@ export let PART_FOLDERS = distinct('folder');
 export let LABS = distinct('lab');
 
 function distinct(field: 'folder' | 'lab'): readonly string[] {
-  return [...new Set(PARTS.map((part) => part[field]))];
+  return Object.freeze([...new Set(PARTS.map((part) => part[field]))]);
 }
 
 /**
@@ -62,7 +62,7 @@ export function setOwnLabs(labs: readonly Pick<Part, 'name' | 'title'>[]): void 
       PARTS.find((part) => part.name === name && part.title === title) ??
       Object.freeze({ name, lab: name, folder: name, title, page: name, optional: true, isOwnLab: true }),
   );
-  PARTS = [...TYPEKV_PARTS, ...own];
+  PARTS = Object.freeze([...TYPEKV_PARTS, ...own]);
   PART_FOLDERS = distinct('folder');
   LABS = distinct('lab');
 }

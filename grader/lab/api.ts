@@ -42,13 +42,16 @@ export interface TestOptions {
 // eslint-disable-next-line @typescript-eslint/no-explicit-any
 export type Start<Service> = (node: Node<any>) => Service | Promise<Service>;
 
-/** The simulation of one run. All times are virtual milliseconds. A message takes 1 to 5 ms unless a fault delays it. */
+/**
+ * The simulation of one run, which may take up to 60,000 ms. All times are virtual milliseconds. A message takes 1 to
+ * 5 ms unless a fault delays it.
+ */
 export interface World {
   /** The time since the start of the run. */
   readonly now: number;
   /**
    * Creates a node, and starts it. The asynchronous methods of the world and of its clients first wait until all new
-   * nodes have started.
+   * nodes have started, except those that are paused.
    */
   node<Service>(name: string, start: Start<Service>): NodeHandle<Service>;
   /** Creates a group of nodes with the names `NAME 1`, `NAME 2` and so on. */
@@ -68,7 +71,7 @@ export interface World {
   intercept<Message extends TypedMessage>(
     decide: (message: Message, from: string, to: string) => 'drop' | { readonly delayMs: number } | void,
   ): () => void;
-  /** Ends all partitions and pauses, and restarts the nodes that are down. It does not end `intercept`. */
+  /** Ends the test's partitions and all pauses, and restarts the nodes that are down. It does not end `intercept`. */
   heal(): Promise<void>;
   /**
    * Runs `work` while random faults of the kinds in `TestOptions.faults` happen. After `forMs`, it heals the world.
@@ -111,12 +114,12 @@ export interface NodeHandle<Service> extends Actor {
   crash(): void;
   /** Crashes the node if it is up, and starts it. Resolves when it has started, or has crashed again. */
   restart(): Promise<void>;
-  /** Suspends the node until `resume`. Its messages and timers wait, but its clock runs. */
+  /** Suspends the node until `resume`. Its messages and timers wait, but its clock runs. A crash ends a pause. */
   pause(): void;
   resume(): void;
   /**
    * Calls a synchronous method of the service directly, without the network, as an invariant needs it. Returns
-   * `NO_ANSWER` while the node is down or starting.
+   * a copy of the result, or `NO_ANSWER` while the node is down or starting.
    */
   inspect<Name extends Method<Service>>(
     method: Name,

@@ -5,14 +5,24 @@
 import { stackOf } from '#harness/simulation/failure-from';
 import { RunFailed } from '#harness/verdict/verdict';
 
-import { printData } from './data';
+import { copyData, printData } from './data';
 
 /** The property of a run that has no verdict, because its test is wrong. */
 export const MISTAKE_IN_TEST = 'error in the test';
 
-/** Ends the run without a verdict, even if the solution catches the error. */
-export function misuse(message: string): RunFailed {
-  return new RunFailed({ verdict: 'unknown', property: MISTAKE_IN_TEST, message, stack: stackOf(new Error()) });
+/** The limit of a run's virtual time. */
+export const RUN_MS_MAX = 60_000;
+
+/** The promises that `Client.call` has returned. Any other promise may come from the solution. */
+export const promisesOfCalls = new WeakSet<object>();
+
+/**
+ * Ends the run without a verdict, even if the solution catches the error.
+ *
+ * @param origin its stack leads to the wrong line of the test
+ */
+export function misuse(message: string, origin = new Error()): RunFailed {
+  return new RunFailed({ verdict: 'unknown', property: MISTAKE_IN_TEST, message, stack: stackOf(origin) });
 }
 
 export function requireThat(holds: boolean, what: string, expected: string, found: unknown): asserts holds {
@@ -25,6 +35,26 @@ export function requireInteger(what: string, value: unknown, min: number): void 
 
 export function requireDuration(what: string, value: unknown): void {
   requireThat(Number.isFinite(value) && (value as number) >= 0, what, 'a number of milliseconds', value);
+}
+
+/** A longer wait would end every run as stuck. */
+export function requireWait(what: string, value: number): void {
+  requireDuration(what, value);
+  requireThat(value < RUN_MS_MAX, what, `less than the ${RUN_MS_MAX} ms that a run may take`, value);
+}
+
+export function requireAwaited(what: string, value: unknown): void {
+  if (promisesOfCalls.has(value as object))
+    throw misuse(`${what} is the promise of a call. Write await before the call`);
+}
+
+/** A copy of the argument for a method of a service. */
+export function checkedRequest(method: string, values: readonly unknown[]): unknown {
+  requireText('the method', method);
+  requireThat(values.length <= 1, 'the request', 'one value, such as an object', values);
+  return copyData(values[0], (what) => {
+    throw misuse(`the request must be plain data, but has ${what}`);
+  });
 }
 
 export function requireText(what: string, value: unknown): void {
@@ -40,4 +70,26 @@ export function requireKeys(what: string, value: unknown, known: readonly string
   requireThat(typeof value === 'object' && value !== null, what, 'an object', value);
   const unknown = Object.keys(value as object).find((key) => !known.includes(key));
   if (unknown !== undefined) throw misuse(`unknown key '${unknown}' in ${what}. Available keys: ${known.join(', ')}`);
+}
+
+/** The operations that must end before their test. Otherwise their checks would never run, and the test would pass. */
+export class Unfinished {
+  private readonly origins = new Map<Error, string>();
+
+  async during(name: string, run: () => Promise<void>): Promise<void> {
+    const origin = new Error();
+    this.origins.set(origin, name);
+    try {
+      await run();
+    } finally {
+      this.origins.delete(origin);
+    }
+  }
+
+  requireNone(): void {
+    const [first] = this.origins;
+    if (first === undefined) return;
+    const [origin, name] = first;
+    throw misuse(`the test has ended before ${name}. Write await before it`, origin);
+  }
 }

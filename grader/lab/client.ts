@@ -3,7 +3,14 @@ import { purpose } from '#harness/simulation/choices/choices';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
 
 import { NO_ANSWER } from './api';
-import { requireFunction, requireInteger, requireText, requireThat } from './arguments';
+import {
+  type Unfinished,
+  checkedRequest,
+  promisesOfCalls,
+  requireFunction,
+  requireInteger,
+  requireThat,
+} from './arguments';
 import { printData } from './data';
 import type { CallLog } from './linearizability';
 import { LabNode } from './node';
@@ -12,6 +19,8 @@ const STEP_RANDOM = purpose('lab: a random number of a step');
 
 /** More than the number of clients in a run. */
 const CLIENTS_MAX = 1_000;
+
+type Step = (number: number, random: (bound: number) => number) => unknown;
 
 /** Implements `Client`. */
 export class LabClient {
@@ -26,18 +35,22 @@ export class LabClient {
     private readonly log: CallLog,
     private readonly timeoutMs: number,
     private readonly nodesStarted: () => Promise<unknown>,
+    private readonly unfinished: Unfinished,
   ) {
     this.simulated = context.client();
     this.name = this.simulated.actor;
   }
 
-  async call(node: LabNode, method: string, ...values: unknown[]): Promise<unknown> {
+  call(node: LabNode, method: string, ...values: unknown[]): Promise<unknown> {
     requireThat(node instanceof LabNode, 'the first argument of call', 'a node', node);
-    requireText('the method', method);
-    requireThat(values.length <= 1, 'the request', 'one value, such as an object', values);
-    const [request] = values;
+    const request = checkedRequest(method, values);
+    const response = this.send(node, method, request, `${method}(${values.map(printData).join()})`);
+    promisesOfCalls.add(response);
+    return response;
+  }
+
+  private async send(node: LabNode, method: string, request: unknown, name: string): Promise<unknown> {
     await this.nodesStarted();
-    const name = `${method}(${values.map(printData).join()})`;
     const call = { client: this.simulated.id, operation: ++this.calls, node, name, method, request };
     const ended = this.log.begin(call);
     const result = await this.simulated.call(node.simulated, name, method, request, this.timeoutMs);
@@ -45,9 +58,13 @@ export class LabClient {
     return result.kind === 'answered' ? result.response : NO_ANSWER;
   }
 
-  async repeat(times: number, run: (number: number, random: (bound: number) => number) => unknown): Promise<void> {
+  repeat(times: number, run: Step): Promise<void> {
     requireInteger('the first argument of repeat', times, 0);
     requireFunction('the second argument of repeat', run);
+    return this.unfinished.during('repeat', () => this.runSteps(times, run));
+  }
+
+  private async runSteps(times: number, run: Step): Promise<void> {
     const { context } = this;
     const { id } = this.simulated;
     const before = this.steps;

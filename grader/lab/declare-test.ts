@@ -6,7 +6,15 @@ import type { NetworkOptions } from '#harness/simulation/network/simulated-netwo
 import { PARTS } from '#kit/parts';
 
 import { FAULTS, type TestOptions, type World } from './api';
-import { misuse, requireFunction, requireInteger, requireKeys, requireText, requireThat } from './arguments';
+import {
+  RUN_MS_MAX,
+  misuse,
+  requireFunction,
+  requireInteger,
+  requireKeys,
+  requireText,
+  requireThat,
+} from './arguments';
 import { LAB_REPORTING } from './reporting';
 import { LabWorld } from './world';
 
@@ -64,6 +72,7 @@ export function declareTest(title: string, given: unknown, run: unknown): void {
     method: 'simulation',
     usesLabApi: true,
     network: NETWORK,
+    maxMilliseconds: RUN_MS_MAX,
     ...(part.isOwnLab === true && { reporting: LAB_REPORTING }),
     run: (context) => new LabWorld(context, faults.length > 0).run(run as (world: World) => Promise<void>),
   });

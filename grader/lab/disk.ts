@@ -1,6 +1,6 @@
 /** The `Disk` of a node, on top of its simulated engine. */
 import { bytesOf } from '#kit/bytes';
-import type { Engine, EngineSnapshot } from '#kit/engine';
+import type { Engine, EngineSnapshot, WriteOperation } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
 import type { Disk } from '#kit/node';
 
@@ -16,6 +16,7 @@ export function diskOn(engine: Engine): Disk {
     snapshot.close();
     return result;
   };
+  const write = orderedWriter(engine);
   return Object.freeze<Disk>({
     get: <Value>(key: string) => {
       const encoded = encodeKey(key);
@@ -24,11 +25,30 @@ export function diskOn(engine: Engine): Disk {
         return value && (decodeValue(value) as Value);
       });
     },
-    put: (key, value) =>
-      engine.write([{ type: 'put', cf, key: encodeKey(key), value: encodeValue(value) }], { sync: true }),
-    delete: (key) => engine.write([{ type: 'delete', cf, key: encodeKey(key) }], { sync: true }),
+    put: (key, value) => write({ type: 'put', cf, key: encodeKey(key), value: encodeValue(value) }),
+    delete: (key) => write({ type: 'delete', cf, key: encodeKey(key) }),
     entries: <Value>() => reading(readAll) as Promise<[string, Value][]>,
   });
+}
+
+/** The engine may reorder concurrent batches. So only one is in flight, and later writes form the next one. */
+function orderedWriter(engine: Engine): (operation: WriteOperation) => Promise<void> {
+  const waiting: { readonly operation: WriteOperation; settle(result: Promise<void>): void }[] = [];
+  let isWriting = false;
+  const writeWaiting = (): void => {
+    isWriting = waiting.length > 0;
+    if (!isWriting) return;
+    const writes = waiting.splice(0);
+    const batch = writes.map(({ operation }) => operation);
+    const written = engine.write(batch, { sync: true });
+    written.then(writeWaiting, writeWaiting);
+    for (const write of writes) write.settle(written);
+  };
+  return (operation) =>
+    new Promise((settle) => {
+      waiting.push({ operation, settle });
+      if (!isWriting) writeWaiting();
+    });
 }
 
 async function readAll(snapshot: EngineSnapshot): Promise<[string, unknown][]> {

@@ -6,7 +6,7 @@ import type { CallResult } from '#harness/simulation/node-call';
 import type { Property } from '#harness/verdict/property';
 
 import type { Model } from './api';
-import { requireFunction, requireKeys, requireThat } from './arguments';
+import { misuse, requireFunction, requireKeys, requireThat } from './arguments';
 import { canonical, isSameData, printData } from './data';
 import type { LabNode, Methods } from './node';
 
@@ -90,6 +90,8 @@ function requireModel(model: Model<Methods, unknown>): void {
   const { reads = {}, writes, key = String, isRefusal = Boolean } = model;
   requireThat(typeof writes === 'object' && writes !== null, 'writes', 'an object with functions', writes);
   for (const [name, value] of Object.entries({ ...reads, ...writes, key, isRefusal })) requireFunction(name, value);
+  const twice = Object.keys(reads).find((name) => Object.hasOwn(writes, name));
+  if (twice !== undefined) throw misuse(`the model has ${twice} both in reads and in writes`);
 }
 
 function sequentialModel(model: Model<Methods, unknown>): SequentialModel<unknown, Call, Answer> {

@@ -1,39 +1,46 @@
 /** The two sides of a node: what the test controls, and what the solution gets. */
+import { describeThrown } from '#harness/simulation/failure-from';
+import { ownFunction } from '#harness/simulation/own-data';
 import type { NodeInterfaces, SimulatedNode } from '#harness/simulation/simulated-node';
 import type { Simulation } from '#harness/simulation/simulation';
 import type { NodeDescription } from '#harness/scenario/node-description';
 import { printMessage } from '#harness/trace/print-message';
-import { crash } from '#harness/verdict/verdict';
+import { RunFailed, crash } from '#harness/verdict/verdict';
 import type { TypedMessage } from '#kit/design/replicated-store';
 import { TypeKVError } from '#kit/errors';
 import type { Node } from '#kit/node';
 
 import { NO_ANSWER } from './api';
-import { printData } from './data';
+import { checkedRequest } from './arguments';
+import { copyData, printData } from './data';
 import { diskOn } from './disk';
 
 export type Methods = Readonly<Record<string, (request?: unknown) => unknown>>;
 
 /** Implements `NodeHandle`. */
 export class LabNode {
-  private isStarted: Promise<void> = Promise.resolve();
-  private stopWaiting: () => void = () => undefined;
+  /** The functions that end the waits for the current start. */
+  private readonly waiting: (() => void)[] = [];
 
   constructor(
     readonly name: string,
     readonly simulated: SimulatedNode<Methods>,
     private readonly simulation: Simulation,
   ) {
-    simulated.onCrash(() => this.stopWaiting());
+    const stopWaiting = (): void => this.waiting.splice(0).forEach((stop) => stop());
+    simulated.onStarted(stopWaiting);
+    simulated.onCrash(stopWaiting);
   }
 
   get isUp(): boolean {
     return this.simulated.isUp;
   }
 
-  /** Resolves when the last start by the test has ended, or the node has crashed. */
+  /** Resolves when the current start has ended, or the node is down. A random fault may have begun that start. */
   get started(): Promise<void> {
-    return this.isStarted;
+    if (!this.isUp || this.simulated.service !== undefined) return Promise.resolve();
+    const arrived = this.simulation.await(() => `the start of ${this.name}`);
+    return new Promise<void>((resolve) => this.waiting.push(arrived, resolve));
   }
 
   crash(): void {
@@ -42,27 +49,39 @@ export class LabNode {
 
   restart(): Promise<void> {
     this.crash();
-    const arrived = this.simulation.await(() => `the start of ${this.name}`);
-    this.isStarted = new Promise<void>((resolve) => {
-      this.stopWaiting = resolve;
-      this.simulated.start().then(resolve, (error: unknown) => this.simulation.failWith(error));
-    }).finally(arrived);
-    return this.isStarted;
+    this.simulated.restart();
+    return this.started;
   }
 
   pause(): void {
-    if (!this.simulated.isPaused) this.simulated.pause();
+    if (this.isUp && !this.simulated.isPaused) this.simulated.pause();
   }
 
   resume(): void {
     if (this.simulated.isPaused) this.simulated.resume();
   }
 
-  inspect(method: string, request?: unknown): unknown {
+  inspect(method: string, ...values: unknown[]): unknown {
+    const request = checkedRequest(method, values);
     const { service } = this.simulated;
     if (service === undefined) return NO_ANSWER;
     this.requireMethod(method);
-    return service[method]!(request);
+    return this.copyResult(method, service[method]!(request), true);
+  }
+
+  /** Ends the run if the result of a method is not data. */
+  copyResult(method: string, result: unknown, keepsCollections = false): unknown {
+    const fail = (what: string): never => {
+      throw crash('exception', `The result of ${method} at ${this.name} must be plain data, but has ${what}.`);
+    };
+    try {
+      return copyData(result, fail, keepsCollections);
+    } catch (error) {
+      // The stack of a broken proxy has no frame of the solution, so the test would be blamed.
+      throw RunFailed.is(error)
+        ? error
+        : fail(`a part that cannot be read (${describeThrown(error).split('\n', 1)[0]})`);
+    }
   }
 
   /** Ends the run if the running service lacks a method. */
@@ -81,6 +100,8 @@ export interface Neighbours {
   nameOf(address: number): string;
   /** Asks the test about a message that is about to leave. Returns `Message.heldMs` of the network. */
   intercept(message: TypedMessage, from: string, to: string): number | undefined;
+  /** Ends the run with an error that the code of the node has thrown. */
+  fail(error: unknown): void;
 }
 
 /** The `Node` of one incarnation. It is frozen, and nothing in it leads to the simulation. */
@@ -90,11 +111,13 @@ export function nodeFor(
   description: NodeDescription,
   neighbours: Neighbours,
 ): Node {
-  const inbox = new Inbox();
+  const inbox = new Inbox(isAlive, (error) => neighbours.fail(error));
   messages.onMessage((from, _, body) => inbox.add(neighbours.nameOf(from), body as TypedMessage));
-  const send = (to: string, message: TypedMessage): void => {
+  const send = (to: string, original: TypedMessage): void => {
     if (!isAlive()) return;
     const receiver = neighbours.nodes.get(to) ?? refuse(`there is no node with the name ${printData(to)}`);
+    // An interceptor may keep the message, and the sender may change its own object later.
+    const message = copyData(original, (what) => refuse(`a message must be plain data, but has ${what}`));
     const type: unknown = (message as TypedMessage | undefined)?.type;
     if (typeof type !== 'string') refuse(`a message needs a text as its type, but is ${printData(message)}`);
     const heldMs = neighbours.intercept(message, name, to);
@@ -106,7 +129,7 @@ export function nodeFor(
     runtime,
     disk: diskOn(engine),
     send,
-    onMessage: (receive) => inbox.open(receive),
+    onMessage: (receive) => inbox.open(ownFunction(receive)),
     onDescribe: (describe) => void (description.describe = describe),
   });
 }
@@ -122,14 +145,27 @@ class Inbox {
   private receive: Receive | undefined;
   private readonly waiting: Parameters<Receive>[] = [];
 
+  constructor(
+    private readonly isAlive: () => boolean,
+    private readonly fail: (error: unknown) => void,
+  ) {}
+
   add(from: string, message: TypedMessage): void {
     if (this.receive === undefined) this.waiting.push([from, message]);
-    else void this.receive(from, message);
+    else void this.deliver(this.receive, from, message);
   }
 
   open(receive: Receive): void {
     this.receive = receive;
     // The caller first runs to its next `await`, because `receive` may use variables that it declares later.
-    for (const message of this.waiting.splice(0)) void Promise.resolve().then(() => receive(...message));
+    for (const message of this.waiting.splice(0)) void Promise.resolve().then(() => this.deliver(receive, ...message));
+  }
+
+  private async deliver(receive: Receive, from: string, message: TypedMessage): Promise<void> {
+    try {
+      if (this.isAlive()) await receive(from, message);
+    } catch (error) {
+      if (this.isAlive()) this.fail(error);
+    }
   }
 }

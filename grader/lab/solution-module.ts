@@ -1,22 +1,33 @@
 /**
  * A test imports the solution as any other module. But each start of a node needs new instances of the modules, from
- * the solution that is graded. So the test gets a **stand-in**, whose functions load the real ones when they are called.
+ * the solution that is graded. So the test gets a **stand-in**, whose functions load the real ones at each call.
  */
 import type { ModuleScope } from '#harness/simulation/code-source';
 import { crash } from '#harness/verdict/verdict';
+import type { Node } from '#kit/node';
 
 import { misuse } from './arguments';
 
 type Exports = Readonly<Record<string, unknown>>;
 
-/** The modules of each incarnation, by its `Node`. */
+/** The modules of each incarnation, by its `Node`, its disk and its runtime. */
 const scopes = new WeakMap<object, ModuleScope>();
 
 /** The modules for the calls of the current run that belong to no node. */
 let scopeOfRun: (() => ModuleScope) | undefined;
 
-export function setScopeOfNode(node: object, scope: ModuleScope): void {
-  scopes.set(node, scope);
+/** The modules of the node whose start function is running, until its first `await`. */
+let scopeOfStart: ModuleScope | undefined;
+
+/** Calls the function that starts a node. The stand-ins that it calls use the modules of that node. */
+export function startInScope<Service>(node: Node, scope: ModuleScope, start: (node: Node) => Service): Service {
+  for (const key of [node, node.disk, node.runtime]) scopes.set(key, scope);
+  scopeOfStart = scope;
+  try {
+    return start(node);
+  } finally {
+    scopeOfStart = undefined;
+  }
 }
 
 export function setScopeOfRun(instantiate: (() => ModuleScope) | undefined): void {
@@ -37,21 +48,35 @@ export function standInFor(name: string, stub?: Exports): Exports {
   return new Proxy({}, { get: (_, exported) => exported === '__esModule' || exportOf(String(exported)) });
 }
 
-/** A call that gets a node runs in the modules of that node. */
+/** A call that gets a node, also as a field of an argument, runs in the modules of that node. */
 function standIn(module: string, name: string): unknown {
   function call(...values: unknown[]): unknown {
-    const scope = values.map((value) => scopes.get(value as object)).find((found) => found !== undefined);
-    const real = (scope ?? requireRun(name)).load<Exports>(module)[name];
-    if (typeof real !== 'function')
-      throw crash('exception', `${module.slice(1)}.ts does not export the function ${name}.`, {
-        cause: { kind: 'missing export', name },
-      });
+    if (new.target !== undefined && new.target !== call) refuseAsValue();
+    const scope = scopeAmong(values) ?? scopeAmong(values.flatMap(fieldsOf)) ?? scopeOfStart ?? requireRun(name);
+    const real = scope.load<Exports>(module)[name];
+    if (typeof real !== 'function' || (new.target !== undefined && real.prototype === undefined))
+      throw crash(
+        'exception',
+        `${module.slice(1)}.ts does not export the ${new.target ? 'class' : 'function'} ${name}.`,
+        {
+          cause: { kind: 'missing export', name },
+        },
+      );
     return new.target === undefined ? Reflect.apply(real, undefined, values) : Reflect.construct(real, values);
   }
   const refuseAsValue = (): never => {
     throw misuse(`a test can only call ${name}, which it imports from the solution`);
   };
-  return Object.assign(call, { [Symbol.toPrimitive]: refuseAsValue });
+  const refusal = { value: refuseAsValue };
+  return Object.defineProperties(call, { [Symbol.toPrimitive]: refusal, [Symbol.hasInstance]: refusal });
+}
+
+function scopeAmong(values: readonly unknown[]): ModuleScope | undefined {
+  return values.map((value) => scopes.get(value as object)).find((found) => found !== undefined);
+}
+
+function fieldsOf(value: unknown): unknown[] {
+  return typeof value === 'object' && value?.constructor === Object ? Object.values(value) : [];
 }
 
 function requireRun(name: string): ModuleScope {

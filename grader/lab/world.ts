@@ -7,6 +7,7 @@ import type { TypedMessage } from '#kit/design/replicated-store';
 
 import type { Actor, Expectation, FaultPeriod, Model, Start, World } from './api';
 import {
+  Unfinished,
   misuse,
   requireDuration,
   requireFunction,
@@ -14,12 +15,13 @@ import {
   requireKeys,
   requireText,
   requireThat,
+  requireWait,
 } from './arguments';
 import { LabClient } from './client';
 import { checkExpectation, isAsExpected, requireExpectation } from './expectation';
 import { CallLog } from './linearizability';
 import { LabNode, type Methods, type Neighbours, nodeFor } from './node';
-import { setScopeOfNode, setScopeOfRun } from './solution-module';
+import { setScopeOfRun, startInScope } from './solution-module';
 
 const RANDOM = purpose('lab: a random number of the test');
 
@@ -43,7 +45,8 @@ export class LabWorld {
   private readonly interceptors = new Set<{ readonly decide: Decide }>();
   /** The functions that end the scripted partitions. */
   private readonly partitions = new Set<() => void>();
-  private readonly firstStarts: Promise<void>[] = [];
+  private readonly firstStarts = new Map<LabNode, Promise<void>>();
+  private readonly unfinished = new Unfinished();
   private draws = 0;
   private hasInjectedFaults = false;
 
@@ -62,6 +65,7 @@ export class LabWorld {
     setScopeOfRun(() => this.context.clientCode());
     // The types of `World` relate each call to the methods of a service. At run time, that is checked by name.
     await test(this as unknown as World);
+    this.unfinished.requireNone();
     if (this.hasFaults && !this.hasInjectedFaults)
       throw misuse('the test lists faults, but they happen only during world.underFaults');
   }
@@ -85,7 +89,7 @@ export class LabWorld {
   private createGroup(group: readonly string[], start: Start<Methods>): LabNode[] {
     requireFunction('the function that starts a node', start);
     const nodes = group.map((name) => this.createNode(name, group, start));
-    for (const node of nodes) this.firstStarts.push(node.restart());
+    for (const node of nodes) this.firstStarts.set(node, node.restart());
     return nodes;
   }
 
@@ -99,19 +103,19 @@ export class LabWorld {
       nodes: this.byName,
       nameOf: (address) => [...this.byName.values()].find(({ simulated }) => simulated.id === address)!.name,
       intercept: (message, from, to) => this.askInterceptors(message, from, to),
+      fail: (error) => this.simulation.failWith(error),
     };
     const simulated = this.context.store<Methods>(async (interfaces, code) => {
-      await interfaces.engine.open();
       const description = new NodeDescription(this.simulation, interfaces);
       this.descriptions.set(name, description);
       const given = nodeFor(name, interfaces, description, neighbours);
-      setScopeOfNode(given, code);
-      return (await start(given)) ?? {};
+      await interfaces.engine.open();
+      return (await startInScope(given, code, start)) ?? {};
     });
     const node = new LabNode(name, simulated, this.simulation);
     simulated.callListener = {
       called: (_, { method }) => this.guard(() => node.requireMethod(method)),
-      answered: () => undefined,
+      answered: (_, { method }, response) => void this.guard(() => node.copyResult(method, response)),
     };
     this.simulation.note(simulated.actor, 'subject', () => ({ name, kind: 'shared' }));
     this.byName.set(name, node);
@@ -122,15 +126,16 @@ export class LabWorld {
     requireKeys('the options of client', options, ['timeoutMs']);
     const { timeoutMs = DEFAULT_TIMEOUT_MS } = options;
     requireDuration('timeoutMs', timeoutMs);
-    return new LabClient(this.context, this.calls, timeoutMs, () => this.nodesStarted());
+    return new LabClient(this.context, this.calls, timeoutMs, () => this.nodesStarted(), this.unfinished);
   }
 
+  /** It does not wait for a paused node, because the test could never resume it. */
   private nodesStarted(): Promise<unknown> {
-    return Promise.all(this.firstStarts);
+    return Promise.all([...this.firstStarts].flatMap(([node, started]) => (node.simulated.isPaused ? [] : [started])));
   }
 
   async sleep(milliseconds: number): Promise<void> {
-    requireDuration('the argument of sleep', milliseconds);
+    requireWait('the argument of sleep', milliseconds);
     await this.nodesStarted();
     await this.simulation.sleep(milliseconds);
   }
@@ -141,8 +146,9 @@ export class LabWorld {
   }
 
   partition(side: readonly Actor[], others?: readonly Actor[]): () => void {
-    const from = others && addressesOf(others);
-    const endFault = this.context.startFault({ kind: 'partition', side: addressesOf(side), ...(from && { from }) });
+    const inside = addressesOf(side);
+    const from = others === undefined ? undefined : addressesOf(others).filter((other) => !inside.includes(other));
+    const endFault = this.context.startFault({ kind: 'partition', side: inside, ...(from && { from }) });
     const end = (): void => void (this.partitions.delete(end) && endFault());
     this.partitions.add(end);
     return end;
@@ -184,22 +190,27 @@ export class LabWorld {
     requireKeys('the period of underFaults', period, ['forMs', 'longestMs', 'nodes']);
     const { forMs, longestMs = Math.ceil(forMs / 4), nodes = [...this.byName.values()] } = period;
     requireInteger('forMs', forMs, 1);
+    requireWait('forMs', forMs);
     requireInteger('longestMs', longestMs, 1);
     requireFunction('the second argument of underFaults', work);
     const victims = labNodes(nodes).map(({ simulated }) => simulated);
     if (!this.hasFaults) throw misuse("underFaults needs an option of the test, such as faults: ['crash']");
     if (this.hasInjectedFaults) throw misuse('a test can call underFaults only once');
     this.hasInjectedFaults = true;
-    await this.nodesStarted();
-    const fromMs = Math.ceil(this.now);
-    this.context.injectFaults(victims, { fromMs, untilMs: fromMs + forMs, longestMs });
-    const healing = async (): Promise<void> => {
+    const injectAndHeal = async (): Promise<void> => {
+      const fromMs = Math.ceil(this.now);
+      const stores = Array.from(this.byName.values(), ({ simulated }) => simulated.id);
+      this.context.injectFaults(victims, { stores, fromMs, untilMs: fromMs + forMs, longestMs });
       await this.simulation.sleep(forMs);
       const healed = this.heal();
       this.context.heal();
       await healed;
     };
-    await Promise.all([healing(), work()]);
+    await this.unfinished.during('underFaults', async () => {
+      await this.nodesStarted();
+      // `work` begins first, so that faults also hit the clients that it creates at once.
+      await Promise.all([work(), injectAndHeal()]);
+    });
   }
 
   invariant(checks: () => void): void {
@@ -218,16 +229,18 @@ export class LabWorld {
     requireExpectation(property, given, ['withinMs']);
     const { found: find, withinMs, ...expectation } = given;
     requireFunction('found', find);
-    requireDuration('withinMs', withinMs);
-    await this.nodesStarted();
-    const deadline = this.simulation.now + Math.round(withinMs * MICROSECONDS_PER_MILLISECOND);
-    const leftMs = (): number => (deadline - this.simulation.now) / MICROSECONDS_PER_MILLISECOND;
-    let found = await find();
-    while (!isAsExpected(expectation, found) && leftMs() > 0) {
-      await this.simulation.sleep(Math.min(leftMs(), Math.max(1, withinMs / POLLS)));
-      found = await find();
-    }
-    checkExpectation(property, { ...expectation, what: `${expectation.what} after ${withinMs} ms`, found });
+    requireWait('withinMs', withinMs);
+    await this.unfinished.during('eventually', async () => {
+      await this.nodesStarted();
+      const deadline = this.simulation.now + Math.round(withinMs * MICROSECONDS_PER_MILLISECOND);
+      const leftMs = (): number => (deadline - this.simulation.now) / MICROSECONDS_PER_MILLISECOND;
+      let found = await find();
+      while (!isAsExpected(expectation, found) && leftMs() > 0) {
+        await this.simulation.sleep(Math.min(leftMs(), Math.max(1, withinMs / POLLS)));
+        found = await find();
+      }
+      checkExpectation(property, { ...expectation, what: `${expectation.what} after ${withinMs} ms`, found });
+    });
   }
 
   checkLinearizable(property: string, nodes: readonly Actor[], model: Model<Methods, unknown>): void {

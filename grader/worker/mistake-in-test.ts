@@ -12,8 +12,8 @@ const PROGRAMMING_ERRORS: readonly CauseKind[] = ['programming error', 'missing 
 
 /**
  * Replaces a failure with "no verdict" if the test's own code, or a helper that it has called, has caused a programming
- * error. A test that is written with `typekv/lab` fails a run with `check`, so any other error of it counts, too.
- * `undefined` for any other failure.
+ * error. A test that is written with `typekv/lab` fails a run with `check`, so any other error of it counts, too,
+ * except a failed assertion. `undefined` for any other failure.
  *
  * @param solution the folders and helper files of the solution
  */
@@ -29,15 +29,20 @@ export function mistakeInTest(
   const isOfFrozenData = property === 'unmodified input';
   const isProgrammingError = verdict === 'crash' && cause !== undefined && PROGRAMMING_ERRORS.includes(cause.kind);
   const usesLabApi = test.kind === 'simulated' && test.usesLabApi === true;
-  const isThrown = usesLabApi && verdict === 'crash' && property === 'exception' && cause?.kind !== 'missing export';
+  const isThrown = usesLabApi && verdict === 'crash' && ['exception', 'unhandled rejection'].includes(property);
   if (!isOfFrozenData && !isProgrammingError && !isThrown) return undefined;
-  const error = isOfFrozenData ? 'it has changed frozen data' : (cause?.error ?? message.split('\n', 1)[0]!);
+  const error = isOfFrozenData ? 'it has changed frozen data' : (cause?.error ?? errorIn(property, message));
   for (const frame of stack) {
     const place = placeInExtraTest(frame);
     if (place !== undefined) return { verdict: 'unknown', property: MISTAKE_IN_TEST, message: advice(place, error) };
     if (isGivenFile(frame.file) || solution.some((path) => isBelow(path, frame.file))) break;
   }
   return undefined;
+}
+
+/** The message of an unhandled rejection has the error in its second line. */
+function errorIn(property: string, message: string): string {
+  return message.split('\n')[property === 'unhandled rejection' ? 1 : 0] ?? message;
 }
 
 function advice(place: string, error: string): string {

@@ -9,7 +9,7 @@ import { pathsOfImport } from '#grader/catalogue/load-extra-tests';
 import type { OwnLab, OwnLabSource } from '#grader/catalogue/own-labs';
 import { UsageError } from '#grader/usage-error';
 import { checkedStub } from '#teach/stubs/checked-stub';
-import { UnstubbableReference } from '#teach/stubs/errors';
+import { UnstubbableReference, lineWith } from '#teach/stubs/errors';
 
 import { readLabFile, shown } from './lab-folder';
 
@@ -43,8 +43,7 @@ function stubOf(lab: string, file: string): string {
     return checkedStub(lab, readLabFile(file));
   } catch (error) {
     if (!(error instanceof UnstubbableReference)) throw error;
-    const [, line, reason] = /^(?:line (\d+): )?(.*)/s.exec(error.message)!;
-    throw new UsageError(`${shown(file)}${line === undefined ? '' : `:${line}`}: ${reason}.`);
+    throw new UsageError(`${shown(file)}:${error.message.replace(/^line /, '')}.`);
   }
 }
 
@@ -62,18 +61,20 @@ function importsOfStub(solution: string, path: string, stub: string): readonly s
     });
 }
 
-/** An answer with other markup than `pageFor` removes would reach the students. */
+/** A text for instructors with other markup than `pageFor` removes would reach the students. */
 function pageForStudents(file: string): string {
   const text = readLabFile(file);
   const page = pageFor({ kind: 'students', reference: new Set() }, text);
-  const [left] = /<details\b[^>]*\banswer\b[^>]*>/i.exec(page) ?? [];
-  if (left === undefined) return page;
-  throw new UsageError(
-    `${shown(file)}:${lineWith(text, left)}: students would see this answer. ` +
-      'Put <details class="answer"> and </details> at the beginning of lines of their own.',
-  );
-}
-
-function lineWith(text: string, piece: string): number {
-  return text.slice(0, Math.max(0, text.indexOf(piece))).split('\n').length;
+  const refuse = (line: number, advice: string): never => {
+    throw new UsageError(`${shown(file)}:${line}: students would see this text. ${advice}`);
+  };
+  const [answer] = /<details\b[^>]*\banswer\b[^>]*>/i.exec(page) ?? [];
+  if (answer !== undefined)
+    refuse(lineWith(text, answer), 'Put <details class="answer"> and </details> on lines of their own.');
+  const [nested] = /<details class="answer">(?:(?!<\/details>)[^])*<details\b/.exec(text) ?? [];
+  if (nested !== undefined) refuse(lineWith(text, nested), 'An answer cannot contain another <details>.');
+  const [passage] = /<!--\s*(?:only )?if instructors?\b.*/i.exec(page) ?? [];
+  if (passage !== undefined)
+    refuse(lineWith(text, passage), 'Put it between <!-- if instructors --> and <!-- end -->.');
+  return page;
 }

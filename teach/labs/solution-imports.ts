@@ -1,4 +1,5 @@
 /** Keeps the solutions of own labs out of the sources of tests, which travel to students. */
+import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 
 import type { OwnLab, OwnLabSource } from '#grader/catalogue/own-labs';
@@ -39,7 +40,8 @@ export class SolutionImports {
   /** Compares real paths, because a link or another spelling of a name can lead to the same file. */
   refuseAsTest(path: string): void {
     const file = realPath(join(this.folder, path));
-    const secretsOf = (lab: OwnLabSource): string[] => [realPath(lab.solution), join(realPath(lab.folder), MUTANTS_FOLDER)];
+    const secretsOf = (lab: OwnLabSource): string[] =>
+      [lab.solution, join(lab.folder, MUTANTS_FOLDER)].filter(existsSync).map(realPath);
     const lab = this.all.find((each) => secretsOf(each).some((secret) => isBelow(secret, file)));
     if (lab !== undefined)
       throw new UsageError(`${path} belongs to the tests, but it is a file of a solution of ${lab.name}. Move it.`);

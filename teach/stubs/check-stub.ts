@@ -7,6 +7,18 @@ import { parse } from './parse';
  * stub. The check is independent of the generator, so that it detects a mistake there: it visits every node.
  */
 export function checkStub(text: string): string[] {
+  return codeInStub(text).map(({ line, code, reason }) => `line ${line}: ${code} ${reason}`);
+}
+
+interface Complaint {
+  readonly line: number;
+  /** The first line of the code. */
+  readonly code: string;
+  readonly reason: string;
+}
+
+/** Like `checkStub`, as data. */
+export function codeInStub(text: string): Complaint[] {
   const file = parse(text, 'stub');
   const foreign = file.getStatements().filter(isForeign);
   return [...foreign.map((statement) => complaint(statement, 'is not an exported declaration')), ...insideOf(file)];
@@ -18,7 +30,7 @@ function isForeign(statement: Statement): boolean {
   return !Node.isExportable(statement) || !statement.isExported();
 }
 
-function insideOf(file: SourceFile): string[] {
+function insideOf(file: SourceFile): Complaint[] {
   return file.getDescendants().flatMap((node) => {
     const reason = reasonAgainst(node);
     return reason !== undefined && !isInsideGiven(node) ? [complaint(node, reason)] : [];
@@ -58,6 +70,6 @@ function isHiddenMember(node: Node): boolean {
   );
 }
 
-function complaint(node: Node, reason: string): string {
-  return `line ${node.getStartLineNumber()}: ${node.getText().split('\n')[0]} ${reason}`;
+function complaint(node: Node, reason: string): Complaint {
+  return { line: node.getStartLineNumber(), code: node.getText().split('\n')[0]!, reason };
 }

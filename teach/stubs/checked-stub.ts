@@ -1,8 +1,7 @@
 import { withoutHints } from '#grader/next/hint-tag';
-import { assert } from '#kit/assert';
 
-import { checkStub } from './check-stub';
-import { UnstubbableReference } from './errors';
+import { codeInStub } from './check-stub';
+import { lineWith, unstubbable } from './errors';
 import { stubFile } from './stub-file';
 
 /**
@@ -12,17 +11,21 @@ import { stubFile } from './stub-file';
  */
 export function checkedStub(part: string, text: string): string {
   const stub = stubFile(part, text);
-  refuseMisplacedTags(stub);
-  const complaints = checkStub(stub);
-  assert(complaints.length === 0, `the stub contains more than it should: ${complaints.join('; ')}`);
-  return stub;
+  refuseMisplacedTags(text, stub);
+  const [complaint] = codeInStub(stub);
+  if (complaint === undefined) return stub;
+  throw unstubbable(lineWith(text, complaint.code), `the stub would show code: ${complaint.code} ${complaint.reason}`);
 }
 
 /** Throws if a hint would stay in the plain stub, or if a tag of the contract would be removed with a hint. */
-function refuseMisplacedTags(stub: string): void {
+function refuseMisplacedTags(text: string, stub: string): void {
   const stray = /^.*@hint\b.*$/m.exec(withoutHints(stub))?.[0];
   if (stray !== undefined)
-    throw new UnstubbableReference(`put @hint on a line of its own in a doc comment, not in "${stray.trim()}"`);
-  const late = /@hint\b(?:(?!\*\/)[^])*?\* (@(?:given|param|returns|throws))\b/.exec(stub)?.[1];
-  if (late !== undefined) throw new UnstubbableReference(`move ${late} before @hint, which ends a doc comment`);
+    throw unstubbable(
+      lineWith(text, stray.trim()),
+      `put @hint on a line of its own in a doc comment, not in "${stray.trim()}"`,
+    );
+  const [passage, late] = /@hint\b(?:(?!\*\/)[^])*?\* (@(?:given|param|returns|throws))\b/.exec(stub) ?? [];
+  if (passage !== undefined)
+    throw unstubbable(lineWith(text, passage), `move ${late} before @hint, which ends a doc comment`);
 }

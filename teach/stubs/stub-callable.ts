@@ -7,7 +7,7 @@ import {
   type SetAccessorDeclaration,
 } from 'ts-morph';
 import { editedText } from './edited-text';
-import { UnstubbableReference } from './errors';
+import { unstubbable } from './errors';
 import { stubParameters } from './stub-parameters';
 
 type Callable =
@@ -40,7 +40,7 @@ export function throwingBody(what: string, node: Node): string {
 function requireReturnType(callable: Callable, what: string): void {
   const needsNone = Node.isConstructorDeclaration(callable) || Node.isSetAccessorDeclaration(callable);
   if (!needsNone && !callable.getReturnTypeNode())
-    throw new UnstubbableReference(`${what}: state the type that it returns`);
+    throw unstubbable(callable, `${what}: state the type that it returns`);
 }
 
 function withSemicolon(text: string): string {

@@ -10,7 +10,7 @@ import {
 } from 'ts-morph';
 import { docComment, isGiven } from './doc-comment';
 import { editedText } from './edited-text';
-import { UnstubbableReference } from './errors';
+import { unstubbable } from './errors';
 import { literalType } from './literal-type';
 import { stubCallable, throwingBody } from './stub-callable';
 
@@ -78,7 +78,8 @@ function stubText(member: Member, what: string): string {
 
 function stubConstructor(member: ConstructorDeclaration, what: string): string {
   if ((member.getParent() as ClassDeclaration).getExtends()) {
-    throw new UnstubbableReference(
+    throw unstubbable(
+      member,
       `${what}: a stub cannot throw before it calls super; give the constructor to students, with @given`,
     );
   }
@@ -107,7 +108,7 @@ function isBareField(member: Member): boolean {
 /** The declaration of a field without its initial value: `readonly rows!: Row[];`. */
 function stubField(field: PropertyDeclaration, what: string): string {
   if (field.getDecorators().length > 0)
-    throw new UnstubbableReference(`${what}.${field.getName()}: decorators are not supported`);
+    throw unstubbable(field, `${what}.${field.getName()}: decorators are not supported`);
   const name = field.getNameNode();
   const modifiers = editedText(field, field.getStart(), name.getStart());
   return `${modifiers}${modifiers && ' '}${name.getText()}${markOf(field)}: ${typeOf(field, what)};`;
@@ -116,7 +117,7 @@ function stubField(field: PropertyDeclaration, what: string): string {
 function typeOf(field: PropertyDeclaration, what: string): string {
   const node = field.getTypeNode();
   const type = node ? editedText(node, node.getStart(), node.getEnd()) : literalType(field.getInitializer());
-  if (type === undefined) throw new UnstubbableReference(`${what}: state the type of the field ${field.getName()}`);
+  if (type === undefined) throw unstubbable(field, `${what}: state the type of the field ${field.getName()}`);
   return type;
 }
 

@@ -434,7 +434,9 @@ export function f(): number { return LIMIT; }`,
       'the stub uses LIMIT, which is private: export it, or tag it @given',
     ],
   ])('%s', (reference, message) => {
-    expect(() => stubFile('lab1', reference)).toThrow(new UnstubbableReference(message));
+    expect(() => stubFile('lab1', reference)).toThrow(UnstubbableReference);
+    expect(() => stubFile('lab1', reference)).toThrow(/^line \d+: /);
+    expect(() => stubFile('lab1', reference)).toThrow(message);
   });
 
   it('but a parameter may have the name of something private', () => {

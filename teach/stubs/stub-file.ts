@@ -1,6 +1,6 @@
 import { Node, type SourceFile, type Statement, ts } from 'ts-morph';
 import { docComment, isBlankLineBetween, isGiven } from './doc-comment';
-import { UnstubbableReference } from './errors';
+import { type UnstubbableReference, unstubbable } from './errors';
 import { parse } from './parse';
 import { pruneImports } from './prune-imports';
 import { declaredNames, references } from './references';
@@ -19,12 +19,21 @@ import { stubClass } from './stub-class';
  */
 export function stubFile(part: string, text: string): string {
   const reference = parse(text, 'reference');
+  refuseSyntaxErrors(reference);
   const body = stubBody(reference, part);
   const draft = parse(body, 'draft');
   refuseDropped(reference, draft);
   const heading = [guide(part), ...fileHeader(reference)].join('\n');
   const imports = pruneImports(reference, draft).join('\n');
   return `${[heading, imports, body].filter((piece) => piece !== '').join('\n\n')}\n`;
+}
+
+/** After a syntax error, the parser can take a part of a body for a declaration, and the stub would show it. */
+function refuseSyntaxErrors(reference: SourceFile): void {
+  const [first] = reference.getProject().getProgram().getSyntacticDiagnostics(reference);
+  if (first === undefined) return;
+  const reason = ts.flattenDiagnosticMessageText(first.compilerObject.messageText, ' ');
+  throw unstubbable(first.getLineNumber(), `syntax error: ${reason.replace(/\.$/, '')}`);
 }
 
 function guide(part: string): string {
@@ -80,25 +89,26 @@ function reExport(statement: Statement): string | undefined {
 
 function badForm(statement: Statement): UnstubbableReference {
   const advice = 'export at the declaration (`export function …`, `export class …`)';
-  return new UnstubbableReference(`line ${statement.getStartLineNumber()}: ${advice}`);
+  return unstubbable(statement, advice);
 }
 
 /** Throws if a signature names a type that was left out of the stub. */
 function refuseDropped(reference: SourceFile, draft: SourceFile): void {
   const kept = declaredNames(draft);
-  const dropped = topLevelNames(reference).filter((name) => !kept.has(name));
+  const dropped = topLevelNames(reference).filter(([name]) => !kept.has(name));
   const used = references(draft);
-  const missing = dropped.find((name) => used.has(name));
+  const missing = dropped.find(([name]) => used.has(name));
   if (missing !== undefined) {
-    throw new UnstubbableReference(`the stub uses ${missing}, which is private: export it, or tag it @given`);
+    const [name, declaration] = missing;
+    throw unstubbable(declaration, `the stub uses ${name}, which is private: export it, or tag it @given`);
   }
 }
 
-function topLevelNames(file: SourceFile): string[] {
-  return file.getStatements().flatMap((statement) => {
+function topLevelNames(file: SourceFile): [name: string, declaration: Node][] {
+  return file.getStatements().flatMap((statement): [string, Node][] => {
     if (Node.isVariableStatement(statement))
-      return statement.getDeclarations().map((declaration) => declaration.getName());
-    return Node.hasName(statement) ? [statement.getName()] : [];
+      return statement.getDeclarations().map((declaration) => [declaration.getName(), declaration]);
+    return Node.hasName(statement) ? [[statement.getName(), statement]] : [];
   });
 }
 

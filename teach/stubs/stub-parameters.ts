@@ -1,6 +1,6 @@
 import { Node, type ParameterDeclaration, Scope } from 'ts-morph';
 import type { Edit } from './edited-text';
-import { UnstubbableReference } from './errors';
+import { unstubbable } from './errors';
 import { literalType } from './literal-type';
 
 /**
@@ -9,7 +9,7 @@ import { literalType } from './literal-type';
  */
 export function stubParameters(parameters: readonly ParameterDeclaration[], owner: string): Edit[] {
   return parameters.flatMap((parameter, index) => {
-    if (parameter.getDecorators().length > 0) throw new UnstubbableReference(`${owner}: decorators are not supported`);
+    if (parameter.getDecorators().length > 0) throw unstubbable(parameter, `${owner}: decorators are not supported`);
     return [...propertyEdits(parameter), ...declarationEdits(parameters, index, owner)];
   });
 }
@@ -24,7 +24,7 @@ function declarationEdits(parameters: readonly ParameterDeclaration[], index: nu
   const parameter = parameters[index]!;
   if (parameter.hasInitializer()) return [optionalEdit(parameters, index, owner)];
   if (!parameter.getTypeNode())
-    throw new UnstubbableReference(`${owner}: state the type of the parameter ${parameter.getName()}`);
+    throw unstubbable(parameter, `${owner}: state the type of the parameter ${parameter.getName()}`);
   return bindingDefaults(parameter.getNameNode());
 }
 
@@ -33,9 +33,9 @@ function optionalEdit(parameters: readonly ParameterDeclaration[], index: number
   const parameter = parameters[index]!;
   const type = parameter.getTypeNode()?.getText() ?? literalType(parameter.getInitializer());
   if (type === undefined)
-    throw new UnstubbableReference(`${owner}: state the type of the parameter ${parameter.getName()}`);
+    throw unstubbable(parameter, `${owner}: state the type of the parameter ${parameter.getName()}`);
   if (isPublicProperty(parameter)) {
-    throw new UnstubbableReference(`${owner}: declare the field ${parameter.getName()}, and set it in the constructor`);
+    throw unstubbable(parameter, `${owner}: declare the field ${parameter.getName()}, and set it in the constructor`);
   }
   const name = nameOf(parameters, index);
   const mayBeLeftOut = parameters.slice(index + 1).every((later) => later.isOptional());

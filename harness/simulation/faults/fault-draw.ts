@@ -21,6 +21,8 @@ const KINDS_MAX = 1_000;
 /** The parameters from which the faults of a run are drawn. */
 export interface FaultSpace {
   readonly stores: readonly number[];
+  /** The stores that a fault of a single store can hit. Default: all. */
+  readonly victims?: readonly number[];
   /** The other participants of the network: clients, the scheduler. */
   readonly others: readonly Address[];
   /** Faults start at this virtual time or later. Default: 0. */
@@ -73,7 +75,7 @@ export class FaultDraw {
   }
 
   store(): number {
-    return this.one(WHICH_STORE, this.space.stores);
+    return this.one(WHICH_STORE, this.space.victims ?? this.space.stores);
   }
 
   atMs(): number {

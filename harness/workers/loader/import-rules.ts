@@ -21,7 +21,9 @@ export function isForSolutions(name: string): boolean {
   if (name === '#kit/engines/engine-backend' || isOfferedNodeModule(name)) return true;
   const [folder, ...path] = name.split(/[\\/]/);
   if (path.length === 0 || path.some((step) => step === '..' || step === '.' || step === '')) return false;
-  return folder === '#labs' || (folder === '#kit' && !/^(?:engines$|make-folder|part-list)/i.test(path[0]!));
+  // Node reads a name as a URL, so `part%2Dlist` is another spelling of `part-list`.
+  const isPlain = path.every((step) => /^[\w-]+(?:\.\w+)*$/.test(step));
+  return folder === '#labs' || (folder === '#kit' && isPlain && !/^(?:engines$|make-folder|part-list)/i.test(path[0]!));
 }
 
 /**
