@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { isPageModule } from '#grader/catalogue/page-modules';
 import { withLicences } from '#grader/output/licence-notices';
 import { PROJECT_ROOT } from '#grader/root';
 import { type BundleOptions, cachedBundles } from '#harness/typescript/cached-bundles';
@@ -35,10 +36,6 @@ const OPTIONS: BundleOptions = {
   define: { global: 'globalThis' },
 };
 
-/** The files of kit that need Node, and cannot run in a browser. */
-const NODE_ONLY =
-  /^(?:engines\/(?:level|conformance(?:\.ts|\/lifecycle|\/model)|make-folder)|make-folder|.*\.test\.ts$)/;
-
 /** The packages that the given code imports. */
 const SHARED_PACKAGES = ['@bufbuild/protobuf/wire', '@noble/hashes/legacy', 're2js'];
 
@@ -49,8 +46,9 @@ const SHARED_PACKAGES = ['@bufbuild/protobuf/wire', '@noble/hashes/legacy', 're2
 function sharedModules(root: string): string {
   const files = treeFiles(join(root, 'kit'));
   const kit = files
-    .filter((file) => file.endsWith('.ts') && !NODE_ONLY.test(file))
-    .map((file) => `#kit/${file.slice(0, -3)}`);
+    .filter((file) => file.endsWith('.ts'))
+    .map((file) => `#kit/${file.slice(0, -3)}`)
+    .filter(isPageModule);
   const rows = [...kit, ...SHARED_PACKAGES].map((name) => `  '${name}': () => require('${name}'),`);
   return [
     'const modules = {',

@@ -6,7 +6,7 @@ export const HOST_FILES: Readonly<Record<string, string>> = {
   'harness/simulation/yield': 'browser/host/yield',
   'harness/workers/loader/javascript': 'browser/host/javascript',
   'harness/workers/loader/shared/share-module': 'browser/host/share-module',
-  'grader/catalogue/load-extra-tests': 'browser/host/no-extra-tests',
+  'grader/catalogue/extra-test-host': 'browser/host/extra-test-host',
   'grader/root': 'browser/host/root',
   'grader/worker/run-real': 'browser/host/run-real',
   'grader/suites/lab1/grpc-calls': 'browser/host/no-connections',

@@ -1,6 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 
-import { isExtraTest } from '#grader/catalogue/extra-tests';
+import { compileTestFile } from '#grader/catalogue/extra-test-host';
+import { optionsToFind } from '#grader/catalogue/extra-tests';
+import { ownLab } from '#grader/catalogue/own-labs';
+import { type PageTest, pageTest } from '#grader/catalogue/page-tests';
 import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { PROJECT_ROOT } from '#grader/root';
 import type { PlannedTest, Selection } from '#grader/run/plan/plan';
@@ -13,22 +16,25 @@ import { decodeText } from '#kit/decode-text';
 
 import { below, givenSources, sourcesIn } from './solution-files';
 import type { DebuggedRun } from './messages';
-import { type Precompiled, precompiledFiles } from './precompiled';
+import { type Precompiled, TESTS_FOLDER, precompiledFiles } from './precompiled';
 
 /** The root of the page's virtual file system. */
 const HOME = '/typekv';
 
 /**
  * The selected run, with the source files that it needs.
- * @throws UsageError if the run has no events to choose from
+ * @throws UsageError if the run has no events to choose from, or a page cannot load its test
  */
 export function debuggedRun(selection: Selection, solutionName: string): DebuggedRun {
   const { test, firstSeed, variation = {} } = onlyTest(selection);
-  if (isExtraTest(test.id))
+  const extra = pageTest(test.id);
+  if (extra?.missingModule !== undefined)
     throw new UsageError(
-      `The debugger cannot show ${test.id}, because your instructor has added this test. Its report shows the run. ` +
-        'To stop in your code, set a breakpoint and add --in-process to npx typekv grade.',
+      `The debugger cannot show ${test.id}, because this test imports '${extra.missingModule}', which a browser does ` +
+        'not have. Its report shows the run. To stop in your code, set a breakpoint and add --in-process to ' +
+        'npx typekv grade.',
     );
+  const isOwnLab = ownLab(test.part) !== undefined;
   const folders = foldersFor(findSolution(solutionName), selection.parts, selection.assumed);
   const parts = Object.entries(folders).filter(([, folder]) => existsSync(folder));
   const sources = parts.flatMap(([part, folder]) => Object.entries(below(`labs/${part}`, sourcesIn(folder))));
@@ -39,12 +45,21 @@ export function debuggedRun(selection: Selection, solutionName: string): Debugge
     seed: firstSeed,
     variation,
     folders: Object.fromEntries(Object.keys(folders).map((part) => [part, `${HOME}/labs/${part}`])),
+    ...(extra && { extraTests: { files: extra.files, options: optionsToFind(test.id) }, isOwnLab }),
     files: {
-      ...below(HOME, givenSources(PROJECT_ROOT, isWithoutPoints(test.part))),
+      ...(!isOwnLab && below(HOME, givenSources(PROJECT_ROOT, isWithoutPoints(test.part)))),
+      ...(extra && precompiledTests(extra)),
       ...below(HOME, Object.fromEntries(sources)),
       ...precompiledFiles(HOME, Object.fromEntries(sources.map(([path, text]) => [path, precompile(path, text)]))),
     },
   };
+}
+
+function precompiledTests({ sources }: PageTest): Readonly<Record<string, string>> {
+  const compiled = Object.entries(sources).map(
+    ([path, text]) => [path, { code: compileTestFile(path, text) }] as const,
+  );
+  return precompiledFiles(TESTS_FOLDER, Object.fromEntries(compiled));
 }
 
 function precompile(path: string, source: string): Precompiled {

@@ -1,9 +1,12 @@
+import type { ExtraTestFiles } from '#grader/catalogue/extra-tests';
 import type { ReportEvent } from '#harness/report/report-data';
 import type { Verdict } from '#harness/verdict/verdict';
 import type { RunVariation } from '#harness/scenario/context';
 import type { Decision, DecisionAt } from '#harness/simulation/decisions/decision';
 import type { Clue } from '#harness/story/clue';
 import type { Story } from '#harness/story/story';
+
+import type { NodeNames } from './node-names';
 
 /**
  * What the debugger shows: a run of a graded test. The command writes it into the page, and the page sends it to the
@@ -18,6 +21,10 @@ export interface DebuggedRun {
   readonly folders: Readonly<Record<string, string>>;
   /** The student's code, also precompiled, and the given code, by path. */
   readonly files: Readonly<Record<string, string>>;
+  /** The arguments of `useExtraTests`, unless the test comes with TypeKV. `files` above has the precompiled code. */
+  readonly extraTests?: { readonly files: ExtraTestFiles; readonly options: readonly string[] | undefined };
+  /** Whether the test belongs to an instructor's own lab, which has nodes instead of stores with Raft. */
+  readonly isOwnLab?: boolean;
 }
 
 /**
@@ -127,6 +134,8 @@ export interface Moment {
   readonly at: number;
   /** The hash of all events so far. At the end of the run, it equals the hash that `grade --replay` prints. */
   readonly traceHash: string;
+  /** The other fields use these names, except in ids and decisions. Empty unless the test uses `typekv/lab`. */
+  readonly names: NodeNames;
   /** The part of the trace that the page does not have yet. */
   readonly trace: readonly StepEvent[];
   /** What the student's code did in the last step. */

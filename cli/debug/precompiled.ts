@@ -10,6 +10,9 @@ export type Precompiled =
   /** The file is an unchanged stub. This value replaces the code of an edit that was undone. */
   | null;
 
+/** The folder for which the files of an extra test are precompiled. */
+export const TESTS_FOLDER = '/extra-tests';
+
 /** The path of the second file. It is outside of the solution, so that no list of the student's files has it. */
 export function precompiledPath(file: string): string {
   return `/precompiled${file}`;

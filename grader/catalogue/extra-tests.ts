@@ -104,6 +104,14 @@ export function placeOfExtraTest(test: GradedTest): string | undefined {
   return extra().loader?.placeOfTest(test);
 }
 
+/** The listed file that has an extra test, and all files. `undefined` for a test of TypeKV itself. */
+export function listedFileOf(id: string): { readonly path: string; readonly files: ExtraTestFiles } | undefined {
+  const { files, loader } = extra();
+  if (files === undefined) return undefined;
+  const path = [...files.public, ...files.hidden].find((each) => loader!.testsIn(each).some((test) => test.id === id));
+  return path === undefined ? undefined : { path, files };
+}
+
 export function isHiddenTest(id: string): boolean {
   return extra().hidden.has(id);
 }

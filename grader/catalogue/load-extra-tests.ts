@@ -1,18 +1,17 @@
 import { join, posix } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { compileFunction } from 'node:vm';
 
 import { type DeclaredTest, collectTests } from '#grader/lab/declare-test';
 import { setScopeOfRun, standInFor } from '#grader/lab/solution-module';
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
-import { type PrintedFrame, stackFramesIn } from '#harness/trace/stack-frame';
-import { loadCompiler } from '#harness/typescript/load-compiler';
+import { type PrintedFrame, stackFramesIn, standardStack } from '#harness/trace/stack-frame';
 import { standardName } from '#harness/workers/loader/import-rules';
 import { originalLine } from '#harness/workers/loader/javascript';
 import { PARTS } from '#kit/parts';
 import { CHANGED_MODULES } from '#releases/test-imports';
 
+import { compileTestFile, moduleFunction, namedImports, requireModule, resolveModule } from './extra-test-host';
 import type { GradedTest } from './graded-test';
 import { type OwnLab, SOLUTION_FOLDER } from './own-labs';
 
@@ -44,10 +43,12 @@ export function pathsOfImport(importer: string, name: string): readonly string[]
 
 /**
  * Runs the source files of extra tests as CommonJS modules. Node cannot load them: they are not on the disk, and names
- * such as `#kit/bytes` have a meaning only inside our package.
+ * such as `#kit/bytes` have a meaning only inside our package. The debugger's page uses this class too, so all
+ * that needs Node belongs in `extra-test-host.ts`.
  */
 export class ExtraTestLoader {
   private readonly modules = new Map<string, { exports: Exports; declared: readonly DeclaredTest[] }>();
+  private readonly importedModules = new Set<string>();
   /** The texts of the files by path. Stubs take the place of the solutions of own labs. */
   private readonly sources: Readonly<Record<string, string>>;
   private readonly labs: readonly OwnLab[];
@@ -80,6 +81,12 @@ export class ExtraTestLoader {
     return [...new Set([declared, tests, ...Object.values(others)].flat().filter(isTest))];
   }
 
+  /** The texts of the files that have been loaded, by path, and the modules of TypeKV and Node that they import. */
+  loaded(): { readonly sources: Readonly<Record<string, string>>; readonly modules: readonly string[] } {
+    const sources = Object.fromEntries(Array.from(this.modules.keys(), (path) => [path, this.sources[path]!]));
+    return { sources, modules: [...this.importedModules] };
+  }
+
   /** The place of the call of `test` that has declared a test: `commit/tests.ts:12`. */
   placeOfTest(test: GradedTest): string | undefined {
     const declared = [...this.modules.values()].flatMap((module) => module.declared);
@@ -87,7 +94,7 @@ export class ExtraTestLoader {
   }
 
   private placeOfError(error: unknown): string | undefined {
-    const frames = stackFramesIn((error as Partial<Error> | undefined)?.stack ?? '');
+    const frames = stackFramesIn(standardStack((error as Partial<Error> | undefined)?.stack ?? '', ''));
     return frames.map((frame) => this.placeOf(frame)).find((place) => place !== undefined);
   }
 
@@ -95,7 +102,7 @@ export class ExtraTestLoader {
   placeOf({ file, line, column = 1 }: PrintedFrame): string | undefined {
     const path = [...this.modules.keys()].find((each) => this.fileName(each) === file);
     if (path === undefined) return undefined;
-    return `${path}:${originalLine(compile(path, this.sources[path]!, 'commonjs'), line, column - 1) ?? line}`;
+    return `${path}:${originalLine(compileTestFile(path, this.sources[path]!), line, column - 1) ?? line}`;
   }
 
   /** With this file name, a failure message omits the stack frames of the test, as it does for our own tests. */
@@ -109,9 +116,8 @@ export class ExtraTestLoader {
     const module = { exports: {}, declared: [] as readonly DeclaredTest[] };
     this.modules.set(path, module);
     try {
-      const filename = this.fileName(path);
       const source = this.sources[path]!;
-      const run = compileFunction(compile(path, source, 'commonjs'), ['require', 'module', 'exports'], { filename });
+      const run = moduleFunction(compileTestFile(path, source), this.fileName(path));
       this.checkImports(path, source);
       const values = [(name: string) => this.require(path, name), module, module.exports];
       // No run is active while files load.
@@ -129,16 +135,11 @@ export class ExtraTestLoader {
    * used.
    */
   private checkImports(path: string, source: string): void {
-    // The compiler removes the imports that are used only as types.
-    for (const statement of loadCompiler().parseSync(compile(path, source, 'es6')).body) {
-      if (statement.type !== 'ImportDeclaration') continue;
-      const module = statement.source.value;
+    for (const { module, names } of namedImports(path, source)) {
       const isStub = this.findStub(path, module) !== undefined;
       if (!isStub && !/^(?:#(?!labs\/)|typekv\/)/.test(module)) continue;
       const exports = this.require(path, module);
-      const missing = statement.specifiers
-        .flatMap((each) => (each.type === 'ImportSpecifier' ? (each.imported ?? each.local).value : []))
-        .find((name) => !(name in exports));
+      const missing = names.find((name) => !(name in exports));
       if (missing !== undefined)
         throw new UsageError(
           `${this.placeOfImport(path, module)} cannot import ${missing} from '${module}': ` +
@@ -184,32 +185,18 @@ export class ExtraTestLoader {
     const name = written === LAB_API ? '#grader/lab/index' : standardName(written);
     if (written !== LAB_API && !AVAILABLE.test(name)) refuse(NOT_AVAILABLE);
     const load = (current: string): Exports => {
-      try {
-        require.resolve(current);
-      } catch {
-        refuse(`there is no such module. ${UPGRADING}`);
-      }
-      if (current.startsWith('#') && !this.isPacked(require.resolve(current))) refuse(NOT_AVAILABLE);
-      // eslint-disable-next-line @typescript-eslint/no-require-imports
-      return require(current) as Exports;
+      const file = resolveModule(current) ?? refuse(`there is no such module. ${UPGRADING}`);
+      if (current.startsWith('#') && !this.isPacked(file)) refuse(NOT_AVAILABLE);
+      this.importedModules.add(current);
+      return requireModule(current) as Exports;
     };
     return CHANGED_MODULES.get(name)?.(load, name) ?? load(name);
   }
 }
 
-function solutionPrefix({ folder }: OwnLab): string {
+/** What precedes the path of a lab's stub among the sources. */
+export function solutionPrefix({ folder }: OwnLab): string {
   return `${folder}/${SOLUTION_FOLDER}/`;
-}
-
-function compile(path: string, source: string, type: 'commonjs' | 'es6'): string {
-  return loadCompiler().transformSync(source, {
-    jsc: { parser: { syntax: 'typescript' }, target: 'es2022', keepClassNames: true },
-    module: { type },
-    filename: path,
-    sourceMaps: 'inline',
-    swcrc: false,
-    configFile: false,
-  }).code;
 }
 
 /** The text of an error. The compiler adds colors and a section about its own internals, which are removed. */

@@ -1,5 +1,6 @@
 import type { createColors } from 'picocolors';
 
+import { isExtraTest } from '#grader/catalogue/extra-tests';
 import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { firstHint, hasHints } from '#grader/next/first-hint';
 import { partOf } from '#grader/run/gates';
@@ -25,7 +26,9 @@ export interface FailureStyle {
 }
 
 /** What the terminal shows of a report. */
-export type Explanation = Pick<FailureReport, 'story' | 'clues' | 'earlier' | 'hint'> & { readonly events: number };
+export type Explanation = Pick<FailureReport, 'story' | 'clues' | 'earlier' | 'hint' | 'debug'> & {
+  readonly events: number;
+};
 
 /** A failure fits on the screen of a standard terminal, unless its steps or a table of values need more. */
 export const FAILURE_LINES_MAX = 24;
@@ -170,6 +173,8 @@ function printCommands(
   return [
     ...under('First', explanation?.earlier?.command ? breakCommand(explanation.earlier.command, room) : []),
     ...under('Repeat', replay === '' ? wrap(NO_REPLAY, room) : breakCommand(replay, room)),
+    // TypeKV's own tests use this room for hints. Their reports and pages name the debugger.
+    ...under('Debug', explanation?.debug && isExtraTest(test.id) ? breakCommand(explanation.debug, room) : []),
     ...under(
       'Hint',
       hasHints(test.id) && explanation?.earlier?.isCause !== false ? printHint(test, explanation, extras, room) : [],

@@ -1,4 +1,5 @@
 import { isExtraTest } from '#grader/catalogue/extra-tests';
+import type * as PageTestsFile from '#grader/catalogue/page-tests';
 import { firstHint, hasHints } from '#grader/next/first-hint';
 import { withExcerpt } from '#grader/output/excerpt';
 import { pagePaths } from '#grader/output/page-path';
@@ -35,10 +36,10 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
     references: test.references,
     docs: pagePaths(docsOf(test, property)),
     replay,
-    // The debugger can show only simulated stores, and only in the tests that are compiled into it. Its command takes
-    // the same arguments as the replay command.
+    // The debugger can show only simulated stores, and only in the tests that a page can load. Its command takes the
+    // same arguments as the replay command.
     debug:
-      isScripted || isExtraTest(test.id) || part.at(-1)!.at === 0
+      isScripted || part.at(-1)!.at === 0 || replay === '' || !loadsInPage(test.id)
         ? undefined
         : replay.replace('typekv grade', 'typekv debug'),
     ...(!hasHints(test.id) && { hasHints: false }),
@@ -71,6 +72,13 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
       withExcerpt(clue, code.solution.folder),
     ),
   };
+}
+
+function loadsInPage(id: string): boolean {
+  if (!isExtraTest(id)) return true;
+  // Loaded only when it is needed, so that a grade without extra tests starts fast.
+  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  return (require('#grader/catalogue/page-tests') as typeof PageTestsFile).pageTest(id)!.missingModule === undefined;
 }
 
 /**

@@ -35,8 +35,8 @@ export function writeReport({ base, replay, report }: ReportSource): void {
   writeFileSync(`${base}.html`, renderReport(visibleTexts(report), (script ??= htmlBundle())));
 }
 
-export function explanationOf({ report: { story, clues, earlier, hint, events } }: ReportSource): Explanation {
-  return visibleTexts({ story, clues, earlier, hint, events: events.length });
+export function explanationOf({ report: { story, clues, earlier, hint, debug, events } }: ReportSource): Explanation {
+  return visibleTexts({ story, clues, earlier, hint, debug, events: events.length });
 }
 
 /**

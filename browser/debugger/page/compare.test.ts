@@ -19,3 +19,16 @@ test('what happened after the compared step does not count', () => {
   const trace = [status(1, 'store 1', { term: 1 }), status(9, 'store 1', { term: 2 })];
   expect(differencesOf({ trace, step: 8 }, { trace: trace.slice(0, 1), step: 8 })).toEqual([]);
 });
+
+test('the descriptions of nodes are compared, and a field that a later description lacks is gone', () => {
+  const described = (step: number, data: StepEvent['data']): StepEvent => ({
+    ...status(step, 'coordinator', data),
+    kind: 'description',
+  });
+  const first = described(1, { waiting: 2 });
+  const here = [first, described(2, { outcome: 'abort' })];
+  expect(differencesOf({ trace: here, step: 2 }, { trace: [first], step: 2 })).toEqual([
+    { owner: 'coordinator', field: 'waiting', here: '', there: '2', since: 2 },
+    { owner: 'coordinator', field: 'outcome', here: 'abort', there: '', since: 2 },
+  ]);
+});

@@ -39,6 +39,7 @@ export function differencesOf(here: Side, there: Side): readonly Difference[] {
 /** Reconstructs the states of all stores from a trace. The values have names such as `store 2: term`. */
 class Replay {
   readonly values = new Map<string, string>();
+  private readonly descriptions = new Map<string, StepEvent['data']>();
   private next = 0;
 
   constructor(private readonly side: Side) {}
@@ -54,11 +55,22 @@ class Replay {
     for (; this.next < trace.length && trace[this.next]!.step <= Math.min(step, end); this.next++) {
       const { actor, kind, data } = trace[this.next]!;
       if (kind === 'crash' || kind === 'start') set(`${actor}: condition`, kind === 'crash' ? 'down' : 'up');
+      if (kind === 'description' || kind === 'crash') this.describe(actor, kind === 'crash' ? {} : data, set);
       if (kind !== 'status' && kind !== 'state') continue;
       const { region, ...fields } = data;
       const owner = region === undefined ? actor : `${actor}, region ${region}`;
       for (const [field, value] of Object.entries(fields)) set(`${owner}: ${field}`, String(value));
     }
     return changed;
+  }
+
+  /** A description replaces the previous one, which may have had other fields. */
+  private describe(actor: string, fields: StepEvent['data'], set: (name: string, value: string) => void): void {
+    for (const field of Object.keys({ ...this.descriptions.get(actor), ...fields })) {
+      const name = `${actor}: ${field}`;
+      set(name, String(fields[field]));
+      if (fields[field] === undefined) this.values.delete(name);
+    }
+    this.descriptions.set(actor, fields);
   }
 }

@@ -4,8 +4,6 @@ import type { DebuggerPicture } from './picture';
 import type { Playback } from './playback';
 import type { PageSession } from './session';
 
-const TABS = ['state', 'disk', 'keys', 'steps'];
-
 /** The keyboard shortcuts of the page. Its help text lists them. */
 export class DebuggerKeyboard {
   private readonly actions: Readonly<Record<string, () => void>> = {
@@ -46,8 +44,10 @@ export class DebuggerKeyboard {
     // In a form control, these keys keep their usual meaning.
     if (isControl && (/^(Arrow|Home|End|Enter)/.test(key) || key === ' ')) return;
     if ((key === 'Enter' || key === ' ') && target instanceof HTMLButtonElement) return;
-    const tab = TABS[Number(key) - 1];
-    const action = tab === undefined ? this.actions[key] : () => document.getElementById(`${tab}-tab`)!.click();
+    const tab = /^[1-9]$/.test(key)
+      ? document.querySelectorAll<HTMLElement>('[role="tab"]')[Number(key) - 1]
+      : undefined;
+    const action = tab === undefined ? this.actions[key] : () => tab.click();
     if (action !== undefined) action();
     else if (!this.bar.press(key)) return;
     if (key !== ' ') this.playback.pause();

@@ -1,5 +1,6 @@
 import type { PendingEvent } from '#cli/debug/messages';
 import { textWidth } from '#browser/debugger/page/text-width';
+import { isClientActor } from '#harness/report/model/event-data';
 
 /** The name of the diagram's lane for actions of the test script, which belong to no store or client. */
 export const TEST_LANE = 'test';
@@ -71,7 +72,7 @@ export class Lanes {
     pending: readonly PendingEvent[],
     { width, height }: { width: number; height: number },
   ): Geometry {
-    const names = Math.min(110, 22 + Math.max(...actors.map((actor) => textWidth(actor) * 1.2)));
+    const names = Math.min(Math.max(110, width / 5), 22 + Math.max(...actors.map((actor) => textWidth(actor) * 1.2)));
     const now = Math.round(names + (width - names) * (width < 600 ? 0.34 : 0.5));
     const space = width - now - GAP - 8;
     const rows = actors.map((actor) =>
@@ -124,5 +125,5 @@ export function laneOf({ kind, actor }: PendingEvent): string {
 }
 
 function isStore(actor: string): boolean {
-  return actor.startsWith('store');
+  return actor !== TEST_LANE && !isClientActor(actor);
 }

@@ -30,7 +30,9 @@ export class Travel {
     });
     byId('until').append(
       'until',
-      button('a leader', { title: 'Continue until a store becomes leader' }, () => session.until({ kind: 'leader' })),
+      button('a leader', { id: 'until-leader', title: 'Continue until a store becomes leader' }, () =>
+        session.until({ kind: 'leader' }),
+      ),
       button('an answer', { title: 'Continue until a client has an answer' }, () => session.until({ kind: 'answer' })),
       button('a request', { title: 'Continue until a client is ready for its next request' }, () =>
         session.until({ kind: 'request' }),

@@ -1,3 +1,4 @@
+import { type NodeNames, withNodeNames } from '#cli/debug/node-names';
 import type { Decision, DecisionAt } from '#harness/simulation/decisions/decision';
 import { actorName } from '#harness/simulation/address';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
@@ -9,12 +10,18 @@ import type { SteppedRun } from './stepped-run';
  * Runs until the end, and says in one line what each decision did: `383.250 ms: store 1 → store 2, append request:
  * entry 4, is lost`.
  */
-export async function describeDecisions(run: SteppedRun, decisions: readonly DecisionAt[]): Promise<readonly string[]> {
+export async function describeDecisions(
+  run: SteppedRun,
+  decisions: readonly DecisionAt[],
+  names: () => NodeNames,
+): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const decision of decisions) {
     await run.runWhile(() => run.step < decision.step - 1);
     const time = (run.context.simulation.now / MICROSECONDS_PER_MILLISECOND).toFixed(3);
-    lines.push(`${time} ms: ${run.result === undefined ? describe(decision, run) : 'the run has ended before'}`);
+    lines.push(
+      `${time} ms: ${run.result === undefined ? describe(decision, run, names()) : 'the run has ended before'}`,
+    );
   }
   await run.runWhile(() => true);
   return lines;
@@ -30,18 +37,20 @@ const STORE_ENDS = {
   rejoin: 'is connected again',
 } as const;
 
-function describe(decision: Decision, run: SteppedRun): string {
+function describe(decision: Decision, run: SteppedRun, names: NodeNames): string {
+  const name = (address: number): string => withNodeNames(actorName(address), names);
   if (decision.do === 'heal') return 'all faults end';
   if ('event' in decision) {
     const event = pendingEvents(run.decided).find(({ id }) => id === decision.event);
-    return `${decision.event}, ${event?.summary ?? 'which does not wait'}, ${EVENT_ENDS[decision.do]}`;
+    const channel = withNodeNames(decision.event, names);
+    return `${channel}, ${event?.summary ?? 'which does not wait'}, ${EVENT_ENDS[decision.do]}`;
   }
   if ('from' in decision)
     return (
-      `the link from ${actorName(decision.from)} to ${actorName(decision.to)} is ` +
+      `the link from ${name(decision.from)} to ${name(decision.to)} is ` +
       `${decision.do === 'cut' ? 'cut' : 'connected'}`
     );
-  const store = actorName(decision.store);
+  const store = name(decision.store);
   if (decision.do !== 'crash') return `${store} ${STORE_ENDS[decision.do]}`;
   return `${store} loses its power, and ${decision.unsynced === 'lost' ? 'loses' : 'keeps'} its unsynced writes`;
 }

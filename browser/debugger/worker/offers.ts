@@ -65,7 +65,7 @@ function aboutStore({ kind, actor, about }: LocalEvent): Pick<PendingEvent, 'kin
 
 function messageOffers(event: string, { link }: MessagesInFlight): readonly Offer[] {
   const isOfClient = isClient(link.from) || isClient(link.to);
-  const whyNot = 'A client has a connection to the store, which delivers nothing twice.';
+  const whyNot = 'A client uses a connection, which delivers nothing twice.';
   return [
     { decision: { do: 'drop', event }, label: 'Drop' },
     { decision: { do: 'duplicate', event }, label: 'Duplicate', ...(isOfClient && { whyNot }) },

@@ -66,7 +66,7 @@ export async function search(options: SearchOptions): Promise<Searched> {
           runs,
           states: hashes.size + 1,
           depth,
-          found: { decisions: candidate, step: events, end: endOf(result, options.solution) },
+          found: { decisions: candidate, step: events, end: endOf(options.test.id, result, options.solution) },
         };
       if (!hashes.has(traceHash)) next.push(...ways);
       hashes.add(traceHash);

@@ -14,6 +14,8 @@ import type {
   StepEvent,
   StoreState,
 } from '#cli/debug/messages';
+import type { NodeNames } from '#cli/debug/node-names';
+import { isInEdition, optionsToFind } from '#grader/catalogue/extra-tests';
 import type { ReplayFile } from '#grader/run/plan/replay-file';
 import { reportEvents } from '#harness/report/report-events';
 import type { CodeSource } from '#harness/simulation/code-source';
@@ -27,6 +29,7 @@ import { describeDecisions } from './describe-decisions';
 import { elect } from './elect';
 import { endOf } from './end-of';
 import { explain } from './explain';
+import { namedEvent, namedMoment, nodeNamesIn } from './node-names';
 import { linkStates, pendingEvents } from './offers';
 import { savedTest } from './saved-test';
 import { search } from './search';
@@ -36,7 +39,7 @@ import { storeStates } from './store-states';
 import { unexpectedFaults } from './unexpected-faults';
 
 export interface SessionOptions {
-  readonly test: Scenario & { readonly title: string };
+  readonly test: Scenario & { readonly title: string; readonly usesLabApi?: boolean };
   readonly code: CodeSource;
   readonly seed: number;
   readonly variation: RunVariation;
@@ -51,16 +54,19 @@ function nothingToDecide(id: string, end: End): string {
   if (id.includes('/free-run-') || end.verdict === 'crash' || end.verdict === 'unknown')
     return `The run failed before its first event: ${end.message}`;
   const [part, name] = id.split('/');
+  const command = ['npx typekv grade', part, '--test', name, ...(optionsToFind(id) ?? []), '--seed 1 --in-process'];
   return (
     'This test only calls functions of the solution, so there is nothing to decide. ' +
     'If it fails, its report shows each call. ' +
-    `To stop in your code, set a breakpoint, and run: npx typekv grade ${part} --test ${name} --seed 1 --in-process`
+    `To stop in your code, set a breakpoint, and run: ${command.join(' ')}`
   );
 }
 
 /** Handles the page's requests about one test, one at a time. */
 export class WorkerSession {
   private run: SteppedRun | undefined;
+  /** The names of the nodes in the last answer. The page uses them in its requests. */
+  private shownNames: NodeNames = {};
   /** Whether a newer request has cancelled the current one. */
   isInterrupted: () => boolean = () => false;
   /**
@@ -77,13 +83,14 @@ export class WorkerSession {
     const run = await this.runWith(decisions, 0, 0);
     await run.runWhile(() => this.mayContinue(run));
     if (run.step === 0) return { kind: 'refused', message: nothingToDecide(test.id, this.endOf(run)) };
+    const names = this.namesIn(run);
     return {
       kind: 'opened',
       title: test.title,
       steps: run.step,
       end: this.endOf(run),
       decisions,
-      trace: traceAfter(run, 0),
+      trace: traceAfter(run, 0).map((event) => namedEvent(event, names)),
     };
   }
 
@@ -131,8 +138,9 @@ export class WorkerSession {
     const run = await this.runWith(decisions, 0, Infinity);
     await run.runWhile(() => true);
     const end = this.endOf(run);
-    // Generate no test for a passing run: it would not fail on the bug.
-    if (end.verdict === 'pass') return { kind: 'saved', replay: saved };
+    // Generate no test for a passing run: it would not fail on the bug. The test would also not find a graded test
+    // that needs an option such as `--course`.
+    if (end.verdict === 'pass' || !isInEdition(test.id)) return { kind: 'saved', replay: saved };
     return { kind: 'saved', replay: saved, test: await this.saveTest(replay, end, run.result!) };
   }
 
@@ -140,7 +148,8 @@ export class WorkerSession {
   private async saveTest(replay: ReplayFile, end: End, failed: RunResult): Promise<NamedFile> {
     const { test, code, seed, variation, onStart } = this.options;
     const decisions = await shorten(test, { code, seed, variation, onStart }, replay.variation.decisions!, failed);
-    const did = await describeDecisions(await this.runWith(decisions, 0, 0), decisions);
+    const run = await this.runWith(decisions, 0, 0);
+    const did = await describeDecisions(run, decisions, () => this.namesIn(run));
     return savedTest({ replay: { ...replay, variation: { ...variation, decisions } }, title: test.title, end, did });
   }
 
@@ -167,12 +176,13 @@ export class WorkerSession {
     goal,
   }: Extract<Question, { readonly kind: 'until' }>): Promise<Moment> {
     const run = await this.runWith(decisions, step, Math.min(step, knownSteps));
+    const sought = goal.kind === 'actor' ? { ...goal, actor: this.simulatedName(goal.actor) } : goal;
     let requests: readonly string[] = [];
     await run.runWhile(() => {
       const before = requests;
       if (goal.kind === 'request' && run.step >= step) requests = requestsIn(run);
       if (run.step <= step) return true;
-      const isReached = requests.some((name) => !before.includes(name)) || hasHappened(goal, run.traceOf(run.step));
+      const isReached = requests.some((name) => !before.includes(name)) || hasHappened(sought, run.traceOf(run.step));
       return !isReached && this.mayContinue(run);
     });
     return this.moment(run, [], knownSteps);
@@ -183,7 +193,11 @@ export class WorkerSession {
     const known = question.decisions.filter((decision) => decision.step <= step);
     const run = await this.runWith(known, step + 1, Math.min(step, knownSteps));
     await run.runWhile(() => run.step < step);
-    const decisions = await elect(run, known, { actor, role, isInterrupted: () => this.isInterrupted() });
+    const decisions = await elect(run, known, {
+      actor: this.simulatedName(actor),
+      role,
+      isInterrupted: () => this.isInterrupted(),
+    });
     if (decisions === undefined)
       return {
         kind: 'refused',
@@ -194,11 +208,13 @@ export class WorkerSession {
 
   /**
    * A run that is at or before `step`: the paused run if possible, otherwise a new one.
-   * @param untracedSteps the number of initial steps whose trace is not needed
+   * @param knownSteps the number of initial steps whose trace the page does not need
    */
-  private async runWith(decisions: readonly DecisionAt[], step: number, untracedSteps: number): Promise<SteppedRun> {
+  private async runWith(decisions: readonly DecisionAt[], step: number, knownSteps: number): Promise<SteppedRun> {
     const { test, code, seed, variation, onStart } = this.options;
     const { run } = this;
+    // Only a run that is traced from its start records the names and the descriptions of a lab's nodes.
+    const untracedSteps = test.usesLabApi === true ? 0 : knownSteps;
     const canContinue =
       run !== undefined && run.step < step && run.result === undefined && run.untracedSteps <= untracedSteps;
     if (canContinue && run.hasDecided(decisions)) {
@@ -211,10 +227,18 @@ export class WorkerSession {
     return this.run;
   }
 
+  private namesIn({ context }: SteppedRun): NodeNames {
+    return this.options.test.usesLabApi === true ? nodeNamesIn(context.simulation.trace.events()) : {};
+  }
+
+  private simulatedName(shown: string): string {
+    return Object.keys(this.shownNames).find((actor) => this.shownNames[actor] === shown) ?? shown;
+  }
+
   /** How the run ended. If it failed after faults that the test does not expect, the message says so. */
   private endOf(run: SteppedRun): End {
     const { test, solution } = this.options;
-    const end = endOf(run.result!, solution);
+    const end = endOf(test.id, run.result!, solution);
     const doubt = end.verdict === 'pass' ? undefined : unexpectedFaults(run.happened, test.faults);
     return doubt === undefined ? end : { ...end, message: `${end.message}\n${doubt}` };
   }
@@ -222,8 +246,10 @@ export class WorkerSession {
   private moment(run: SteppedRun, before: readonly StoreState[], knownSteps: number): Moment {
     const { context, decided, result, step } = run;
     const { simulation } = context;
-    return {
+    this.shownNames = this.namesIn(run);
+    return namedMoment({
       kind: 'moment',
+      names: this.shownNames,
       step,
       at: simulation.now,
       traceHash: combineHashes([simulation.trace.digest()]),
@@ -235,7 +261,7 @@ export class WorkerSession {
       links: linkStates(context),
       offers: result === undefined ? [{ decision: { do: 'heal' }, label: 'Heal everything' }] : [],
       end: result && this.endOf(run),
-    };
+    });
   }
 }
 

@@ -14,7 +14,7 @@ export function storeStates(context: ScenarioContext): readonly StoreState[] {
     condition: conditionOf(node),
     offers: storeOffers(node, context),
     peers: peerStates(node),
-    disk: diskRecords(node.disk),
+    disk: diskRecords(node.disk, context.simulation.printers),
     onlyInMemory: onlyInMemory(node),
     keys: keyStates(node.disk.tree),
   }));

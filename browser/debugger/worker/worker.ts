@@ -3,6 +3,7 @@ import { describeThrown } from '#harness/simulation/failure-from';
 import type { Answer, DebuggedRun, FromDebugger, Question, ToDebugger } from '#cli/debug/messages';
 import { writeFiles } from '#browser/host/file-system';
 import { prepareWorker } from '#browser/worker/prepare-worker';
+import { useExtraTests } from '#grader/catalogue/extra-tests';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { testById } from '#grader/catalogue/suites';
 import { loaderFor, onStart } from '#grader/worker/run-task';
@@ -48,8 +49,9 @@ function answer(question: number, asked: Question): Promise<Answer> {
   return asked.kind === 'open' ? session.open() : session.answer(asked);
 }
 
-function sessionFor({ testId, seed, variation, folders, files }: DebuggedRun): WorkerSession {
+function sessionFor({ testId, seed, variation, folders, files, extraTests }: DebuggedRun): WorkerSession {
   writeFiles(files);
+  useExtraTests(extraTests?.files, extraTests?.options);
   const test = testById(testId) as SimulatedTest;
   const solution = withHelpers(Object.values(folders));
   return new WorkerSession({ test, code: loaderFor(folders), seed, variation, solution, onStart });

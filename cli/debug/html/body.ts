@@ -1,27 +1,46 @@
+/** What the page calls the nodes of a run, and what it can show about them. */
+interface Subject {
+  readonly node: string;
+  readonly hasRaft: boolean;
+  readonly tabs: readonly (readonly [id: string, label: string])[];
+}
+
+export const STORES: Subject = {
+  node: 'store',
+  hasRaft: true,
+  tabs: Object.entries({ state: 'State', disk: 'Disks', keys: 'Keys', steps: 'Events' }),
+};
+
+export const OWN_LAB: Subject = { node: 'node', hasRaft: false, tabs: STORES.tabs.filter(([id]) => id !== 'keys') };
+
+const ELECTION_KEYS = `<dt><kbd>e</kbd> <kbd>E</kbd></dt>\
+<dd>the chosen store starts an election, or becomes leader, before the others try</dd>`;
+
 /** The text of the debugger's help. `page/keyboard.ts` implements the keys. */
-const KEYS = `<h2>You decide what happens next</h2>
-<p>The picture shows the clients and the stores after the last event. What this event has changed is yellow.
+const keys = ({ node, hasRaft, tabs }: Subject): string => `<h2>You decide what happens next</h2>
+<p>The picture shows the clients and the ${node}s after the last event. What this event has changed is yellow.
 The list shows what can happen next. <strong>Click an event, and it happens now.</strong> \
 Click ⋯ to lose, duplicate or delay it. \
-Click a store to crash it or to cut its
+Click a ${node} to crash it or to cut its
 links. You can always go back and try something else: the run that you leave is kept as a branch.</p>
 <dl class="keys">
 <dt><kbd>↑</kbd> <kbd>↓</kbd></dt><dd>choose an event</dd>
-<dt><kbd>←</kbd> <kbd>→</kbd></dt><dd>choose the store, or go back to its events</dd>
+<dt><kbd>←</kbd> <kbd>→</kbd></dt><dd>choose the ${node}, or go back to its events</dd>
 <dt><kbd>Enter</kbd></dt><dd>the chosen event happens</dd>
 <dt><kbd>x</kbd> <kbd>d</kbd> <kbd>l</kbd></dt><dd>drop, duplicate or delay the chosen message</dd>
-<dt><kbd>c</kbd> <kbd>C</kbd></dt><dd>crash the chosen store; its writes that are not synced are lost, or kept</dd>
-<dt><kbd>r</kbd> <kbd>p</kbd></dt><dd>restart, or pause and resume the chosen store</dd>
-<dt><kbd>i</kbd></dt><dd>cut off the chosen store, or connect it again</dd>
-<dt><kbd>e</kbd> <kbd>E</kbd></dt><dd>the chosen store starts an election, or becomes leader, before the others try</dd>
-<dt><kbd>u</kbd></dt><dd>continue until the chosen store acts</dd>
+<dt><kbd>c</kbd> <kbd>C</kbd></dt><dd>crash the chosen ${node}; \
+its writes that are not synced are lost, or kept</dd>
+<dt><kbd>r</kbd> <kbd>p</kbd></dt><dd>restart, or pause and resume the chosen ${node}</dd>
+<dt><kbd>i</kbd></dt><dd>cut off the chosen ${node}, or connect it again</dd>
+${hasRaft ? ELECTION_KEYS : ''}
+<dt><kbd>u</kbd></dt><dd>continue until the chosen ${node} acts</dd>
 <dt><kbd>h</kbd></dt><dd>heal: all faults end</dd>
 <dt><kbd>Space</kbd></dt><dd>play or pause</dd>
 <dt><kbd>Backspace</kbd> <kbd>n</kbd></dt><dd>the previous event, and the next event of this branch</dd>
 <dt><kbd>[</kbd> <kbd>]</kbd></dt><dd>the previous and the next important event</dd>
 <dt><kbd>Home</kbd> <kbd>End</kbd></dt><dd>the start and the end of the run</dd>
-<dt><kbd>1</kbd> … <kbd>4</kbd></dt><dd>state, disks, keys, events</dd>
-<dt><kbd>t</kbd></dt><dd>the timeline instead of the stores, or back</dd>
+<dt><kbd>1</kbd> … <kbd>${tabs.length}</kbd></dt><dd>${tabs.map(([, label]) => label.toLowerCase()).join(', ')}</dd>
+<dt><kbd>t</kbd></dt><dd>the timeline instead of the ${node}s, or back</dd>
 <dt><kbd>s</kbd></dt><dd>save the run, to grade it again</dd>
 <dt><kbd>?</kbd></dt><dd>this help</dd>
 </dl>`;
@@ -32,7 +51,7 @@ export const TOOLS = `<button type="button" id="to-story" hidden>Story</button>
 <button type="button" id="help" title="?">Help</button>`;
 
 /** The static HTML of the debugger page. The page's script fills it in. */
-export const BODY = `<header>
+export const body = (subject: Subject): string => `<header>
   <p class="verdict"><strong class="badge" id="verdict"></strong> <span class="property" id="property"></span> \
 <span class="test" id="test"></span></p>
   <h1 id="title">The run is repeated …</h1>
@@ -40,7 +59,7 @@ export const BODY = `<header>
 </header>
 <section id="story" aria-label="The story of the failure" hidden>
   <p><button type="button" id="to-run" class="main">Open the run</button> \
-Go through its events, look at the state of each store, and decide what happens next.</p>
+Go through its events, look at the state of each ${subject.node}, and decide what happens next.</p>
   <div id="story-steps"></div>
 </section>
 <nav id="travel" aria-label="The position in the run">
@@ -68,18 +87,17 @@ Go through its events, look at the state of each store, and decide what happens 
   <aside>
     <section id="pending"><h2>What can happen next</h2><div id="pending-events"></div></section>
     <div class="tabs" role="tablist" aria-label="Details">
-      ${tab('state', 'State', true)}${tab('disk', 'Disks')}\
-${tab('keys', 'Keys')}${tab('steps', 'Events')}
+      ${subject.tabs.map(([id, label], i) => tab(id, label, i === 0)).join('')}
     </div>
-    ${panel('state')}${panel('disk')}${panel('keys')}${panel('steps')}
+    ${subject.tabs.map(([id]) => panel(id)).join('')}
   </aside>
 </main>
 <footer id="choice" aria-label="The next event"></footer>
 <p id="status" role="status" hidden></p>
-<dialog id="help-text" aria-label="Help">${KEYS}<form method="dialog"><button>Close</button></form></dialog>
+<dialog id="help-text" aria-label="Help">${keys(subject)}<form method="dialog"><button>Close</button></form></dialog>
 <noscript>The debugger needs JavaScript.</noscript>`;
 
-function tab(id: string, label: string, selected = false): string {
+function tab(id: string, label: string, selected: boolean): string {
   return (
     `<button type="button" role="tab" id="${id}-tab" aria-controls="${id}-panel" ` +
     `aria-selected="${selected}">${label}</button>`

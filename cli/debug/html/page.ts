@@ -2,7 +2,7 @@ import type { DebuggedRun } from '#cli/debug/messages';
 import { jsonForScript } from '#harness/story/html/escape';
 import { standalonePage } from '#harness/report/html/standalone-page';
 
-import { BODY, TOOLS } from './body';
+import { OWN_LAB, STORES, TOOLS, body } from './body';
 import { START_ID, WORKER_ID } from './ids';
 import { STYLE } from './style';
 
@@ -22,7 +22,7 @@ export function renderDebugger({ run, page, worker }: DebuggerParts): string {
     title: run === undefined ? 'Debugger' : `Debugger: ${run.testId}`,
     style: STYLE,
     tools: TOOLS,
-    body: `${BODY}
+    body: `${body(run?.isOwnLab === true ? OWN_LAB : STORES)}
 <script type="application/json" id="${START_ID}">${start}</script>
 <script type="application/json" id="${WORKER_ID}">${jsonForScript(worker)}</script>`,
     foreign: start,

@@ -55,7 +55,7 @@ main { display: flex; flex: 1; min-height: 0; margin-bottom: 48px; }
 
 /* A figure of a lesson knows all of its texts in advance. Here, texts get a fixed room, so that the boxes stay put. */
 #stores { overflow-x: auto; margin: 0; border: 0; border-radius: 0; background: none; }
-#stores .story { display: block; min-width: calc(var(--machines) * 68px); }
+#stores .story { display: block; min-width: calc(var(--machines) * max(68px, var(--letters) * 8px + 24px)); }
 #stage { --wide: max(2, var(--machines)); min-height: 0; padding-block: 6px 8px; }
 #stores.story-numbered .story-scene { padding-left: 22px; }
 #stage .story-slot > i { font-size: 11px; }
@@ -164,7 +164,8 @@ td:first-child { white-space: nowrap; }
 .key-line .role-leader { background: var(--leader); }
 .key-line { position: relative; height: 24px; margin: 3px 0; border-radius: 4px; background: var(--stage); }
 .marks { padding: 0; list-style: none; }
-.marks button { display: grid; grid-template-columns: 68px 58px 1fr; gap: 6px; width: 100%; padding: 2px 4px; border: 0;
+.marks button { display: grid; grid-template-columns: 68px minmax(58px, max-content) 1fr; gap: 6px; width: 100%;
+  padding: 2px 4px; border: 0;
   border-radius: 4px; background: none; font-size: 12px; text-align: left; }
 .marks button:hover { background: var(--paper); }
 .marks button[aria-current='true'] { background: var(--blue-soft); }

@@ -3,6 +3,7 @@ import { element } from '#browser/report/element';
 import type { FileCall } from '#harness/report/model/files';
 import { describeFileCall } from '#harness/trace/print-file-call';
 import { unsyncedCalls } from '#harness/report/model/unsynced-calls';
+import { quantity } from '#kit/quantity';
 
 const STATES: Readonly<Record<DiskRecord['state'], string>> = {
   durable: '',
@@ -28,9 +29,14 @@ export function diskPanel(stores: readonly StoreState[], before: readonly StoreS
       ),
       ...(inDoubt.length === 0 ? [] : [list(inDoubt)]),
       ...(inDoubt.length + onlyInMemory.length === 0
-        ? [element('p', { class: 'muted' }, 'A crash would lose nothing.')]
+        ? [element('p', { class: 'muted' }, 'A crash would lose nothing on this disk.')]
         : []),
-      element('details', { open: '' }, element('summary', {}, `${durable.length} durable records`), list(durable)),
+      element(
+        'details',
+        { open: '' },
+        element('summary', {}, quantity(durable.length, 'durable record')),
+        list(durable),
+      ),
     ];
   });
 }

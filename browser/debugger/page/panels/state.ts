@@ -47,7 +47,7 @@ export function statePanel({
   const steps = story.map((mark) => markItem(session, mark, mark.step === session.step));
   return [
     happened(recent, end, lines),
-    element('h2', {}, 'Stores after this event'),
+    element('h2', {}, `${session.isOwnLab ? 'Nodes' : 'Stores'} after this event`),
     element('table', {}, element('thead', {}, head), element('tbody', {}, ...rows)),
     ...stores.flatMap((store) => internals(store, before, store.actor === failing)),
     ...(story.length === 0 ? [] : [element('h2', {}, 'The story'), element('ol', { class: 'marks' }, ...steps)]),

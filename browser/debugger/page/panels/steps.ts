@@ -1,4 +1,5 @@
 import { button, element } from '#browser/report/element';
+import { withNodeNames } from '#cli/debug/node-names';
 import type { Decision } from '#harness/simulation/decisions/decision';
 
 import { differencesOf } from '../compare';
@@ -48,7 +49,7 @@ export function stepPanel(session: PageSession, marks: readonly Mark[]): readonl
             made.append(
               element('span', { class: 'time' }, timeAfter(branch.trace, decision.step)),
               element('span', {}, decision.do),
-              element('span', {}, objectOf(decision)),
+              element('span', {}, withNodeNames(objectOf(decision), session.moment.names)),
             );
             return element('li', {}, made);
           }),
@@ -57,7 +58,7 @@ export function stepPanel(session: PageSession, marks: readonly Mark[]): readonl
 }
 
 /** Shows how the stores' states differ from those of the parent branch at the same step. */
-function comparison({ branch, branches, step }: PageSession): readonly HTMLElement[] {
+function comparison({ branch, branches, step, isOwnLab }: PageSession): readonly HTMLElement[] {
   const other = branches.find(({ name }) => name === branch.from) ?? branches.find((one) => one !== branch);
   if (other === undefined) return [];
   const differences = differencesOf(
@@ -65,7 +66,8 @@ function comparison({ branch, branches, step }: PageSession): readonly HTMLEleme
     { trace: other.trace, step: Math.min(step, other.steps) },
   );
   const title = element('h2', {}, `Compared with “${other.name}” at ${timeAfter(other.trace, step)}`);
-  if (differences.length === 0) return [title, element('p', { class: 'muted' }, 'The states of all stores are equal.')];
+  if (differences.length === 0)
+    return [title, element('p', { class: 'muted' }, `The states of all ${isOwnLab ? 'nodes' : 'stores'} are equal.`)];
   const heads = ['', 'here', 'there', 'since'].map((name) => element('th', { scope: 'col' }, name));
   const rows = differences
     .slice(0, DIFFERENCES_MAX)

@@ -24,7 +24,7 @@ import { firstAfter } from '../window';
 const SCHEDULER = 'scheduler';
 
 export interface MomentShown {
-  readonly moment: Pick<Moment, 'step' | 'stores' | 'before'>;
+  readonly moment: Pick<Moment, 'step' | 'stores' | 'before'> & Partial<Pick<Moment, 'names'>>;
   readonly trace: readonly StepEvent[];
   /** The names of all actors of the run. */
   readonly actors: readonly string[];
@@ -34,7 +34,9 @@ export interface MomentShown {
 
 /** The actors begin with their state before the last event, so the picture highlights what this event has changed. */
 export function momentStory({ moment, trace, actors, window }: MomentShown): Story {
-  const { step, stores } = moment;
+  const { step, stores, names = {} } = moment;
+  // A lab may have its own node with this name.
+  const isScheduler = (actor: string): boolean => actor === SCHEDULER && !Object.values(names).includes(actor);
   const clients = actors.filter(isClientActor);
   const boxesAfter = (position: number, states: readonly StoreState[]): Map<string, ActorState> => {
     const events = trace.slice(0, firstAfter(trace, position));
@@ -42,13 +44,15 @@ export function momentStory({ moment, trace, actors, window }: MomentShown): Sto
     return new Map([
       // A crowd of clients gets no boxes. The labels of their messages then name them.
       ...(clients.length > ACTORS_MAX ? [] : clients).map((name) => [name, clientBox(name, events)] as const),
-      ...described.map((store) => [store.actor, storeBox(store, events, window)] as const),
+      ...described.map(
+        (store) => [store.actor, isScheduler(store.actor) ? head(store, '') : storeBox(store, events, window)] as const,
+      ),
     ]);
   };
   const now = boxesAfter(step, stores);
   const before = moment.before.length === 0 ? now : boxesAfter(step - 1, moment.before);
   const drawn = [...now].map(([name, state]): Actor => {
-    const kind = isClientActor(name) || name === SCHEDULER ? 'client' : 'machine';
+    const kind = isClientActor(name) || isScheduler(name) ? 'client' : 'machine';
     return { name, kind, state: before.get(name) ?? state };
   });
   const state = Object.fromEntries(drawn.map(({ name, state: old }) => [name, shortened(now.get(name)!, old)]));
@@ -60,7 +64,6 @@ export function momentStory({ moment, trace, actors, window }: MomentShown): Sto
 
 function storeBox(store: StoreState, events: readonly StepEvent[], window: LogWindow | undefined): ActorState {
   const { actor } = store;
-  if (actor === SCHEDULER) return head(store, '');
   const box = window === undefined ? dataBox(store, fileCells(actor, events)) : raftBox(store, window);
   const isCutOff = store.offers.some(({ decision }) => decision.do === 'rejoin');
   return isCutOff ? { ...box, detail: [box.detail, 'cut off'].filter(Boolean).join(', ') } : box;

@@ -5,6 +5,9 @@ import { type ActorState, type Cell, termTint } from '#harness/story/story';
 /** The maximum number of cells in a row of a box. */
 export const CELLS_MAX = 6;
 
+/** The number of letters that fit into a line of a cell. */
+const CELL_LETTERS = 14;
+
 /** The part of the logs that the picture shows. It is the same for all stores, so that equal indexes are level. */
 export interface LogWindow {
   readonly region: number;
@@ -50,9 +53,15 @@ function logCells({ log, snapshot }: PeerState): Cell[] {
  */
 export function dataBox(store: StoreState, files: readonly Cell[] | undefined): ActorState {
   const { role = '', ...fields } = store.peers[0]?.fields ?? {};
-  const memory = Object.entries(fields).map(([name, value]) => ({ text: `${name} ${value}` }));
+  const memory = Object.entries(fields).map(([name, value]) => fieldCell(name, String(value)));
   const rows = { ...(memory.length > 0 && { memory }), ...(files === undefined ? storedRows(store) : { files }) };
   return { ...head(store, String(role)), rows };
+}
+
+/** A cell cuts off a long line, so the value of a long field gets a line of its own. */
+function fieldCell(name: string, value: string): Cell {
+  const text = `${name} ${value}`;
+  return text.length <= CELL_LETTERS ? { text } : { text: name, note: value };
 }
 
 const NOTES: Readonly<Record<DiskRecord['state'], string | undefined>> = {

@@ -39,6 +39,9 @@ export class StoresView {
     const size = Math.min(ACTORS_MAX, machines.length);
     this.figure.className = `story-figure story-machines-${size}${window === undefined ? '' : ' story-numbered'}`;
     this.figure.style.setProperty('--machines', String(machines.length));
+    // A box must be wide enough for the longest word of a name.
+    const words = machines.flatMap(({ name }) => name.split(' '));
+    this.figure.style.setProperty('--letters', String(Math.max(0, ...words.map(({ length }) => length))));
     const hadFocus = this.stage.contains(document.activeElement);
     this.stage.innerHTML = renderScene(story, 0, 'figure');
     // A long text is cut off, so it is repeated as a tooltip.

@@ -1,0 +1,55 @@
+/** Goal: the debugger's page gets what a test with `typekv/lab` needs, and nothing else. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { useExtraTests } from '#grader/catalogue/extra-tests';
+import { useOwnLabs } from '#grader/catalogue/own-labs';
+import { RELAY_FILES, writeRelaySolution } from '#grader/lab/testing/relay-lab';
+import { select } from '#grader/run/plan/plan';
+
+import { debuggedRun } from './debugged-run';
+import { withFreeRun } from './with-free-run';
+
+const folder = mkdtempSync(join(tmpdir(), 'typekv-relay-'));
+const runOf = (test: string) => debuggedRun(select({ parts: ['relay'], test }), folder);
+
+beforeAll(() => {
+  writeRelaySolution(folder);
+  useExtraTests(RELAY_FILES);
+});
+
+afterAll(() => {
+  useExtraTests(undefined);
+  useOwnLabs([]);
+  rmSync(folder, { recursive: true });
+});
+
+test('the page gets the solution, the file of the test and its imports, and no hidden test', () => {
+  const run = runOf('keeps');
+  expect(Object.keys(run.files).sort()).toEqual([
+    '/precompiled/extra-tests/relay/helper.ts',
+    '/precompiled/extra-tests/relay/solution/relay.ts',
+    '/precompiled/extra-tests/relay/tests.ts',
+    '/precompiled/typekv/labs/relay/relay.ts',
+    '/typekv/labs/relay/relay.ts',
+  ]);
+  expect(JSON.stringify(run)).not.toMatch(/hidden(?:-helper)?\.ts|top-secret|unused|internal/);
+});
+
+test('the author can debug a hidden test', () => {
+  expect(Object.keys(runOf('top-secret').extraTests!.files.sources)).toEqual(['hidden.ts', 'hidden-helper.ts']);
+});
+
+test('an added test of one of our parts also gets the given code', () => {
+  const run = debuggedRun(select({ parts: ['lab1'], test: 'added' }), 'labs');
+  expect([run.isOwnLab, '/typekv/cluster/store/store.ts' in run.files]).toEqual([false, true]);
+});
+
+test('a test that imports an internal module is refused with the name of that module', () => {
+  expect(() => runOf('internal')).toThrow("relay/internal, because this test imports '#harness/verdict/verdict'");
+});
+
+test('an own lab has no free run', () => {
+  expect(() => withFreeRun(select({ parts: ['relay'] }), 3)).toThrow('only the tests of relay know how to start');
+});
