@@ -3,6 +3,7 @@
  * every edition, so a command must not import it. This file declares their functions, and loads each one dynamically by
  * its file name.
  */
+import type { ExtraTestFiles } from '#grader/catalogue/extra-tests';
 import { thisKind } from '#grader/edition';
 import type { Selection } from '#grader/run/plan/plan';
 import type { Solution } from '#grader/run/plan/solution';
@@ -11,6 +12,7 @@ import { UsageError } from '#grader/usage-error';
 import type { PartFolders } from '#grader/worker/task';
 import type { Part } from '#kit/parts';
 
+import type { LabPage } from './docs/lab-pages';
 import type { ExamFlags } from './exam/exam-flags';
 import type { ExitCode } from './exit-codes';
 import type { Rounds } from './soak/rounds';
@@ -29,7 +31,9 @@ export interface Checkout {
 /** The functions that instructors have, in the npm package and in a checkout. */
 export interface Teach {
   examineClass(folder: string, flags: ExamFlags): Promise<ExitCode>;
+  labPagesOfCourse(course: string, hasAnswers: boolean): readonly LabPage[];
   queuedRounds(url: string, code: SoakedCode): Promise<Rounds>;
+  renderLabPages(files: ExtraTestFiles): readonly LabPage[];
   tryOwnTests(course: string): void;
 }
 
@@ -40,7 +44,9 @@ const FILES: Readonly<Record<keyof (Checkout & Teach), string>> = {
   debuggerPrograms: '#browser/build/debugger-programs',
   examineClass: '#teach/exam/examine-class',
   generateStubs: '#tools/stubs/generate-stubs',
+  labPagesOfCourse: '#teach/labs/page/lab-pages',
   queuedRounds: '#teach/queued-rounds',
+  renderLabPages: '#teach/labs/page/lab-pages',
   renderSite: '#tools/site/render-site',
   tryOwnTests: '#teach/own-tests/own-tests',
   withLaterStubs: '#tools/stubs/later-stubs',

@@ -3,10 +3,11 @@ import { join } from 'node:path';
 
 import type { Command } from 'commander';
 
-import { type RenderOptions, fromCheckout, requireCheckout, requireTeach } from '#cli/checkout';
+import { type RenderOptions, fromCheckout, fromTeach, requireCheckout, requireTeach } from '#cli/checkout';
+import { type LabPage, labPagesOfEdition, withLabPages } from '#cli/docs/lab-pages';
 import { projectSite, publicSite } from '#cli/docs/project-site';
 import { SiteStamp } from '#cli/docs/site-stamp';
-import { checkWritable, filesOfSite, writeSite } from '#cli/docs/write-site';
+import { checkWritable, filesOfSite, readSite, writeSite } from '#cli/docs/write-site';
 import { IS_INSTALLED } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import type { Action } from '#cli/commands';
@@ -20,6 +21,7 @@ import { showProgress } from '#cli/progress/progress';
 
 interface DocsFlags extends Omit<RenderOptions, 'first'> {
   readonly open: boolean;
+  readonly course?: string;
 }
 
 export function define(command: Command): Action {
@@ -27,13 +29,14 @@ export function define(command: Command): Action {
     .argument('[page]', 'the page to open, or one of its sections: lab2b, lab1#durability')
     .option('--output <dir>', 'folder for the site', 'site')
     .option('--no-open', 'do not open the page, even if the output is a terminal')
+    .addOption(instructorOption('--course <file>', 'add the pages of the labs that this course file lists'))
     .addOption(instructorOption('--without-solutions', 'leave out the reference and the answers'))
     .addOption(checkoutOption('--check', 'only check links, anchors and blocks; write nothing'));
   return IS_INSTALLED ? docsOfPackage : docsOfCheckout;
 }
 
 export const optionRules: OptionRules<DocsFlags> = {
-  ...always('open', 'withoutSolutions', 'check'),
+  ...always('open', 'course', 'withoutSolutions', 'check'),
   output: ({ check }) => check === true && 'with --check, which writes nothing',
 };
 
@@ -42,9 +45,10 @@ async function docsOfPackage(page: string | undefined, flags: DocsFlags): Promis
   const { output, check, withoutSolutions } = flags;
   if (check === true) requireCheckout('--check');
   if (withoutSolutions === true) requireTeach('--without-solutions');
+  const labs = labPages(flags);
   showProgress('Writing the pages');
-  const files = await (withoutSolutions === true ? publicSite() : projectSite('.'));
-  const address = findPage(page ?? 'index', [...files.keys()]);
+  const files = await (withoutSolutions === true ? publicSite(labs) : projectSite('.', labs));
+  const address = findPage(page ?? 'index', [...files.keys()], namesOf(labs));
   if (filesOfSite(output).length === 0 && [...files.keys()].some((path) => existsSync(join(output, path))))
     throw new UsageError(
       `The folder ${output} has files that the pages would replace. Name another folder with --output.`,
@@ -55,26 +59,49 @@ async function docsOfPackage(page: string | undefined, flags: DocsFlags): Promis
 
 async function docsOfCheckout(page: string | undefined, flags: DocsFlags): Promise<ExitCode> {
   const { output, check, withoutSolutions } = flags;
+  const labs = labPages(flags);
   if (check === true) return checkPages(page, flags);
   checkWritable(output);
-  const stamp = new SiteStamp(output, { withoutSolutions });
+  // A changed lab only replaces its pages. The site is built again if one of them must go.
+  const options = { withoutSolutions, labs: labs.map(({ name, stubs }) => [name, Object.keys(stubs)]) };
+  const stamp = new SiteStamp(output, options);
+  const addLabs = (): void => {
+    if (labs.length > 0) writeSite(output, withLabPages(readSite(output), labs));
+  };
   let isShown = false;
   const showPage = (): ExitCode => {
-    if (!isShown) show(findPage(page ?? 'index', filesOfSite(output)), flags);
+    if (!isShown) show(findPage(page ?? 'index', filesOfSite(output), namesOf(labs)), flags);
     isShown = true;
     return EXIT.pass;
   };
-  if (stamp.isCurrent()) print(`The pages in ${output} are up to date.`);
-  else {
+  if (stamp.isCurrent()) {
+    addLabs();
+    // The old stamp has the files as they were before.
+    if (labs.length > 0) new SiteStamp(output, options).save();
+    print(`The pages in ${output} are up to date.`);
+  } else {
     showProgress('Reading the pages');
     // Somebody at a terminal gets the page as soon as it exists. A program gets it when the site is complete.
-    const first = process.stdout.isTTY ? { page: pageNamed(page ?? 'index'), ready: showPage } : undefined;
+    const isWaiting = process.stdout.isTTY && labs.length === 0;
+    const first = isWaiting ? { page: pageNamed(page ?? 'index'), ready: showPage } : undefined;
     const pages = await fromCheckout('renderSite')({ ...flags, first });
     if (pages === undefined) return EXIT.failed;
+    addLabs();
     stamp.save();
-    print(`Wrote ${pages} pages to ${output}.`);
+    print(`Wrote ${pages + labs.length} pages to ${output}.`);
   }
   return showPage();
+}
+
+/** The pages of the own labs: those of the course file, or else those of this edition. */
+function labPages({ course, withoutSolutions }: DocsFlags): readonly LabPage[] {
+  if (course === undefined) return labPagesOfEdition();
+  requireTeach('--course');
+  return fromTeach('labPagesOfCourse')(course, withoutSolutions !== true);
+}
+
+function namesOf(labs: readonly LabPage[]): readonly string[] {
+  return labs.map(({ name }) => name);
 }
 
 async function checkPages(page: string | undefined, flags: DocsFlags): Promise<ExitCode> {

@@ -10,16 +10,16 @@ import { outputPath } from './output-path';
  * @param name as a message or a person writes it: `lab1#durability`, `docs/lab1.md#durability`, or a part or lab such
  *   as `lab2aa`
  * @param pages the paths of the files of the site
+ * @param labs the names of the own labs that have a page
  * @throws UsageError if there is no such page
  */
-export function findPage(name: string, pages: readonly string[]): string {
+export function findPage(name: string, pages: readonly string[], labs: readonly string[] = []): string {
   const [file = '', anchor] = name.split('#');
   const page = pageNamed(name);
   if (pages.includes(page)) return anchor === undefined ? page : `${page}#${encodeURIComponent(anchor)}`;
   const known = DOCUMENTS.map(outputPath).filter((path) => pages.includes(path) && !path.includes('/'));
-  throw new UsageError(
-    `Unknown page '${file}'. Available pages: ${known.map((path) => path.replace(/\.html$/, '')).join(', ')}.`,
-  );
+  const names = [...labs, ...known.map((path) => path.replace(/\.html$/, ''))];
+  throw new UsageError(`Unknown page '${file}'. Available pages: ${names.join(', ')}.`);
 }
 
 /** The path that the page with this name has in the site, if it exists. */

@@ -12,6 +12,7 @@ import { deflateSync } from 'node:zlib';
 import { renderDebugger } from '#cli/debug/html/page';
 import { loadPrograms } from '#cli/debug/programs';
 import { below, givenSources, sourcesIn } from '#cli/debug/solution-files';
+import { ownLab } from '#grader/catalogue/own-labs';
 import { withLicences } from '#grader/output/licence-notices';
 import { PROJECT_ROOT } from '#grader/root';
 import { isForSolutions, standardName } from '#harness/workers/loader/import-rules';
@@ -48,9 +49,11 @@ export async function withPlaygroundData(
   return files;
 }
 
-/** The stubs, and the reference of the parts in `reference`. */
-export function codeScripts(reference: ReadonlySet<string>): readonly (readonly [path: string, text: string])[] {
-  const stubs = JSON.stringify(sourcesIn(join(PROJECT_ROOT, 'labs')));
+/** The stubs, and the reference of the parts in `included`. The playground has no own labs. */
+export function codeScripts(included: ReadonlySet<string>): readonly (readonly [path: string, text: string])[] {
+  const reference = new Set([...included].filter((folder) => ownLab(folder) === undefined));
+  const all = Object.entries(sourcesIn(join(PROJECT_ROOT, 'labs')));
+  const stubs = JSON.stringify(Object.fromEntries(all.filter(([path]) => ownLab(path.split('/')[0]!) === undefined)));
   const folders = JSON.stringify([...reference]);
   const files = `globalThis.TYPEKV_STUBS = ${stubs};\nglobalThis.TYPEKV_REFERENCE_FOLDERS = ${folders};\n`;
   if (reference.size === 0) return [[`${PLAYGROUND_FOLDER}/files.js`, files]];

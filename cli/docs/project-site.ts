@@ -12,6 +12,7 @@ import { escapeMarkup } from '#harness/story/html/escape';
 import { decodeText } from '#kit/decode-text';
 
 import { withReference } from './edition-page';
+import { type LabPage, codeBlock, withLabPages } from './lab-pages';
 import { fileOfSourcePage } from './output-path';
 import { withPlaygroundData } from './playground-data';
 import { filesOfSite } from './write-site';
@@ -25,16 +26,18 @@ export const SITES = { students: 'site', instructors: 'teach/site' } as const;
 /** The files of a site, by their paths in it. */
 type SiteFiles = ReadonlyMap<string, string>;
 
-/** The pages of this edition, for the user who works in the folder `project`. */
-export function projectSite(project: string): Promise<SiteFiles> {
+/** The pages of this edition and of some own labs, for the user who works in the folder `project`. */
+export async function projectSite(project: string, labs: readonly LabPage[] = []): Promise<SiteFiles> {
   const { kind, reference } = thisEdition();
   const site = kind === 'students' ? SITES.students : SITES.instructors;
-  return completeSite(site, reference, (path) => ownFile(resolve(project, path)));
+  const show = (path: string): string => ownFile(resolve(project, path));
+  // The author of a lab has no project with its files, and sees the stubs.
+  return withLabPages(await completeSite(site, reference, show), labs, kind === 'students' ? show : undefined);
 }
 
 /** The pages that an instructor can publish: those for students, with the stubs and without solutions. */
-export function publicSite(): Promise<SiteFiles> {
-  return completeSite(SITES.students, new Set(), (path) => codeOf(join(PROJECT_ROOT, path)));
+export async function publicSite(labs: readonly LabPage[] = []): Promise<SiteFiles> {
+  return withLabPages(await completeSite(SITES.students, new Set(), (path) => codeOf(join(PROJECT_ROOT, path))), labs);
 }
 
 /** @param show renders a file of `labs/` */
@@ -64,5 +67,5 @@ ${codeOf(file)}`;
 }
 
 function codeOf(file: string): string {
-  return `<pre tabindex="0"><code>${escapeMarkup(decodeText(readFileSync(file)))}</code></pre>\n`;
+  return codeBlock(decodeText(readFileSync(file)));
 }

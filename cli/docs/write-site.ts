@@ -48,6 +48,11 @@ function writeFiles(folder: string, files: ReadonlyMap<string, string>, listed: 
   }
 }
 
+/** The files of the site in `folder`, by their paths in it. */
+export function readSite(folder: string): ReadonlyMap<string, string> {
+  return new Map(filesOfSite(folder).map((path) => [path, decodeText(readFileSync(join(folder, path)))]));
+}
+
 /** The paths of the files of the site in `folder`. Empty if it has no site, or if the list is damaged. */
 export function filesOfSite(folder: string): string[] {
   const manifest = join(folder, MANIFEST);

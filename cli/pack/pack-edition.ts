@@ -4,11 +4,12 @@ import { dirname, join } from 'node:path';
 import { EXTRA_TESTS_FILE, EXTRA_TESTS_FOLDER, type ExtraTestFiles } from '#grader/catalogue/extra-tests';
 import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
 import { type OwnLab, ownLabSource, ownLabs } from '#grader/catalogue/own-labs';
-import { fromCheckout } from '#cli/checkout';
+import { fromCheckout, fromTeach } from '#cli/checkout';
 import { runNpm } from '#cli/package-manager';
 import { readProjectFile } from '#cli/project/project-files';
 import { sourcesIn } from '#cli/debug/solution-files';
 import { pageFor, withReference } from '#cli/docs/edition-page';
+import { LAB_PAGES_FILE } from '#cli/docs/lab-pages';
 import { hasPage } from '#cli/docs/navigation';
 import { SITES } from '#cli/docs/project-site';
 import { filesOfSite } from '#cli/docs/write-site';
@@ -37,7 +38,8 @@ export interface PackOptions {
  * Writes an edition for students, as an npm package. A checkout and its npm package write the same bytes. Its `labs/`
  * contains the stubs, even if the `labs/` of this checkout has been edited.
  *
- * @throws UsageError if npm fails, or if an extra test imports a file that the edition does not have
+ * @throws UsageError if npm fails, if an extra test imports a file that the edition does not have, or if the page of an
+ *   own lab has a problem
  */
 export function packEdition(file: string, options: PackOptions = {}): Promise<void> {
   return asStep(() => pack(file, options));
@@ -45,6 +47,7 @@ export function packEdition(file: string, options: PackOptions = {}): Promise<vo
 
 async function pack(file: string, options: PackOptions): Promise<void> {
   const { reference = thisEdition().reference, extraTests, guided = false } = options;
+  const pages = extraTests?.labs && fromTeach('renderLabPages')(extraTests);
   showProgress('Making the stubs');
   const edition: Edition = { kind: 'students', reference };
   const labs = extraTests?.labs ?? ownLabs();
@@ -61,6 +64,7 @@ async function pack(file: string, options: PackOptions): Promise<void> {
     for (const [path, text] of stubs) write(join(folder, path), text);
     if (extraTests !== undefined) writeExtraTests(join(folder, EXTRA_TESTS_FOLDER), extraTests);
     for (const lab of extraTests?.labs ?? []) writeOwnLab(folder, lab, reference.has(lab.name));
+    if (pages !== undefined) write(join(folder, LAB_PAGES_FILE), JSON.stringify(pages));
     writeFileSync(join(folder, 'package.json'), packageFile(guided));
     showProgress('Compressing the package');
     copyFiles(packFolder(folder), file);

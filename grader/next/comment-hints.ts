@@ -1,7 +1,7 @@
 import type { Diagnosis } from '#harness/verdict/cause';
 
 import type { CommentHint } from './hint-tag';
-import { slug } from './slug';
+import { headingsOf } from './outline';
 import { taskOf } from './task-order';
 
 export interface FailedTest extends Pick<Diagnosis, 'stack'> {
@@ -24,7 +24,10 @@ export function commentHints(
   { id, anchor, stack = [] }: FailedTest,
 ): readonly string[] {
   const sections = page.split(/^(?=###? )/m);
-  const property = sections.find((section) => slug(/^#+ (.*)/.exec(section)?.[1] ?? '') === anchor);
+  const headings = headingsOf(page);
+  const heading = headings.find((each) => each.anchor === anchor);
+  const next = heading && headings.find(({ begin, level }) => begin > heading.begin && level <= 3);
+  const property = heading && page.split('\n').slice(heading.begin, next?.begin).join('\n');
   const groups = sections.filter((section) => /^About: .*/m.exec(section)?.[0].includes(`](#${anchor})`));
   const task = sections.filter((section) => section.startsWith('### Task '))[taskOf(page, id)];
   const named = [

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { ownLabs } from '#grader/catalogue/own-labs';
+import { type OwnLab, ownLabs } from '#grader/catalogue/own-labs';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 import { PARTS, type Part, lessonFiles, pageFile } from '#kit/parts';
@@ -16,11 +16,16 @@ const pages = new Map<string, string>();
  * @param file for example `docs/lab1.md`
  */
 export function readPage(file: string): string {
-  const own = ownLabs().find(({ name }) => pageFile({ page: name }) === file);
+  const own = ownLabOfPage(file);
   if (own !== undefined) return own.page;
   const path = join(PROJECT_ROOT, file);
   if (!pages.has(file)) pages.set(file, existsSync(path) ? decodeText(readFileSync(path)) : '');
   return pages.get(file)!;
+}
+
+/** @param file for example `docs/commit.md` */
+export function ownLabOfPage(file: string): OwnLab | undefined {
+  return ownLabs().find(({ name }) => pageFile({ page: name }) === file);
 }
 
 /**

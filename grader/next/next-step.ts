@@ -6,9 +6,9 @@ import { topicsOf } from './failure-topics';
 import { type StubPlace, findStub } from './find-stub';
 import { functionHints } from './function-hints';
 import type { CommentHint } from './hint-tag';
-import { readPage } from './lesson-page';
+import { ownLabOfPage, readPage } from './lesson-page';
+import { headingsOf } from './outline';
 import { type PageSection, anchorAbout, findSection } from './page-section';
-import { slug } from './slug';
 import { findTask } from './task-section';
 
 /** The fields of a test's result by which its hints are selected. */
@@ -48,7 +48,8 @@ export function nextStep(
   const stub = findStub(cause, folders);
   const missing = stub?.name ?? (cause?.kind === 'missing export' ? cause.name : undefined);
   if (missing === undefined) {
-    const section = findSection(text, anchor, { topics: topicsOf(failure!), isCrash: verdict === 'crash' });
+    const isOwnLab = ownLabOfPage(page) !== undefined;
+    const section = findSection(text, anchor, { topics: topicsOf(failure!), isCrash: verdict === 'crash', isOwnLab });
     const { clause, earlierTest } = failure!;
     if (clause !== undefined) return { docs, page, stub, ...aboutClause(clause, section, ofComments) };
     if (earlierTest !== undefined) return { docs, page, section: withoutHints(section), stub, hints: [] };
@@ -60,7 +61,8 @@ export function nextStep(
     ...functionHints({ name: missing, stub }, page, text),
     `Write a first version of ${missing}, and run the test. If it fails, you get hints about that failure.`,
   ];
-  return { docs: `${page}#${section === undefined ? anchor : slug(section.heading)}`, page, section, stub, hints };
+  const heading = headingsOf(text).find(({ begin }) => begin + 1 === section?.line);
+  return { docs: `${page}#${heading?.anchor ?? anchor}`, page, section, stub, hints };
 }
 
 /** The question of a broken clause takes the place of the page's. The hints about its function follow. */

@@ -1,5 +1,5 @@
+import { type OutlineHeading, detailsOf, headingsOf } from './outline';
 import { plain, plainBlocks } from './plain-text';
-import { slug } from './slug';
 
 /** A section of a page, with its first hint. */
 export interface PageSection {
@@ -25,6 +25,8 @@ export interface AboutFailure {
    * with a matching topic fits.
    */
   readonly isCrash?: boolean;
+  /** Whether the page is that of an own lab, where a section may contain its hints: see `hintsInSection`. */
+  readonly isOwnLab?: boolean;
 }
 
 /**
@@ -38,22 +40,49 @@ export interface AboutFailure {
 export function findSection(
   page: string,
   anchor: string,
-  { topics = [], isCrash = false }: AboutFailure = {},
+  { topics = [], isCrash = false, isOwnLab = false }: AboutFailure = {},
 ): PageSection | undefined {
-  const lines = page.split('\n');
-  const at = lines.findIndex((line) => line.startsWith('#') && slug(headingOf(line)) === anchor);
-  if (at < 0) return undefined;
+  const lines = page.split(/\r?\n/);
+  const headings = headingsOf(page);
+  const heading = headings.find((each) => each.anchor === anchor);
+  if (heading === undefined) return undefined;
+  const later = headings.slice(headings.indexOf(heading) + 1);
   const groups = groupsOfHints(lines);
   const [ofTopic] = topics.flatMap((topic) => groups.find((group) => group.topics.includes(topic)) ?? []);
   const ofSection = isCrash ? undefined : groups.find(({ about }) => about.includes(`](#${anchor})`));
   const hints = ofTopic?.hints ?? ofSection?.hints.slice(1) ?? [];
   return {
-    heading: headingOf(lines[at]!),
-    line: at + 1,
-    beginning: paragraphAfter(lines, at),
+    heading: heading.source.includes('](') ? heading.text : heading.source,
+    line: heading.begin + 1,
+    beginning: firstParagraph(withoutDetails(lines.slice(heading.end, later[0]?.begin))),
     hint: ofTopic?.hints[0],
-    hints,
+    hints: isOwnLab && !isCrash ? [...hints, ...hintsInSection(lines, heading, later)] : hints,
   };
+}
+
+const PLAIN_HINT = /^<details[^>]*>\s*<summary[^>]*>\W*(?:<\w+>)*hint[^]*?<\/summary>([^]*)<\/details>$/i;
+
+/**
+ * The `<details>` blocks of a section whose summaries begin with "Hint". The section includes its subsections, unless
+ * its heading is the title of the page.
+ */
+function hintsInSection(lines: readonly string[], heading: OutlineHeading, later: readonly OutlineHeading[]): string[] {
+  const next = later.find(({ level }) => heading.level === 1 || level <= heading.level);
+  return hintsInText(lines.slice(heading.end, next?.begin).join('\n'));
+}
+
+/** A hint may contain the next one. */
+function hintsInText(text: string): string[] {
+  return detailsOf(text).flatMap(({ begin, end }) => {
+    const [, body] = PLAIN_HINT.exec(text.slice(begin, end)) ?? [];
+    return body === undefined ? [] : [plainBlocks(withoutDetails(body.split('\n'))), ...hintsInText(body)];
+  });
+}
+
+function withoutDetails(lines: readonly string[]): readonly string[] {
+  const text = lines.join('\n');
+  const rest = detailsOf(text).reduceRight((kept, { begin, end }) => kept.slice(0, begin) + kept.slice(end), text);
+  return rest.split('\n').map((line) => (line.trim() === '' ? '' : line));
 }
 
 /** The part of a page whose sections say what the functions must do. */
@@ -71,19 +100,15 @@ export function anchorAbout(page: string, anchor: string, name: string): string 
   const properties = (CONTRACT.exec(page)?.[0] ?? '').split(/^(?=### )/m).slice(1);
   const naming = properties
     .filter((section) => section.includes(code))
-    .map((section) => slug(headingOf(section.split('\n')[0]!)));
+    .map((section) => headingsOf(section)[0]!.anchor);
   return naming.includes(anchor) ? anchor : (naming[0] ?? anchor);
-}
-
-function headingOf(line: string): string {
-  return line.replace(/^#+ /, '');
 }
 
 /** The maximum length of a quoted list, in characters. The user reads longer lists on the page. */
 const LIST_MAX = 700;
 
-function paragraphAfter(lines: readonly string[], at: number): string {
-  const [text, next] = [blockAfter(lines, at), blockAfter(lines, at, 1)];
+function firstParagraph(lines: readonly string[]): string {
+  const [text, next] = [blockAfter(lines, -1), blockAfter(lines, -1, 1)];
   const beginning = plain(text);
   if (!beginning.endsWith(':')) return beginning;
   const items = next.join('\n').split(/\n(?=- |\d+\. )/);
@@ -94,7 +119,7 @@ function paragraphAfter(lines: readonly string[], at: number): string {
 }
 
 /**
- * Returns the lines of a Markdown block below a heading.
+ * Returns the lines of a Markdown block after the line `at`.
  * @param skipped the number of blocks to skip
  */
 function blockAfter(lines: readonly string[], at: number, skipped = 0): readonly string[] {

@@ -6,6 +6,6 @@ export function slug(heading: string): string {
   const kept = heading
     .trim()
     .toLowerCase()
-    .replace(/[^\p{Letter}\p{Number}\s_-]/gu, '');
+    .replace(/[^\p{Letter}\p{Mark}\p{Number}\s_-]/gu, '');
   return kept.replace(/\s/g, '-');
 }

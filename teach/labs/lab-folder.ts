@@ -4,6 +4,7 @@ import { basename, join, relative } from 'node:path';
 
 import { DOCUMENTS } from '#cli/docs/navigation';
 import { type OwnLabSource, SOLUTION_FOLDER } from '#grader/catalogue/own-labs';
+import { headingsOf } from '#grader/next/outline';
 import { UsageError } from '#grader/usage-error';
 import { NotText, decodeText } from '#kit/decode-text';
 import { withSlashes } from '#server/system/paths';
@@ -15,7 +16,8 @@ export const TESTS_FILE = 'tests.ts';
 const NAME = /^[a-z][a-z\d-]{1,39}$/;
 
 /** Names that have a meaning among the folders of a solution or the files of the site, or for Windows. */
-const RESERVED = /^(?:lab\d.*|labs|reference|production|overlay|testing|open|assets|con|prn|aux|nul|com\d|lpt\d)$/;
+const RESERVED =
+  /^(?:lab\d.*|labs|reference|production|overlay|testing|open|debugger|assets|con|prn|aux|nul|com\d|lpt\d)$/;
 
 /** Why a lab cannot have this name; `undefined` if it can. */
 export function problemOfName(name: string): string | undefined {
@@ -52,8 +54,8 @@ export function findLab(folder: string): OwnLabSource {
 }
 
 function titleOf(page: string): string {
-  const [, title] = /^\s*# +(\S.*?) *$/m.exec(readLabFile(page).trimStart().split('\n', 1)[0]!) ?? [];
-  if (title === undefined) throw new UsageError(`${shown(page)}:1: begin the page with its title, as in '# Gossip'.`);
+  const title = headingsOf(readLabFile(page).trimStart()).find(({ level, begin }) => level === 1 && begin === 0)?.text;
+  if (!title) throw new UsageError(`${shown(page)}:1: begin the page with its title, as in '# Gossip'.`);
   return title;
 }
 

@@ -102,8 +102,7 @@ test.each(
 
 test.each([
   "<details class='answer'>\nSECRET\n</details>",
-  '> <details class="answer">\n> SECRET\n> </details>',
-  '<details class="answer">\n<details>\n</details>\nSECRET\n</details>',
+  '<details class="answer">\nSECRET',
   '<!-- if instructors -->\nSECRET',
 ])('a page is refused if students would see the secret in %j', (text) => {
   expect(() => read({ 'lab.md': `# Tiny\n\n${text}\n` })).toThrow('lab.md:3: students would see this text');

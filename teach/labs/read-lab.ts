@@ -71,8 +71,6 @@ function pageForStudents(file: string): string {
   const [answer] = /<details\b[^>]*\banswer\b[^>]*>/i.exec(page) ?? [];
   if (answer !== undefined)
     refuse(lineWith(text, answer), 'Put <details class="answer"> and </details> on lines of their own.');
-  const [nested] = /<details class="answer">(?:(?!<\/details>)[^])*<details\b/.exec(text) ?? [];
-  if (nested !== undefined) refuse(lineWith(text, nested), 'An answer cannot contain another <details>.');
   const [passage] = /<!--\s*(?:only )?if instructors?\b.*/i.exec(page) ?? [];
   if (passage !== undefined)
     refuse(lineWith(text, passage), 'Put it between <!-- if instructors --> and <!-- end -->.');

@@ -1,6 +1,7 @@
 import { debuggerPrograms } from '#browser/build/debugger-programs';
 import { type Checkout, type Teach, fromCheckout, fromTeach } from '#cli/checkout';
 import { examineClass } from '#teach/exam/examine-class';
+import { labPagesOfCourse, renderLabPages } from '#teach/labs/page/lab-pages';
 import { tryOwnTests } from '#teach/own-tests/own-tests';
 import { queuedRounds } from '#teach/queued-rounds';
 import { checkParts } from '#tools/check-parts';
@@ -20,7 +21,7 @@ const FUNCTIONS: Checkout = {
   renderSite,
   withLaterStubs,
 };
-const OF_TEACH: Teach = { examineClass, queuedRounds, tryOwnTests };
+const OF_TEACH: Teach = { examineClass, labPagesOfCourse, queuedRounds, renderLabPages, tryOwnTests };
 
 test.each(Object.keys(FUNCTIONS) as (keyof Checkout)[])('a checkout finds %s by the name of its file', (name) => {
   expect(fromCheckout(name)).toBe(FUNCTIONS[name]);

@@ -2,7 +2,7 @@
 import MarkdownIt from 'markdown-it';
 
 import { slug } from '#grader/next/slug';
-import type { Token } from '#tools/site/markdown-types';
+import type { Token } from '#teach/markdown/markdown-types';
 
 export type Step = { readonly line: number } & (
   | { readonly kind: 'command' | 'sql'; readonly text: string; readonly shown: readonly string[] }

@@ -6,12 +6,13 @@ import type { PageEdition } from '#cli/docs/edition-page';
 import { type NavigationGroup, navigationOf } from '#cli/docs/navigation';
 import { addToSite, checkWritable, writeSite } from '#cli/docs/write-site';
 import type { FirstPage } from '#cli/checkout';
+import { SIDEBAR_FILE, type SidebarGroup, hasFigure } from '#cli/docs/page-template';
 import { thisEdition } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
 
 import { BrokenDocs } from './broken-docs';
 import { type Generators, UNCACHED } from './cache/generators';
-import { FREE_PLAY_PAGE, figureAssets, hasFigure } from './figures';
+import { FREE_PLAY_PAGE, figureAssets } from './figures';
 import { type Highlighter, codeHighlighter } from './markdown';
 import { redirectPages } from './old-links/redirects';
 import { type Library, readDocuments } from './read-documents';
@@ -52,6 +53,7 @@ export interface BuildOptions {
 /** The parts of a site. Each is made when it is needed. */
 interface Site {
   readonly library: Library;
+  readonly sidebar: readonly SidebarGroup[];
   readonly pages: ReadonlyMap<string, () => string>;
   readonly playgroundFiles: () => Promise<ReadonlyMap<string, string>>;
 }
@@ -87,7 +89,11 @@ export async function buildSite(options: BuildOptions): Promise<number> {
   if (output === undefined) return pages.size;
   progress?.('Making the index of the search');
   const index = generators('search/search-index').searchIndexScript(searchEntries(library.published));
-  const assets = [...(await assetsOf([...pages.values()])), ['assets/search-index.js', index] as const];
+  const assets = [
+    ...(await assetsOf([...pages.values()])),
+    ['assets/search-index.js', index] as const,
+    [SIDEBAR_FILE, JSON.stringify(site.sidebar)] as const,
+  ];
   const playground = await site.playgroundFiles();
   progress?.('Writing the pages');
   // The pages come last, because a browser may already wait for one of them.
@@ -101,14 +107,14 @@ async function readSite(options: BuildOptions, highlight: Highlighter): Promise<
   const library = await readDocuments({ root, navigation, highlight, edition, generators });
   const sidebar = sidebarOf(library.published, navigation);
   const pages = pageRenderers(library, sidebar, root, edition);
-  if (playground === undefined) return { library, pages, playgroundFiles: () => Promise.resolve(new Map()) };
+  if (playground === undefined) return { library, sidebar, pages, playgroundFiles: () => Promise.resolve(new Map()) };
   pages.set(PLAYGROUND_PAGE, () => playgroundPage(sidebar));
   let files: Promise<ReadonlyMap<string, string>> | undefined;
   const playgroundFiles = (): Promise<ReadonlyMap<string, string>> => {
     progress?.('Building the playground and the debugger');
     return (files ??= playground(library));
   };
-  return { library, pages, playgroundFiles };
+  return { library, sidebar, pages, playgroundFiles };
 }
 
 /** The styles and scripts that these pages load. */

@@ -1,40 +1,12 @@
-import type { GradedTest, SimulatedTest } from '#grader/catalogue/graded-test';
-import { isTactic } from '#harness/simulation/faults/kinds';
+import type { GradedTest } from '#grader/catalogue/graded-test';
 import { suiteOf } from '#grader/catalogue/suites';
 import { escapeMarkup } from '#harness/story/html/escape';
 import { COURSE_PARTS, TYPEKV_PARTS, type Part } from '#kit/parts';
+import { cell, htmlTable, numberCell } from '#teach/markdown/html-table';
+import { pointsOf, testsTable } from '#teach/markdown/tests-table';
 
-import { cell, htmlTable, numberCell } from './html-table';
-
-/** The graded tests of a part, with the sum of their points. */
 export function gradedTestsTable(part: string): string {
-  const tests = testsOf(part);
-  return htmlTable({
-    label: `Graded tests of ${part}`,
-    className: 'graded-tests',
-    columns: ['Title', 'Points', 'Seeds', 'Faults', 'Property'],
-    rows: tests.map(testRow),
-    foot: [`<th scope="row">${tests.length} tests</th>`, numberCell(pointsOf(tests)), ...['', '', ''].map(cell)],
-  });
-}
-
-function describeFaults({ faults, furtherFaults }: SimulatedTest): string {
-  if (furtherFaults === undefined) return faults.join(', ');
-  const names = new Set(furtherFaults.kinds.map((kind) => (isTactic(kind) ? 'tactics' : kind)));
-  return `${faults.join(', ')}; some seeds also ${[...names].join(', ')}`;
-}
-
-function testRow(test: GradedTest): string[] {
-  const [seeds, faults] = test.kind === 'real' ? ['real', ''] : [String(test.seeds), describeFaults(test)];
-  const anchor = escapeMarkup(test.docsAnchor);
-  const gate = test.gate === true ? ' (gate)' : '';
-  return [
-    cell(`${escapeMarkup(test.title)}<br><code>${escapeMarkup(test.id.split('/')[1]!)}</code>${gate}`),
-    numberCell(test.points),
-    numberCell(seeds),
-    cell(faults),
-    cell(`<a href="#${anchor}">${anchor}</a>`),
-  ];
+  return testsTable(part, testsOf(part));
 }
 
 /**
@@ -69,8 +41,4 @@ export function listTests(part: string): readonly Pick<GradedTest, 'id' | 'title
 function testsOf(part: string): readonly GradedTest[] {
   const suite = TYPEKV_PARTS.filter(({ name }) => name === part).flatMap(({ folder }) => suiteOf(folder));
   return suite.filter((test) => test.part === part);
-}
-
-function pointsOf(tests: readonly GradedTest[]): number {
-  return tests.reduce((sum, { points }) => sum + points, 0);
 }

@@ -1,11 +1,11 @@
 import { commandsIn } from '#cli/commands';
 import { TYPEKV_PARTS } from '#kit/parts';
+import type { Document } from '#teach/markdown/document';
+import type { Token } from '#teach/markdown/markdown-types';
 
 import type { Problem } from './broken-docs';
 import type { Generators } from './cache/generators';
 import { isContainer } from './containers';
-import type { Document } from './document';
-import type { Token } from './markdown-types';
 import { isFigurePicture, isScene } from './figures';
 import { ILLUSTRATIONS } from './layout/illustrations';
 import { LANGUAGES } from './markdown';

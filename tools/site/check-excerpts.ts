@@ -7,9 +7,9 @@ import { readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 
 import { decodeText } from '#kit/decode-text';
+import type { Document } from '#teach/markdown/document';
 
 import type { Problem } from './broken-docs';
-import type { Document } from './document';
 
 const OMISSION = '// …';
 

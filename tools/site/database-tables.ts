@@ -8,8 +8,7 @@ import { NOOP_VARIABLES, SUPPORTED_VARIABLES } from '#sql/session/system-variabl
 import { SQL_MODES } from '#sql/session/variable-values';
 import { CHARACTER_SETS } from '#sql/values/character-sets';
 import { COLLATIONS } from '#sql/values/collations';
-
-import { cell, codeCell, htmlTable } from './html-table';
+import { cell, codeCell, htmlTable } from '#teach/markdown/html-table';
 
 export function metricsTable(): string {
   const rows = METRICS.map(({ name, type, help }) => [codeCell(name), textCell(type), textCell(help)]);

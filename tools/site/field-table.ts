@@ -6,8 +6,7 @@ import * as ts from 'typescript';
 import { decodeText } from '#kit/decode-text';
 import { PROJECT_ROOT } from '#grader/root';
 import { escapeMarkup } from '#harness/story/html/escape';
-
-import { cell, codeCell, htmlTable } from './html-table';
+import { cell, codeCell, htmlTable } from '#teach/markdown/html-table';
 
 /** A field or method of an interface, with its documentation. */
 export interface Field {

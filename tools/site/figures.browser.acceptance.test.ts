@@ -9,12 +9,12 @@ import { pathToFileURL } from 'node:url';
 
 import { type Browser, type BrowserContextOptions, type Locator, type Page, chromium } from 'playwright-core';
 
+import { pageTemplate } from '#cli/docs/page-template';
 import { writeSite } from '#cli/docs/write-site';
 import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
 import { SCENE_FILES } from '#tools/figures/run-scene';
 
 import { figureAssets, figureHtml } from './figures';
-import { pageTemplate } from './page-template';
 import { accessibilityProblems, overflowOf, watchConsole } from './playground/testing/page-checks';
 import { siteAssets } from './site-assets';
 

@@ -1,13 +1,11 @@
 import { bundle } from '#browser/build/bundle';
+import { FIGURES_SCRIPT } from '#cli/docs/page-template';
 import { escapeMarkup } from '#harness/story/html/escape';
 import { FIGURE_STYLE } from '#harness/story/html/figure-style';
 import { renderFigure } from '#harness/story/html/render-figure';
 import { renderStory } from '#harness/story/html/render-story';
 import { STORY_STYLE } from '#harness/story/html/style';
 import { freePlayRun, readFigure, stripOf } from '#tools/figures/figure-files';
-
-/** The site path of the script that runs a page's figures. */
-const PAGE_PROGRAM = 'assets/figures.js';
 
 /** The page that opens the debugger on the run that its address names. */
 export const FREE_PLAY_PAGE = 'debugger.html';
@@ -32,23 +30,10 @@ export function figureHtml([name = '', mode]: readonly string[]): string {
   return renderFigure(figure, `<a href="${link}">Try your own faults in the debugger</a>`);
 }
 
-/** Whether a page needs the style sheet and the script of figures. */
-export function hasFigure(body: string): boolean {
-  return body.includes('<div class="story">');
-}
-
-/**
- * The `script` element for a page with figures.
- * @param to converts a path in the site to a URL relative to the page
- */
-export function figureScript(to: (path: string) => string): string {
-  return `<script src="${to(PAGE_PROGRAM)}"></script>\n`;
-}
-
 /** The files that pages with figures load, by their paths in the site. They are the same in every edition. */
 export async function figureAssets(): Promise<ReadonlyMap<string, string>> {
   return new Map([
     ['assets/figures.css', STORY_STYLE + FIGURE_STYLE],
-    [PAGE_PROGRAM, await bundle('browser/figures/player.ts')],
+    [FIGURES_SCRIPT, await bundle('browser/figures/player.ts')],
   ]);
 }

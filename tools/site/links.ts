@@ -2,10 +2,10 @@ import { existsSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 
 import { outputPath, relativeAddress, sourcePath } from '#cli/docs/output-path';
+import type { Document } from '#teach/markdown/document';
+import type { Token } from '#teach/markdown/markdown-types';
 
 import type { Problem } from './broken-docs';
-import type { Document } from './document';
-import type { Token } from './markdown-types';
 
 export interface LinkOptions {
   /** The project's root. Linked files must exist there. */

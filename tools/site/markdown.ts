@@ -3,13 +3,12 @@ import MarkdownIt from 'markdown-it';
 import type { PageEdition } from '#cli/docs/edition-page';
 import { thisEdition } from '#grader/edition';
 import { slug } from '#grader/next/slug';
-import { escapeMarkup } from '#harness/story/html/escape';
+import type { Markdown } from '#teach/markdown/markdown-types';
+import { addSiteLook } from '#teach/markdown/site-look';
 
 import { type Generators, UNCACHED } from './cache/generators';
 import { addContainers } from './containers';
-import { addCopyButtons } from './layout/code-blocks';
 import { CODE_THEME, withClasses } from './layout/code-colors';
-import type { Markdown } from './markdown-types';
 
 /** The languages of code blocks. Any other language fails the build. */
 export const LANGUAGES = ['ts', 'js', 'json', 'console', 'xml', 'diff', 'proto', 'sql', 'yaml', 'text'] as const;
@@ -52,27 +51,7 @@ export async function makeMarkdown(
   // The cast is needed because markdown-it and markdown-it-anchor declare different types for the same tokens.
   (markdown.use as (plugin: unknown, options: unknown) => void)(anchor, { slugify: slug, permalink, tabIndex: false });
   addContainers(markdown, edition, generators);
-  scrollWideTables(markdown);
-  keepShortCodeOnOneLine(markdown);
-  addCopyButtons(markdown);
+  addSiteLook(markdown);
   highlight(markdown);
   return markdown;
-}
-
-/** A table that is wider than the screen can be scrolled separately, also with the keyboard. */
-function scrollWideTables(markdown: Markdown): void {
-  markdown.renderer.rules['table_open'] = () =>
-    '<div class="table" tabindex="0" role="region" aria-label="Table"><table>\n';
-  markdown.renderer.rules['table_close'] = () => '</table></div>\n';
-}
-
-/** The maximum number of characters of code that is kept on one line. */
-const SHORT_CODE = 24;
-
-/** Keeps short inline code on one line. Otherwise a browser would break a line within `--seed`. */
-function keepShortCodeOnOneLine(markdown: Markdown): void {
-  markdown.renderer.rules['code_inline'] = (tokens, index) => {
-    const { content } = tokens[index]!;
-    return `<code${content.length <= SHORT_CODE ? ' class="whole"' : ''}>${escapeMarkup(content)}</code>`;
-  };
 }

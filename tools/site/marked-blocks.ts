@@ -15,7 +15,7 @@
  */
 import type MarkdownIt from 'markdown-it';
 
-import type { Markdown, Token } from './markdown-types';
+import type { Markdown, Token } from '#teach/markdown/markdown-types';
 
 interface Markers {
   /** Matches the beginning of the first line. */

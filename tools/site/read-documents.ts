@@ -5,13 +5,13 @@ import { type PageEdition, pageFor } from '#cli/docs/edition-page';
 import { CHECKED_ONLY, type NavigationGroup } from '#cli/docs/navigation';
 import { decodeText } from '#kit/decode-text';
 import { treeFiles } from '#server/system/list-files';
+import { type Document, parseDocument } from '#teach/markdown/document';
+import type { Markdown } from '#teach/markdown/markdown-types';
 
 import type { Problem } from './broken-docs';
 import { type Generators, UNCACHED } from './cache/generators';
 import { checkBlocks, checkInterfaces } from './check-blocks';
 import { checkExcerpts } from './check-excerpts';
-import { type Document, parseDocument } from './document';
-import type { Markdown } from './markdown-types';
 import { resolveLinks } from './links';
 import { type Highlighter, makeMarkdown } from './markdown';
 import { type Move, checkMoves, hasPlace, readMoves } from './old-links/moves';

@@ -3,16 +3,16 @@ import { extname, join } from 'node:path';
 
 import type { PageEdition } from '#cli/docs/edition-page';
 import { outputPath, sourcePath } from '#cli/docs/output-path';
+import { pageTemplate, type SidebarGroup } from '#cli/docs/page-template';
 import { OWN_FILE } from '#cli/docs/project-site';
 import { escapeMarkup } from '#harness/story/html/escape';
 import { decodeText } from '#kit/decode-text';
 import { TYPEKV_PARTS } from '#kit/parts';
+import type { Document } from '#teach/markdown/document';
+import type { Markdown } from '#teach/markdown/markdown-types';
 
-import type { Document } from './document';
-import type { Markdown } from './markdown-types';
 import { LANGUAGES } from './markdown';
 import { withOldAnchors } from './old-links/redirects';
-import { pageTemplate, type SidebarGroup } from './page-template';
 import type { Library } from './read-documents';
 import { PLAYGROUND_PAGE, linkTo } from './sidebar';
 

@@ -3,8 +3,8 @@
 (() => {
   const root = document.body.dataset.root;
   const find = (selector) => document.querySelector(selector);
-  const input = find('#search');
-  const results = find('#results');
+  const input = find('#searchField');
+  const results = find('#searchResults');
   for (const element of document.querySelectorAll('.search, .menu')) element.hidden = false;
 
   // The button that opens the list of pages.
@@ -54,8 +54,9 @@
     loading ??= loadScript('minisearch.js')
       .then(() => loadScript('search-index.js'))
       .then(() => {
-        const { index: data, options } = window.TYPEKV_SEARCH;
+        const { index: data, options, ofLabs = [] } = window.TYPEKV_SEARCH;
         index = window.MiniSearch.loadJS(data, options);
+        index.addAll(ofLabs);
       });
     return loading;
   }

@@ -3,9 +3,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { decodeText } from '#kit/decode-text';
+import type { Document } from '#teach/markdown/document';
 
 import type { Problem } from '../broken-docs';
-import type { Document } from '../document';
 import { RELEASED_ANCHORS_FILE, readReleasedAnchors } from './released-anchors';
 
 /** The file's first lines describe its format. */

@@ -3,8 +3,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { decodeText } from '#kit/decode-text';
+import { parseDocument } from '#teach/markdown/document';
 
-import { parseDocument } from '../document';
 import { makeMarkdown } from '../markdown';
 
 /** Has one line per page: its file, then the anchors of its headings. */

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 
 import { FRAME_SCRIPT } from '#browser/playground/program/frame-script';
+import { pageShell, pagesMenu, type SidebarGroup } from '#cli/docs/page-template';
 import { FAVICON } from '#harness/look/logo';
-import { pageShell, pagesMenu, type SidebarGroup } from '#tools/site/page-template';
 import { PLAYGROUND_PAGE } from '#tools/site/sidebar';
 
 /**
@@ -73,7 +73,7 @@ export function playgroundPage(sidebar: readonly SidebarGroup[]): string {
     styles: ['assets/playground/style.css'],
     content: `<div class="playground">
 ${pagesMenu(sidebar, PLAYGROUND_PAGE)}
-<main id="content">
+<main id="mainContent">
 <h1>Playground</h1>
 <noscript><p>The playground needs JavaScript.</p></noscript>
 <div class="tools">

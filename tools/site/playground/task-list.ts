@@ -5,14 +5,15 @@ import { join } from 'node:path';
 import type { Task, Tasks } from '#browser/playground/page/tasks/task';
 import { sourcesIn } from '#cli/debug/solution-files';
 import { outputPath } from '#cli/docs/output-path';
+import type { Heading } from '#cli/docs/page-template';
 import { extraTests } from '#grader/catalogue/extra-tests';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { taskOf } from '#grader/next/task-order';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 import { TYPEKV_PARTS, type Part } from '#kit/parts';
-import type { Document, Heading } from '#tools/site/document';
-import type { Token } from '#tools/site/markdown-types';
+import type { Document } from '#teach/markdown/document';
+import type { Token } from '#teach/markdown/markdown-types';
 import type { Library } from '#tools/site/read-documents';
 
 type Pages = Pick<Library, 'markdown' | 'published' | 'generators'>;

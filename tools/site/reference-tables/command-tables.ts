@@ -8,8 +8,7 @@ import { commandsIn, kindWith, loadCommand } from '#cli/commands';
 import { describeForPages } from '#cli/options';
 import { makeProgram } from '#cli/program';
 import { escapeMarkup } from '#harness/story/html/escape';
-
-import { cell, codeCell, htmlTable } from '../html-table';
+import { cell, codeCell, htmlTable } from '#teach/markdown/html-table';
 
 let program: Command | undefined;
 

@@ -1,14 +1,15 @@
 import { withReference } from '#cli/docs/edition-page';
+import { LESSON_WEIGHT } from '#cli/docs/lab-pages';
 import { outputPath } from '#cli/docs/output-path';
 import { TYPEKV_PARTS, lessonFiles, pageFile } from '#kit/parts';
+import { type Document, visibleText } from '#teach/markdown/document';
+import type { Token } from '#teach/markdown/markdown-types';
 
 import { tableOf } from '../containers';
-import { type Document, visibleText } from '../document';
-import type { Token } from '../markdown-types';
 import type { SearchEntry } from './search-index';
 
 /** A learner who searches for a term wants its lesson, before the places that only use it. */
-const WEIGHTS = { lesson: 2.2, contract: 1.7, optionalLab: 1.1, other: 1, repetition: 0.4 };
+const WEIGHTS = { lesson: LESSON_WEIGHT, contract: 1.7, optionalLab: 1.1, other: 1, repetition: 0.4 };
 
 /** Of two parts that match equally well, the earlier one comes first. */
 const LATER_PART_FACTOR = 0.97;

@@ -1,5 +1,7 @@
 import MiniSearch from 'minisearch';
 
+import { searchExcerpt } from '#cli/docs/lab-pages';
+
 /** A section of a page: one result of the search. */
 export interface SearchEntry {
   readonly id: number;
@@ -21,8 +23,6 @@ const SEARCH_OPTIONS = {
   searchOptions: { prefix: true, fuzzy: 0.15, boost: { section: 3, terms: 3, page: 1.5 } },
 };
 
-const EXCERPT_CHARACTERS = 140;
-
 /** The index as a script. A page that was opened from disk may run scripts, but not fetch data. */
 export function searchIndexScript(entries: readonly SearchEntry[]): string {
   const index = new MiniSearch<SearchEntry>({
@@ -38,5 +38,5 @@ function fieldOf(entry: SearchEntry, field: string): string | number {
   // The last digits of a computed weight differ between versions of Node, and the pages must not.
   if (field === 'weight') return Number(entry.weight.toPrecision(6));
   if (field !== 'excerpt') return entry[field as keyof SearchEntry];
-  return entry.text.length <= EXCERPT_CHARACTERS ? entry.text : `${entry.text.slice(0, EXCERPT_CHARACTERS)}…`;
+  return searchExcerpt(entry.text);
 }

@@ -1,7 +1,8 @@
 import { renderAlternatives } from '#cli/docs/edition-page';
 import { commandLine, copyButton } from '#harness/look/copy-button';
 import { escapeMarkup } from '#harness/story/html/escape';
-import type { Markdown } from '#tools/site/markdown-types';
+
+import type { Markdown } from './markdown-types';
 
 /** A command of a `console` block: the text after `$ `. It continues after a backslash, and from `do` to `done`. */
 const COMMAND = /^\$ (.*; do\n[^]*?^ *done\b.*|(?:.*\\\n)*.*)\n/m;

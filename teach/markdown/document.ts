@@ -1,3 +1,5 @@
+import type { Heading } from '#cli/docs/page-template';
+
 import type { Markdown, Token } from './markdown-types';
 
 /** A parsed document. Its page, the links to it and the search index are made from this. */
@@ -8,12 +10,6 @@ export interface Document {
   readonly title: string;
   readonly headings: readonly Heading[];
   readonly tokens: Token[];
-}
-
-export interface Heading {
-  readonly level: number;
-  readonly text: string;
-  readonly anchor: string;
 }
 
 export function parseDocument(markdown: Markdown, file: string, text: string): Document {

@@ -1,11 +1,21 @@
-import { outputPath, relativeAddress } from '#cli/docs/output-path';
 import { topBar } from '#harness/look/frame';
 import { FAVICON } from '#harness/look/logo';
 import { escapeMarkup } from '#harness/story/html/escape';
 import { TYPEKV_PARTS, lessonFiles } from '#kit/parts';
 
-import type { Heading } from './document';
-import { figureScript, hasFigure } from './figures';
+import { outputPath, relativeAddress } from './output-path';
+
+/** The site path of the script that runs a page's figures. */
+export const FIGURES_SCRIPT = 'assets/figures.js';
+
+/** The site path of the groups of the sidebar, as JSON. */
+export const SIDEBAR_FILE = 'assets/sidebar.json';
+
+export interface Heading {
+  readonly level: number;
+  readonly text: string;
+  readonly anchor: string;
+}
 
 export interface PageLink {
   /** The path of the page, relative to the site's root. */
@@ -38,7 +48,7 @@ export function pageTemplate(parts: PageParts): string {
   const content = `<div class="columns${parts.wide === true ? ' wide' : ''}">
 ${pagesMenu(sidebar, page)}
 ${contents(parts)}
-<main id="content">
+<main id="mainContent">
 ${article(parts)}
 ${neighbours(parts)}
 </main>
@@ -52,7 +62,7 @@ function firstPage(parts: PageParts): string {
   const [opening, ...sections] = body.split(/(?=<h2 )/);
   const content = `<div class="first-page">
 ${pagesMenu(sidebar, page)}
-<main id="content">
+<main id="mainContent">
 <div class="opening">
 ${opening}</div>
 ${sections.map((section) => `<section>\n${section}</section>\n`).join('')}\
@@ -70,7 +80,7 @@ export interface ShellParts extends Pick<PageParts, 'page' | 'title' | 'sidebar'
   readonly styles?: readonly string[];
 }
 
-/** What all pages have: the top bar with the search. */
+/** What all pages have: the top bar with the search. Its ids have capitals, so that no heading's anchor equals one. */
 export function pageShell({ page, title, sidebar, content, head = '', styles = [] }: ShellParts): string {
   const to = (target: string): string => escapeMarkup(relativeAddress(page, target));
   const ofFigures = hasFigure(content) ? ['assets/figures.css'] : [];
@@ -86,25 +96,30 @@ ${sheets.map((path) => `<link rel="stylesheet" href="${to(path)}">`).join('\n')}
 <script src="${to('assets/look.js')}"></script>
 </head>
 <body data-root="${to('.') || '.'}">
-<a class="skip" href="#content">Skip to the content</a>
+<a class="skip" href="#mainContent">Skip to the content</a>
 ${topBar({ home: to('index.html'), content: `${mainLinks(sidebar, page)}\n${CONTROLS}` })}
 ${content}
 <script src="${to('assets/site.js')}"></script>
 <script src="${to('assets/sittings.js')}"></script>
 <script src="${to('assets/reading.js')}"></script>
-${hasFigure(content) ? figureScript(to) : ''}</body>
+${hasFigure(content) ? `<script src="${to(FIGURES_SCRIPT)}"></script>\n` : ''}</body>
 </html>
 `;
 }
 
+/** Whether a page needs the style sheet and the script of figures. */
+export function hasFigure(body: string): boolean {
+  return body.includes('<div class="story">');
+}
+
 /** They need `assets/site.js`, which shows them. */
-const CONTROLS = `<button type="button" class="menu" aria-expanded="false" aria-controls="pages" hidden>\
+const CONTROLS = `<button type="button" class="menu" aria-expanded="false" aria-controls="allPages" hidden>\
 All pages</button>
 <div class="search" role="search" hidden>
-<input type="search" id="search" placeholder="Search" title="Press / to search" aria-label="Search the pages" \
+<input type="search" id="searchField" placeholder="Search" title="Press / to search" aria-label="Search the pages" \
 autocomplete="off" spellcheck="false" \
-role="combobox" aria-expanded="false" aria-controls="results" aria-autocomplete="list">
-<div id="results" role="listbox" aria-label="Results" hidden></div>
+role="combobox" aria-expanded="false" aria-controls="searchResults" aria-autocomplete="list">
+<div id="searchResults" role="listbox" aria-label="Results" hidden></div>
 </div>`;
 
 const MAIN_LINKS: readonly PageLink[] = [
@@ -141,7 +156,13 @@ function kicker({ sidebar, page }: PageParts): string {
 
 /** Links to all pages. Only the group of the current page is open. */
 export function pagesMenu(sidebar: readonly SidebarGroup[], page: string): string {
-  return `<nav id="pages" aria-label="Pages">\n${sidebar.map((group) => sidebarGroup(group, page)).join('\n')}\n</nav>`;
+  const groups = sidebar.map((group) => sidebarGroup(group, page));
+  return `<nav id="allPages" aria-label="Pages">\n${groups.join('\n')}\n</nav>`;
+}
+
+/** A rendered page with other groups in its list of all pages. */
+export function withPagesMenu(html: string, sidebar: readonly SidebarGroup[], page: string): string {
+  return html.replace(/<nav id="allPages"[^]*?<\/nav>/, () => pagesMenu(sidebar, page));
 }
 
 function sidebarGroup({ title, links }: SidebarGroup, page: string): string {

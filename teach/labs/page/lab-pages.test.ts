@@ -1,0 +1,115 @@
+/** Goal: any Markdown becomes a safe page whose links work. Method: render the page of a tiny lab in a folder. */
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { pageFor } from '#cli/docs/edition-page';
+import { type LabPage, withLabPages } from '#cli/docs/lab-pages';
+import { SIDEBAR_FILE, pageTemplate } from '#cli/docs/page-template';
+import { type OwnLab, useOwnLabSources, useOwnLabs } from '#grader/catalogue/own-labs';
+import { makeTemporaryFolder } from '#server/system/files';
+
+import { findLab } from '../lab-folder';
+import { pageProblems, renderLabPages } from './lab-pages';
+
+let root: string;
+const write = (path: string, content: string): void => writeFileSync(join(root, 'gossip', path), content);
+
+beforeAll(() => {
+  root = makeTemporaryFolder('typekv-lab-page-');
+  mkdirSync(join(root, 'gossip', 'solution'), { recursive: true });
+  for (const path of ['tests.ts', 'solution/node.ts', 'solution/helper.ts', 'solution/plan.svg']) write(path, 'SECRET');
+  write('a ring.svg', '<svg/>');
+  write('large.png', 'x'.repeat(2 ** 20 + 1));
+});
+afterEach(() => {
+  useOwnLabSources([]);
+  useOwnLabs([]);
+});
+afterAll(() => rmSync(root, { recursive: true }));
+
+/** The text begins in line 3. */
+function labWith(text: string): OwnLab {
+  const whole = `# Gossip\n\n${text}\n`;
+  write('lab.md', whole);
+  useOwnLabSources([findLab(join(root, 'gossip'))]);
+  const page = pageFor({ kind: 'students', reference: new Set() }, whole);
+  return { name: 'gossip', title: 'Gossip', folder: 'gossip', page, stubs: { 'node.ts': 'the stub' } };
+}
+
+function render(text: string, hasAnswers = false): LabPage {
+  const declare = (title: string): string =>
+    `import { test } from 'typekv/lab'; test('${title}', { part: 'gossip', points: 7, seeds: 3 }, () => {});`;
+  const sources = { 'shown.ts': declare('it spreads'), 'hidden.ts': declare('it is hidden') };
+  return renderLabPages(
+    { public: ['shown.ts'], hidden: ['hidden.ts'], sources, labs: [labWith(text)] },
+    hasAnswers,
+  )[0]!;
+}
+
+test('the page ends with its public tests', () => {
+  const { body, headings } = render('The graded tests\n---');
+  expect(headings.map(({ anchor }) => anchor)).toEqual(['gossip', 'the-graded-tests', 'the-graded-tests-1']);
+  expect(body).toMatch(/it spreads.*>7<.*>3</);
+  expect(body).not.toContain('it is hidden');
+});
+
+test.each([
+  ['[a](#gossip)', '<a href="#gossip">a</a>'],
+  ['[a](../docs/grading.md#docs)', '<a href="grading.html#docs">a</a>'],
+  ['https://example.org/x and lab.md', '<a href="https://example.org/x">https://example.org/x</a> and lab.md'],
+  ['[a](solution/node.ts)', '<a href="source/labs/gossip/node.ts.html">a</a>'],
+  ['[a](solution/helper.ts)', '<p>a</p>'],
+  ['![a](<a ring.svg>)', '<img src="data:image/svg+xml;base64,PHN2Zy8+" alt="a">'],
+  ['<img src="a ring.svg" width=9 onerror="x()">', '<img width="9" src="data:image/svg+xml;base64,PHN2Zy8+">'],
+  ['<script>x()</script>', '&lt;script&gt;x()&lt;/script&gt;'],
+  ['A Promise<void>.<!-- note -->', '<p>A Promise&lt;void&gt;.</p>'],
+  ['<details><summary>Hint</summary>\nUse **this**.\n</details>', '<p>Use <strong>this</strong>.</p>'],
+])('%j is rendered with %j', (text, html) => {
+  const page = render(text);
+  expect(page.body).toContain(html);
+  expect(JSON.stringify(page)).not.toContain('SECRET');
+});
+
+test.each([
+  '<details class="answer"><summary>Answer</summary>forty</details>',
+  '<details class="answer">\n<details>\n</details>\nforty\n</details>',
+])('only the preview of the author has the answer in %j', (answer) => {
+  const text = `${answer}\n\nIt stays.\n\n<details>\n</details>`;
+  expect(JSON.stringify(render(text))).not.toContain('forty');
+  expect(render(text).body).toContain('It stays.');
+  expect(render(text, true).body).toContain('forty');
+});
+
+test.each([
+  ['one\ntwo [a](#nothing)', 4, 'no such heading. Its headings are: gossip.'],
+  ['| a |\n| - |\n| [a](grading.md#nothing) |', 5, 'no such heading'],
+  ['[a](instructors.md)', 3, 'nor a page that students have'],
+  ['[a](large.png)', 3, 'students do not get this file'],
+  ['<p>\n<a href="java&#115;cript:x()">a</a></p>', 4, 'must begin with https://'],
+  ['![a](none.png)', 3, 'no such file'],
+  ['![a](large.png)', 3, 'larger than 1 MiB'],
+  ['![a](solution/plan.svg)', 3, 'outside of solution/'],
+  ['<details>', 3, 'never closed'],
+  ['<details class="answer">\n\n## Why\n</details>\n\n[a](#why)', 8, 'without the answers'],
+])('%j has a problem in line %d, and is refused', (text, line, words) => {
+  expect(pageProblems(labWith(text))).toEqual([
+    { file: join(root, 'gossip', 'lab.md'), line, message: expect.stringContaining(words) as string },
+  ]);
+  expect(() => render(text)).toThrow(`lab.md:${line}: `);
+});
+
+test('a site gets the page once, with a link from each page, the linked stubs, and its text without hints', () => {
+  const sidebar = [{ title: 'Start', links: [{ page: 'a/b.html', title: 'B' }] }];
+  const site = new Map([
+    [SIDEBAR_FILE, JSON.stringify(sidebar)],
+    ['assets/search-index.js', 'ours\n'],
+    ['a/b.html', pageTemplate({ page: 'a/b.html', title: 'B', body: '', headings: [], sidebar })],
+  ]);
+  const labs = [render('[Rumours](solution/node.ts)\n<details><summary>Hint</summary>Timers</details>')];
+  const files = withLabPages(site, labs);
+  expect(files.get('a/b.html')).toContain('<a href="../gossip.html">gossip: Gossip</a>');
+  expect(files.get('gossip.html')).toContain('aria-current="page">gossip: Gossip');
+  expect(files.get('source/labs/gossip/node.ts.html')).toContain('the stub');
+  expect(files.get('assets/search-index.js')).toMatch(/^ours\n.*"text":"Rumours"/);
+  expect(withLabPages(files, labs)).toEqual(files);
+});

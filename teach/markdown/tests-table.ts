@@ -1,0 +1,39 @@
+import type { GradedTest, SimulatedTest } from '#grader/catalogue/graded-test';
+import { isTactic } from '#harness/simulation/faults/kinds';
+import { escapeMarkup } from '#harness/story/html/escape';
+
+import { cell, htmlTable, numberCell } from './html-table';
+
+/** The graded tests of a part, with the sum of their points. */
+export function testsTable(part: string, tests: readonly GradedTest[]): string {
+  return htmlTable({
+    label: `Graded tests of ${part}`,
+    className: 'graded-tests',
+    columns: ['Title', 'Points', 'Seeds', 'Faults', 'Property'],
+    rows: tests.map(testRow),
+    foot: [`<th scope="row">${tests.length} tests</th>`, numberCell(pointsOf(tests)), ...['', '', ''].map(cell)],
+  });
+}
+
+function describeFaults({ faults, furtherFaults }: SimulatedTest): string {
+  if (furtherFaults === undefined) return faults.join(', ');
+  const names = new Set(furtherFaults.kinds.map((kind) => (isTactic(kind) ? 'tactics' : kind)));
+  return `${faults.join(', ')}; some seeds also ${[...names].join(', ')}`;
+}
+
+function testRow(test: GradedTest): string[] {
+  const [seeds, faults] = test.kind === 'real' ? ['real', ''] : [String(test.seeds), describeFaults(test)];
+  const anchor = escapeMarkup(test.docsAnchor);
+  const gate = test.gate === true ? ' (gate)' : '';
+  return [
+    cell(`${escapeMarkup(test.title)}<br><code>${escapeMarkup(test.id.split('/')[1]!)}</code>${gate}`),
+    numberCell(test.points),
+    numberCell(seeds),
+    cell(faults),
+    cell(`<a href="#${anchor}">${anchor}</a>`),
+  ];
+}
+
+export function pointsOf(tests: readonly GradedTest[]): number {
+  return tests.reduce((sum, { points }) => sum + points, 0);
+}
