@@ -26,6 +26,7 @@ const GROUPS = {
     parts: 'List the parts of the course.',
   },
   instructors: {
+    lab: 'Start a lab of your own, or check its solution and its tests.',
     pack: 'Write TypeKV as a package for a class, with or without solutions.',
     class: 'Grade the submissions of a whole class.',
     term: "Write a term's table of scores, with late days and points by hand.",

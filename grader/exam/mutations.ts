@@ -34,18 +34,23 @@ export type MutationKind =
   | 'guard'
   | 'removal';
 
-type Replacement = readonly [MutationKind, string];
+export type Replacement = readonly [MutationKind, string];
 
 const REMOVED_LINES_MAX = 5;
 
 export function mutationsOf(source: Source): Mutation[] {
+  return mutationsWith(source, () => []);
+}
+
+/** @param further gives the replacements of a node besides those of an exam */
+export function mutationsWith(source: Source, further: (node: ts.Node) => readonly Replacement[]): Mutation[] {
   return functionsIn(parse(source.text)).flatMap((inside) => {
     const found: Mutation[] = [];
     const visit = (node: ts.Node): void => {
       // A change of a type has no effect, and one of an error's text teaches nothing.
       if (ts.isTypeNode(node) || ts.isTemplateExpression(node)) return;
       if (restrictsAction(node)) found.push(mutation(source, inside, node, ['always', 'true']));
-      for (const replacement of replacementsOf(node, inside.node))
+      for (const replacement of [...replacementsOf(node, inside.node), ...further(node)])
         found.push(mutation(source, inside, node, replacement));
       ts.forEachChild(node, visit);
     };
@@ -220,7 +225,7 @@ function leaves(body: readonly ts.Statement[]): boolean {
 }
 
 /** Whether a statement has its lines to itself, and declares nothing. */
-function isRemovable(node: ts.Node): boolean {
+export function isRemovable(node: ts.Node): boolean {
   const isPlain =
     ts.isExpressionStatement(node) ||
     ts.isIterationStatement(node, false) ||

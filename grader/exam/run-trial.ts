@@ -1,6 +1,8 @@
-/** The part of an exam that runs in a worker. */
+/** The part of a trial that runs in a worker. */
+import { useExtraTests } from '#grader/catalogue/extra-tests';
 import { testById } from '#grader/catalogue/suites';
 import { ProbedSolution } from '#grader/guess/probed-solution';
+import { forStudent } from '#grader/worker/run-task';
 import type { TrialResult, TrialTask } from '#grader/worker/task';
 import { assert } from '#kit/assert';
 
@@ -8,15 +10,21 @@ import { assert } from '#kit/assert';
 let last: { readonly code: string; readonly solution: ProbedSolution } | undefined;
 
 export async function runTrial(task: TrialTask, beats: Record<number, number>): Promise<TrialResult> {
-  const { folders, probed, edit, seed, costMax } = task;
+  const { folders, probed, edit, seed, variation, costMax } = task;
+  if (task.extraTests !== undefined) useExtraTests(task.extraTests);
   const test = testById(task.testId);
   assert(test.kind === 'simulated', 'a trial needs a simulated test');
   const code = JSON.stringify([folders, probed, edit]);
   if (last?.code !== code) last = { code, solution: new ProbedSolution(folders, probed, beats, edit) };
   const { solution } = last;
-  const { outcome, result, hits, cost } = await solution.run({ test, seed }, costMax);
+  const { outcome, result, hits, cost } = await solution.run({ test, seed, variation }, costMax);
   const probes = edit === undefined ? [...hits.keys()].map((id) => solution.probes[id]!) : [];
+  const details = task.hasDetails === true && {
+    failure: result?.failure && forStudent(result.failure, task),
+    plan: result && { faults: result.faults, operations: result.operations },
+  };
   return {
+    ...details,
     kind: 'trial',
     outcome: outcome === 'failed' ? (result?.failure?.verdict ?? 'crash') : outcome === 'cut' ? 'cut' : 'pass',
     cost,

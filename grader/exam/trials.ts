@@ -1,14 +1,15 @@
 /** Runs the tests of one part, with and without a mutation. All limits count steps, so no result depends on time. */
+import { extraFilesOf } from '#grader/catalogue/extra-tests';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import type { GradePool } from '#grader/run/make-pool';
-import type { ExplainResult, ExplainTask, PartFolders, SourceEdit, TrialResult } from '#grader/worker/task';
+import type { ExplainResult, ExplainTask, PartFolders, SourceEdit, TrialResult, TrialTask } from '#grader/worker/task';
 import { STEP_COST } from '#harness/simulation/milestones';
 import type { SubmitOptions } from '#harness/workers/pool/worker-pool';
 import type { Part } from '#kit/parts';
 
 import { type Mutation, applyChange } from './mutations';
 
-export interface Run {
+export interface Run extends Pick<TrialTask, 'variation' | 'hasDetails'> {
   readonly test: SimulatedTest;
   readonly seed: number;
 }
@@ -36,9 +37,8 @@ export class Trials {
     readonly part: Part,
   ) {}
 
-  async run({ test, seed }: Run, costMax: number, mutation?: Mutation): Promise<TrialResult> {
-    const { folders, part } = this;
-    const task = { testId: test.id, folders, seed, probed: part.folder, costMax, edit: this.editFor(mutation) };
+  async run({ test, seed, variation, hasDetails }: Run, costMax: number, mutation?: Mutation): Promise<TrialResult> {
+    const task = { ...this.taskFor(test, mutation), seed, variation, hasDetails, probed: this.part.folder, costMax };
     const end = await this.pool.submit({ kind: 'trial', ...task }, limitsFor(mutation)).end;
     const result: TrialResult =
       end?.kind === 'done' && end.result.kind === 'trial'
@@ -54,11 +54,15 @@ export class Trials {
     options: Pick<ExplainTask, 'variation' | 'compares' | 'maxEvents'>,
     mutation?: Mutation,
   ): Promise<ExplainResult | undefined> {
-    const task = { testId: test.id, folders: this.folders, seed, edit: this.editFor(mutation), ...options };
+    const task = { ...this.taskFor(test, mutation), seed, ...options };
     const end = await this.pool.submit({ kind: 'explain', ...task }, limitsFor(mutation)).end;
     const result = end?.kind === 'done' && end.result.kind === 'explain' ? end.result : undefined;
     this.cost += result === undefined ? DEATH_COST : cost + Math.min(10 * cost, options.maxEvents * STEP_COST);
     return result;
+  }
+
+  private taskFor({ id }: SimulatedTest, mutation?: Mutation): Omit<ExplainTask, 'kind' | 'seed' | 'maxEvents'> {
+    return { testId: id, extraTests: extraFilesOf(id), folders: this.folders, edit: this.editFor(mutation) };
   }
 
   private editFor(mutation: Mutation | undefined): SourceEdit | undefined {

@@ -118,7 +118,9 @@ function isExplained(explained: unknown): boolean {
   );
 }
 
-function isTrial({ outcome, cost, lines }: Record<string, unknown>): boolean {
+function isTrial({ outcome, cost, lines, failure, plan }: Record<string, unknown>): boolean {
+  if (failure !== undefined && !isFailure(failure)) return false;
+  if (plan !== undefined && !(isRecord(plan) && Array.isArray(plan.faults) && isRecord(plan.operations))) return false;
   const isOutcome = ['pass', 'cut', ...VERDICTS].includes(outcome);
   return isOutcome && typeof cost === 'number' && cost > 0 && Array.isArray(lines) && lines.every(isShortText);
 }

@@ -24,7 +24,8 @@ export class Setting {
     private readonly source: Source,
   ) {}
 
-  static parse(text: string, file: string): Setting {
+  /** @param name what messages call the whole file */
+  static parse(text: string, file: string, name = 'the course file'): Setting {
     const lineCounter = new LineCounter();
     // In the failsafe schema every scalar is a string. So the id 00123 and the tag 1.10 keep their zeros.
     const document = parseDocument(text, { schema: 'failsafe', lineCounter, prettyErrors: false, uniqueKeys: false });
@@ -34,7 +35,7 @@ export class Setting {
       resolve: (node) => (isAlias(node) ? (node.resolve(document) as ParsedNode | undefined) : node),
     };
     const [problem] = [...document.errors, ...document.warnings];
-    if (problem === undefined) return new Setting('the course file', 0, document.contents, source);
+    if (problem === undefined) return new Setting(name, 0, document.contents, source);
     const [start, end] = problem.pos;
     const hint = source.hintAt(start) || source.hintAt(end);
     throw new UsageError(visibleText(`${source.placeAt(start)}: invalid YAML: ${problem.message}.${hint}`));

@@ -90,6 +90,7 @@ test.each([
   'class a --queue redis://127.0.0.1 --minutes 2',
   'gradescope --out a.zip --assignment a',
   'pack --out a.tgz --reveal lab1',
+  'lab new gossip --seeds 2',
   'bench --only cluster --histories a',
   'stubs --check --force',
   'zoo --rebase --workers 2',

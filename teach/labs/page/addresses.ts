@@ -10,6 +10,7 @@ import { readPage } from '#grader/next/lesson-page';
 import { headingsOf } from '#grader/next/outline';
 import { realPath } from '#server/system/files';
 import { isBelow, withSlashes } from '#server/system/paths';
+import { MUTANTS_FOLDER } from '#teach/labs/solution-imports';
 
 /** A link without an address becomes plain text. `stub` is the path in the solution of the file that it shows. */
 export type Target = { readonly address?: string; readonly stub?: string } | { readonly problem: string };
@@ -92,7 +93,7 @@ export function imageTarget(address: string, source: OwnLabSource): Target {
 
 /** Compares real paths, because a link or another spelling of a name can lead to the same file. */
 function isSecret(file: string, { folder, solution }: OwnLabSource): boolean {
-  const folders = [solution, join(folder, 'mutants')].filter((each) => existsSync(each));
+  const folders = [solution, join(folder, MUTANTS_FOLDER)].filter((each) => existsSync(each));
   return folders.some((each) => isBelow(realPath(each), realPath(file)));
 }
 

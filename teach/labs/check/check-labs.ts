@@ -1,0 +1,112 @@
+/** `lab check`: runs the steps for each lab, and prints each result as soon as it is known. */
+import { existsSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+
+import { print } from '#cli/print';
+import { showProgress } from '#cli/progress/progress';
+import { type OwnLabSource, ownLab } from '#grader/catalogue/own-labs';
+import { defaultPoolSize, makePool } from '#grader/run/make-pool';
+import { UsageError } from '#grader/usage-error';
+import { removeFolder } from '#server/system/files';
+import { readCourse } from '#teach/course/read-course';
+import { suggest } from '#teach/course/setting';
+import { tryOwnTests } from '#teach/own-tests/own-tests';
+
+import { checkFolder } from './folder';
+import { LabRunner, outputFolder } from './lab-runner';
+import { type Section, printSection } from './report';
+import { checkShrinking, checkSolution } from './solution-runs';
+import { checkChanges } from './unnoticed';
+import { checkMutants, checkStubs, writeStubs } from './wrong-solutions';
+
+export interface CheckFlags {
+  readonly course: string;
+  readonly seeds?: number;
+  readonly workers?: number;
+}
+
+const START_ONE = 'To start a lab, run: npx typekv lab new NAME';
+
+/**
+ * @param names the labs; all of the course file if it is empty
+ * @returns whether no step has failed
+ * @throws UsageError if the course file is wrong, or the tests do not load
+ */
+export async function checkLabs(names: readonly string[], flags: CheckFlags): Promise<boolean> {
+  const { course } = flags;
+  if (!existsSync(course)) throw new UsageError(`There is no file ${course}. Name yours with --course. ${START_ONE}`);
+  const assignments = readCourse(course);
+  const labs = chooseLabs(assignments[0]!.labs ?? [], names, course);
+  const listed = assignments.flatMap(({ tests }) => tests.map(({ file }) => file));
+  const loadError = loadTests(course);
+  const failed: string[] = [];
+  for (const lab of labs) {
+    print(`${lab.name}: ${lab.title}`);
+    showProgress(`Checking the files of ${lab.name}`);
+    removeFolder(outputFolder(lab));
+    const stubs = loadError === undefined ? writeStubs(lab, ownLab(lab.name)!.stubs) : undefined;
+    const sections = checkFolder(lab, { course, listed, stubs });
+    if (stubs === undefined) sections.filter(isFailed).forEach(printSection);
+    else if (!(await report(sections, runLab(lab, stubs, flags)))) failed.push(lab.name);
+    print('');
+  }
+  if (loadError !== undefined) throw loadError;
+  print(failed.length === 0 ? 'All checks have passed.' : `Correct what has failed in ${failed.join(', ')}.`);
+  return failed.length === 0;
+}
+
+function chooseLabs(all: readonly OwnLabSource[], names: readonly string[], course: string): readonly OwnLabSource[] {
+  if (all.length === 0) throw new UsageError(`${course} names no labs. ${START_ONE}`);
+  const known = all.map(({ name }) => name);
+  // A shell completes the name of a folder with a slash.
+  const wanted = names.map((name) => name.replace(/[/\\]$/, ''));
+  const unknown = wanted.find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    throw new UsageError(`${course} has no lab '${unknown}' under the key labs. ${suggest(unknown, known)}`);
+  return all.filter(({ name }) => names.length === 0 || wanted.includes(name));
+}
+
+/** Returns the error instead of throwing it, because the compiler can still find other mistakes. */
+function loadTests(course: string): UsageError | undefined {
+  try {
+    tryOwnTests(course);
+    return undefined;
+  } catch (error) {
+    if (error instanceof UsageError) return error;
+    throw error;
+  }
+}
+
+async function report(ofFolder: readonly Section[], ofRuns: AsyncIterable<Section>): Promise<boolean> {
+  ofFolder.forEach(printSection);
+  let hasFailed = ofFolder.some(isFailed);
+  for await (const section of ofRuns) {
+    printSection(section);
+    hasFailed ||= isFailed(section);
+  }
+  return !hasFailed;
+}
+
+async function* runLab(lab: OwnLabSource, stubs: string, flags: CheckFlags): AsyncGenerator<Section> {
+  const { workers = defaultPoolSize(availableParallelism(), process.constrainedMemory()) } = flags;
+  const pool = makePool(workers);
+  try {
+    const runner = new LabRunner(lab, pool, workers);
+    const ofSolution = await checkSolution(runner, flags.seeds);
+    yield* ofSolution;
+    yield await checkStubs(runner, stubs);
+    if (ofSolution.some(isFailed)) {
+      yield { status: 'advice', summary: 'Shrunk runs, mutants and changes are tried once the runs are correct.' };
+      return;
+    }
+    yield await checkShrinking(runner, flags.seeds);
+    yield* await checkMutants(runner);
+    yield* await checkChanges(runner);
+  } finally {
+    pool.close();
+  }
+}
+
+function isFailed({ status }: Section): boolean {
+  return status === 'FAILED';
+}

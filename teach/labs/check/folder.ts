@@ -1,0 +1,117 @@
+/** Finds the mistakes in a lab's folder that need no run. */
+import { dirname, join, resolve, sep } from 'node:path';
+
+import ts from 'typescript';
+
+import { extraTestFiles } from '#grader/catalogue/extra-tests';
+import { type OwnLabSource, ownLab, ownLabs } from '#grader/catalogue/own-labs';
+import { parse } from '#grader/exam/source';
+import { descendants } from '#grader/slips/syntax';
+import { quantity } from '#kit/quantity';
+import { isBelow } from '#server/system/paths';
+import { readLabFile, shown } from '#teach/labs/lab-folder';
+import { projectOfSolution, projectOfTests } from '#teach/labs/lab-projects';
+import { pageProblems } from '#teach/labs/page/lab-pages';
+
+import { type Detail, type Section, sectionOf } from './report';
+import { TestCode, at } from './test-code';
+
+export interface Surroundings {
+  readonly course: string;
+  /** The files that assignments list as tests. */
+  readonly listed: readonly string[];
+  /** The folder of the generated stubs; `undefined` if the tests do not load. */
+  readonly stubs: string | undefined;
+}
+
+export function checkFolder(lab: OwnLabSource, { course, listed, stubs }: Surroundings): Section[] {
+  const solutionErrors = errorsOfSolution(lab, lab.solution);
+  // A stub would repeat each wrong type of the solution.
+  const stubErrors = stubs === undefined || solutionErrors.length > 0 ? [] : errorsOfSolution(lab, stubs);
+  const program = createProgram(projectOfTests(lab), lab.folder, listed);
+  const home = dirname(resolve(course));
+  const code = new TestCode(program, lab, [lab.tests, ...listed], (file) => isTestFile(file, home, lab));
+  const properties = code.checkProperties(readLabFile(lab.page));
+  const mistakes = [
+    ...solutionErrors,
+    ...stubErrors.map(({ text }) => ({ text: `${text} This file is a generated stub, so correct the solution.` })),
+    ...(stubs === undefined ? [] : [...lostExports(lab), ...mistakesInPage(lab)]),
+    ...typeErrors(program, code.files),
+    ...code.mistakes(),
+    ...properties.wrong,
+    ...(stubs === undefined ? [] : unlistedTests(code, [lab.tests, ...listed], course)),
+  ].sort((left, right) => left.text.localeCompare(right.text, 'en', { numeric: true }));
+  const failed = `The folder has ${quantity(mistakes.length, 'mistake')}:`;
+  const section = sectionOf(mistakes, { ok: 'The files have no mistakes.', failed });
+  if (properties.unknown.length === 0) return [section];
+  const summary = 'These properties are computed, so check yourself that they are headings:';
+  return [section, { status: 'advice', summary, details: properties.unknown }];
+}
+
+function mistakesInPage({ name }: OwnLabSource): Detail[] {
+  const problems = pageProblems(ownLab(name)!, ownLabs());
+  return problems.map(({ file, line, message }) => ({ text: `${shown(file)}:${line}: ${message}` }));
+}
+
+function isTestFile(file: string, home: string, lab: OwnLabSource): boolean {
+  const path = resolve(file);
+  const isOfPackage = path.slice(home.length).split(sep).includes('node_modules');
+  return isBelow(home, path) && !isOfPackage && !isBelow(lab.solution, path);
+}
+
+function createProgram(project: object, folder: string, moreFiles: readonly string[] = []): ts.Program {
+  const { fileNames, options } = ts.parseJsonConfigFileContent(project, ts.sys, folder);
+  return ts.createProgram([...fileNames, ...moreFiles], options, ts.createCompilerHost(options, true));
+}
+
+function errorsOfSolution(lab: OwnLabSource, folder: string): Detail[] {
+  const program = createProgram(projectOfSolution(lab, folder), folder);
+  const files = program.getSourceFiles().filter(({ fileName }) => isBelow(folder, resolve(fileName)));
+  return typeErrors(program, files);
+}
+
+function typeErrors(program: ts.Program, files: readonly ts.SourceFile[]): Detail[] {
+  return files.flatMap((file) => {
+    const ofSyntax = program.getSyntacticDiagnostics(file);
+    const errors: readonly ts.Diagnostic[] = ofSyntax.length > 0 ? ofSyntax : program.getSemanticDiagnostics(file);
+    return errors.map(({ start = 0, messageText }) => {
+      // The second line names the property that is wrong or missing.
+      const lines = ts.flattenDiagnosticMessageText(messageText, '\n').split(/\n\s*/, 2);
+      const { line } = file.getLineAndCharacterOfPosition(start);
+      return { text: `${shown(file.fileName)}:${line + 1}: ${lines.join(' ')}` };
+    });
+  });
+}
+
+/** The generator of stubs leaves out an exported variable, because its value could reveal the solution. */
+function lostExports(lab: OwnLabSource): Detail[] {
+  return Object.entries(ownLab(lab.name)!.stubs).flatMap(([path, stub]) => {
+    const file = join(lab.solution, path);
+    const kept = exportedVariables(stub).map(({ name }) => name.getText());
+    const lost = exportedVariables(readLabFile(file)).filter(({ name }) => !kept.includes(name.getText()));
+    return lost.map((variable) => {
+      const advice = ts.isFunctionLike(variable.initializer)
+        ? "Write it as 'export function'."
+        : 'To hand it out, add the doc comment /** @given */. Otherwise do not export it from this file.';
+      return at(variable, `the stub for students lacks ${variable.name.getText()}. ${advice}`, file);
+    });
+  });
+}
+
+function exportedVariables(text: string): ts.VariableDeclaration[] {
+  return descendants(parse(text))
+    .filter(ts.isVariableDeclaration)
+    .filter((variable) => (ts.getCombinedModifierFlags(variable) & ts.ModifierFlags.Export) !== 0);
+}
+
+/** A helper may declare tests in a function that a listed file calls. Its top level declares none that would run. */
+function unlistedTests(code: TestCode, listed: readonly string[], course: string): Detail[] {
+  const loaded = Object.keys(extraTestFiles()!.sources).map((path) => resolve(dirname(course), path));
+  return code.files.flatMap((file) => {
+    const path = resolve(file.fileName);
+    const isLost = (test: ts.Node): boolean => !loaded.includes(path) || !ts.findAncestor(test, ts.isFunctionLike);
+    const lost = listed.includes(path) ? undefined : code.testsIn(file).find(isLost);
+    const advice = `List the file under the key tests of an assignment in ${course}.`;
+    return lost === undefined ? [] : at(lost, `the tests of this file never run. ${advice}`);
+  });
+}

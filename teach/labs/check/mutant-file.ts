@@ -1,0 +1,39 @@
+/**
+ * Reads a file of `mutants/`. It has edits instead of a copy of the solution or a patch, so it stays valid while the
+ * code around them changes.
+ */
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
+
+import { isBelow } from '#server/system/paths';
+import { Setting } from '#teach/course/setting';
+import { readLabFile, shown } from '#teach/labs/lab-folder';
+
+/**
+ * Returns the new texts of the files that a mutant changes, by their absolute paths.
+ * @throws UsageError that names the file and the line
+ */
+export function readMutant(file: string, solution: string): ReadonlyMap<string, string> {
+  const texts = new Map<string, string>();
+  const root = Setting.parse(readLabFile(file), shown(file), 'the mutant');
+  for (const edit of root.items()) {
+    const { file: name, find, replace, remove } = edit.fields(['file', 'find', 'replace', 'remove']);
+    const path = resolve(solution, name?.text() ?? edit.refuse('file is missing.'));
+    if (!isBelow(solution, path) || statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
+      name!.refuse(`${shown(solution)}/ has no file ${name!.text()}.`);
+    if (remove !== undefined) (find ?? replace)?.refuse('write either remove, or find and replace.');
+    const old = remove ?? (replace && find) ?? edit.refuse('it needs either remove, or find and replace.');
+    texts.set(path, replaceOnce(texts.get(path) ?? readLabFile(path), old, replace?.text() ?? '', path));
+  }
+  return texts.size > 0 ? texts : root.refuse('it has no edits.');
+}
+
+/** Any white space matches any other, so that indentation and line breaks do not matter. */
+function replaceOnce(text: string, old: Setting, replacement: string, path: string): string {
+  const escaped = old.text().replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
+  const pattern = new RegExp(escaped.replace(/\s+/g, '\\s+'), 'g');
+  const count = text.match(pattern)?.length ?? 0;
+  if (count === 0) old.refuse(`${shown(path)} does not contain this text.`);
+  if (count > 1) old.refuse(`${shown(path)} contains this text ${count} times. Add some of the code around it.`);
+  return text.replace(pattern, () => replacement);
+}

@@ -1,0 +1,98 @@
+/** Grades the stubs and the author's mutants. Both are written as folders, so that `grade` can show their failures. */
+import { existsSync } from 'node:fs';
+import { basename, join, relative } from 'node:path';
+
+import { placeOfExtraTest } from '#grader/catalogue/extra-tests';
+import type { OwnLabSource } from '#grader/catalogue/own-labs';
+import type { TestRun } from '#grader/run/test-run';
+import { UsageError } from '#grader/usage-error';
+import { quantity } from '#kit/quantity';
+import { copyFiles } from '#server/system/files';
+import { isForeign, listNames } from '#server/system/list-files';
+import { shown } from '#teach/labs/lab-folder';
+import { MUTANTS_FOLDER } from '#teach/labs/solution-imports';
+
+import { type LabRunner, commandToShow, describeFailure, outputFolder, quote, writeOutput } from './lab-runner';
+import { readMutant } from './mutant-file';
+import { type Detail, type Section, sectionOf } from './report';
+
+const MUTANT_ENDING = /(?<=.)\.ya?ml$/;
+
+/** Returns the folder of the stubs. */
+export function writeStubs(lab: OwnLabSource, stubs: Readonly<Record<string, string>>): string {
+  for (const [path, text] of Object.entries(stubs)) writeOutput(lab, join('stubs', lab.name, path), text);
+  return join(outputFolder(lab), 'stubs', lab.name);
+}
+
+export async function checkStubs(runner: LabRunner, stubs: string): Promise<Section> {
+  const runs = await runner.grade('Grading the stubs', stubs);
+  const isWithheld = runs.some((run) => run.test.gate === true && isLost(run));
+  const earning = runs.filter((run) => run.verdict() === 'pass' && run.test.points > 0);
+  const mistakes = [
+    ...earning
+      .filter(({ test }) => !isWithheld || test.gate === true)
+      .map(({ test }) => ({
+        text: `${placeOfExtraTest(test) ?? shown(runner.lab.tests)}: the stubs pass ${test.id}.`,
+      })),
+    ...runs.filter((run) => run.verdict() === 'unknown').map((run) => describeFailure(run, stubs)),
+  ];
+  return sectionOf(mistakes, { ok: 'The stubs earn nothing.', failed: 'The stubs must fail and earn nothing:' });
+}
+
+function isLost(run: TestRun): boolean {
+  return run.verdict() !== 'pass' && run.verdict() !== 'unknown';
+}
+
+interface Outcome {
+  readonly isKilled: boolean;
+  readonly detail: Detail;
+}
+
+export async function checkMutants(runner: LabRunner): Promise<Section[]> {
+  const folder = join(runner.lab.folder, MUTANTS_FOLDER);
+  const names = existsSync(folder) ? listNames(folder).filter((name) => !isForeign(name)) : [];
+  const outcomes: Outcome[] = [];
+  for (const name of names.toSorted()) outcomes.push(await tryMutant(runner, join(folder, name)));
+  const section = (status: Section['status'], summary: (count: string) => string): Section[] => {
+    const details = outcomes.filter(({ isKilled }) => isKilled === (status === 'ok')).map(({ detail }) => detail);
+    return details.length === 0 ? [] : [{ status, summary: summary(quantity(details.length, 'mutant')), details }];
+  };
+  return [
+    ...section('ok', (count) => `The tests kill ${count}:`),
+    ...section('FAILED', (count) => `The tests do not kill ${count}:`),
+  ];
+}
+
+async function tryMutant(runner: LabRunner, file: string): Promise<Outcome> {
+  let folder: string;
+  try {
+    folder = writeMutant(runner.lab, file);
+  } catch (error) {
+    if (error instanceof UsageError) return { isKilled: false, detail: { text: error.message } };
+    throw error;
+  }
+  const runs = await runner.grade(`Grading ${basename(file)}`, folder);
+  const wrong = (text: string, run?: TestRun): Outcome => {
+    const evidence = run && { quoted: quote(run.smallestFailure!.failure), command: commandToShow(run, folder) };
+    return { isKilled: false, detail: { text: `${shown(file)}:1: ${text}`, ...evidence } };
+  };
+  const unloaded = runs.find((run) => run.smallestFailure?.failure.property === 'does not load');
+  if (unloaded !== undefined) return wrong('the changed code does not load:', unloaded);
+  const undecided = runs.find((run) => run.verdict() === 'unknown');
+  if (undecided !== undefined) return wrong(`${undecided.test.id} has no verdict:`, undecided);
+  const killer = runs.find((run) => isLost(run) && (run.test.points > 0 || run.test.gate === true));
+  if (killer === undefined) return wrong('it earns all points. Add a test, or give a test more seeds.');
+  const text = `${basename(file)} fails ${killer.test.id} (${killer.smallestFailure!.failure.property}):`;
+  return { isKilled: true, detail: { text, command: commandToShow(killer, folder) } };
+}
+
+/** Writes a copy of the solution with the mutant's edits, and returns its folder. */
+function writeMutant(lab: OwnLabSource, file: string): string {
+  if (!MUTANT_ENDING.test(basename(file)))
+    throw new UsageError(`${shown(file)}: a mutant is a file NAME.yml with edits of the solution. Move this one.`);
+  const texts = readMutant(file, lab.solution);
+  const path = join(MUTANTS_FOLDER, basename(file).replace(MUTANT_ENDING, ''), lab.name);
+  copyFiles(lab.solution, join(outputFolder(lab), path));
+  for (const [changed, text] of texts) writeOutput(lab, join(path, relative(lab.solution, changed)), text);
+  return join(outputFolder(lab), path);
+}
