@@ -42,6 +42,7 @@ export function checkExpectation<Value>(property: string, expectation: Expectati
     () => `${capitalized(what)}: expected ${printExpected()}, found ${printData(found)}.`,
     () => ({
       actors: [at].flat().map(({ name }) => name),
+      what,
       comparison: [{ label: '', expected: printExpected(), yours: printData(found) }],
     }),
   );

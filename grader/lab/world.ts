@@ -117,7 +117,8 @@ export class LabWorld {
       called: (_, { method }) => this.guard(() => node.requireMethod(method)),
       answered: (_, { method }, response) => void this.guard(() => node.copyResult(method, response)),
     };
-    this.simulation.note(simulated.actor, 'subject', () => ({ name, kind: 'shared' }));
+    this.simulation.note(simulated.actor, 'subject', () => ({ name, kind: 'shared', isLabNode: true }));
+    this.simulation.names.set(simulated.actor, name);
     this.byName.set(name, node);
     return node;
   }

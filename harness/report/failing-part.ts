@@ -1,3 +1,4 @@
+import { renamed, withNames } from '#harness/trace/renamed';
 import type { TraceEvent } from '#harness/trace/trace';
 
 /** The part of a run that failed. */
@@ -50,8 +51,9 @@ export function failingPart(trace: readonly TraceEvent[]): FailingPart {
   const silent = own.filter((subject) => !shown.includes(subject)).reverse();
   const names = namesOf([...shown, ...shared, ...silent]);
   const leftOut = silent.filter(({ madeAt }) => madeAt < start).length;
+  const labNodes = labNodeNames(trace);
   return {
-    events: kept.map((event) => renamed(event, names)),
+    events: kept.map((event) => renamed(labNodes.size === 0 ? event : ofLab(event, labNodes), names)),
     isScripted: shown.some(({ kind }) => kind === ''),
     leftOut,
     names,
@@ -93,13 +95,15 @@ function namesOf(subjects: readonly Subject[]): ReadonlyMap<string, string> {
   return names;
 }
 
-function renamed(event: TraceEvent, names: ReadonlyMap<string, string>): TraceEvent {
-  const { from, to } = event.data;
-  const nameOf = (actor: string): string => names.get(actor) ?? actor;
-  const data = {
-    ...event.data,
-    ...(typeof from === 'string' ? { from: nameOf(from) } : {}),
-    ...(typeof to === 'string' ? { to: nameOf(to) } : {}),
-  };
-  return { ...event, actor: nameOf(event.actor), data };
+/** The names of the nodes of `typekv/lab`, keyed by actor. */
+export function labNodeNames(trace: readonly TraceEvent[]): ReadonlyMap<string, string> {
+  const notes = trace.filter(({ kind, data }) => kind === 'subject' && data['isLabNode'] === true);
+  return new Map(notes.map(({ actor, data }) => [actor, String(data['name'])]));
+}
+
+/** Marks the starts of a lab's nodes, by which a report recognizes them, and puts their names into notes of faults. */
+function ofLab(event: TraceEvent, names: ReadonlyMap<string, string>): TraceEvent {
+  const { actor, kind, data } = event;
+  if (kind === 'start' && names.has(actor)) return { ...event, data: { ...data, isLabNode: true } };
+  return kind === 'fault' ? { ...event, data: { ...data, what: withNames(String(data['what']), names) } } : event;
 }

@@ -1,6 +1,7 @@
 import { type Fault, descriptionOf } from '#harness/simulation/faults/kinds';
 import type { ReportFault } from '#harness/report/report-data';
 import { actorName } from '#harness/simulation/address';
+import { withNames } from '#harness/trace/renamed';
 
 const MICROSECONDS_PER_MILLISECOND = 1000;
 
@@ -12,7 +13,7 @@ export function reportFault(fault: Fault, names: ReadonlyMap<string, string> = n
   const definition = descriptionOf(fault.kind);
   const { fromMs, toMs } = definition.time(fault);
   return {
-    label: definition.describe(fault).replace(/\bstore \d+/g, (actor) => names.get(actor) ?? actor),
+    label: withNames(definition.describe(fault), names),
     kind: definition.name ?? fault.kind,
     actors: definition
       .addresses(fault)

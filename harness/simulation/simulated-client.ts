@@ -77,7 +77,8 @@ export class SimulatedClient {
     const operation = ++this.operations;
     const what = (): string => told.what?.() ?? name;
     this.simulation.record(this.actor, 'invoke', { operation, to: at, what: name }, () => ({ what: what() }));
-    const arrived = this.simulation.await(() => `${this.actor}: ${what()}${at === undefined ? '' : ` on ${at}`}`);
+    const where = (): string => (at === undefined ? '' : ` on ${this.simulation.names.get(at) ?? at}`);
+    const arrived = this.simulation.await(() => `${this.actor}: ${what()}${where()}`);
     const outcome = await run();
     arrived();
     this.simulation.record(this.actor, 'return', { operation, outcome: outcome.kind }, () => ({

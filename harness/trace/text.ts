@@ -12,6 +12,19 @@ export function tellBriefly(event: TraceEvent): string {
   return `${tellWhat(event)}${tellAnswer(event)} at ${event.at / 1000} ms`;
 }
 
+const DISK_DEEDS: Readonly<Record<string, string>> = {
+  get: 'read its disk',
+  next: 'read its disk',
+  write: 'began a write',
+  written: 'completed a write',
+};
+
+/** Like `tellBriefly`, for a node whose code sees a `Disk` and not the engine below it. */
+export function tellWithoutEngine(event: TraceEvent): string {
+  const deed = DISK_DEEDS[event.kind];
+  return deed === undefined ? tellBriefly(event) : `${deed} at ${event.at / 1000} ms`;
+}
+
 function tellWhat({ kind, data }: TraceEvent): string {
   const { digest: _, ...rest } = data;
   if (kind === 'send')

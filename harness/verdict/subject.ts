@@ -7,6 +7,8 @@ import type { Diagnosis } from './cause';
 export interface CheckSubject {
   /** Named as in the report: `store 1`, `node 2`, `client 3`. */
   readonly actors?: readonly string[] | undefined;
+  /** What a test of `typekv/lab` checks, in its own words: `the outcome of transaction 7`. */
+  readonly what?: string | undefined;
   readonly region?: number | undefined;
   /** A client's key, as `printBytes` prints it. */
   readonly key?: string | undefined;
@@ -97,6 +99,7 @@ function optional(test: Test): Test {
 
 const FIELDS: Readonly<Record<keyof CheckSubject, Test>> = {
   actors: optional(listOf(isText)),
+  what: optional(isText),
   region: optional(Number.isSafeInteger),
   key: optional(isText),
   index: optional(Number.isSafeInteger),

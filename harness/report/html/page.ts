@@ -212,9 +212,9 @@ idle time takes no space, and an event shares its place with its direct conseque
 <p>An event can influence a later event of the same lane, or of another lane through messages. \
 If no such chain leads to the selected event, it is not a possible cause.</p>
 <p>An arrow is a message, from its sending to its arrival; × marks the place of a lost message. \
-The band of a store shows its role (by
-colour) and its term; its commit index is below the band. \
-A hatched band: the store is down or paused. A bar is an operation of a client; it
+The band of a node shows its role (by
+colour) and its term, if it has them; a commit index is below the band. \
+A hatched band: the node is down or paused. A bar is an operation of a client; it
 is red if no order of the operations explains its result.</p>`;
 
 /** The options with which esbuild bundles the script of a page: one file, for browsers of 2022 and later. */

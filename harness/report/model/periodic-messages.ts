@@ -11,13 +11,15 @@ import type { RunModel } from '#harness/report/model/run-model';
  */
 const JITTER = { equal: 2, counted: 1.25 };
 
+type Traffic = Pick<RunModel, 'steps' | 'transmissions' | 'messages'> & { report: Pick<RunModel['report'], 'events'> };
+
 const NUMBER = /\d+(?:\.\d+)?/g;
 
 /**
  * The numbers of the messages that repeat the previous message of their type and link in a steady rhythm, and of the
  * unchanged answers to them. The first message of a series is not among them, nor is one that accompanies a write.
  */
-export function periodicMessages(run: RunModel): ReadonlySet<number> {
+export function periodicMessages(run: Traffic): ReadonlySet<number> {
   const { events } = run.report;
   const writing = new Set(run.steps.filter((_, index) => events[index]!.kind === 'write'));
   const arrivals = run.transmissions.filter(({ end }) => end === 'received');

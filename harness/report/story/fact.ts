@@ -48,7 +48,7 @@ function findDeed(run: FailedRun, subject: Subject, told: readonly Episode[]): D
 }
 
 /** @param line `labs/lab1/raw-api.ts:41` */
-function placeAt(line: unknown, name: unknown): Place {
+export function placeAt(line: unknown, name: unknown): Place {
   const colon = String(line).lastIndexOf(':');
   return {
     file: String(line).slice(0, colon),

@@ -82,7 +82,7 @@ export function tellStory(run: FailedRun, about: Subject, witness: Witness, all:
 }
 
 /** A message in one line. Its details are indented, and are too long for a step. */
-function withoutDetails(message: string): string {
+export function withoutDetails(message: string): string {
   return message.replace(/\n\s.*/s, ' …').replaceAll('\n', ' ');
 }
 
@@ -245,7 +245,7 @@ function withWrongAnswer(states: States, run: FailedRun, { culprit }: Witness, w
   return text === undefined ? states : { ...states, [culprit.actor]: { rows: { '': [{ text, is: 'bad' }] } } };
 }
 
-function changesBetween(before: States, after: States): States {
+export function changesBetween(before: States, after: States): States {
   return Object.fromEntries(
     Object.entries(after).filter(([name, state]) => JSON.stringify(state) !== JSON.stringify(before[name])),
   );

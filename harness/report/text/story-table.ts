@@ -56,7 +56,7 @@ function stateColumns(story: Story): string[][] {
   return machines.flatMap(({ name }) =>
     labels(states.at(-1)!.get(name))
       .map((label) => [
-        machines.length === 1 ? label : `${name} ${label}`,
+        machines.length === 1 && story.namesColumns !== true ? label : `${name} ${label}`,
         ...states.map((state) => {
           const cells = state.get(name)?.rows?.[label] ?? [];
           return cells.map(({ text, is }) => (is === 'lost' ? 'lost' : text)).join(' ') || '-';

@@ -1,0 +1,74 @@
+/** Compares each message with the others on its link, to tell news from repetitions. */
+import type { IndexedEvent } from '#harness/report/story/episodes';
+
+import { type Reaction, changesState, contentOf, eventsIn } from './reactions';
+
+/**
+ * - `routine`: a periodic message that brings nothing new, or the loss of a message whose content arrives anyway.
+ * - `duplicate`: the network delivers a message again.
+ * - `overtaken`: a later message with another content has arrived first.
+ * - `late`: the message has taken much longer than most.
+ */
+export type Remark = 'routine' | 'duplicate' | 'overtaken' | 'late';
+
+/** A message is late if it takes this many times the median latency of the run. */
+const LATE_FACTOR = 4;
+
+export function remarksOn(reactions: readonly Reaction[]): ReadonlyMap<Reaction, Remark> {
+  const remarks = new Map<Reaction, Remark>();
+  const uses = new Map<string, number>();
+  for (const send of reactions.flatMap((each) => eventsIn(each, 'send')))
+    uses.set(textOnLink(send), (uses.get(textOnLink(send)) ?? 0) + 1);
+  const arrivals = reactions.filter(({ cause, input }) => cause === 'delivery' && input !== undefined);
+  const median = arrivals.map(latencyOf).sort((left, right) => left - right)[arrivals.length >> 1]!;
+  const inboxes = new Map<string, Inbox>();
+  for (const reaction of reactions) {
+    const { cause, node, input } = reaction;
+    if (cause === 'start' || !inboxes.has(node)) inboxes.set(node, new Inbox());
+    if (cause !== 'delivery' || input === undefined) continue;
+    const inbox = inboxes.get(node)!;
+    // A periodic message whose content is never sent again has a counter, such as a round or a time.
+    const isOld = inbox.repeats(input.send) || uses.get(textOnLink(input.send)) === 1;
+    const remark = inbox.add(input.send) ?? (latencyOf(reaction) > LATE_FACTOR * median ? 'late' : undefined);
+    if (remark !== 'overtaken' && input.isPeriodic && isOld && !changesState(reaction))
+      remarks.set(reaction, 'routine');
+    else if (remark !== undefined) remarks.set(reaction, remark);
+  }
+  const lastArrivals = new Map(arrivals.map(({ input, index }) => [textOnLink(input!.send), index]));
+  for (const loss of reactions.filter(({ cause }) => cause === 'loss'))
+    if (loss.input === undefined || (lastArrivals.get(textOnLink(loss.input.send)) ?? -1) > loss.index)
+      remarks.set(loss, 'routine');
+  return remarks;
+}
+
+/** In virtual microseconds. */
+export function latencyOf({ at, input }: Reaction): number {
+  return at - input!.send.at;
+}
+
+function textOnLink(send: IndexedEvent): string {
+  return `${send.actor}\n${send.data['to']}\n${contentOf(send)}`;
+}
+
+/** The messages that one incarnation of a node has received. */
+class Inbox {
+  /** By sender and type, the content of the message that has arrived last. */
+  private readonly contents = new Map<string, string>();
+  private readonly received = new Set<IndexedEvent>();
+  /** By sender, the message that was sent last. */
+  private readonly newest = new Map<string, IndexedEvent>();
+
+  repeats(send: IndexedEvent): boolean {
+    return this.contents.get(`${send.actor}\n${send.data['type']}`) === contentOf(send);
+  }
+
+  add(send: IndexedEvent): Remark | undefined {
+    const newest = this.newest.get(send.actor) ?? send;
+    const isDuplicate = this.received.has(send);
+    this.received.add(send);
+    this.contents.set(`${send.actor}\n${send.data['type']}`, contentOf(send));
+    if (newest.index <= send.index) this.newest.set(send.actor, send);
+    else if (contentOf(newest) !== contentOf(send)) return 'overtaken';
+    return isDuplicate ? 'duplicate' : undefined;
+  }
+}

@@ -1,0 +1,136 @@
+/** Tells a reaction in one sentence, with the arrows of the message that it gets and of one that it sends. */
+import { isClientActor } from '#harness/report/model/event-data';
+import type { IndexedEvent } from '#harness/report/story/episodes';
+import { clipped, quoted } from '#harness/report/story/sentences';
+import { capitalized } from '#harness/report/story/subject';
+import { SENTENCE_MAX, type Step, type StoryMessage } from '#harness/story/story';
+import { quantity } from '#kit/quantity';
+
+import { type Remark, latencyOf } from './deliveries';
+import { type Reaction, contentOf, earlySend, eventsIn, isEarly } from './reactions';
+
+const LABEL_MAX = 28;
+
+/** What a step needs to know about the rest of the story. */
+export interface Context {
+  readonly told: readonly Reaction[];
+  readonly remarks: ReadonlyMap<Reaction, Remark>;
+}
+
+export function tellReaction(reaction: Reaction, context: Context): Step {
+  const { cause, input, index } = reaction;
+  const sent = cause === 'crash' ? undefined : chosenSends(reaction, context)[0];
+  const fault = { crash: 'power fails', pause: 'paused' }[cause as string];
+  return {
+    say: clipped(`${capitalized(sentenceFor(reaction, context))}.`, SENTENCE_MAX),
+    messages: [
+      ...(input === undefined ? [] : [{ ...arrowFor(input.send), ...(cause === 'loss' && { is: 'lost' as const }) }]),
+      ...(sent === undefined ? [] : [arrowFor(sent)]),
+    ],
+    ...(fault !== undefined && { fault }),
+    event: index,
+  };
+}
+
+export function arrowFor(send: IndexedEvent): StoryMessage {
+  const { type, to } = send.data;
+  const label = isClientActor(String(to)) ? answerIn(send) : contentOf(send);
+  return { from: send.actor, to: String(to), label: clipped(label || String(type), LABEL_MAX) };
+}
+
+/** The summary of an answer begins with the request, which ends with a parenthesis. */
+function answerIn({ data: { summary = '' } }: IndexedEvent): string {
+  return String(summary).replace(/^(?:"(?:[^"\\]|\\.)*"|[^"])*?\): /, '');
+}
+
+function sentenceFor(reaction: Reaction, context: Context): string {
+  const { cause, node, input, at } = reaction;
+  const deeds = effectsOf(reaction, context);
+  const effects = listed(deeds);
+  const then = deeds.length === 0 ? '' : `,${deeds.length === 1 ? ' and' : ''} ${effects}`;
+  const message = input === undefined ? 'a message' : quoted(contentOf(input.send));
+  const sender = input?.send.actor ?? 'another node';
+  switch (cause) {
+    case 'request':
+      return `${sender} calls ${message} on ${node}${effects && `, which ${effects}`}`;
+    case 'delivery': {
+      const remark = tellRemark(reaction, context.remarks.get(reaction));
+      return `${node} receives ${message} from ${sender}${remark}${then}`;
+    }
+    case 'timer':
+      return `at ${Math.round(at / 1000)} ms, ${node} ${effects || 'runs'}`;
+    case 'start':
+      return `${node} starts${Number(reaction.events[0]!.data['incarnation']) > 1 ? ' again' : ''}${then}`;
+    case 'loss':
+      return `${message} from ${sender} to ${node} is lost${LOSSES[String(reaction.events[0]!.data['why'])] ?? ''}`;
+    case 'crash':
+      return `${node} loses power${tellLostWrites(reaction)}`;
+    case 'pause':
+      return `${node} is paused at ${Math.round(at / 1000)} ms`;
+  }
+}
+
+function tellRemark(reaction: Reaction, remark: Remark | undefined): string {
+  if (remark === 'late') return ` ${Math.round(latencyOf(reaction) / 1000)} ms after it was sent`;
+  if (remark === 'overtaken') return ' after a newer message';
+  return remark === 'duplicate' ? ' again' : '';
+}
+
+const LOSSES: Readonly<Record<string, string>> = {
+  cut: ' in a partition',
+  'receiver down': ', because that node is down',
+};
+
+function tellLostWrites({ interrupted, events }: Reaction): string {
+  const lost = interrupted.length - Number(events[0]!.data['inFlightSurvived'] ?? 0);
+  return lost > 0 ? `, and with it ${quantity(lost, 'unfinished write')}` : '';
+}
+
+/** The last write (or else a change of the description), a message and an answer, in the order of the run. */
+function effectsOf(reaction: Reaction, context: Context): string[] {
+  const write = eventsIn(reaction, 'write').at(-1);
+  const [change] = write === undefined ? reaction.changes : [];
+  const sends = chosenSends(reaction, context);
+  const answer = eventsIn(reaction, 'send').find(({ data }) => isClientActor(String(data['to'])));
+  const effects = reaction.events.flatMap((event) => {
+    if (event === write) return [tellWrite(write)];
+    if (event !== answer && event !== sends[0]) return [];
+    const told = event === answer ? tellAnswer(reaction, answer) : tellSends(reaction, sends);
+    return [`${told}${isEarly(reaction, event) ? ' before the write is durable' : ''}`];
+  });
+  return change === undefined ? effects : [`sets ${change[0]} to ${quoted(change[1] || 'none')}`, ...effects];
+}
+
+function tellWrite({ data: { operations } }: IndexedEvent): string {
+  const [verb, ...record] = String(operations).split(' ');
+  return `${verb === 'delete' ? 'deletes' : 'writes'} ${quoted(record.join(' '))}`;
+}
+
+function tellAnswer({ cause }: Reaction, send: IndexedEvent): string {
+  return `answers ${cause === 'request' ? '' : `${send.data['to']} with `}${quoted(answerIn(send))}`;
+}
+
+function tellSends({ input }: Reaction, sends: readonly IndexedEvent[]): string {
+  const content = contentOf(sends[0]!);
+  const receivers = new Set(sends.map(({ data }) => data['to']));
+  const to = receivers.size > 1 ? quantity(receivers.size, 'node') : sends[0]!.data['to'];
+  return input !== undefined && content === contentOf(input.send)
+    ? `forwards it to ${to}`
+    : `sends ${quoted(content)} to ${to}`;
+}
+
+/** The message of a reaction that the story follows, or else its first one, and then those with the same content. */
+function chosenSends(reaction: Reaction, { told }: Context): IndexedEvent[] {
+  const sends = eventsIn(reaction, 'send');
+  const followed = told.findLast(({ input }) => input?.by === reaction)?.input?.send;
+  const first = followed ?? earlySend(reaction) ?? sends[0];
+  if (first === undefined) return [];
+  return [
+    first,
+    ...sends.filter((send) => send.data['to'] !== first.data['to'] && contentOf(send) === contentOf(first)),
+  ];
+}
+
+function listed(items: readonly string[]): string {
+  return items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
+}
