@@ -16,7 +16,7 @@ export function diskOn(engine: Engine): Disk {
     snapshot.close();
     return result;
   };
-  const write = orderedWriter(engine);
+  const write = (operation: WriteOperation): Promise<void> => engine.write([operation], { sync: true });
   return Object.freeze<Disk>({
     get: <Value>(key: string) => {
       const encoded = encodeKey(key);
@@ -29,26 +29,6 @@ export function diskOn(engine: Engine): Disk {
     delete: (key) => write({ type: 'delete', cf, key: encodeKey(key) }),
     entries: <Value>() => reading(readAll) as Promise<[string, Value][]>,
   });
-}
-
-/** The engine may reorder concurrent batches. So only one is in flight, and later writes form the next one. */
-function orderedWriter(engine: Engine): (operation: WriteOperation) => Promise<void> {
-  const waiting: { readonly operation: WriteOperation; settle(result: Promise<void>): void }[] = [];
-  let isWriting = false;
-  const writeWaiting = (): void => {
-    isWriting = waiting.length > 0;
-    if (!isWriting) return;
-    const writes = waiting.splice(0);
-    const batch = writes.map(({ operation }) => operation);
-    const written = engine.write(batch, { sync: true });
-    written.then(writeWaiting, writeWaiting);
-    for (const write of writes) write.settle(written);
-  };
-  return (operation) =>
-    new Promise((settle) => {
-      waiting.push({ operation, settle });
-      if (!isWriting) writeWaiting();
-    });
 }
 
 async function readAll(snapshot: EngineSnapshot): Promise<[string, unknown][]> {

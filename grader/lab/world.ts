@@ -112,6 +112,7 @@ export class LabWorld {
       await interfaces.engine.open();
       return (await startInScope(given, code, start)) ?? {};
     });
+    simulated.disk.keepsOrder = true;
     const node = new LabNode(name, simulated, this.simulation);
     simulated.callListener = {
       called: (_, { method }) => this.guard(() => node.requireMethod(method)),

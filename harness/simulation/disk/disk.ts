@@ -33,6 +33,8 @@ export class SimulatedDisk {
   private batches = 0;
   private crashes = 0;
   private failure: Error | undefined;
+  /** Whether batches take effect in the order in which they begin. Otherwise concurrent ones may overtake each other. */
+  keepsOrder = false;
   /** A hook for invariant checkers, called after each batch that took effect. */
   onWritten: ((batch: WriteBatch) => void) | undefined;
 
@@ -72,7 +74,10 @@ export class SimulatedDisk {
   complete(begun: BatchInFlight, sync: boolean): void {
     const failure = this.failure;
     this.failure = undefined;
-    this.inFlight.delete(begun);
+    // In the debugger, a user can complete a later batch first. Then the earlier ones take effect with it.
+    for (const earlier of this.keepsOrder ? this.inFlight : [])
+      if (earlier.number < begun.number && this.inFlight.delete(earlier)) this.apply(earlier, false);
+    if (!this.inFlight.delete(begun) && this.keepsOrder) return;
     if (failure === undefined || this.survives(begun)) this.apply(begun, sync && failure === undefined);
     if (failure !== undefined) throw failure;
   }
@@ -100,12 +105,18 @@ export class SimulatedDisk {
       isKept === undefined ? this.survivingPrefix(crashNumber) : isKept ? undefined : 0,
     );
     const lost = this.unsynced.length - survivors.length;
-    const late = lost > 0 ? [] : [...this.inFlight].filter((begun) => isKept ?? this.survives(begun));
+    const late = lost > 0 ? [] : this.survivingInFlight(isKept);
     for (const batch of [...survivors, ...late.map((begun) => begun.batch)]) this.durable = this.durable.apply(batch);
     this.visible = this.durable;
     this.unsynced = [];
     this.inFlight.clear();
     return { lost, survived: survivors.length, inFlightSurvived: late.length };
+  }
+
+  private survivingInFlight(isKept: boolean | undefined): BatchInFlight[] {
+    const all = [...this.inFlight];
+    const survivors = all.filter((begun) => isKept ?? this.survives(begun));
+    return this.keepsOrder ? all.slice(0, survivors.length) : survivors;
   }
 
   private survivingPrefix(crashNumber: number): number {

@@ -13,6 +13,9 @@ import { ownBatch } from '#harness/simulation/own-data';
 
 /** One incarnation's access to the store's disk. Every operation takes virtual time and is recorded in the trace. */
 export class SimulatedBackend implements EngineBackend {
+  /** When the last write ends, in virtual microseconds. */
+  private busyUntil = 0;
+
   constructor(
     private readonly incarnation: Incarnation,
     private readonly disk: SimulatedDisk,
@@ -47,7 +50,9 @@ export class SimulatedBackend implements EngineBackend {
       () => `write ${number} is complete: ${this.printers.batch(begun.batch)}`,
     );
     const wait = { kind: 'disk write', name: sync ? 'synced' : 'unsynced' } as const;
-    return this.incarnation.later(this.timing.latency(sync ? 'sync' : 'write'), complete, subject, wait);
+    const latency = this.timing.latency(sync ? 'sync' : 'write');
+    this.busyUntil = Math.max(simulation.now + latency, this.disk.keepsOrder ? this.busyUntil : 0);
+    return this.incarnation.later(this.busyUntil - simulation.now, complete, subject, wait);
   }
 
   view(): BackendView {
