@@ -6,7 +6,7 @@ import type { Decision, DecisionAt } from '#harness/simulation/decisions/decisio
 import type { Clue } from '#harness/story/clue';
 import type { Story } from '#harness/story/story';
 
-import type { NodeNames } from './node-names';
+import type { NodeNames } from '#harness/trace/renamed';
 
 /**
  * What the debugger shows: a run of a graded test. The command writes it into the page, and the page sends it to the

@@ -1,7 +1,10 @@
 import type { TraceEvent } from './trace';
 
+/** The names that a test has given to its nodes, by their names in the simulation: `store 4` is `coordinator`. */
+export type NodeNames = ReadonlyMap<string, string>;
+
 /** An event whose actor, sender and receiver have the names that a test has given them. */
-export function renamed(event: TraceEvent, names: ReadonlyMap<string, string>): TraceEvent {
+export function renamed(event: TraceEvent, names: NodeNames): TraceEvent {
   const { from, to } = event.data;
   const nameOf = (actor: string): string => names.get(actor) ?? actor;
   const data = {
@@ -12,7 +15,7 @@ export function renamed(event: TraceEvent, names: ReadonlyMap<string, string>): 
   return { ...event, actor: nameOf(event.actor), data };
 }
 
-/** Replaces the stores in a description of a fault, which has no text of a test or a solution. */
-export function withNames(text: string, names: ReadonlyMap<string, string>): string {
+/** Renames the nodes in a text of the simulation: `store 4 → store 1`. The text must contain no data of a user. */
+export function withNames(text: string, names: NodeNames): string {
   return text.replace(/\bstore \d+/g, (actor) => names.get(actor) ?? actor);
 }

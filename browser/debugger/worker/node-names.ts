@@ -3,14 +3,8 @@
  * names that a test has given to its nodes with `typekv/lab`.
  */
 import type { Moment, Offer, StoreState } from '#cli/debug/messages';
-import { type NodeNames, withNodeNames } from '#cli/debug/node-names';
+import { type NodeNames, withNames } from '#harness/trace/renamed';
 import type { ReportEvent } from '#harness/report/report-data';
-import type { TraceEvent } from '#harness/trace/trace';
-
-export function nodeNamesIn(trace: readonly TraceEvent[]): NodeNames {
-  const notes = trace.filter(({ kind, data }) => kind === 'subject' && data['kind'] === 'shared');
-  return Object.fromEntries(notes.map(({ actor, data }) => [actor, String(data['name'])]));
-}
 
 /** The fields in which the simulation names actors, if not `from` and `to`. The solution chooses a description's. */
 const NAMING_FIELDS: Readonly<Record<string, readonly string[]>> = { fault: ['what'], description: [] };
@@ -18,16 +12,16 @@ const NAMING_FIELDS: Readonly<Record<string, readonly string[]>> = { fault: ['wh
 export function namedEvent<Event extends ReportEvent>(event: Event, names: NodeNames): Event {
   const fields = NAMING_FIELDS[event.kind] ?? ['from', 'to'];
   const data = { ...event.data };
-  for (const field of fields) if (typeof data[field] === 'string') data[field] = withNodeNames(data[field], names);
-  return { ...event, actor: names[event.actor] ?? event.actor, data };
+  for (const field of fields) if (typeof data[field] === 'string') data[field] = withNames(data[field], names);
+  return { ...event, actor: names.get(event.actor) ?? event.actor, data };
 }
 
 export function namedMoment(moment: Moment): Moment {
   const { names } = moment;
-  if (Object.keys(names).length === 0) return moment;
-  const name = (actor: string): string => names[actor] ?? actor;
+  if (names.size === 0) return moment;
+  const name = (actor: string): string => names.get(actor) ?? actor;
   const offer = (one: Offer): Offer =>
-    one.whyNot === undefined ? one : { ...one, whyNot: withNodeNames(one.whyNot, names) };
+    one.whyNot === undefined ? one : { ...one, whyNot: withNames(one.whyNot, names) };
   const store = (one: StoreState): StoreState => ({ ...one, actor: name(one.actor), offers: one.offers.map(offer) });
   return {
     ...moment,

@@ -14,7 +14,7 @@ import type {
   StepEvent,
   StoreState,
 } from '#cli/debug/messages';
-import type { NodeNames } from '#cli/debug/node-names';
+import type { NodeNames } from '#harness/trace/renamed';
 import { isInEdition, optionsToFind } from '#grader/catalogue/extra-tests';
 import type { ReplayFile } from '#grader/run/plan/replay-file';
 import { reportEvents } from '#harness/report/report-events';
@@ -29,7 +29,7 @@ import { describeDecisions } from './describe-decisions';
 import { elect } from './elect';
 import { endOf } from './end-of';
 import { explain } from './explain';
-import { namedEvent, namedMoment, nodeNamesIn } from './node-names';
+import { namedEvent, namedMoment } from './node-names';
 import { linkStates, pendingEvents } from './offers';
 import { savedTest } from './saved-test';
 import { search } from './search';
@@ -66,7 +66,7 @@ function nothingToDecide(id: string, end: End): string {
 export class WorkerSession {
   private run: SteppedRun | undefined;
   /** The names of the nodes in the last answer. The page uses them in its requests. */
-  private shownNames: NodeNames = {};
+  private shownNames: NodeNames = new Map();
   /** Whether a newer request has cancelled the current one. */
   isInterrupted: () => boolean = () => false;
   /**
@@ -83,7 +83,7 @@ export class WorkerSession {
     const run = await this.runWith(decisions, 0, 0);
     await run.runWhile(() => this.mayContinue(run));
     if (run.step === 0) return { kind: 'refused', message: nothingToDecide(test.id, this.endOf(run)) };
-    const names = this.namesIn(run);
+    const names = run.context.simulation.names;
     return {
       kind: 'opened',
       title: test.title,
@@ -149,7 +149,7 @@ export class WorkerSession {
     const { test, code, seed, variation, onStart } = this.options;
     const decisions = await shorten(test, { code, seed, variation, onStart }, replay.variation.decisions!, failed);
     const run = await this.runWith(decisions, 0, 0);
-    const did = await describeDecisions(run, decisions, () => this.namesIn(run));
+    const did = await describeDecisions(run, decisions);
     return savedTest({ replay: { ...replay, variation: { ...variation, decisions } }, title: test.title, end, did });
   }
 
@@ -213,7 +213,7 @@ export class WorkerSession {
   private async runWith(decisions: readonly DecisionAt[], step: number, knownSteps: number): Promise<SteppedRun> {
     const { test, code, seed, variation, onStart } = this.options;
     const { run } = this;
-    // Only a run that is traced from its start records the names and the descriptions of a lab's nodes.
+    // Only a run that is traced from its start records the descriptions of a lab's nodes.
     const untracedSteps = test.usesLabApi === true ? 0 : knownSteps;
     const canContinue =
       run !== undefined && run.step < step && run.result === undefined && run.untracedSteps <= untracedSteps;
@@ -227,12 +227,8 @@ export class WorkerSession {
     return this.run;
   }
 
-  private namesIn({ context }: SteppedRun): NodeNames {
-    return this.options.test.usesLabApi === true ? nodeNamesIn(context.simulation.trace.events()) : {};
-  }
-
   private simulatedName(shown: string): string {
-    return Object.keys(this.shownNames).find((actor) => this.shownNames[actor] === shown) ?? shown;
+    return [...this.shownNames].find(([, name]) => name === shown)?.[0] ?? shown;
   }
 
   /** How the run ended. If it failed after faults that the test does not expect, the message says so. */
@@ -246,7 +242,7 @@ export class WorkerSession {
   private moment(run: SteppedRun, before: readonly StoreState[], knownSteps: number): Moment {
     const { context, decided, result, step } = run;
     const { simulation } = context;
-    this.shownNames = this.namesIn(run);
+    this.shownNames = run.context.simulation.names;
     return namedMoment({
       kind: 'moment',
       names: this.shownNames,

@@ -1,5 +1,5 @@
 import { button, element } from '#browser/report/element';
-import { withNodeNames } from '#cli/debug/node-names';
+import { withNames } from '#harness/trace/renamed';
 import type { Decision } from '#harness/simulation/decisions/decision';
 
 import { differencesOf } from '../compare';
@@ -49,7 +49,7 @@ export function stepPanel(session: PageSession, marks: readonly Mark[]): readonl
             made.append(
               element('span', { class: 'time' }, timeAfter(branch.trace, decision.step)),
               element('span', {}, decision.do),
-              element('span', {}, withNodeNames(objectOf(decision), session.moment.names)),
+              element('span', {}, withNames(objectOf(decision), session.moment.names)),
             );
             return element('li', {}, made);
           }),

@@ -34,9 +34,9 @@ export interface MomentShown {
 
 /** The actors begin with their state before the last event, so the picture highlights what this event has changed. */
 export function momentStory({ moment, trace, actors, window }: MomentShown): Story {
-  const { step, stores, names = {} } = moment;
+  const { step, stores, names = new Map() } = moment;
   // A lab may have its own node with this name.
-  const isScheduler = (actor: string): boolean => actor === SCHEDULER && !Object.values(names).includes(actor);
+  const isScheduler = (actor: string): boolean => actor === SCHEDULER && ![...names.values()].includes(actor);
   const clients = actors.filter(isClientActor);
   const boxesAfter = (position: number, states: readonly StoreState[]): Map<string, ActorState> => {
     const events = trace.slice(0, firstAfter(trace, position));
