@@ -56,6 +56,8 @@ const unit = {
   testPathIgnorePatterns: [
     '/node_modules/',
     '<rootDir>/labs/',
+    // It imports typekv/lab, so it needs the project of a student. See tests/cli/test-file.acceptance.test.ts.
+    '<rootDir>/docs/examples/partition.test.ts',
     '\\.(?:graded|acceptance|sandboxed|nightly)\\.test\\.ts$',
   ],
 };

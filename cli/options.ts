@@ -152,3 +152,10 @@ export function byteSize(text: string): number {
     throw new InvalidArgumentError('Expected a number of bytes, such as 500KiB or 64MiB.');
   return value;
 }
+
+export function fileOption(): Option {
+  return new Option(
+    '--file <file>',
+    'use your own tests in this file, which imports typekv/lab, instead of the graded ones',
+  );
+}

@@ -18,7 +18,8 @@ import { openInBrowser } from '#cli/debug/open-in-browser';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always, sameRule } from '#cli/option-rules';
 import { seedRule } from '#cli/grade/seed-rule';
-import { assumeOption, integer, positiveInteger, solutionOption } from '#cli/options';
+import { useTestFile } from '#cli/grade/test-file';
+import { assumeOption, fileOption, integer, positiveInteger, solutionOption } from '#cli/options';
 import { print } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
 import { overwriteFile } from '#server/system/files';
@@ -30,6 +31,7 @@ interface DebugFlags {
   readonly test?: string;
   readonly seed?: number;
   readonly replay?: string;
+  readonly file?: string;
   readonly stores?: number;
   readonly clients?: number;
   readonly output?: string;
@@ -43,6 +45,7 @@ export function define(command: Command): Action {
     .addOption(assumeOption())
     .option('--replay <file>', 'the run in this .replay.json file, which is beside a report')
     .option('--test <text>', 'the test whose name or title contains this text')
+    .addOption(fileOption())
     .option('--seed <n>', 'the seed of the run (default: one that fails, or 1)', integer)
     .option(
       '--stores <n>',
@@ -58,7 +61,7 @@ export function define(command: Command): Action {
 export const optionRules: OptionRules<DebugFlags> = {
   ...always('solution', 'assume', 'stores', 'output', 'open'),
   ...sameRule(
-    ['test', 'replay'],
+    ['test', 'replay', 'file'],
     ({ stores }: DebugFlags) => stores !== undefined && 'with --stores, which runs no test',
   ),
   seed: (flags) => seedRule(flags.seed, flags),
@@ -79,6 +82,7 @@ async function debug(part: string | undefined, flags: DebugFlags): Promise<ExitC
 
 function selectRun(part: string | undefined, flags: DebugFlags): Selection | Promise<Selection> {
   const { stores, clients, seed, replay, solution } = flags;
+  if (flags.file !== undefined) useTestFile(flags.file);
   // A replay file names its part. The solution need not have the later ones.
   const name = part ?? (replay === undefined ? undefined : readReplay(replay).test.split('/')[0]);
   const selection = select({ ...flags, parts: name === undefined ? [] : [name] }, courseSuites());

@@ -9,6 +9,7 @@ import { seedRule } from '#cli/grade/seed-rule';
 import type * as GradingFile from '#cli/grade/grading';
 import {
   assumeOption,
+  fileOption,
   instructorOption,
   integer,
   positiveInteger,
@@ -21,6 +22,7 @@ export function define(command: Command): Action {
   command
     .argument('[parts...]', 'labs or parts, such as lab2 or lab2b, or production (default: all but optional ones)')
     .option('--part-of <file>', 'grade the part to which this file belongs, instead of named parts')
+    .addOption(fileOption())
     .addOption(solutionOption('labs'))
     .addOption(assumeOption())
     .addOption(testOption())
@@ -62,6 +64,9 @@ export function define(command: Command): Action {
 export const optionRules: OptionRules<GradingFile.GradeFlags> = {
   ...always('solution', 'assume', 'test', 'course', 'replay', 'json', 'junit', 'gradescope', 'report'),
   ...always('fresh', 'typeCheck', 'watch', 'inProcess', 'problems'),
+  file: ({ partOf, course, lastFailure, gradescope, watch }) =>
+    (partOf ?? course ?? lastFailure ?? gradescope ?? watch) !== undefined &&
+    'with --part-of, --course, --last-failure, --gradescope or --watch',
   partOf: (_, parts) => parts.length > 0 && 'with the name of a part',
   lastFailure: ({ partOf, test, seed, seeds, seedBase, replay, assume, course }, parts) =>
     [parts[0], partOf, test, seed, seeds, seedBase, replay, assume, course].some((choice) => choice !== undefined) &&

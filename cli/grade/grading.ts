@@ -5,6 +5,7 @@ import { KnownResults, isForPerson } from '#cli/grade/known-results';
 import { LastFailure } from '#cli/grade/last-failure';
 import { hasOnlyStubFailures, printWhatNext } from '#cli/grade/print-what-next';
 import { partsOfFile, printProblems } from '#cli/grade/problems';
+import type * as TestFile from '#cli/grade/test-file';
 import { printError } from '#cli/print';
 import { watchSolution } from '#cli/watch-solution';
 import { courseSuites } from '#grader/catalogue/suite-list';
@@ -46,6 +47,7 @@ export interface GradeFlags {
   readonly assume?: string;
   readonly test?: TestTexts;
   readonly course?: string;
+  readonly file?: string;
   readonly seed?: number;
   readonly replay?: string;
   readonly lastFailure?: boolean;
@@ -79,6 +81,9 @@ export async function gradeParts(
     requireTeach('--course');
     fromTeach('tryOwnTests')(flags.course);
   }
+  // Loaded only when it is needed, so that a grade starts fast.
+  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  if (flags.file !== undefined) (require('#cli/grade/test-file') as typeof TestFile).useTestFile(flags.file);
   const selection = select({ parts, ...flags }, courseSuites());
   const solution = findSolution(flags.solution);
   checkWritable(flags);
@@ -286,7 +291,8 @@ export class Grading {
     process.stdout.write(printDifference(this.difference(results), styleFor(process.stdout).columns));
     const { solution, selection, folders, isWhole } = this;
     const { columns } = styleFor(process.stdout);
-    process.stdout.write(printWhatNext(results, { solution, assumed: selection.assumed, folders, isWhole, columns }));
+    if (this.flags.file === undefined)
+      process.stdout.write(printWhatNext(results, { solution, assumed: selection.assumed, folders, isWhole, columns }));
     if (this.flags.problems === true) process.stdout.write(printProblems(results, folders, options));
     const problems = [...this.reports.problems, ...writeResults(results, this.flags)];
     for (const problem of problems) printError(problem);
@@ -303,12 +309,12 @@ export class Grading {
     }
     // A run under a debugger has no report, so it must not replace the shrunk run.
     if (results.interrupted || this.flags.inProcess === true) return;
-    last.save(tests, this.selection.assumed, this.flags.course);
+    last.save(tests, this.selection.assumed, this.flags.course, this.flags.file);
   }
 
   /** Whether all tests of the parts run, with their default seeds. */
   private get isWhole(): boolean {
-    return this.flags.test === undefined && this.hasDefaultSeeds;
+    return (this.flags.test ?? this.flags.file) === undefined && this.hasDefaultSeeds;
   }
 
   private get hasDefaultSeeds(): boolean {

@@ -17,6 +17,7 @@ export interface FailingRun {
   readonly replay?: string;
   readonly assume: string;
   readonly course?: string;
+  readonly file?: string;
 }
 
 /** Remembers the failure that was last shown for a solution, so that an editor can debug it without questions. */
@@ -30,8 +31,9 @@ export class LastFailure {
   /**
    * Remembers the failure that a grade with these results shows first. Does nothing if there is none.
    * @param course the value of `--course`
+   * @param file the value of `--file`
    */
-  save(results: readonly TestResult[], assumed: ReadonlySet<string>, course?: string): void {
+  save(results: readonly TestResult[], assumed: ReadonlySet<string>, course?: string, file?: string): void {
     const first = reasonsOf(results.filter(({ failure }) => failure !== undefined))[0]?.[0];
     if (first === undefined) return;
     const { seed, report } = first.failure!;
@@ -41,6 +43,7 @@ export class LastFailure {
       replay: report === null ? undefined : resolve(report.replace(/\.html$/, '.replay.json')),
       assume: [...assumed].join(','),
       course: course && resolve(course),
+      file: file && resolve(file),
     };
     this.cache.write({ run });
   }

@@ -19,6 +19,7 @@ const COPIED: Readonly<Record<string, string>> = {
   '.github/workflows/grade.yml': 'cli/project/template/grade.yml',
   'labs/tsconfig.json': 'labs/tsconfig.json',
   'labs/lab1/raw-api.test.ts': 'docs/examples/raw-api.test.ts',
+  'labs/lab2b/partition.test.ts': 'docs/examples/partition.test.ts',
 };
 
 const CONTAINER = '.devcontainer/devcontainer.json';

@@ -6,6 +6,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import type * as UngradedFile from '#grader/lab/ungraded';
 import { PROJECT_ROOT } from '#grader/root';
 import type { PrintedFrame } from '#harness/trace/stack-frame';
 import { decodeText } from '#kit/decode-text';
@@ -24,6 +25,8 @@ export interface ExtraTestFiles {
   readonly sources: Readonly<Record<string, string>>;
   /** The instructor's own labs, whose tests are among these files. */
   readonly labs?: readonly OwnLab[];
+  /** Whether these are a student's own tests, which run instead of the graded ones. Default: false. */
+  readonly ungraded?: boolean;
 }
 
 /** The folder of an edition that has its extra tests, and the file in it that has their `ExtraTestFiles` as JSON. */
@@ -44,11 +47,13 @@ let findOptions: readonly string[] | undefined;
 /**
  * Sets the extra tests of this process. Without a call, they are those of the edition.
  *
- * @param options the options of `grade` with which the reader of this process's output finds the tests, if any
+ * @param options the options of `grade` with which the reader of this process's output finds the tests, if any. If
+ *   the files are the same as before, the earlier options are the default
  */
 export function useExtraTests(files: ExtraTestFiles | undefined, options?: readonly string[]): void {
-  findOptions = options;
-  if (current === undefined || JSON.stringify(current.files) !== JSON.stringify(files)) current = load(files);
+  const isSame = current !== undefined && JSON.stringify(current.files) === JSON.stringify(files);
+  findOptions = options ?? (isSame ? findOptions : undefined);
+  if (!isSame) current = load(files);
 }
 
 function extra(): Extra {
@@ -75,8 +80,12 @@ function load(files: ExtraTestFiles | undefined): Extra {
   // Loaded only when it is needed, so that a grade without extra tests starts fast.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const loader = new (require('./load-extra-tests') as typeof LoaderFile).ExtraTestLoader(files, EXTRA_TESTS_FOLDER);
+  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  const ungraded = files.ungraded === true ? (require('#grader/lab/ungraded') as typeof UngradedFile) : undefined;
+  ungraded?.defineJestGlobals();
   const testsIn = (paths: readonly string[]): GradedTest[] => paths.flatMap((path) => loader.testsIn(path));
   const [shown, hidden] = [testsIn(files.public), testsIn(files.hidden)];
+  ungraded?.makeUngraded(files.public[0]!, shown);
   // Hidden tests come last, so that the positions of the others do not depend on them.
   return { files, tests: [...shown, ...hidden], hidden: new Set(hidden.map(({ id }) => id)), loader };
 }
@@ -88,6 +97,11 @@ export function extraTests(): readonly GradedTest[] {
 /** The files of all extra tests; `undefined` if there are none. */
 export function extraTestFiles(): ExtraTestFiles | undefined {
   return extra().files;
+}
+
+/** Whether this process runs a student's own tests. */
+export function runsUngradedTests(): boolean {
+  return current?.files?.ungraded === true;
 }
 
 export function isExtraTest(id: string): boolean {

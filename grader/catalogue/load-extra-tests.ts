@@ -179,6 +179,10 @@ export class ExtraTestLoader {
     };
     const stub = this.findStub(importer, written);
     if (stub !== undefined) return standInFor(stub.module, this.load(stub.path));
+    // A student's test is beside the files of the solution, which are not among the sources.
+    const beside =
+      written.startsWith('.') && !this.findSource(importer, written) && pathsOfImport(importer, written)[0];
+    if (beside && beside.startsWith('labs/')) return this.require(importer, `#${beside}`);
     if (written.startsWith('.'))
       return this.load(this.findSource(importer, written) ?? refuse('there is no such file.'));
     if (written.startsWith('#labs/')) return standInFor(written.replace(/\.[jt]s$/, ''));

@@ -1,5 +1,7 @@
 import { PARTS, type Part, TYPEKV_PARTS } from '#kit/parts';
 
+import { runsUngradedTests } from './extra-tests';
+
 /**
  * A named list of tests, with a folder in `grader/suites/`, a folder in `grader/zoo/`, and a page. Each part of the
  * course has a suite of the same name. Other suites, such as `production`, have no code in `labs/` and no score: they
@@ -44,7 +46,7 @@ export function suiteOfTest(testId: string): Suite | undefined {
   return courseSuites().find(({ name }) => testId.startsWith(`${name}/`));
 }
 
-/** Whether `name` names a suite that is not a part of the course, and so has no score. */
+/** Whether the tests of a suite have no score: it is not a part of the course, or a student's own tests run. */
 export function isWithoutPoints(name: string): boolean {
-  return SUITES.some((suite) => suite.name === name && suite.loads !== undefined);
+  return runsUngradedTests() || SUITES.some((suite) => suite.name === name && suite.loads !== undefined);
 }

@@ -4,17 +4,23 @@ import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 
-/**
- * Grades one test with the command `grade`, so the seeds, the limits, the report and the remembered failure are the
- * same as in a terminal. `TYPEKV_SOLUTION` names the solution; default: labs. The call is synchronous, so only the
- * grader's limits apply, and not jest's timeout.
- *
- * @throws Error with the grader's explanation, unless the test passes
- */
+export const SOLUTION = process.env['TYPEKV_SOLUTION'] ?? 'labs';
+
+/** @throws Error with the grader's explanation, unless the test passes */
 export function gradeTest(id: string): void {
-  const solution = process.env['TYPEKV_SOLUTION'] ?? 'labs';
-  const words = [join(PROJECT_ROOT, 'typekv'), 'grade', '--test', id, '--solution', solution, '--no-type-check'];
-  const { status, stdout, stderr, error } = spawnSync(process.execPath, [...words, id.split('/')[0]!], {
+  runGrade([id.split('/')[0]!, '--test', id]);
+}
+
+/**
+ * Runs the command `grade`, so the seeds, the limits, the report and the remembered failure are the same as in a
+ * terminal. The call is synchronous, so only the grader's limits apply, and not jest's timeout.
+ *
+ * @param selection the words of the command that select the tests
+ * @throws Error with the grader's explanation, unless the tests pass
+ */
+export function runGrade(selection: readonly string[]): void {
+  const words = [join(PROJECT_ROOT, 'typekv'), 'grade', ...selection, '--solution', SOLUTION, '--no-type-check'];
+  const { status, stdout, stderr, error } = spawnSync(process.execPath, words, {
     encoding: 'utf8',
     env: { ...process.env, NO_COLOR: '1' },
   });

@@ -1,6 +1,7 @@
 /** The types of `typekv/lab`. The package ships their declarations, so this file imports only `kit/`. */
 import type { TypedMessage } from '#kit/design/replicated-store';
 import type { Node } from '#kit/node';
+import type { RaftStatus } from '#kit/raft/state';
 
 /** The result of a call without an answer. The request may have taken effect, may do so later, or never. */
 export const NO_ANSWER: unique symbol = Symbol('no answer');
@@ -56,6 +57,17 @@ export interface World {
   node<Service>(name: string, start: Start<Service>): NodeHandle<Service>;
   /** Creates a group of nodes with the names `NAME 1`, `NAME 2` and so on. */
   nodes<Service>(count: number, name: string, start: Start<Service>): NodeHandle<Service>[];
+  /**
+   * Creates a **ready-made group**, which runs the solution of TypeKV's own labs and checks their invariants. Its world
+   * can have no other nodes. These are Raft nodes of lab2a, named `node 1` and so on. Their disks are never slow.
+   */
+  raftNodes<Count extends number>(count: Count): Several<NodeHandle<RaftService>, Count>;
+  /** Creates a ready-made group of replicated stores of lab2b, named `store 1` and so on, with one region. */
+  stores<Count extends number>(count: Count): Several<NodeHandle<StoreService>, Count>;
+  /** Creates a ready-made group of one store of lab1, named `store 1`. */
+  standaloneStore(): NodeHandle<Omit<StoreService, 'status'>>;
+  /** Lets a Raft node or a store start elections, until a majority follows it. It must be able to reach one. */
+  elect(node: NodeHandle<RaftService> | NodeHandle<StoreService>): Promise<void>;
   /** Creates a client, which waits `timeoutMs` for each answer. Default: 200. */
   client(options?: { readonly timeoutMs?: number }): Client;
   sleep(milliseconds: number): Promise<void>;
@@ -127,6 +139,29 @@ export interface NodeHandle<Service> extends Actor {
   ): Response<Service, Name> | typeof NO_ANSWER;
 }
 
+export interface RaftService {
+  /** Appends an entry with this text to the leader's log. The answer does not mean that the entry is committed. */
+  propose(text: string): { readonly index: number; readonly term: number } | Refusal;
+  status(): RaftStatus;
+  /** The texts of the entries that this node has applied, oldest first. */
+  applied(): string[];
+}
+
+/** A request goes only to the store that the client calls. It is not repeated or forwarded to the leader. */
+export interface StoreService {
+  put(request: { readonly key: string; readonly value: string }): Promise<'ok' | Refusal>;
+  /** The value; `null` if the key does not exist. */
+  get(request: { readonly key: string }): Promise<string | null | Refusal>;
+  delete(request: { readonly key: string }): Promise<'ok' | Refusal>;
+  status(): RaftStatus;
+}
+
+/** The answer to a request that had no effect. */
+export interface Refusal {
+  /** The reason, such as `not leader`, `stale command`, or the `error` of the store's response. */
+  readonly refused: string;
+}
+
 export interface Client extends Actor {
   /** Calls a method of a node's service over the network, with at most one argument of plain data. */
   call<Service, Name extends Method<Service>>(
@@ -170,6 +205,15 @@ export interface Model<Service, State> {
   /** Whether a response says that the request had no effect, as "not the leader" does. Default: none does. */
   readonly isRefusal?: (response: Response<Service, Method<Service>>) => boolean;
 }
+
+/** A list of known length, so that `const [first, second] = …` gives no `undefined`. */
+type Several<Item, Count extends number, Items extends Item[] = []> = number extends Count
+  ? Item[]
+  : Items['length'] extends Count
+    ? Items
+    : Items['length'] extends 9
+      ? Item[]
+      : Several<Item, Count, [...Items, Item]>;
 
 type Method<Service> = {
   [Name in keyof Service]: Service[Name] extends (request: never) => unknown ? Name : never;

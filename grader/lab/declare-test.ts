@@ -51,6 +51,11 @@ export function collectTests(part: string | undefined, load: () => void): readon
   }
 }
 
+/** The tests that the file which is being loaded has declared until now. */
+export function declaredSoFar(): readonly DeclaredTest[] {
+  return loading?.tests ?? [];
+}
+
 export function declareTest(title: string, given: unknown, run: unknown): void {
   if (loading === undefined) throw misuse('test must be called at the top level of a file that TypeKV loads');
   requireText('the title', title);
@@ -74,7 +79,7 @@ export function declareTest(title: string, given: unknown, run: unknown): void {
     network: NETWORK,
     maxMilliseconds: RUN_MS_MAX,
     ...(part.isOwnLab === true && { reporting: LAB_REPORTING }),
-    run: (context) => new LabWorld(context, faults.length > 0).run(run as (world: World) => Promise<void>),
+    run: (context) => new LabWorld(context, faults.length > 0, name).run(run as (world: World) => Promise<void>),
   });
   loading.tests.push({ test, origin: new Error() });
 }

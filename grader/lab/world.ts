@@ -21,6 +21,7 @@ import { LabClient } from './client';
 import { checkExpectation, isAsExpected, requireExpectation } from './expectation';
 import { CallLog } from './linearizability';
 import { LabNode, type Methods, type Neighbours, nodeFor } from './node';
+import type * as ReadyMadeFile from './ready-made-group';
 import { setScopeOfRun, startInScope } from './solution-module';
 
 const RANDOM = purpose('lab: a random number of the test');
@@ -33,6 +34,8 @@ const POLLS = 20;
 
 /** Reports give these names to other actors. */
 const RESERVED_NAMES = /^(?:client|(?:world|simulation|test)$)/;
+
+const ONLY_NODES = 'a world with raftNodes, stores or standaloneStore can have no other nodes';
 
 type Decide = Parameters<World['intercept']>[0];
 
@@ -47,13 +50,18 @@ export class LabWorld {
   private readonly partitions = new Set<() => void>();
   private readonly firstStarts = new Map<LabNode, Promise<void>>();
   private readonly unfinished = new Unfinished();
+  private readyMade: ReadyMadeFile.ReadyMadeGroup | undefined;
   private draws = 0;
   private hasInjectedFaults = false;
 
-  /** @param hasFaults whether the test lists kinds of random faults */
+  /**
+   * @param hasFaults whether the test lists kinds of random faults
+   * @param part the part to which the test belongs
+   */
   constructor(
     private readonly context: ScenarioContext,
     private readonly hasFaults: boolean,
+    private readonly part: string,
   ) {
     this.simulation = context.simulation;
     context.describe = () => this.calls.print();
@@ -88,6 +96,7 @@ export class LabWorld {
 
   private createGroup(group: readonly string[], start: Start<Methods>): LabNode[] {
     requireFunction('the function that starts a node', start);
+    if (this.readyMade !== undefined) throw misuse(ONLY_NODES);
     const nodes = group.map((name) => this.createNode(name, group, start));
     for (const node of nodes) this.firstStarts.set(node, node.restart());
     return nodes;
@@ -122,6 +131,48 @@ export class LabWorld {
     this.simulation.names.set(simulated.actor, name);
     this.byName.set(name, node);
     return node;
+  }
+
+  raftNodes(count: number): LabNode[] {
+    return this.createReadyMade('raftNodes', count);
+  }
+
+  stores(count: number): LabNode[] {
+    return this.createReadyMade('stores', count);
+  }
+
+  standaloneStore(): LabNode {
+    return this.createReadyMade('standaloneStore', 1)[0]!;
+  }
+
+  private createReadyMade(kind: ReadyMadeFile.GroupKind, count: number): LabNode[] {
+    requireInteger('the number of nodes', count, 1);
+    requireThat(count <= NODES_MAX, 'the number of nodes', `at most ${NODES_MAX}`, count);
+    if (this.byName.size > 0) throw misuse(ONLY_NODES);
+    // Loaded only when it is needed, so that the tests of other labs start fast.
+    // eslint-disable-next-line @typescript-eslint/no-require-imports
+    const { ReadyMadeGroup } = require('./ready-made-group') as typeof ReadyMadeFile;
+    this.readyMade = new ReadyMadeGroup(this.context, { kind, part: this.part, count }, (...sent) =>
+      this.askInterceptors(...sent),
+    );
+    for (const node of this.readyMade.nodes) {
+      this.byName.set(node.name, node);
+      node.simulated.callListener = {
+        called: (_, { method }) => this.guard(() => node.requireMethod(method)),
+        answered: () => undefined,
+      };
+      this.firstStarts.set(node, node.restart());
+    }
+    return [...this.readyMade.nodes];
+  }
+
+  async elect(node: unknown): Promise<void> {
+    const { readyMade } = this;
+    if (readyMade === undefined) throw misuse('elect needs a node of raftNodes or stores');
+    await this.unfinished.during('elect', async () => {
+      await this.nodesStarted();
+      await readyMade.elect(node);
+    });
   }
 
   client(options: { readonly timeoutMs?: number } = {}): LabClient {

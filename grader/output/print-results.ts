@@ -1,5 +1,6 @@
 import pc from 'picocolors';
 
+import { runsUngradedTests } from '#grader/catalogue/extra-tests';
 import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import type { TextStyle } from '#grader/output/terminal';
 import { whyWithheld } from '#grader/run/gates';
@@ -114,9 +115,10 @@ function points({ earned, possible, parts, interrupted }: GradeResults): Summary
   return { sum: `${earned} of ${possible} points`, of: of.join(', '), all: earned === possible && !interrupted };
 }
 
-/** The summary of a suite that has no score. Such a suite always runs alone. */
+/** The summary of a student's own tests, or of a suite that has no score. Such a suite always runs alone. */
 function passOrFail({ parts, interrupted }: GradeResults): Summary {
-  const { part, tests } = parts[0]!;
+  const part = runsUngradedTests() ? 'your tests' : parts[0]!.part;
+  const tests = parts.flatMap((each) => each.tests);
   const hasFailed = tests.some(({ verdict }) => verdict !== 'pass' && verdict !== 'unknown');
   const all = tests.length > 0 && tests.every(({ verdict }) => verdict === 'pass') && !interrupted;
   const seeds = tests.reduce((total, { seedsRun }) => total + seedsRun, 0);

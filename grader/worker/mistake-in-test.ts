@@ -47,7 +47,7 @@ function errorIn(property: string, message: string): string {
 
 function advice(place: string, error: string): string {
   return (
-    `The instructor's test has failed at ${place} (${error}).\n` +
+    `The test has failed at ${place} (${error}).\n` +
     'Its author must correct it. If the reference passes, the test uses a result of the solution without checking it.'
   );
 }

@@ -30,6 +30,7 @@ module.exports = {
   transformIgnorePatterns: ['/node_modules/(?!\\.pnpm/|typekv/)'],
   moduleFileExtensions: ['ts', 'js', 'json', 'node'],
   moduleNameMapper: {
+    '^typekv/lab$': join(ROOT, 'grader', 'jest', 'lab.ts'),
     '^#labs/(.*?)(?:\\.[jt]s)?$': '<rootDir>/labs/$1',
     '^(?:#|typekv/)(kit|cluster)/(.*?)(?:\\.[jt]s)?$': join(ROOT, '$1', '$2.ts'),
     // As for the compiler, `./log.js` can mean `./log.ts`.

@@ -276,7 +276,7 @@ describe('a project with a complete solution', () => {
     await project.output('cp node_modules/typekv/docs/examples/election.test.ts labs/lab2a/');
     expect(await project.run('npm test')).toMatchObject({
       status: 0,
-      stderr: expect.stringMatching(/^Test Suites: +2 passed/m) as string,
+      stderr: expect.stringMatching(/^Test Suites: +3 passed/m) as string,
     });
   });
 

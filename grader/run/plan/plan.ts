@@ -1,3 +1,4 @@
+import { extraTests } from '#grader/catalogue/extra-tests';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import type { Suite } from '#grader/catalogue/suite-list';
 import { testById, testsOf } from '#grader/catalogue/suites';
@@ -34,8 +35,8 @@ export interface Selection {
 }
 
 /**
- * One or more test selectors: a test's name or id, or a substring of its id or title. A test is selected if any of them
- * matches.
+ * One or more test selectors: a test's name, id or title, or a substring of its id or title. A test is selected if any
+ * of them matches.
  */
 export type TestTexts = string | readonly string[];
 
@@ -47,6 +48,8 @@ export interface SelectOptions {
   readonly parts: readonly string[];
   /** The path of a replay file. The grader writes such a file next to the report of a failure. */
   readonly replay?: string;
+  /** The student's own test file, which `useTestFile` has read. If it is given, only its tests are selected. */
+  readonly file?: string;
   /** Comma-separated names of parts. */
   readonly assume?: string;
   readonly test?: TestTexts;
@@ -61,6 +64,7 @@ export interface SelectOptions {
  */
 export function select(options: SelectOptions, available: readonly Suite[] = PARTS): Selection {
   const replayed = options.replay === undefined ? undefined : readReplay(options.replay);
+  if (options.file !== undefined) return selectOwn(options, replayed, available);
   const parts =
     options.parts.length === 0
       ? partsWith([replayed?.test ?? options.test ?? []].flat(), available)
@@ -72,6 +76,19 @@ export function select(options: SelectOptions, available: readonly Suite[] = PAR
   const inParts = parts.filter((part) => !assumed.has(part.name)).flatMap(testsOf);
   if (replayed !== undefined) return { parts, assumed, tests: [planReplay(inParts, replayed, options.test)] };
   return { parts, assumed, tests: matching(inParts, options.test).map((test) => plan(test, options)) };
+}
+
+function selectOwn(options: SelectOptions, replayed: ReplayFile | undefined, available: readonly Suite[]): Selection {
+  const assumed = assumedParts(options.assume);
+  const named = options.parts.length === 0 ? available : namedParts(options.parts, available);
+  const own = extraTests().filter(({ part }) => !assumed.has(part) && named.some(({ name }) => name === part));
+  if (own.length === 0)
+    throw new UsageError(`--file ${options.file}: its tests belong to parts that are assumed, or not selected.`);
+  const tests =
+    replayed === undefined
+      ? matching(own, options.test).map((test) => plan(test, options))
+      : [planReplay(own, replayed, options.test)];
+  return { parts: available.filter(({ name }) => tests.some(({ test }) => test.part === name)), assumed, tests };
 }
 
 /**
@@ -133,7 +150,7 @@ function matching(tests: readonly GradedTest[], texts: TestTexts | undefined): r
 
 function withText(tests: readonly GradedTest[], text: string): readonly GradedTest[] {
   const lower = text.toLowerCase();
-  const exact = tests.filter((test) => test.id === text || test.id.split('/')[1] === text);
+  const exact = tests.filter((test) => [test.id, test.id.split('/')[1], test.title].includes(text));
   const found =
     exact.length > 0 ? exact : tests.filter((test) => `${test.id} ${test.title}`.toLowerCase().includes(lower));
   if (found.length > 0) return found;

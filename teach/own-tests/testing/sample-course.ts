@@ -29,7 +29,7 @@ export const test = gradedTest('${part}', '${name}', {
 
 /**
  * The example of `docs/course-file.md`: its course file, and its public test `lab1/large-value` with 5 points. The
- * hidden test `lab1/overwrite` has 7 points and a helper file.
+ * hidden test `lab1/overwrite` has 7 points and a helper file, and uses the imports from before `typekv/lab`.
  */
 export function sampleCourse(): Readonly<Record<string, string>> {
   const page = decodeText(readFileSync(join(PROJECT_ROOT, 'docs', 'course-file.md')));

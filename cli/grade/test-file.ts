@@ -1,0 +1,88 @@
+/** `--file`: reads a student's own test file with its helpers, and makes its tests the extra tests of this process. */
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { basename, dirname, posix, resolve, sep } from 'node:path';
+
+import { extraTests, placeOfExtraTest, useExtraTests } from '#grader/catalogue/extra-tests';
+import type { GradedTest } from '#grader/catalogue/graded-test';
+import { pathsOfImport } from '#grader/catalogue/load-extra-tests';
+import { ownLabs } from '#grader/catalogue/own-labs';
+import { findPageWith } from '#grader/next/lesson-page';
+import { UsageError } from '#grader/usage-error';
+import { loadCompiler } from '#harness/typescript/load-compiler';
+import { NotText, decodeText } from '#kit/decode-text';
+import { PARTS, PART_FOLDERS } from '#kit/parts';
+
+/** The files in `labs/` that are no part of a solution, as in `labs/tsconfig.json`. */
+const TEST_CODE = /\.(?:test|spec)\.ts$|\/testing\//;
+
+/** @throws UsageError if the file or one of its tests is invalid */
+export function useTestFile(file: string): void {
+  if (!isFile(file)) throw new UsageError(`--file ${file}: there is no such file.`);
+  if (!file.endsWith('.ts')) throw new UsageError(`--file ${file}: the name of a test file must end with .ts.`);
+  const path = pathInProject(file);
+  const sources = withHelpers(path, resolve(file));
+  useExtraTests({ public: [path], hidden: [], sources, labs: ownLabs(), ungraded: true }, ['--file', file]);
+  const tests = extraTests();
+  if (tests.length === 0)
+    throw new UsageError(`--file ${file}: it has no tests. Import test from 'typekv/lab', and call it.`);
+  for (const test of tests) {
+    const problem = problemOf(test, tests);
+    if (problem !== undefined) throw new UsageError(`${placeOfExtraTest(test) ?? path}: ${problem}`);
+  }
+}
+
+function problemOf(test: GradedTest, all: readonly GradedTest[]): string | undefined {
+  if (all.find(({ title }) => title === test.title) !== test)
+    return 'an earlier test has the same title. Choose another one.';
+  const part = PARTS.find(({ name }) => name === test.part)!;
+  return findPageWith(test.docsAnchor, part) === undefined
+    ? `the page of ${part.name} has no section '${test.docsAnchor}'.`
+    : undefined;
+}
+
+/** The path of a file in a project: `labs/lab2b/x.test.ts`. Only its name if it is not in the folder of a part. */
+function pathInProject(file: string): string {
+  const names = resolve(file).split(sep);
+  const folder = names.findLastIndex((name) => PART_FOLDERS.includes(name));
+  return folder < 0 ? basename(file) : ['labs', ...names.slice(folder)].join('/');
+}
+
+/** The texts of a test file and of the files that it imports, by path. Files of the solution are left out. */
+function withHelpers(first: string, firstFile: string): Record<string, string> {
+  const fileAt = (path: string): string => resolve(dirname(firstFile), posix.relative(posix.dirname(first), path));
+  const sources = new Map([[first, readText(firstFile)]]);
+  // The loop also visits the entries that it adds.
+  for (const [importer, text] of sources) {
+    for (const name of importsIn(text).filter((each) => each.startsWith('.'))) {
+      const path = pathsOfImport(importer, name).find((each) => isFile(fileAt(each)));
+      if (path === undefined) throw new UsageError(`${importer} cannot import '${name}': there is no such file.`);
+      const imported = readText(fileAt(path));
+      if (!path.startsWith('labs/') || TEST_CODE.test(path) || importsIn(imported).includes('typekv/lab'))
+        sources.set(path, imported);
+    }
+  }
+  return Object.fromEntries(sources);
+}
+
+/** Empty for a file with a syntax error, which is reported when the file is loaded. */
+function importsIn(text: string): readonly string[] {
+  const compiler = loadCompiler();
+  try {
+    const { body } = compiler.parseSync(text, { syntax: 'typescript', decorators: true });
+    return body.flatMap((statement) => ('source' in statement ? (statement.source?.value ?? []) : []));
+  } catch {
+    return [];
+  }
+}
+
+function readText(file: string): string {
+  try {
+    return decodeText(readFileSync(file));
+  } catch (error) {
+    throw new UsageError(`${file}: ${error instanceof NotText ? error.message : 'this file cannot be read'}.`);
+  }
+}
+
+function isFile(file: string): boolean {
+  return existsSync(file) && statSync(file).isFile();
+}
