@@ -1,7 +1,8 @@
 /**
  * What an instructor's own tests import under the names of earlier releases. Only the loader of these tests uses this
- * file. It supplies every value that the graded tests of a release imported. New tests should use the current names,
- * which the table below has. `steps` of `Draws` replaces `RandomSteps`, and `loadHandler` replaces `moduleOf`.
+ * file. It supplies every value that the graded tests of versions 0.2.0 and 0.3.0 imported. New tests should use
+ * `typekv/lab`. The table below has the current names. `steps` of `Draws` replaces `RandomSteps`, and
+ * `loadHandler` replaces `moduleOf`.
  *
  * Other internals of version 0.2.0 have no adapter:
  *

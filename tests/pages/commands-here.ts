@@ -35,8 +35,10 @@ export class CommandsHere {
       const own = words.replace('--solution labs', '--solution ./labs');
       return `${this.typekv} ${[name, ...defaults(name, words, folder)].join(' ')}${own}`;
     });
+    // A reader confirms npx's question whether it may install the file.
+    const confirmed = explicit.replace(/^npx (?=\S+\.tgz )/, 'npx --yes --prefer-offline ');
     // The test runs in a checkout that is installed already.
-    return this.addresses(explicit.replace(/^npm ci(?: && |$)/, ''));
+    return this.addresses(confirmed.replace(/^npm ci(?: && |$)/, ''));
   }
 
   /** Replaces the addresses of the page with those of this run. */
@@ -68,7 +70,8 @@ function defaults(name: string, words: string, folder: string): string[] {
     startsCluster && !existsSync(join(directory, 'cluster.json')) && '--base-port 20160',
     name === 'serve' && '--listen 127.0.0.1:20160',
     name === 'sql' && '--port 4000',
-    name === 'class' && '--test put-then-get',
+    name === 'class' && !words.includes('--course') && '--test put-then-get',
+    name === 'lab' && words.startsWith(' check') && '--seeds 5',
     name === 'kv' && '--timeout 60',
   ];
   return options.filter((option): option is string => option !== false && !words.includes(option.split(' ')[0]!));

@@ -114,6 +114,7 @@ export const WALKS: readonly Walk[] = [
       'npx typekv class ../submissions.zip --parts lab1 --dry-run': downloadFromCanvas,
     },
   },
+  { page: 'docs/write-a-lab.md', installs: true, before: { 'mkdir teaching': receivePackage } },
   { page: 'docs/gradebook.md', before: { 'npx typekv class': downloadFromCanvas } },
   {
     page: 'docs/course-file.md',

@@ -8,7 +8,7 @@ import { PageReader } from './page-reader';
 
 const PAGE_MS = 300_000;
 
-/** The timeout for a page that installs TypeKV. Its test also builds the package, and packs three editions. */
+/** The timeout for a page that installs TypeKV. Its test also builds the package, and packs editions. */
 const INSTALLATION_MS = 900_000;
 
 let reader: PageReader | undefined;

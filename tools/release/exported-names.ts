@@ -28,10 +28,7 @@ export class ExportedNames {
 
   /** @param declarations files that add declarations to the modules */
   constructor(root: string, modules: readonly Module[], declarations: readonly string[] = []) {
-    const { compilerOptions } = readJson<{ compilerOptions: object }>(root, 'tsconfig.json');
-    const { options } = ts.convertCompilerOptionsFromJson({ ...compilerOptions, types: [] }, root);
-    const host = quickHost(options);
-    this.program = ts.createProgram([...modules.map(({ file }) => file), ...declarations], options, host);
+    this.program = compile(root, [...modules.map(({ file }) => file), ...declarations]);
     this.checker = this.program.getTypeChecker();
     for (const { name, file, only } of modules)
       for (const symbol of this.exportsIn(file))
@@ -148,6 +145,13 @@ export class ExportedNames {
   private isOurFile(node: ts.Node): boolean {
     return !node.getSourceFile().isDeclarationFile;
   }
+}
+
+/** The program of some files, with the settings of the checkout in `root`. */
+export function compile(root: string, files: readonly string[]): ts.Program {
+  const { compilerOptions } = readJson<{ compilerOptions: object }>(root, 'tsconfig.json');
+  const { options } = ts.convertCompilerOptionsFromJson({ ...compilerOptions, types: [] }, root);
+  return ts.createProgram(files, options, quickHost(options));
 }
 
 /** Saves time: it parses no doc comments, and no declarations of packages except the compiler's own library. */

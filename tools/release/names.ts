@@ -19,7 +19,10 @@ export interface ReleasedNames {
   readonly resultTypes: Names;
   /** The fields of the results of `sample-runs.ts`. */
   readonly results: Names;
-  /** The values that graded tests import, by module: see `test-imports.ts`. Releases before version 0.2.0 have none. */
+  /**
+   * The values that graded tests imported, by module. Only versions 0.2.0 and 0.3.0 have them: their instructors wrote
+   * tests with these imports, because there was no `typekv/lab`.
+   */
   readonly testImports?: Names;
 }
 

@@ -26,10 +26,10 @@ import { recordAnchors } from '../site/old-links/released-anchors';
 import { CheckoutProgram } from './checkout-program';
 import { commandNames } from './command-names';
 import { ExportedNames } from './exported-names';
+import { LAB_API_FILE, recordLabApi } from './lab-api';
 import { formatNames, projectNames, readJson, releaseCommits, RELEASES_FOLDER } from './names';
 import { publicModules, resultModules } from './public-modules';
 import { sampleCluster, sampleGrades } from './sample-runs';
-import { testImports } from './test-imports';
 
 /** The module that lets Node load TypeScript. It has moved between releases. */
 const COMPILER_HOOKS = [
@@ -68,8 +68,8 @@ async function record(revision: string, folder: string): Promise<string> {
   for (const name of ['data', 'export.jsonl']) if (existsSync(join(folder, name))) stage(join(folder, name), name);
   for (const file of filesBelow(join(folder, 'reports')))
     if (file.endsWith('.replay.json')) stage(file, join('replays', basename(file)));
-  const names = { commands, project, exports, resultTypes, results, testImports: testImports(root) };
-  writeFileSync(join(staged, 'names.json'), formatNames(names));
+  writeFileSync(join(staged, 'names.json'), formatNames({ commands, project, exports, resultTypes, results }));
+  recordLabApi(root, join(staged, LAB_API_FILE));
   const leak = filesBelow(staged).find((file) => readFileSync(file).includes(basename(folder)));
   if (leak !== undefined) throw new Error(`${leak} contains a path of this machine: add it to NOT_RECORDED`);
 

@@ -130,10 +130,13 @@ export function messageGroup({ from, to, family }: SentMessage): string {
 /** The maximum length of a message's label, in characters. */
 const LABEL_MAX = 36;
 
+/** Matches the name of a request before its response: `put "x"="1": `, or `put({key: "x"}): ` of `typekv/lab`. */
+const REQUEST_PREFIX = /^(?:\w+\(\{(?:[^"]|"[^"]*")*?\}\)|(?:[^",:]|"[^"]*")*): /;
+
 /** A short label for a message. All calls have the same type, so calls and answers are labelled by their content. */
 export function shortLabel({ type, summary }: Pick<SentMessage, 'type' | 'summary'>): string {
   if (summary === '' || (type !== 'request' && type !== 'response')) return type;
   // The summary of a response begins with the name of its request. Remove that prefix.
-  const said = type === 'request' ? summary : summary.replace(/^(?:[^",:]|"[^"]*")*: /, '');
+  const said = type === 'request' ? summary : summary.replace(REQUEST_PREFIX, '');
   return said.length <= LABEL_MAX ? said : `${said.slice(0, LABEL_MAX - 1)}…`;
 }

@@ -7,7 +7,13 @@ export interface Coordinator {
   commit(id: number): Promise<Outcome>;
 }
 
-/** Starts the coordinator, also after a crash. */
+/**
+ * Starts the coordinator, also after a crash.
+ * @param participants the names of the nodes that must vote
+ * @hint
+ * Keep the set of missing votes of each open transaction. Write a commit to the disk before you announce it. Answer an
+ * inquiry only if its transaction is not open: with commit if the disk has it, and otherwise with abort.
+ */
 export async function startCoordinator(node: Node<Message>, participants: readonly string[]): Promise<Coordinator> {
   const committed = new Set((await node.disk.entries()).map(([id]) => Number(id)));
   // The transactions that have no outcome yet, each with the function that counts a vote.

@@ -2,16 +2,22 @@ import type { Node } from 'typekv/kit/node';
 
 import { type Message, type Outcome, TIMEOUT_MS } from './protocol';
 
-/** `prepared`: the participant has voted yes, and waits for the outcome. */
+/**
+ * `prepared`: the participant has voted yes, and waits for the outcome. `unknown`: it has no record of the transaction.
+ */
 export type State = Outcome | 'prepared' | 'unknown';
 
 export interface Participant {
+  /** Tests call it after every event, so it must change nothing. */
   state(id: number): State;
 }
 
 /**
  * Starts a participant, also after a crash.
  * @param canCommit decides the vote
+ * @hint
+ * Write the state to the disk before you vote, and read all states at the start. Send an inquiry for each prepared
+ * transaction every `TIMEOUT_MS`.
  */
 export async function startParticipant(node: Node<Message>, canCommit: (id: number) => boolean): Promise<Participant> {
   const states = new Map((await node.disk.entries<State>()).map(([id, state]) => [Number(id), state]));

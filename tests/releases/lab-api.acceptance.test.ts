@@ -1,0 +1,54 @@
+/**
+ * Goal: a lab that was written for a release still compiles. Method: look up the recorded signatures of `typekv/lab`
+ * and `typekv/kit/node`. To extend a signature, add an overload or an optional member, and keep the old one.
+ */
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { discardFiles, makeTemporaryFolder } from '#server/system/files';
+import { labApi, labApiFile } from '#tools/release/lab-api';
+import { missingNames, type Names, readJson, RELEASES_FOLDER } from '#tools/release/names';
+
+const RECORDED = readdirSync(RELEASES_FOLDER).filter((release) => existsSync(labApiFile(release)));
+
+let today: Names;
+beforeAll(() => void (today = labApi(PROJECT_ROOT)));
+
+test.each(RECORDED)('the API of labs has every signature of version %s', (release) => {
+  expect(missingNames(readJson(labApiFile(release)), today)).toEqual([]);
+});
+
+test('the record of this version has every signature: `npm run record:lab-api` adds new ones', () => {
+  const { version } = readJson<{ version: string }>(PROJECT_ROOT, 'package.json');
+  expect(missingNames(today, readJson(labApiFile(version)))).toEqual([]);
+});
+
+describe('a change of a small API', () => {
+  const API = `
+    const KINDS = ['crash'] as const;
+    interface TestOptions { kind?: (typeof KINDS)[number] }
+    interface World { sleep(ms: number): void }
+    export function test(options: TestOptions): World { return { sleep() {} }; }`;
+  let folder: string;
+  beforeEach(() => (folder = makeTemporaryFolder('typekv-test-')));
+  afterEach(() => discardFiles(folder));
+
+  function record(source: string): Names {
+    writeFileSync(join(folder, 'tsconfig.json'), '{ "compilerOptions": { "lib": ["es5"] } }');
+    writeFileSync(join(folder, 'api.ts'), source);
+    return labApi(folder, { api: 'api.ts' });
+  }
+
+  test.each([
+    ['ms: number', 'ms: string', ['World: sleep(ms: number): void;']],
+    ["'crash'", "'pause'", ['KINDS: "crash"']],
+    ['TestOptions {', 'TestOptions { id: string;', ['TestOptions: requires only {}']],
+    ['function test', 'function check', ['api: test', 'test']],
+    ["'crash'", "'pause', 'crash'", []],
+    ['TestOptions {', 'TestOptions { id?: string;', []],
+    ['interface World {', 'interface World { now: number;', []],
+  ])('from `%s` to `%s` loses %j', (before, after, lost) => {
+    expect(missingNames(record(API), record(API.replace(before, after)))).toEqual(lost);
+  });
+});
