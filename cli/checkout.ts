@@ -68,6 +68,13 @@ export function fromTeach<Name extends keyof Teach>(name: Name): Teach[Name] {
   return (require(FILES[name]) as Teach)[name];
 }
 
+/** Applies the option `--course` of a command that students have, too. Call it before the parts are read. */
+export function useCourse(file: string | undefined): void {
+  if (file === undefined) return;
+  requireTeach('--course');
+  fromTeach('tryOwnTests')(file);
+}
+
 /** @throws UsageError in an edition for students, which does not have `teach/` */
 export function requireTeach(option: string): void {
   if (thisKind() === 'students')

@@ -1,7 +1,7 @@
 import { type Command, CommanderError } from 'commander';
 
 import { guardOutput } from '#server/store-process/process-output';
-import { useLabsOfEdition } from '#grader/catalogue/extra-tests';
+import { useLabsOfEdition } from '#grader/catalogue/tests-of-edition';
 import { describeFileError, isFileError } from '#grader/file-error';
 import { UsageError } from '#grader/usage-error';
 import { describeInstallationError } from '#harness/typescript/installation';

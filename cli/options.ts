@@ -101,6 +101,11 @@ export function instructorOption(flags: string, description: string): Option {
   return forInstructors(new Option(flags, description));
 }
 
+/** The commands that students have, too, apply this option with `useCourse`. */
+export function courseOption(): Option {
+  return instructorOption('--course <file>', 'the course file, with your own labs, tests and settings');
+}
+
 /** Like `instructorOption`, for an option that exists already. */
 export function forInstructors(option: Option): Option {
   return onPages(option.hideHelp(thisKind() === 'students'), { condition: 'instructors' });

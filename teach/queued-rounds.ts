@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { SoakedCode } from '#cli/checkout';
 import { print } from '#cli/print';
 import type { Rounds } from '#cli/soak/rounds';
+import { courseOptions, extraTestFiles } from '#grader/catalogue/extra-tests';
 import { writeReport } from '#grader/output/write-report';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
@@ -27,6 +28,8 @@ export async function queuedRounds(
     files: encodeFiles(files),
     solution: solution.name,
     loadsLaterParts,
+    extraTests: extraTestFiles(),
+    courseOptions: courseOptions().length === 0 ? undefined : courseOptions(),
   });
 }
 

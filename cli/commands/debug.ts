@@ -10,6 +10,7 @@ import { type Selection, select } from '#grader/run/plan/plan';
 import { readReplay } from '#grader/run/plan/replay-file';
 import { UsageError } from '#grader/usage-error';
 import { makeFolder } from '#kit/engines/make-folder';
+import { useCourse } from '#cli/checkout';
 import type { Action } from '#cli/commands';
 import { debuggedRun } from '#cli/debug/debugged-run';
 import { withFailingRun } from '#cli/debug/failing-run';
@@ -19,7 +20,7 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always, sameRule } from '#cli/option-rules';
 import { seedRule } from '#cli/grade/seed-rule';
 import { useTestFile } from '#cli/grade/test-file';
-import { assumeOption, fileOption, integer, positiveInteger, solutionOption } from '#cli/options';
+import { assumeOption, courseOption, fileOption, integer, positiveInteger, solutionOption } from '#cli/options';
 import { print } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
 import { overwriteFile } from '#server/system/files';
@@ -28,6 +29,7 @@ import { withSlashes } from '#server/system/paths';
 interface DebugFlags {
   readonly solution: string;
   readonly assume?: string;
+  readonly course?: string;
   readonly test?: string;
   readonly seed?: number;
   readonly replay?: string;
@@ -43,6 +45,7 @@ export function define(command: Command): Action {
     .argument('[part]', 'the part of the test')
     .addOption(solutionOption('labs'))
     .addOption(assumeOption())
+    .addOption(courseOption())
     .option('--replay <file>', 'the run in this .replay.json file, which is beside a report')
     .option('--test <text>', 'the test whose name or title contains this text')
     .addOption(fileOption())
@@ -60,6 +63,7 @@ export function define(command: Command): Action {
 
 export const optionRules: OptionRules<DebugFlags> = {
   ...always('solution', 'assume', 'stores', 'output', 'open'),
+  course: ({ file }) => file !== undefined && 'with --file',
   ...sameRule(
     ['test', 'replay', 'file'],
     ({ stores }: DebugFlags) => stores !== undefined && 'with --stores, which runs no test',
@@ -71,6 +75,7 @@ export const optionRules: OptionRules<DebugFlags> = {
 /** Writes the debugger page, in which the user chooses the next event of a run. */
 async function debug(part: string | undefined, flags: DebugFlags): Promise<ExitCode> {
   const { solution, output, open } = flags;
+  useCourse(flags.course);
   const run = debuggedRun(await selectRun(part, flags), solution);
   const file = output ?? join('reports', `debug-${run.testId.replace('/', '-')}-${run.seed}.html`);
   showProgress('Building the debugger');

@@ -9,8 +9,8 @@ import { seedRule } from '#cli/grade/seed-rule';
 import type * as GradingFile from '#cli/grade/grading';
 import {
   assumeOption,
+  courseOption,
   fileOption,
-  instructorOption,
   integer,
   positiveInteger,
   solutionOption,
@@ -26,7 +26,7 @@ export function define(command: Command): Action {
     .addOption(solutionOption('labs'))
     .addOption(assumeOption())
     .addOption(testOption())
-    .addOption(instructorOption('--course <file>', 'also run the tests of this course file, and apply its key guesses'))
+    .addOption(courseOption())
     .option(
       '--seed <n>',
       'run only this seed, and print its trace hash and the last 200 lines that your code has printed',

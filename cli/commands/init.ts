@@ -8,6 +8,7 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { installPackages, packageManagerOf } from '#cli/package-manager';
 import { stubTexts } from '#cli/pack/stub-texts';
+import { printOwnLabs } from '#cli/parts/print-own-labs';
 import { print, printError } from '#cli/print';
 import { contentsOf, saveContents } from '#cli/project/edition-contents';
 import { chooseGuidance, saveGuidance } from '#cli/project/guidance';
@@ -128,6 +129,7 @@ function printFirstSteps(project: string, isInstalled: boolean): void {
   if (!isInstalled) print(`  ${packageManagerOf(project)} install`);
   print('  npm run docs');
   print('  npx typekv next --watch');
+  process.stdout.write(printOwnLabs('next'));
 }
 
 /** npm's limit for the length of a package name. */

@@ -5,6 +5,7 @@ import { type TestTexts, select } from '#grader/run/plan/plan';
 import { findSolution } from '#grader/run/plan/solution';
 import { UsageError } from '#grader/usage-error';
 import { PARTS } from '#kit/parts';
+import { useCourse } from '#cli/checkout';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
@@ -14,7 +15,8 @@ import { printHint } from '#cli/next/print-hint';
 import { describeTest, printAllPass, printMatchingPass, printNext } from '#cli/next/print-next';
 import { ShownHints } from '#cli/next/shown-hints';
 import type * as WatchFile from '#cli/next/watch-course';
-import { assumeOption, solutionOption, testOption, workersOption } from '#cli/options';
+import { assumeOption, solutionOption, testOption, courseOption, workersOption } from '#cli/options';
+import { printOwnLabs } from '#cli/parts/print-own-labs';
 import { printError } from '#cli/print';
 
 interface NextFlags {
@@ -23,6 +25,7 @@ interface NextFlags {
   readonly watch?: boolean;
   readonly solution: string;
   readonly assume?: string;
+  readonly course?: string;
   readonly workers?: number;
 }
 
@@ -34,25 +37,29 @@ export function define(command: Command): Action {
     .option('--watch', 'grade the current task after each save, and move on when it passes')
     .addOption(solutionOption('labs'))
     .addOption(assumeOption())
+    .addOption(courseOption())
     .addOption(workersOption());
   return next;
 }
 
 export const optionRules: OptionRules<NextFlags> = {
-  ...always('test', 'watch', 'solution', 'assume', 'workers'),
+  ...always('test', 'watch', 'solution', 'assume', 'course', 'workers'),
   more: ({ watch }) => watch === true && 'with --watch, which shows a hint when you press h',
 };
 
 /** Shows the one test to work on now. */
 async function next(
   parts: readonly string[],
-  { solution: name, assume, workers, test: text, more = false, watch = false }: NextFlags,
+  { solution: name, assume, course, workers, test: text, more = false, watch = false }: NextFlags,
 ): Promise<ExitCode> {
+  useCourse(course);
   const { parts: selected, tests, assumed } = select({ parts, assume, test: text });
   const solution = findSolution(name);
   const graded = selected.filter((part) => !assumed.has(part.name));
   if (graded.length === 0) throw new UsageError(`--assume ${assume}: no part is left to work on.`);
-  if (watch) return loadWatch().watchCourse({ solution, assumed, parts: graded, tests, text, workers });
+  const ownLabs = parts.length === 0 && text === undefined ? printOwnLabs('next', { solution, assumed }) : '';
+  if (watch)
+    return loadWatch().watchCourse({ solution, assumed, parts: graded, tests, text, workers, course, ownLabs });
   const test = await findNext(solution, graded, {
     tests,
     assumed,
@@ -65,16 +72,16 @@ async function next(
   }
   if (test === undefined) {
     const { columns } = styleFor(process.stdout);
-    process.stdout.write(printAllPass(graded, { course: PARTS, code: { solution, assumed }, columns }));
+    process.stdout.write(printAllPass(graded, { course: PARTS, code: { solution, assumed }, columns }) + ownLabs);
     return EXIT.pass;
   }
-  new LastFailure(solution).save([test], assumed);
+  new LastFailure(solution).save([test], assumed, course);
   const described = describeTest(test, { solution, assumed }, styleFor(process.stdout).columns);
   const shown = new ShownHints(solution, test.id, described.hints);
   // The first hint of the page counts as shown, because a failure and its report show it too, also on other machines.
   const seen = Math.max(shown.count, described.section?.hint === undefined ? 0 : 1);
   const count = more ? Math.min(seen + 1, described.hints.length) : seen;
-  process.stdout.write(more ? printHint(described, count) : printNext(described));
+  process.stdout.write(more ? printHint(described, count) : printNext(described) + ownLabs);
   shown.save(count);
   return test.verdict === 'unknown' ? EXIT.internalError : EXIT.pointsLost;
 }

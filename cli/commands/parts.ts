@@ -1,44 +1,52 @@
 import Table from 'cli-table3';
 import type { Command } from 'commander';
 
+import { testsOf } from '#grader/catalogue/suites';
 import { PARTS, PART_FOLDERS, type Part } from '#kit/parts';
-import { fromCheckout, requireCheckout } from '#cli/checkout';
+import { visibleText } from '#kit/visible-text';
+import { fromCheckout, requireCheckout, useCourse } from '#cli/checkout';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
-import { type OptionRules, always } from '#cli/option-rules';
-import { checkoutOption } from '#cli/options';
+import { type OptionRules, always, sameRule } from '#cli/option-rules';
+import { checkoutOption, courseOption } from '#cli/options';
 import { loadSuite } from '#cli/parts/load-suite';
 import { printError } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
 
 interface PartsFlags {
   readonly json?: boolean;
+  readonly course?: string;
   readonly check?: boolean;
 }
 
 export function define(command: Command): Action {
   command
     .option('--json', 'print the folders of the parts as a JSON array')
+    .addOption(courseOption())
     .addOption(checkoutOption('--check', 'report everything that a part lacks: files, tests, points, page, mutants'));
-  return ({ json, check }: PartsFlags) => (check === true ? reportFindings() : list(json === true));
+  return (flags: PartsFlags) => (flags.check === true ? reportFindings() : list(flags));
 }
 
 export const optionRules: OptionRules<PartsFlags> = {
   ...always('check'),
-  json: ({ check }) => check === true && 'with --check',
+  ...sameRule(['json', 'course'], ({ check }: PartsFlags) => check === true && 'with --check'),
 };
 
-function list(asJson: boolean): ExitCode {
-  process.stdout.write(`${asJson ? JSON.stringify(PART_FOLDERS) : printTable()}\n`);
+function list({ json, course }: PartsFlags): ExitCode {
+  useCourse(course);
+  process.stdout.write(`${json === true ? JSON.stringify(PART_FOLDERS) : printTable()}\n`);
   return EXIT.pass;
 }
 
+const TITLE_WIDTH_MIN = 16;
+
 function printTable(): string {
   const head = ['part', 'title', 'folder', 'points', 'tests', 'seeds'];
-  // With the borders, the table has 80 columns.
+  // With the borders, the table has 80 columns. A long name of an own lab leaves less room for the titles.
+  const nameWidth = Math.max(...PARTS.map(({ name }) => name.length)) + 2;
   const table = new Table({
     head,
-    colWidths: [8, 35, 8, 8, 7, 7],
+    colWidths: [nameWidth, Math.max(TITLE_WIDTH_MIN, 51 - 2 * nameWidth), nameWidth, 8, 7, 7],
     wordWrap: true,
     style: { head: [], border: [], compact: true },
   });
@@ -46,13 +54,14 @@ function printTable(): string {
   return `${table.toString()}\nTo open the lesson of a part: npx typekv docs ${PARTS[0]!.name}`;
 }
 
-function row({ name, title, folder, optional }: Part): string[] {
-  const tests = (loadSuite(folder) ?? []).filter(({ part }) => part === name);
+function row(part: Part): string[] {
+  const { name, title, folder, optional, isOwnLab = false } = part;
+  const tests = isOwnLab ? testsOf(part) : (loadSuite(folder) ?? []).filter((test) => test.part === name);
   const points = tests.reduce((sum, test) => sum + test.points, 0);
   const seeds = tests.reduce((sum, test) => sum + (test.kind === 'simulated' ? test.seeds : 0), 0);
   return [
     name,
-    optional === true ? `${title} (optional)` : title,
+    optional === true ? `${visibleText(title)} (${isOwnLab ? 'own lab' : 'optional'})` : title,
     folder,
     String(points),
     String(tests.length),

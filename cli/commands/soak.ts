@@ -1,7 +1,7 @@
 import { quantity } from '#kit/quantity';
 import type { Command } from 'commander';
 
-import { type MadeFolders, fromCheckout, fromTeach, requireCheckout, requireTeach } from '#cli/checkout';
+import { type MadeFolders, fromCheckout, fromTeach, requireCheckout, requireTeach, useCourse } from '#cli/checkout';
 import { courseSuites, isWithoutPoints } from '#grader/catalogue/suite-list';
 import { UsageError } from '#grader/usage-error';
 import { applyGates } from '#grader/run/gates';
@@ -14,7 +14,15 @@ import { checkWritable, writeResults } from '#grader/output/write-results';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
-import { assumeOption, checkoutOption, instructorOption, integer, solutionOption, workersOption } from '#cli/options';
+import {
+  assumeOption,
+  checkoutOption,
+  instructorOption,
+  integer,
+  solutionOption,
+  courseOption,
+  workersOption,
+} from '#cli/options';
 import { print, printError } from '#cli/print';
 import { planRound } from '#cli/soak/plan-round';
 import { LocalRounds, type Rounds } from '#cli/soak/rounds';
@@ -27,6 +35,7 @@ interface SoakFlags {
   readonly minutes: number;
   readonly solution: string;
   readonly assume?: string;
+  readonly course?: string;
   readonly seedBase: number;
   readonly workers?: number;
   readonly json?: string;
@@ -41,6 +50,7 @@ export function define(command: Command): Action {
     .option('--minutes <n>', 'how long', Number.parseFloat, 20)
     .addOption(solutionOption('labs'))
     .addOption(assumeOption())
+    .addOption(courseOption())
     .addOption(
       checkoutOption(
         '--later-stubs',
@@ -60,7 +70,7 @@ export function define(command: Command): Action {
 }
 
 export const optionRules: OptionRules<SoakFlags> = {
-  ...always('part', 'minutes', 'solution', 'assume', 'laterStubs', 'seedBase', 'queue', 'json'),
+  ...always('part', 'minutes', 'solution', 'assume', 'course', 'laterStubs', 'seedBase', 'queue', 'json'),
   workers: ({ queue }) => queue !== undefined && 'with --queue. Give it to npx typekv worker',
 };
 
@@ -78,6 +88,7 @@ async function soak(named: readonly string[], flags: SoakFlags): Promise<ExitCod
   if (parts.length === 0) throw new UsageError('Name the part to soak, for example: npx typekv soak lab1');
   if (!(flags.minutes > 0)) throw new UsageError(`--minutes ${flags.minutes}: expected a number above 0.`);
   checkWritable(flags);
+  useCourse(flags.course);
   const selection = select({ parts, assume: flags.assume }, courseSuites());
   const suite = parts.find(isWithoutPoints);
   if (suite !== undefined && (flags.queue !== undefined || flags.laterStubs === true))
@@ -221,6 +232,8 @@ async function foldersOf(
 ): Promise<MadeFolders> {
   if (laterStubs !== true) return { folders: foldersFor(solution, parts, assumed), discard: () => undefined };
   requireCheckout('--later-stubs');
+  const own = parts.find(({ isOwnLab }) => isOwnLab === true);
+  if (own !== undefined) throw new UsageError(`--later-stubs: ${own.name} is an own lab, so no part comes after it.`);
   const made = await fromCheckout('withLaterStubs')(solution, parts, assumed);
   process.once('exit', made.discard);
   return made;

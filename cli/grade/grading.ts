@@ -1,4 +1,4 @@
-import { fromTeach, requireTeach } from '#cli/checkout';
+import { useCourse } from '#cli/checkout';
 import { endCommand } from '#cli/end-command';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { KnownResults, isForPerson } from '#cli/grade/known-results';
@@ -6,6 +6,7 @@ import { LastFailure } from '#cli/grade/last-failure';
 import { hasOnlyStubFailures, printWhatNext } from '#cli/grade/print-what-next';
 import { partsOfFile, printProblems } from '#cli/grade/problems';
 import type * as TestFile from '#cli/grade/test-file';
+import { printOwnLabs } from '#cli/parts/print-own-labs';
 import { printError } from '#cli/print';
 import { watchSolution } from '#cli/watch-solution';
 import { courseSuites } from '#grader/catalogue/suite-list';
@@ -76,19 +77,21 @@ export async function gradeParts(
   given: GradeFlags,
   takePool: () => GradePool,
 ): Promise<ExitCode> {
+  useCourse(given.course);
   const { parts, flags } = chooseRun(named, given);
-  if (flags.course !== undefined) {
-    requireTeach('--course');
-    fromTeach('tryOwnTests')(flags.course);
-  }
   // Loaded only when it is needed, so that a grade starts fast.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   if (flags.file !== undefined) (require('#cli/grade/test-file') as typeof TestFile).useTestFile(flags.file);
   const selection = select({ parts, ...flags }, courseSuites());
   const solution = findSolution(flags.solution);
   checkWritable(flags);
-  const run = (signal?: AbortSignal): Promise<ExitCode> =>
-    new Grading(selection, solution, flags, takePool(), { signal }).run();
+  const isDefault = parts.length === 0 && (flags.test ?? flags.replay ?? flags.file) === undefined;
+  const run = async (signal?: AbortSignal): Promise<ExitCode> => {
+    const code = await new Grading(selection, solution, flags, takePool(), { signal }).run();
+    if (isDefault && code !== EXIT.interrupted)
+      process.stdout.write(printOwnLabs('grade', { solution, assumed: selection.assumed }));
+    return code;
+  };
   return flags.watch === true ? watchSolution(solution.folder, run) : run();
 }
 
@@ -97,6 +100,7 @@ function chooseRun(parts: readonly string[], flags: GradeFlags): { parts: readon
   if (flags.partOf !== undefined) return { parts: partsOfFile(flags.partOf, findSolution(flags.solution)), flags };
   if (flags.lastFailure !== true) return { parts, flags };
   const run = new LastFailure(findSolution(flags.solution)).read();
+  useCourse(run.course);
   return { parts: [partOf(run.test)], flags: { ...flags, ...run } };
 }
 

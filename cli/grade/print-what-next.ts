@@ -2,14 +2,17 @@ import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
 
 import { printNextPart } from '#cli/next/print-next';
+import { courseOptions } from '#grader/catalogue/extra-tests';
+import { ownLabSource } from '#grader/catalogue/own-labs';
 import { hasReferenceOf } from '#grader/edition';
 import { areUntouched, findStub, hasStubs } from '#grader/next/find-stub';
 import { failedTests, reasonsOf } from '#grader/output/failure-reasons';
-import { type GradedCode, commandFor } from '#grader/run/explain/replay-command';
+import { type GradedCode, commandForPart } from '#grader/run/explain/replay-command';
 import type { GradeResults, TestResult } from '#grader/run/results';
+import { shellCommand } from '#grader/shell-command';
 import type { PartFolders } from '#grader/worker/task';
 import { wrap } from '#harness/report/text/wrap';
-import { PARTS, type Part } from '#kit/parts';
+import { PARTS, type Part, partsLoadedBy } from '#kit/parts';
 import { visibleText } from '#kit/visible-text';
 import { withSlashes } from '#server/system/paths';
 
@@ -34,7 +37,7 @@ export function printWhatNext(results: GradeResults, options: WhatNextOptions): 
   if (graded.length === 0 || results.interrupted) return '';
   if (first === undefined) {
     if (!options.isWhole || results.earned < results.possible) return '';
-    if (options.solution.name === 'reference') return `\nTo write it yourself: npx typekv next ${graded[0]!.name}\n`;
+    if (options.solution.name === 'reference') return `\n${afterReference(graded[0]!, options)}\n`;
     return `\n${printNextPart(graded, { course: PARTS, code: options, columns: options.columns })}`;
   }
   const part = graded.find(({ name }) => first.id.startsWith(`${name}/`))!;
@@ -47,35 +50,45 @@ export function printWhatNext(results: GradeResults, options: WhatNextOptions): 
   return `\n${lines.map(visibleText).join('\n')}\n`;
 }
 
+/** The author of a lab has no stubs to work on: only a project that is made from an edition has them. */
+function afterReference({ name }: Part, { solution }: GradedCode): string {
+  if (ownLabSource(name) === undefined) {
+    const code = { solution: { ...solution, name: 'labs' }, assumed: new Set<string>() };
+    return `To write it yourself: ${commandForPart('next', name, code)}`;
+  }
+  const words = ['npx', 'typekv', 'pack', '--without-solutions', ...courseOptions(), '--out', 'typekv.tgz'];
+  return `To make the file for your students:\n  ${shellCommand(words)}`;
+}
+
 function writeStub(part: Part, { failure }: TestResult, options: WhatNextOptions): string[] {
   const stub = findStub(failure!.cause, Object.values(options.folders));
   const task =
     stub === undefined
       ? failure!.message
       : `Write ${stub.name} in ${withSlashes(relative(process.cwd(), stub.file))}:${stub.line}.`;
-  const passing = `npx typekv grade ${part.name} --solution reference`;
+  const passing = shellCommand(['npx', 'typekv', 'grade', part.name, ...courseOptions(), '--solution', 'reference']);
   const showsPassing = isUntouched(part, options) && hasReferenceOf(Object.keys(options.folders));
   return [
     ...wrap(stateSentence(part, options), options.columns),
     ...wrap(task, options.columns),
     ...(showsPassing ? [`To see a full score: ${passing}`] : []),
-    `Next: ${commandFor(['next', part.name], options)}`,
+    `Next: ${commandForPart('next', part.name, options)}`,
   ];
 }
 
 function writeEarlierPart(part: Part, earlier: Part, options: WhatNextOptions): string[] {
   // A test stops at its first stub, so it can need further parts. Assume all that are unfinished.
-  const unfinished = PARTS.slice(0, PARTS.indexOf(part)).filter(({ folder }) => {
+  const unfinished = partsLoadedBy([part]).filter(({ folder }) => {
     const path = options.folders[folder]!;
     return folder !== part.folder && hasReferenceOf([folder]) && (!existsSync(path) || hasStubs(path));
   });
   const assumed = new Set([...options.assumed, ...unfinished.map(({ name }) => name)]);
-  const skipping = commandFor(['grade', part.name], { ...options, assumed });
+  const skipping = commandForPart('grade', part.name, { ...options, assumed });
   const state = isUntouched(part, options) ? `${stateSentence(part, options)} ` : '';
   return [
     ...wrap(`${state}The tests also need ${earlier.folder}, an earlier part. Write it first.`, options.columns),
     ...(unfinished.includes(earlier) ? [`To skip it: ${skipping}`] : []),
-    `Next: ${commandFor(['next', earlier.folder], options)}`,
+    `Next: ${commandForPart('next', earlier.folder, options)}`,
   ];
 }
 

@@ -6,6 +6,7 @@ import { execFile } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
+import { courseOptions } from '#grader/catalogue/extra-tests';
 import { PROJECT_ROOT } from '#grader/root';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import { UsageError } from '#grader/usage-error';
@@ -55,13 +56,16 @@ function opened(url: string): string {
 }
 
 /**
- * Runs a command in another process, so that saves and keys are handled meanwhile.
+ * Runs a command with the same course file in another process, so that saves and keys are handled meanwhile.
  * @throws UsageError with the command's message if it fails
  */
 function runTypekv(words: readonly string[], signal: AbortSignal): Promise<void> {
   return new Promise((done, fail) => {
-    execFile(process.execPath, [join(PROJECT_ROOT, 'typekv'), ...words], { signal, ...NO_WINDOW }, (error, _, stderr) =>
-      error === null ? done() : fail(new UsageError(stderr.trim() || error.message)),
+    execFile(
+      process.execPath,
+      [join(PROJECT_ROOT, 'typekv'), ...words, ...courseOptions()],
+      { signal, ...NO_WINDOW },
+      (error, _, stderr) => (error === null ? done() : fail(new UsageError(stderr.trim() || error.message))),
     );
   });
 }

@@ -1,16 +1,15 @@
 import { pagePaths } from '#grader/output/page-path';
-import { IS_INSTALLED } from '#grader/root';
 import { hintCommand } from '#harness/report/hint-command';
 import { wrap } from '#harness/report/text/wrap';
 
-import type { NextTest } from './print-next';
+import { type NextTest, isFileOfCheckout } from './print-next';
 
 /** @param number the 1-based number of the hint; 0 if the page has no hint about this failure */
 export function printHint({ test, page, docs, section, hints, command, columns }: NextTest, number: number): string {
   const read =
     section === undefined
       ? pagePaths(page)
-      : `"${section.heading}", ${IS_INSTALLED ? pagePaths(docs) : `${page}:${section.line}`}`;
+      : `"${section.heading}", ${isFileOfCheckout(page) ? `${page}:${section.line}` : pagePaths(docs)}`;
   const title = wrap(`${test.name}  (${test.id})`, columns);
   if (number === 0) return [...title, '', `The page has no hint about this failure. Read: ${read}`, ''].join('\n');
   const next =

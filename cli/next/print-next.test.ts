@@ -27,3 +27,11 @@ test('the message after some parts names the next part, and does not say that th
   expect(printAllPass([optional], options)).toMatch(/All tests of lab9a pass.\nThe next part is lab9b,/);
   expect(printAllPass([more], options)).toBe('All tests of lab9b pass.\n');
 });
+
+test('no part leads to an own lab, and an own lab leads to no part', () => {
+  const [gossip, locks] = ['gossip', 'locks'].map((name) => ({ ...part(name, true), isOwnLab: true }));
+  const withOwn = { ...options, course: [...options.course, gossip!, locks!] };
+  expect(printAllPass([more], withOwn)).toBe('All tests of lab9b pass.\n');
+  expect(printAllPass([gossip!], withOwn)).toBe('All tests of gossip pass.\n');
+  expect(printAllPass([first, gossip!], withOwn)).toContain('The next part is lab8,');
+});

@@ -5,8 +5,7 @@ import { hintsOfPart } from '#grader/next/hints-of-part';
 import { type NextStep, nextStep } from '#grader/next/next-step';
 import type { PageSection } from '#grader/next/page-section';
 import { pagePaths } from '#grader/output/page-path';
-import { IS_INSTALLED } from '#grader/root';
-import { type GradedCode, commandFor } from '#grader/run/explain/replay-command';
+import { type GradedCode, commandForPart } from '#grader/run/explain/replay-command';
 import type { TestTexts } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import type { TestFailure, TestResult } from '#grader/run/results';
@@ -85,10 +84,15 @@ function about(page: string, docs: string, section: PageSection | undefined, col
   const { heading, line, hint, beginning } = section;
   const help = hint === undefined ? beginning : `Hint: ${hint}`;
   return [
-    `Read: "${heading}", ${IS_INSTALLED ? pagePaths(docs) : `${page}:${line} (${docs})`}`,
+    `Read: "${heading}", ${isFileOfCheckout(page) ? `${page}:${line} (${docs})` : pagePaths(docs)}`,
     ...help.split('\n').flatMap((text) => wrap(`  ${text}`, columns)),
     '',
   ];
+}
+
+/** Whether the reader can open a page under this path. If not, `pagePaths` says how to open it. */
+export function isFileOfCheckout(page: string): boolean {
+  return pagePaths(page) === page;
 }
 
 function paragraph(label: string, text: string, columns: number): string[] {
@@ -111,18 +115,22 @@ export function printAllPass(graded: readonly Part[], options: NextPartOptions):
   return `${wrap(done, options.columns).join('\n')}\n${printNextPart(graded, options)}`;
 }
 
-/** Says what follows the graded parts. */
-export function printNextPart(graded: readonly Part[], { course, code, columns }: NextPartOptions): string {
-  const next = course[course.indexOf(graded.at(-1)!) + 1];
+/** Says what follows the graded parts. An own lab follows no part, and no part follows it. */
+export function printNextPart(graded: readonly Part[], { course: all, code, columns }: NextPartOptions): string {
+  const course = all.filter(({ isOwnLab }) => isOwnLab !== true);
+  const last = course.findLast((part) => graded.includes(part));
+  if (last === undefined) return '';
+  const next = course[course.indexOf(last) + 1];
   const isComplete = course.every((part) => part.optional === true || graded.includes(part));
-  const completed = isComplete ? 'You have completed the course.\n' : '';
+  const whole = course.length === all.length ? 'the course' : "TypeKV's part of the course";
+  const completed = isComplete ? `You have completed ${whole}.\n` : '';
   if (next === undefined) return completed;
-  const startsOptional = next.optional === true && graded.at(-1)!.optional !== true;
+  const startsOptional = next.optional === true && last.optional !== true;
   const title = `${startsOptional ? 'An optional part is' : 'The next part is'} ${next.name}, ${next.title}.`;
   return [
     `${completed}${wrap(title, columns).join('\n')}`,
     `Read: ${pagePaths(`docs/${next.page}.md`)}`,
-    `Next: ${commandFor(['next', next.name], code)}`,
+    `Next: ${commandForPart('next', next.name, code)}`,
     '',
   ].join('\n');
 }

@@ -33,6 +33,10 @@ export interface WatchedCourse extends GradedCode {
   /** The value of `--test`. */
   readonly text: TestTexts | undefined;
   readonly workers: number | undefined;
+  /** The value of `--course`. */
+  readonly course: string | undefined;
+  /** A text about the own labs of the course, for a student who has named no part. */
+  readonly ownLabs: string;
 }
 
 /** Runs until the user quits. */
@@ -102,17 +106,22 @@ class CourseWatch {
   }
 
   private screenAt(position: Position): Screen {
-    const { parts, text } = this.course;
+    const { parts, text, ownLabs } = this.course;
     const { columns } = styleFor(process.stdout);
     if (position.failing === undefined) {
       const options = { course: PARTS, code: this.course, columns };
-      return { ...position, text: text === undefined ? printAllPass(parts, options) : printMatchingPass(text) };
+      return {
+        ...position,
+        text: text === undefined ? printAllPass(parts, options) + ownLabs : printMatchingPass(text),
+      };
     }
     const next = describeTest(reasonsOf(failedTests(position.failing.graded.results))[0]![0]!, this.course, columns);
     // A hint stays on the screen while the student works on the failure that it is about.
     const { next: before, hint } = this.screen;
     const isSame = hint !== undefined && before!.hints[hint - 1] === next.hints[hint - 1];
-    return { ...position, next, hint: isSame ? hint : undefined };
+    // Only the first screen names the own labs, because a screen has few lines.
+    const note = before === undefined && ownLabs !== '' ? ownLabs.trim() : undefined;
+    return { ...position, next, hint: isSame ? hint : undefined, note };
   }
 
   private announce(activity: string): void {
@@ -185,7 +194,7 @@ function taskGrader(course: WatchedCourse, announce: (activity: string) => void)
   return {
     grade({ part, title, tests }, signal) {
       announce(`Grading ${title}`);
-      const flags = { solution: solution.name, report: REPORTS, typeCheck: true };
+      const flags = { solution: solution.name, course: course.course, report: REPORTS, typeCheck: true };
       const pool = makePool(workers);
       return new Promise<Graded>((receive, fail) => {
         new Grading({ parts: [part], assumed, tests }, solution, flags, pool, { signal, receive }).run().catch(fail);

@@ -31,3 +31,9 @@ test('the edition of a project is the recorded one, or else the installed one', 
   expect(contentsOfProject(project)).toEqual(full);
   rmSync(project, { recursive: true });
 });
+
+test('an update names a lost lab once, and not each of its tests', () => {
+  const withLab = { ...full, tests: [...full.tests, 'gossip/sum'], labs: ['gossip'] };
+  expect(describeLosses(withLab, full).slice(1, -1)).toEqual([expect.stringContaining('labs/gossip/ are kept')]);
+  expect(describeLosses(full, withLab)).toEqual([]);
+});

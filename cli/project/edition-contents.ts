@@ -2,7 +2,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { EXTRA_TESTS_FILE, EXTRA_TESTS_FOLDER, readExtraTests } from '#grader/catalogue/extra-tests';
+import {
+  EXTRA_TESTS_FILE,
+  EXTRA_TESTS_FOLDER,
+  type ExtraTestFiles,
+  readExtraTests,
+} from '#grader/catalogue/extra-tests';
 import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
 import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
@@ -16,6 +21,8 @@ const RECORD = `${OWN_FOLDER}/edition.json`;
 export interface EditionContents {
   /** The ids of the instructor's tests. */
   readonly tests: readonly string[];
+  /** The names of the instructor's own labs; `undefined` if there are none. */
+  readonly labs?: readonly string[] | undefined;
   /** The folders of the parts whose reference it has. */
   readonly reference: readonly string[];
   readonly hasGuesses: boolean;
@@ -24,16 +31,16 @@ export interface EditionContents {
 /** @param root the folder of a TypeKV */
 export function contentsOf(root: string): EditionContents {
   const { typekv } = readJson(join(root, 'package.json')) as { typekv?: { guesses?: boolean } };
+  const files = readExtraTests(join(root, EXTRA_TESTS_FOLDER, EXTRA_TESTS_FILE));
   return {
-    tests: testsIn(root),
+    tests: files === undefined ? [] : testsIn(files),
+    labs: files?.labs?.map(({ name }) => name),
     reference: PART_FOLDERS.filter((folder) => existsSync(join(root, 'reference', folder))),
     hasGuesses: typekv?.guesses !== false,
   };
 }
 
-function testsIn(root: string): readonly string[] {
-  const files = readExtraTests(join(root, EXTRA_TESTS_FOLDER, EXTRA_TESTS_FILE));
-  if (files === undefined) return [];
+function testsIn(files: ExtraTestFiles): readonly string[] {
   const loader = new ExtraTestLoader(files, EXTRA_TESTS_FOLDER);
   return files.public.flatMap((path) => {
     try {
@@ -63,9 +70,11 @@ function readJson(file: string): unknown {
 
 /** The lines that tell a student what an update has taken away. Empty if it has taken nothing. */
 export function describeLosses(before: EditionContents, now: EditionContents): readonly string[] {
-  const tests = before.tests.filter((id) => !now.tests.includes(id));
+  const labs = (before.labs ?? []).filter((name) => now.labs?.includes(name) !== true);
+  const tests = before.tests.filter((id) => !now.tests.includes(id) && !labs.includes(id.split('/')[0]!));
   const reference = before.reference.filter((folder) => !now.reference.includes(folder));
   const losses = [
+    ...labs.map((name) => `It lacks the lab ${name}, so you cannot grade it. Your files in labs/${name}/ are kept.`),
     tests.length > 0 && `It lacks these tests of your instructor, which may still count: ${tests.join(', ')}.`,
     reference.length > 0 && `It lacks the reference of ${reference.join(', ')}, which --assume needs.`,
     !before.hasGuesses && now.hasGuesses && 'It makes guesses, which your instructor had switched off.',

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
+import { PART_FOLDERS } from '#kit/parts';
 import { overwriteFile } from '#server/system/files';
 
 /**
@@ -36,6 +37,12 @@ export function withoutDeclined(
 ): ReadonlyMap<string, string> {
   const kept = declined.flatMap((path) => (before.has(path) ? [[path, before.get(path)!] as const] : []));
   return new Map([...[...files].filter(([path]) => !declined.includes(path)), ...kept]);
+}
+
+/** The base of the labs that this edition lacks. It is kept, so that a later edition with such a lab can be merged. */
+export function stubsOfLostLabs(base: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+  const isLost = (folder: string | undefined): boolean => folder !== undefined && !PART_FOLDERS.includes(folder);
+  return new Map([...base].filter(([path]) => isLost(/^labs\/([^/]+)\//.exec(path)?.[1])));
 }
 
 /** @throws UsageError if the folder is not a project that `init` made */

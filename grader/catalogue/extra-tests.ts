@@ -3,35 +3,15 @@
  * need no shared folder: in a file of an edition, in a job of a class, and in each task of a worker that runs one.
  * `testsOf` and `testById` find them. `CATALOGUE` does not, so they never appear in the pages.
  */
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-
 import type * as UngradedFile from '#grader/lab/ungraded';
-import { PROJECT_ROOT } from '#grader/root';
 import type { PrintedFrame } from '#harness/trace/stack-frame';
-import { decodeText } from '#kit/decode-text';
 
 import type { GradedTest } from './graded-test';
 import type * as LoaderFile from './load-extra-tests';
-import { type OwnLab, useOwnLabs } from './own-labs';
+import { useOwnLabs } from './own-labs';
+import { EXTRA_TESTS_FOLDER, type ExtraTestFiles, filesOfEdition } from './tests-of-edition';
 
-/** The source files of extra tests. Paths are relative to the course file, and use `/`. */
-export interface ExtraTestFiles {
-  /** The paths of the files that export tests which students can run. */
-  readonly public: readonly string[];
-  /** The paths of the files that export tests which students do not get. */
-  readonly hidden: readonly string[];
-  /** The texts of these files and of the helper files that they import, by path. */
-  readonly sources: Readonly<Record<string, string>>;
-  /** The instructor's own labs, whose tests are among these files. */
-  readonly labs?: readonly OwnLab[];
-  /** Whether these are a student's own tests, which run instead of the graded ones. Default: false. */
-  readonly ungraded?: boolean;
-}
-
-/** The folder of an edition that has its extra tests, and the file in it that has their `ExtraTestFiles` as JSON. */
-export const EXTRA_TESTS_FOLDER = 'grader/extra-tests';
-export const EXTRA_TESTS_FILE = 'tests.json';
+export { EXTRA_TESTS_FILE, EXTRA_TESTS_FOLDER, type ExtraTestFiles, readExtraTests } from './tests-of-edition';
 
 interface Extra {
   readonly files: ExtraTestFiles | undefined;
@@ -58,20 +38,6 @@ export function useExtraTests(files: ExtraTestFiles | undefined, options?: reado
 
 function extra(): Extra {
   return (current ??= load(filesOfEdition()));
-}
-
-function filesOfEdition(): ExtraTestFiles | undefined {
-  return readExtraTests(join(PROJECT_ROOT, EXTRA_TESTS_FOLDER, EXTRA_TESTS_FILE));
-}
-
-/** Adds the own labs of this edition to the parts, without loading their tests. Call it before the parts are read. */
-export function useLabsOfEdition(): void {
-  useOwnLabs(filesOfEdition()?.labs ?? []);
-}
-
-/** Reads a JSON file that TypeKV has written. `undefined` if there is no such file. */
-export function readExtraTests(file: string): ExtraTestFiles | undefined {
-  return existsSync(file) ? (JSON.parse(decodeText(readFileSync(file))) as ExtraTestFiles) : undefined;
 }
 
 function load(files: ExtraTestFiles | undefined): Extra {
@@ -144,7 +110,12 @@ export function optionsToFind(id: string): readonly string[] | undefined {
   return isHiddenTest(id) ? undefined : [];
 }
 
-/** Whether commands without the option `--course`, such as `next`, find a test. */
+/** The options with which this process has found its course file, for the commands that it prints or starts. */
+export function courseOptions(): readonly string[] {
+  return runsUngradedTests() ? [] : (findOptions ?? []);
+}
+
+/** Whether commands without the option `--course` find a test. */
 export function isInEdition(id: string): boolean {
   return optionsToFind(id)?.length === 0;
 }

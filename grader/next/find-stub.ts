@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
+import { ownLabs } from '#grader/catalogue/own-labs';
 import type { Cause } from '#harness/verdict/cause';
 import { sourceText } from '#harness/workers/loader/helper-files';
 import { isForeign, listNames } from '#server/system/list-files';
@@ -49,10 +50,19 @@ const FUNCTION_BODY = /\)\s*(?::[\w\s<>[\]|,.]{0,200}[\w>\]]\s*)?\{|\bconst\b[^;
  * release are recognized, also after a formatter has changed them.
  */
 export function isStub(text: string): boolean {
+  if (isAsInOwnLab(text)) return true;
   if (!text.includes('NotImplemented(')) return false;
   const code = text.replace(COMMENT_OR_STRING, (found) => (found.startsWith('/') ? '' : "''"));
   const rest = code.replace(STUB_BODY, ';');
   return rest !== code && !STATEMENT.test(rest) && !FUNCTION_BODY.test(rest);
+}
+
+/** An own lab can also hand out complete files, such as the types of its messages. They are no work of a student. */
+function isAsInOwnLab(text: string): boolean {
+  const squeezed = (source: string): string =>
+    source.replace(COMMENT_OR_STRING, (found) => (found.startsWith('/') ? '' : found)).replace(/[\s,;'"]/g, '');
+  const given = ownLabs().flatMap(({ stubs }) => Object.values(stubs));
+  return given.length > 0 && given.map(squeezed).includes(squeezed(text));
 }
 
 function filesIn(folder: string): string[] {

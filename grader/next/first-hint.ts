@@ -1,4 +1,4 @@
-import { isInEdition } from '#grader/catalogue/extra-tests';
+import { optionsToFind } from '#grader/catalogue/extra-tests';
 import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { partOf } from '#grader/run/gates';
 import { PARTS } from '#kit/parts';
@@ -13,9 +13,9 @@ export interface FirstHint {
   readonly count: number;
 }
 
-/** Whether `typekv next` has hints for a test: it has points, and students have it. */
+/** Whether `typekv next` has hints for a test: it has points, and the reader has it. */
 export function hasHints(testId: string): boolean {
-  return !isWithoutPoints(partOf(testId)) && isInEdition(testId);
+  return !isWithoutPoints(partOf(testId)) && optionsToFind(testId) !== undefined;
 }
 
 /**

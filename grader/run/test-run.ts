@@ -22,6 +22,8 @@ export class TestRun {
   private failure: Failure | undefined;
   /** The failing run, for the report. */
   explanation: ExplainedFailure | undefined;
+  /** Why the run that should have explained the failure has not ended. */
+  whyUnexplained: string | undefined;
   /** The output of the solution in the last run; empty unless the option `keepsOutput` is set. */
   output = NO_OUTPUT;
   /** CPU time of confirming and shrinking the failure. */

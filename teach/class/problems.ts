@@ -11,6 +11,7 @@ export interface ProblemRow extends SubmissionOrigin {
   readonly state?: SubmissionState;
   readonly reason?: string | null;
   readonly toCheck?: string;
+  readonly unexplained?: string;
   readonly leftToTerm?: string;
 }
 
@@ -55,6 +56,7 @@ export function problemGroups(
   );
   const open = withReason(({ state, leftToTerm }) => (state === 'missing' ? undefined : leftToTerm));
   const doubtful = withReason(({ toCheck }) => toCheck);
+  const noReport = withReason(({ unexplained }) => unexplained);
   const unclaimed = account
     .filter(({ use }) => use === 'ambiguous')
     .map(({ path, reason }) => ({ subject: path, reason }));
@@ -66,6 +68,7 @@ export function problemGroups(
     { title: 'Files without a student: find out whose they are', exitCode: EXIT.failed, problems: unclaimed },
     { title: 'The course file: correct or complete it', exitCode: EXIT.failed, problems: courseProblems },
     { title: TO_CHECK, exitCode: EXIT.pass, problems: doubtful },
+    { title: 'Graded, but the report of a failure could not be made', exitCode: EXIT.pass, problems: noReport },
     { title: 'No score here: npx typekv term gives it', exitCode: EXIT.pass, problems: open },
     { title: 'Nothing handed in', exitCode: EXIT.pass, problems: inState('missing') },
   ].filter(({ problems }) => problems.length > 0);

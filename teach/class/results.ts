@@ -181,6 +181,8 @@ export interface SubmissionResult extends SubmissionOrigin {
   readonly lateness?: Lateness;
   /** Why the instructor should look at the grade, although it follows the rules. */
   readonly toCheck?: string;
+  /** The first failed test whose report could not be made, and why. The points do not depend on it. */
+  readonly unexplained?: string;
   /** Why only `npx typekv term` can give the score. */
   readonly leftToTerm?: string;
   /** All attempts that were graded. Only with `attempt: best`, and only if there are several. */

@@ -2,6 +2,7 @@ import type { GradeResults, TestResult } from '#grader/run/results';
 
 import type { JobEnd } from './jobs/job';
 import { figuresSection } from './overview/figures-section';
+import { problemGroups } from './problems';
 import type { ClassResults, ClassTest, SubmissionResult } from './results';
 import { gradedResult } from './submission-result';
 
@@ -38,4 +39,12 @@ test("the reason of a missing grade names the mistake in an instructor's test", 
   const end = { kind: 'graded', results: { parts: [{ tests: [{ id: 'lab7a/gate', verdict: 'unknown', failure }] }] } };
   const { reason } = gradedResult(submissions[0]!, TESTS.slice(0, 1), { ...end, reports: [] } as unknown as JobEnd);
   expect(reason).toBe('1 test without a verdict. It has failed at a.ts:5. Correct it.');
+});
+
+test('a failure whose report could not be made keeps its verdict, and is listed for the instructor', () => {
+  const results = { parts: [{ tests: [{ id: 'lab7a/gate', verdict: 'violation' }] }] };
+  const end = { kind: 'graded', results, reports: [], unexplained: ['lab7a/gate: Cannot find module'] };
+  const row = gradedResult(submissions[0]!, TESTS.slice(0, 1), end as unknown as JobEnd);
+  expect(row.state).toBe('graded');
+  expect(problemGroups([row])).toMatchObject([{ problems: [{ reason: 'lab7a/gate: Cannot find module' }] }]);
 });

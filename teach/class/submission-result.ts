@@ -37,7 +37,9 @@ export function gradedResult(head: SubmissionHead, tests: readonly ClassTest[], 
   const results = applyGates(finished);
   const unknown = results.filter(({ verdict }) => verdict === 'unknown').length + tests.length - results.length;
   const earned = results.reduce((sum, test) => sum + test.earned, 0);
-  if (unknown === 0) return { ...head, state: 'graded', reason: null, earned, tests: results };
+  const [unexplained] = end.unexplained ?? [];
+  if (unknown === 0)
+    return { ...head, state: 'graded', reason: null, earned, tests: results, ...(unexplained && { unexplained }) };
   const mistake = results.find(({ failure }) => failure?.rule === MISTAKE_IN_TEST)?.failure?.message;
   return {
     ...head,

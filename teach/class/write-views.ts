@@ -1,6 +1,9 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { below, sourcesIn } from '#cli/debug/solution-files';
+import { ownLab } from '#grader/catalogue/own-labs';
+import { referencePath } from '#grader/edition';
 import { htmlBundle } from '#grader/output/html-bundle';
 import { PROJECT_ROOT } from '#grader/root';
 
@@ -53,13 +56,15 @@ function similarPairs(
   { stubs, earlierTerms }: ViewOptions,
 ): readonly SimilarPair[] {
   const codeOf = (home: string): CodeFiles => readCode(home, options.parts);
-  const reference = join(PROJECT_ROOT, 'reference');
+  const ofOwnLabs = options.parts.flatMap((part) =>
+    ownLab(part) === undefined ? [] : Object.entries(below(part, sourcesIn(referencePath(part)))),
+  );
   return findSimilar({
     submissions: new Map(
       submissions.map((submission) => [submission.key, codeOf(join(folder, submission.folder, 'labs'))]),
     ),
     earlier: earlierTerms,
     given: new Map([...stubs, ...readGivenCode()]),
-    reference: existsSync(reference) ? codeOf(reference) : undefined,
+    reference: new Map([...codeOf(join(PROJECT_ROOT, 'reference')), ...ofOwnLabs]),
   });
 }

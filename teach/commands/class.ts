@@ -8,6 +8,7 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always, sameRule } from '#cli/option-rules';
 import {
   assumeOption,
+  courseOption,
   integer,
   listOption,
   positiveInteger,
@@ -42,7 +43,6 @@ import {
   COURSE_RULES,
   type CourseFlags,
   assignmentOption,
-  courseOption,
   partsToGrade,
   readAssignment,
   useGuessSetting,
@@ -143,7 +143,7 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
   if (paths.length + remove.length === 0)
     throw new UsageError('Name the submissions: folders, archives or repositories.');
   const assignment = readAssignment(flags);
-  useOwnTests(flags);
+  useOwnTests({ ...flags, assignment: assignment?.name });
   useGuessSetting(flags);
   const named = parts.split(',').filter((name) => name !== '');
   const selection = select({

@@ -9,7 +9,6 @@ import {
   COURSE_RULES,
   type CourseFlags,
   assignmentOption,
-  courseOption,
   partsToGrade,
   readAssignment,
   useGuessSetting,
@@ -19,7 +18,7 @@ import { rounded, weighted } from '#teach/course/score';
 import { useOwnTests } from '#teach/own-tests/own-tests';
 import { autograderArchive } from '#teach/gradescope/autograder-archive';
 import { neededFolders } from '#teach/hand-in/part-files';
-import { assumeOption, integer, positiveInteger, testOption, workersOption } from '#cli/options';
+import { assumeOption, courseOption, integer, positiveInteger, testOption, workersOption } from '#cli/options';
 import { print } from '#cli/print';
 import { isWriteError, reasonOf } from '#grader/file-error';
 import { type TestTexts, select } from '#grader/run/plan/plan';
@@ -78,11 +77,12 @@ async function gradescope(named: readonly string[], flags: GradescopeFlags): Pro
   const assignment = readAssignment(flags);
   const policy = assignment && gradescopePolicy(assignment);
   const parts = partsToGrade(assignment, { ...flags, parts: named });
-  useOwnTests(flags);
+  useOwnTests({ ...flags, assignment: assignment?.name });
   useGuessSetting(flags);
   const selection = select({ parts, ...flags });
+  const ofTypekv = selection.parts.filter(({ isOwnLab }) => isOwnLab !== true);
   // Call this only to check that the reference of the assumed parts exists. The folder of the submission is a dummy.
-  foldersFor({ name: 'labs', folder: '/' }, selection.parts, selection.assumed);
+  foldersFor({ name: 'labs', folder: '/' }, ofTypekv, selection.assumed);
   const reference = new Set(PARTS.filter(({ name }) => selection.assumed.has(name)).map(({ folder }) => folder));
   const archive = await autograderArchive({
     parts: neededFolders(selection),

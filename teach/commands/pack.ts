@@ -7,11 +7,13 @@ import { type OptionRules, always } from '#cli/option-rules';
 import { listOption } from '#cli/options';
 import { packEdition } from '#cli/pack/pack-edition';
 import { print } from '#cli/print';
+import type { ExtraTestFiles } from '#grader/catalogue/extra-tests';
 import { thisEdition } from '#grader/edition';
 import { areGuessesOn } from '#grader/guess/setting';
 import { UsageError } from '#grader/usage-error';
 import { PARTS, partsNamed } from '#kit/parts';
 import { COURSE_RULES, type CourseFlags, readAssignments, useGuessSetting } from '#teach/course/course-options';
+import { describeOwnFiles } from '#teach/pack/describe-own-files';
 import { openPartWarnings } from '#teach/pack/open-parts';
 import { publicTests } from '#teach/own-tests/own-tests';
 
@@ -30,9 +32,9 @@ export function define(command: Command): Action {
     .option('--guided', 'projects get guided stubs, unless they choose --no-guided')
     .option(
       '--course <file>',
-      'add the public tests of this course file, and its setting for guesses; warn if a revealed part is still open',
+      'add the labs and public tests of this course file, and its setting for guesses; warn if a revealed part is still open',
     )
-    .option('--assignment <name>', 'with --course: only the tests of this assignment (default: of all)');
+    .option('--assignment <name>', 'with --course: only the labs and tests of this assignment (default: of all)');
   return pack;
 }
 
@@ -46,11 +48,18 @@ export const optionRules: OptionRules<PackFlags> = {
 async function pack(flags: PackFlags): Promise<ExitCode> {
   const { out, withoutSolutions = false, reveal, course, guided } = flags;
   if (!out.endsWith('.tgz')) throw new UsageError(`--out ${out}: npm installs only files whose names end with .tgz.`);
-  const revealed = revealedFolders(reveal ?? '');
   const tests = publicTests(flags);
   useGuessSetting(flags);
-  await packEdition(out, { reference: withoutSolutions ? revealed : undefined, extraTests: tests, guided });
-  if (tests !== undefined) print(`Students get these files of ${course}: ${Object.keys(tests.sources).join(', ')}.`);
+  const revealed = revealedFolders(reveal ?? '');
+  const lacking = lackingLabs(flags, tests);
+  const absent = lacking.find((name) => revealed.has(name));
+  if (absent !== undefined)
+    throw new UsageError(`--reveal ${absent}: this lab is not a part of the assignment ${flags.assignment}.`);
+  const reference = withoutSolutions
+    ? revealed
+    : new Set([...thisEdition().reference].filter((name) => !lacking.includes(name)));
+  await packEdition(out, { reference, extraTests: tests, guided });
+  if (tests !== undefined) for (const line of describeOwnFiles(course!, tests, reference)) print(line);
   else if (course !== undefined && areGuessesOn())
     print(`${course} lists no public tests, so the edition has nothing of it.`);
   if (!areGuessesOn()) print('The grades of this edition make no guesses.');
@@ -63,13 +72,20 @@ async function pack(flags: PackFlags): Promise<ExitCode> {
     `Wrote ${out}, ${solutions} (${(statSync(out).size / 1e6).toFixed(1)} MB). A student begins with: ` +
       `npx ./${basename(out)} init my-kv`,
   );
-  for (const warning of warnings(flags, withoutSolutions ? revealed : thisEdition().reference)) print(warning);
+  for (const name of lacking) print(`The edition lacks the lab ${name}. To add it, leave out --assignment.`);
+  for (const warning of warnings(flags, reference)) print(warning);
   return EXIT.pass;
+}
+
+/** The own labs of the course file that `--assignment` leaves out. */
+function lackingLabs({ course }: CourseFlags, tests: ExtraTestFiles | undefined): readonly string[] {
+  const all = readAssignments({ course })[0]?.labs ?? [];
+  return all.map(({ name }) => name).filter((name) => tests?.labs?.some((lab) => lab.name === name) !== true);
 }
 
 const WITHOUT_COURSE =
   'Without --course, pack cannot know whether a revealed part is still open, and the edition has none of your own ' +
-  'tests and settings.';
+  'labs, tests and settings.';
 
 /** @param revealed the folders of the parts whose reference the edition has */
 function warnings({ course, assignment, reveal }: PackFlags, revealed: ReadonlySet<string>): readonly string[] {

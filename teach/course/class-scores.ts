@@ -68,8 +68,14 @@ function checked(result: SubmissionResult, work?: ScoredWork, score?: number): S
   return toCheck === undefined ? result : { ...result, toCheck };
 }
 
+/** The instructor's tests without the pages of the labs, because the correction of a page changes no points. */
+export function decidingTestFiles(): object | undefined {
+  const files = extraTestFiles();
+  return files && { ...files, labs: files.labs?.map(({ name, stubs }) => ({ name, stubs })) };
+}
+
 /** Identifies the instructor's tests that this process uses; `undefined` if there are none. */
 export function ownTestsHash(): string | undefined {
-  const files = extraTestFiles();
+  const files = decidingTestFiles();
   return files && createHash('sha256').update(JSON.stringify(files)).digest('hex');
 }

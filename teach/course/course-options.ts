@@ -21,10 +21,6 @@ export const COURSE_RULES: OptionRules<CourseFlags> = {
   assignment: ({ course }) => course === undefined && 'without --course',
 };
 
-export function courseOption(): Option {
-  return new Option('--course <file>', 'the course file: parts, weights, deadlines and your own tests');
-}
-
 export function assignmentOption(): Option {
   return new Option('--assignment <name>', 'the assignment of the course file, if it has several');
 }
@@ -79,6 +75,8 @@ export function partsToGrade(assignment: Assignment | undefined, flags: Selectin
     refuse(`the command names ${flags.parts.join(', ')}. Remove the parts from the command.`);
   const assumed = parts.find((part) => assumedParts(flags.assume).has(part));
   if (assumed !== undefined) refuse(`--assume takes ${assumed} from the reference. Assume only other parts.`);
+  const own = assignment.labs?.find(({ name }) => assumedParts(flags.assume).has(name));
+  if (own !== undefined) throw new UsageError(`--assume ${own.name}: no part builds on an own lab. Leave it out.`);
   if (flags.test !== undefined) refuse('--test selects only some of their tests. Leave out --test or --course.');
   return parts;
 }

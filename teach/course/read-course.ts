@@ -6,8 +6,9 @@ import { IANAZone } from 'luxon';
 
 import { type OwnLabSource, useOwnLabSources } from '#grader/catalogue/own-labs';
 import { UsageError } from '#grader/usage-error';
+import { isSimilar } from '#harness/workers/loader/similar-names';
 import { NotText, decodeText } from '#kit/decode-text';
-import { LABS, PARTS, PART_FOLDERS, partsNamed } from '#kit/parts';
+import { LABS, PARTS, PART_FOLDERS, TYPEKV_FOLDERS, partsNamed } from '#kit/parts';
 import { isBelow } from '#server/system/paths';
 import { findLab } from '#teach/labs/lab-folder';
 
@@ -81,6 +82,10 @@ function labsOf(setting: Setting | undefined, folder: string): readonly OwnLabSo
     const path = resolve(folder, item.text().replaceAll('\\', '/'));
     if (path === folder || !isBelow(folder, path)) item.refuse('a lab must be a folder below that of the course file.');
     if (labs.some(({ name }) => name === basename(path))) item.refuse(`two labs have the name ${basename(path)}.`);
+    // In a hand-in, a folder with a similar name is taken for a part.
+    const others = ['labs', ...TYPEKV_FOLDERS, ...labs.map(({ name }) => name)];
+    const similar = others.find((name) => name !== basename(path) && isSimilar(name, basename(path)));
+    if (similar !== undefined) item.refuse(`the name ${basename(path)} is too similar to ${similar}. Choose another.`);
     try {
       labs.push(findLab(path));
     } catch (error) {

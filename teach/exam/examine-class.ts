@@ -9,7 +9,9 @@ import { print } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
 import { type Selection, select } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
+import { partsNamed } from '#kit/parts';
 import { quantity } from '#kit/quantity';
+import { visibleText } from '#kit/visible-text';
 import { ClassProgress } from '#teach/class/class-progress';
 import { DEFAULT_LIMITS } from '#teach/class/jobs/grade-process';
 import { openQueue } from '#teach/class/open-queue';
@@ -61,8 +63,16 @@ function readResults(folder: string): ClassResults {
   return results;
 }
 
-/** @throws UsageError if a named part was not graded */
+/** @throws UsageError if a named part was not graded, or is an own lab */
 function selectParts({ options: { parts: graded } }: ClassResults, names: readonly string[]): Selection {
+  const ours = graded.filter((name) => partsNamed(name) !== undefined);
+  const own = graded.find((name) => !ours.includes(name) && (names.length === 0 || names.includes(name)));
+  if (own !== undefined) {
+    const advice = ours.length === 0 ? '' : ` Add --parts ${ours.join(',')}.`;
+    throw new UsageError(
+      visibleText(`${own} is an own lab of your course. exam asks only about TypeKV's parts.${advice}`),
+    );
+  }
   const isGraded = ({ name }: { name: string }): boolean => graded.includes(name);
   const unknown = names.find((name) => !select({ parts: [name] }).parts.some(isGraded));
   if (unknown !== undefined)

@@ -1,15 +1,14 @@
 /** What is known about the files of the parts: their names, and whether a file is still a stub. */
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { ownLab } from '#grader/catalogue/own-labs';
-import { PROJECT_ROOT } from '#grader/root';
+import { givenFiles } from '#grader/run/plan/parts-home';
 import type { Selection } from '#grader/run/plan/plan';
 import { isSimilar } from '#harness/workers/loader/similar-names';
 import { NotText, decodeText } from '#kit/decode-text';
 import { TYPEKV_FOLDERS, partsLoadedBy } from '#kit/parts';
-import { isForeign, listNames, treeFiles } from '#server/system/list-files';
+import { isForeign, treeFiles } from '#server/system/list-files';
 
 /** The maximum size of a source file. The loader has the same limit. */
 export const FILE_BYTES_MAX = 1_000_000;
@@ -23,11 +22,9 @@ const standard = new Map<string, readonly string[]>();
 
 /** The names of the **standard files** of a part: the files that a new project has in the part's folder. */
 export function standardFiles(part: string): readonly string[] {
-  const own = ownLab(part);
-  if (own !== undefined) return Object.keys(own.stubs);
-  if (!TYPEKV_FOLDERS.includes(part)) return [];
-  const folder = join(PROJECT_ROOT, 'labs', part);
-  if (!standard.has(part)) standard.set(part, existsSync(folder) ? listNames(folder).filter(isSource) : []);
+  // The own labs can change, so their files are not cached.
+  if (!TYPEKV_FOLDERS.includes(part)) return givenFiles(part).filter(isSource);
+  if (!standard.has(part)) standard.set(part, givenFiles(part).filter(isSource));
   return standard.get(part)!;
 }
 

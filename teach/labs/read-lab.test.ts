@@ -57,6 +57,11 @@ test('a stub brings the stubs of the files that it imports, also from a subfolde
   expect(Object.keys(labs![0]!.stubs)).toEqual(['node.ts', 'types/index.ts']);
 });
 
+test('a test cannot import a file from a subfolder of the solution', () => {
+  const files = { 'tests.ts': "import './solution/sub/node';", 'solution/sub/node.ts': 'export {};' };
+  expect(() => read(files)).toThrow('solution/sub/node.ts:1: the tests import this file, so move it');
+});
+
 test.each(['solution/private', 'mutants/wrong'])('a test cannot reach %s through a link', (path) => {
   const link = (lab: string): void => symlinkSync(lab, join(lab, 'link'), 'junction');
   expect(() => read({ 'tests.ts': `import './link/${path}';` }, link)).toThrow('it is a file of a solution of tiny');

@@ -28,6 +28,12 @@ export function readLab(source: OwnLabSource, folder: string, imported: readonly
       `${shown(source.tests)}:1: the tests import nothing of the solution, so students would get no file to write. ` +
         "Add a line such as: import { start } from './solution/node';",
     );
+  const nested = imported.find((path) => path.includes('/'));
+  if (nested !== undefined)
+    throw new UsageError(
+      `${shown(join(solution, nested))}:1: the tests import this file, so move it directly into ${shown(solution)}/. ` +
+        'TypeKV recognizes the work of a student by the files at the top of the folder.',
+    );
   const stubs: Record<string, string> = {};
   // The loop also visits the paths that it adds.
   const paths = new Set(imported);

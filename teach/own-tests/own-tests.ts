@@ -16,7 +16,7 @@ export function useOwnTests(flags: CourseFlags): void {
 }
 
 /**
- * Adds the tests of all assignments for `grade --course`, whose replay commands name the course file. It also applies
+ * Adds the tests of all assignments for `grade --course` and similar commands, whose output names the course file. It also applies
  * the setting for guesses.
  */
 export function tryOwnTests(course: string): void {
@@ -24,7 +24,8 @@ export function tryOwnTests(course: string): void {
   useGuessSetting({ course });
   if (tests === undefined && areGuessesOn())
     throw new UsageError(
-      `--course ${course}: it lists no tests or labs, and leaves guesses on. grade uses nothing else of a course file.`,
+      `--course ${course}: it lists no tests or labs, and leaves guesses on. ` +
+        'This command uses nothing else of a course file.',
     );
   useExtraTests(tests?.all, ['--course', course]);
 }

@@ -23,7 +23,9 @@ export function stubFile(part: string, text: string): string {
   const body = stubBody(reference, part);
   const draft = parse(body, 'draft');
   refuseDropped(reference, draft);
-  const heading = [guide(part), ...fileHeader(reference)].join('\n');
+  const heading = [body.includes('NotImplemented(') ? guide(part) : givenGuide(part), ...fileHeader(reference)].join(
+    '\n',
+  );
   const imports = pruneImports(reference, draft).join('\n');
   return `${[heading, imports, body].filter((piece) => piece !== '').join('\n\n')}\n`;
 }
@@ -41,6 +43,10 @@ function guide(part: string): string {
     `// Part ${part}: write the functions that throw NotImplemented, then run \`npx typekv grade ${part}\`. ` +
     `\`npx typekv docs ${part}\` opens the lesson.`
   );
+}
+
+function givenGuide(part: string): string {
+  return `// Part ${part}: this file is complete. \`npx typekv docs ${part}\` opens the lesson.`;
 }
 
 /** The statements of the stub. A file with only private declarations must still be a module. */

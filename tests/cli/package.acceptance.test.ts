@@ -22,6 +22,7 @@ import { unzipSync } from 'fflate';
 import { EXIT } from '#cli/exit-codes';
 import { gradescopePolicy } from '#teach/course/gradescope-policy';
 import { DUE, LATE, assignmentWith } from '#teach/course/testing/sample-assignment';
+import { SECRET, sampleLab, writeCourse } from '#teach/own-tests/testing/sample-course';
 import { PROJECT_ROOT } from '#grader/root';
 import { freePorts } from '#server/supervisor/free-ports';
 
@@ -111,16 +112,19 @@ describe('the archive for Gradescope', () => {
    * Imitate the folder in which Gradescope runs the scripts. A fake npm only unpacks TypeKV, which then uses the
    * project's installed packages.
    */
-  beforeAll(async () => {
+  async function setUp(words: string): Promise<void> {
     autograder = join(program.path, 'autograder');
+    rmSync(autograder, { recursive: true, force: true });
     const [source, bin] = ['source', 'bin'].map((name) => join(autograder, name)) as [string, string];
     for (const folder of [source, bin]) mkdirSync(folder, { recursive: true });
-    await program.output('npx typekv gradescope lab1 --test put-then-get --out autograder.zip');
+    await program.output(`npx typekv gradescope ${words} --out autograder.zip`);
     const files = unzipSync(readFileSync(join(program.path, 'autograder.zip')));
     for (const [name, bytes] of Object.entries(files)) writeFileSync(join(source, name), bytes);
     writeFileSync(join(bin, 'npm'), NPM_THAT_UNPACKS, { mode: 0o755 });
     expect(await script('setup.sh')).toMatchObject({ status: 0, stdout: expect.stringContaining('lab4c') as string });
-  });
+  }
+
+  beforeAll(() => setUp('lab1 --test put-then-get'));
 
   function script(name: string): Promise<Ended> {
     const env = { PATH: `${join(autograder, 'bin')}:${process.env['PATH']}`, AUTOGRADER: autograder };
@@ -192,6 +196,18 @@ describe('the archive for Gradescope', () => {
     renameSync(join(autograder, 'source', 'node_modules'), join(autograder, 'source', 'lost'));
     const [code, nothing] = await gradeSubmission((folder) => cpSync(join(home, 'labs'), folder, { recursive: true }));
     expect([code === 0, nothing]).toEqual([false, '']);
+  });
+
+  test('it grades the bare files of an own lab, and has no solution, mutant or answer of it', async () => {
+    const course = temporary.folder('course').path;
+    await setUp(`--course "${writeCourse(course, sampleLab())}"`);
+    const source = join(autograder, 'source');
+    const edition = join(source, 'node_modules', 'typekv');
+    expect(filesOf(edition).filter((name) => readFileSync(join(edition, name)).includes(SECRET))).toEqual([]);
+    const [status, results] = await gradeSubmission((folder) =>
+      cpSync(join(course, 'add-one', 'solution'), folder, { recursive: true }),
+    );
+    expect([status, JSON.parse(results)]).toMatchObject([0, { score: 7 }]);
   });
 });
 

@@ -63,6 +63,8 @@ export async function confirmFailure(pool: GradePool, failed: PlannedRun, maxEve
   const end = await pool.runApart(task, run.budget);
   run.explainSeconds = run.budget.usedSeconds - usedBefore;
   // The explanation is optional. If it fails, report the failure as it was found.
+  if (end.kind === 'broken') run.whyUnexplained = end.message.split('\n', 1)[0];
+  if (end.kind === 'died') run.whyUnexplained = `the process that repeats the run has ended (${end.death.kind}).`;
   if (end.kind !== 'done' || end.result.kind !== 'explain') return;
   const { traceHash, explained } = end.result;
   const hash = run.runOf(task.seed)!.traceHash;

@@ -1,6 +1,6 @@
 import { platform } from 'node:os';
 
-import { optionsToFind } from '#grader/catalogue/extra-tests';
+import { courseOptions, optionsToFind } from '#grader/catalogue/extra-tests';
 import { PARTS, partsNamed } from '#kit/parts';
 
 import type { Solution } from '#grader/run/plan/solution';
@@ -27,6 +27,11 @@ export type ReplayedRun =
 export function replayCommand(run: ReplayedRun, code: GradedCode, system: NodeJS.Platform = platform()): string {
   const options = optionsToFind(run.testId);
   return options === undefined ? '' : commandFor(['grade', ...wordsFor(run), ...options], code, system);
+}
+
+/** A command for a whole part, with the same code and the same course file. */
+export function commandForPart(command: 'grade' | 'next', part: string, code: GradedCode): string {
+  return commandFor([command, part, ...courseOptions()], code);
 }
 
 /** A command of TypeKV, with the options that select the same code. */

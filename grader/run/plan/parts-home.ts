@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
+import { ownLab, ownLabSource } from '#grader/catalogue/own-labs';
 import { PROJECT_ROOT } from '#grader/root';
 import { findFile, findName, folded, namesIn } from '#harness/workers/loader/find-file';
 import { isSimilar } from '#harness/workers/loader/similar-names';
@@ -72,8 +73,15 @@ export function renameFolder(similar: string, part: string): string {
 
 /** Whether a file of `part` lies directly in `path`, instead of in a subfolder for that part. */
 export function hasFilesOf(path: string, part: string): boolean {
-  const folder = join(PROJECT_ROOT, 'labs', part);
-  return existsSync(folder) && listNames(folder).some((file) => findFile(path, join(path, file)) !== undefined);
+  return givenFiles(part).some((file) => findFile(path, join(path, file)) !== undefined);
+}
+
+/** The files that a new project has in the folder of a part. For an own lab that was not read, those of its solution. */
+export function givenFiles(part: string): readonly string[] {
+  const own = ownLab(part);
+  if (own !== undefined) return Object.keys(own.stubs);
+  const folder = ownLabSource(part)?.solution ?? join(PROJECT_ROOT, 'labs', part);
+  return existsSync(folder) ? listNames(folder) : [];
 }
 
 /** The names of the folders in a folder, without those that systems and package managers add. */

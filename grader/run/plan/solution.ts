@@ -1,6 +1,7 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 
+import { courseOptions } from '#grader/catalogue/extra-tests';
 import { ownLabSource } from '#grader/catalogue/own-labs';
 import type { LoadedParts, Suite } from '#grader/catalogue/suite-list';
 import { hasReferenceOf, thisEdition } from '#grader/edition';
@@ -22,6 +23,10 @@ export interface Solution {
   readonly folder: string;
 }
 
+/** The advice for an instructor, who usually has no project. */
+const WHOSE_CODE =
+  "To run your own solution, add --solution reference. To run a student's code, name the project with --solution.";
+
 /**
  * Finds the solution that `--solution` names. With the npm package, `labs` is a folder of the user's project.
  *
@@ -35,6 +40,8 @@ export function findSolution(name: string): Solution {
     return { name, folder: referenceFolder('--solution reference', 'For your own code, use --solution labs.') };
   const path = spelledLike(PROJECT_ROOT, name);
   if (!existsSync(path)) {
+    if (name === 'labs' && courseOptions().length > 0)
+      throw new UsageError(`There is no folder labs/ here. ${WHOSE_CODE}`);
     if (name === 'labs')
       throw new UsageError(
         'There is no folder labs/ here. Run the command in the folder of your project, or make one: ' +
@@ -49,6 +56,9 @@ export function findSolution(name: string): Solution {
     throw new UsageError(`--solution ${name}: this is a file. Unpack an archive first, and name the folder.`);
   const home = partsHome(path);
   if (home === undefined) {
+    const own = PART_FOLDERS.map(ownLabSource).find((lab) => lab?.solution === resolve(path));
+    if (own !== undefined)
+      throw new UsageError(`--solution ${name}: this is the solution of ${own.name}. ${WHOSE_CODE}`);
     const [first] = PART_FOLDERS;
     throw new UsageError(
       `--solution ${name}: this folder contains no ${first}/ and no labs/${first}/. ${adviceFor(name, path)}`.trimEnd(),
@@ -142,5 +152,10 @@ function folderIn({ name, folder }: Solution, part: string): string {
   const similar = found === undefined ? similarFolder(folder, part) : undefined;
   if (similar !== undefined)
     throw new UsageError(`--solution ${name}: there is no ${part}/. ${renameFolder(similar, part)}`);
+  const source = ownLabSource(part);
+  if (source !== undefined && found === undefined)
+    throw new UsageError(`There is no ${part}/ in ${name}. ${WHOSE_CODE}`);
+  if (source !== undefined && realpathSync(found!) === realpathSync(source.folder))
+    throw new UsageError(`${part}/ in ${name} is the lab itself, with its page and tests. ${WHOSE_CODE}`);
   return found ?? path;
 }

@@ -25,11 +25,12 @@ import type { JobResults, JobSettings } from './job';
 
 const [, , resultsFile, settings] = process.argv;
 
-async function grade({ options, only, solution: name = 'labs', loadsLaterParts }: JobSettings): Promise<JobResults> {
+async function grade(job: JobSettings): Promise<JobResults> {
+  const { options, only, solution: name = 'labs', courseOptions, loadsLaterParts } = job;
   const begun = process.hrtime.bigint();
   // Use one worker: the other cores grade other submissions.
   const pool = makePool(1);
-  useExtraTests(readExtraTests(EXTRA_TESTS_FILE));
+  useExtraTests(readExtraTests(EXTRA_TESTS_FILE), courseOptions);
   const selection = selectTests(options, only);
   const folder = resolve('labs');
   // The solution's `name` is only for the commands that the results print. Do not pass it to `foldersFor`: the name
@@ -57,7 +58,8 @@ async function grade({ options, only, solution: name = 'labs', loadsLaterParts }
     code,
     reportOf: (run) => (reports.get(run) === undefined ? null : `${reports.get(run)!.base}.html`),
   });
-  return { results, reports: [...reports.values()].filter((report) => report !== undefined) };
+  const unexplained = runs.flatMap(({ test, whyUnexplained: why }) => (why === undefined ? [] : `${test.id}: ${why}`));
+  return { results, reports: [...reports.values()].filter((report) => report !== undefined), unexplained };
 }
 
 async function examine(options: ClassOptions, examOptions: ExamOptions): Promise<Exam> {

@@ -11,6 +11,8 @@ export interface JobSettings {
   readonly only?: { readonly test: string; readonly firstSeed: number; readonly seeds: number };
   /** The name of the solution in the commands that the results print. Default: `labs`, as in the student's project. */
   readonly solution?: string;
+  /** The options with which these commands find the instructor's tests. Default: none, as in a project. */
+  readonly courseOptions?: readonly string[] | undefined;
   /** Whether tests may also load the parts of the course that come after their own. See `RunTestsOptions`. */
   readonly loadsLaterParts?: boolean;
   /** Prepares an exam on the parts with these options, instead of a grade. */
@@ -58,6 +60,8 @@ export interface JobResults {
   readonly results: GradeResults;
   /** The failure reports. Their paths begin with `reports/`. */
   readonly reports: readonly ReportSource[];
+  /** For each failure whose report could not be made, a sentence that says why. */
+  readonly unexplained?: readonly string[] | undefined;
 }
 
 /** The outcome of a job that produced no results. */

@@ -53,8 +53,9 @@ export class RunningJob {
     if (end.kind === 'failed') return end;
     const written = this.readResults();
     if (isExam && isRecord(written)) return { kind: 'examined', exam: written };
-    if (isGrade(written)) return { kind: 'graded', results: written.results, reports: written.reports };
-    return { kind: 'failed', reason: `The ${isExam ? 'job' : 'grade'} wrote no results.` };
+    if (!isGrade(written)) return { kind: 'failed', reason: `The ${isExam ? 'job' : 'grade'} wrote no results.` };
+    const { results, reports, unexplained } = written;
+    return { kind: 'graded', results, reports, unexplained: [unexplained ?? []].flat().map(String) };
   }
 
   /** Reads the results, but only from a regular file: a link could lead to a file of the instructor. */

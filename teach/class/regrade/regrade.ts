@@ -5,11 +5,11 @@
  */
 import { createHash } from 'node:crypto';
 
-import { extraTestFiles } from '#grader/catalogue/extra-tests';
 import { UsageError } from '#grader/usage-error';
 import type { Download, Student } from '#teach/class/downloads/student';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
 import type { FoundClass, Submission } from '#teach/class/submission';
+import { decidingTestFiles } from '#teach/course/class-scores';
 import type { RowSettings } from '#teach/course/counting-work';
 import type { KnownStudent } from '#teach/gradebook/class-gradebook';
 import { hashOfFiles } from '#teach/hand-in/part-files';
@@ -105,8 +105,8 @@ export class Regrade {
   ): readonly (Submission | undefined)[] {
     // Only `term` uses the late budget. The settings of each row say who has withdrawn.
     const assignment = hashOf([
-      { ...this.run.assignment, students: undefined, lateBudget: undefined, withdrawn: undefined },
-      extraTestFiles(),
+      { ...this.run.assignment, students: undefined, lateBudget: undefined, withdrawn: undefined, labs: undefined },
+      decidingTestFiles(),
     ]);
     students.forEach(({ name, id, email, login, members, notes, ambiguity, rosterProblem, attempts }, i) => {
       const kept = this.kept[i - this.matches.length];

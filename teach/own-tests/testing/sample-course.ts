@@ -52,3 +52,28 @@ ${testSource(
     [`tests/${SECRET}.ts`]: `export const rounds = ['a', 'b']; export const unused = '${SECRET}';`,
   };
 }
+
+/**
+ * A course with the own lab `add-one`, which has 7 points, and the assignment `a`. `SECRET` is in every file of the lab
+ * that students must not get.
+ */
+export function sampleLab(): Readonly<Record<string, string>> {
+  return {
+    'course.yml': 'timezone: UTC\nlabs: [add-one]\nassignments: { a: { parts: [add-one] } }\n',
+    'add-one/lab.md': `# Add one\n\n## Sum\n\nAdd.\n\n<details class="answer">\n\n${SECRET}\n\n</details>\n`,
+    'add-one/solution/step.ts': '/** @given */\nexport const STEP = 1;\n',
+    'add-one/solution/add.ts': `export function add(to: number, step: number): number {
+  return to + step; // ${SECRET}
+}
+`,
+    'add-one/solution/design.ts': `export const design = '${SECRET}';\n`,
+    'add-one/mutants/notes.txt': SECRET,
+    'add-one/tests.ts': `import { check, test } from 'typekv/lab';
+import { add } from './solution/add';
+import { STEP } from './solution/step';
+test('It adds one', { id: 'adds', points: 7, seeds: 1 }, async () => {
+  check('Sum', { what: 'the sum', expected: 2, found: add(1, STEP) });
+});
+`,
+  };
+}

@@ -1,0 +1,43 @@
+/**
+ * Reads the extra tests of an edition as data. Bundled programs, such as `kv`, import this file, so it must not import
+ * the loader of the tests, which needs the native compiler.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { decodeText } from '#kit/decode-text';
+
+import { type OwnLab, useOwnLabs } from './own-labs';
+
+/** The source files of extra tests. Paths are relative to the course file, and use `/`. */
+export interface ExtraTestFiles {
+  /** The paths of the files that export tests which students can run. */
+  readonly public: readonly string[];
+  /** The paths of the files that export tests which students do not get. */
+  readonly hidden: readonly string[];
+  /** The texts of these files and of the helper files that they import, by path. */
+  readonly sources: Readonly<Record<string, string>>;
+  /** The instructor's own labs, whose tests are among these files. */
+  readonly labs?: readonly OwnLab[];
+  /** Whether these are a student's own tests, which run instead of the graded ones. Default: false. */
+  readonly ungraded?: boolean;
+}
+
+/** The folder of an edition that has its extra tests, and the file in it that has their `ExtraTestFiles` as JSON. */
+export const EXTRA_TESTS_FOLDER = 'grader/extra-tests';
+export const EXTRA_TESTS_FILE = 'tests.json';
+
+export function filesOfEdition(): ExtraTestFiles | undefined {
+  return readExtraTests(join(PROJECT_ROOT, EXTRA_TESTS_FOLDER, EXTRA_TESTS_FILE));
+}
+
+/** Adds the own labs of this edition to the parts, without loading their tests. Call it before the parts are read. */
+export function useLabsOfEdition(): void {
+  useOwnLabs(filesOfEdition()?.labs ?? []);
+}
+
+/** Reads a JSON file that TypeKV has written. `undefined` if there is no such file. */
+export function readExtraTests(file: string): ExtraTestFiles | undefined {
+  return existsSync(file) ? (JSON.parse(decodeText(readFileSync(file))) as ExtraTestFiles) : undefined;
+}

@@ -1,0 +1,91 @@
+/** Goal: the commands know a lab of a course file. Method: read a small lab, as `grade --course` does. */
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { printOwnLabs } from '#cli/parts/print-own-labs';
+import { extraTestFiles, useExtraTests } from '#grader/catalogue/extra-tests';
+import { ownLab, useOwnLabSources, useOwnLabs } from '#grader/catalogue/own-labs';
+import { isStub } from '#grader/next/find-stub';
+import { replayCommand } from '#grader/run/explain/replay-command';
+import { hasFilesOf } from '#grader/run/plan/parts-home';
+import { foldersFor } from '#grader/run/plan/solution';
+import { hintCommand } from '#harness/report/hint-command';
+import { partsNamed } from '#kit/parts';
+import { ownTestsHash } from '#teach/course/class-scores';
+import { partsToGrade } from '#teach/course/course-options';
+import { parseCourse } from '#teach/course/read-course';
+import { describeOwnFiles } from '#teach/pack/describe-own-files';
+
+import { tryOwnTests } from './own-tests';
+import { SECRET, sampleLab, writeCourse } from './testing/sample-course';
+
+const folder = mkdtempSync(join(tmpdir(), 'typekv-test-'));
+const course = writeCourse(folder, sampleLab());
+const code = { solution: { name: 'labs', folder }, assumed: new Set<string>() };
+
+beforeAll(() => tryOwnTests(course));
+afterAll(() => {
+  useExtraTests(undefined);
+  useOwnLabs([]);
+  useOwnLabSources([]);
+  rmSync(folder, { recursive: true });
+});
+
+test('the data that editions and jobs get has no solution, mutant or answer', () => {
+  expect(JSON.stringify(extraTestFiles())).not.toContain(SECRET);
+});
+
+test('pack lists what students get of a lab, and says whether the solution is among it', () => {
+  const describe = (...revealed: string[]) => describeOwnFiles(course, extraTestFiles()!, new Set(revealed)).join('\n');
+  expect(describe()).toMatch(/stubs: add.ts, step.ts\n {2}tests: add-one.tests.ts\nThey do not get its solution\.$/);
+  expect(describe('add-one')).toMatch(/also contains your solution of add-one\.$/);
+});
+
+test('the commands that an author reads name the course file', () => {
+  const replay = replayCommand({ kind: 'seed', testId: 'add-one/adds', seed: 1 }, code);
+  expect(hintCommand('add-one/adds', replay)).toMatch(/--more --course .*course\.yml/);
+  expect(printOwnLabs('next')).toMatch(/npx typekv next add-one --course .*course\.yml/);
+});
+
+test('an author who grades no project is told to use the reference', () => {
+  mkdirSync(join(folder, 'empty'));
+  for (const home of [folder, join(folder, 'empty')])
+    expect(() => foldersFor({ name: 'labs', folder: home }, partsNamed('add-one')!, new Set())).toThrow(
+      'add --solution reference',
+    );
+});
+
+test('a complete file that a lab hands out is no work until a student changes its code', () => {
+  const given = ownLab('add-one')!.stubs['step.ts']!;
+  expect([given, '// Mine.\nexport const STEP=1', given.replace('= 1', '= 2')].map(isStub)).toEqual([
+    true,
+    true,
+    false,
+  ]);
+});
+
+test('a folder with the bare files of a lab is recognized', () => {
+  const found = [join(folder, 'add-one', 'solution'), folder].map((path) => hasFilesOf(path, 'add-one'));
+  expect(found).toEqual([true, false]);
+});
+
+test('--assume refuses an own lab, because its solution would have to reach the jobs', () => {
+  const [assignment] = parseCourse('timezone: UTC\nlabs: [add-one]\nassignments: { a: { parts: lab1 } }', course);
+  expect(() => partsToGrade(assignment, { parts: [], assume: 'add-one' })).toThrow('no part builds on an own lab');
+});
+
+test('the course file refuses a name that a hand-in could confuse with another', () => {
+  const text = 'timezone: UTC\nlabs: [add-one, addone]\nassignments: { a: { parts: lab1 } }';
+  expect(() => parseCourse(text, course)).toThrow('addone is too similar to add-one');
+});
+
+test('a changed test outdates the results of a term, but a corrected page does not', () => {
+  const hashAfter = (path: string): string | undefined => {
+    tryOwnTests(writeCourse(folder, { [path]: `${sampleLab()[path]}\n// More.\n` }));
+    return ownTestsHash();
+  };
+  const before = ownTestsHash();
+  expect(hashAfter('add-one/lab.md')).toBe(before);
+  expect(hashAfter('add-one/tests.ts')).not.toBe(before);
+});
