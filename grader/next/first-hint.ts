@@ -18,6 +18,13 @@ export function hasHints(testId: string): boolean {
   return !isWithoutPoints(partOf(testId)) && optionsToFind(testId) !== undefined;
 }
 
+/** Whether `typekv next --more` may say something about a failure. The author of a lab need not write any hints. */
+export function offersHints(result: FailedResult): boolean {
+  if (!hasHints(result.id)) return false;
+  const part = PARTS.find(({ name }) => name === partOf(result.id));
+  return part?.isOwnLab !== true || nextStep(result, [], hintsOfPart(part)).hints.length > 0;
+}
+
 /**
  * The first hint for a failure, from its broken clause or its property: a question that does not give the solution
  * away.

@@ -1,8 +1,9 @@
 import type { createColors } from 'picocolors';
 
 import { isExtraTest } from '#grader/catalogue/extra-tests';
+import { ownLab } from '#grader/catalogue/own-labs';
 import { isWithoutPoints } from '#grader/catalogue/suite-list';
-import { firstHint, hasHints } from '#grader/next/first-hint';
+import { firstHint, offersHints } from '#grader/next/first-hint';
 import { partOf } from '#grader/run/gates';
 import type { TestResult } from '#grader/run/results';
 import { breakCommand } from '#grader/shell-command';
@@ -169,6 +170,7 @@ function printCommands(
   const room = columns - LABEL_WIDTH;
   const under = (label: string, lines: readonly string[]): string[] =>
     labelled(colors.bold(label.padEnd(LABEL_WIDTH)), lines);
+  const isOfOwnLab = ownLab(partOf(test.id)) !== undefined;
   const events = explanation === undefined ? '' : `All ${quantity(explanation.events, 'event')}: `;
   return [
     ...under('First', explanation?.earlier?.command ? breakCommand(explanation.earlier.command, room) : []),
@@ -177,12 +179,12 @@ function printCommands(
     ...under('Debug', explanation?.debug && isExtraTest(test.id) ? breakCommand(explanation.debug, room) : []),
     ...under(
       'Hint',
-      hasHints(test.id) && explanation?.earlier?.isCause !== false ? printHint(test, explanation, extras, room) : [],
+      offersHints(test) && explanation?.earlier?.isCause !== false ? printHint(test, explanation, extras, room) : [],
     ),
-    // Without a report, the terminal is the only place that says what to read.
+    // Without a report, the terminal is the only place that says what to read. An own lab may have no other help.
     ...under(
       'Read',
-      read !== undefined && (extras.has('reading') || report === null) ? wrap(pagePaths(read), room) : [],
+      read !== undefined && (extras.has('reading') || report === null || isOfOwnLab) ? wrap(pagePaths(read), room) : [],
     ),
     ...under('Report', report === null ? [] : [`${events}${report}`.length <= room ? `${events}${report}` : report]),
   ];

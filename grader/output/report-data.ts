@@ -1,6 +1,6 @@
 import { isExtraTest } from '#grader/catalogue/extra-tests';
 import type * as PageTestsFile from '#grader/catalogue/page-tests';
-import { firstHint, hasHints } from '#grader/next/first-hint';
+import { firstHint, offersHints } from '#grader/next/first-hint';
 import { withExcerpt } from '#grader/output/excerpt';
 import { pagePaths } from '#grader/output/page-path';
 import { failedClause } from '#grader/run/collect';
@@ -42,7 +42,6 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
       isScripted || part.at(-1)!.at === 0 || replay === '' || !loadsInPage(test.id)
         ? undefined
         : replay.replace('typekv grade', 'typekv debug'),
-    ...(!hasHints(test.id) && { hasHints: false }),
     // For a transaction anomaly, use steps: the transactions take only a few milliseconds, so a time axis would squeeze
     // them together.
     axis: isScripted || anomaly !== undefined ? 'step' : 'time',
@@ -67,6 +66,7 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
     events,
     story,
     earlier: earlierTest(run, code),
+    ...(!offersHints({ id: test.id, verdict, failure }) && { hasHints: false }),
     hint: firstHint({ id: test.id, verdict, failure }),
     clues: chooseClues(run, explained.clue === undefined ? clues : [explained.clue]).map((clue) =>
       withExcerpt(clue, code.solution.folder),

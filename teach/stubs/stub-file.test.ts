@@ -293,7 +293,12 @@ export enum Kind {
 
 describe('the head of a file', () => {
   it('tells the command and the page', () => {
-    expect(stubFile('lab2b', '').split('\n')[0]).toMatch(/npx typekv grade lab2b.*npx typekv docs lab2b/);
+    const head = stubFile('lab2b', 'export function f(): void {}').split('\n')[0];
+    expect(head).toMatch(/npx typekv grade lab2b.*npx typekv docs lab2b/);
+  });
+
+  it('asks for no work if the file has no function to write', () => {
+    expect(stubFile('lab2b', 'export type Id = number;').split('\n')[0]).toContain('this file is complete');
   });
 
   it('keeps the comment about the file, above imports and above a first declaration', () => {

@@ -50,13 +50,15 @@ export function commandsTable(): string {
 export function optionsTable([name = '']: readonly string[]): string {
   const command = allCommands().find((each) => each.name() === name);
   if (command === undefined) return '';
-  const shared = command.options.filter(isShared);
+  const candidates = command.options.filter(isShared);
+  // In an edition that has none of these options, their common row would be empty.
+  const shared = candidates.every((option) => describeForPages(option).condition !== undefined) ? [] : candidates;
   const operations = Object.entries(loadCommand(name).operations ?? {});
   const rows = [
     ...(operations.length > 0
       ? operations.map(([words, help]) => [codeCell(words), meaningCell(help)])
       : command.registeredArguments.map(argumentRow)),
-    ...command.options.filter((option) => !isShared(option)).map((option) => optionRow(option)),
+    ...command.options.filter((option) => !shared.includes(option)).map((option) => optionRow(option)),
     ...(shared.length > 0
       ? [[cell(shared.map(optionName).join('')), cell('See <a href="grading.html#shared-options">Shared options</a>.')]]
       : []),

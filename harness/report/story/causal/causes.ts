@@ -56,6 +56,8 @@ export function findCauses(
   const crash = search.lastFault('crash', suspects);
   take([crash, search.lastFault('pause', suspects)]);
   take([...chains.map(([sender]) => sender), crash && search.previous(crash)]);
+  // A sender may have forgotten something.
+  take(involved(chosen).map((node) => search.lastCrashOf(node)));
   take([...chosen].flatMap((reaction) => search.dissent(reaction)));
   take([call?.request].filter((request) => request !== culprit));
   take(chains.flatMap((chain) => chain.slice(0, NEAR_CAUSES)));
@@ -124,6 +126,10 @@ class Search {
   lastFault(cause: 'crash' | 'pause', nodes: readonly string[]): Reaction | undefined {
     const faults = this.past.filter((each) => each.cause === cause);
     return nodes.flatMap((name) => faults.filter(({ node }) => node === name))[0] ?? faults[0];
+  }
+
+  lastCrashOf(node: string): Reaction | undefined {
+    return this.past.find((each) => each.cause === 'crash' && each.node === node);
   }
 
   /** The last reaction that has sent something while its write was in flight, and the crash that hit that write. */
