@@ -3,12 +3,9 @@
  * a student points.
  */
 import { stackOf } from '#harness/simulation/failure-from';
-import { RunFailed } from '#harness/verdict/verdict';
+import { MISTAKE_IN_TEST, RunFailed } from '#harness/verdict/verdict';
 
 import { copyData, printData } from './data';
-
-/** The property of a run that has no verdict, because its test is wrong. */
-export const MISTAKE_IN_TEST = 'error in the test';
 
 /** The limit of a run's virtual time. */
 export const RUN_MS_MAX = 60_000;

@@ -7,6 +7,7 @@ import { whyWithheld } from '#grader/run/gates';
 import type { GradeResults, PartResult, TestResult } from '#grader/run/results';
 import type { Slip } from '#grader/slips/slip';
 import { wrap } from '#harness/report/text/wrap';
+import { MISTAKE_IN_TEST } from '#harness/verdict/verdict';
 import { quantity } from '#kit/quantity';
 import { visibleText, visibleTexts } from '#kit/visible-text';
 
@@ -160,12 +161,13 @@ function countRemembered({ parts }: GradeResults, remembered: ReadonlySet<string
 
 /** Lists the tests without a verdict. Their points are missing from the total, but the solution has not lost them. */
 function printUnknown({ parts }: GradeResults, columns: number): string[] {
-  const unknown = parts.flatMap(({ tests }) => tests).filter(({ verdict }) => verdict === 'unknown').length;
-  if (unknown === 0) return [];
-  return wrap(
-    `${quantity(unknown, 'test')} without a verdict, and not because of the solution: this is no result. Grade again.`,
-    columns,
-  );
+  const unknown = parts.flatMap(({ tests }) => tests).filter(({ verdict }) => verdict === 'unknown');
+  if (unknown.length === 0) return [];
+  const isTestWrong = unknown.every(({ failure }) => failure?.rule === MISTAKE_IN_TEST);
+  const advice = isTestWrong
+    ? 'because of an error in the test'
+    : 'and not because of the solution: this is no result. Grade again';
+  return wrap(`${quantity(unknown.length, 'test')} without a verdict, ${advice}.`, columns);
 }
 
 function printCpu({ cpuSeconds, cpuBudgetSeconds }: GradeResults): string {

@@ -1,10 +1,9 @@
 /** Tells a mistake in an instructor's test from one in the solution. */
 import { placeInExtraTest, placeOfExtraTest } from '#grader/catalogue/extra-tests';
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { MISTAKE_IN_TEST } from '#grader/lab/arguments';
 import { isGivenFile } from '#harness/trace/stack-frame';
 import type { CauseKind } from '#harness/verdict/cause';
-import type { Failure } from '#harness/verdict/verdict';
+import { type Failure, MISTAKE_IN_TEST } from '#harness/verdict/verdict';
 import { isBelow } from '#server/system/paths';
 
 /** The errors that JavaScript throws by itself. A test may throw any other error on purpose, as `node:assert` does. */

@@ -31,6 +31,9 @@ export interface Failure extends Diagnosis {
   readonly anomaly?: Anomaly;
 }
 
+/** The property of a run that has no verdict, because its test is wrong. */
+export const MISTAKE_IN_TEST = 'error in the test';
+
 /** A client call, as the trace's `invoke` and `return` name it. */
 export interface ClientOperation {
   readonly actor: string;

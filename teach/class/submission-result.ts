@@ -1,6 +1,6 @@
 import { applyGates } from '#grader/run/gates';
 import type { GradeResults, TestFailure, TestResult } from '#grader/run/results';
-import { MISTAKE_IN_TEST } from '#grader/lab/arguments';
+import { MISTAKE_IN_TEST } from '#harness/verdict/verdict';
 import { quantity } from '#kit/quantity';
 
 import type { JobEnd } from './jobs/job';

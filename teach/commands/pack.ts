@@ -32,7 +32,8 @@ export function define(command: Command): Action {
     .option('--guided', 'projects get guided stubs, unless they choose --no-guided')
     .option(
       '--course <file>',
-      'add the labs and public tests of this course file, and its setting for guesses; warn if a revealed part is still open',
+      'add the labs and public tests of this course file, and its setting for guesses; ' +
+        'warn if a revealed part is still open',
     )
     .option('--assignment <name>', 'with --course: only the labs and tests of this assignment (default: of all)');
   return pack;

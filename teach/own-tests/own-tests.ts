@@ -1,4 +1,4 @@
-/** Reads the tests and the labs that a course file lists, and makes them the extra tests of this process or of an edition. */
+/** Reads the tests and labs of a course file, and makes them the extra tests of this process or of an edition. */
 import { dirname, resolve } from 'node:path';
 
 import { type ExtraTestFiles, useExtraTests } from '#grader/catalogue/extra-tests';
@@ -16,8 +16,8 @@ export function useOwnTests(flags: CourseFlags): void {
 }
 
 /**
- * Adds the tests of all assignments for `grade --course` and similar commands, whose output names the course file. It also applies
- * the setting for guesses.
+ * Adds the tests of all assignments for `grade --course` and similar commands, whose output names the course file.
+ * It also applies the setting for guesses.
  */
 export function tryOwnTests(course: string): void {
   const tests = readOwnTests({ course });

@@ -76,7 +76,7 @@ export function hasFilesOf(path: string, part: string): boolean {
   return givenFiles(part).some((file) => findFile(path, join(path, file)) !== undefined);
 }
 
-/** The files that a new project has in the folder of a part. For an own lab that was not read, those of its solution. */
+/** The files that a new project has in a part's folder. For an own lab that was not read, those of its solution. */
 export function givenFiles(part: string): readonly string[] {
   const own = ownLab(part);
   if (own !== undefined) return Object.keys(own.stubs);

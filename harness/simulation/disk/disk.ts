@@ -33,7 +33,7 @@ export class SimulatedDisk {
   private batches = 0;
   private crashes = 0;
   private failure: Error | undefined;
-  /** Whether batches take effect in the order in which they begin. Otherwise concurrent ones may overtake each other. */
+  /** Whether batches take effect in the order in which they begin. Otherwise one may overtake another. */
   keepsOrder = false;
   /** A hook for invariant checkers, called after each batch that took effect. */
   onWritten: ((batch: WriteBatch) => void) | undefined;

@@ -3,8 +3,8 @@ import { runsThatReach } from '#grader/exam/find-cases';
 import type { Mutation } from '#grader/exam/mutations';
 import { sourcesOf } from '#grader/exam/source';
 import type { PassedRun, Run, Trials } from '#grader/exam/trials';
-import { MISTAKE_IN_TEST } from '#grader/lab/arguments';
 import type { TrialResult } from '#grader/worker/task';
+import { MISTAKE_IN_TEST } from '#harness/verdict/verdict';
 import { quantity } from '#kit/quantity';
 import { shown } from '#teach/labs/lab-folder';
 
