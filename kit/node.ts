@@ -5,7 +5,7 @@ import type { Runtime } from '#kit/runtime';
 /**
  * A simulated machine. After a crash, its code starts again with new variables, and finds only the disk.
  *
- * @typeParam Message the messages of the protocol: plain data with a `type`, by which reports name them
+ * `Message` stands for the messages of the protocol: plain data with a `type`, by which reports name them.
  */
 export interface Node<Message extends TypedMessage = TypedMessage> {
   /** The address of this node, such as `replica 2`. It is the same after a restart. */
