@@ -11,7 +11,7 @@ import { EXTENSIONS, GRADED_TESTS_FILE, editorFiles, gradedTestsFile } from './e
  * Files that are the same in every project, by their names in `template/`. The names there differ, because npm does not
  * pack dotfiles unchanged.
  */
-const COPIED: Readonly<Record<string, string>> = {
+export const COPIED: Readonly<Record<string, string>> = {
   'README.md': 'cli/project/template/README.md',
   '.gitignore': 'cli/project/template/gitignore',
   // Prettier looks for this name last, so a configuration of the student's own takes precedence.

@@ -9,6 +9,7 @@ import { ownLab, useOwnLabSources, useOwnLabs } from '#grader/catalogue/own-labs
 import { isStub } from '#grader/next/find-stub';
 import { replayCommand } from '#grader/run/explain/replay-command';
 import { hasFilesOf } from '#grader/run/plan/parts-home';
+import { select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import { hintCommand } from '#harness/report/hint-command';
 import { partsNamed } from '#kit/parts';
@@ -46,6 +47,10 @@ test('the commands that an author reads name the course file', () => {
   const replay = replayCommand({ kind: 'seed', testId: 'add-one/adds', seed: 1 }, code);
   expect(hintCommand('add-one/adds', replay)).toMatch(/--more --course .*course\.yml/);
   expect(printOwnLabs('next')).toMatch(/npx typekv next add-one --course .*course\.yml/);
+});
+
+test('a test of an own lab that is not named leads to that lab', () => {
+  expect(() => select({ parts: ['lab3c'], test: 'adds' })).toThrow('name the lab add-one');
 });
 
 test('an author who grades no project is told to use the reference', () => {

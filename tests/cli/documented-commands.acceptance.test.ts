@@ -58,7 +58,10 @@ function mistake(name: string, rest: readonly string[]): string | undefined {
 function mistakeOfTest(rest: readonly string[]): string | undefined {
   const at = rest.indexOf('--test');
   if (at < 0) return undefined;
-  const isInExample = Object.values(sampleCourse()).some((source) => source.includes(`', '${rest[at + 1]}', {`));
+  const exampleLab = readFileSync(join(PROJECT_ROOT, 'teach', 'labs', 'example', 'tests.ts'), 'utf8');
+  const isInExample = [...Object.values(sampleCourse()), exampleLab].some((text) =>
+    text.includes(`id: '${rest[at + 1]}'`),
+  );
   if (rest.includes('--course') && isInExample) return undefined;
   try {
     // Pass the parts that the command names, because `select` finds the tests of an optional part only if it is named.

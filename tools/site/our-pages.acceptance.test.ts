@@ -10,6 +10,7 @@ import { DOCUMENTS } from '#cli/docs/navigation';
 import { outputPath } from '#cli/docs/output-path';
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { ALL_ANCHORS } from '#grader/catalogue/property-anchors';
+import { COPIED } from '#cli/project/project-files';
 import { PROJECT_ROOT } from '#grader/root';
 import { PARTS } from '#kit/parts';
 
@@ -110,7 +111,7 @@ test('every file and folder that a page names in code style exists', () => {
       path: path!,
     })),
   );
-  const missing = named.filter(({ path }) => TREE.test(path) && !isExample(path) && !exists(path));
+  const missing = named.filter(({ path }) => TREE.test(path) && !isExample(path) && !exists(COPIED[path] ?? path));
   expect(missing).toEqual([]);
 });
 

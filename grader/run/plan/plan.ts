@@ -154,6 +154,13 @@ function withText(tests: readonly GradedTest[], text: string): readonly GradedTe
   const found =
     exact.length > 0 ? exact : tests.filter((test) => `${test.id} ${test.title}`.toLowerCase().includes(lower));
   if (found.length > 0) return found;
+  const ofOwnLab = PARTS.filter(({ isOwnLab }) => isOwnLab === true)
+    .flatMap(testsOf)
+    .find(({ id, part }) => id === `${part}/${text}`);
+  if (ofOwnLab !== undefined)
+    throw new UsageError(
+      `No test of these parts matches '${text}'. For ${ofOwnLab.id}, name the lab ${ofOwnLab.part}.`,
+    );
   throw new UsageError(
     `No test matches '${text}'. Available tests:\n${tests.map((test) => `  ${test.id}: ${test.title}`).join('\n')}`,
   );

@@ -30,7 +30,7 @@ export function findCauses(
   remarks: ReadonlyMap<Reaction, Remark>,
   count: number,
 ): Reaction[] {
-  const search = new Search(grouped.reactions, focus, remarks);
+  const search = new CauseSearch(grouped.reactions, focus, remarks);
   const chosen = new Set<Reaction>();
   const take = (found: Found): void => {
     for (const reaction of found) if (reaction !== undefined && chosen.size < count) chosen.add(reaction);
@@ -72,7 +72,7 @@ function involved(reactions: Iterable<Reaction>): string[] {
   return [...reactions].flatMap(({ node, input }) => [node, input?.by?.node ?? node]);
 }
 
-class Search {
+class CauseSearch {
   /** The reactions before the end of the focus that are not routine, the latest first. */
   private readonly past: readonly Reaction[];
   /** Those of them that have the first value of the topic. All of them if there is no topic. */

@@ -21,10 +21,10 @@ export function remarksOn(reactions: readonly Reaction[]): ReadonlyMap<Reaction,
     uses.set(textOnLink(send), (uses.get(textOnLink(send)) ?? 0) + 1);
   const arrivals = reactions.filter(({ cause, input }) => cause === 'delivery' && input !== undefined);
   const median = arrivals.map(latencyOf).sort((left, right) => left - right)[arrivals.length >> 1]!;
-  const inboxes = new Map<string, Inbox>();
+  const inboxes = new Map<string, ReceivedMessages>();
   for (const reaction of reactions) {
     const { cause, node, input } = reaction;
-    if (cause === 'start' || !inboxes.has(node)) inboxes.set(node, new Inbox());
+    if (cause === 'start' || !inboxes.has(node)) inboxes.set(node, new ReceivedMessages());
     if (cause !== 'delivery' || input === undefined) continue;
     const inbox = inboxes.get(node)!;
     // A periodic message whose content is never sent again has a counter, such as a round or a time.
@@ -51,7 +51,7 @@ function textOnLink(send: IndexedEvent): string {
 }
 
 /** The messages that one incarnation of a node has received. */
-class Inbox {
+class ReceivedMessages {
   /** By sender and type, the content of the message that has arrived last. */
   private readonly contents = new Map<string, string>();
   private readonly received = new Set<IndexedEvent>();

@@ -47,7 +47,7 @@ export interface Reactions {
 }
 
 export function reactionsIn(events: readonly ReportEvent[]): Reactions {
-  const grouping = new Grouping(events);
+  const grouping = new ReactionGrouping(events);
   for (const [index, event] of events.entries()) if (!isSimulation(event.actor)) grouping.add({ ...event, index });
   return grouping;
 }
@@ -89,7 +89,7 @@ interface Incarnation {
   isPaused?: boolean;
 }
 
-class Grouping {
+class ReactionGrouping {
   readonly reactions: Reaction[] = [];
   readonly calls: Call[] = [];
   private readonly periodic: ReadonlySet<number>;
