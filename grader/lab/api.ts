@@ -200,10 +200,13 @@ export interface Model<Service, State> {
       request: Request<Service, Name>,
     ) => { readonly state: State; readonly response: Response<Service, Name> };
   };
+  // The service may have further methods, such as those for `inspect`. A union would include their types, too.
+  /* eslint-disable @typescript-eslint/no-explicit-any */
   /** Requests with different keys are independent: each key has a state of its own. Default: one state. */
-  readonly key?: (request: Request<Service, Method<Service>>) => string;
+  readonly key?: (request: any) => string;
   /** Whether a response says that the request had no effect, as "not the leader" does. Default: none does. */
-  readonly isRefusal?: (response: Response<Service, Method<Service>>) => boolean;
+  readonly isRefusal?: (response: any) => boolean;
+  /* eslint-enable @typescript-eslint/no-explicit-any */
 }
 
 /** A list of known length, so that `const [first, second] = …` gives no `undefined`. */
@@ -224,10 +227,8 @@ type Arguments<Service, Name extends keyof Service> = Service[Name] extends (...
   ? List
   : never;
 
-type Request<Service, Name extends keyof Service> = Name extends unknown ? Arguments<Service, Name>[0] : never;
+type Request<Service, Name extends keyof Service> = Arguments<Service, Name>[0];
 
-type Response<Service, Name extends keyof Service> = Name extends unknown
-  ? Service[Name] extends (request: never) => infer Result
-    ? Awaited<Result>
-    : never
+type Response<Service, Name extends keyof Service> = Service[Name] extends (request: never) => infer Result
+  ? Awaited<Result>
   : never;

@@ -4,14 +4,19 @@ import { escapeMarkup } from '#harness/story/html/escape';
 
 import { cell, htmlTable, numberCell } from './html-table';
 
-/** The graded tests of a part, with the sum of their points. */
-export function testsTable(part: string, tests: readonly GradedTest[]): string {
+/**
+ * The graded tests of a part, with the sum of their points.
+ * @param top the anchor of the page's title. If all tests have it as their section, the table has no such column
+ */
+export function testsTable(part: string, tests: readonly GradedTest[], top?: string): string {
+  const shown = <Cell>(row: Cell[]): Cell[] =>
+    tests.every(({ docsAnchor }) => docsAnchor === top) ? row.slice(0, -1) : row;
   return htmlTable({
     label: `Graded tests of ${part}`,
     className: 'graded-tests',
-    columns: ['Title', 'Points', 'Seeds', 'Faults', 'Property'],
-    rows: tests.map(testRow),
-    foot: [`<th scope="row">${tests.length} tests</th>`, numberCell(pointsOf(tests)), ...['', '', ''].map(cell)],
+    columns: shown(['Title', 'Points', 'Seeds', 'Faults', 'Property']),
+    rows: tests.map(testRow).map(shown),
+    foot: shown([`<th scope="row">${tests.length} tests</th>`, numberCell(pointsOf(tests)), ...['', '', ''].map(cell)]),
   });
 }
 

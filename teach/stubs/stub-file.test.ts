@@ -298,7 +298,7 @@ describe('the head of a file', () => {
   });
 
   it('asks for no work if the file has no function to write', () => {
-    expect(stubFile('lab2b', 'export type Id = number;').split('\n')[0]).toContain('this file is complete');
+    expect(stubFile('lab2b', 'export type Id = number;').split('\n')[0]).toContain('no function to write');
   });
 
   it('keeps the comment about the file, above imports and above a first declaration', () => {

@@ -46,7 +46,7 @@ function guide(part: string): string {
 }
 
 function givenGuide(part: string): string {
-  return `// Part ${part}: this file is complete. \`npx typekv docs ${part}\` opens the lesson.`;
+  return `// Part ${part}: this file has no function to write. \`npx typekv docs ${part}\` opens the lesson.`;
 }
 
 /** The statements of the stub. A file with only private declarations must still be a module. */

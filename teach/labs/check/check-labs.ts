@@ -47,7 +47,7 @@ export async function checkLabs(names: readonly string[], flags: CheckFlags): Pr
     const stubs = loadError === undefined ? writeStubs(lab, ownLab(lab.name)!.stubs) : undefined;
     const sections = checkFolder(lab, { course, listed, stubs });
     if (stubs === undefined) sections.filter(isFailed).forEach(printSection);
-    else if (!(await report(sections, runLab(lab, stubs, flags)))) failed.push(lab.name);
+    else if (!(await report(sections, runLab(lab, stubs, flags, sections.some(isFailed))))) failed.push(lab.name);
     print('');
   }
   if (loadError !== undefined) throw loadError;
@@ -87,7 +87,13 @@ async function report(ofFolder: readonly Section[], ofRuns: AsyncIterable<Sectio
   return !hasFailed;
 }
 
-async function* runLab(lab: OwnLabSource, stubs: string, flags: CheckFlags): AsyncGenerator<Section> {
+/** @param hasMistakes whether the folder has any. Then the slow steps wait for the next check */
+async function* runLab(
+  lab: OwnLabSource,
+  stubs: string,
+  flags: CheckFlags,
+  hasMistakes: boolean,
+): AsyncGenerator<Section> {
   const { workers = defaultPoolSize(availableParallelism(), process.constrainedMemory()) } = flags;
   const pool = makePool(workers);
   try {
@@ -95,8 +101,8 @@ async function* runLab(lab: OwnLabSource, stubs: string, flags: CheckFlags): Asy
     const ofSolution = await checkSolution(runner, flags.seeds);
     yield* ofSolution;
     yield await checkStubs(runner, stubs);
-    if (ofSolution.some(isFailed)) {
-      yield { status: 'advice', summary: 'Shrunk runs, mutants and changes are tried once the runs are correct.' };
+    if (hasMistakes || ofSolution.some(isFailed)) {
+      yield { status: 'advice', summary: 'Shrunk runs, mutants and changes are tried once the steps above pass.' };
       return;
     }
     yield await checkShrinking(runner, flags.seeds);

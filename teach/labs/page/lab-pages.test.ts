@@ -51,6 +51,7 @@ test('the page ends with its public tests', () => {
   expect(headings.map(({ anchor }) => anchor)).toEqual(['gossip', 'the-graded-tests', 'the-graded-tests-1']);
   expect(body).toMatch(/it spreads.*>7<.*>3</);
   expect(body).not.toContain('it is hidden');
+  expect(body).not.toContain('Property');
 });
 
 test.each([
