@@ -30,6 +30,7 @@ export interface Checkout {
 
 /** The functions that instructors have, in the npm package and in a checkout. */
 export interface Teach {
+  assignsOnlyOwnLabs(course: string): boolean;
   examineClass(folder: string, flags: ExamFlags): Promise<ExitCode>;
   labPagesOfCourse(course: string, hasAnswers: boolean): readonly LabPage[];
   queuedRounds(url: string, code: SoakedCode): Promise<Rounds>;
@@ -38,6 +39,7 @@ export interface Teach {
 }
 
 const FILES: Readonly<Record<keyof (Checkout & Teach), string>> = {
+  assignsOnlyOwnLabs: '#teach/pack/only-own-labs',
   buildDist: '#tools/package/build-dist',
   bundleStep: '#tools/package/bundle-step',
   checkParts: '#tools/check-parts',

@@ -155,6 +155,7 @@ function copyWork(from: string, to: string): void {
 /** Gives copied work the comments of this project's stubs. The work may have begun with those of an earlier release. */
 async function updateComments(project: string, files: ReadonlyMap<string, string>): Promise<void> {
   for (const [path, base] of await stubTexts()) {
+    if (!files.has(path)) continue;
     const own = readWork(project, path);
     const { text = own } = mergeFile(path, { base, own, given: files.get(path)! });
     if (text !== own) overwriteFile(join(project, path), text);

@@ -2,7 +2,8 @@ import Table from 'cli-table3';
 import type { Command } from 'commander';
 
 import { testsOf } from '#grader/catalogue/suites';
-import { PARTS, PART_FOLDERS, type Part } from '#kit/parts';
+import { usedFolders, usedParts } from '#grader/catalogue/used-parts';
+import { PARTS, type Part } from '#kit/parts';
 import { visibleText } from '#kit/visible-text';
 import { fromCheckout, requireCheckout, useCourse } from '#cli/checkout';
 import type { Action } from '#cli/commands';
@@ -34,24 +35,25 @@ export const optionRules: OptionRules<PartsFlags> = {
 
 function list({ json, course }: PartsFlags): ExitCode {
   useCourse(course);
-  process.stdout.write(`${json === true ? JSON.stringify(PART_FOLDERS) : printTable()}\n`);
+  process.stdout.write(`${json === true ? JSON.stringify(usedFolders()) : printTable()}\n`);
   return EXIT.pass;
 }
 
 const TITLE_WIDTH_MIN = 16;
 
 function printTable(): string {
+  const parts = usedParts();
   const head = ['part', 'title', 'folder', 'points', 'tests', 'seeds'];
   // With the borders, the table has 80 columns. A long name of an own lab leaves less room for the titles.
-  const nameWidth = Math.max(...PARTS.map(({ name }) => name.length)) + 2;
+  const nameWidth = Math.max('folder'.length, ...parts.map(({ name }) => name.length)) + 2;
   const table = new Table({
     head,
     colWidths: [nameWidth, Math.max(TITLE_WIDTH_MIN, 51 - 2 * nameWidth), nameWidth, 8, 7, 7],
     wordWrap: true,
     style: { head: [], border: [], compact: true },
   });
-  table.push(...PARTS.map(row));
-  return `${table.toString()}\nTo open the lesson of a part: npx typekv docs ${PARTS[0]!.name}`;
+  table.push(...parts.map(row));
+  return `${table.toString()}\nTo open the lesson of a part: npx typekv docs ${parts[0]!.name}`;
 }
 
 function row(part: Part): string[] {

@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 
 import { type MadeFolders, fromCheckout, fromTeach, requireCheckout, requireTeach, useCourse } from '#cli/checkout';
 import { courseSuites, isWithoutPoints } from '#grader/catalogue/suite-list';
+import { hasOnlyOwnLabs, usedFolders } from '#grader/catalogue/used-parts';
 import { UsageError } from '#grader/usage-error';
 import { applyGates } from '#grader/run/gates';
 import { type Selection, select } from '#grader/run/plan/plan';
@@ -84,7 +85,8 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
  * over. Seeds that are still running then are not counted.
  */
 async function soak(named: readonly string[], flags: SoakFlags): Promise<ExitCode> {
-  const parts = flags.part === undefined ? named : [...named, flags.part];
+  const given = flags.part === undefined ? named : [...named, flags.part];
+  const parts = given.length === 0 && hasOnlyOwnLabs() ? usedFolders() : given;
   if (parts.length === 0) throw new UsageError('Name the part to soak, for example: npx typekv soak lab1');
   if (!(flags.minutes > 0)) throw new UsageError(`--minutes ${flags.minutes}: expected a number above 0.`);
   checkWritable(flags);

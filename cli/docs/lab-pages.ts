@@ -6,11 +6,14 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { EXTRA_TESTS_FOLDER } from '#grader/catalogue/extra-tests';
+import { hasOnlyOwnLabs } from '#grader/catalogue/used-parts';
 import { PROJECT_ROOT } from '#grader/root';
 import { escapeMarkup } from '#harness/story/html/escape';
 import { decodeText } from '#kit/decode-text';
+import { TYPEKV_FOLDERS, TYPEKV_PARTS, lessonFiles } from '#kit/parts';
 
-import { sourcePath } from './output-path';
+import { cheatSheetFile } from './navigation';
+import { outputPath, sourcePath } from './output-path';
 import { type Heading, SIDEBAR_FILE, type SidebarGroup, pageTemplate, withPagesMenu } from './page-template';
 
 export interface LabPage {
@@ -45,7 +48,7 @@ export function withLabPages(
 ): ReadonlyMap<string, string> {
   if (labs.length === 0) return site;
   const links = labs.map(({ name, title }) => ({ page: `${name}.html`, title: `${name}: ${title}` }));
-  const ours = JSON.parse(site.get(SIDEBAR_FILE)!) as SidebarGroup[];
+  const ours = (JSON.parse(site.get(SIDEBAR_FILE)!) as SidebarGroup[]).filter(isUsed);
   const sidebar = ours.toSpliced(1, 0, { title: 'Labs of your course', links });
   const files = new Map(site);
   for (const [path, text] of site) if (path.endsWith('.html')) files.set(path, withPagesMenu(text, sidebar, path));
@@ -60,6 +63,12 @@ export function withLabPages(
   const [index] = site.get(SEARCH_INDEX)!.split('\n', 1);
   const sections = JSON.stringify(labs.flatMap(searchEntries));
   return files.set(SEARCH_INDEX, `${index}\nwindow.TYPEKV_SEARCH.ofLabs = ${sections};\n`);
+}
+
+/** A course that has only own labs needs no links to the lessons and cheat sheets of TypeKV's parts. */
+function isUsed({ links }: SidebarGroup): boolean {
+  const ofParts = [...lessonFiles(TYPEKV_PARTS), ...TYPEKV_FOLDERS.map(cheatSheetFile)].map(outputPath);
+  return !hasOnlyOwnLabs() || links.some(({ page }) => !ofParts.includes(page));
 }
 
 /** In the search, an own lab counts as much as one of our lessons. */

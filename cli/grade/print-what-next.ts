@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
 
+import { fromTeach } from '#cli/checkout';
 import { printNextPart } from '#cli/next/print-next';
 import { courseOptions } from '#grader/catalogue/extra-tests';
 import { ownLabSource } from '#grader/catalogue/own-labs';
@@ -56,7 +57,9 @@ function afterReference({ name }: Part, { solution }: GradedCode): string {
     const code = { solution: { ...solution, name: 'labs' }, assumed: new Set<string>() };
     return `To write it yourself: ${commandForPart('next', name, code)}`;
   }
-  const words = ['npx', 'typekv', 'pack', '--without-solutions', ...courseOptions(), '--out', 'typekv.tgz'];
+  const [, course] = courseOptions();
+  const only = course !== undefined && fromTeach('assignsOnlyOwnLabs')(course) ? ['--only-own-labs'] : [];
+  const words = ['npx', 'typekv', 'pack', ...courseOptions(), ...only, '--without-solutions', '--out', '../typekv.tgz'];
   return `To make the file for your students:\n  ${shellCommand(words)}`;
 }
 

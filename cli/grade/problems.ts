@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { basename, relative, resolve, sep } from 'node:path';
 
+import { hasOnlyOwnLabs, usedFolders } from '#grader/catalogue/used-parts';
 import { findStub } from '#grader/next/find-stub';
 import { readPage } from '#grader/next/lesson-page';
 import { failedTests, reasonsOf } from '#grader/output/failure-reasons';
@@ -25,10 +26,11 @@ export function partsOfFile(file: string, solution: Solution): readonly string[]
   if (!existsSync(file)) throw new UsageError(`--part-of ${file}: there is no such file.`);
   const [folder] = relative(realPath(solution.folder), realPath(file)).split(sep);
   const inFolder = PARTS.filter((part) => part.folder === folder);
+  const example = hasOnlyOwnLabs() ? `one in labs/${usedFolders()[0]}/` : 'labs/lab1/raw-api.ts';
   if (inFolder.length === 0)
     throw new UsageError(
       `--part-of: ${showPath(resolve(file))} is not in the folder of a part.\n` +
-        'Open a file of the part that you want to grade, such as labs/lab1/raw-api.ts.',
+        `Open a file of the part that you want to grade, such as ${example}.`,
     );
   const owners = inFolder.filter((part) => readPage(pageFile(part)).includes(`/labs/${folder}/${basename(file)})`));
   return (owners.length > 0 ? owners : inFolder).map(({ name }) => name);

@@ -32,6 +32,8 @@ export interface PackOptions {
   readonly extraTests?: ExtraTestFiles | undefined;
   /** Whether projects get guided stubs by default. An edition for students keeps its setting. */
   readonly guided?: boolean | undefined;
+  /** Whether the course uses none of TypeKV's parts. An edition for students keeps its setting. */
+  readonly onlyOwnLabs?: boolean | undefined;
 }
 
 /**
@@ -46,7 +48,7 @@ export function packEdition(file: string, options: PackOptions = {}): Promise<vo
 }
 
 async function pack(file: string, options: PackOptions): Promise<void> {
-  const { reference = thisEdition().reference, extraTests, guided = false } = options;
+  const { reference = thisEdition().reference, extraTests } = options;
   const pages = extraTests?.labs && fromTeach('renderLabPages')(extraTests);
   showProgress('Making the stubs');
   const edition: Edition = { kind: 'students', reference };
@@ -65,7 +67,7 @@ async function pack(file: string, options: PackOptions): Promise<void> {
     if (extraTests !== undefined) writeExtraTests(join(folder, EXTRA_TESTS_FOLDER), extraTests);
     for (const lab of extraTests?.labs ?? []) writeOwnLab(folder, lab, reference.has(lab.name));
     if (pages !== undefined) write(join(folder, LAB_PAGES_FILE), JSON.stringify(pages));
-    writeFileSync(join(folder, 'package.json'), packageFile(guided));
+    writeFileSync(join(folder, 'package.json'), packageFile(options));
     showProgress('Compressing the package');
     copyFiles(packFolder(folder), file);
   } finally {
@@ -150,13 +152,18 @@ function forStudents(dependencies: Dependencies): Dependencies {
 }
 
 /** The `package.json` of the package. It omits the scripts, which need a checkout. */
-function packageFile(guided: boolean): string {
+function packageFile({ guided = false, onlyOwnLabs = false }: PackOptions): string {
   const file = JSON.parse(readProjectFile('package.json')) as {
     readonly typekv?: object;
     readonly dependencies: Dependencies;
     readonly optionalDependencies: Dependencies;
   };
-  const settings = { ...file.typekv, ...(guided && { guided }), ...(!areGuessesOn() && { guesses: false }) };
+  const settings = {
+    ...file.typekv,
+    ...(guided && { guided }),
+    ...(onlyOwnLabs && { onlyOwnLabs }),
+    ...(!areGuessesOn() && { guesses: false }),
+  };
   const packed = {
     ...file,
     ...(Object.keys(settings).length > 0 && { typekv: settings }),

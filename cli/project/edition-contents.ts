@@ -26,17 +26,20 @@ export interface EditionContents {
   /** The folders of the parts whose reference it has. */
   readonly reference: readonly string[];
   readonly hasGuesses: boolean;
+  /** `undefined` if the course uses TypeKV's parts. */
+  readonly onlyOwnLabs?: boolean | undefined;
 }
 
 /** @param root the folder of a TypeKV */
 export function contentsOf(root: string): EditionContents {
-  const { typekv } = readJson(join(root, 'package.json')) as { typekv?: { guesses?: boolean } };
+  const { typekv } = readJson(join(root, 'package.json')) as { typekv?: { guesses?: boolean; onlyOwnLabs?: boolean } };
   const files = readExtraTests(join(root, EXTRA_TESTS_FOLDER, EXTRA_TESTS_FILE));
   return {
     tests: files === undefined ? [] : testsIn(files),
     labs: files?.labs?.map(({ name }) => name),
     reference: PART_FOLDERS.filter((folder) => existsSync(join(root, 'reference', folder))),
     hasGuesses: typekv?.guesses !== false,
+    onlyOwnLabs: typekv?.onlyOwnLabs,
   };
 }
 
@@ -74,6 +77,9 @@ export function describeLosses(before: EditionContents, now: EditionContents): r
   const tests = before.tests.filter((id) => !now.tests.includes(id) && !labs.includes(id.split('/')[0]!));
   const reference = before.reference.filter((folder) => !now.reference.includes(folder));
   const losses = [
+    before.onlyOwnLabs !== true &&
+      now.onlyOwnLabs === true &&
+      "It has only your instructor's own labs, so you cannot grade the others. Your files in labs/ are kept.",
     ...labs.map((name) => `It lacks the lab ${name}, so you cannot grade it. Your files in labs/${name}/ are kept.`),
     tests.length > 0 && `It lacks these tests of your instructor, which may still count: ${tests.join(', ')}.`,
     reference.length > 0 && `It lacks the reference of ${reference.join(', ')}, which --assume needs.`,

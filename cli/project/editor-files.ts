@@ -1,7 +1,8 @@
 /** The files that connect a student's project to VS Code. */
 import { isInEdition } from '#grader/catalogue/extra-tests';
+import type { GradedTest } from '#grader/catalogue/graded-test';
 import { testsOf } from '#grader/catalogue/suites';
-import { PARTS } from '#kit/parts';
+import { hasOnlyOwnLabs, usedParts } from '#grader/catalogue/used-parts';
 
 export const EXTENSIONS = ['orta.vscode-jest', 'esbenp.prettier-vscode'];
 
@@ -22,6 +23,12 @@ export function editorFiles(read: (path: string) => string): Readonly<Record<str
 
 interface LaunchFile {
   readonly configurations: readonly { readonly args: readonly string[] }[];
+  readonly inputs: readonly { readonly id: string; readonly default: string }[];
+}
+
+/** The test that serves as an example in a course that has only own labs; `undefined` in other courses. */
+function firstOwnTest(): GradedTest | undefined {
+  return hasOnlyOwnLabs() ? usedParts().flatMap(testsOf)[0] : undefined;
 }
 
 /** The project's debugger configuration: that of a checkout, adapted to the programs of the package. */
@@ -29,7 +36,13 @@ function debuggerSettings(launch: LaunchFile): object {
   // Remove jest's `--selectProjects unit` from the arguments, because a student's project has only one kind of tests.
   const argsOf = (args: readonly string[]): readonly string[] =>
     args.filter((word) => !['--selectProjects', 'unit'].includes(word));
-  return { ...launch, configurations: launch.configurations.map((each) => ({ ...each, args: argsOf(each.args) })) };
+  const [part, test] = firstOwnTest()?.id.split('/') ?? [];
+  const defaults: Readonly<Record<string, string | undefined>> = { part, test };
+  return {
+    ...launch,
+    configurations: launch.configurations.map((each) => ({ ...each, args: argsOf(each.args) })),
+    inputs: launch.inputs.map((input) => ({ ...input, default: defaults[input.id] ?? input.default })),
+  };
 }
 
 const EDITOR_SETTINGS = {
@@ -60,14 +73,15 @@ export const GRADED_TESTS_FILE = 'graded.test.js';
 
 /** Writes out one call per graded test, because a test explorer finds tests by parsing a file, without running it. */
 export function gradedTestsFile(): string {
-  const parts = PARTS.map((part) => {
+  const parts = usedParts().map((part) => {
     const calls = testsOf(part)
       .filter(({ id }) => isInEdition(id))
       .map(({ id, title }) => `  test(${JSON.stringify(`${id}: ${title}`)}, () => gradeTest(${JSON.stringify(id)}));`);
     return `describe(${JSON.stringify(part.name)}, () => {\n${calls.join('\n')}\n});\n`;
   });
+  const example = firstOwnTest()?.id ?? 'lab1/delete';
   return [
-    '// The graded tests, for a test explorer or for `npm run test:graded -- -t lab1/delete`.',
+    `// The graded tests, for a test explorer or for \`npm run test:graded -- -t ${example}\`.`,
     '// `npx typekv update` keeps this list current. Changing it does not change your grade.',
     'const { gradeTest } = require("typekv/grade-test");\n',
     ...parts,

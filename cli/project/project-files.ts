@@ -2,10 +2,12 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { guidedStubs, stubTexts } from '#cli/pack/stub-texts';
+import { hasOnlyOwnLabs, usedFolders, usedParts } from '#grader/catalogue/used-parts';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 
 import { EXTENSIONS, GRADED_TESTS_FILE, editorFiles, gradedTestsFile } from './editor-files';
+import { isOfUnusedPart } from './saved-base';
 
 /**
  * Files that are the same in every project, by their names in `template/`. The names there differ, because npm does not
@@ -43,9 +45,10 @@ export async function projectFiles(
   guided = false,
 ): Promise<ReadonlyMap<string, string>> {
   const copied = Object.entries(COPIED).map(([path, source]) => [path, readProjectFile(source)] as const);
+  const given = [...(await (guided ? guidedStubs() : stubTexts())), ...copied];
   return new Map([
-    ...(await (guided ? guidedStubs() : stubTexts())),
-    ...copied,
+    ...given.filter(([path]) => !isOfUnusedPart(path)),
+    ...(hasOnlyOwnLabs() ? filesForOwnLabs() : []),
     ['package.json', json(packageFile(name, dependency))],
     ['pnpm-workspace.yaml', PNPM_SETTINGS],
     ['tsconfig.json', json(compilerSettings())],
@@ -53,6 +56,22 @@ export async function projectFiles(
     [GRADED_TESTS_FILE, gradedTestsFile()],
     [CONTAINER, json(containerSettings())],
   ]);
+}
+
+/** The files that take the place of those in `COPIED` that speak of TypeKV's parts. */
+function filesForOwnLabs(): readonly (readonly [path: string, text: string])[] {
+  const [labs, workflow] = [usedFolders(), '.github/workflows/grade.yml'];
+  const list = usedParts().map(({ name, title }) => `- \`labs/${name}/\`: ${title}`);
+  const beginning = readProjectFile('cli/project/template/README-own-labs.md')
+    .replaceAll('FIRST_LAB', labs[0]!)
+    .replace('LIST_OF_LABS', () => list.join('\n'));
+  const readme = readProjectFile(COPIED['README.md']!);
+  const variable = `begun: ${labs.join(' ')}\n  LABS: '${labs[0]}'`;
+  return [
+    // The rest of the README holds for every course.
+    ['README.md', `${beginning}\n${readme.slice(readme.indexOf('**In VS Code**'))}`],
+    [workflow, readProjectFile(COPIED[workflow]!).replace(/begun: .*\s+LABS: .*/, variable)],
+  ];
 }
 
 /** A student's own `.devcontainer.json` would lose its effect, because editors prefer the file in the folder. */
@@ -114,7 +133,8 @@ function packageFile(name: string, dependency: string): object {
     private: true,
     scripts: PROJECT_SCRIPTS,
     imports: { '#kit/*': 'typekv/kit/*', '#cluster/*': 'typekv/cluster/*', '#labs/*': './labs/*.ts' },
-    jest: { preset: 'typekv' },
+    // An own lab comes without an example test.
+    jest: { preset: 'typekv', ...(hasOnlyOwnLabs() && { passWithNoTests: true }) },
     dependencies: { typekv: dependency },
     devDependencies: Object.fromEntries([...TOOLS, ...SHARED_WITH_TOOLS].sort().map((each) => [each, versions[each]])),
   };

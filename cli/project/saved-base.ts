@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { usedFolders } from '#grader/catalogue/used-parts';
 import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
-import { PART_FOLDERS } from '#kit/parts';
 import { overwriteFile } from '#server/system/files';
 
 /**
@@ -41,8 +41,13 @@ export function withoutDeclined(
 
 /** The base of the labs that this edition lacks. It is kept, so that a later edition with such a lab can be merged. */
 export function stubsOfLostLabs(base: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
-  const isLost = (folder: string | undefined): boolean => folder !== undefined && !PART_FOLDERS.includes(folder);
-  return new Map([...base].filter(([path]) => isLost(/^labs\/([^/]+)\//.exec(path)?.[1])));
+  return new Map([...base].filter(([path]) => isOfUnusedPart(path)));
+}
+
+/** Whether a path of a project is in the folder of a part that the course does not use. */
+export function isOfUnusedPart(path: string): boolean {
+  const [, folder] = /^labs\/([^/]+)\//.exec(path) ?? [];
+  return folder !== undefined && !usedFolders().includes(folder);
 }
 
 /** @throws UsageError if the folder is not a project that `init` made */

@@ -46,7 +46,7 @@ export function printCommentHint({ name, text }: CommentHint): string {
 }
 
 /** Whether a text has the name as inline code, with or without its class and its arguments. */
-function isNamedIn(text: string, name: string): boolean {
+export function isNamedIn(text: string, name: string): boolean {
   const forms = name.endsWith('.ts') ? [name] : [name, name.split('.').at(-1)!];
   return forms.some((form) => text.includes(`\`${form}\``) || text.includes(`\`${form}(`));
 }

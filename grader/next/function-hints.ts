@@ -1,4 +1,6 @@
+import { printCommentHint } from './comment-hints';
 import type { StubPlace } from './find-stub';
+import type { CommentHint } from './hint-tag';
 import { type PageSection, anchorAbout, findSection } from './page-section';
 import { stubComment } from './stub-comment';
 import { findTask } from './task-section';
@@ -27,6 +29,17 @@ export function functionHints({ name, stub }: MissingFunction, page: string, tex
       .filter((section): section is PageSection => section !== undefined)
       .map((section) => readIn(page, section)),
   ];
+}
+
+/** The hints for a function of an own lab: those of its task, and then its `@hint`, unless a guided stub shows that. */
+export function ownFunctionHints(
+  { name, stub }: MissingFunction,
+  task: PageSection | undefined,
+  ofComments: readonly CommentHint[],
+): readonly string[] {
+  const isVisible = stub !== undefined && /^@hint\b/m.test(stubComment(stub) ?? '');
+  const own = isVisible ? [] : ofComments.filter((hint) => hint.name === name);
+  return [...(task?.hints ?? []), ...own.map(printCommentHint)];
 }
 
 function readIn(page: string, { heading, line, beginning }: PageSection): string {

@@ -39,7 +39,8 @@ export function hintsIn(file: string, source: string): readonly CommentHint[] {
     if (hint === undefined) return [];
     const name = subjectOf(file, source.slice(0, index), source.slice(index + comment.length));
     const lines = hint.split('\n').map((line) => line.replace(/^\s*\* ?/, ''));
-    return name === undefined ? [] : [{ name, file, text: plainBlocks(lines) }];
+    const text = plainBlocks(lines);
+    return name === undefined || text.trim() === '' ? [] : [{ name, file, text }];
   });
 }
 

@@ -1,9 +1,11 @@
 import { join } from 'node:path';
 
+import { useOwnLabs } from '#grader/catalogue/own-labs';
 import { PROJECT_ROOT } from '#grader/root';
 import type { TestResult } from '#grader/run/results';
 import type { Cause } from '#harness/verdict/cause';
 
+import { hintsIn } from './hint-tag';
 import { type NextStep, nextStep } from './next-step';
 
 const OF_COMMENTS = [{ name: 'StandaloneStorage.write', file: 'standalone-storage.ts', text: 'SECRET' }];
@@ -28,4 +30,34 @@ test('a failure gets the hints of the page, and then those of the comments', () 
   const { section, hints } = stepFor('fail');
   expect(section!.hints.length).toBeGreaterThan(0);
   expect(hints).toEqual([...section!.hints, 'One way to write StandaloneStorage.write:\nSECRET']);
+});
+
+describe('an unwritten function of an own lab', () => {
+  const hint = (text: string): string => `<details>\n<summary>Hint</summary>\n\n${text}\n\n</details>`;
+  const page = [
+    '# Sums\n\nAn introduction.',
+    '## Idea\n\nBoth `add` and `Counter` count.',
+    `## Tasks\n\nBegin here.\n\nWrite \`add(a, b)\`.\n\n${hint('Use plus.')}\n\n${hint('')}`,
+  ].join('\n\n');
+  const stub = '/**\n * Adds.\n * @hint\n * Carry the one.\n */\nexport function add() {}\n';
+  const stepOf = (name: string): NextStep => {
+    const failure = { docs: 'docs/sums.md#sums', rule: 'not implemented', cause: { kind: 'stub', name } };
+    return nextStep({ id: 'sums/adds', verdict: 'crash', failure } as TestResult, [], hintsIn('add.ts', stub));
+  };
+
+  beforeAll(() => useOwnLabs([{ name: 'sums', title: 'Sums', folder: 'sums', page, stubs: {} }]));
+  afterAll(() => useOwnLabs([]));
+
+  test('gets the task that names it, the hints of that task that have a text, and its @hint', () => {
+    expect(stepOf('add')).toMatchObject({
+      docs: 'docs/sums.md#tasks',
+      section: { beginning: expect.stringMatching(/^Write .?add/) as string, hint: undefined },
+      hints: ['Use plus.', 'One way to write add:\nCarry the one.'],
+    });
+  });
+
+  test('gets another section if no task names it, and no hints if the author wrote none', () => {
+    expect(stepOf('Counter.constructor')).toMatchObject({ docs: 'docs/sums.md#idea', hints: [] });
+    expect(stepOf('subtract')).toMatchObject({ docs: 'docs/sums.md#sums', hints: [] });
+  });
 });

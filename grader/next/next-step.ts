@@ -4,12 +4,12 @@ import type { Diagnosis } from '#harness/verdict/cause';
 import { commentHints, printCommentHint } from './comment-hints';
 import { topicsOf } from './failure-topics';
 import { type StubPlace, findStub } from './find-stub';
-import { functionHints } from './function-hints';
+import { functionHints, ownFunctionHints } from './function-hints';
 import type { CommentHint } from './hint-tag';
 import { ownLabOfPage, readPage } from './lesson-page';
 import { headingsOf } from './outline';
 import { type PageSection, anchorAbout, findSection } from './page-section';
-import { findTask } from './task-section';
+import { findOwnTask, findTask } from './task-section';
 
 /** The fields of a test's result by which its hints are selected. */
 export interface FailedResult extends Pick<TestResult, 'id' | 'verdict'> {
@@ -28,7 +28,8 @@ export interface NextStep {
   readonly stub: StubPlace | undefined;
   /**
    * The hints, from a guiding question to the algorithm in words, and then those of the doc comments. An unwritten
-   * function has not failed yet, so its hints only quote the contract.
+   * function has not failed yet, so its hints only quote the contract. In an own lab, they are those that the author
+   * wrote for it.
    */
   readonly hints: readonly string[];
 }
@@ -46,9 +47,10 @@ export function nextStep(
   const [page, anchor] = docs.split('#') as [string, string];
   const text = readPage(page);
   const stub = findStub(cause, folders);
-  const missing = stub?.name ?? (cause?.kind === 'missing export' ? cause.name : undefined);
+  const isOwnLab = ownLabOfPage(page) !== undefined;
+  const isUnwritten = cause?.kind === 'missing export' || (isOwnLab && cause?.kind === 'stub');
+  const missing = stub?.name ?? (isUnwritten ? cause.name : undefined);
   if (missing === undefined) {
-    const isOwnLab = ownLabOfPage(page) !== undefined;
     const section = findSection(text, anchor, { topics: topicsOf(failure!), isCrash: verdict === 'crash', isOwnLab });
     const { clause, earlierTest } = failure!;
     if (clause !== undefined) return { docs, page, stub, ...aboutClause(clause, section, ofComments) };
@@ -56,11 +58,14 @@ export function nextStep(
     const hints = [...(section?.hints ?? []), ...commentHints(ofComments, text, { id, anchor, stack })];
     return { docs: `${page}#${anchor}`, page, section, stub, hints };
   }
-  const section = findTask(text, missing) ?? withoutHints(findSection(text, anchorAbout(text, anchor, missing)));
-  const hints = [
-    ...functionHints({ name: missing, stub }, page, text),
-    `Write a first version of ${missing}, and run the test. If it fails, you get hints about that failure.`,
-  ];
+  const task = (isOwnLab ? findOwnTask : findTask)(text, missing);
+  const section = task ?? withoutHints(findSection(text, anchorAbout(text, anchor, missing)));
+  const hints = isOwnLab
+    ? ownFunctionHints({ name: missing, stub }, task, ofComments)
+    : [
+        ...functionHints({ name: missing, stub }, page, text),
+        `Write a first version of ${missing}, and run the test. If it fails, you get hints about that failure.`,
+      ];
   const heading = headingsOf(text).find(({ begin }) => begin + 1 === section?.line);
   return { docs: `${page}#${heading?.anchor ?? anchor}`, page, section, stub, hints };
 }

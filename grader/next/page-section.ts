@@ -75,11 +75,12 @@ function hintsInSection(lines: readonly string[], heading: OutlineHeading, later
 function hintsInText(text: string): string[] {
   return detailsOf(text).flatMap(({ begin, end }) => {
     const [, body] = PLAIN_HINT.exec(text.slice(begin, end)) ?? [];
-    return body === undefined ? [] : [plainBlocks(withoutDetails(body.split('\n'))), ...hintsInText(body)];
+    if (body === undefined) return [];
+    return [plainBlocks(withoutDetails(body.split('\n'))), ...hintsInText(body)].filter((hint) => hint.trim() !== '');
   });
 }
 
-function withoutDetails(lines: readonly string[]): readonly string[] {
+export function withoutDetails(lines: readonly string[]): readonly string[] {
   const text = lines.join('\n');
   const rest = detailsOf(text).reduceRight((kept, { begin, end }) => kept.slice(0, begin) + kept.slice(end), text);
   return rest.split('\n').map((line) => (line.trim() === '' ? '' : line));

@@ -1,4 +1,6 @@
-import type { PageSection } from './page-section';
+import { isNamedIn } from './comment-hints';
+import { headingsOf } from './outline';
+import { type PageSection, findSection, withoutDetails } from './page-section';
 import { plain } from './plain-text';
 
 /**
@@ -14,18 +16,41 @@ export function findTask(page: string, name: string): PageSection | undefined {
   const lines = page.split('\n');
   const at = lines.findIndex((line, i) => line.startsWith('### Task ') && names(textOfTask(lines, i)));
   if (at < 0) return undefined;
-  const blocks = textOfTask(lines, at).split(/\n\n|\n(?=- |\d+\. )/);
+  return {
+    heading: lines[at]!.replace('### ', ''),
+    line: at + 1,
+    beginning: passageAbout(textOfTask(lines, at), names),
+    hint: undefined,
+    hints: [],
+  };
+}
+
+/**
+ * Like `findTask`, for the page of an own lab, which may have any structure. It finds the first section that names the
+ * function in code style, and prefers one whose heading begins with "Task". The section has its hints.
+ */
+export function findOwnTask(page: string, name: string): PageSection | undefined {
+  const names = (text: string): boolean => isNamedIn(text, name) || isNamedIn(text, name.replace(/\.constructor$/, ''));
+  const lines = page.split(/\r?\n/);
+  const naming = headingsOf(page)
+    .map((heading, i, all) => ({
+      ...heading,
+      body: withoutDetails(lines.slice(heading.end, all[i + 1]?.begin)).join('\n'),
+    }))
+    .filter(({ source, body }) => names(source) || names(body));
+  const task = naming.find(({ text }) => text.startsWith('Task')) ?? naming[0];
+  if (task === undefined) return undefined;
+  return { ...findSection(page, task.anchor, { isOwnLab: true })!, beginning: passageAbout(task.body, names) };
+}
+
+/** The list item or paragraph of a task that names a function. */
+function passageAbout(task: string, names: (text: string) => boolean): string {
+  const blocks = task.split(/\n\n|\n(?=- |\d+\. )/);
   const items = blocks.filter((block) => /^(?:-|\d+\.) /.test(block));
   // A table or a code block cannot be quoted as a sentence. Instead, quote how the task begins.
   const prose = blocks.filter((block) => /^\s*(?:\w|`\w)/.test(block));
   const about = items.find(names) ?? prose.find(names) ?? prose[0] ?? '';
-  return {
-    heading: lines[at]!.replace('### ', ''),
-    line: at + 1,
-    beginning: plain(about.replace(/^(?:-|\d+\.) /, '').split(/\s*\n\s*/)),
-    hint: undefined,
-    hints: [],
-  };
+  return plain(about.replace(/^(?:-|\d+\.) /, '').split(/\s*\n\s*/));
 }
 
 function textOfTask(lines: readonly string[], at: number): string {

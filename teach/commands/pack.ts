@@ -11,9 +11,10 @@ import type { ExtraTestFiles } from '#grader/catalogue/extra-tests';
 import { thisEdition } from '#grader/edition';
 import { areGuessesOn } from '#grader/guess/setting';
 import { UsageError } from '#grader/usage-error';
-import { PARTS, partsNamed } from '#kit/parts';
+import { PARTS, TYPEKV_FOLDERS, partsNamed } from '#kit/parts';
 import { COURSE_RULES, type CourseFlags, readAssignments, useGuessSetting } from '#teach/course/course-options';
 import { describeOwnFiles } from '#teach/pack/describe-own-files';
+import { assignsOnlyOwnLabs, checkOnlyOwnLabs } from '#teach/pack/only-own-labs';
 import { openPartWarnings } from '#teach/pack/open-parts';
 import { publicTests } from '#teach/own-tests/own-tests';
 
@@ -22,6 +23,7 @@ interface PackFlags extends CourseFlags {
   readonly withoutSolutions?: boolean;
   readonly reveal?: string;
   readonly guided?: boolean;
+  readonly onlyOwnLabs?: boolean;
 }
 
 export function define(command: Command): Action {
@@ -35,31 +37,35 @@ export function define(command: Command): Action {
       'add the labs and public tests of this course file, and its setting for guesses; ' +
         'warn if a revealed part is still open',
     )
-    .option('--assignment <name>', 'with --course: only the labs and tests of this assignment (default: of all)');
+    .option('--assignment <name>', 'with --course: only the labs and tests of this assignment (default: of all)')
+    .option('--only-own-labs', 'with --course: projects get only your own labs, and none of the parts of TypeKV');
   return pack;
 }
 
 export const optionRules: OptionRules<PackFlags> = {
   ...COURSE_RULES,
   ...always('out', 'withoutSolutions', 'guided'),
+  onlyOwnLabs: ({ course }) => course === undefined && 'without --course',
   reveal: ({ withoutSolutions }) => withoutSolutions !== true && 'without --without-solutions',
 };
 
 /** Writes TypeKV as an npm package into a file that a class can install. */
 async function pack(flags: PackFlags): Promise<ExitCode> {
-  const { out, withoutSolutions = false, reveal, course, guided } = flags;
+  const { out, withoutSolutions = false, reveal, course, guided, onlyOwnLabs = false } = flags;
   if (!out.endsWith('.tgz')) throw new UsageError(`--out ${out}: npm installs only files whose names end with .tgz.`);
   const tests = publicTests(flags);
   useGuessSetting(flags);
   const revealed = revealedFolders(reveal ?? '');
+  if (onlyOwnLabs) checkOnlyOwnLabs(flags, tests, revealed);
   const lacking = lackingLabs(flags, tests);
   const absent = lacking.find((name) => revealed.has(name));
   if (absent !== undefined)
     throw new UsageError(`--reveal ${absent}: this lab is not a part of the assignment ${flags.assignment}.`);
+  const leftOut = [...lacking, ...(onlyOwnLabs ? TYPEKV_FOLDERS : [])];
   const reference = withoutSolutions
     ? revealed
-    : new Set([...thisEdition().reference].filter((name) => !lacking.includes(name)));
-  await packEdition(out, { reference, extraTests: tests, guided });
+    : new Set([...thisEdition().reference].filter((name) => !leftOut.includes(name)));
+  await packEdition(out, { reference, extraTests: tests, guided, onlyOwnLabs });
   if (tests !== undefined) for (const line of describeOwnFiles(course!, tests, reference)) print(line);
   else if (course !== undefined && areGuessesOn())
     print(`${course} lists no public tests, so the edition has nothing of it.`);
@@ -74,6 +80,8 @@ async function pack(flags: PackFlags): Promise<ExitCode> {
       `npx ./${basename(out)} init my-kv`,
   );
   for (const name of lacking) print(`The edition lacks the lab ${name}. To add it, leave out --assignment.`);
+  if (!onlyOwnLabs && course !== undefined && assignsOnlyOwnLabs(course))
+    print('No assignment has a part of TypeKV. To leave them out, add --only-own-labs.');
   for (const warning of warnings(flags, reference)) print(warning);
   return EXIT.pass;
 }

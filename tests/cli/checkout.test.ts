@@ -3,6 +3,7 @@ import { type Checkout, type Teach, fromCheckout, fromTeach } from '#cli/checkou
 import { examineClass } from '#teach/exam/examine-class';
 import { labPagesOfCourse, renderLabPages } from '#teach/labs/page/lab-pages';
 import { tryOwnTests } from '#teach/own-tests/own-tests';
+import { assignsOnlyOwnLabs } from '#teach/pack/only-own-labs';
 import { queuedRounds } from '#teach/queued-rounds';
 import { checkParts } from '#tools/check-parts';
 import { buildDist } from '#tools/package/build-dist';
@@ -21,7 +22,14 @@ const FUNCTIONS: Checkout = {
   renderSite,
   withLaterStubs,
 };
-const OF_TEACH: Teach = { examineClass, labPagesOfCourse, queuedRounds, renderLabPages, tryOwnTests };
+const OF_TEACH: Teach = {
+  assignsOnlyOwnLabs,
+  examineClass,
+  labPagesOfCourse,
+  queuedRounds,
+  renderLabPages,
+  tryOwnTests,
+};
 
 test.each(Object.keys(FUNCTIONS) as (keyof Checkout)[])('a checkout finds %s by the name of its file', (name) => {
   expect(fromCheckout(name)).toBe(FUNCTIONS[name]);

@@ -2,9 +2,10 @@ import { extraTests } from '#grader/catalogue/extra-tests';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import type { Suite } from '#grader/catalogue/suite-list';
 import { testById, testsOf } from '#grader/catalogue/suites';
+import { defaultParts, requireUsed, usedParts } from '#grader/catalogue/used-parts';
 import { UsageError } from '#grader/usage-error';
 import type { RunVariation } from '#harness/scenario/context';
-import { COURSE_PARTS, PARTS, type Part, partsNamed } from '#kit/parts';
+import { PARTS, type Part, partsNamed } from '#kit/parts';
 
 import { type ReplayFile, readReplay } from './replay-file';
 
@@ -84,6 +85,7 @@ function selectOwn(options: SelectOptions, replayed: ReplayFile | undefined, ava
   const own = extraTests().filter(({ part }) => !assumed.has(part) && named.some(({ name }) => name === part));
   if (own.length === 0)
     throw new UsageError(`--file ${options.file}: its tests belong to parts that are assumed, or not selected.`);
+  for (const { part } of own) requireUsed(part, partsNamed(part) ?? []);
   const tests =
     replayed === undefined
       ? matching(own, options.test).map((test) => plan(test, options))
@@ -103,19 +105,24 @@ export function assumedParts(list = ''): ReadonlySet<string> {
 
 function namedParts(names: readonly string[], available: readonly Suite[] = PARTS): readonly Suite[] {
   const named = new Set(
-    names.flatMap(
-      (name) => available.find((suite) => suite.loads !== undefined && suite.name === name) ?? resolve(name),
-    ),
+    names.flatMap((name) => {
+      const suite = available.find((each) => each.loads !== undefined && each.name === name);
+      const parts = suite === undefined ? resolve(name) : [suite];
+      requireUsed(name, parts);
+      return parts;
+    }),
   );
   return available.filter((part) => named.has(part));
 }
 
 /** Returns the parts to grade if the user names none. A test id among `texts` implies its part. */
 function partsWith(texts: readonly string[], available: readonly Suite[]): readonly Suite[] {
+  for (const part of available)
+    if (texts.some((text) => text.startsWith(`${part.name}/`))) requireUsed(part.name, [part]);
   const isNamed = (part: Part, text: string): boolean => part.optional === true && text.startsWith(`${part.name}/`);
   const optional = available.filter((part) => texts.some((text) => isNamed(part, text)));
   const needsOthers = texts.some((text) => !available.some((part) => isNamed(part, text)));
-  return optional.length > 0 ? [...(needsOthers ? COURSE_PARTS : []), ...optional] : COURSE_PARTS;
+  return optional.length > 0 ? [...new Set([...(needsOthers ? defaultParts() : []), ...optional])] : defaultParts();
 }
 
 /**
@@ -138,8 +145,10 @@ function resolve(name: string): readonly Part[] {
   if (parts !== undefined) return parts;
   // Guess the intended name from spellings such as `2b`, `Lab-2B` or `labs/lab2b/`.
   const meant = `lab${name.toLowerCase().replaceAll(/labs?|part|[\W_]/g, '')}`;
-  if (partsNamed(meant) !== undefined) throw new UsageError(`Unknown part '${name}'. Did you mean ${meant}?`);
-  throw new UsageError(`Unknown part '${name}'. Available parts: ${PARTS.map((part) => part.name).join(', ')}.`);
+  if (partsNamed(meant)?.every((part) => usedParts().includes(part)) === true)
+    throw new UsageError(`Unknown part '${name}'. Did you mean ${meant}?`);
+  const available = usedParts().map((part) => part.name);
+  throw new UsageError(`Unknown part '${name}'. Available parts: ${available.join(', ')}.`);
 }
 
 function matching(tests: readonly GradedTest[], texts: TestTexts | undefined): readonly GradedTest[] {

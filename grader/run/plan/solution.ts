@@ -4,6 +4,7 @@ import { join, relative, resolve } from 'node:path';
 import { courseOptions } from '#grader/catalogue/extra-tests';
 import { ownLabSource } from '#grader/catalogue/own-labs';
 import type { LoadedParts, Suite } from '#grader/catalogue/suite-list';
+import { usedFolders } from '#grader/catalogue/used-parts';
 import { hasReferenceOf, thisEdition } from '#grader/edition';
 import { hasStubs } from '#grader/next/find-stub';
 import { findFile } from '#harness/workers/loader/find-file';
@@ -49,7 +50,7 @@ export function findSolution(name: string): Solution {
       );
     const usage =
       `Use 'labs', ${thisEdition().reference.size > 0 ? "'reference', " : ''}or a folder that contains ` +
-      'lab1/ and so on.';
+      `${usedFolders()[0]}/ and so on.`;
     throw new UsageError(`--solution ${name}: there is no such folder. ${usage}`);
   }
   if (!statSync(path).isDirectory())
@@ -59,7 +60,7 @@ export function findSolution(name: string): Solution {
     const own = PART_FOLDERS.map(ownLabSource).find((lab) => lab?.solution === resolve(path));
     if (own !== undefined)
       throw new UsageError(`--solution ${name}: this is the solution of ${own.name}. ${WHOSE_CODE}`);
-    const [first] = PART_FOLDERS;
+    const [first] = usedFolders();
     throw new UsageError(
       `--solution ${name}: this folder contains no ${first}/ and no labs/${first}/. ${adviceFor(name, path)}`.trimEnd(),
     );
