@@ -23,6 +23,7 @@ export class Panel {
   private readonly live = byId('live');
   /** The fields of the stores' statuses that have a column. */
   private readonly columns: readonly string[];
+  private readonly hasRoles: boolean;
   private readonly fillSoon = oncePerFrame(() => this.fill());
 
   constructor(
@@ -30,6 +31,7 @@ export class Panel {
     private readonly select: (index: number | undefined) => void,
   ) {
     this.columns = statusColumns(view);
+    this.hasRoles = [...view.run.statusChanges.values()].some(({ role }) => role !== undefined);
     view.onChange((change) => {
       if (change === 'selection' || change === 'filters' || change === 'axis') this.fillSoon();
     });
@@ -102,7 +104,7 @@ export class Panel {
           ),
         );
     return [
-      ...table('After this event', ['', 'role', ...this.columns], rows('store')),
+      ...table('After this event', ['', this.hasRoles ? 'role' : 'status', ...this.columns], rows('store')),
       ...detailLists(states, actor),
       ...table('Clients', ['', 'operation'], rows('client')),
     ];

@@ -6,6 +6,13 @@ import type { Actor, Expectation } from './api';
 import { misuse, requireFunction, requireKeys, requireText, requireThat } from './arguments';
 import { isSameData, printData } from './data';
 
+/** The clock of the current run, and the time at which a check has last passed in it. */
+let run: { readonly clock: { readonly now: number }; acceptedAtMicros?: number } | undefined;
+
+export function setClockOfRun(clock: { readonly now: number }): void {
+  run = { clock };
+}
+
 /** @param otherKeys the keys that the expectation may have besides those of `check` */
 export function requireExpectation<Value>(
   property: string,
@@ -43,7 +50,9 @@ export function checkExpectation<Value>(property: string, expectation: Expectati
     () => ({
       actors: [at].flat().map(({ name }) => name),
       what,
+      acceptedAtMicros: run?.acceptedAtMicros,
       comparison: [{ label: '', expected: printExpected(), yours: printData(found) }],
     }),
   );
+  if (run !== undefined) run.acceptedAtMicros = run.clock.now;
 }

@@ -9,7 +9,7 @@ interface Registers {
 
 type Script = (client: Client, node: NodeHandle<Registers>, world: World) => Promise<unknown>;
 
-async function verdictOf(script: Script): Promise<string> {
+async function failureOf(script: Script) {
   const { failure } = await runInWorld(async (world) => {
     const node = world.node<Registers>('n', ({ runtime }) => ({
       put: ({ answer = 'ok', afterMs = 0 }) => runtime.sleep(afterMs).then(() => answer),
@@ -24,7 +24,11 @@ async function verdictOf(script: Script): Promise<string> {
       isRefusal: (response) => response === 'busy',
     });
   });
-  return failure?.property ?? 'pass';
+  return failure;
+}
+
+async function verdictOf(script: Script): Promise<string> {
+  return (await failureOf(script))?.property ?? 'pass';
 }
 
 test.each([
@@ -59,4 +63,12 @@ test.each([1, 2])('concurrent writes of one client may take effect in any order,
     await client.call(node, 'get', { key: 'x', answer });
   });
   expect(verdict).toBe('pass');
+});
+
+test('the message has every result that the model allows, and blames no call for an invented value', async () => {
+  const failure = await failureOf(async (client, node) => {
+    await Promise.all([1, 2].map((value) => client.call(node, 'put', { key: 'x', value })));
+    await client.call(node, 'get', { key: 'x', answer: 3 });
+  });
+  expect(failure!.message).toMatch(/: expected 1 or 2, found 3\. No order of the calls gives that result\.$/);
 });

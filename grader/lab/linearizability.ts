@@ -1,7 +1,8 @@
 /** Records the calls of all clients, and gives them to the linearizability checker with a test's `Model`. */
+import { findContradiction } from '#harness/checkers/linearizability/contradiction';
 import type { Operation } from '#harness/checkers/linearizability/history';
 import { ILLEGAL, type SequentialModel } from '#harness/checkers/linearizability/model';
-import { checkLinearizable } from '#harness/scenario/check-linearizable';
+import { type Described, checkLinearizable } from '#harness/scenario/check-linearizable';
 import type { CallResult } from '#harness/simulation/node-call';
 import type { Property } from '#harness/verdict/property';
 
@@ -81,8 +82,49 @@ export class CallLog {
       actor: `client ${input.client}`,
       operation: input.operation,
     });
-    checkLinearizable(sequentialModel(model), { operations, nameOf }, undefined, property as Property);
+    checkLinearizable(
+      sequentialModel(model),
+      { operations, nameOf },
+      (explanation) => {
+        try {
+          return describeIllegal(model, operations, explanation.stuck[0]!);
+        } catch {
+          // The search is too long, or the model throws in a state that the history never had. The verdict stands.
+          return explanation;
+        }
+      },
+      property as Property,
+    );
   }
+}
+
+/** A message lists at most this many responses. */
+const ALLOWED_MAX = 3;
+
+function describeIllegal(
+  given: Model<Methods, unknown>,
+  operations: readonly Operation<Call, Answer>[],
+  illegal: Operation<Call, Answer>,
+): Described<Call, Answer> {
+  const model = sequentialModel(given);
+  const outputIn = (state: unknown): Answer => ({ response: apply(given, state, illegal.input).response });
+  const { allowed, ruledOutBy: other } = findContradiction({ model, operations, illegal, outputIn }, ALLOWED_MAX + 1);
+  const responses = allowed
+    .slice(0, ALLOWED_MAX)
+    .map(({ response }) => printData(response))
+    .sort();
+  const expected = [...responses, ...(allowed.length > ALLOWED_MAX ? ['…'] : [])].join(' or ');
+  const found = printData(illegal.output!.response);
+  const reason =
+    other === undefined
+      ? 'No order of the calls gives that result.'
+      : `That result is out of date, because ${model.describe(other.input, other.output)} ` +
+        `by client ${other.client} had already returned.`;
+  return {
+    message: `${illegal.input.name} by client ${illegal.client}: expected ${expected}, found ${found}. ${reason}`,
+    named: other === undefined ? [] : [other],
+    comparison: [{ label: '', expected, yours: found }],
+  };
 }
 
 function requireModel(model: Model<Methods, unknown>): void {
@@ -95,19 +137,12 @@ function requireModel(model: Model<Methods, unknown>): void {
 }
 
 function sequentialModel(model: Model<Methods, unknown>): SequentialModel<unknown, Call, Answer> {
-  const { initial, reads = {}, writes, key } = model;
-  const apply = (before: unknown, { method, request }: Call): { state: unknown; response: unknown } => {
-    const [state, copy] = [structuredClone(before), structuredClone(request)];
-    if (!Object.hasOwn(writes, method)) return { state: before, response: reads[method]!(state, copy) };
-    const result = writes[method]!(state, copy);
-    requireThat(Object.hasOwn(Object(result), 'state'), `the result of ${method}`, '{ state, response }', result);
-    return result;
-  };
+  const { initial, writes, key } = model;
   return {
     name: 'model of the test',
     initial: () => initial,
     step(before, call, answer) {
-      const { state, response } = apply(before, call);
+      const { state, response } = apply(model, before, call);
       return answer === undefined || isSameData(response, answer.response) ? state : ILLEGAL;
     },
     fingerprint: (state) => canonical(state),
@@ -116,4 +151,16 @@ function sequentialModel(model: Model<Methods, unknown>): SequentialModel<unknow
     ...(key && { partition: ({ request }) => String(key(request)) }),
     describe: ({ name }, answer) => `${name} → ${answer === undefined ? '?' : printData(answer.response)}`,
   };
+}
+
+function apply(
+  { reads = {}, writes }: Model<Methods, unknown>,
+  before: unknown,
+  { method, request }: Call,
+): { state: unknown; response: unknown } {
+  const [state, copy] = [structuredClone(before), structuredClone(request)];
+  if (!Object.hasOwn(writes, method)) return { state: before, response: reads[method]!(state, copy) };
+  const result = writes[method]!(state, copy);
+  requireThat(Object.hasOwn(Object(result), 'state'), `the result of ${method}`, '{ state, response }', result);
+  return result;
 }

@@ -2,7 +2,7 @@
 import { describeThrown } from '#harness/simulation/failure-from';
 import { ownFunction } from '#harness/simulation/own-data';
 import type { NodeInterfaces, SimulatedNode } from '#harness/simulation/simulated-node';
-import type { Simulation } from '#harness/simulation/simulation';
+import type { ScenarioContext } from '#harness/scenario/context';
 import type { NodeDescription } from '#harness/scenario/node-description';
 import { printMessage } from '#harness/trace/print-message';
 import { RunFailed, crash } from '#harness/verdict/verdict';
@@ -14,6 +14,7 @@ import { NO_ANSWER } from './api';
 import { checkedRequest } from './arguments';
 import { copyData, printData } from './data';
 import { diskOn } from './disk';
+import { Outages } from './scripted-faults';
 
 export type Methods = Readonly<Record<string, (request?: unknown) => unknown>>;
 
@@ -21,15 +22,20 @@ export type Methods = Readonly<Record<string, (request?: unknown) => unknown>>;
 export class LabNode {
   /** The functions that end the waits for the current start. */
   private readonly waiting: (() => void)[] = [];
+  private readonly outages: Outages;
 
   constructor(
     readonly name: string,
     readonly simulated: SimulatedNode<Methods>,
-    private readonly simulation: Simulation,
+    private readonly context: ScenarioContext,
   ) {
+    this.outages = new Outages(context, simulated.id);
     const stopWaiting = (): void => this.waiting.splice(0).forEach((stop) => stop());
     simulated.onStarted(stopWaiting);
     simulated.onCrash(stopWaiting);
+    // A random fault can end an outage, too.
+    simulated.onStarted(() => this.outages.end());
+    simulated.onCrash(() => this.outages.end());
   }
 
   get isUp(): boolean {
@@ -39,26 +45,33 @@ export class LabNode {
   /** Resolves when the current start has ended, or the node is down. A random fault may have begun that start. */
   get started(): Promise<void> {
     if (!this.isUp || this.simulated.service !== undefined) return Promise.resolve();
-    const arrived = this.simulation.await(() => `the start of ${this.name}`);
+    const arrived = this.context.simulation.await(() => `the start of ${this.name}`);
     return new Promise<void>((resolve) => this.waiting.push(arrived, resolve));
   }
 
   crash(): void {
+    if (!this.isUp) return;
     this.simulated.crash();
+    this.outages.begin('crash');
   }
 
   restart(): Promise<void> {
     this.crash();
+    this.outages.end();
     this.simulated.restart();
     return this.started;
   }
 
   pause(): void {
-    if (this.isUp && !this.simulated.isPaused) this.simulated.pause();
+    if (!this.isUp || this.simulated.isPaused) return;
+    this.simulated.pause();
+    this.outages.begin('pause');
   }
 
   resume(): void {
-    if (this.simulated.isPaused) this.simulated.resume();
+    if (!this.simulated.isPaused) return;
+    this.outages.end();
+    this.simulated.resume();
   }
 
   inspect(method: string, ...values: unknown[]): unknown {

@@ -51,8 +51,7 @@ export class ReadyMadeGroup {
   }
 
   private handleFor(simulated: SimulatedNode<Methods>): ReadyMadeNode {
-    const { simulation } = this.context;
-    const node = new ReadyMadeNode(`${this.group.noun} ${simulated.id}`, simulated, simulation);
+    const node = new ReadyMadeNode(`${this.group.noun} ${simulated.id}`, simulated, this.context);
     simulated.wrapBoot((boot) => async (interfaces) => {
       const host = await boot({ ...interfaces, messages: this.intercepted(interfaces.messages, node) });
       const methods = this.group.serviceOn(host, simulated.id);

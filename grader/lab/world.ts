@@ -18,10 +18,11 @@ import {
   requireWait,
 } from './arguments';
 import { LabClient } from './client';
-import { checkExpectation, isAsExpected, requireExpectation } from './expectation';
+import { checkExpectation, isAsExpected, requireExpectation, setClockOfRun } from './expectation';
 import { CallLog } from './linearizability';
 import { LabNode, type Methods, type Neighbours, nodeFor } from './node';
 import type * as ReadyMadeFile from './ready-made-group';
+import { Interceptions } from './scripted-faults';
 import { setScopeOfRun, startInScope } from './solution-module';
 
 const RANDOM = purpose('lab: a random number of the test');
@@ -45,7 +46,7 @@ export class LabWorld {
   private readonly byName = new Map<string, LabNode>();
   private readonly calls = new CallLog();
   private readonly descriptions = new Map<string, NodeDescription>();
-  private readonly interceptors = new Set<{ readonly decide: Decide }>();
+  private readonly interceptors = new Set<{ readonly decide: Decide; readonly log: Interceptions }>();
   /** The functions that end the scripted partitions. */
   private readonly partitions = new Set<() => void>();
   private readonly firstStarts = new Map<LabNode, Promise<void>>();
@@ -71,6 +72,7 @@ export class LabWorld {
 
   async run(test: (world: World) => Promise<void> | void): Promise<void> {
     setScopeOfRun(() => this.context.clientCode());
+    setClockOfRun(this.simulation);
     // The types of `World` relate each call to the methods of a service. At run time, that is checked by name.
     await test(this as unknown as World);
     this.unfinished.requireNone();
@@ -122,7 +124,7 @@ export class LabWorld {
       return (await startInScope(given, code, start)) ?? {};
     });
     simulated.disk.keepsOrder = true;
-    const node = new LabNode(name, simulated, this.simulation);
+    const node = new LabNode(name, simulated, this.context);
     simulated.callListener = {
       called: (_, { method }) => this.guard(() => node.requireMethod(method)),
       answered: (_, { method }, response) => void this.guard(() => node.copyResult(method, response)),
@@ -209,16 +211,21 @@ export class LabWorld {
 
   intercept(decide: Decide): () => void {
     requireFunction('the argument of intercept', decide);
-    const interceptor = { decide };
+    const interceptor = { decide, log: new Interceptions(this.context) };
     this.interceptors.add(interceptor);
     return () => void this.interceptors.delete(interceptor);
   }
 
   /** Each interceptor sees the message. The longest delay applies, and a loss is an endless delay. */
   private askInterceptors(message: TypedMessage, from: string, to: string): number | undefined {
-    const delays = [...this.interceptors].flatMap(
-      ({ decide }) => this.guard(() => delayFor(decide, message, from, to)) ?? [],
-    );
+    const delays = [...this.interceptors].flatMap(({ decide, log }) => {
+      const delay = this.guard(() => delayFor(decide, message, from, to));
+      if (delay === undefined) return [];
+      const [sender, receiver] = [from, to].map((name) => this.byName.get(name)?.simulated.id);
+      if (this.simulation.trace.keepsEvents && sender !== undefined && receiver !== undefined)
+        log.add(delay === Infinity ? 'drops' : 'delays', message.type, sender, receiver);
+      return [delay];
+    });
     return delays.length === 0 ? undefined : Math.max(...delays);
   }
 

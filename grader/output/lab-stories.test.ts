@@ -3,8 +3,11 @@ import { collectTests } from '#grader/lab/declare-test';
 import { type Node, type World, check, test as labTest } from '#grader/lab/index';
 import { LAB_REPORTING } from '#grader/lab/reporting';
 import { reportedPart } from '#harness/report/decisive-part';
-import { reportEvents } from '#harness/report/report-events';
+import type { FailureReport } from '#harness/report/report-data';
+import { actorsOf, reportEvents } from '#harness/report/report-events';
+import { reportFault } from '#harness/report/report-fault';
 import { explainRun } from '#harness/report/story/explain-run';
+import { printReport } from '#harness/report/text';
 import { runScenario } from '#harness/scenario/run-scenario';
 import type { CodeSource } from '#harness/simulation/code-source';
 
@@ -15,13 +18,18 @@ const NO_CODE: CodeSource = { instance: () => ({ load: () => undefined as never 
 
 async function failureOf(run: (world: World) => Promise<void>) {
   const [declared] = collectTests('lab1', () => labTest('A test', run));
-  const { failure, trace } = await runScenario(
+  const { failure, trace, scriptedFaults } = await runScenario(
     { ...declared!.test, reporting: LAB_REPORTING },
     { seed: 1, code: NO_CODE, keepEvents: true },
   );
-  const events = reportEvents(reportedPart(trace, failure!.operations).events);
-  const { story } = explainRun({ ...failure!, events, faults: [], illegalOperations: failure!.operations ?? [] });
-  return { message: failure!.message, story, steps: story.steps.map(({ say }) => say) };
+  const part = reportedPart(trace, failure!.operations);
+  const events = reportEvents(part.events);
+  const faults = scriptedFaults.map((fault) => reportFault(fault, part.names));
+  const failed = { ...failure!, events, faults, illegalOperations: failure!.operations ?? [] };
+  const { story } = explainRun(failed);
+  const rest = { actors: actorsOf(events), testId: 'a/b', history: '', replay: '', references: [], leftOut: 0 };
+  const text = printReport({ ...failed, ...rest, story } as unknown as FailureReport, { width: 120 });
+  return { message: failure!.message, story, steps: story.steps.map(({ say }) => say), text };
 }
 
 /** A primary that sends each value to a backup once, and pings it all the time. Neither describes its state. */
@@ -63,7 +71,7 @@ test('a story has the message that was lost and never repeated', async () => {
     world.intercept(({ type }) => (type === 'copy' ? 'drop' : undefined));
     return pair(world, (_, value) => value)();
   });
-  expect(steps).toContain('`copy: value 7` from primary to backup is lost.');
+  expect(steps).toContain('The test drops `copy: value 7` from primary to backup.');
 });
 
 test('a story says that a message left before the write was durable, and shows the disk as JSON', async () => {
@@ -86,4 +94,124 @@ test('the message of a stuck run calls the nodes by their names', async () => {
   });
   expect(message).toContain('keeper last did');
   expect(message).not.toMatch(/store|cf=/);
+});
+
+/** A head copies each value through a middle to a tail, and repeats it until the ack. The tail acks only once. */
+function chain(world: World) {
+  const tail = world.node('tail', async (node: Node<Copy>) => {
+    let value = (await node.disk.get<number>('last')) ?? 0;
+    await node.disk.entries();
+    node.onMessage((_, message) => {
+      if (message.value !== value) node.send('head', { type: 'ack', value: (value = message.value) });
+    });
+    node.onDescribe(() => ({ value }));
+    return { get: () => value };
+  });
+  world.node('middle', (node: Node<Copy>) => node.onMessage((_, message) => node.send('tail', message)));
+  const head = world.node('head', (node: Node<Copy>) => {
+    const waiting = new Map<number, () => void>();
+    node.onMessage((_, { value }) => waiting.get(value)?.());
+    const set = (value: number) =>
+      new Promise<string>((resolve) => {
+        const repeat = (): void => {
+          if (!waiting.has(value)) return;
+          node.send('middle', { type: 'copy', value });
+          node.runtime.setTimer(40, repeat);
+        };
+        waiting.set(value, () => void (waiting.delete(value) && resolve('ok')));
+        repeat();
+      });
+    return { set };
+  });
+  return { head, tail, client: world.client() };
+}
+
+async function dropsAnAck(world: World): Promise<void> {
+  const { head, tail, client } = chain(world);
+  await world.sleep(1);
+  head.crash();
+  tail.pause();
+  await world.sleep(2);
+  await world.heal();
+  check('Progress', { what: 'set(1)', expected: 'ok', found: await client.call(head, 'set', 1) });
+  world.intercept(({ type }) => (type === 'ack' ? 'drop' : undefined));
+  check('Progress', { what: 'set(2)', expected: 'ok', found: await client.call(head, 'set', 2) });
+}
+
+test('a story follows a call without an answer to its ends, and skips a phase that passed', async () => {
+  expect((await failureOf(dropsAnAck)).steps).toEqual([
+    'Client 1 calls `set(2)` on head, which sends `copy: value 2` to middle.',
+    'Middle receives `copy: value 2` from head, and forwards it to tail.',
+    'Tail receives `copy: value 2` from middle, sets value to `2` and sends `ack: value 2` to head.',
+    'The test drops `ack: value 2` from tail to head.',
+    'Tail receives `copy: value 2` from middle once more, and sends nothing.',
+    'set(2): expected "ok", found no answer.',
+  ]);
+});
+
+test('a report lists the faults of the test, with one line for all messages of a type', async () => {
+  const { text } = await failureOf(async (world) => {
+    world.intercept(({ type }) => (type === 'ping' ? 'drop' : { delayMs: 5 }));
+    await pair(world, () => 0)();
+  });
+  expect(text).toMatch(/Faults:\n.*: the test drops \d\d ping messages from primary to backup\n.*delays 1 copy .*\n\n/);
+  expect((await failureOf(dropsAnAck)).text).toMatch(/ms: head crashes; down for 2 ms\n.* ms: tail is paused\n/);
+});
+
+test('a report shows reads of the disk as the calls of the solution', async () => {
+  const { text } = await failureOf(async (world) => {
+    const { tail, client } = chain(world);
+    check('Value', { what: 'it', expected: 1, found: await client.call(tail, 'get') });
+  });
+  expect(text).toContain('disk.get("last") finds');
+  expect(text).toContain('disk.entries() finds the');
+  expect(text).not.toMatch(/reader|iterates|default/);
+});
+
+test('a text report names the columns beside the steps', async () => {
+  expect((await failureOf(dropsAnAck)).text).toMatch(/ tail value\n {2}1 {2}Client 1/);
+});
+
+test('an illegal read is told with the allowed result, the call that rules it out, and the late message', async () => {
+  const { steps } = await failureOf(async (world) => {
+    const { head, tail, client } = chain(world);
+    const stop = world.intercept((_, from) => (from === 'head' ? { delayMs: 150 } : undefined));
+    const first = client.call(head, 'set', 1);
+    await world.sleep(20);
+    stop();
+    await first;
+    await client.call(head, 'set', 2);
+    await world.sleep(200);
+    await client.call(tail, 'get');
+    const writes = { set: (_: number, state: number) => ({ state, response: 'ok' }) };
+    world.checkLinearizable('Order', [head, tail], {
+      initial: 0,
+      reads: { get: (state: number) => state },
+      writes,
+    } as never);
+  });
+  expect(steps.at(-1)).toBe(
+    'get() by client 1: expected 2, found 1. ' +
+      'That result is out of date, because set(2) → "ok" by client 1 had already returned.',
+  );
+  expect(steps.join('\n')).toMatch(
+    /calls `set\(2\)`[^]*`copy: value 1` from head after a newer message \(the test has delayed it\)[^]*value to `1`/,
+  );
+});
+
+test.each(['put(y, 15)', 'max_term', 'log.length', 'commitIndex of a'])('%s is not capitalized', async (what) => {
+  const { message } = await failureOf(async () => check('Rule', { what, expected: 1, found: 2 }));
+  expect(message).toBe(`${what}: expected 1, found 2.`);
+});
+
+test('a timer after a read of the disk is not told as a part of the start', async () => {
+  const { steps } = await failureOf(async (world) => {
+    const at = world.node('keeper', async (node) => {
+      await node.disk.entries();
+      node.runtime.setTimer(100, () => void node.disk.put('x', 1));
+    });
+    await world.sleep(200);
+    check('Rule', { what: 'it', expected: 1, found: 2, at });
+  });
+  expect(steps[0]).toBe('At 100 ms, keeper writes `"x"=1`.');
 });

@@ -52,8 +52,10 @@ export function failingPart(trace: readonly TraceEvent[]): FailingPart {
   const names = namesOf([...shown, ...shared, ...silent]);
   const leftOut = silent.filter(({ madeAt }) => madeAt < start).length;
   const labNodes = labNodeNames(trace);
+  // The `Disk` of a lab opens readers itself, so its solution knows none. Closing one marks the end of a read.
+  const told = kept.filter(({ kind, actor, data }) => !(kind === 'reader' && data['opened'] && labNodes.has(actor)));
   return {
-    events: kept.map((event) => renamed(labNodes.size === 0 ? event : ofLab(event, labNodes), names)),
+    events: told.map((event) => renamed(labNodes.size === 0 ? event : ofLab(event, labNodes), names)),
     isScripted: shown.some(({ kind }) => kind === ''),
     leftOut,
     names,
@@ -101,9 +103,10 @@ export function labNodeNames(trace: readonly TraceEvent[]): ReadonlyMap<string, 
   return new Map(notes.map(({ actor, data }) => [actor, String(data['name'])]));
 }
 
-/** Marks the starts of a lab's nodes, by which a report recognizes them, and puts their names into notes of faults. */
+/** Marks the starts and reads of a lab's nodes for the report, and puts their names into notes of faults. */
 function ofLab(event: TraceEvent, names: ReadonlyMap<string, string>): TraceEvent {
   const { actor, kind, data } = event;
-  if (kind === 'start' && names.has(actor)) return { ...event, data: { ...data, isLabNode: true } };
+  if (['start', 'get', 'next', 'reader'].includes(kind) && names.has(actor))
+    return { ...event, data: { ...data, isLabNode: true } };
   return kind === 'fault' ? { ...event, data: { ...data, what: withNames(String(data['what']), names) } } : event;
 }

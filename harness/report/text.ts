@@ -45,13 +45,14 @@ export function printReport(report: FailureReport, { width = DEFAULT_WIDTH }: { 
       .flat()
       .join('\n'),
   );
+  const { header, steps } = storyTable(report.story, width);
   const clauses = startsWithClause(report.clues) ? clues.length : 0;
   const sections = [
     ...earlierTestNotice(report),
     ...clues.slice(0, clauses),
     indent(message.join('\n')),
     ...(report.story.comparison === undefined ? [] : [comparisonLines(report.story.comparison, width).join('\n')]),
-    storyTable(report.story, width).steps.flat().join('\n'),
+    [...(header === '' ? [] : [header]), ...steps.flat()].join('\n'),
     ...clues.slice(clauses),
     ...printPowerFailures(powerFailuresOf(report.events)),
     `Faults:\n${inOrder(report.faults).map(printFault).join('\n') || '  none'}`,

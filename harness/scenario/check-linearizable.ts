@@ -3,10 +3,15 @@ import { checkLinearizability } from '#harness/checkers/linearizability/lineariz
 import type { SequentialModel } from '#harness/checkers/linearizability/model';
 import type { History } from '#harness/scenario/history';
 import type { Property } from '#harness/verdict/property';
+import type { CheckSubject } from '#harness/verdict/subject';
 import { unknown, violation } from '#harness/verdict/verdict';
 
 /** The checker's initial step budget, which takes about one second. */
 const STEPS = 1_000_000;
+
+/** A message, with the operations that it names as its proof and the values that it compares. */
+export type Described<Input, Output> = Pick<IllegalExplanation<Input, Output>, 'message' | 'named'> &
+  Pick<CheckSubject, 'comparison'>;
 
 /**
  * Throws a violation if the history is not linearizable. If the checker exceeds its step budget, it runs again with ten
@@ -16,16 +21,21 @@ const STEPS = 1_000_000;
 export function checkLinearizable<State, Input, Output>(
   model: SequentialModel<State, Input, Output>,
   history: Pick<History<Input, Output>, 'operations' | 'nameOf'>,
-  describe: (explanation: IllegalExplanation<Input, Output>) => string = ({ message }) => message,
+  describe: (explanation: IllegalExplanation<Input, Output>) => string | Described<Input, Output> = ({ message }) =>
+    message,
   property: Property = 'linearizability',
 ): void {
   for (const maxSteps of [STEPS, 10 * STEPS]) {
     const result = checkLinearizability(model, history.operations, { maxSteps });
     if (result.verdict === 'illegal') {
-      const { stuck, named } = result.explanation;
-      const illegal = stuck.slice(0, 1).flatMap((operation) => history.nameOf(operation) ?? []);
-      throw violation(property, describe(result.explanation), illegal, () => ({
+      const { explanation } = result;
+      const text = describe(explanation);
+      const described: Described<Input, Output> = typeof text === 'string' ? { ...explanation, message: text } : text;
+      const { message, named, comparison } = described;
+      const illegal = explanation.stuck.slice(0, 1).flatMap((operation) => history.nameOf(operation) ?? []);
+      throw violation(property, message, illegal, () => ({
         requests: named.flatMap((operation) => history.nameOf(operation) ?? []),
+        ...(comparison && { comparison }),
       }));
     }
     if (result.verdict === 'linearizable') return;

@@ -9,6 +9,8 @@ export interface CheckSubject {
   readonly actors?: readonly string[] | undefined;
   /** What a test of `typekv/lab` checks, in its own words: `the outcome of transaction 7`. */
   readonly what?: string | undefined;
+  /** The virtual time at which a check of `typekv/lab` has last passed. */
+  readonly acceptedAtMicros?: number | undefined;
   readonly region?: number | undefined;
   /** A client's key, as `printBytes` prints it. */
   readonly key?: string | undefined;
@@ -100,6 +102,7 @@ function optional(test: Test): Test {
 const FIELDS: Readonly<Record<keyof CheckSubject, Test>> = {
   actors: optional(listOf(isText)),
   what: optional(isText),
+  acceptedAtMicros: optional(Number.isFinite),
   region: optional(Number.isSafeInteger),
   key: optional(isText),
   index: optional(Number.isSafeInteger),

@@ -116,7 +116,7 @@ function stuckAt<Input, Output>(
 }
 
 /** The prefix of the history up to the event at `time`: operations that are open at that time are indeterminate. */
-function prefixUpTo<Input, Output>(
+export function prefixUpTo<Input, Output>(
   operations: readonly Operation<Input, Output>[],
   time: number,
 ): Operation<Input, Output>[] {

@@ -16,6 +16,7 @@ import { hostileReport } from '#harness/report/testing/hostile-report';
 import { largeSampleReport, sampleReport } from '#harness/report/testing/sample-report';
 import { FACT, GUESS, largestStory } from '#harness/report/testing/sample-story';
 import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
+import { tinyReport } from '#harness/report/testing/tiny-report';
 
 import { BUNDLE_OPTIONS, renderReport } from './page';
 
@@ -77,6 +78,12 @@ describeInBrowser('the report page', () => {
     for (const key of keys) await page.keyboard.press(key);
     await settle(page);
   }
+
+  it('has no column of roles if no node has a role', async () => {
+    const page = await open(tinyReport([{ at: 0, actor: 'store 1', kind: 'start', data: {} }]));
+    expect(await page.locator('#moment-panel table').first().locator('th').allTextContents()).toEqual(['', 'status']);
+    await close(page);
+  });
 
   it('opens on the story, and a step leads to its event in the trace', async () => {
     const page = await openStory(sampleReport());

@@ -63,6 +63,10 @@ export function isField(name: string, field: string): boolean {
   return field === 'progress' ? /^(progress|node|store) \d/.test(name) : name === field;
 }
 
+/** A first word that is code: `put(`, `max_term`, `log.length`, `commitIndex`. */
+const CODE_AT_START = /^\w+(?:[(_A-Z]|\.\w)/;
+
+/** Begins a sentence with a capital letter, unless it begins with code. */
 export function capitalized(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
+  return CODE_AT_START.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
 }

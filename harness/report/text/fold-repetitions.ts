@@ -56,7 +56,10 @@ function repeated(rows: readonly Row[], times: number): Row {
  * repetitions.
  */
 function keyOf(row: Row): string {
-  return withoutNumbers(row).replace(/^(.*) iterates: (?!.*no more$).*/gm, '$1 iterates');
+  return withoutNumbers(row).replace(
+    /^(.*) (?:iterates:|disk\.entries\(\) finds) (?!.*no more$|the end).*/gm,
+    '$1 iterates',
+  );
 }
 
 /**

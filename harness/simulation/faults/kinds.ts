@@ -9,6 +9,7 @@ import { duplication } from '#harness/simulation/faults/kinds/duplication';
 import { FILE_FAULTS, type FileFault } from '#harness/simulation/faults/kinds/files';
 import { ghosts } from '#harness/simulation/faults/kinds/ghosts';
 import { hold } from '#harness/simulation/faults/kinds/hold';
+import { type Interception, interception } from '#harness/simulation/faults/kinds/interception';
 import { loss } from '#harness/simulation/faults/kinds/loss';
 import { partition } from '#harness/simulation/faults/kinds/partition';
 import { pause } from '#harness/simulation/faults/kinds/pause';
@@ -29,8 +30,8 @@ import { roundTrip } from '#harness/simulation/faults/tactics/round-trip';
 import { shiftingMajority } from '#harness/simulation/faults/tactics/shifting-majority';
 
 /**
- * All kinds of faults, except those of files and of requests. The random choices for a kind depend on its position in
- * this list. So add new kinds at the end, or existing seeds will draw different faults.
+ * All kinds of faults, except those that a scenario starts itself. The random choices for a kind depend on its position
+ * in this list. So add new kinds at the end, or existing seeds will draw different faults.
  */
 const DEFINITIONS = [
   crash,
@@ -64,7 +65,7 @@ const DEFINITIONS = [
 type FaultOf<Definition> = Definition extends FaultDefinition<infer Fault> ? Fault : never;
 
 /** One fault of a run, as data. A correct solution must tolerate every kind of fault. */
-export type Fault = FaultOf<(typeof DEFINITIONS)[number]> | FileFault | RequestFault;
+export type Fault = FaultOf<(typeof DEFINITIONS)[number]> | FileFault | RequestFault | Interception;
 
 export type FaultKind = Fault['kind'];
 
@@ -88,11 +89,11 @@ export function definitionOf(kind: FaultKind): FaultDefinition<Fault> {
   return BY_KIND.get(kind)!;
 }
 
-/** Also knows the faults of files and of requests, which a scenario starts itself. */
+/** Also knows the faults of files and of requests, and interceptions, which a scenario starts itself. */
 export function descriptionOf(kind: FaultKind): FaultDescription<Fault> {
   return (
     BY_KIND.get(kind) ??
-    ([...FILE_FAULTS, requestFault].find((other) => other.kind === kind) as FaultDescription<Fault>)
+    ([...FILE_FAULTS, requestFault, interception].find((other) => other.kind === kind) as FaultDescription<Fault>)
   );
 }
 

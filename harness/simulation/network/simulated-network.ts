@@ -27,6 +27,9 @@ const GHOST_LATENCY = latencyPurpose('ghosts: latency');
  */
 const GHOSTS_INTERVAL = 20_000;
 
+/** Marks a drop in reports. It is not hashed. */
+const BY_TEST = () => ({ byTest: true });
+
 export interface NetworkOptions {
   /** The inclusive bounds of a message's latency without faults, in virtual microseconds. */
   readonly latencyMin: number;
@@ -148,7 +151,7 @@ export class SimulatedNetwork {
     }
     const number = ++this.messages;
     const call = message.call && copyMessage(message.call, isClient(from) ? new RunningHash() : hash);
-    const { type, region, summary, isAnswer } = message;
+    const { type, region, summary, isAnswer, heldMs } = message;
     const copy: Message = { type, body, summary, call, isAnswer, region, number };
     const link = this.link(from, to);
     hash.addText(type);
@@ -158,6 +161,7 @@ export class SimulatedNetwork {
     const shown = begun === undefined ? data : { ...data, with: begun.messages[0]!.number! };
     this.simulation.record(actorName(from), 'send', shown, () => ({
       summary: summary?.(body) ?? '',
+      ...(Number.isFinite(heldMs) && { isDelayed: true }),
       ...this.simulation.messageLines(actorName(from), message.body),
     }));
     if (begun !== undefined) return this.join(begun, copy);
@@ -172,8 +176,7 @@ export class SimulatedNetwork {
       isDelivered: false,
     };
     if (region !== undefined) link.batches.begin(flight);
-    const { heldMs } = message;
-    if (heldMs === Infinity) return this.lose(flight, 'loss');
+    if (heldMs === Infinity) return this.lose(flight, 'loss', BY_TEST);
     if (heldMs === undefined) this.depart(flight, this.faults.link(from, to));
     else this.simulation.schedule(toMicroseconds(heldMs), () => this.depart(flight, this.faults.link(from, to)));
     if (this.remembers && !isOnConnection(flight)) this.remember(flight, type);
@@ -320,13 +323,14 @@ export class SimulatedNetwork {
     receive(link.from, isLastCopy ? messages : messages.map(copyOf));
   }
 
-  private lose(flight: Flight, why: string): void {
+  private lose(flight: Flight, why: string, more?: typeof BY_TEST): void {
     flight.lost = why;
-    this.drop(flight.messages, why, flight.link.from);
+    this.drop(flight.messages, why, flight.link.from, more);
   }
 
-  private drop(messages: readonly Message[], why: string, where: Address): void {
-    for (const { number } of messages) this.simulation.record(actorName(where), 'drop', { message: number!, why });
+  private drop(messages: readonly Message[], why: string, where: Address, more?: typeof BY_TEST): void {
+    for (const { number } of messages)
+      this.simulation.record(actorName(where), 'drop', { message: number!, why }, more);
   }
 
   private hold(flight: Flight, stall: Window): void {

@@ -43,7 +43,8 @@ export function statePanel({
       ? [row(store, undefined, old, columns)]
       : store.peers.map((peer, i) => row(i === 0 ? store : { ...store, actor: '' }, peer, old, columns));
   });
-  const head = element('tr', {}, ...['', 'role', ...columns].map((name) => element('th', { scope: 'col' }, name)));
+  const titles = ['', session.isOwnLab ? 'status' : 'role', ...columns];
+  const head = element('tr', {}, ...titles.map((name) => element('th', { scope: 'col' }, name)));
   const steps = story.map((mark) => markItem(session, mark, mark.step === session.step));
   return [
     happened(recent, end, lines),

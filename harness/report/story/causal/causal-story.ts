@@ -25,10 +25,12 @@ export function causalStory(run: FailedRun): Required<Pick<FailureReport, 'story
   const focus = focusOf(run, grouped);
   const remarks = remarksOn(grouped.reactions);
   const clocks = wrongClock(run);
-  const told = findCauses(run, grouped, focus, remarks, STEPS_MAX - 1 - clocks.length);
-  const steps = [...clocks, ...told.map((each) => tellReaction(each, { told, remarks })), lastStep(run, focus)].sort(
-    (left, right) => Number(left.isBroken ?? 0) - Number(right.isBroken ?? 0) || left.event! - right.event!,
-  );
+  const { told, deadEnd } = findCauses(run, grouped, focus, remarks, STEPS_MAX - 1 - clocks.length);
+  const steps = [
+    ...clocks,
+    ...told.map((each) => tellReaction(each, { told, remarks, deadEnd })),
+    lastStep(run, focus),
+  ].sort((left, right) => Number(left.isBroken ?? 0) - Number(right.isBroken ?? 0) || left.event! - right.event!);
   const names = castOf(steps, told, focus);
   // A step shows its own node after the reaction, which may end later than the next step begins.
   const statesAt = (position: number) =>

@@ -1,20 +1,11 @@
-/** Selects the reactions that a story tells. It follows causes back from the focus, and knows no protocol. */
+/** Selects the reactions that a story tells. It follows calls forward and causes back, and knows no protocol. */
 import type { FailedRun } from '#harness/report/story/failed-run';
 
+import { CauseSearch, type Found } from './cause-search';
 import type { Remark } from './deliveries';
-import { type Focus, isCall, valuesOf } from './focus';
-import {
-  type Call,
-  type Reaction,
-  type Reactions,
-  type Sent,
-  changesState,
-  contentOf,
-  earlySend,
-  eventsIn,
-} from './reactions';
-
-type Found = readonly (Reaction | undefined)[];
+import { CallEffects } from './effects';
+import { type Focus, isCall } from './focus';
+import { type Call, type Reaction, type Reactions, changesState } from './reactions';
 
 /** The search follows this many messages before it looks for other evidence. It continues if steps are left. */
 const NEAR_CAUSES = 2;
@@ -22,163 +13,114 @@ const NEAR_CAUSES = 2;
 /** A story with fewer reactions also tells what their nodes did before. */
 const SHORT_STORY = 3;
 
-/** Returns at most `count` reactions, in the order in which they began. */
+/** The kinds of evidence by their names, the strongest first. Each is asked after the earlier ones were chosen. */
+type Evidence = Readonly<Record<string, (chosen: readonly Reaction[]) => Found>>;
+
+export interface Causes {
+  /** In the order in which they began. */
+  readonly told: readonly Reaction[];
+  /** See `CallEffects.deadEnd`. Only if a call has no answer. */
+  readonly deadEnd: Reaction | undefined;
+}
+
+/** Selects at most `count` reactions. */
 export function findCauses(
   run: FailedRun,
-  grouped: Reactions,
+  { reactions, calls }: Reactions,
   focus: Focus,
   remarks: ReadonlyMap<Reaction, Remark>,
   count: number,
-): Reaction[] {
-  const search = new CauseSearch(grouped.reactions, focus, remarks);
+): Causes {
+  const { call } = focus;
+  const candidates = reactions.filter(({ index }) => index <= focus.end);
+  const follow = (each: Call): CallEffects => new CallEffects(each, candidates, remarks);
+  const whole = new CauseSearch(reactions, focus, remarks);
+  const proofs = (run.subject?.requests ?? []).flatMap((name) => calls.find((each) => isCall(each, name)) ?? []);
+  const unanswered = call !== undefined && call.answer === undefined ? follow(call) : undefined;
+  const updates = call === undefined || unanswered ? [] : whole.updatesBefore(call, proofs, calls).map(follow);
+  const disturbed = [unanswered ?? [], updates].flat().filter((each) => each.disturbances().length > 0);
+  const search = new CauseSearch(reactions, focus, remarks, isOfPassedPhase(run, disturbed));
+  const evidence = { ...ofUnanswered(unanswered), ...ofNodes(search, focus, { proofs, updates }) };
   const chosen = new Set<Reaction>();
-  const take = (found: Found): void => {
-    for (const reaction of found) if (reaction !== undefined && chosen.size < count) chosen.add(reaction);
+  for (const find of Object.values(evidence))
+    for (const reaction of find([...chosen])) if (reaction !== undefined && chosen.size < count) chosen.add(reaction);
+  return { told: [...chosen].sort((left, right) => left.index - right.index), deadEnd: unanswered?.deadEnd() };
+}
+
+/**
+ * If a fault has hit the calls that matter, that is a better explanation than what was over before these calls began
+ * and before a check last passed.
+ */
+function isOfPassedPhase(
+  { subject, events }: FailedRun,
+  disturbed: readonly CallEffects[],
+): (each: Reaction) => boolean {
+  if (subject?.acceptedAtMicros === undefined || disturbed.length === 0) return () => false;
+  const end = Math.min(subject.acceptedAtMicros, ...disturbed.map(({ call }) => call.invoke.at));
+  const hasRecovered = ({ node, index }: Reaction): boolean =>
+    events.some(
+      ({ actor, kind, at }, i) => i > index && at <= end && actor === node && ['start', 'resume'].includes(kind),
+    );
+  return (each) => each.at < end && (!['crash', 'pause'].includes(each.cause) || hasRecovered(each));
+}
+
+/** Evidence from following a call without an answer forward. */
+function ofUnanswered(effects: CallEffects | undefined): Evidence {
+  if (effects === undefined) return {};
+  const ends = [...effects.disturbances(), effects.crash(), effects.deadEnd()];
+  return {
+    'the request without an answer': () => [effects.call.request],
+    'where its effects end': () => ends,
+    'the way there': () => effects.pathTo(ends.find((end) => end?.input !== undefined)).slice(0, NEAR_CAUSES),
   };
-  const { nodes, call, culprit } = focus;
-  const proofs = (run.subject?.requests ?? []).flatMap(
-    (name) => grouped.calls.find((each) => isCall(each, name)) ?? [],
-  );
-  const others = call === undefined ? [] : search.updatesBefore(call, proofs, grouped.calls);
+}
+
+/**
+ * Evidence from following the state of the nodes back.
+ * @param proofs the calls that the message of the failure names
+ * @param updates the calls that a wrong answer should agree with
+ */
+function ofNodes(
+  search: CauseSearch,
+  { nodes, call, culprit }: Focus,
+  { proofs, updates }: { readonly proofs: readonly Call[]; readonly updates: readonly CallEffects[] },
+): Evidence {
   // A node that answers from its state adds nothing to the last step, which shows the request and the answer.
   const isPlainAnswer = culprit !== undefined && culprit === call?.request && !changesState(culprit);
   const ends = [isPlainAnswer ? undefined : culprit, ...nodes.slice(0, 2).map((node) => search.lastChange(node))];
   const inputs = nodes.slice(0, 2).flatMap((node) => [search.lastDisturbed(node), search.lastInput(node)]);
   const starts = [...new Set([...ends, ...inputs])];
   const chains = starts.map((start) => search.causesOf(start));
-
-  take(ends);
-  take(others.flatMap((other) => [search.effectOf(other), other.answer?.by]));
-  take(search.interruptedWrites());
-  take(nodes.map((node) => search.lastLoss(node)));
-  take(starts);
-  const suspects = [...nodes, ...involved(chains.flat()), ...involved(chosen)];
-  const crash = search.lastFault('crash', suspects);
-  take([crash, search.lastFault('pause', suspects)]);
-  take([...chains.map(([sender]) => sender), crash && search.previous(crash)]);
-  // A sender may have forgotten something.
-  take(involved(chosen).map((node) => search.lastCrashOf(node)));
-  take([...chosen].flatMap((reaction) => search.dissent(reaction)));
-  take([call?.request].filter((request) => request !== culprit));
-  take(chains.flatMap((chain) => chain.slice(0, NEAR_CAUSES)));
-  take(involved(chosen).map((node) => search.lastLoss(node)));
-  take([...chosen].map(({ cause, input }) => (cause === 'loss' ? input?.by : undefined)));
-  take([...others.map(({ request }) => request), ...chains.flat()]);
-  if (chosen.size < SHORT_STORY) take([...chosen].map((reaction) => search.previous(reaction)));
-  return [...chosen].sort((left, right) => left.index - right.index);
+  const suspects = (chosen: readonly Reaction[]) => [...nodes, ...involved(chains.flat()), ...involved(chosen)];
+  return {
+    'where the violation shows': () => ends,
+    'the calls that prove it': () => proofs.map(({ request }) => request),
+    'how far the updates have come': () =>
+      updates.flatMap(({ call: each }) => [search.effectOf(each), each.answer?.by]),
+    'what has disturbed the updates': () => updates.flatMap((each) => each.disturbances()),
+    'an overtaken message that the test has delayed': () => [search.lastDelayed()],
+    'the messages that have overtaken others': (chosen) => chosen.map((each) => search.overtakerOf(each)),
+    'a message sent before a write that a crash has hit': () => search.interruptedWrites(),
+    'losses on the way to the nodes': () => nodes.map((node) => search.lastLoss(node)),
+    'the last inputs of the nodes': () => starts,
+    'the last crash and pause, and the senders of the inputs': (chosen) => {
+      const [crash, pause] = [search.lastFault('crash', suspects(chosen)), search.lastFault('pause', suspects(chosen))];
+      return [crash, pause, ...chains.map(([sender]) => sender), crash && search.previous(crash)];
+    },
+    'crashes in which a sender may have forgotten something': (chosen) =>
+      involved(chosen).map((node) => search.lastCrashOf(node)),
+    'messages that disagree': (chosen) => chosen.flatMap((each) => search.dissent(each)),
+    'the request with the wrong answer': () => [call?.request].filter((request) => request !== culprit),
+    'near causes': () => chains.flatMap((chain) => chain.slice(0, NEAR_CAUSES)),
+    'losses on the way to other nodes': (chosen) => involved(chosen).map((node) => search.lastLoss(node)),
+    'the senders of lost messages': (chosen) =>
+      chosen.map(({ cause, input }) => (cause === 'loss' ? input?.by : undefined)),
+    'distant causes': () => [...updates.map((each) => each.call.request), ...chains.flat()],
+    'the past of a short story': (chosen) =>
+      chosen.length < SHORT_STORY ? chosen.map((each) => search.previous(each)) : [],
+  };
 }
 
 function involved(reactions: Iterable<Reaction>): string[] {
   return [...reactions].flatMap(({ node, input }) => [node, input?.by?.node ?? node]);
-}
-
-class CauseSearch {
-  /** The reactions before the end of the focus that are not routine, the latest first. */
-  private readonly past: readonly Reaction[];
-  /** Those of them that have the first value of the topic. All of them if there is no topic. */
-  private readonly onTopic: readonly Reaction[];
-
-  constructor(
-    private readonly all: readonly Reaction[],
-    private readonly focus: Focus,
-    private readonly remarks: ReadonlyMap<Reaction, Remark>,
-  ) {
-    const { end, topic, culprit } = focus;
-    this.past = all.filter((each) => each.index <= end && each !== culprit && this.isNews(each)).reverse();
-    this.onTopic = this.past.filter((each) => topic.length === 0 || valuesOf(each).has(topic[0]!));
-  }
-
-  private isNews(reaction: Reaction): boolean {
-    const { cause } = reaction;
-    if (cause === 'start') return false;
-    if (cause === 'timer') return changesState(reaction);
-    if (cause === 'request')
-      return changesState(reaction) || eventsIn(reaction, 'send').every(({ data }) => data['type'] !== 'response');
-    return this.remarks.get(reaction) !== 'routine';
-  }
-
-  private actsOf(node: string): Reaction[] {
-    return this.onTopic.filter((each) => each.node === node && !['loss', 'crash', 'pause'].includes(each.cause));
-  }
-
-  /** The last change of the node's state, preferably to the value that the check has found. */
-  lastChange(node: string): Reaction | undefined {
-    const changes = this.actsOf(node).filter(changesState);
-    return changes.find((each) => this.focus.found.some((value) => valuesOf(each).has(value))) ?? changes[0];
-  }
-
-  /** The last input of the node. It may have changed variables that the run does not show, or have been ignored. */
-  lastInput(node: string): Reaction | undefined {
-    return this.actsOf(node)[0];
-  }
-
-  /** The last message that has reached the node twice, out of order or late. */
-  lastDisturbed(node: string): Reaction | undefined {
-    return this.actsOf(node).find((each) => this.remarks.has(each));
-  }
-
-  /** The last loss of a message to the node. */
-  lastLoss(node: string): Reaction | undefined {
-    return this.onTopic.find((each) => each.cause === 'loss' && each.node === node && each.input?.by !== undefined);
-  }
-
-  /** The last crash or pause of the first of the nodes that has one, or else of any node. */
-  lastFault(cause: 'crash' | 'pause', nodes: readonly string[]): Reaction | undefined {
-    const faults = this.past.filter((each) => each.cause === cause);
-    return nodes.flatMap((name) => faults.filter(({ node }) => node === name))[0] ?? faults[0];
-  }
-
-  lastCrashOf(node: string): Reaction | undefined {
-    return this.past.find((each) => each.cause === 'crash' && each.node === node);
-  }
-
-  /** The last reaction that has sent something while its write was in flight, and the crash that hit that write. */
-  interruptedWrites(): Found {
-    const isEarly = (each: Reaction): boolean => this.onTopic.includes(each) && earlySend(each) !== undefined;
-    const crash = this.past.find(({ cause, interrupted }) => cause === 'crash' && interrupted.some(isEarly));
-    return [crash?.interrupted.findLast(isEarly), crash];
-  }
-
-  /** What a node has done last before a reaction. */
-  previous({ node, index }: Reaction): Reaction | undefined {
-    return this.actsOf(node).find((each) => each.index < index);
-  }
-
-  /** The sender of a reaction's message, its sender, and so on. The cause of a timer is the node's previous act. */
-  causesOf(reaction: Reaction | undefined): Reaction[] {
-    const chain: Reaction[] = [];
-    for (let each = reaction; each !== undefined;) {
-      each = each.cause === 'timer' || each.cause === 'start' ? this.previous(each) : each.input?.by;
-      if (each !== undefined && !this.isRepetition(each)) chain.push(each);
-    }
-    return chain;
-  }
-
-  /** Whether a timer only sends messages, which the steps of their receivers show. */
-  private isRepetition(reaction: Reaction): boolean {
-    return reaction.cause === 'timer' && this.all.some(({ input }) => input?.by === reaction && input.isPeriodic);
-  }
-
-  /** The node's last earlier message of the same type with another content, such as the only vote against. */
-  dissent({ cause, node, index, input }: Reaction): Found {
-    if (cause !== 'delivery' || input === undefined) return [];
-    const differs = ({ send }: Sent): boolean =>
-      send.data['type'] === input.send.data['type'] && contentOf(send) !== contentOf(input.send);
-    return [this.actsOf(node).find((each) => each.index < index && each.input !== undefined && differs(each.input))];
-  }
-
-  /** The updates that a wrong answer should agree with: the last one answered before, and one that the proof names. */
-  updatesBefore(wrong: Call, proofs: readonly Call[], calls: readonly Call[]): Call[] {
-    const isUpdate = (call: Call): boolean => call !== wrong && this.onTopic.includes(call.request!);
-    const answered = calls.filter(({ answer, end }) => answer !== undefined && end!.index < wrong.invoke.index);
-    return [...new Set([answered.findLast(isUpdate), proofs.findLast(isUpdate)])].filter((call) => call !== undefined);
-  }
-
-  /** How far a call has come: its first effect on the nodes of the focus, or else its last one. */
-  effectOf({ request }: Call): Reaction | undefined {
-    if (request === undefined) return undefined;
-    const effects = new Set([request]);
-    for (const each of this.all) if (each.input?.by !== undefined && effects.has(each.input.by)) effects.add(each);
-    return [...effects].find(({ node }) => this.focus.nodes.includes(node)) ?? [...effects].at(-1);
-  }
 }

@@ -46,7 +46,7 @@ export function latencyOf({ at, input }: Reaction): number {
   return at - input!.send.at;
 }
 
-function textOnLink(send: IndexedEvent): string {
+export function textOnLink(send: IndexedEvent): string {
   return `${send.actor}\n${send.data['to']}\n${contentOf(send)}`;
 }
 

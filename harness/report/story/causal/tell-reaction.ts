@@ -6,7 +6,7 @@ import { capitalized } from '#harness/report/story/subject';
 import { SENTENCE_MAX, type Step, type StoryMessage } from '#harness/story/story';
 import { quantity } from '#kit/quantity';
 
-import { type Remark, latencyOf } from './deliveries';
+import { type Remark, latencyOf, textOnLink } from './deliveries';
 import { type Reaction, contentOf, earlySend, eventsIn, isEarly } from './reactions';
 
 const LABEL_MAX = 28;
@@ -15,6 +15,8 @@ const LABEL_MAX = 28;
 export interface Context {
   readonly told: readonly Reaction[];
   readonly remarks: ReadonlyMap<Reaction, Remark>;
+  /** The reaction at which a call without an answer has stopped. */
+  readonly deadEnd: Reaction | undefined;
 }
 
 export function tellReaction(reaction: Reaction, context: Context): Step {
@@ -55,13 +57,17 @@ function sentenceFor(reaction: Reaction, context: Context): string {
       return `${sender} calls ${message} on ${node}${effects && `, which ${effects}`}`;
     case 'delivery': {
       const remark = tellRemark(reaction, context.remarks.get(reaction));
-      return `${node} receives ${message} from ${sender}${remark}${then}`;
+      const delay = input?.send.data['isDelayed'] === true ? ' (the test has delayed it)' : '';
+      const arrival = `${node} receives ${message} from ${sender}`;
+      if (reaction !== context.deadEnd || deeds.length > 0) return `${arrival}${remark}${delay}${then}`;
+      return `${arrival}${remark || tellRepetition(reaction, context)}${delay}, and sends nothing`;
     }
     case 'timer':
       return `at ${Math.round(at / 1000)} ms, ${node} ${effects || 'runs'}`;
     case 'start':
       return `${node} starts${Number(reaction.events[0]!.data['incarnation']) > 1 ? ' again' : ''}${then}`;
     case 'loss':
+      if (reaction.events[0]!.data['byTest'] === true) return `the test drops ${message} from ${sender} to ${node}`;
       return `${message} from ${sender} to ${node} is lost${LOSSES[String(reaction.events[0]!.data['why'])] ?? ''}`;
     case 'crash':
       return `${node} loses power${tellLostWrites(reaction)}`;
@@ -74,6 +80,12 @@ function tellRemark(reaction: Reaction, remark: Remark | undefined): string {
   if (remark === 'late') return ` ${Math.round(latencyOf(reaction) / 1000)} ms after it was sent`;
   if (remark === 'overtaken') return ' after a newer message';
   return remark === 'duplicate' ? ' again' : '';
+}
+
+function tellRepetition({ index, input }: Reaction, { told }: Context): string {
+  const isSame = (other: Reaction): boolean =>
+    other.cause === 'delivery' && other.input !== undefined && textOnLink(other.input.send) === textOnLink(input!.send);
+  return told.some((other) => other.index < index && isSame(other)) ? ' once more' : '';
 }
 
 const LOSSES: Readonly<Record<string, string>> = {

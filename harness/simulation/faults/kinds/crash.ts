@@ -27,7 +27,7 @@ export const crash: FaultDefinition<CrashFault> = {
   }),
   describe({ store, afterCalls, downMs }) {
     const moment = afterCalls === 0 ? '' : `, at its interface call ${afterCalls} after that`;
-    return `${actorName(store)} crashes${moment}; down for ${downMs} ms`;
+    return `${actorName(store)} crashes${moment}; ${downMs === Infinity ? 'stays down' : `down for ${downMs} ms`}`;
   },
   time: ({ atMs, downMs }) => ({ fromMs: atMs, toMs: atMs + downMs }),
   schedule(fault, environment) {

@@ -1,0 +1,54 @@
+/** Follows a call forward: its request, the messages that the request causes, and where these chains end. */
+import { type Remark, textOnLink } from './deliveries';
+import { type Call, type Reaction, eventsIn } from './reactions';
+
+export class CallEffects {
+  /** In the order of the run. A message that a timer sends again is an effect, too. */
+  private readonly reactions: readonly Reaction[];
+
+  /** @param all the reactions that can be causes of the failure */
+  constructor(
+    readonly call: Call,
+    private readonly all: readonly Reaction[],
+    private readonly remarks: ReadonlyMap<Reaction, Remark>,
+  ) {
+    const [effects, texts] = [new Set<Reaction>(), new Set<string>()];
+    for (const each of all) {
+      const by = each.input?.by;
+      const isRetry = by?.cause === 'timer' && texts.has(textOnLink(each.input!.send));
+      if (each !== call.request && !isRetry && !effects.has(by!)) continue;
+      effects.add(each);
+      for (const send of eventsIn(each, 'send')) texts.add(textOnLink(send));
+    }
+    this.reactions = [...effects];
+  }
+
+  /** The first message that is lost for good, and the first one that arrives after a newer one. */
+  disturbances(): Reaction[] {
+    const loss = this.reactions.find((each) => each.cause === 'loss' && this.remarks.get(each) !== 'routine');
+    const overtaken = this.reactions.find((each) => this.remarks.get(each) === 'overtaken');
+    return [loss, overtaken].filter((each) => each !== undefined);
+  }
+
+  /** The first crash of a node that the call has reached, before the call ends. */
+  crash(): Reaction | undefined {
+    const end = this.call.end?.index ?? Infinity;
+    const hasReached = ({ node, index }: Reaction): boolean =>
+      this.reactions.some((each) => each.node === node && each.index < index && each.cause !== 'loss');
+    return this.all.find((each) => each.cause === 'crash' && each.index < end && hasReached(each));
+  }
+
+  /** A last message after which its receiver sends nothing, at the farthest node from the request that has one. */
+  deadEnd(): Reaction | undefined {
+    const arrivals = this.reactions.filter(({ cause }) => cause === 'delivery');
+    const nodes = [...new Set(arrivals.map(({ node }) => node))];
+    const silent = arrivals.filter((each) => eventsIn(each, 'send').length === 0);
+    return silent.sort((left, right) => nodes.indexOf(left.node) - nodes.indexOf(right.node)).at(-1);
+  }
+
+  /** The effects that lead to one of them, the nearest first. */
+  pathTo(effect: Reaction | undefined): Reaction[] {
+    const by = effect?.input?.by;
+    return by !== undefined && this.reactions.includes(by) ? [by, ...this.pathTo(by)] : [];
+  }
+}
