@@ -87,6 +87,21 @@ test('a story says that a message left before the write was durable, and shows t
   expect(disks).toEqual([{ text: '"last" = {value: 7}', is: 'safe' }]);
 });
 
+test('a story says what a node has forgotten in a crash', async () => {
+  const { steps } = await failureOf(async (world) => {
+    const counter = world.node('counter', (node: Node<Copy>) => {
+      let count = 0;
+      node.onDescribe(() => ({ count }));
+      return { add: () => ++count };
+    });
+    const client = world.client();
+    await client.call(counter, 'add');
+    await counter.restart();
+    check('Durability', { what: 'the count', expected: 2, found: await client.call(counter, 'add') });
+  });
+  expect(steps).toContain('Counter loses power. It starts again with count `0` (was `1`).');
+});
+
 test('the message of a stuck run calls the nodes by their names', async () => {
   const { message } = await failureOf(async (world) => {
     world.node('keeper', (node) => node.disk.entries().then(() => new Promise(() => undefined)));

@@ -21,6 +21,8 @@ export interface Reaction {
   readonly changes: Map<string, string>;
   /** For a crash, the reactions whose writes were in flight. */
   readonly interrupted: readonly Reaction[];
+  /** For a crash, the node's last description and its next start. */
+  recovery?: { readonly before: ReportEvent['data']; readonly start: Reaction };
 }
 
 export interface Sent {
@@ -111,6 +113,8 @@ class ReactionGrouping {
     if (isClientActor(actor)) return this.addOfClient(event);
     if (kind === 'start') {
       const current = this.begin('start', event);
+      const crash = this.reactions.findLast(({ cause, node }) => cause === 'crash' && node === actor);
+      if (crash !== undefined) crash.recovery = { before: this.nodes.get(actor)!.description, start: current };
       return void this.nodes.set(actor, { current, waiting: current, writing: new Map(), description: {} });
     }
     // The beginning of a long run may be left out.

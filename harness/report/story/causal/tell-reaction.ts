@@ -70,7 +70,7 @@ function sentenceFor(reaction: Reaction, context: Context): string {
       if (reaction.events[0]!.data['byTest'] === true) return `the test drops ${message} from ${sender} to ${node}`;
       return `${message} from ${sender} to ${node} is lost${LOSSES[String(reaction.events[0]!.data['why'])] ?? ''}`;
     case 'crash':
-      return `${node} loses power${tellLostWrites(reaction)}`;
+      return `${node} loses power${tellLostWrites(reaction)}${tellRecovery(reaction)}`;
     case 'pause':
       return `${node} is paused at ${Math.round(at / 1000)} ms`;
   }
@@ -96,6 +96,15 @@ const LOSSES: Readonly<Record<string, string>> = {
 function tellLostWrites({ interrupted, events }: Reaction): string {
   const lost = interrupted.length - Number(events[0]!.data['inFlightSurvived'] ?? 0);
   return lost > 0 ? `, and with it ${quantity(lost, 'unfinished write')}` : '';
+}
+
+/** The fields of the node's description that have other values after the restart than before the crash. */
+function tellRecovery({ recovery }: Reaction): string {
+  if (recovery === undefined) return '';
+  const { before, start } = recovery;
+  const changed = [...start.changes].filter(([name, value]) => name in before && value !== String(before[name]));
+  const fields = changed.map(([name, value]) => `${name} ${quoted(value)} (was ${quoted(String(before[name]))})`);
+  return fields.length === 0 ? '' : `. It starts again with ${listed(fields)}`;
 }
 
 /** The last write (or else a change of the description), a message and an answer, in the order of the run. */
