@@ -50,7 +50,7 @@ const EDITOR_SETTINGS = {
   // Never suggest an import that a solution may not have. TypeScript ignores the `null`s of `exports` when it suggests.
   'typescript.preferences.autoImportSpecifierExcludeRegexes': [
     '^typekv(?!/kit/)',
-    '^typekv/kit/(engines/(?!engine-backend)|make-folder)',
+    '^typekv/kit/(engines/(?!engine-backend)|make-folder|part-list)',
   ],
   // With these settings, the built-in formatter changes no stub. Prettier reads `.prettierrc.toml`.
   '[typescript]': { 'editor.tabSize': 2, 'editor.insertSpaces': true },
