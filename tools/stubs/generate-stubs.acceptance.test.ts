@@ -61,8 +61,8 @@ it('fits comments, hints and signatures into 80 columns', async () => {
 });
 
 it.each([
-  ['/** Gets. @hint Look. */', 'reference/lab1/a.ts: put @hint on a line of its own'],
-  ['/**\n * @hint\n * Look.\n * @throws Error\n */', 'reference/lab1/a.ts: move @throws before @hint'],
+  ['/** Gets. @hint Look. */', 'reference/lab1/a.ts: line 1: put @hint on a line of its own'],
+  ['/**\n * @hint\n * Look.\n * @throws Error\n */', 'reference/lab1/a.ts: line 2: move @throws before @hint'],
 ])('refuses the comment %j', async (comment, message) => {
   tree = new SmallTree({ 'reference/lab1/a.ts': `${comment}\nexport function get(): void {}\n` });
   await expect(generate({ check: false })).rejects.toThrow(message);
@@ -177,7 +177,7 @@ it('a tree without a reference is an error, not an empty reference', async () =>
 it('a bad shape is reported with the name of its file, and nothing is written', async () => {
   tree = new SmallTree({ ...REFERENCE, 'reference/lab2a/z.ts': 'export function f() {}\n' });
   await expect(generate({ check: false })).rejects.toThrow(
-    'reference/lab2a/z.ts: lab2a: f: state the type that it returns',
+    'reference/lab2a/z.ts: line 1: lab2a: f: state the type that it returns',
   );
   expect(tree.read(STUBS[0]!)).toBeUndefined();
 });
