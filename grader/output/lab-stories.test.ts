@@ -47,8 +47,9 @@ function pair(world: World, receive: (node: Node<Copy>, value: number) => number
     ping();
     return { set: (value: number) => node.send('backup', { type: 'copy', value }) };
   });
-  return async (): Promise<void> => {
+  return async (first?: number): Promise<void> => {
     const client = world.client();
+    if (first !== undefined) await client.call(primary, 'set', first);
     await world.sleep(50);
     await client.call(primary, 'set', 7);
     await world.sleep(200);
@@ -59,7 +60,7 @@ function pair(world: World, receive: (node: Node<Copy>, value: number) => number
 test('a story follows a wrong answer back to its message, without at and onDescribe, and skips the pings', async () => {
   const { steps } = await failureOf((world) => pair(world, (_, value) => value + 1)());
   expect(steps.slice(-3)).toEqual([
-    'Client 1 calls `set(7)` on primary, which sends `copy: value 7` to backup and answers `ok`.',
+    'At 54 ms, client 1 calls `set(7)` on primary, which sends `copy: value 7` to backup and answers `ok`.',
     'Backup receives `copy: value 7` from primary.',
     'The value: expected 7, found 8.',
   ]);
@@ -99,7 +100,54 @@ test('a story says what a node has forgotten in a crash', async () => {
     await counter.restart();
     check('Durability', { what: 'the count', expected: 2, found: await client.call(counter, 'add') });
   });
-  expect(steps).toContain('Counter loses power. It starts again with count `0` (was `1`).');
+  expect(steps).toContain('Counter loses power. It starts again at 6 ms with count `0` (was `1`).');
+});
+
+test('a story has the periodic message that has waited for the end of a pause', async () => {
+  const { steps } = await failureOf(async (world) => {
+    const holder = world.node('holder', (node: Node<Copy>) => {
+      let until = 0;
+      node.onMessage(() => void (until = node.runtime.now() + 20));
+      return { holds: () => node.runtime.now() < until };
+    });
+    const server = world.node('server', (node: Node<Copy>) => {
+      const ping = (): void => {
+        node.send('holder', { type: 'ping', value: 0 });
+        node.runtime.setTimer(10, ping);
+      };
+      ping();
+    });
+    await world.sleep(100);
+    holder.pause();
+    await world.sleep(20);
+    server.crash();
+    await world.sleep(100);
+    holder.resume();
+    await world.sleep(1);
+    check('Leases', { what: 'the lease', expected: false, found: holder.inspect('holds'), at: holder });
+  });
+  expect(steps).toContain('Holder receives `ping: value 0` from server, but is paused until 220 ms.');
+});
+
+test('a word of a check that only a key of the disk has does not hide the messages', async () => {
+  const { steps } = await failureOf((world) =>
+    pair(world, (node, value) => {
+      if (value === 1) void node.disk.put('value', value);
+      return 0;
+    })(1),
+  );
+  expect(steps.join('\n')).toContain('receives `copy: value 7` from primary');
+});
+
+test('a long step leaves out the value of its write, and keeps its end', async () => {
+  const { steps } = await failureOf((world) =>
+    pair(world, (node, value) => {
+      void node.disk.put('last', 'long '.repeat(30));
+      node.send('primary', { type: 'ack', value, padding: 'long '.repeat(6) } as Copy);
+      return 0;
+    })(),
+  );
+  expect(steps).toContainEqual(expect.stringMatching(/writes `"last"` and sends .* before the write is durable\.$/));
 });
 
 test('the message of a stuck run calls the nodes by their names', async () => {
@@ -159,7 +207,7 @@ test('a story follows a call without an answer to its ends, and skips a phase th
     'Middle receives `copy: value 2` from head, and forwards it to tail.',
     'Tail receives `copy: value 2` from middle, sets value to `2` and sends `ack: value 2` to head.',
     'The test drops `ack: value 2` from tail to head.',
-    'Tail receives `copy: value 2` from middle once more, and sends nothing.',
+    'At 188 ms, tail receives `copy: value 2` from middle once more, and sends nothing.',
     'set(2): expected "ok", found no answer.',
   ]);
 });

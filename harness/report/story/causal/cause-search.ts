@@ -53,6 +53,12 @@ export class CauseSearch {
     return this.actsOf(node).find((each) => this.remarks.has(each));
   }
 
+  /** The last message that has reached the node of a reaction before it, and twice or out of order. */
+  disorderBefore({ node, index }: Reaction): Reaction | undefined {
+    const isOutOfOrder = (each: Reaction): boolean => ['duplicate', 'overtaken'].includes(this.remarks.get(each)!);
+    return this.actsOf(node).find((each) => each.index < index && isOutOfOrder(each));
+  }
+
   /** The last message that the test has delayed, and that has arrived after a newer one. */
   lastDelayed(): Reaction | undefined {
     return this.onTopic.find((each) => each.input?.send.data['isDelayed'] && this.remarks.get(each) === 'overtaken');

@@ -99,6 +99,14 @@ function ofNodes(
       updates.flatMap(({ call: each }) => [search.effectOf(each), each.answer?.by]),
     'what has disturbed the updates': () => updates.flatMap((each) => each.disturbances()),
     'an overtaken message that the test has delayed': () => [search.lastDelayed()],
+    'a message out of order at the node that has caused the violation': () =>
+      search
+        .causesOf(culprit)
+        .slice(0, 1)
+        .flatMap((sender) => {
+          const disorder = search.disorderBefore(sender);
+          return disorder === undefined ? [] : [sender, disorder];
+        }),
     'the messages that have overtaken others': (chosen) => chosen.map((each) => search.overtakerOf(each)),
     'a message sent before a write that a crash has hit': () => search.interruptedWrites(),
     'losses on the way to the nodes': () => nodes.map((node) => search.lastLoss(node)),

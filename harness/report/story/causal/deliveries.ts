@@ -8,8 +8,9 @@ import { type Reaction, changesState, contentOf, eventsIn } from './reactions';
  * - `duplicate`: the network delivers a message again.
  * - `overtaken`: a later message with another content has arrived first.
  * - `late`: the message has taken much longer than most.
+ * - `held`: the message has waited for the end of a pause.
  */
-export type Remark = 'routine' | 'duplicate' | 'overtaken' | 'late';
+export type Remark = 'routine' | 'duplicate' | 'overtaken' | 'late' | 'held';
 
 /** A message is late if it takes this many times the median latency of the run. */
 const LATE_FACTOR = 4;
@@ -28,10 +29,12 @@ export function remarksOn(reactions: readonly Reaction[]): ReadonlyMap<Reaction,
     if (cause !== 'delivery' || input === undefined) continue;
     const inbox = inboxes.get(node)!;
     // A periodic message whose content is never sent again has a counter, such as a round or a time.
-    const isOld = inbox.repeats(input.send) || uses.get(textOnLink(input.send)) === 1;
+    const isCounted = uses.get(textOnLink(input.send)) === 1;
+    const isOld = inbox.repeats(input.send) || isCounted;
     const remark = inbox.add(input.send) ?? (latencyOf(reaction) > LATE_FACTOR * median ? 'late' : undefined);
-    if (remark !== 'overtaken' && input.isPeriodic && isOld && !changesState(reaction))
-      remarks.set(reaction, 'routine');
+    const isStale = remark === 'overtaken' || (remark === 'late' && isCounted);
+    if (reaction.resumedAt !== undefined) remarks.set(reaction, remark ?? 'held');
+    else if (!isStale && input.isPeriodic && isOld && !changesState(reaction)) remarks.set(reaction, 'routine');
     else if (remark !== undefined) remarks.set(reaction, remark);
   }
   const lastArrivals = new Map(arrivals.map(({ input, index }) => [textOnLink(input!.send), index]));

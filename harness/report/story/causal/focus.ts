@@ -49,7 +49,8 @@ export function focusOf(run: FailedRun, { reactions, calls }: Reactions): Focus 
   const found = valuesIn(compared?.yours ?? String(call?.end?.data['result'] ?? ''));
   const checked = all.reduce((text, node) => text.replace(namePattern(node), ''), what);
   const asked = call?.invoke.data['what'] ?? '';
-  const carried = new Set(reactions.filter(({ cause }) => cause === 'delivery').flatMap((each) => [...valuesOf(each)]));
+  const delivered = reactions.flatMap(({ cause, input }) => (cause === 'delivery' && input ? [input.send] : []));
+  const carried = new Set(delivered.map(contentOf).flatMap(valuesIn));
   // A check may name a key without quotes: `the value of x`.
   const candidates = [...valuesIn(String(asked)), ...valuesIn(checked), ...checked.split(/\s+/)];
   return {

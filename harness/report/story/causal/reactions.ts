@@ -23,6 +23,8 @@ export interface Reaction {
   readonly interrupted: readonly Reaction[];
   /** For a crash, the node's last description and its next start. */
   recovery?: { readonly before: ReportEvent['data']; readonly start: Reaction };
+  /** For a pause, and for a message that arrives during one, the time at which the pause ends. */
+  resumedAt?: number;
 }
 
 export interface Sent {
@@ -88,7 +90,8 @@ interface Incarnation {
   /** The reactions whose writes are in flight, by the number of the write. */
   readonly writing: Map<unknown, Reaction>;
   description: ReportEvent['data'];
-  isPaused?: boolean;
+  /** The pause that has not ended, and the messages that have arrived since it began. */
+  held?: Reaction[] | undefined;
 }
 
 class ReactionGrouping {
@@ -124,12 +127,23 @@ class ReactionGrouping {
       description: {},
     };
     this.nodes.set(actor, node);
-    if (kind === 'pause' || kind === 'resume') node.isPaused = kind === 'pause';
     if (kind === 'crash' || kind === 'pause') node.current = this.begin(kind, event, [...node.writing.values()]);
     else if (kind === 'receive')
       node.current = this.begin(isClientActor(String(data['from'])) ? 'request' : 'delivery', event);
     else if (kind !== 'resume' && kind !== 'fault') this.addEffect(event, node);
-    if (kind === 'receive' && node.isPaused === true) node.waiting ??= node.current;
+    this.followPause(event, node);
+  }
+
+  private followPause({ kind, at }: IndexedEvent, node: Incarnation): void {
+    if (kind === 'pause') (node.held ??= []).push(node.current);
+    if (node.held === undefined) return;
+    if (kind === 'receive') {
+      node.held.push(node.current);
+      node.waiting ??= node.current;
+    } else if (kind === 'resume') {
+      for (const reaction of node.held) reaction.resumedAt = at;
+      node.held = undefined;
+    }
   }
 
   private addLoss(event: IndexedEvent): void {

@@ -11,20 +11,27 @@ import { type Reaction, contentOf, earlySend, eventsIn, isEarly } from './reacti
 
 const LABEL_MAX = 28;
 
+/** A step names its time if it is this long after the step before it. That is several round trips. */
+const LONG_GAP_MICROS = 25_000;
+
 /** What a step needs to know about the rest of the story. */
 export interface Context {
   readonly told: readonly Reaction[];
   readonly remarks: ReadonlyMap<Reaction, Remark>;
   /** The reaction at which a call without an answer has stopped. */
   readonly deadEnd: Reaction | undefined;
+  /** Whether a write is told without its value. */
+  readonly isBrief?: boolean;
 }
 
 export function tellReaction(reaction: Reaction, context: Context): Step {
   const { cause, input, index } = reaction;
   const sent = cause === 'crash' ? undefined : chosenSends(reaction, context)[0];
   const fault = { crash: 'power fails', pause: 'paused' }[cause as string];
+  const tell = (isBrief: boolean): string =>
+    `${capitalized(`${tellTime(reaction, context)}${sentenceFor(reaction, { ...context, isBrief })}`)}.`;
   return {
-    say: clipped(`${capitalized(sentenceFor(reaction, context))}.`, SENTENCE_MAX),
+    say: clipped(tell(tell(false).length > SENTENCE_MAX), SENTENCE_MAX),
     messages: [
       ...(input === undefined ? [] : [{ ...arrowFor(input.send), ...(cause === 'loss' && { is: 'lost' as const }) }]),
       ...(sent === undefined ? [] : [arrowFor(sent)]),
@@ -45,8 +52,18 @@ function answerIn({ data: { summary = '' } }: IndexedEvent): string {
   return String(summary).replace(/^(?:"(?:[^"\\]|\\.)*"|[^"])*?\): /, '');
 }
 
+function tellTime({ cause, index, at }: Reaction, { told }: Context): string {
+  const previous = told.findLast((each) => each.index < index);
+  const isAfterGap = previous !== undefined && at - previous.at >= LONG_GAP_MICROS;
+  return cause === 'timer' || cause === 'pause' || isAfterGap ? `at ${inMs(at)}, ` : '';
+}
+
+function inMs(micros: number): string {
+  return `${Math.round(micros / 1000)} ms`;
+}
+
 function sentenceFor(reaction: Reaction, context: Context): string {
-  const { cause, node, input, at } = reaction;
+  const { cause, node, input, resumedAt } = reaction;
   const deeds = effectsOf(reaction, context);
   const effects = listed(deeds);
   const then = deeds.length === 0 ? '' : `,${deeds.length === 1 ? ' and' : ''} ${effects}`;
@@ -63,7 +80,7 @@ function sentenceFor(reaction: Reaction, context: Context): string {
       return `${arrival}${remark || tellRepetition(reaction, context)}${delay}, and sends nothing`;
     }
     case 'timer':
-      return `at ${Math.round(at / 1000)} ms, ${node} ${effects || 'runs'}`;
+      return `${node} ${effects || 'runs'}`;
     case 'start':
       return `${node} starts${Number(reaction.events[0]!.data['incarnation']) > 1 ? ' again' : ''}${then}`;
     case 'loss':
@@ -72,12 +89,13 @@ function sentenceFor(reaction: Reaction, context: Context): string {
     case 'crash':
       return `${node} loses power${tellLostWrites(reaction)}${tellRecovery(reaction)}`;
     case 'pause':
-      return `${node} is paused at ${Math.round(at / 1000)} ms`;
+      return `${node} is paused${resumedAt === undefined ? '' : ` until ${inMs(resumedAt)}`}`;
   }
 }
 
 function tellRemark(reaction: Reaction, remark: Remark | undefined): string {
-  if (remark === 'late') return ` ${Math.round(latencyOf(reaction) / 1000)} ms after it was sent`;
+  if (remark === 'late') return ` ${inMs(latencyOf(reaction))} after it was sent`;
+  if (remark === 'held') return `, but is paused until ${inMs(reaction.resumedAt!)}`;
   if (remark === 'overtaken') return ' after a newer message';
   return remark === 'duplicate' ? ' again' : '';
 }
@@ -98,13 +116,13 @@ function tellLostWrites({ interrupted, events }: Reaction): string {
   return lost > 0 ? `, and with it ${quantity(lost, 'unfinished write')}` : '';
 }
 
-/** The fields of the node's description that have other values after the restart than before the crash. */
+/** The restart after a crash, with the fields of the node's description that have changed. */
 function tellRecovery({ recovery }: Reaction): string {
   if (recovery === undefined) return '';
   const { before, start } = recovery;
   const changed = [...start.changes].filter(([name, value]) => name in before && value !== String(before[name]));
-  const fields = changed.map(([name, value]) => `${name} ${quoted(value)} (was ${quoted(String(before[name]))})`);
-  return fields.length === 0 ? '' : `. It starts again with ${listed(fields)}`;
+  const fields = changed.map(([name, value]) => `${name} ${quoted(value)} (was ${quoted(before[name])})`);
+  return `. It starts again at ${inMs(start.at)}${fields.length === 0 ? '' : ` with ${listed(fields)}`}`;
 }
 
 /** The last write (or else a change of the description), a message and an answer, in the order of the run. */
@@ -114,7 +132,7 @@ function effectsOf(reaction: Reaction, context: Context): string[] {
   const sends = chosenSends(reaction, context);
   const answer = eventsIn(reaction, 'send').find(({ data }) => isClientActor(String(data['to'])));
   const effects = reaction.events.flatMap((event) => {
-    if (event === write) return [tellWrite(write)];
+    if (event === write) return [tellWrite(write, context)];
     if (event !== answer && event !== sends[0]) return [];
     const told = event === answer ? tellAnswer(reaction, answer) : tellSends(reaction, sends);
     return [`${told}${isEarly(reaction, event) ? ' before the write is durable' : ''}`];
@@ -122,9 +140,11 @@ function effectsOf(reaction: Reaction, context: Context): string[] {
   return change === undefined ? effects : [`sets ${change[0]} to ${quoted(change[1] || 'none')}`, ...effects];
 }
 
-function tellWrite({ data: { operations } }: IndexedEvent): string {
-  const [verb, ...record] = String(operations).split(' ');
-  return `${verb === 'delete' ? 'deletes' : 'writes'} ${quoted(record.join(' '))}`;
+function tellWrite({ data: { operations } }: IndexedEvent, { isBrief = false }: Context): string {
+  const [verb, ...words] = String(operations).split(' ');
+  const record = words.join(' ');
+  const [key = record] = /^"(?:[^"\\]|\\.)*"/.exec(record) ?? [];
+  return `${verb === 'delete' ? 'deletes' : 'writes'} ${quoted(isBrief ? key : record)}`;
 }
 
 function tellAnswer({ cause }: Reaction, send: IndexedEvent): string {

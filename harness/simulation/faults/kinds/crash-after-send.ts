@@ -33,7 +33,7 @@ export const crashAfterSend: FaultDefinition<CrashAfterSendFault> = {
     stallMs: draw.downMs(),
   }),
   describe: ({ rarityMin, stallMs }) =>
-    `a store crashes right after it has sent a ${rarityMin > 1 ? 'rare ' : ''}message, restarts, ` +
+    `a node crashes right after it has sent a ${rarityMin > 1 ? 'rare ' : ''}message, restarts, ` +
     `and does not hear the receiver for ${stallMs} ms`,
   time: ({ atMs }) => ({ fromMs: atMs, toMs: atMs }),
   addresses: () => [],
