@@ -18,7 +18,8 @@ function main(): void {
   const open = (): Trace => {
     details.open = true;
     trace ??= buildTrace();
-    details.scrollIntoView();
+    // `scrollIntoView` would also scroll a page that shows the report in a frame.
+    scrollBy(0, details.getBoundingClientRect().top);
     return trace;
   };
   details.querySelector('summary')!.addEventListener('click', (event) => {

@@ -14,6 +14,7 @@ export class ReportPane {
     this.pane.replaceChildren(back, reportFrame(report, event));
     this.pane.hidden = false;
     this.results.hidden = true;
+    this.pane.scrollIntoView({ block: 'nearest' });
     back.focus();
   }
 

@@ -50,6 +50,16 @@ describeInBrowser('the results in the playground', () => {
     expect(await results().textContent()).toContain('The results appear here');
   });
 
+  test('a report that loads late does not scroll the page away from the next click', async () => {
+    await gradeStubs();
+    await page.evaluate(`
+      [...document.querySelectorAll('button')].find(({ textContent }) => textContent.startsWith('Raw trace')).click();
+      scrollTo(0, 0);`);
+    await page.frameLocator('#report iframe').locator('#trace[open]').waitFor();
+    await page.evaluate('new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))');
+    expect(await page.evaluate('scrollY')).toBe(0);
+  });
+
   test('results say so while the code differs from the graded code, also if another tab has changed it', async () => {
     await gradeStubs();
     await openTrace();
