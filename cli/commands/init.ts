@@ -158,6 +158,6 @@ async function updateComments(project: string, files: ReadonlyMap<string, string
     if (!files.has(path)) continue;
     const own = readOwnText(project, path)!;
     const { text = own } = mergeFile(path, { base, own, given: files.get(path)! });
-    if (text !== own) overwriteFile(join(project, path), bytesToSave(project, path, text));
+    if (text !== own) overwriteFile(join(project, path), bytesToSave(join(project, path), text, path));
   }
 }

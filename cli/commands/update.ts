@@ -148,7 +148,7 @@ function changeOf(
     path === 'package.json' ? withOwnPackage(text, dependency) : text,
   );
   const { text, conflicts } = mergeFile(path, { base: older, own, given });
-  const bytes = text === undefined || text === before ? undefined : bytesToSave(project, path, text);
+  const bytes = text === undefined || text === before ? undefined : bytesToSave(join(project, path), text, path);
   return bytes === undefined && conflicts.length === 0 ? undefined : { path, bytes, conflicts };
 }
 

@@ -2,9 +2,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { UsageError } from '#grader/usage-error';
+import { changesBetween } from '#grader/line-changes';
 import { readUserText } from '#grader/user-text';
-import { decodeText, encodingOf, encodingProblem } from '#kit/decode-text';
+import { decodeText, encodingOf } from '#kit/decode-text';
 
 /**
  * The text of a file for a merge; `undefined` if there is no such file.
@@ -16,19 +16,30 @@ export function readOwnText(project: string, path: string): string | undefined {
 }
 
 /**
- * The bytes with which `text` can replace a file. They have the file's encoding, byte-order mark and line ending.
+ * The bytes with which `text` can replace a file. They have the file's encoding and byte-order mark. A line that stays
+ * keeps its ending, and a new line ends like the first line of the file.
+ *
+ * @param name how a message names the file
  * @throws UsageError if `readOwnText` has lost characters of the file, because they would then be lost forever
  */
-export function bytesToSave(project: string, path: string, text: string): Uint8Array {
-  const file = join(project, path);
+export function bytesToSave(file: string, text: string, name: string): Uint8Array {
   if (!existsSync(file)) return Buffer.from(text);
+  const changes = changesBetween(splitLines(readUserText(file, name)), splitLines(text));
+
   const old = readFileSync(file);
-  const problem = encodingProblem(old);
-  if (problem !== undefined) throw new UsageError(`${path}: ${problem}.`);
   const encoding = encodingOf(old);
   const oldText = new TextDecoder(encoding, { ignoreBOM: true }).decode(old);
   const mark = oldText.startsWith('\ufeff') ? '\ufeff' : '';
-  const saved = mark + text.replaceAll('\n', /\r\n?|\n/.exec(oldText)?.[0] ?? '\n');
-  const bytes = Buffer.from(saved, encoding === 'utf-8' ? 'utf8' : 'utf16le');
+  const ending = /\r\n?|\n/.exec(oldText)?.[0] ?? '\n';
+  const saved = splitLines(oldText.slice(mark.length));
+  for (const { begin, end, lines } of changes.toReversed())
+    saved.splice(begin, end - begin, lines.join('').replaceAll('\n', ending));
+
+  const bytes = Buffer.from(mark + saved.join(''), encoding === 'utf-8' ? 'utf8' : 'utf16le');
   return encoding === 'utf-16be' ? bytes.swap16() : bytes;
+}
+
+/** The lines of a text, each with its ending. */
+function splitLines(text: string): string[] {
+  return text.split(/(?<=\n|\r(?!\n))/);
 }

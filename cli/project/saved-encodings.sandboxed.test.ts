@@ -121,6 +121,18 @@ test.each<[string, (text: string) => Buffer]>([
   ]);
 });
 
+test('in a file with mixed line endings, each line that stays keeps its ending', async () => {
+  const mine = '// One.\r\n// Two.\n\r\n// Three.\r// Four.\n// Five.';
+  writeFileSync(API, `${written('mine').replace('\n', '\r\n')}${mine}`);
+  await update(true);
+  const text = readFileSync(API, 'utf8');
+  expect([/@hint.*\r\n/.test(text), text.includes("Error('mine');\n"), text.slice(-mine.length)]).toEqual([
+    true,
+    true,
+    mine,
+  ]);
+});
+
 test('no file is written after a conflict is shown, because the student may then edit the project', async () => {
   writeFileSync(API, 'function unfinished(');
   jest.mocked(print).mockClear();
