@@ -1,6 +1,9 @@
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
+import { TYPEKV_FOLDERS } from '#kit/parts';
 
 import { storeProgram } from './store-program';
 
@@ -19,4 +22,23 @@ test('reads go through the log as long as a solution has no lab5b, or stubs in i
 test('logs are not compacted while lab2c has stubs, so a solution that ends with lab2b runs as a cluster', () => {
   const found = ['reference', 'labs', FIRST_RELEASE].map((solution) => storeProgram(solution).compacts);
   expect(found).toEqual([true, false, true]);
+});
+
+const home = mkdtempSync(join(tmpdir(), 'typekv-store-program-'));
+afterAll(() => rmSync(home, { recursive: true }));
+
+test.each([
+  ['lab2c', 'compacts'],
+  ['lab3a', 'changesRegions'],
+  ['lab4b', undefined],
+  ['lab5a', 'preVote'],
+  ['lab5b', 'readsWithoutLog'],
+  ['lab5c', 'jointConsensus'],
+])('a solution with later parts but no %s runs without that part (turned off: %s)', (missing, feature) => {
+  const solution = mkdtempSync(join(home, 'solution-'));
+  const present = TYPEKV_FOLDERS.filter((folder) => folder !== missing);
+  for (const folder of present) mkdirSync(join(solution, folder));
+  const program = storeProgram(solution);
+  expect(Object.keys(JSON.parse(program.words[0]!) as object)).toEqual(present);
+  expect(Object.entries(program).find(([, value]) => value === false)?.[0]).toBe(feature);
 });

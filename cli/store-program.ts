@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type { StoreProgram } from '#server/supervisor/supervised-store';
@@ -45,7 +46,10 @@ export function storeProgram(
   const parts = PARTS.filter(
     ({ name, folder }) => assumed.has(name) || findFile(found.folder, join(found.folder, folder)) !== undefined,
   );
-  const folders = foldersFor(found, parts, assumed);
+  // A grade needs all parts before the last one. A store treats a missing part like one that still has its stubs.
+  const folders = Object.fromEntries(
+    Object.entries(foldersFor(found, parts, assumed)).filter(([, folder]) => existsSync(folder)),
+  );
   warnAboutEncodings(folders);
   const has = (part: string): boolean => folders[part] !== undefined && !hasStubs(folders[part]);
   return {
