@@ -15,6 +15,14 @@ test.each([
   expect(withLicences('', [`node_modules/${file}`])).toMatch(notice);
 });
 
+test.each([
+  ['markdown-it/dist/markdown-it.cjs.js', ['entities', 'markdown-it']],
+  ['tar/dist/commonjs/index.min.js', ['@isaacs/fs-minipass', 'chownr', 'minipass', 'minizlib', 'tar', 'yallist']],
+])('%s is itself a bundle, so the packages in it get their licences, too', (file, names) => {
+  const headings = withLicences('', [`node_modules/${file}`]).match(/(?<=^Licence of ).*(?=:$)/gm)!;
+  expect(headings.flatMap((heading) => heading.split(', ')).sort()).toEqual(names);
+});
+
 test('the name of a licence file may include its kind, as in LICENSE-MIT.txt', () => {
   expect(withLicences('', ['node_modules/punycode.js/punycode.js'])).toMatch(/Copyright Mathias Bynens/);
 });
