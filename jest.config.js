@@ -88,8 +88,6 @@ const own = {
   ...shared,
   ...require('./harness/typescript/jest-preset.js'),
   displayName: 'own',
-  // The checkout may itself be below a folder `labs/`.
-  testPathIgnorePatterns: ['/node_modules/', `^(?!${inRoot('labs/')})`],
 };
 
 const graded = {

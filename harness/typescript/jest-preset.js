@@ -4,15 +4,28 @@
  * student's file, even if the given code imports it. The student's code and the given code share one instance of the
  * kit.
  */
-const { join } = require('node:path');
+const { existsSync, realpathSync } = require('node:fs');
+const { dirname, join, sep } = require('node:path');
 
 const ROOT = join(__dirname, '..', '..');
 
+/**
+ * A glob for jest's default `rootDir`, the nearest folder with a `package.json`. Each name of the path becomes `*`,
+ * so nothing needs escaping. That is exact enough, because jest searches only below its `rootDir`.
+ */
+function projectGlob() {
+  const start = realpathSync.native('.');
+  let folder = start;
+  while (!existsSync(join(folder, 'package.json')) && dirname(folder) !== folder) folder = dirname(folder);
+  const names = (existsSync(join(folder, 'package.json')) ? folder : start).split(sep);
+  return names.map((name) => name && '*').join('/');
+}
+
 module.exports = {
   testEnvironment: 'node',
-  // In a glob, jest would misread a `<rootDir>` such as `[CS 451] kv`. `roots` would hide `graded.test.js` from
-  // `npm run test:graded`. macOS writes the binary files `._*`.
-  testMatch: ['**/labs/**/*.test.ts', '!**/._*'],
+  // The second glob is for a `<rootDir>` such as `[CS 451] kv`, which jest misreads in the first. `roots` would hide
+  // `graded.test.js` from `npm run test:graded`. macOS writes the binary files `._*`.
+  testMatch: ['<rootDir>/labs/**/*.test.ts', `${projectGlob()}/labs/**/*.test.ts`, '!**/._*'],
   setupFiles: [join(ROOT, 'harness', 'language', 'polyfills.js')],
   transform: {
     '^.+\\.ts$': [

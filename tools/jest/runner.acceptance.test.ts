@@ -202,6 +202,8 @@ test("the preset finds exactly the tests in a student's labs, whatever the name 
     'labs/lab1/a.test.ts': PASSING,
     'labs/lab1/._a.test.ts': '\0',
     'notes/c.test.ts': PASSING,
+    'backup/labs/lab1/d.test.ts': PASSING,
+    'package.json': '{}',
   });
   expect(output.match(/[\w.]+\.test\.ts/g)).toEqual(['a.test.ts']);
 });
