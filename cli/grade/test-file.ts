@@ -1,5 +1,5 @@
 /** `--file`: reads a student's own test file with its helpers, and makes its tests the extra tests of this process. */
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, posix, resolve, sep } from 'node:path';
 
 import { extraTests, placeOfExtraTest, useExtraTests } from '#grader/catalogue/extra-tests';
@@ -8,8 +8,9 @@ import { pathsOfImport } from '#grader/catalogue/load-extra-tests';
 import { ownLabs } from '#grader/catalogue/own-labs';
 import { findPageWith } from '#grader/next/lesson-page';
 import { UsageError } from '#grader/usage-error';
+import { readUserText } from '#grader/user-text';
 import { loadCompiler } from '#harness/typescript/load-compiler';
-import { NotText, decodeExactly, decodeText } from '#kit/decode-text';
+import { decodeText } from '#kit/decode-text';
 import { PARTS, PART_FOLDERS } from '#kit/parts';
 
 /** The files in `labs/` that are no part of a solution, as in `labs/tsconfig.json`. */
@@ -50,15 +51,16 @@ function pathInProject(file: string): string {
 /** The texts of a test file and of the files that it imports, by path. Files of the solution are left out. */
 function withHelpers(first: string, firstFile: string): Record<string, string> {
   const fileAt = (path: string): string => resolve(dirname(firstFile), posix.relative(posix.dirname(first), path));
-  const sources = new Map([[first, readText(firstFile)]]);
+  const sources = new Map([[first, readUserText(firstFile)]]);
   // The loop also visits the entries that it adds.
   for (const [importer, text] of sources) {
     for (const name of importsIn(text).filter((each) => each.startsWith('.'))) {
       const path = pathsOfImport(importer, name).find((each) => isFile(fileAt(each)));
       if (path === undefined) throw new UsageError(`${importer} cannot import '${name}': there is no such file.`);
-      const imported = readText(fileAt(path), decodeText);
+      const file = fileAt(path);
+      const imported = readUserText(file, file, decodeText);
       if (!path.startsWith('labs/') || TEST_CODE.test(path) || importsIn(imported).includes('typekv/lab'))
-        sources.set(path, readText(fileAt(path)));
+        sources.set(path, readUserText(file));
     }
   }
   return Object.fromEntries(sources);
@@ -72,14 +74,6 @@ function importsIn(text: string): readonly string[] {
     return body.flatMap((statement) => ('source' in statement ? (statement.source?.value ?? []) : []));
   } catch {
     return [];
-  }
-}
-
-function readText(file: string, decode = decodeExactly): string {
-  try {
-    return decode(readFileSync(file));
-  } catch (error) {
-    throw new UsageError(`${file}: ${error instanceof NotText ? error.message : 'this file cannot be read'}.`);
   }
 }
 
