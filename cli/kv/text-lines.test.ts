@@ -10,6 +10,12 @@ test('a character may be divided between chunks', async () => {
   expect(await decoded(Buffer.from('put a 😀\ufffd'))).toBe('put a 😀\ufffd');
 });
 
+test('a byte-order mark may be divided between chunks, and an input may be shorter than a mark', async () => {
+  const marked = (): Buffer => Buffer.from('\ufeffget é', 'utf16le');
+  const inputs = [marked(), marked().swap16(), Buffer.from('a'), Buffer.alloc(0)];
+  expect(await Promise.all(inputs.map(decoded))).toEqual(['get é', 'get é', 'a', '']);
+});
+
 test.each([
   ['Windows-1252', Buffer.from('put drink café\n', 'latin1')],
   ['UTF-8 whose last character is cut', Buffer.from('put price €').subarray(0, -1)],

@@ -74,12 +74,26 @@ export async function* decodeStream(source: AsyncIterable<Uint8Array>): AsyncGen
       throw new UsageError(`The input has bytes that are not ${decoder!.encoding.toUpperCase()}. Save it as UTF-8.`);
     }
   };
-  for await (const chunk of source) {
-    // A chunk may have only one byte. That is enough, because UTF-8 never has the bytes of the marks of UTF-16.
-    decoder ??= new TextDecoder({ 0xff: 'utf-16le', 0xfe: 'utf-16be' }[chunk[0]!] ?? 'utf-8', { fatal: true });
+  for await (const chunk of withWholeMark(source)) {
+    decoder ??= new TextDecoder(encodingOf(chunk), { fatal: true });
     yield decode(chunk);
   }
   if (decoder !== undefined) yield decode();
+}
+
+/**
+ * The same bytes, with a first chunk that is long enough for a byte-order mark of UTF-16. `evenChunks` would also hold
+ * back the line feed of a later chunk, and so delay a command.
+ */
+async function* withWholeMark(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const held: Uint8Array[] = [];
+  let length = 0;
+  for await (const chunk of source) {
+    held.push(chunk);
+    length += chunk.length;
+    if (length >= 2) yield Buffer.concat(held.splice(0));
+  }
+  if (held.length > 0) yield Buffer.concat(held);
 }
 
 const decoders = new Map<Encoding, InstanceType<typeof TextDecoder>>();
