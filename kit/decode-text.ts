@@ -37,27 +37,40 @@ export function decodeText(bytes: Uint8Array): string {
  *   with U+FFFD
  */
 export function decodeExactly(bytes: Uint8Array): string {
-  const [text, encoding] = [decodeText(bytes), encodingOf(bytes)];
-  try {
-    // A file may contain U+FFFD itself, so only a strict decoder can tell whether something was replaced.
-    new TextDecoder(encoding, { fatal: true }).decode(bytes);
-    return text;
-  } catch {
-    const line = text.slice(0, text.indexOf('\ufffd')).split('\n').length;
-    throw new NotText(
-      `line ${line} has bytes that are not ${encoding.toUpperCase()}. ` +
-        'Open the file in the encoding that shows this line correctly, and save it as UTF-8',
-    );
-  }
+  const { text, problem } = tryDecode(bytes);
+  if (problem !== undefined) throw new NotText(problem);
+  return text;
 }
 
 /** The message with which `decodeExactly` refuses these bytes; `undefined` if it accepts them. */
 export function encodingProblem(bytes: Uint8Array): string | undefined {
+  return tryDecode(bytes).problem;
+}
+
+/** `text` is the result of `decodeText`, if it has one. `problem` is the message with which `decodeExactly` refuses. */
+export type Decoded =
+  | { readonly text: string; readonly problem: undefined }
+  | { readonly text: string | undefined; readonly problem: string };
+
+/** Decodes a file for a caller that reports a problem in its own way. */
+export function tryDecode(bytes: Uint8Array): Decoded {
+  let text: string;
   try {
-    decodeExactly(bytes);
-    return undefined;
+    text = decodeText(bytes);
   } catch (error) {
-    if (error instanceof NotText) return error.message;
+    if (error instanceof NotText) return { text: undefined, problem: error.message };
     throw error;
+  }
+  const encoding = encodingOf(bytes);
+  try {
+    // A file may contain U+FFFD itself, so only a strict decoder can tell whether something was replaced.
+    new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    return { text, problem: undefined };
+  } catch {
+    const line = text.slice(0, text.indexOf('\ufffd')).split('\n').length;
+    const problem =
+      `line ${line} has bytes that are not ${encoding.toUpperCase()}. ` +
+      'Open the file in the encoding that shows this line correctly, and save it as UTF-8';
+    return { text, problem };
   }
 }

@@ -9,7 +9,7 @@ import { pathToFileURL } from 'node:url';
 import { thisEdition } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
 import { escapeMarkup } from '#harness/story/html/escape';
-import { decodeText, encodingProblem } from '#kit/decode-text';
+import { decodeText, tryDecode } from '#kit/decode-text';
 
 import { withReference } from './edition-page';
 import { type LabPage, codeBlock, withLabPages } from './lab-pages';
@@ -67,8 +67,7 @@ ${codeOf(file)}`;
 }
 
 function codeOf(file: string): string {
-  const bytes = readFileSync(file);
-  const problem = encodingProblem(bytes);
+  const { text, problem } = tryDecode(readFileSync(file));
   if (problem !== undefined) return `<p>The file cannot be shown: ${escapeMarkup(problem)}.</p>\n`;
-  return codeBlock(decodeText(bytes));
+  return codeBlock(text);
 }

@@ -1,7 +1,7 @@
 /** Reads a table from a text file, as a platform or a spreadsheet has saved it. */
 import { CsvError, parse } from 'csv-parse/sync';
 
-import { decodeText, encodingProblem } from '#kit/decode-text';
+import { tryDecode } from '#kit/decode-text';
 
 import { kindOf } from './headers';
 
@@ -45,10 +45,10 @@ function decode(bytes: Uint8Array): { text: string; notes: string[] } {
   const start = Buffer.from(bytes.subarray(0, 4)).toString('hex');
   if (start === '504b0304' || start === 'd0cf11e0')
     throw new BadRoster('this is a workbook (.xlsx, .xls, .ods) or an archive. Save the table as "CSV UTF-8".');
-  const problem = encodingProblem(bytes);
-  if (problem === undefined) return { text: decodeText(bytes), notes: [] };
+  const decoded = tryDecode(bytes);
+  if (decoded.problem === undefined) return { text: decoded.text, notes: [] };
   // Windows-1252 has no byte-order mark, and a text in it has no zero bytes.
-  if (/^(?:fffe|feff|efbbbf)/.test(start) || bytes.includes(0)) throw new BadRoster(`${problem}.`);
+  if (/^(?:fffe|feff|efbbbf)/.test(start) || bytes.includes(0)) throw new BadRoster(`${decoded.problem}.`);
   // Without `stream`, some versions of Node decode Latin-1 instead, which lacks letters such as Š.
   const text = new TextDecoder('windows-1252').decode(bytes, { stream: true }).replace(/\r\n?/g, '\n');
   const note = 'The roster is not UTF-8, and was read as Windows-1252. If names look wrong, save it as "CSV UTF-8".';

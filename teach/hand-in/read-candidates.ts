@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { isStub } from '#grader/next/find-stub';
 import { findName, folded } from '#harness/workers/loader/find-file';
 import { importedPaths, isHelperPath } from '#harness/workers/loader/helper-files';
-import { encodingProblem } from '#kit/decode-text';
+import { tryDecode } from '#kit/decode-text';
 import { isForeign } from '#server/system/list-files';
 
 import { type TreeFile, type TreeFolder, type TreeNode, below, filesOf, foldersOf } from './file-tree';
@@ -243,8 +243,7 @@ async function add(
       const bytes = await bytesOf(file);
       if (files.length === FILES_MAX || (total += bytes.length) > BYTES_MAX)
         return refuse(place, `It has more than ${FILES_MAX} source files, or more than ${BYTES_MAX / 1e6} MB of them.`);
-      const text = decodeSource(bytes);
-      const problem = encodingProblem(bytes);
+      const { text, problem } = tryDecode(bytes);
       if (problem !== undefined) notes.push(`${file.path}: ${problem}.`);
       files.push({
         file,

@@ -1,6 +1,6 @@
 import { strToU8, unzipSync, zipSync } from 'fflate';
 
-import { NotText, decodeText, encodingProblem } from '#kit/decode-text';
+import { NotText, decodeText, tryDecode } from '#kit/decode-text';
 
 import type { Files } from '../../program/interface';
 import type { Destination } from './replace-files';
@@ -35,11 +35,12 @@ export async function readFolder(selected: readonly File[]): Promise<Files> {
 
 /** @throws if a file would lose characters, because the playground may later save it over the original */
 function decoded(files: ReadonlyMap<string, Uint8Array>): Files {
-  for (const [path, bytes] of files) {
-    const problem = encodingProblem(bytes);
+  const texts = [...files].map(([path, bytes]) => {
+    const { text, problem } = tryDecode(bytes);
     if (problem !== undefined) throw new Error(`labs/${path} cannot be read: ${problem}.`);
-  }
-  return Object.fromEntries([...files].map(([path, bytes]) => [path, decodeText(bytes)]));
+    return [path, text] as const;
+  });
+  return Object.fromEntries(texts);
 }
 
 declare global {
