@@ -53,6 +53,12 @@ test.each<[string, string | undefined, Cause | undefined, string]>([
     NO_GET,
     `import { b } from './b'; // Of b.\n${IMPORTS}\nlet a; /* Of */ // a.${GET}\n`,
   ],
+  [
+    'a function in a file with mixed line endings',
+    `${IMPORTS}\r\nlet a;\r\nlet b;\n`,
+    NO_GET,
+    `${IMPORTS}\r\nlet a;\r\nlet b;${GET}\n`,
+  ],
   ['a class', IMPORTS, { kind: 'programming error', error: 'TypeError: Store is not a constructor' }, IMPORTS + STORE],
 ])("the stub of %s is restored, and the student's text stays", (_, own, cause, restored) => {
   deletedIn(own, cause)!.restore();
@@ -85,9 +91,14 @@ test.each([undefined, ''])('work that is saved after the offer stays as it is (b
   expect(readFileSync(file, 'utf8')).toBe('export function get() {}');
 });
 
-test('a file in another encoding is refused, and keeps its bytes', () => {
-  const bytes = Buffer.from('\uFEFF// é\n', 'utf16le');
-  expect(() => deletedIn(bytes, NO_GET)!.restore()).toThrow(/a\.ts was not changed.*Save it as UTF-8/);
+test('a file in UTF-16 stays in UTF-16', () => {
+  deletedIn(Buffer.from(`\uFEFF${IMPORTS} // é\n`, 'utf16le'), NO_GET)!.restore();
+  expect(readFileSync(file, 'utf16le')).toBe(`\uFEFF${IMPORTS} // é${GET}\n`);
+});
+
+test('a file that would lose characters is refused, and keeps its bytes', () => {
+  const bytes = Buffer.from('// é\n', 'latin1');
+  expect(() => deletedIn(bytes, NO_GET)!.restore()).toThrow(/a\.ts: line 1 .*save it as UTF-8/);
   expect(readFileSync(file)).toEqual(bytes);
 });
 

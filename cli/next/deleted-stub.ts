@@ -1,21 +1,22 @@
 /** Finds a file or a function of the assignment that the student has deleted, and writes its stub again. */
-import { isUtf8 } from 'node:buffer';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
 import * as ts from 'typescript';
 
 import type { TestFailure } from '#grader/run/results';
-import { UsageError } from '#grader/usage-error';
+import { readUserText } from '#grader/user-text';
 import type { PartFolders } from '#grader/worker/task';
 import type { Cause } from '#harness/verdict/cause';
 import { findFile } from '#harness/workers/loader/find-file';
 import { sourceText } from '#harness/workers/loader/helper-files';
 import { showPath } from '#harness/workers/loader/show-path';
+import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 import { rewriteFile } from '#server/system/files';
 import type { Stubs } from '#cli/pack/stub-texts';
 import { IMPORTS, type Piece, identifiersIn, piecesOf } from '#cli/project/merge/pieces';
+import { bytesToSave } from '#cli/project/own-text';
 
 export interface DeletedStub {
   /** Says what is missing: `labs/lab1/raw-api.ts has no rawScan.` */
@@ -70,14 +71,8 @@ function createFile(file: string, text: string): void {
 }
 
 function addStub(file: string, stub: string, name: string): void {
-  const bytes = readFileSync(file);
-  // Only valid UTF-8 gives the same bytes again, including its byte order mark and its line endings.
-  if (!isUtf8(bytes) || bytes.includes(0))
-    throw new UsageError(
-      `${showPath(file)} was not changed, because it is not saved as UTF-8. Save it as UTF-8 first.`,
-    );
-  const text = withStub(bytes.toString(), stub, name);
-  if (text !== undefined) rewriteFile(file, text);
+  const text = withStub(readUserText(file, showPath(file), decodeText), stub, name);
+  if (text !== undefined) rewriteFile(file, bytesToSave(file, text, showPath(file)));
 }
 
 /**
@@ -94,12 +89,11 @@ function withStub(own: string, stub: string, name: string): string | undefined {
     .filter((piece) => piece.name === name || piece.name.startsWith(`${name}.`) || piece.name === `the end of ${name}`)
     .map(({ comment, code }) => comment + code)
     .join('');
-  const inFile = (text: string): string => (own.includes('\r\n') ? text.replaceAll('\n', '\r\n') : text);
-  const text = insertAfter(own, pieces.slice(0, endAt), inFile(added));
+  const text = insertAfter(own, pieces.slice(0, endAt), added);
   const imports = missingImports(stub, identifiersIn(added), identifiersIn(own)).join('\n');
   if (imports === '') return text;
-  if (pieces[0]!.name === IMPORTS) return insertAfter(text, pieces.slice(0, 1), inFile(`\n${imports}`));
-  return text.replace(/^\uFEFF?/, (mark) => mark + inFile(`${imports}\n`));
+  if (pieces[0]!.name === IMPORTS) return insertAfter(text, pieces.slice(0, 1), `\n${imports}`);
+  return `${imports}\n${text}`;
 }
 
 /** Inserts code after the first pieces of a text, and after the comments in their last line. */
