@@ -3,6 +3,7 @@ import { relative } from 'node:path';
 
 import { createColors } from 'picocolors';
 
+import { suiteOfTest } from '#grader/catalogue/suite-list';
 import { hintsOfPart } from '#grader/next/hints-of-part';
 import { type NextStep, nextStep } from '#grader/next/next-step';
 import type { PageSection } from '#grader/next/page-section';
@@ -16,7 +17,7 @@ import type { TestFailure, TestResult } from '#grader/run/results';
 import { SlipCheck } from '#grader/slips/slip-check';
 import { hintCommand } from '#harness/report/hint-command';
 import { wrap } from '#harness/report/text/wrap';
-import { PARTS, type Part } from '#kit/parts';
+import type { Part } from '#kit/parts';
 import { visibleTexts } from '#kit/visible-text';
 import { withSlashes } from '#server/system/paths';
 
@@ -30,7 +31,7 @@ export interface NextTest extends NextStep {
 }
 
 export function describeTest(test: TestResult, { solution, assumed }: GradedCode, columns: number): NextTest {
-  const part = partOfTest(test);
+  const part = suiteOfTest(test.id)!;
   return {
     test,
     ...nextStep(test, Object.values(foldersFor(solution, [part], assumed)), hintsOfPart(part)),
@@ -40,17 +41,13 @@ export function describeTest(test: TestResult, { solution, assumed }: GradedCode
   };
 }
 
-function partOfTest({ id }: TestResult): Part {
-  return PARTS.find(({ name }) => id.startsWith(`${name}/`))!;
-}
-
 /** Searches for the slips of JavaScript that may explain a failure, and formats them as a grade does. */
 export async function printSlips(
   test: TestResult,
   { solution, assumed }: GradedCode,
   style: TextStyle,
 ): Promise<string> {
-  const part = partOfTest(test);
+  const part = suiteOfTest(test.id)!;
   const check = new SlipCheck(solution.folder, foldersFor(solution, [part], assumed));
   check.testFailed(part.name, { ...test.failure, verdict: test.verdict });
   const findings = { typeErrors: [], ...(await check.findings()) };

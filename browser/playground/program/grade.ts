@@ -1,3 +1,4 @@
+import { suiteOfTest } from '#grader/catalogue/suite-list';
 import { nextStep } from '#grader/next/next-step';
 import { kindOf, reasonsOf } from '#grader/output/failure-reasons';
 import { reportData } from '#grader/output/report-data';
@@ -12,7 +13,6 @@ import { runTests } from '#grader/run/run-tests';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import type { TestRun } from '#grader/run/test-run';
 import { showPath } from '#harness/workers/loader/show-path';
-import { PARTS } from '#kit/parts';
 import { visibleTexts } from '#kit/visible-text';
 
 import type {
@@ -124,7 +124,7 @@ function failedRun({ test, explanation }: TestRun): FailedRun | undefined {
 }
 
 function helpFor(failed: TestResult, { solution }: GradedCode): FailureHelp {
-  const part = PARTS.find(({ name }) => failed.id.startsWith(`${name}/`))!;
+  const part = suiteOfTest(failed.id)!;
   const { docs, section, stub } = nextStep(failed, Object.values(foldersFor(solution, [part], new Set())));
   return {
     docs,
