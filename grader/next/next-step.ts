@@ -7,7 +7,7 @@ import { type StubPlace, findStub } from './find-stub';
 import { functionHints, ownFunctionHints } from './function-hints';
 import type { CommentHint } from './hint-tag';
 import { ownLabOfPage, readPage } from './lesson-page';
-import { headingsOf } from './outline';
+import { sectionsOf } from './outline';
 import { type PageSection, anchorAbout, findSection } from './page-section';
 import { findOwnTask, findTask } from './task-section';
 
@@ -66,7 +66,7 @@ export function nextStep(
         ...functionHints({ name: missing, stub }, page, text),
         `Write a first version of ${missing}, and run the test. If it fails, you get hints about that failure.`,
       ];
-  const heading = headingsOf(text).find(({ begin }) => begin + 1 === section?.line);
+  const heading = sectionsOf(text).find(({ begin }) => begin + 1 === section?.line);
   return { docs: `${page}#${heading?.anchor ?? anchor}`, page, section, stub, hints };
 }
 

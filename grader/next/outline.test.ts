@@ -1,4 +1,4 @@
-import { headingsOf } from './outline';
+import { sectionsOf } from './outline';
 import { findSection } from './page-section';
 
 test.each([
@@ -10,7 +10,7 @@ test.each([
   ['## Run\n## Run\n> ## Run', ['run', 'run-1', 'run-2']],
   ['\uFEFF# One\r\n\r\nTwo\r\n---\r\n', ['one', 'two']],
 ])('the headings of %j have the anchors %j', (page, anchors) => {
-  expect(headingsOf(page).map(({ anchor }) => anchor)).toEqual(anchors);
+  expect(sectionsOf(page).map(({ anchor }) => anchor)).toEqual(anchors);
 });
 
 const PAGE = `# Gossip

@@ -3,16 +3,13 @@ import { parseMarkdown } from './markdown';
 import { type Block, blocksOf } from './markdown-blocks';
 import { slug } from './slug';
 
-export interface OutlineHeading {
+export interface Section {
   readonly level: number;
   /** What a reader sees. */
   readonly text: string;
   readonly anchor: string;
   /** The index of its first line. */
   readonly begin: number;
-}
-
-export interface Section extends OutlineHeading {
   /** The inline code of the heading. */
   readonly code: readonly string[];
   /** The blocks up to the next heading of any level. */
@@ -32,10 +29,6 @@ export function sectionsOf(page: string): readonly Section[] {
   }
   parsedPages.set(page, sections);
   return sections;
-}
-
-export function headingsOf(page: string): readonly OutlineHeading[] {
-  return sectionsOf(page);
 }
 
 /** The blocks of a section and of the following ones, up to the next heading of the level `level` or above. */

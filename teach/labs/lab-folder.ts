@@ -4,7 +4,7 @@ import { basename, join, relative } from 'node:path';
 
 import { DOCUMENTS } from '#cli/docs/navigation';
 import { type OwnLabSource, SOLUTION_FOLDER } from '#grader/catalogue/own-labs';
-import { headingsOf } from '#grader/next/outline';
+import { sectionsOf } from '#grader/next/outline';
 import { UsageError } from '#grader/usage-error';
 import { readUserText } from '#grader/user-text';
 import { withSlashes } from '#server/system/paths';
@@ -54,7 +54,7 @@ export function findLab(folder: string): OwnLabSource {
 }
 
 function titleOf(page: string): string {
-  const title = headingsOf(readLabFile(page).trimStart()).find(({ level, begin }) => level === 1 && begin === 0)?.text;
+  const title = sectionsOf(readLabFile(page).trimStart()).find(({ level, begin }) => level === 1 && begin === 0)?.text;
   if (!title) throw new UsageError(`${shown(page)}:1: begin the page with its title, as in '# Gossip'.`);
   return title;
 }

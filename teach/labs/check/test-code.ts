@@ -6,7 +6,7 @@ import ts from 'typescript';
 
 import type { OwnLabSource } from '#grader/catalogue/own-labs';
 import { firstLine } from '#grader/exam/source';
-import { headingsOf } from '#grader/next/outline';
+import { sectionsOf } from '#grader/next/outline';
 import { findSection } from '#grader/next/page-section';
 import { slug } from '#grader/next/slug';
 import { Code } from '#grader/slips/code';
@@ -198,7 +198,7 @@ function suggestHeading(property: string, page: string): string {
       .filter(({ added, removed }) => added || removed)
       .reduce((sum, { count }) => sum + count, 0) /
     (property.length + heading.length);
-  const headings = headingsOf(page).map(({ text }) => text);
+  const headings = sectionsOf(page).map(({ text }) => text);
   const [nearest] = headings.sort((left, right) => distance(left) - distance(right));
   return `Add it, or use the nearest one, '${nearest}'.`;
 }

@@ -7,7 +7,7 @@ import { navigationOf } from '#cli/docs/navigation';
 import { outputPath, sourcePath } from '#cli/docs/output-path';
 import { type OwnLab, type OwnLabSource, ownLabSource } from '#grader/catalogue/own-labs';
 import { readPage } from '#grader/next/lesson-page';
-import { headingsOf } from '#grader/next/outline';
+import { sectionsOf } from '#grader/next/outline';
 import { realPath } from '#server/system/files';
 import { isBelow, withSlashes } from '#server/system/paths';
 import { MUTANTS_FOLDER } from '#teach/labs/solution-imports';
@@ -58,7 +58,7 @@ function pageTarget(path: string, anchor: string): Target {
 
 function sectionTarget(address: string, page: string, anchor: string): Target {
   if (anchor === '') return { address };
-  const anchors = headingsOf(page).map((heading) => heading.anchor);
+  const anchors = sectionsOf(page).map((heading) => heading.anchor);
   const found = anchors.find((each) => each === anchor.toLowerCase());
   if (found !== undefined) return { address: `${address}#${found}` };
   const known = address === '' ? `. Its headings are: ${anchors.join(', ')}` : '';

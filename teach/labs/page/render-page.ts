@@ -2,7 +2,7 @@
 import type { LabPage } from '#cli/docs/lab-pages';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { newMarkdown } from '#grader/next/markdown';
-import { type OutlineHeading, headingsOf, newAnchor } from '#grader/next/outline';
+import { type Section, newAnchor, sectionsOf } from '#grader/next/outline';
 import { escapeMarkup } from '#harness/story/html/escape';
 import type { Markdown, Token } from '#teach/markdown/markdown-types';
 import { addSiteLook } from '#teach/markdown/site-look';
@@ -68,7 +68,7 @@ class LabPageRenderer {
   }
 
   private prepare(tokens: readonly Token[]): void {
-    const outline = headingsOf(this.from.lab.page);
+    const outline = sectionsOf(this.from.lab.page);
     let line = 1;
     for (const [i, token] of tokens.entries()) {
       if (token.map !== null) line = token.map[0] + 1;
@@ -83,7 +83,7 @@ class LabPageRenderer {
   }
 
   /** The anchor is that of the outline, because failures link to it. */
-  private addHeading(open: Token, inline: Token, outline: readonly OutlineHeading[]): void {
+  private addHeading(open: Token, inline: Token, outline: readonly Section[]): void {
     const { text, anchor } = outline[this.headings.length]!;
     open.attrSet('id', anchor);
     this.headings.push({ level: Number(open.tag.slice(1)), text, anchor, words: '' });
