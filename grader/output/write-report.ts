@@ -1,5 +1,3 @@
-import { writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
 import { setImmediate as hostTurn } from 'node:timers/promises';
 
 import { renderReport } from '#harness/report/html/page';
@@ -7,8 +5,8 @@ import { printReport } from '#harness/report/text';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import type { TestRun } from '#grader/run/test-run';
 import { isWriteError, reasonOf } from '#grader/file-error';
-import { makeFolder } from '#kit/engines/make-folder';
 import { visibleTexts } from '#kit/visible-text';
+import { writeFiles } from '#server/system/files';
 
 import { htmlBundle } from './html-bundle';
 import type { Explanation } from './print-failure';
@@ -46,8 +44,7 @@ export function renderFiles(source: ReportSource): RenderedReport {
 export function writeReport(source: ReportSource): string | undefined {
   const rendered = renderFiles(source);
   if ('problem' in rendered) return rendered.problem;
-  makeFolder(dirname(source.base));
-  for (const [file, text] of rendered.files) writeFileSync(file, text);
+  writeFiles('', rendered.files);
   return undefined;
 }
 

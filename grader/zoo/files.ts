@@ -1,5 +1,5 @@
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 
 import { readUserText } from '#grader/user-text';
 
@@ -10,12 +10,4 @@ export type Files = ReadonlyMap<string, string>;
 export function readFiles(folder: string, paths: readonly string[]): Files {
   const present = paths.filter((path) => existsSync(join(folder, path)));
   return new Map(present.map((path) => [path, readUserText(join(folder, path), path)]));
-}
-
-/** Writes each file below `folder`. */
-export function writeFiles(folder: string, files: Files): void {
-  for (const [path, text] of files) {
-    mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), text);
-  }
 }

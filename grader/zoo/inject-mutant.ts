@@ -1,9 +1,10 @@
 import { PROJECT_ROOT } from '#grader/root';
 import { treeFiles } from '#server/system/list-files';
+import { writeFiles } from '#server/system/files';
 
 import { designFiles, designWith, inPlaceOfReference } from './designs';
 import { EditRefused, applyEdits, editedPaths } from './edits';
-import { type Files, readFiles, writeFiles } from './files';
+import { type Files, readFiles } from './files';
 import { type Mutant, isGivenCode, partWith } from './mutants';
 
 /**

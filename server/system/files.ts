@@ -114,6 +114,18 @@ export function copyFiles(from: string, to: string, calls: FileCalls = FILE_CALL
 }
 
 /**
+ * Writes each file below `folder`, and creates missing folders.
+ * @param files the contents by path
+ * @throws Error of the file system
+ */
+export function writeFiles(folder: string, files: ReadonlyMap<string, string | Uint8Array>): void {
+  for (const [path, content] of files) {
+    makeFolder(dirname(join(folder, path)));
+    writeFileSync(join(folder, path), content);
+  }
+}
+
+/**
  * Writes a file in place, which another program may have open.
  * @throws Error of the file system
  */

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 
-import { removeIfExists, replaceFile } from '#server/system/files';
+import { removeIfExists, replaceFile, writeFiles } from '#server/system/files';
 import { asJson, gradescope } from '#grader/output/write-results';
 import type { GradeResults } from '#grader/run/results';
 import { UsageError } from '#grader/usage-error';
@@ -68,11 +68,7 @@ export class ClassFolder {
       filesHash,
       [...files.keys()].map((name) => `labs/${name}`),
     );
-    for (const [name, bytes] of files) {
-      const file = join(this.path, folder, 'labs', name);
-      makeFolder(dirname(file));
-      writeFileSync(file, bytes);
-    }
+    writeFiles(join(this.path, folder, 'labs'), files);
   }
 
   /** @param reports the texts of the reports' files, by paths that start at the folder of the submission */
@@ -81,10 +77,7 @@ export class ClassFolder {
     const home = join(this.path, folder);
     const names = [...reports.keys()];
     this.claim(key, filesHash, state === 'graded' ? [...names, 'results.json'] : names);
-    for (const [name, text] of reports) {
-      makeFolder(dirname(join(home, name)));
-      writeFileSync(join(home, name), text);
-    }
+    writeFiles(home, reports);
     // Write the file only for a graded submission: Gradescope treats every valid file as a complete grade.
     if (state === 'graded')
       writeFileSync(join(home, 'results.json'), asJson(withoutTime(gradescope(visibleTexts(results)))));

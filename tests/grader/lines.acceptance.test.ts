@@ -11,13 +11,13 @@ import { testById } from '#grader/catalogue/suites';
 import { PROJECT_ROOT } from '#grader/root';
 import { loaderFor } from '#grader/worker/run-task';
 import { referenceFiles } from '#grader/zoo/inject-mutant';
-import { writeFiles } from '#grader/zoo/files';
 import type { CodeSource } from '#harness/simulation/code-source';
 import { runScenario } from '#harness/scenario/run-scenario';
 import { traceWithLines } from '#harness/scenario/trace-with-lines';
 import type { TraceData, TraceEvent } from '#harness/trace/trace';
 import { lengthenStacks } from '#harness/workers/lockdown';
 import { PART_FOLDERS } from '#kit/parts';
+import { writeFiles } from '#server/system/files';
 
 const home = mkdtempSync(join(tmpdir(), 'typekv-lines-'));
 beforeAll(lengthenStacks);

@@ -13,10 +13,11 @@ import { foldersFor } from '#grader/run/plan/solution';
 import type { PartFolders } from '#grader/worker/task';
 import { designFiles, designWith, designsOf, inPlaceOfReference } from '#grader/zoo/designs';
 import { type Edit, applyEdits, editedPaths } from '#grader/zoo/edits';
-import { type Files, writeFiles } from '#grader/zoo/files';
+import type { Files } from '#grader/zoo/files';
 import { referenceFiles } from '#grader/zoo/inject-mutant';
 import { readMutantsFolder } from '#grader/zoo/mutants-file';
 import { PARTS, PART_FOLDERS } from '#kit/parts';
+import { writeFiles } from '#server/system/files';
 
 export interface Variation {
   /** The variation's folder and name, such as `lab2b/other-orders`. */

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { injectMutant, mutatedPartsOf, referenceFiles } from '#grader/zoo/inject-mutant';
 import type { KnownKills } from '#grader/zoo/known-kills';
 import type { Mutant } from '#grader/zoo/mutants';
-import { writeFiles } from '#grader/zoo/files';
+import { writeFiles } from '#server/system/files';
 
 import { type KillOptions, type ZooResult, killMutant, survived } from './kill-mutant';
 

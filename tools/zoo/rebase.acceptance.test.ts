@@ -13,10 +13,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { applyEdits, makeEdits } from '#grader/zoo/edits';
-import { readFiles, writeFiles } from '#grader/zoo/files';
+import { readFiles } from '#grader/zoo/files';
 import { awayFromRepositories, git } from '#grader/zoo/git';
 import type { Mutant } from '#grader/zoo/mutants';
 import { readMutantsFolder, saveMutant } from '#grader/zoo/mutants-file';
+import { writeFiles } from '#server/system/files';
 
 import { importMutant } from './import-mutant';
 import { NotResolved, type ReferenceEdit } from './rebase';

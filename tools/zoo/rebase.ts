@@ -3,10 +3,11 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 
 import { type Edit, EditRefused, applyEdits, editedPaths, makeEdits } from '#grader/zoo/edits';
-import { type Files, readFiles, writeFiles } from '#grader/zoo/files';
+import { type Files, readFiles } from '#grader/zoo/files';
 import { awayFromRepositories, git } from '#grader/zoo/git';
 import type { Mutant } from '#grader/zoo/mutants';
 import { decodeText } from '#kit/decode-text';
+import { writeFiles } from '#server/system/files';
 
 import type { ReferenceHistory } from './reference-history';
 

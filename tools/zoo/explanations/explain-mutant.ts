@@ -6,11 +6,12 @@ import type { GradePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
 import { EditRefused, applyEdits } from '#grader/zoo/edits';
-import { type Files, writeFiles } from '#grader/zoo/files';
+import type { Files } from '#grader/zoo/files';
 import type { KnownKills } from '#grader/zoo/known-kills';
 import type { Mutant } from '#grader/zoo/mutants';
 import type { Clue } from '#harness/story/clue';
 import { COURSE_PARTS } from '#kit/parts';
+import { writeFiles } from '#server/system/files';
 
 import { PatchRefused, applyPatch } from '../git-patch';
 import { type Half, type PatchMutant, halfWith, patchedPart } from './choose-mutants';

@@ -5,8 +5,9 @@ import type { GradePool } from '#grader/run/make-pool';
 import { findSolution } from '#grader/run/plan/solution';
 import { readKnownKills } from '#grader/zoo/known-kills';
 import type { Mutant } from '#grader/zoo/mutants';
-import { type Files, writeFiles } from '#grader/zoo/files';
+import type { Files } from '#grader/zoo/files';
 import { decodeText } from '#kit/decode-text';
+import { writeFiles } from '#server/system/files';
 
 import type { PatchMutant } from './choose-mutants';
 import { type Explanation, explainMutant } from './explain-mutant';
