@@ -27,12 +27,12 @@ test('a follower gets each batch once, when it is written, and none from before'
   expect(keysIn(follower.take())).toEqual([]);
 });
 
-test.each<[string, (writes: AppliedWrites) => void]>([
+test.each<[string, (writes: AppliedWrites, budget: SubscriptionBudget) => void]>([
   ['the region gets a snapshot', (writes) => writes.interrupt()],
   [
     'it has taken nothing for a minute',
-    (writes) => {
-      for (let tick = 0; tick <= 1_200; tick++) writes.tick();
+    (_, budget) => {
+      for (let tick = 0; tick <= 1_200; tick++) budget.tick();
     },
   ],
   [
@@ -44,8 +44,9 @@ test.each<[string, (writes: AppliedWrites) => void]>([
   ],
 ])('a follower is told that batches are missing if %s', (_, happens) => {
   const writes = new AppliedWrites();
-  const follower = writes.follow();
-  happens(writes);
+  const budget = new SubscriptionBudget();
+  const follower = writes.follow(budget);
+  happens(writes, budget);
   writes.accept(put('later'));
   writes.written();
   expect(follower.take()).toBeUndefined();

@@ -7,12 +7,29 @@ const UNPOLLED_TICKS_MAX = 1_200;
 /** About the memory that a change needs besides its key and value. Without it, deletes would be almost free. */
 export const CHANGE_BYTES = 256;
 
-/** Limits the bytes that all subscriptions of a store buffer together. Above it, the largest one is dropped. */
+/**
+ * Limits the bytes that all subscriptions of a store buffer together. Above it, the largest one is dropped. It also
+ * passes them the ticks of the store, because a peer that hibernates does not tick.
+ */
 export class SubscriptionBudget {
+  private readonly subscriptions = new Set<WriteSubscription>();
   private readonly buffered = new Map<WriteSubscription, number>();
   private bytes = 0;
 
   constructor(private readonly maxBytes = 64 * 1024 * 1024) {}
+
+  open(subscription: WriteSubscription): void {
+    this.subscriptions.add(subscription);
+  }
+
+  close(subscription: WriteSubscription): void {
+    this.release(subscription);
+    this.subscriptions.delete(subscription);
+  }
+
+  tick(): void {
+    for (const subscription of this.subscriptions) subscription.tick();
+  }
 
   add(subscription: WriteSubscription, bytes: number): void {
     this.buffered.set(subscription, (this.buffered.get(subscription) ?? 0) + bytes);
@@ -34,7 +51,13 @@ export class WriteSubscription {
   private batches: WriteBatch[] | undefined = [];
   private ticks = 0;
 
-  constructor(private readonly budget = new SubscriptionBudget()) {}
+  /** @param unsubscribe removes the subscription from its publisher */
+  constructor(
+    private readonly budget = new SubscriptionBudget(),
+    private readonly unsubscribe?: () => void,
+  ) {
+    budget.open(this);
+  }
 
   /**
    * Takes the batches since the last call. `undefined` if the subscription was dropped: the caller must subscribe
@@ -67,20 +90,22 @@ export class WriteSubscription {
   }
 
   tick(): void {
-    if (++this.ticks > UNPOLLED_TICKS_MAX) this.lose();
+    if (++this.ticks <= UNPOLLED_TICKS_MAX) return;
+    this.lose();
   }
 
   /** Drops the subscription. A subscriber calls it to unsubscribe. */
   lose(): void {
     this.batches = undefined;
-    this.budget.release(this);
+    this.budget.close(this);
+    this.unsubscribe?.();
     this.onLost?.();
   }
 }
 
 /** Publishes the writes that a peer applies to its subscribers, the change feeds. */
 export class AppliedWrites {
-  private subscriptions: WriteSubscription[] = [];
+  private readonly subscriptions = new Set<WriteSubscription>();
   /**
    * The commands that are being applied. They may not be in the engine yet, so they are not published yet. They are
    * recorded also without subscribers: one that subscribes now can take a snapshot that lacks them.
@@ -90,8 +115,10 @@ export class AppliedWrites {
   private acceptedAt = 0;
 
   follow(budget?: SubscriptionBudget): WriteSubscription {
-    const subscription = new WriteSubscription(budget);
-    this.subscriptions.push(subscription);
+    const subscription: WriteSubscription = new WriteSubscription(budget, () =>
+      this.subscriptions.delete(subscription),
+    );
+    this.subscriptions.add(subscription);
     return subscription;
   }
 
@@ -115,18 +142,11 @@ export class AppliedWrites {
     this.accepted = [];
   }
 
-  tick(): void {
-    if (this.subscriptions.length === 0) return;
-    for (const subscription of this.subscriptions) subscription.tick();
-    this.subscriptions = this.subscriptions.filter(({ isLost }) => !isLost);
-  }
-
   /**
    * Drops all subscriptions, because they would miss changes: a snapshot replaces the data, or the peer was removed.
    */
   interrupt(): void {
     for (const subscription of this.subscriptions) subscription.lose();
-    this.subscriptions = [];
     this.accepted = [];
   }
 }

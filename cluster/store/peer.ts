@@ -76,7 +76,7 @@ export interface PeerEnvironment {
   readonly engine: Engine;
   readonly transport: Transport;
   readonly snapshots: SnapshotSender;
-  /** Default: each subscription has its own limit. */
+  /** Default: each subscription has its own limit, and does not expire. */
   readonly subscriptions?: SubscriptionBudget;
   readonly random: (bound: number) => number;
   readonly observer: StoreObserver;
@@ -210,7 +210,6 @@ export class Peer implements RegionPeer, ChangingPeer {
   tick(): void {
     this.#driver.tick();
     this.#pending.tick();
-    this.#writes.tick();
     this.ticksWithoutMessage++;
     this.ticksWithoutLeader = this.raft.inspect().role === 'leader' ? 0 : this.ticksWithoutLeader + 1;
     if (this.#environment.config.compacts) this.compactLog();

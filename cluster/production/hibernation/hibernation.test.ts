@@ -44,6 +44,15 @@ test('an idle region sends no messages, and its stores tell each other only that
   expect(termOf(cluster)).toBe(term);
 });
 
+test('a subscription that nobody polls is dropped after a minute, although its region hibernates', async () => {
+  const { cluster } = await hibernating();
+  const subscription = cluster.leader(REGION)!.subscribeToWrites();
+  await ticks(cluster, 1_200);
+  expect(subscription.isLost).toBe(false);
+  await ticks(cluster, 1);
+  expect(subscription.isLost).toBe(true);
+});
+
 test('hibernateTicks 0 means never', async () => {
   const cluster = await SteppedStores.started(3, { profile: 'production', hibernateTicks: 0 });
   await cluster.elect(1);
