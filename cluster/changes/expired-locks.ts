@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import { LockResolver } from '#cluster/client/transactions/lock-resolver';
 import { type TransactionOptions, transactionOptions } from '#cluster/client/transactions/transaction-options';
 import { EMPTY_BYTES, compareBytes } from '#kit/bytes';
@@ -42,6 +43,7 @@ export class ExpiredLocks {
       ...fields,
     }));
     if (reply.kind !== 'answered') throw new Unavailable('a region does not answer kvScanLock');
+    if (reply.response.locks.length === LOCKS_MAX) cover('a feed reached its limit of locks');
     if (reply.response.locks.length > 0) await this.resolver.endExpired(reply.response.locks);
     const end = reply.region.endKey;
     const isLast = end.length === 0 || (endKey.length > 0 && compareBytes(end, lockKey(endKey)) >= 0);

@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import type { RegionFeed } from '#labs/lab6c/region-feed';
 import { type Caller, CallerLeft } from '#cluster/services/caller';
 import { CHANGE_BYTES } from '#cluster/store/applied-writes';
@@ -74,6 +75,7 @@ export class FeedSession {
     if (this.complete.length === 0) await this.read();
     const page = this.complete.slice(0, endOfPage(this.complete, this.pageBytes()));
     const omitted = this.complete[page.length]?.commitTimestamp;
+    if (omitted !== undefined) cover('a page of a feed was full');
     if (omitted === undefined || omitted === page[0]!.commitTimestamp)
       return { changes: page, hasMore: omitted !== undefined, resolved: this.resolved };
     // The page ends between two transactions, so the reader can use it before it asks for the next one.

@@ -148,6 +148,7 @@ export class MeteredRead implements Caller, ReadMeter {
   private watchEntries(entries: EngineIterator, start: Uint8Array): EngineIterator {
     const counted = (entry: KeyValue | undefined): KeyValue | undefined => {
       this.count(start, entry === undefined ? 0 : entry.key.length + entry.value.length);
+      if (entry !== undefined && this.entriesOfTurn === 1) cover('a scan used up its turn at the engine');
       if (entry === undefined || --this.entriesOfTurn === 0) this.endTurn();
       return entry;
     };

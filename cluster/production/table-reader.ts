@@ -121,6 +121,8 @@ export class TableReader {
       for (let bytes = 0, entry = await iterator.next(); entry !== undefined; entry = await iterator.next()) {
         bytes += entry.key.length + entry.value.length;
         if (entries.push(entry) < expected && bytes < LOAD_BYTES_MAX) continue;
+        if (bytes >= LOAD_BYTES_MAX) cover('a load of the table reached its limit of bytes');
+        if (entries.length === LOAD_ENTRIES_MAX) cover('a load of the table reached its limit of entries');
         if (isDescending) start = entry.key;
         else end = nextUserKey(entry.key);
         break;

@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import { ClusterInfo, countersOf } from '#kit/scheduler/cluster-info';
 import { type RegionInfo, isPending } from '#kit/scheduler/region-info';
 import { peerOnStore } from '#kit/store/region';
@@ -98,7 +99,11 @@ export class Coordinator {
     const { maxReplicas } = this;
     const { balanceIntervalMs, balanceOperatorLimit } = this.config;
     const now = this.now();
-    if (now < this.nextBalanceMs || this.operators.balanceCount >= balanceOperatorLimit) return undefined;
+    if (now < this.nextBalanceMs) return undefined;
+    if (this.operators.balanceCount >= balanceOperatorLimit) {
+      cover('the scheduler reached its limit of balance operators');
+      return undefined;
+    }
     this.nextBalanceMs = now + balanceIntervalMs;
     if (!this.cluster.regions.coversAllKeys()) return undefined;
     const stores = this.storeView();
@@ -125,7 +130,7 @@ export class Coordinator {
     }
     if (this.transfersLeft <= 0 || !this.mayBalance(info)) return undefined;
     const plan = balanceLeader([info], this.leaderView());
-    if (plan !== undefined) this.transfersLeft--;
+    if (plan !== undefined && --this.transfersLeft === 0) cover('the scheduler reached its limit of leader transfers');
     return plan;
   }
 

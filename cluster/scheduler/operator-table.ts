@@ -85,6 +85,7 @@ export class OperatorTable {
       const hasTarget = add ? stores.isUp(add.storeId) : transferTo === undefined || stores.mayLead(transferTo.storeId);
       const isLate = this.progress.get(operator)!.isLate(this.now());
       if (!isLate && hasTarget) continue;
+      if (isLate) cover('an operator timed out');
       this.end(operator, isLate ? OperatorStatus.TIMEOUT : OperatorStatus.CANCEL);
       if (add !== undefined) this.givenUp.set(regionId, add.id);
     }

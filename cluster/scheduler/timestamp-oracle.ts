@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import { assert } from '#kit/assert';
 import { LOGICAL_LIMIT, type TimestampParts } from '#kit/timestamp';
 
@@ -66,6 +67,7 @@ export class TimestampOracle {
     const nowMs = this.currentMs();
     if (nowMs > physicalMs) return { physicalMs: nowMs, logical: count - 1 };
     if (logical + count < LOGICAL_LIMIT) return { physicalMs, logical: logical + count };
+    cover('the timestamps of a millisecond ran out');
     return { physicalMs: physicalMs + 1, logical: count - 1 };
   }
 

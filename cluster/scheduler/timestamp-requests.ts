@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import { LOGICAL_LIMIT, type TimestampParts, composeTimestamp } from '#kit/timestamp';
 
 interface Waiting {
@@ -26,6 +27,7 @@ export class TimestampRequests {
   private sendAll(): void {
     const waiting = this.waiting;
     this.waiting = [];
+    if (waiting.length > LOGICAL_LIMIT) cover('a batch of timestamps needed several requests');
     for (let i = 0; i < waiting.length; i += LOGICAL_LIMIT) void this.send(waiting.slice(i, i + LOGICAL_LIMIT));
   }
 

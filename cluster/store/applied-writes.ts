@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import type { WriteBatch, WriteOperation } from '#kit/engine';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
@@ -91,6 +92,7 @@ export class WriteSubscription {
 
   tick(): void {
     if (++this.ticks <= UNPOLLED_TICKS_MAX) return;
+    cover('a feed session was dropped because nobody polled it');
     this.lose();
   }
 

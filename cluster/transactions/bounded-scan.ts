@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import { kvScan } from '#labs/lab4c/scan';
 import { compareBytes } from '#kit/bytes';
 import type { EngineIterator, EngineSnapshot, IteratorRange } from '#kit/engine';
@@ -91,6 +92,7 @@ export class ScanBudget {
   private count(recordKey: Uint8Array): void {
     // The scan must pass at least its first key, or the next request would be the same.
     if (--this.left > 0 || compareBytes(recordKey, this.start) < 0) return;
+    cover('a scan stopped at its limit of records');
     this.resumeKey = nextUserKey(decodeUserKey(recordKey));
     this.end = lockKey(this.resumeKey);
   }

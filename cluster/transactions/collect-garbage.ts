@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import { EMPTY_BYTES, equalBytes } from '#kit/bytes';
 import { decodeVersionKey, lockKey, versionKey, versionRange } from '#kit/mvcc/keys';
 import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
@@ -58,7 +59,10 @@ async function findGarbage({ reader, startTimestamp: safePoint }: MvccTransactio
     for (let record = await records.next(); record !== undefined; record = await records.next()) {
       const { userKey, timestamp } = decodeVersionKey(record.key);
       if (current === undefined || !equalBytes(current, userKey)) {
-        if (reads >= READS_MAX || keys.length === DELETES_MAX) return { keys, nextKey: lockKey(userKey) };
+        if (reads >= READS_MAX || keys.length === DELETES_MAX) {
+          cover(`a collection reached its limit of ${reads >= READS_MAX ? 'reads' : 'keys'}`);
+          return { keys, nextKey: lockKey(userKey) };
+        }
         current = userKey;
         isGarbage = garbageFilter(safePoint);
       }
@@ -86,6 +90,7 @@ async function deleteGarbage(transaction: MvccTransaction, key: Uint8Array): Pro
     batch.push({ type: 'delete', cf: 'write', key: versionKey(key, commitTimestamp) });
     if (kind === WriteKind.Put) batch.push({ type: 'delete', cf: 'default', key: versionKey(key, startTimestamp) });
   }
+  if (garbage.length > room) cover('a collection reached its limit of deletes');
   return garbage.length <= room;
 }
 

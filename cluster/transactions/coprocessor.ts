@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import { KeySpace } from '#cluster/keys/key-space';
 import type { ReadMeter } from '#cluster/services/caller';
 import type { KeyRange, KeyValue } from '#kit/engine';
@@ -90,6 +91,7 @@ export function compute(
           if (part.rest !== undefined) meter?.release();
           left -= part.records;
           if (left > 0 || part.rest === undefined) continue;
+          cover('the coprocessor stopped at its limit of records');
           end = isDescending ? part.rest.end : part.rest.start;
           return;
         }
@@ -128,6 +130,8 @@ async function listEntries({ entries, maxRows }: Computation): Promise<Computed>
     for (const entry of batch) {
       pairs.push(entry);
       bytes += entry.value.length;
+      if (pairs.length === LISTED_MAX) cover('a list of the coprocessor reached its limit of entries');
+      if (bytes >= LISTED_BYTES_MAX) cover('a list of the coprocessor reached its limit of bytes');
       if (pairs.length === limit || bytes >= LISTED_BYTES_MAX)
         return { data: ScanResponse.encode({ pairs }).finish(), last: entry.key };
     }

@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import { kvScan } from '#labs/lab4c/scan';
 import { endingAt } from '#cluster/store/service/region-reader';
 import { AssertionError } from '#kit/assert';
@@ -40,6 +41,7 @@ export async function* entriesOfRegion(
   let rest: Required<KeyRange> | undefined = range;
   for (let size = FIRST_BATCH; rest !== undefined; size = Math.min(BATCH_MAX, 4 * size)) {
     const part: ReadPart = await (isDescending ? lastPart : firstPart)(transaction, rest, size);
+    if (size === BATCH_MAX && part.rest !== undefined) cover('a batch of the coprocessor reached its limit of keys');
     yield part;
     rest = part.rest;
     if (isDescending) size = part.records;
@@ -71,8 +73,10 @@ async function lastPart(
   const request = { startKey: boundary ?? start, limit: NO_LIMIT, version: transaction.startTimestamp };
   const { pairs, resumeKey } = await (records === 1 ? kvScan : boundedScan)(onlyReading(transaction, end), request);
   // The values are too large for one batch. The last keys must come first, so the scan begins again with fewer.
-  if (resumeKey !== undefined && compareBytes(resumeKey, end) < 0)
+  if (resumeKey !== undefined && compareBytes(resumeKey, end) < 0) {
+    cover('a batch of the coprocessor was repeated with fewer keys');
     return lastPart(transaction, { start, end }, Math.max(1, Math.min(records >> 1, pairs.length - 1)));
+  }
   return { entries: pairs.toReversed(), records, rest: boundary && { start, end: boundary } };
 }
 

@@ -3,6 +3,7 @@
  * would take longer than the client waits, or exceed a Raft message. So the handler sees only the first locks, and the
  * client repeats the request.
  */
+import { cover } from '#cluster/coverage';
 import { MORE_LOCKS } from '#cluster/services/store-methods';
 import type { EngineSnapshot } from '#kit/engine';
 import { decodeLock } from '#kit/mvcc/lock';
@@ -30,6 +31,7 @@ export async function resolveInParts(store: MvccStore, request: ResolveLockReque
     request,
   );
   if (!hasMore || response.error !== undefined) return response;
+  cover('the locks of a transaction were resolved in parts');
   return { error: KeyError.create({ retryable: MORE_LOCKS }) };
 }
 

@@ -24,7 +24,9 @@ export class AsyncCommit {
    * transaction the second phase is only a small part of the time.
    */
   static fits({ all, bytes }: CommitRequests): boolean {
-    return all.length <= KEYS_PER_REQUEST_MAX && bytes <= REQUEST_BYTES_MAX;
+    if (all.length <= KEYS_PER_REQUEST_MAX && bytes <= REQUEST_BYTES_MAX) return true;
+    cover('a transaction was too large for async commit');
+    return false;
   }
 
   /**

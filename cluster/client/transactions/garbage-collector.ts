@@ -95,6 +95,7 @@ export class GarbageCollector {
         this.send('kvScanLock', regionKey, (context) => ({ context, ...fields, limit })),
       );
       if (response.locks.length === 0) return region.endKey;
+      if (response.locks.length === LOCKS_PER_REQUEST_MAX) cover('a collection reached its limit of locks');
       await this.resolver.endAll(response.locks);
     }
   }

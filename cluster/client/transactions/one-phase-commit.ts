@@ -38,7 +38,10 @@ export class OnePhaseCommit {
    */
   async run(): Promise<CommitOutcome | undefined> {
     const { all, bytes } = this.requests;
-    if (all.length > ONE_PHASE_KEYS_MAX || bytes > ONE_PHASE_BYTES_MAX) return undefined;
+    if (all.length > ONE_PHASE_KEYS_MAX || bytes > ONE_PHASE_BYTES_MAX) {
+      cover(`a transaction had too many ${bytes > ONE_PHASE_BYTES_MAX ? 'bytes' : 'keys'} for one phase`);
+      return undefined;
+    }
     let last: RegionReply<PrewriteResponse> | undefined;
     try {
       await this.requests.untilUnlocked(async () => {

@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import type { RegionReply, RegionRequests } from '#cluster/client/region-requests';
 import type { StoreMethods } from '#cluster/services/store-methods';
 import { lockKey } from '#kit/mvcc/keys';
@@ -96,6 +97,7 @@ async function sendGroup<Method extends keyof StoreMethods, Item extends WithKey
     const reply = await requests.send(method, lockKey(items[next]!.key), (context, region) => {
       const some = items.slice(next, next + KEYS_PER_REQUEST_MAX);
       sent = prefixThatFits(some.slice(0, endInRegion(some, 0, region)));
+      if (sent.length === KEYS_PER_REQUEST_MAX) cover('a request reached its limit of keys');
       return request(context, sent);
     });
     replies.push(reply);
@@ -111,5 +113,7 @@ function prefixThatFits<Item extends WithKey>(items: readonly Item[]): readonly 
   const end = items.findIndex(
     ({ key, value }, i) => (bytes += key.length + (value?.length ?? 0)) > REQUEST_BYTES_MAX && i > 0,
   );
-  return end < 0 ? items : items.slice(0, end);
+  if (end < 0) return items;
+  cover('a request reached its limit of bytes');
+  return items.slice(0, end);
 }

@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import { failureReason } from '#cluster/client/store-connection';
 import { EMPTY_BYTES, compareBytes } from '#kit/bytes';
 import type { KeyRange, KeyValue } from '#kit/engine';
@@ -93,6 +94,7 @@ export class SnapshotReads {
       return locksAmong(response.pairs.map(({ error }) => error));
     });
     const entries = response!.pairs;
+    if (entries.length === KEYS_PER_REQUEST_MAX) cover('an answer to a scan reached its limit of keys');
     if (entries.length === limit) return { entries, after: nextUserKey(entries.at(-1)!.key) };
     return { entries, after: response!.resumeKey ?? firstKeyAfter({ endKey: regionEnd }) };
   }

@@ -37,8 +37,11 @@ export class LeaderTransfers {
   }
 
   tick(): void {
-    for (const [regionId, transfer] of this.waiting)
-      if (++transfer.ticks > this.ticksMax) this.waiting.delete(regionId);
+    for (const [regionId, transfer] of this.waiting) {
+      if (++transfer.ticks <= this.ticksMax) continue;
+      cover('a leader transfer waited too long for its target');
+      this.waiting.delete(regionId);
+    }
   }
 }
 

@@ -69,7 +69,10 @@ export class LogBudget {
   admits({ message }: RaftMessage): boolean {
     if (message?.snapshot !== undefined) return this.admitsSnapshot(message.snapshot.data.length);
     if (message === undefined || message.entries.length === 0) return true;
-    if (this.arrivedBytes > this.config.logBytesLimit) return false;
+    if (this.arrivedBytes > this.config.logBytesLimit) {
+      cover('a store had no room for an append');
+      return false;
+    }
     for (const entry of message.entries) this.arrivedBytes += entryBytes(entry);
     return true;
   }

@@ -31,6 +31,7 @@ export function withExpeditedHeartbeats({ loop, config }: StoreParts, inner: Sto
     ticks: {
       next() {
         roundTicks++;
+        if (loop.isRunning && roundTicks > ROUND_TICKS_MAX) cover('a disk counted as stuck');
         return inner.ticks.next();
       },
       tick(peer) {

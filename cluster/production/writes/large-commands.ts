@@ -41,7 +41,10 @@ export class LargeCommands {
       if (!isOver) this.end(bytes);
       isOver = true;
     };
-    const timer = this.runtime.setTimer(PROGRESS_MS_MAX, end);
+    const timer = this.runtime.setTimer(PROGRESS_MS_MAX, () => {
+      cover('a large command took too long to count against the limit');
+      end();
+    });
     return execute().finally(() => {
       timer.cancel();
       end();

@@ -1,3 +1,4 @@
+import { cover } from '#cluster/coverage';
 import type { RaftNode } from '#cluster/raft-node';
 import { adminCommand } from '#kit/store/command';
 import type { StorePeer } from '#kit/store/store-peer';
@@ -55,6 +56,7 @@ export class LogCompaction {
     if (isFirstLog) return applied;
     const onAll = Math.min(raft.minMatch(), applied);
     if (kept >= this.limit.current(raft.inspect().progress, appliedIndex - logEntriesThreshold)) {
+      cover('a log reached its limit of entries');
       this.limit.reset();
       return applied;
     }

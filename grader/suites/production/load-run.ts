@@ -7,7 +7,6 @@ import type { KvClient } from '#cluster/client/kv-client';
 import type { CallResult } from '#cluster/client/store-connection';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
-import type { CoveragePoint } from '#cluster/coverage';
 import { RAW_KEYS_END } from '#cluster/keys/key-ranges';
 import { REQUEST_OPTIONS } from '#cluster/profiles';
 import { waitUntil } from '#grader/scenarios/store/simulate-cluster';
@@ -23,40 +22,6 @@ import { bytesOf, printBytes } from '#kit/bytes';
 import { FeedWorkload } from './feed-workload';
 import { CALLERS_MAX, MERGED_BYTES, SCHEDULER_DISTANCE, WORK, clientLimits, storeLimits } from './load-settings';
 import { type ProductionCluster, startProduction } from './production-cluster';
-
-export const FEED_LOAD_COVERAGE: readonly CoveragePoint[] = [
-  'a feed had more regions than it polls at once',
-  'the reader of a feed had no room for an answer',
-  'a feed caught up in windows',
-  'a feed session was dropped for lack of room',
-];
-
-export const LOAD_COVERAGE: readonly CoveragePoint[] = [
-  'a request waited in the client',
-  'a request that removes locks waited in the client',
-  'a commit waited in the client',
-  'a transaction waited for its turn',
-  'a turn ended before its transaction',
-  'a full queue of the client refused a caller',
-  'a wait in a queue of the client timed out',
-  'a request left its queue too late to be sent',
-  'a look-up served other requests',
-  'a round of look-ups reached its limit',
-  'too many requests waited for look-ups',
-  'a store had no room for a request',
-  'a store had no room for an answer',
-  'a store refused a large value without reading it',
-  'a store had no room for a large request',
-  'a store forgot its keys with large values',
-  'a scan read more than an answer can hold',
-  'a batch of writes was full',
-  'a heartbeat of a region waited for others',
-  'a get waited for the engine',
-  'a scan waited for the engine',
-  'a request waited for a latch',
-  'a read waited at the read barrier',
-  ...FEED_LOAD_COVERAGE,
-];
 
 const PROPERTY = 'service below the limits';
 

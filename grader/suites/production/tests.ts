@@ -1,5 +1,5 @@
 /** The tests of the store as it ships: the production profile. They have no points. */
-import { COVERAGE_POINTS } from '#cluster/coverage';
+import { COVERAGE_POINTS, LARGE_REQUEST_POINTS, LOAD_POINTS } from '#cluster/coverage';
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { ALL_FAULTS, withFurtherFaults } from '#grader/scenarios/store/faults';
@@ -9,8 +9,9 @@ import { runExchange } from './exchange-run';
 import { FAILOVER_COVERAGE, runFailover } from './failover-run';
 import { FEED_COVERAGE } from './feed-workload';
 import { FOREIGN_KEY_COVERAGE, runForeignKeys } from './foreign-key-run';
+import { runLargeRequests } from './large-request-run';
 import { LEASE_COVERAGE, runLeases } from './lease-run';
-import { FEED_LOAD_COVERAGE, LOAD_COVERAGE, runLoad } from './load-run';
+import { runLoad } from './load-run';
 import { LOAD_SETTINGS } from './load-settings';
 import { runOvertakenLoad } from './overtaken-load-run';
 import { runProduction } from './production-run';
@@ -35,10 +36,25 @@ const CLUSTER_COVERAGE = [
 /** A new store needs a snapshot of each region. */
 const EXCHANGE_COVERAGE = ['a snapshot waited for others'];
 
-const SCRIPTED_COVERAGE = [...EXCHANGE_COVERAGE, ...FAILOVER_COVERAGE, ...LEASE_COVERAGE, ...LOAD_COVERAGE];
+/** Busy clients fill short logs, and a follower falls behind. */
+const RAW_REQUEST_COVERAGE = ['a store had no room for an append', 'a log reached its limit of entries'];
+
+/** The scheduler counts a silent store as up for some time, and orders leaders to it. */
+const SILENT_STORE_COVERAGE = ['a leader transfer waited too long for its target', 'an operator timed out'];
+
+const SCRIPTED_COVERAGE = [
+  ...EXCHANGE_COVERAGE,
+  ...RAW_REQUEST_COVERAGE,
+  ...SILENT_STORE_COVERAGE,
+  ...FAILOVER_COVERAGE,
+  ...LEASE_COVERAGE,
+  ...LOAD_POINTS,
+  ...LARGE_REQUEST_POINTS,
+];
 const RANDOM_COVERAGE = COVERAGE_POINTS.filter((point) => !SCRIPTED_COVERAGE.includes(point));
 
-const NEEDS_SQL = [...SQL_COVERAGE, ...COVERAGE_POINTS.filter((point) => /statement|query/.test(point))];
+const NEEDS_SQL = [...SQL_COVERAGE, ...COVERAGE_POINTS.filter((point) => /statement|query|coprocessor/.test(point))];
+const NEEDS_FEED = COVERAGE_POINTS.filter((point) => point.includes('feed'));
 
 export const tests: readonly GradedTest[] = [
   gradedTest('production', 'everything', {
@@ -80,7 +96,7 @@ export const tests: readonly GradedTest[] = [
     references: LINEARIZABILITY,
     docsAnchor: 'the-production-suite',
     faults: ALL_FAULTS,
-    coveragePoints: ['a snapshot was installed'],
+    coveragePoints: ['a snapshot was installed', ...RAW_REQUEST_COVERAGE],
     run: runRawRequests,
   }),
   gradedTest('production', 'failover', {
@@ -111,7 +127,7 @@ export const tests: readonly GradedTest[] = [
     seeds: 3,
     references: 'Huang et al., Gray Failure: The Achilles’ Heel of Cloud-Scale Systems (2017), section 2',
     docsAnchor: 'the-production-suite',
-    coveragePoints: ['a region was split while a store was silent'],
+    coveragePoints: ['a region was split while a store was silent', ...SILENT_STORE_COVERAGE],
     run: runSilentStore,
   }),
   gradedTest('production', 'foreign-keys', {
@@ -163,8 +179,20 @@ export const tests: readonly GradedTest[] = [
     references: 'Bronson et al., Metastable Failures in Distributed Systems (2021), section 2',
     docsAnchor: 'the-production-suite',
     settings: LOAD_SETTINGS,
-    coveragePoints: LOAD_COVERAGE,
-    coverageOfParts: { lab6c: FEED_LOAD_COVERAGE },
+    coveragePoints: LOAD_POINTS,
+    coverageOfParts: { lab6c: NEEDS_FEED },
     run: runLoad,
+  }),
+  gradedTest('production', 'large-requests', {
+    ...STORE_DEFAULTS,
+    title: 'Transactions, scans, collections and feeds that exceed the limits of one request lose no data',
+    points: 0,
+    seeds: 1,
+    references: 'Peng and Dabek, Large-scale Incremental Processing (Percolator, 2010), section 2.2',
+    docsAnchor: 'the-production-suite',
+    maxMilliseconds: 300_000,
+    coveragePoints: LARGE_REQUEST_POINTS,
+    coverageOfParts: { lab6a: NEEDS_SQL, lab6b: NEEDS_SQL, lab6c: NEEDS_FEED },
+    run: runLargeRequests,
   }),
 ];
