@@ -63,6 +63,8 @@ export function printBytes(bytes: Uint8Array, maxBytes = 32): string {
 }
 
 function printable(bytes: Uint8Array): string {
+  // UTF-8 never has this byte, but most stored keys do. An exception for each of them would make long reports slow.
+  if (bytes.includes(0xff)) return `0x${toHex(bytes)}`;
   try {
     const text = utf8Decoder.decode(bytes);
     if (!/\p{C}/u.test(text)) return JSON.stringify(text);
