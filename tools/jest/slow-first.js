@@ -4,9 +4,9 @@ const { default: Sequencer } = require('@jest/test-sequencer');
 
 /** The test files that take longest, the longest first. */
 const SLOW = `
-  edition pages two-sided package production results variations written-code playground figures equal-results docs
-  cheats sql shrunk next cluster-changes bad-solutions class cluster kv primary-backup elsewhere
-  cluster-bench`.match(/\S+/g);
+  two-sided edition-parts edition pages package production next results variations contracts written-code playground
+  figures equal-results runner traces docs cheats sql shrunk cluster-changes bad-solutions class cluster kv
+  primary-backup elsewhere cluster-bench`.match(/\S+/g);
 
 /**
  * Starts the slowest files first, so that no worker is left alone with one of them at the end. On a fresh checkout,
