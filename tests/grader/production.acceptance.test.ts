@@ -10,7 +10,8 @@ import { PROJECT_ROOT } from '#grader/root';
 import type { GradeResults } from '#grader/run/results';
 import { PARTS } from '#kit/parts';
 
-jest.setTimeout(300_000);
+// The default seeds need over two minutes of processor time, and share the machine with other tests.
+jest.setTimeout(900_000);
 
 const home = mkdtempSync(join(tmpdir(), 'typekv-production-'));
 afterAll(() => rmSync(home, { recursive: true, force: true }));
