@@ -13,7 +13,9 @@ import { chromium } from 'playwright-core';
 import { commandsIn } from '#cli/commands';
 import { EXIT } from '#cli/exit-codes';
 import { PROJECT_ROOT } from '#grader/root';
+import type { GradeResults } from '#grader/run/results';
 import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
+import { LABS } from '#kit/parts';
 import { freePorts } from '#server/supervisor/free-ports';
 import { SECRET } from '#teach/own-tests/testing/sample-course';
 import { paste } from '#tools/site/playground/testing/playground-site';
@@ -226,6 +228,14 @@ describe('a project with a complete solution', () => {
     const grade = 'CI= npx typekv grade lab1 --test large-value --no-type-check';
     expect(await project.output(grade)).toMatch(/^5 of 5 points/m);
     expect(await project.output(grade)).toContain('remembered');
+  });
+
+  test('all parts in one command earn all points, without a type error', async () => {
+    expect(await project.output(`npx typekv grade ${LABS.join(' ')} --seed 1 --json all.json`)).not.toContain(
+      'type error',
+    );
+    const { earned, possible, version } = JSON.parse(project.read('all.json')) as GradeResults;
+    expect([earned, possible, `${version}\n`]).toEqual([1_405, 1_405, await project.output('npx typekv --version')]);
   });
 
   test('a missing file of TypeKV gives no verdict, and costs no points', async () => {

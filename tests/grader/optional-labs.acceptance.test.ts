@@ -1,0 +1,16 @@
+/** Goal: the reference passes every graded test of the optional labs, and does so deterministically. */
+import { TYPEKV_PARTS } from '#kit/parts';
+
+import { describeReference } from './reference-checks';
+
+// The grade needs up to ten minutes of processor time, and shares the machine with other tests.
+jest.setTimeout(1_800_000);
+
+describeReference(
+  TYPEKV_PARTS.filter(({ optional }) => optional === true),
+  {
+    'lab5a/explored-pre-votes': [55_111, 43_988, 29_358],
+    'lab5c/common-majorities': [1_383],
+    'lab5c/explored-changes': [160_326, 32_351],
+  },
+);

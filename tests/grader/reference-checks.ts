@@ -1,0 +1,91 @@
+/** The checks of the reference that `two-sided` runs for the four labs, and `optional-labs` for the others. */
+import { CATALOGUE } from '#grader/catalogue/catalogue';
+import type { GradedTest } from '#grader/catalogue/graded-test';
+import { REFERENCE_FIGURES } from '#grader/catalogue/reference-figures';
+import { makePool } from '#grader/run/make-pool';
+import { select } from '#grader/run/plan/plan';
+import { findSolution, foldersFor } from '#grader/run/plan/solution';
+import { runTests } from '#grader/run/run-tests';
+import type { TestRun } from '#grader/run/test-run';
+import { allStates } from '#grader/suites/all-states';
+import { PARTS, type Part } from '#kit/parts';
+
+/**
+ * The last seed with which a test is graded. A test that has a single seed or runs on real sockets behaves the same
+ * with every seed, and simply reports the seed that was requested.
+ */
+const lastSeedOf = (test: GradedTest): number => (test.kind === 'simulated' ? test.seeds : 1);
+
+/**
+ * Whether a test is a random simulation. Such tests depend on their seed more than scripted tests do, which begin in
+ * the same way with every seed.
+ */
+const isSimulation = (test: GradedTest): boolean => test.kind === 'simulated' && test.method === 'simulation';
+
+async function gradeReference(plans: ReturnType<typeof select>['tests'], workers: number): Promise<readonly TestRun[]> {
+  const pool = makePool(workers);
+  try {
+    // Do not rerun failures to confirm and explain them. Other tests cover that.
+    return await runTests(pool, foldersFor(findSolution('reference'), PARTS, new Set()), plans, { confirm: false });
+  } finally {
+    pool.close();
+  }
+}
+
+/**
+ * @param states for each test that explores, the numbers of explored states. If one changes, then the exploration or
+ *   the reference has changed
+ */
+export function describeReference(parts: readonly Part[], states: Readonly<Record<string, readonly number[]>>): void {
+  const names = parts.map(({ name }) => name);
+  const { tests } = select({ parts: names });
+  const ids = CATALOGUE.filter(({ part }) => names.includes(part)).map(({ id }) => id);
+
+  describe('the reference', () => {
+    let whole: readonly TestRun[];
+    beforeAll(async () => {
+      whole = await gradeReference(tests, 2);
+    });
+
+    test('passes every graded test', () => {
+      const failed = whole.filter((run) => run.verdict() !== 'pass');
+      expect(failed.map((run) => [run.test.id, run.smallestFailure])).toEqual([]);
+      expect(whole.map((run) => run.test.id).sort()).toEqual(ids.toSorted());
+    });
+
+    test('has the recorded figures (npx typekv figures PART records them)', () => {
+      const others = new Set(CATALOGUE.map(({ id }) => id).filter((id) => !ids.includes(id)));
+      const recorded = Object.entries(REFERENCE_FIGURES).filter(([id]) => !others.has(id));
+      expect(Object.fromEntries(whole.map((run) => [run.test.id, run.figures()]))).toEqual(
+        Object.fromEntries(recorded),
+      );
+    });
+
+    test.each(Object.entries(states))('has the same states in %s as before', (id, counts) => {
+      const { covered } = whole.find((run) => run.test.id === id)!;
+      expect([...covered].filter((point) => point.startsWith('all ')).sort()).toEqual(counts.map(allStates).sort());
+    });
+
+    // Use the last seed, because in a full grade it runs after all other seeds, so leftover state would affect it most.
+    test('gives the same trace for a seed alone with one worker as among others with two', async () => {
+      const lastSeeds = tests
+        .filter(({ test }) => isSimulation(test))
+        .map((plan) => ({ ...plan, firstSeed: plan.seeds, seeds: 1 }));
+      const alone = await gradeReference(lastSeeds, 1);
+      const hashesOf = (runs: readonly TestRun[]): unknown =>
+        runs.map((run) => [run.test.id, run.runOf(lastSeedOf(run.test))?.traceHash]);
+      expect(hashesOf(alone)).toEqual(hashesOf(whole.filter((run) => isSimulation(run.test))));
+      expect(alone.length).toBeGreaterThan(15);
+    });
+
+    test('gives each test a trace of its own', () => {
+      // Skip the tests without events, such as those that write directly to a disk: they all have the same empty trace.
+      const hashes = whole
+        .map((run) => run.summary())
+        .filter(({ events }) => events > 0)
+        .map(({ traceHash }) => traceHash);
+      expect(hashes.length).toBeGreaterThan(ids.length / 2);
+      expect(new Set(hashes).size).toBe(hashes.length);
+    });
+  });
+}
