@@ -2,7 +2,7 @@ import { bytesOf } from '#kit/bytes';
 import { readCommand, writeCommand } from '#kit/store/command';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
-import { AppliedWrites, SubscriptionBudget } from './applied-writes';
+import { AppliedWrites, StoreSubscriptions } from './applied-writes';
 
 const HEADER = { regionId: 1, peer: undefined, regionEpoch: undefined, term: 0 };
 
@@ -27,7 +27,7 @@ test('a follower gets each batch once, when it is written, and none from before'
   expect(keysIn(follower.take())).toEqual([]);
 });
 
-test.each<[string, (writes: AppliedWrites, budget: SubscriptionBudget) => void]>([
+test.each<[string, (writes: AppliedWrites, budget: StoreSubscriptions) => void]>([
   ['the region gets a snapshot', (writes) => writes.interrupt()],
   [
     'it has taken nothing for a minute',
@@ -44,7 +44,7 @@ test.each<[string, (writes: AppliedWrites, budget: SubscriptionBudget) => void]>
   ],
 ])('a follower is told that batches are missing if %s', (_, happens) => {
   const writes = new AppliedWrites();
-  const budget = new SubscriptionBudget();
+  const budget = new StoreSubscriptions();
   const follower = writes.follow(budget);
   happens(writes, budget);
   writes.accept(put('later'));
@@ -54,7 +54,7 @@ test.each<[string, (writes: AppliedWrites, budget: SubscriptionBudget) => void]>
 });
 
 test('the subscriptions of all regions share one limit, and the one that buffers most is dropped', () => {
-  const budget = new SubscriptionBudget(100_000);
+  const budget = new StoreSubscriptions(100_000);
   const followers = [60_000, 30_000, 30_000].map((bytes) => {
     const writes = new AppliedWrites();
     const follower = writes.follow(budget);
@@ -67,7 +67,7 @@ test('the subscriptions of all regions share one limit, and the one that buffers
 
 test('tiny writes count with the memory of their objects, so their number is limited, too', () => {
   const writes = new AppliedWrites();
-  const follower = writes.follow(new SubscriptionBudget(100_000));
+  const follower = writes.follow(new StoreSubscriptions(100_000));
   for (let i = 0; i < 1_000; i++) writes.accept(put('a'));
   writes.written();
   expect(follower.isLost).toBe(true);

@@ -9,39 +9,41 @@ const UNPOLLED_TICKS_MAX = 1_200;
 export const CHANGE_BYTES = 256;
 
 /**
- * Limits the bytes that all subscriptions of a store buffer together. Above it, the largest one is dropped. It also
- * passes them the ticks of the store, because a peer that hibernates does not tick.
+ * The subscriptions of a store. If they buffer more than `maxBytes` together, the largest one is dropped. They get
+ * their ticks from the store, because a peer that hibernates does not tick.
  */
-export class SubscriptionBudget {
-  private readonly subscriptions = new Set<WriteSubscription>();
+export class StoreSubscriptions {
+  /** The bytes that each open subscription buffers. */
   private readonly buffered = new Map<WriteSubscription, number>();
   private bytes = 0;
 
   constructor(private readonly maxBytes = 64 * 1024 * 1024) {}
 
   open(subscription: WriteSubscription): void {
-    this.subscriptions.add(subscription);
+    this.buffered.set(subscription, 0);
   }
 
   close(subscription: WriteSubscription): void {
     this.release(subscription);
-    this.subscriptions.delete(subscription);
+    this.buffered.delete(subscription);
   }
 
   tick(): void {
-    for (const subscription of this.subscriptions) subscription.tick();
+    for (const subscription of this.buffered.keys()) subscription.tick();
   }
 
   add(subscription: WriteSubscription, bytes: number): void {
-    this.buffered.set(subscription, (this.buffered.get(subscription) ?? 0) + bytes);
+    this.buffered.set(subscription, this.buffered.get(subscription)! + bytes);
     this.bytes += bytes;
     while (this.bytes > this.maxBytes)
       [...this.buffered].reduce((max, next) => (next[1] > max[1] ? next : max))[0].lose();
   }
 
   release(subscription: WriteSubscription): void {
-    this.bytes -= this.buffered.get(subscription) ?? 0;
-    this.buffered.delete(subscription);
+    const bytes = this.buffered.get(subscription);
+    if (bytes === undefined) return;
+    this.bytes -= bytes;
+    this.buffered.set(subscription, 0);
   }
 }
 
@@ -54,10 +56,10 @@ export class WriteSubscription {
 
   /** @param unsubscribe removes the subscription from its publisher */
   constructor(
-    private readonly budget = new SubscriptionBudget(),
+    private readonly ofStore = new StoreSubscriptions(),
     private readonly unsubscribe?: () => void,
   ) {
-    budget.open(this);
+    ofStore.open(this);
   }
 
   /**
@@ -68,7 +70,7 @@ export class WriteSubscription {
     const { batches } = this;
     if (batches !== undefined) this.batches = [];
     this.ticks = 0;
-    this.budget.release(this);
+    this.ofStore.release(this);
     return batches;
   }
 
@@ -87,7 +89,7 @@ export class WriteSubscription {
     let bytes = CHANGE_BYTES * batch.length;
     for (const operation of batch)
       bytes += operation.key.length + (operation.type === 'put' ? operation.value.length : 0);
-    this.budget.add(this, bytes);
+    this.ofStore.add(this, bytes);
   }
 
   tick(): void {
@@ -99,7 +101,7 @@ export class WriteSubscription {
   /** Drops the subscription. A subscriber calls it to unsubscribe. */
   lose(): void {
     this.batches = undefined;
-    this.budget.close(this);
+    this.ofStore.close(this);
     this.unsubscribe?.();
     this.onLost?.();
   }
@@ -116,8 +118,8 @@ export class AppliedWrites {
   /** Raft's applied index when these commands were accepted. */
   private acceptedAt = 0;
 
-  follow(budget?: SubscriptionBudget): WriteSubscription {
-    const subscription: WriteSubscription = new WriteSubscription(budget, () =>
+  follow(ofStore?: StoreSubscriptions): WriteSubscription {
+    const subscription: WriteSubscription = new WriteSubscription(ofStore, () =>
       this.subscriptions.delete(subscription),
     );
     this.subscriptions.add(subscription);

@@ -24,7 +24,7 @@ import {
   AppliedWrites,
   countDeletes,
   countBytes,
-  type SubscriptionBudget,
+  type StoreSubscriptions,
   type WriteSubscription,
 } from './applied-writes';
 import { type ChangingPeer, JointRaftNode } from '#cluster/raft/joint/change-roles';
@@ -77,7 +77,7 @@ export interface PeerEnvironment {
   readonly transport: Transport;
   readonly snapshots: SnapshotSender;
   /** Default: each subscription has its own limit, and does not expire. */
-  readonly subscriptions?: SubscriptionBudget;
+  readonly subscriptions?: StoreSubscriptions;
   readonly random: (bound: number) => number;
   readonly observer: StoreObserver;
   /** Default: `DEFAULT_PEER_POLICY`. */
