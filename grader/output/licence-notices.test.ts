@@ -27,6 +27,10 @@ test('the name of a licence file may include its kind, as in LICENSE-MIT.txt', (
   expect(withLicences('', ['node_modules/punycode.js/punycode.js'])).toMatch(/Copyright Mathias Bynens/);
 });
 
+test("TypeScript's notices about the code of third parties stay with its compiler", () => {
+  expect(withLicences('', ['node_modules/typescript/lib/typescript.js'])).toMatch(/Unicode, Inc/);
+});
+
 test('a package whose licence is not found cannot be bundled', () => {
   expect(() => withLicences('', ['node_modules/esrecurse/package.json'])).toThrow('no licence of');
 });

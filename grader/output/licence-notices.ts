@@ -10,7 +10,7 @@ import { withSlashes } from '#server/system/paths';
 /** Matches the folder of the package to which a file belongs. */
 const PACKAGE = /^.*node_modules\/(?:@[^/]+\/)?[^/]+/;
 
-const NOTICE_FILE = /^(?:licen[cs]e|notice)(?:-\w+)?(?:\.md|\.txt)?$/i;
+const NOTICE_FILE = /^(?:licen[cs]e|notice|thirdpartynoticetext)(?:-\w+)?(?:\.md|\.txt)?$/i;
 
 /** Matches a block comment or a run of line comments that begins with a copyright. */
 const COPYRIGHT_COMMENT = /(?<=\/\*\s*)Copyright [^]*?(?=\s*\*\/)|^\/\/ Copyright .*(?:\n\/\/.*)*/m;
