@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { changesBetween } from '#grader/line-changes';
-import { readUserText } from '#grader/user-text';
+import { decodeUserText, readUserText } from '#grader/user-text';
 import { decodeText, encodingOf } from '#kit/decode-text';
 
 /**
@@ -24,9 +24,9 @@ export function readOwnText(project: string, path: string): string | undefined {
  */
 export function bytesToSave(file: string, text: string, name: string): Uint8Array {
   if (!existsSync(file)) return Buffer.from(text);
-  const changes = changesBetween(splitLines(readUserText(file, name)), splitLines(text));
-
   const old = readFileSync(file);
+  const changes = changesBetween(splitLines(decodeUserText(old, name)), splitLines(text));
+
   const encoding = encodingOf(old);
   const oldText = new TextDecoder(encoding, { ignoreBOM: true }).decode(old);
   const mark = oldText.startsWith('\ufeff') ? '\ufeff' : '';

@@ -2,6 +2,7 @@
  * Reaches the limits at which a request is split or refused, with their real values. All data is in one region. Only
  * one client writes at a time, so the expected result of every read is known.
  */
+import type { CallResult } from '#cluster/client/store-connection';
 import type { TransactionPage } from '#cluster/client/transactions/client-transaction';
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import type { TransactionOptions } from '#cluster/client/transactions/transaction-options';
@@ -145,9 +146,8 @@ class LargeRequestRun {
       waitUntil(context, 'A leader with a stuck disk is replaced', isReplaced, REPLACED_WITHIN_MS).then(recover),
     ]);
     await waitUntil(context, 'The store with the stuck disk catches up', () => group.isCaughtUp(), STEP_MS_MAX);
-    let result = await raw.get(key);
-    while (result.kind !== 'answered') result = await raw.get(key);
-    checkBytes(result.response ?? undefined, value, 'linearizability', 'A read after a write to a stuck disk');
+    const found = await responseOf(() => raw.get(key));
+    checkBytes(found ?? undefined, value, 'linearizability', 'A read after a write to a stuck disk');
   }
 
   async scanRawKeys(): Promise<void> {
@@ -156,14 +156,12 @@ class LargeRequestRun {
       value: value!,
     }));
     await Promise.all(entries.map(({ key, value }) => this.putRaw(key, value)));
-    const scan = () => this.raw.scan(entries[0]!.key, entries.length);
-    let result = await scan();
-    while (result.kind !== 'answered') result = await scan();
-    checkEntries(result.response, entries, 'linearizability', 'A raw scan');
+    const found = await responseOf(() => this.raw.scan(entries[0]!.key, entries.length));
+    checkEntries(found, entries, 'linearizability', 'A raw scan');
   }
 
   private async putRaw(key: Uint8Array, value: Uint8Array): Promise<void> {
-    while ((await this.raw.put(key, value)).kind !== 'answered') continue;
+    await responseOf(() => this.raw.put(key, value));
   }
 
   /** This calls the store directly, because the simulated network cannot carry the error. */
@@ -260,6 +258,14 @@ class LargeRequestRun {
       checkEntries(found, entries.toReversed(), 'snapshot isolation', `A backward scan of the keys "${name}"`);
     }
     transaction.rollback();
+  }
+}
+
+/** Repeats a request until it is answered. */
+async function responseOf<Response>(request: () => Promise<CallResult<Response>>): Promise<Response> {
+  for (;;) {
+    const result = await request();
+    if (result.kind === 'answered') return result.response;
   }
 }
 
