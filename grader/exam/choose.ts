@@ -1,8 +1,8 @@
 /** Rates the questions that the cases allow, and chooses three that have different ideas. */
+import { recordOf } from '#grader/catalogue/properties';
 import { inputText } from '#harness/report/story/episodes';
 import { literalsIn } from '#harness/report/story/subject';
 import type { Story } from '#harness/story/story';
-import type { Property } from '#harness/verdict/property';
 
 import { DETAILS_MAX, type ExamWithQuestions } from './exam';
 import { FAILURES_MAX, isRandom } from './find-cases';
@@ -113,48 +113,21 @@ function rateDifference(left: ToldCase, right: ToldCase): number {
   return (left.part === right.part ? 0 : 4) - (isSameIdea ? 3 : 0) - (isSameTest ? 3 : 0);
 }
 
-/** These properties are about cleaning up and about invalid arguments, and not about the idea of a lesson. */
-const CHORES: ReadonlySet<string> = new Set<Property>([
-  'open iterators',
-  'closed reader',
-  'closed readers',
-  'named errors',
-  'impossible commands',
-  'transfer command',
-  'proposing a split',
-  'complete answers',
-  'missing and empty',
-  'batch of a request',
-]);
-
-/** The tests of these properties change or watch objects in memory, which no story shows. */
-const ABOUT_SHARING: ReadonlySet<string> = new Set<Property>(['buffers', 'messages unchanged', 'unmodified input']);
-
-/** A violation of these properties only costs time. */
-const ABOUT_SPEED: ReadonlySet<string> = new Set<Property>([
-  'number of writes',
-  'group commit',
-  'needless writes',
-  'pipelining',
-  'backtracking',
-  'messages',
-]);
-
 /** A line is worth a question if it serves one rule, the test's title states that rule, and the test fails soon. */
 function rateRun(found: ToldCase): number {
   const { mutation, run, failures, failure, point } = found;
-  const { property, verdict } = failure;
+  const { concern } = recordOf(failure.property);
   const delay =
     point === undefined ? 2.5 : Math.min(failures === 1 && found.next !== undefined ? 1 : 6, point.distance / 2);
   const flaws =
     (harmOf(found, point) === undefined ? 6 : 0) +
     (['…', MORE_EFFECTS].some((gap) => runText(found).includes(gap)) ? 4 : 0) +
-    (CHORES.has(property) || /\.close\(\)|\binstanceof\b/.test(mutation.from) ? 4 : 0) +
-    (ABOUT_SPEED.has(property) ? 1.5 : 0) +
-    (ABOUT_SHARING.has(property) ? 3 : 0) +
+    (concern === 'chore' || /\.close\(\)|\binstanceof\b/.test(mutation.from) ? 4 : 0) +
+    (concern === 'speed' ? 1.5 : 0) +
+    (concern === 'sharing' ? 3 : 0) +
     (EMPTINESS_CHECK.test(mutation.from) ? 3 : 0) +
     (isRandom(run) && !hasFault(found.story) ? 2 : 0) +
-    (verdict === 'stuck' ? 3 : 0);
+    (failure.verdict === 'stuck' ? 3 : 0);
   return 1 - failures - delay - flaws;
 }
 
@@ -198,7 +171,7 @@ function rateKind(found: ToldCase): number {
 
 function rateNext(found: ToldCase): number | undefined {
   const { point, next, failures, failure } = found;
-  if (point === undefined || next === undefined || ABOUT_SHARING.has(failure.property)) return undefined;
+  if (point === undefined || next === undefined || recordOf(failure.property).concern === 'sharing') return undefined;
   const answer = describeDeeds(point, point.real, []);
   const shown = [...next.story.steps.map(({ say }) => say), ...next.state].join('\n');
   // Nobody can predict a key or a value that the sheet does not show. A quotation that is cut cannot be checked.

@@ -1,4 +1,5 @@
 /** The failure of a case, without the places and the advice that a report gives. */
+import { recordOf } from '#grader/catalogue/properties';
 import type { FailingPart } from '#harness/report/failing-part';
 import { reportEvents, withoutIdle } from '#harness/report/report-events';
 import { reportFault } from '#harness/report/report-fault';
@@ -11,6 +12,7 @@ export function failedRun({ failure }: Case, { events, isScripted, names }: Fail
   return {
     verdict,
     property,
+    topic: recordOf(property).topic,
     message: withoutPlaces(message),
     events: isScripted ? withoutIdle(reportEvents(events)) : reportEvents(events),
     faults: isScripted ? [] : faults.map((fault) => reportFault(fault, names)),

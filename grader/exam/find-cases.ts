@@ -1,6 +1,6 @@
 /** Searches a part for **cases**: a mutation, and a run that passes without it and violates a property with it. */
 import { isExtraTest } from '#grader/catalogue/extra-tests';
-import { anchorOf } from '#grader/catalogue/property-anchors';
+import { anchorOf } from '#grader/catalogue/properties';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { ExplainedFailure } from '#grader/worker/task';
 import type { TraceEvent } from '#harness/trace/trace';

@@ -2,6 +2,7 @@
  * Finds the **turning point** of a case: the first step in which the unchanged and the changed code get the same input,
  * and visibly do something else.
  */
+import type { Conduct } from '#grader/catalogue/property-record';
 import { failingPart } from '#harness/report/failing-part';
 import type { ReportEventData } from '#harness/report/report-data';
 import { type Episode, episodesIn, eventsOfKind, inputText } from '#harness/report/story/episodes';
@@ -135,9 +136,6 @@ function describeAnswer({ name: command, answer, error }: ReportEventData, episo
   if (answer === 'error') return `answers ${receiver} with the error ${code(String(error))}`;
   return `answers ${receiver} with ${answer === 'done' ? 'success' : code('outcomeUnknown')}`;
 }
-
-/** What one version of the code does that the other does not: an action, a refusal, or nothing. */
-export type Conduct = 'acts' | 'refuses' | 'omits';
 
 /** The words with which traces describe an error, a rejection, or a node that steps down. */
 const REFUSAL =

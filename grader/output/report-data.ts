@@ -1,5 +1,6 @@
 import { isExtraTest } from '#grader/catalogue/extra-tests';
 import type * as PageTestsFile from '#grader/catalogue/page-tests';
+import { recordOf } from '#grader/catalogue/properties';
 import { firstHint, offersHints } from '#grader/next/first-hint';
 import { withExcerpt } from '#grader/output/excerpt';
 import { pagePaths } from '#grader/output/page-path';
@@ -26,8 +27,10 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
   const { seed: shownSeed, verdict, property, message, faults, description, operations, anomaly } = explained;
   const { events: part, isScripted, leftOut, names } = explained.part;
   const events = isScripted ? withoutIdle(reportEvents(part)) : reportEvents(part);
+  const { topic, headline } = recordOf(property);
   const report = {
     title: test.title,
+    headline: verdict === 'violation' ? headline : undefined,
     testId: test.id,
     seed: smallestFailure!.seed,
     shownSeed,
@@ -54,7 +57,7 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
     anomaly,
     history: isScripted && leftOut > 0 ? '' : description,
   } satisfies Omit<FailureReport, 'story' | 'events' | 'actors'>;
-  const { story, clues } = explainRun({ ...report, subject: explained.subject, events });
+  const { story, clues } = explainRun({ ...report, topic, subject: explained.subject, events });
   const failure = {
     ...explained,
     docs: docsOf(test, property),

@@ -11,6 +11,7 @@ import pc from 'picocolors';
 
 import { SUITES } from '#grader/catalogue/suite-list';
 import { testById } from '#grader/catalogue/suites';
+import { recordOf } from '#grader/catalogue/properties';
 import { testResult } from '#grader/run/collect';
 import { select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
@@ -156,6 +157,7 @@ test('a story has the entry that was replaced, and the healing of the partition'
   const { story } = explainRun({
     verdict: 'violation',
     property: 'log',
+    topic: 'log',
     message: 'Wrong.',
     subject: { actors: ['store 1'], index: 2 },
     faults: [{ label: 'store 1 is cut off', kind: 'partition', actors: ['store 1'], fromMicros: 15, toMicros: 45 }],
@@ -180,6 +182,7 @@ test('a run that is stuck says who waits for what, and which store is down', () 
   const { story } = explainRun({
     verdict: 'stuck',
     property: 'liveness',
+    topic: undefined,
     message: 'No event is left.',
     faults: [],
     illegalOperations: [],
@@ -208,7 +211,7 @@ test('the picture of a transaction has the versions of its key', async () => {
 });
 
 test('a lost update is told in the order of the timestamps: both read, then both commit', () => {
-  const failure = { verdict: 'violation', property: 'snapshot isolation', message: '' } as const;
+  const failure = { verdict: 'violation', property: 'snapshot isolation', topic: undefined, message: '' } as const;
   const { story } = explainRun({ ...failure, events: [], faults: [], illegalOperations: [], anomaly: sampleAnomaly() });
   expect(story.steps.map(({ say }) => /starts|commits|Lost update/.exec(say)?.[0]).slice(-5)).toEqual([
     'starts',
@@ -217,6 +220,10 @@ test('a lost update is told in the order of the timestamps: both read, then both
     'commits',
     'Lost update',
   ]);
+});
+
+test('a report has the headline of the violated property', async () => {
+  expect((await explained(LOST_WRITE)).report.headline).toBe('A saved write must survive a crash.');
 });
 
 const FACTS = [
@@ -252,7 +259,13 @@ test.each(ALL)('rewording the message of %s changes only the sentence that displ
     const events = report.events.map((event) =>
       event.actor === 'world' ? { ...event, data: { ...event.data, message } } : event,
     );
-    const { story, clues } = explainRun({ ...report, subject, events, message });
+    const { story, clues } = explainRun({
+      ...report,
+      topic: recordOf(report.property).topic,
+      subject,
+      events,
+      message,
+    });
     return {
       ...story,
       clues,

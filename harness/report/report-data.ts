@@ -10,6 +10,8 @@ import type { Story } from '#harness/story/story';
 export interface FailureReport {
   /** The title of the failed test. */
   readonly title: string;
+  /** The promise that the run has broken. If there is one, it heads the page in place of the title. */
+  readonly headline?: string | undefined;
   readonly testId: string;
   /** The seed of the failing run. */
   readonly seed: number;

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { DOCUMENTS } from '#cli/docs/navigation';
 import { outputPath } from '#cli/docs/output-path';
 import { CATALOGUE } from '#grader/catalogue/catalogue';
-import { ALL_ANCHORS } from '#grader/catalogue/property-anchors';
+import { PROPERTIES } from '#grader/catalogue/properties';
 import { COPIED } from '#cli/project/project-files';
 import { PROJECT_ROOT } from '#grader/root';
 import { PARTS } from '#kit/parts';
@@ -73,7 +73,9 @@ test('every released anchor is on its page, or leads to a heading of another pag
   expect(lost).toEqual([]);
 });
 
-test.each(ALL_ANCHORS)('a property is explained at %s', (place) => {
+const ANCHORS = PROPERTIES.flatMap(([, { anchor }]) => (typeof anchor === 'string' ? anchor : Object.values(anchor)));
+
+test.each([...new Set(ANCHORS)])('a property is explained at %s', (place) => {
   const [page, anchor] = place.split('#');
   expect(readFileSync(join(output, `${page}.html`), 'utf8')).toMatch(new RegExp(`<h[23] id="${anchor}">`));
 });

@@ -1,4 +1,5 @@
 import type { End, Explained } from '#cli/debug/messages';
+import { recordOf } from '#grader/catalogue/properties';
 import { withExcerpt } from '#grader/output/excerpt';
 import { PROJECT_ROOT } from '#grader/root';
 import { failureClue } from '#grader/worker/failure-clue';
@@ -27,6 +28,7 @@ export function explain(run: SteppedRun, end: End, solution: readonly string[] =
   const events = reportEvents(part.events);
   const { story, clues } = explainRun({
     ...end,
+    topic: recordOf(end.property).topic,
     events,
     faults: [...scriptedFaults, ...faults].map((fault) => reportFault(fault, part.names)),
     illegalOperations: failure!.operations ?? [],

@@ -1,5 +1,5 @@
 import { isExtraTest } from '#grader/catalogue/extra-tests';
-import { anchorOf } from '#grader/catalogue/property-anchors';
+import { anchorOf } from '#grader/catalogue/properties';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { type Suite, courseSuites } from '#grader/catalogue/suite-list';
 import { findPageWith } from '#grader/next/lesson-page';

@@ -45,11 +45,12 @@ test('the first line of the message is the subtitle, and the others are folded',
 });
 
 test('a promise and a summary head the page, which still has the title and the message of the test', () => {
-  const report = { ...sampleReport(), property: 'durability', title: 'The title', message: 'The message' };
+  const headline = 'A saved write must survive a crash.';
+  const report = { ...sampleReport(), headline, title: 'The title', message: 'The message' };
   expect(reportBody({ ...report, story: { ...report.story, summary: 'It is lost.' } }, '')).toMatch(
     /<h1>A saved write must survive a crash.*"subtitle">It is lost.*The title.*The message/s,
   );
-  expect(reportBody({ ...report, property: 'requests' })).toContain('<h1>The title</h1>');
+  expect(reportBody({ ...report, headline: undefined })).toContain('<h1>The title</h1>');
 });
 
 test('a fault without an end has an end of null, since JSON has no Infinity', () => {

@@ -5,7 +5,6 @@ import { settingsNotice } from '#harness/report/settings-notice';
 import { hintCommand } from '#harness/report/hint-command';
 import { jsonForScript, escapeMarkup as text } from '#harness/story/html/escape';
 import { renderPowerFailures } from '#harness/report/html/files-picture';
-import { headline } from '#harness/report/html/headline';
 import { powerFailuresOf } from '#harness/report/model/files';
 import { describeMoment, regionTimeline } from '#harness/report/model/region-timeline';
 import { historyTitle } from '#harness/report/model/event-data';
@@ -56,7 +55,7 @@ const SHORT_HEADLINE_MAX = 50;
 
 function header(report: FailureReport): string {
   const { testId, seed, verdict, property, message, story } = report;
-  const title = headline(report);
+  const title = report.headline ?? report.title;
   const about = `${testId}, seed ${seed}, ${verdict}: ${property}`;
   return `<header>
   <p class="verdict"><strong class="badge">Failed</strong> ${text(about)}</p>
@@ -101,7 +100,7 @@ function nextActions(report: FailureReport, site: string | undefined): string {
     debug === undefined ? '' : action('Debug', commandLine(text(debug))),
     report.hasHints === false ? '' : hintAction(report),
     action('Read', (docs ? docsLink(docs, site) : '') + notes(references ? [references] : [])),
-    headline(report) === report.title ? '' : action('Test', text(report.title)),
+    report.headline === undefined ? '' : action('Test', text(report.title)),
   ];
   return `<dl class="actions">${actions.join('\n')}</dl>`;
 }

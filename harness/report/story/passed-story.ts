@@ -24,8 +24,10 @@ export function passedStory(trace: readonly TraceEvent[]): Story | undefined {
   if (moment === undefined) return undefined;
   const run: FailedRun = {
     verdict: 'violation',
-    // The property and the subject only select the key and the fields of the state that the steps show.
-    property: moment.changes.has('role') ? 'election safety' : 'durability',
+    // Property, topic and subject only select the key and the fields of the state that the steps show.
+    ...(moment.changes.has('role')
+      ? { property: 'election safety', topic: 'election' }
+      : { property: 'durability', topic: 'written' }),
     subject: { actors: [moment.actor], key: literalsIn(inputText(moment))[0] },
     message: '',
     events: events.slice(0, endIndex(moment) + 1),

@@ -1,7 +1,7 @@
 import type { CheckSubject } from '#harness/verdict/subject';
 
 import type { FailedRun } from './failed-run';
-import { type Topic, topicFor } from './topics';
+import { TOPICS, type Topic } from './topics';
 
 /** What a violation is about: the subject of the failed check, completed with the topic of its property. */
 export interface Subject extends Topic, Omit<CheckSubject, 'fields'> {
@@ -16,8 +16,8 @@ export interface Subject extends Topic, Omit<CheckSubject, 'fields'> {
 /** A key or value, as `printBytes` prints it. */
 export const LITERAL = /(?:"(?:[^"\\]|\\.)*"|0x[\da-f]*)(?:… \(\d+ bytes\))?/g;
 
-export function subjectIn({ property, subject = {}, events, illegalOperations: [illegal] }: FailedRun): Subject {
-  const topic = topicFor(property);
+export function subjectIn({ topic: name, subject = {}, events, illegalOperations: [illegal] }: FailedRun): Subject {
+  const topic: Topic = TOPICS[name ?? 'general'];
   const { region, rejects, call, fields = [] } = subject;
   const present = new Set(events.map(({ actor }) => actor));
   const called = events.findLast(({ data }) => call !== undefined && data['name'] === call);

@@ -25,6 +25,7 @@ function hostileStory(): Story {
 export function hostileReport(): FailureReport {
   return {
     title: HOSTILE,
+    headline: HOSTILE,
     testId: HOSTILE,
     seed: 1,
     shownSeed: 1,

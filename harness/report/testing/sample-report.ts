@@ -32,6 +32,7 @@ export function sampleReport(options: SampleOptions = SMALL): FailureReport {
   simulation.record('world', 'violation', { property: 'linearizability' });
   return {
     title: 'A leader without a majority never answers a read',
+    headline: 'All answers must fit one order of the requests.',
     testId: 'lab2b/lone-leader-reads',
     seed: 4171,
     shownSeed: 4171,

@@ -1,0 +1,149 @@
+import { type PropertyRecords, explainedAt } from '#grader/catalogue/property-record';
+
+import { LEAK } from './lab1-properties';
+
+const PASSED_LOCK =
+  'The reader ignores a write that is still undecided. If such a write commits with a timestamp up to the ' +
+  'reader’s, the reader has missed a part of its snapshot, and a second read gives another result.';
+const LATER_LOCK =
+  'A transaction that started after the read’s timestamp cannot commit into its snapshot. So the reader waits for a ' +
+  'lock that cannot affect it.';
+
+export const LAB4 = {
+  'remaining locks': explainedAt('lab4c#whole-transactions'),
+  'snapshot isolation': explainedAt('lab4c#whole-transactions', {
+    headline: 'Transactions must be isolated from each other.',
+    levelInSimulation: 'linearizability',
+    harm: 'A transaction sees a part of another one, or two transactions overwrite each other’s update.',
+  }),
+  'total balance': explainedAt('lab4c#whole-transactions', { levelInSimulation: 'linearizability' }),
+  'batch of a request': explainedAt('lab4a#the-batch', {
+    topic: 'written',
+    concern: 'chore',
+    harm: 'A request reads one snapshot and writes one batch. Otherwise it takes effect only in part.',
+  }),
+  locks: explainedAt('lab4a#locks', {
+    topic: 'read',
+    harm: 'A lock announces a write that may still commit. If it is missed, two transactions write the key at once.',
+  }),
+  'newest record': explainedAt('lab4a#the-newest-record', {
+    topic: 'read',
+    harm: 'Prewrite finds conflicts by the newest record. With a wrong one, an update is lost or refused.',
+  }),
+  'open iterators': explainedAt('lab4a#iterators', { topic: 'read', concern: 'chore', harm: LEAK }),
+  'record of the transaction': explainedAt('lab4a#the-record-of-the-transaction', {
+    topic: 'read',
+    harm:
+      'This record says whether the transaction has committed or was rolled back. With a wrong one, a committed ' +
+      'transaction is rolled back, or an aborted one is reported as committed.',
+  }),
+  'records on disk': explainedAt('lab4a#records-on-disk', {
+    topic: 'written',
+    harm: 'Other requests find records by this layout. With another one, they miss locks and versions.',
+  }),
+  'visible version': explainedAt('lab4a#the-visible-version', {
+    topic: 'read',
+    harm:
+      'A transaction must read the last put or delete that was committed up to its start. Otherwise it sees the ' +
+      'future, a deleted value, or nothing behind a rollback, and its snapshot is inconsistent.',
+  }),
+  'all or nothing': explainedAt('lab4b#all-or-nothing', {
+    topic: 'written',
+    harm: {
+      acts:
+        'A request takes effect although one of its keys fails. So only a part of the transaction is locked or ' +
+        'committed, and the client’s answer does not say so.',
+    },
+  }),
+  'commit of a transaction': explainedAt('lab4b#commit', {
+    topic: 'written',
+    harm: {
+      acts:
+        'The commit succeeds without this transaction’s own lock. The client believes in a write that was rolled ' +
+        'back or never prewritten.',
+      refuses: 'A transaction that holds its locks cannot commit, so it aborts without need.',
+    },
+  }),
+  latches: explainedAt('lab4b#latches', {
+    harm: 'Two requests both check a key before either writes, so both succeed, and one update is lost.',
+  }),
+  'needless writes': explainedAt('lab4b#repeated-requests', {
+    topic: 'written',
+    concern: 'speed',
+    harm: 'A request that changes nothing should not cost a write through Raft.',
+  }),
+  prewrite: explainedAt('lab4b#prewrite', {
+    topic: 'written',
+    harm:
+      'A prewrite must lock each free key and store its value, so that the commit cannot fail. Otherwise a commit ' +
+      'publishes a missing value, or a transaction without a conflict aborts.',
+  }),
+  'reads at a timestamp': explainedAt('lab4b#reads', {
+    topic: 'read',
+    harm:
+      'A read must return what was committed up to its timestamp, whatever happens later. Otherwise a transaction ' +
+      'sees an inconsistent snapshot, or waits for a write that it cannot see.',
+  }),
+  'reads of locked keys': explainedAt('lab4b#reads-of-locked-keys', {
+    topic: 'read',
+    harm: { acts: PASSED_LOCK, refuses: LATER_LOCK },
+  }),
+  'repeated requests': explainedAt('lab4b#repeated-requests', {
+    harm: {
+      refuses:
+        'A client repeats a request whose answer was lost, and gets an error for its own earlier success. It aborts ' +
+        'without need, or runs a committed transaction twice.',
+    },
+  }),
+  'write conflicts': explainedAt('lab4b#write-conflicts', {
+    topic: 'read',
+    harm: {
+      acts:
+        'A transaction locks a key that another one has locked or written since its start. Both can commit, and one ' +
+        'update is lost.',
+      refuses: 'A transaction that overlaps with no other writer of the key is aborted without need.',
+    },
+  }),
+  'committed transactions': explainedAt('lab4c#committed-transactions', {
+    harm: 'A commit is final. If a rollback succeeds after it, half of the transaction disappears.',
+  }),
+  'concurrent requests': explainedAt('lab4c#any-sequence-of-requests'),
+  'expired locks': explainedAt('lab4c#expired-locks', {
+    topic: 'written',
+    harm: {
+      acts: 'A transaction whose TTL has not passed is rolled back, so a live client loses its transaction.',
+      refuses:
+        'An expired lock is not rolled back, so a dead client’s lock still blocks all readers and writers of the key.',
+    },
+  }),
+  'keys of a scan': explainedAt('lab4c#keys-of-a-scan', { topic: 'read' }),
+  'locks in a scan': explainedAt('lab4c#locks-in-a-scan', {
+    topic: 'read',
+    harm: { acts: PASSED_LOCK, refuses: LATER_LOCK },
+  }),
+  'reading and latching': explainedAt('lab4c#between-reading-and-latching', {
+    harm: {
+      acts:
+        'A lock that was read before the latch may be gone. Acting on it ends a key twice, or removes the lock of ' +
+        'another transaction.',
+    },
+  }),
+  'resolving locks': explainedAt('lab4c#resolving-locks', {
+    topic: 'written',
+    harm:
+      'All locks of a transaction must end as its primary key did, and no other lock. Otherwise it is committed in ' +
+      'part or at a wrong time, or another transaction loses its lock.',
+  }),
+  rollback: explainedAt('lab4c#rollback', {
+    topic: 'written',
+    harm:
+      'A rollback must remove only its own lock and value, and leave a record. Otherwise a late prewrite revives the ' +
+      'transaction, or another transaction loses its lock.',
+  }),
+  'sequences of requests': explainedAt('lab4c#any-sequence-of-requests'),
+  'status of a transaction': explainedAt('lab4c#the-status-of-a-transaction', {
+    harm:
+      'Readers commit or roll back the other keys by this answer, so it must be true and final. Otherwise one ' +
+      'transaction is committed on some keys and rolled back on others.',
+  }),
+} satisfies PropertyRecords;
