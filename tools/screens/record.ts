@@ -1,0 +1,23 @@
+/**
+ * `npm run record:screens [NAME…]` rewrites the golden screens whose names begin like this, or all of them. A name that
+ * matches none adds a screen.
+ */
+import { printError } from '#cli/print';
+import { writeFiles } from '#server/system/files';
+
+import { SCREENS_FOLDER, makeScreens, recordedNames } from './screens';
+
+async function main(beginnings: readonly string[]): Promise<void> {
+  const names = beginnings.flatMap((beginning) => {
+    const known = recordedNames().filter((name) => name.startsWith(beginning));
+    return known.length > 0 ? known : [beginning];
+  });
+  const screens = await makeScreens(names);
+  writeFiles(SCREENS_FOLDER, new Map([...screens].map(([name, text]) => [`${name}.txt`, text])));
+}
+
+const named = process.argv.slice(2);
+main(named.length > 0 ? named : ['']).catch((error: unknown) => {
+  printError(String(error));
+  process.exitCode = 1;
+});

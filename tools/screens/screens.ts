@@ -1,0 +1,111 @@
+/**
+ * Produces the **golden screens**: what TypeKV prints for a known bug, and the text of an exam. Trace hashes do not
+ * cover these texts. The name of a screen says what it shows:
+ *
+ * - `lab1/unsynced-write`: the grade of this mutant of the zoo, with the test and the seed that kill it;
+ * - `commit/abort-on-timeout`: the grade of this mutant of the example lab;
+ * - `exam/lab4b`: the practice exam about this part of the reference, and its key.
+ */
+import { execFile } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+
+import { decodeEntities } from '#grader/next/markdown';
+import { PROJECT_ROOT } from '#grader/root';
+import { UsageError } from '#grader/usage-error';
+import { injectMutant } from '#grader/zoo/inject-mutant';
+import { findMutants } from '#grader/zoo/mutants';
+import { decodeText } from '#kit/decode-text';
+import { copyFiles, discardFiles, makeTemporaryFolder, writeFiles } from '#server/system/files';
+import { treeFiles } from '#server/system/list-files';
+import { readMutant } from '#teach/labs/check/mutant-file';
+
+export const SCREENS_FOLDER = join(PROJECT_ROOT, 'tests', 'screens');
+
+const EXAMPLE = join(PROJECT_ROOT, 'teach', 'labs', 'example');
+const EXAMPLE_COURSE = 'timezone: UTC\nlabs: [commit]\nassignments: { a: { parts: [commit] } }\n';
+const GRADE_OPTIONS = ['--solution', 'mine', '--no-type-check', '--fresh', '--workers', '1'];
+
+export function recordedNames(): readonly string[] {
+  return treeFiles(SCREENS_FOLDER, '.').flatMap((path) => (path.endsWith('.txt') ? [path.slice(0, -4)] : []));
+}
+
+export function recordedScreen(name: string): string {
+  return read(join(SCREENS_FOLDER, `${name}.txt`));
+}
+
+/** Runs one command per core. */
+export async function makeScreens(names: readonly string[]): Promise<ReadonlyMap<string, string>> {
+  const screens = new Map<string, string>();
+  const left = names.values();
+  const work = async (): Promise<void> => {
+    for (const name of left) screens.set(name, await makeScreen(name));
+  };
+  await Promise.all(Array.from({ length: availableParallelism() }, work));
+  return screens;
+}
+
+async function makeScreen(name: string): Promise<string> {
+  const [group, rest = ''] = name.split('/');
+  const folder = makeTemporaryFolder('typekv-screen-');
+  try {
+    if (group === 'exam') return await examText(rest, folder);
+    return withoutTimes(await (group === 'commit' ? gradeExample(rest, folder) : gradeMutant(name, folder)));
+  } finally {
+    discardFiles(folder);
+  }
+}
+
+function gradeMutant(id: string, folder: string): Promise<string> {
+  const mutant = findMutants().find((each) => each.id === id);
+  if (mutant?.kill === undefined) throw new UsageError(`The zoo has no mutant ${id} with a recorded kill.`);
+  const problem = injectMutant(mutant, folder);
+  if (problem !== undefined) throw new UsageError(`${id}: ${problem}`);
+  copyFiles(join(folder, 'reference'), join(folder, 'mine'));
+  const { test, seed } = mutant.kill;
+  return typekv(folder, ['grade', test.split('/')[0]!, '--test', test, '--seed', String(seed ?? 1), ...GRADE_OPTIONS]);
+}
+
+function gradeExample(name: string, folder: string): Promise<string> {
+  const solution = join(folder, 'mine', 'commit');
+  copyFiles(EXAMPLE, join(folder, 'commit'));
+  copyFiles(join(EXAMPLE, 'solution'), solution);
+  for (const [file, text] of readMutant(join(EXAMPLE, 'mutants', `${name}.yml`), solution)) writeFileSync(file, text);
+  writeFiles(folder, new Map([['course.yml', EXAMPLE_COURSE]]));
+  // With `--json`, no failure is printed early. Which one that would be depends on the machine.
+  return typekv(folder, ['grade', 'commit', '--course', 'course.yml', '--json', 'results.json', ...GRADE_OPTIONS]);
+}
+
+async function examText(part: string, folder: string): Promise<string> {
+  await typekv(folder, ['exam', '--practice', part, '--seed', '1', '--solution', 'reference', '--workers', '1']);
+  return ['sheet', 'key'].map((page) => textOf(read(join(folder, 'reports', 'exam', `${page}.html`)))).join('\n');
+}
+
+/** The text of one of our pages, with a line for each block, and with backticks around code. */
+function textOf(page: string): string {
+  const text = page
+    .slice(page.indexOf('<article'), page.lastIndexOf('</article>'))
+    .replaceAll(/<\/?code\b[^>]*>/g, '`')
+    .replaceAll(/<\/(?:h\d|p|div|li|dt|dd|tr|pre)>/g, '\n')
+    .replaceAll(/<\/t[dh]>/g, ' ')
+    .replaceAll(/<[^>]*>/g, '');
+  return decodeEntities(text).replaceAll(/\s*\n/g, '\n');
+}
+
+function withoutTimes(screen: string): string {
+  return screen.replace(/\) in [\d.]+ s$/m, ')').replace(/^CPU time .*\n/m, '');
+}
+
+/** What a command prints. It may end with any status. */
+function typekv(cwd: string, words: readonly string[]): Promise<string> {
+  return new Promise((resolve, reject) =>
+    execFile(process.execPath, [join(PROJECT_ROOT, 'typekv'), ...words], { cwd }, (_, stdout, stderr) =>
+      stdout === '' ? reject(new UsageError(`typekv ${words.join(' ')}: ${stderr}`)) : resolve(stdout),
+    ),
+  );
+}
+
+function read(file: string): string {
+  return decodeText(readFileSync(file));
+}
