@@ -73,8 +73,7 @@ function gradeExample(name: string, folder: string): Promise<string> {
   copyFiles(join(EXAMPLE, 'solution'), solution);
   for (const [file, text] of readMutant(join(EXAMPLE, 'mutants', `${name}.yml`), solution)) writeFileSync(file, text);
   writeFiles(folder, new Map([['course.yml', EXAMPLE_COURSE]]));
-  // With `--json`, no failure is printed early. Which one that would be depends on the machine.
-  return typekv(folder, ['grade', 'commit', '--course', 'course.yml', '--json', 'results.json', ...GRADE_OPTIONS]);
+  return typekv(folder, ['grade', 'commit', '--course', 'course.yml', ...GRADE_OPTIONS]);
 }
 
 async function examText(part: string, folder: string): Promise<string> {
