@@ -18,6 +18,8 @@ export interface Part {
    * that share a folder; the other parts have all files of their folder.
    */
   readonly files?: readonly string[];
+  /** The files of earlier parts in its folder that students complete in this part: `["log.ts"]`. */
+  readonly continues?: readonly string[];
   /**
    * Only for a part in which students choose the design: the files that the tests load, such as `["engine.ts"]`. Only
    * these files have stubs. Students add files of their own.

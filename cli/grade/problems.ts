@@ -4,7 +4,6 @@ import { basename, relative, resolve, sep } from 'node:path';
 
 import { hasOnlyOwnLabs, usedFolders } from '#grader/catalogue/used-parts';
 import { findStub } from '#grader/next/find-stub';
-import { readPage } from '#grader/next/lesson-page';
 import { failedTests, reasonsOf } from '#grader/output/failure-reasons';
 import type { Explanation } from '#grader/output/print-failure';
 import type { Solution } from '#grader/run/plan/solution';
@@ -13,12 +12,12 @@ import type { Slip } from '#grader/slips/slip';
 import { UsageError } from '#grader/usage-error';
 import type { PartFolders } from '#grader/worker/task';
 import { showPath } from '#harness/workers/loader/show-path';
-import { PARTS, pageFile } from '#kit/parts';
+import { PARTS } from '#kit/parts';
 import { visibleText } from '#kit/visible-text';
 import { realPath } from '#server/system/files';
 
 /**
- * Returns the names of the parts whose lessons link to a file, as those of lab2aa and lab2ab do to `log.ts`.
+ * Returns the names of the parts in which students work on a file, such as lab2aa and lab2ab for `log.ts`.
  * A file that the student has added belongs to all parts of its folder.
  * @throws UsageError if the file is not in the folder of a part
  */
@@ -32,7 +31,7 @@ export function partsOfFile(file: string, solution: Solution): readonly string[]
       `--part-of: ${showPath(resolve(file))} is not in the folder of a part.\n` +
         `Open a file of the part that you want to grade, such as ${example}.`,
     );
-  const owners = inFolder.filter((part) => readPage(pageFile(part)).includes(`/labs/${folder}/${basename(file)})`));
+  const owners = inFolder.filter(({ files = [], continues = [] }) => [...files, ...continues].includes(basename(file)));
   return (owners.length > 0 ? owners : inFolder).map(({ name }) => name);
 }
 

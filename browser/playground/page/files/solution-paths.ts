@@ -1,4 +1,4 @@
-import { PARTS, PART_FOLDERS, type Part } from '#kit/parts';
+import { PART_FOLDERS, type Part } from '#kit/parts';
 
 import type { Files } from '../../program/interface';
 
@@ -35,10 +35,9 @@ export function ownPaths({ folder, files }: Part, all: Files, stubs: Files): rea
   return [...given, ...inFolder.filter((path) => !(path in stubs))];
 }
 
-/** The files that have a tab. A part continues those of the earlier parts in its folder, as lab2ab does `log.ts`. */
+/** The files that have a tab. */
 export function tabPaths(part: Part, all: Files, stubs: Files): readonly string[] {
-  const earlier = PARTS.slice(0, PARTS.indexOf(part)).filter(({ folder }) => folder === part.folder);
-  return [...new Set([part, ...earlier].flatMap((each) => ownPaths(each, all, stubs)))];
+  return [...ownPaths(part, all, stubs), ...(part.continues ?? []).map((file) => `${part.folder}/${file}`)];
 }
 
 /** Paths as in a checkout, so that the files can be unpacked there. */
