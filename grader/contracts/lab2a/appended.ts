@@ -1,5 +1,6 @@
 /** What an append must do to a follower's log. Both `maybeAppend` and `handleAppend` promise it. */
 import type { Call, Clause } from '#grader/contracts/contract';
+import { type AppendMatch, matchAppend } from '#grader/scenarios/raft/append-model';
 import type { LogState } from '#kit/raft/state';
 import type { Entry } from '#kit/wire/raft';
 
@@ -22,33 +23,28 @@ const MOVES_STABLE: Clause = {
   hint: 'Up to which index are the entries of the log, as it is now, on the disk?',
 };
 
-export interface AppendOutcome {
-  /** The index up to which the append proves a match; `undefined` if it must be rejected. */
-  readonly proven: number | undefined;
+export interface AppendOutcome extends AppendMatch {
   readonly conflictsWithCommitted: boolean;
   /** The log is compared after this index only, because a copy of the whole log would be too expensive. */
   readonly after: number;
   /** The entries after `after`, before the call. */
   readonly old: readonly Entry[];
-  /** The entries of the append that the log lacks. */
-  readonly missing: readonly Entry[];
   readonly stable: number;
   /** A sentence about the entries that the append meets, with a leading space. */
   describe(): string;
 }
 
 export function appendOutcome(log: LogState, previous: Position, entries: readonly Entry[]): AppendOutcome {
-  const isKnown = ({ index, term }: Position): boolean => knownTerm(log, index) === term;
-  const fits = previous.index < log.snapshotIndex || isKnown(previous);
-  const missing = fits ? entries.filter((entry) => entry.index > log.snapshotIndex && !isKnown(entry)) : [];
+  const terms = { snapshotIndex: log.snapshotIndex, termAt: (index: number) => knownTerm(log, index) };
+  const { proven, missing } = matchAppend(terms, previous, entries);
   const after = Math.max(log.snapshotIndex, Math.min(previous.index, lastPosition(log).index) - 1);
   const old = entriesIn(log, after, Infinity);
   return {
-    proven: fits ? Math.max(log.snapshotIndex, previous.index + entries.length) : undefined,
+    proven,
+    missing,
     conflictsWithCommitted: missing.some(({ index }) => index <= log.committed),
     after,
     old,
-    missing: entries.filter(({ index }) => index >= (missing[0]?.index ?? Infinity)),
     stable: log.stable,
     describe: () => (old.length === 0 ? '' : ` From index ${after + 1} on, the log had ${showEntries(old)}.`),
   };

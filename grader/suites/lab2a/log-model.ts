@@ -1,3 +1,4 @@
+import { matchAppend } from '#grader/scenarios/raft/append-model';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { loadPerSubject } from '#harness/scenario/node-code';
 import type { Modules } from '#harness/simulation/modules';
@@ -66,14 +67,13 @@ export class LogModel {
   }
 
   maybeAppend(index: number, term: number, entries: readonly Entry[]): number | undefined {
-    if (index >= this.snapshotIndex && this.wholeTermAt(index) !== term) return undefined;
-    for (const entry of entries) {
-      if (this.wholeTermAt(entry.index) === entry.term) continue;
-      this.whole.length = entry.index - this.origin.index - 1;
-      this.append([entry]);
-      this.stable = Math.min(this.stable, entry.index - 1);
-    }
-    return Math.max(this.snapshotIndex, index + entries.length);
+    const { proven, missing } = matchAppend(this, { index, term }, entries);
+    if (missing[0] === undefined) return proven;
+    const lastKept = missing[0].index - 1;
+    this.whole.length = lastKept - this.origin.index;
+    this.append(missing);
+    this.stable = Math.min(this.stable, lastKept);
+    return proven;
   }
 
   /**

@@ -1,7 +1,8 @@
 import { type Entry, type Message, MessageType } from '#kit/wire/raft';
 
+import { LogModel } from './log-model';
 import { NO_ENTRY } from './log-settings';
-import { copyEntries, printPosition } from './read-log';
+import { printPosition } from './read-log';
 
 /**
  * A model of the leader of a term: figure 2, "Rules for Servers", and section 5.4.2. Its first entry is already in the
@@ -80,20 +81,24 @@ export function describeResponse({ msgType, reject, index }: Response): string {
 
 /** A model of a follower: AppendEntries in figure 2 of the Raft paper, with the responses of the lesson. */
 export class FollowerModel {
-  /** Its entries after `origin`. */
-  entries: readonly Entry[];
-  commit: number;
+  private readonly log: LogModel;
   /** The follower's log before the last message, for failure messages: `1@1 2@1 3@4`. */
   before = '';
   /** Whether the last message showed that the follower's last entry conflicts with the leader's log. */
   private isLastInConflict = false;
 
-  constructor(
-    log: readonly Entry[],
-    private readonly origin = NO_ENTRY,
-  ) {
-    this.entries = copyEntries(log);
-    this.commit = origin.index;
+  constructor(log: readonly Entry[], origin = NO_ENTRY) {
+    this.log = new LogModel(origin);
+    this.log.append(log);
+  }
+
+  /** Its entries after `origin`. */
+  get entries(): readonly Entry[] {
+    return this.log.whole;
+  }
+
+  get commit(): number {
+    return this.log.committed;
   }
 
   get terms(): number[] {
@@ -101,11 +106,7 @@ export class FollowerModel {
   }
 
   get lastIndex(): number {
-    return this.origin.index + this.entries.length;
-  }
-
-  private termAt(index: number): number | undefined {
-    return index === this.origin.index ? this.origin.term : this.entries[index - this.origin.index - 1]?.term;
+    return this.log.lastIndex;
   }
 
   /** @returns a description of the expected response */
@@ -122,7 +123,7 @@ export class FollowerModel {
     this.before = this.entries.map(printPosition).join(' ') || 'empty';
     this.isLastInConflict = false;
     if (message.msgType !== MessageType.MsgAppend) {
-      this.commitTo(Math.min(message.commit, this.lastIndex));
+      this.log.commitTo(message.commit);
       return { msgType: MessageType.MsgHeartbeatResponse, reject: false };
     }
     const skips = message.index < this.commit && acknowledged === this.commit;
@@ -136,22 +137,10 @@ export class FollowerModel {
 
   /** @returns the index up to which the append proves a match; `undefined` if it is rejected */
   private append({ index, logTerm, entries, commit }: Message): number | undefined {
-    if (this.termAt(index) !== logTerm) {
-      this.isLastInConflict = index === this.lastIndex;
-      return undefined;
-    }
-    const firstNew = entries.findIndex((entry) => this.termAt(entry.index) !== entry.term);
-    if (firstNew >= 0) {
-      const kept = this.entries.slice(0, index - this.origin.index + firstNew);
-      this.entries = [...kept, ...copyEntries(entries.slice(firstNew))];
-    }
-    const match = index + entries.length;
-    this.commitTo(Math.min(commit, match));
-    return match;
-  }
-
-  private commitTo(index: number): void {
-    this.commit = Math.max(this.commit, index);
+    const proven = this.log.maybeAppend(index, logTerm, entries);
+    if (proven === undefined) this.isLastInConflict = index === this.lastIndex;
+    else this.log.commitTo(Math.min(commit, proven));
+    return proven;
   }
 
   /**
@@ -159,6 +148,6 @@ export class FollowerModel {
    * as it knows of the conflict.
    */
   mayHaveRemovedConflict(lastIndex: number): void {
-    if (this.isLastInConflict && lastIndex === this.lastIndex - 1) this.entries = this.entries.slice(0, -1);
+    if (this.isLastInConflict && lastIndex === this.lastIndex - 1) this.log.whole.pop();
   }
 }
