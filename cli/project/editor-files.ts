@@ -3,6 +3,7 @@ import { isInEdition } from '#grader/catalogue/extra-tests';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { testsOf } from '#grader/catalogue/suites';
 import { hasOnlyOwnLabs, usedParts } from '#grader/catalogue/used-parts';
+import { HIDDEN_IN_KIT, OFFERED_IN_KIT } from '#harness/workers/loader/import-rules';
 
 export const EXTENSIONS = ['orta.vscode-jest', 'esbenp.prettier-vscode'];
 
@@ -50,7 +51,7 @@ const EDITOR_SETTINGS = {
   // Never suggest an import that a solution may not have. TypeScript ignores the `null`s of `exports` when it suggests.
   'typescript.preferences.autoImportSpecifierExcludeRegexes': [
     '^typekv(?!/kit/)',
-    '^typekv/kit/(engines/(?!engine-backend)|make-folder|part-list)',
+    `^typekv/kit/(?!${OFFERED_IN_KIT.join('|')})(${HIDDEN_IN_KIT.join('|')})`,
   ],
   // With these settings, the built-in formatter changes no stub. Prettier reads `.prettierrc.toml`.
   '[typescript]': { 'editor.tabSize': 2, 'editor.insertSpaces': true },

@@ -16,9 +16,15 @@ import { readProjectFile } from '#cli/project/project-files';
 import { PROJECT_ROOT } from '#grader/root';
 import { findSolution } from '#grader/run/plan/solution';
 import { type BrokenSolution, inDelete } from '#grader/run/testing/broken-solution';
+import { isForSolutions } from '#harness/workers/loader/import-rules';
 import { bytesOf } from '#kit/bytes';
 
 import { type Ended, runTypekv } from './testing/run-typekv';
+
+interface Launch {
+  readonly args: string[];
+  readonly customPropertiesGenerator: string;
+}
 
 const files = editorFiles(readProjectFile);
 const [task] = (
@@ -26,9 +32,8 @@ const [task] = (
     tasks: [{ args: string[]; problemMatcher: [string, { pattern: { regexp: string } }] }];
   }
 ).tasks;
-const [launch] = (
-  files['.vscode/launch.json'] as { configurations: [{ args: string[]; customPropertiesGenerator: string }] }
-).configurations;
+const [launch, ...otherLaunches] = (files['.vscode/launch.json'] as { configurations: [Launch, ...Launch[]] })
+  .configurations;
 
 /** The file, line, severity and message of each line that the task's own problem matcher accepts. */
 function problemsIn({ stdout }: Ended): string[][] {
@@ -86,6 +91,15 @@ test('a file selects its own part, also in a folder with several parts', () => {
   expect(() => partsOf('labs/lab1/missing.ts')).toThrow('no such file');
 });
 
+test('the editor suggests exactly the modules of the kit that the loader allows', () => {
+  const settings = files['.vscode/settings.json'] as Record<string, readonly string[]>;
+  const excluded = new RegExp(settings['typescript.preferences.autoImportSpecifierExcludeRegexes']!.join('|'));
+  const allowed = ['bytes', 'engine', 'engines/engine-backend', 'parts'];
+  const modules = [...allowed, 'engines/mem-engine', 'engines/level-files/crc32c', 'make-folder'];
+  expect(modules.filter((path) => !excluded.test(`typekv/kit/${path}`))).toEqual(allowed);
+  expect(modules.filter((path) => isForSolutions(`#kit/${path}`))).toEqual(allowed);
+});
+
 // VS Code's debugger does not apply `customDescriptionGenerator` to arrays, so their owner's properties are replaced.
 test('the debugger shows bytes as text, and changes no object', () => {
   const generator = runInNewContext(`(${launch.customPropertiesGenerator})`) as () => { key: unknown; term: unknown };
@@ -95,6 +109,8 @@ test('the debugger shows bytes as text, and changes no object', () => {
   expect(scope.key).toBeInstanceOf(Uint8Array);
   const map = new Map();
   expect(generator.call(map)).toBe(map);
+  // JSON has no references, so each configuration has a copy.
+  for (const other of otherLaunches) expect(other.customPropertiesGenerator).toBe(launch.customPropertiesGenerator);
 });
 
 test("VS Code's formatter changes no stub", async () => {

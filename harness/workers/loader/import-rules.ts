@@ -6,24 +6,39 @@ import { forbiddenMessage } from '#harness/workers/loader/globals';
 import { isOfferedNodeModule } from '#harness/workers/loader/node-api/node-modules';
 import { showPath } from '#harness/workers/loader/show-path';
 
+import manifest from '../../../package.json';
+
 /** The standard spelling of an import: `#kit/limits` for `typekv/kit/limits.js`, and `node:assert` for `assert`. */
 export function standardName(written: string): string {
   if (isBuiltin(written)) return written.replace(/^(?:node:)?/, 'node:');
   return written.replace(/^(?:#|typekv\/)(kit\/.*?)(?:\.[jt]s)?$/, '#$1');
 }
 
+/** The modules and folders of the kit that have their own entry in `exports`, and are hidden or not. */
+function kitEntries({ areHidden }: { readonly areHidden: boolean }): readonly string[] {
+  return Object.entries<object | string | null>(manifest.exports)
+    .filter(([, target]) => (target === null || Object.keys(target).includes('typekv-solution')) === areHidden)
+    .flatMap(([entry]) => /^\.\/kit\/([\w/-]+?)(?:\/\*)?$/.exec(entry)?.[1] ?? []);
+}
+
 /**
- * Whether a solution may import this shared module. Engines and `make-folder` are excluded because they reach the real
- * disk, `part-list` because it has state, and names with `..` because they could lead anywhere. The interface that
- * lab7a implements is not an engine.
+ * What `exports` in `package.json` hides from a solution, as paths below `kit/`. Engines and `make-folder` reach the
+ * real disk, and `part-list` has state.
  */
+export const HIDDEN_IN_KIT = kitEntries({ areHidden: true });
+
+/** The modules in a hidden folder that a solution may import, such as the interface that lab7a implements. */
+export const OFFERED_IN_KIT = kitEntries({ areHidden: false });
+
+/** Whether a solution may import this shared module. Names with `..` are refused because they could lead anywhere. */
 export function isForSolutions(name: string): boolean {
-  if (name === '#kit/engines/engine-backend' || isOfferedNodeModule(name)) return true;
+  if (OFFERED_IN_KIT.some((path) => name === `#kit/${path}`) || isOfferedNodeModule(name)) return true;
   const [folder, ...path] = name.split(/[\\/]/);
   if (path.length === 0 || path.some((step) => step === '..' || step === '.' || step === '')) return false;
   // Node reads a name as a URL, so `part%2Dlist` is another spelling of `part-list`.
   const isPlain = path.every((step) => /^[\w-]+(?:\.\w+)*$/.test(step));
-  return folder === '#labs' || (folder === '#kit' && isPlain && !/^(?:engines$|make-folder|part-list)/i.test(path[0]!));
+  const isHidden = HIDDEN_IN_KIT.some((hidden) => path.join('/').toLowerCase().startsWith(hidden));
+  return folder === '#labs' || (folder === '#kit' && isPlain && !isHidden);
 }
 
 /**
