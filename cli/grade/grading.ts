@@ -16,6 +16,7 @@ import { EarlierParts } from '#grader/run/explain/earlier-parts';
 import { guesser } from '#grader/guess/guesser';
 import { OldReports } from '#grader/output/old-reports';
 import { printDifference } from '#grader/output/print-difference';
+import type { Explanation } from '#grader/output/print-failure';
 import { type PrintOptions, printResults } from '#grader/output/print-results';
 import { printRun } from '#grader/output/print-run';
 import { type GradeProgress, makeProgress } from '#grader/output/progress';
@@ -79,18 +80,26 @@ export async function gradeParts(
   takePool: () => GradePool,
 ): Promise<ExitCode> {
   useCourse(given.course);
-  const { parts, flags } = chooseRun(named, given);
+  const solution = findSolution(given.solution);
+  const { parts, flags } = chooseRun(named, given, solution);
   // Loaded only when it is needed, so that a grade starts fast.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   if (flags.file !== undefined) (require('#cli/grade/test-file') as typeof TestFile).useTestFile(flags.file);
   const selection = select({ parts, ...flags }, courseSuites());
-  const solution = findSolution(flags.solution);
   checkWritable(flags);
   const isDefault = parts.length === 0 && (flags.test ?? flags.replay ?? flags.file) === undefined;
   const run = async (signal?: AbortSignal): Promise<ExitCode> => {
-    const code = await new Grading(selection, solution, flags, takePool(), { signal }).run();
-    if (isDefault && code !== EXIT.interrupted)
-      process.stdout.write(printOwnLabs('grade', { solution, assumed: selection.assumed }));
+    const grading = new Grading(selection, solution, flags, takePool());
+    const interrupt = (): void => grading.interrupt();
+    const stopListening = (): void => void process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
+    // Use `on`, not `once`: Ctrl-C arrives twice, from the terminal and from npm. The second signal must not kill the
+    // process.
+    process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
+    signal?.addEventListener('abort', stopListening);
+    const code = grading.print(await grading.run(signal));
+    if (code === EXIT.interrupted) return endCommand(code);
+    stopListening();
+    if (isDefault) process.stdout.write(printOwnLabs('grade', { solution, assumed: selection.assumed }));
     return code;
   };
   if (flags.watch !== true) return run();
@@ -99,11 +108,13 @@ export async function gradeParts(
   return watchSolution(solution.folder, run);
 }
 
+type ChosenRun = { readonly parts: readonly string[]; readonly flags: GradeFlags };
+
 /** Replaces `--part-of` and `--last-failure` with the parts and options that they stand for. */
-function chooseRun(parts: readonly string[], flags: GradeFlags): { parts: readonly string[]; flags: GradeFlags } {
-  if (flags.partOf !== undefined) return { parts: partsOfFile(flags.partOf, findSolution(flags.solution)), flags };
+function chooseRun(parts: readonly string[], flags: GradeFlags, solution: Solution): ChosenRun {
+  if (flags.partOf !== undefined) return { parts: partsOfFile(flags.partOf, solution), flags };
   if (flags.lastFailure !== true) return { parts, flags };
-  const run = new LastFailure(findSolution(flags.solution)).read();
+  const run = new LastFailure(solution).read();
   useCourse(run.course);
   return { parts: [partOf(run.test)], flags: { ...flags, ...run } };
 }
@@ -120,15 +131,9 @@ To debug the smaller run, replace --seed by --replay and the .replay.json file t
 /** The results of a grade, with everything that explains them. */
 export interface Graded extends Omit<PrintOptions, keyof TextStyle> {
   readonly results: GradeResults;
+  readonly explanations: ReadonlyMap<string, Explanation>;
   /** Why reports are missing. */
   readonly problems: readonly string[];
-}
-
-interface GradingControl {
-  /** Abandons the grade: its processes end, it shows and saves nothing more, and `run` may never return. */
-  readonly signal?: AbortSignal | undefined;
-  /** Gets the results, which are then not printed. */
-  readonly receive?: (graded: Graded) => void;
 }
 
 /** One grade, from the first test to the final table of points. */
@@ -149,6 +154,8 @@ export class Grading {
   private readonly saved: SavedGrades;
   private readonly known: KnownResults;
   private state: 'running' | 'complete' | 'interrupted' = 'running';
+  /** Ends the wait for the tests. */
+  private stopWaiting = (): void => undefined;
   /** The deadline for starting another report, as a value of `performance.now()`. */
   private reportsEndAt = Infinity;
 
@@ -157,7 +164,6 @@ export class Grading {
     private readonly solution: Solution,
     private readonly flags: GradeFlags,
     private readonly pool: GradePool,
-    private readonly control: GradingControl = {},
   ) {
     this.folders = foldersFor(solution, selection.parts, selection.assumed);
     if (flags.typeCheck && flags.inProcess !== true) this.slips = new SlipCheck(solution.folder, this.folders);
@@ -169,15 +175,9 @@ export class Grading {
     this.progress = makeProgress({ tests, remembered, showsFailuresAtOnce: isForPerson(flags) }, process.stdout);
   }
 
-  async run(): Promise<ExitCode> {
-    const interrupt = (): void => this.interrupt();
-    // Use `on`, not `once`: Ctrl-C arrives twice, from the terminal and from npm. The second signal must not kill the
-    // process.
-    process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
-    this.control.signal?.addEventListener('abort', () => {
-      process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
-      this.abandon();
-    });
+  /** @param signal abandons the grade: its processes end, it saves nothing more, and the promise rejects */
+  async run(signal?: AbortSignal): Promise<Graded> {
+    signal?.addEventListener('abort', () => this.abandon());
     const tests = runTests(this.pool, this.folders, this.known.plans, {
       progressed: (run) => this.progress.update(run),
       finished: (run) => this.testFinished(run),
@@ -198,11 +198,10 @@ export class Grading {
     });
     // Start the type check after the first tests are queued, so that it does not delay them.
     this.startTypeCheck();
-    await tests;
-    this.state = 'complete';
-    const code = await this.show();
-    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
-    return code;
+    await Promise.race([tests, new Promise<void>((resolve) => (this.stopWaiting = resolve))]);
+    signal?.throwIfAborted();
+    if (this.state === 'running') this.state = 'complete';
+    return this.finish(signal);
   }
 
   private startTypeCheck(): void {
@@ -253,13 +252,13 @@ export class Grading {
    * Handles Ctrl-C, and keeps the results of the finished tests. If all tests have already finished, it only cancels
    * the type check and sets a short deadline for writing the remaining reports.
    */
-  private interrupt(): void {
+  interrupt(): void {
     this.types?.cancel();
     this.slips?.cancel();
     this.reportsEndAt = Math.min(this.reportsEndAt, performance.now() + REPORTS_AFTER_INTERRUPT_MS);
     if (this.state !== 'running') return;
     this.state = 'interrupted';
-    void this.show().then(endCommand);
+    this.stopWaiting();
   }
 
   private abandon(): void {
@@ -270,16 +269,19 @@ export class Grading {
     this.pool.close();
   }
 
-  private async show(): Promise<ExitCode> {
+  private async finish(signal: AbortSignal | undefined): Promise<Graded> {
     this.progress.stop(this.state === 'interrupted');
     this.pool.close();
     await this.reports.writeAll([...this.finished], () => performance.now() > this.reportsEndAt);
     const results = this.results();
     const typeErrors = results.interrupted ? [] : ((await this.types?.errors()) ?? []);
     const slips = results.interrupted ? {} : await this.slips?.findings();
-    if (this.control.signal?.aborted === true) return EXIT.interrupted;
+    signal?.throwIfAborted();
+    this.remember(results);
     const omitsReasons = this.isWhole && !results.interrupted && hasOnlyStubFailures(results);
-    const options = {
+    return {
+      results,
+      problems: this.reports.problems,
       encodings: encodingWarnings(this.folders),
       typeErrors,
       ...slips,
@@ -287,23 +289,21 @@ export class Grading {
       omitsReasons,
       explanations: this.reports.explanations,
     };
-    if (this.control.receive !== undefined) {
-      this.remember(results);
-      this.control.receive({ ...options, results, problems: this.reports.problems });
-      return exitCode(results);
-    }
+  }
+
+  /** Prints the results as `grade` does, and writes the files that its options ask for. */
+  print({ results, problems: ofReports, ...options }: Graded): ExitCode {
     process.stdout.write(printResults(results, { ...options, ...styleFor(process.stdout) }));
     process.stdout.write(printSkippedGates(this.selection, results, styleFor(process.stdout).columns));
     if (this.flags.inProcess === true && this.flags.seed !== undefined && hasFailure(results))
       process.stdout.write(NOT_SHRUNK);
-    this.remember(results);
     process.stdout.write(printDifference(this.difference(results), styleFor(process.stdout).columns));
     const { solution, selection, folders, isWhole } = this;
     const { columns } = styleFor(process.stdout);
     if (this.flags.file === undefined)
       process.stdout.write(printWhatNext(results, { solution, assumed: selection.assumed, folders, isWhole, columns }));
     if (this.flags.problems === true) process.stdout.write(printProblems(results, folders, options));
-    const problems = [...this.reports.problems, ...writeResults(results, this.flags)];
+    const problems = [...ofReports, ...writeResults(results, this.flags)];
     for (const problem of problems) printError(problem);
     return problems.length > 0 && !results.interrupted ? EXIT.internalError : exitCode(results);
   }

@@ -20,6 +20,12 @@ export interface FailingRun {
   readonly file?: string;
 }
 
+/** The absolute path of the replay file beside a report; `undefined` if there is none. */
+export function findReplayFile(report: string | null): string | undefined {
+  const file = report?.replace(/\.html$/, '.replay.json');
+  return file !== undefined && existsSync(file) ? resolve(file) : undefined;
+}
+
 /** Remembers the failure that was last shown for a solution, so that an editor can debug it without questions. */
 export class LastFailure {
   private readonly cache: SolutionCache<FailingRun>;
@@ -40,7 +46,7 @@ export class LastFailure {
     const run: FailingRun = {
       test: first.id,
       seed: seed ?? undefined,
-      replay: report === null ? undefined : resolve(report.replace(/\.html$/, '.replay.json')),
+      replay: findReplayFile(report),
       assume: [...assumed].join(','),
       course: course && resolve(course),
       file: file && resolve(file),

@@ -15,6 +15,7 @@ import { openInBrowser } from '#cli/debug/open-in-browser';
 import { findPage } from '#cli/docs/find-page';
 import { openPage, pageUrl } from '#cli/docs/open-page';
 import { filesOfSite } from '#cli/docs/write-site';
+import { findReplayFile } from '#cli/grade/last-failure';
 
 import type { NextTest } from './print-next';
 
@@ -36,10 +37,8 @@ export async function openDebugger({ test }: NextTest, code: GradedCode, signal:
   const { report, seed } = test.failure!;
   const file = join(REPORTS, `debug-${test.id.replace('/', '-')}-${seed}.html`);
   // Prefer the shrunk run, because the story on the screen is about it.
-  const run =
-    report === null
-      ? ['--test', test.id, '--seed', String(seed)]
-      : ['--replay', report.replace(/\.html$/, '.replay.json')];
+  const replay = findReplayFile(report);
+  const run = replay === undefined ? ['--test', test.id, '--seed', String(seed)] : ['--replay', replay];
   const assume = code.assumed.size === 0 ? [] : ['--assume', [...code.assumed].join(',')];
   const part = test.id.split('/')[0]!;
   await runTypekv(['debug', part, ...run, '--solution', code.solution.name, ...assume, '--output', file], signal);

@@ -14,7 +14,7 @@ import { foldersFor } from '#grader/run/plan/solution';
 import { PARTS, type Part } from '#kit/parts';
 import { visibleText } from '#kit/visible-text';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
-import { type Graded, Grading } from '#cli/grade/grading';
+import { Grading } from '#cli/grade/grading';
 import { guidedStubs, stubTexts } from '#cli/pack/stub-texts';
 import { print } from '#cli/print';
 import { hideProgress } from '#cli/progress/progress';
@@ -238,9 +238,8 @@ function taskGrader(course: WatchedCourse, announce: (activity: string) => void)
       announce(`Grading ${title}`);
       const flags = { solution: solution.name, course: course.course, report: REPORTS, typeCheck: true };
       const pool = makePool(workers);
-      return new Promise<Graded>((receive, fail) => {
-        new Grading({ parts: [part], assumed, tests }, solution, flags, pool, { signal, receive }).run().catch(fail);
-      }).finally(() => pool.close());
+      const grading = new Grading({ parts: [part], assumed, tests }, solution, flags, pool);
+      return grading.run(signal).finally(() => pool.close());
     },
     async findNext(parts, signal) {
       announce('Looking for your next task');
