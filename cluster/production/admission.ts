@@ -56,8 +56,8 @@ export function withAdmission(
   const refusalFor = (regionId: number): RegionError =>
     store.leaderTerm(regionId) === undefined ? notLeader(regionId, undefined) : BUSY;
   const admitted = (method: keyof StoreMethods): Handle => {
-    // A read can be refused at any point. A scan of locks is not counted, because it drops most of what it reads.
-    const isRead = isReadOnly(method) && method !== 'kvScanLock';
+    // A read can be refused at any point.
+    const isRead = isReadOnly(method);
     const refused = (regionId: number): unknown =>
       STORE_METHODS[method].response.create({ regionError: refusalFor(regionId) });
     return async (request, caller) => {

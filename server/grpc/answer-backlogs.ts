@@ -42,26 +42,10 @@ class CallBacklog implements ClientBacklog {
   constructor(
     private readonly backlogs: AnswerBacklogs,
     private readonly peer: string,
-    private readonly hangup: Hangup,
   ) {}
 
   get isLong(): boolean {
-    return this.backlogs.byPeer.get(this.peer)?.isLong === true;
-  }
-
-  /** The response counts until the call ends. */
-  add(response: unknown): void {
-    const bytes = payloadBytes(response);
-    if (this.hangup.hasHappened || bytes === 0) return;
-    const { peer } = this;
-    const { byPeer } = this.backlogs;
-    const backlog = byPeer.get(peer) ?? this.backlogs.open();
-    byPeer.set(peer, backlog);
-    backlog.resize(backlog.bytes + bytes);
-    this.hangup.listeners.add(() => {
-      backlog.resize(backlog.bytes - bytes);
-      if (backlog.bytes === 0) byPeer.delete(peer);
-    });
+    return this.backlogs.isLong(this.peer);
   }
 }
 
@@ -69,15 +53,31 @@ class CallBacklog implements ClientBacklog {
 export class AnswerBacklogs {
   private readonly shared = { freeBytes: STORE_BYTES_MAX };
   /** The backlogs of unary calls, by the address and port of the client. None of them is empty. */
-  readonly byPeer = new Map<string, Backlog>();
+  private readonly byPeer = new Map<string, Backlog>();
 
   /** A backlog for a stream. Its owner resizes it to 0 at the end. */
   open(): Backlog {
     return new Backlog(this.shared);
   }
 
-  /** @param hangup the end of the call */
-  ofCall(peer: string, hangup: Hangup): CallBacklog {
-    return new CallBacklog(this, peer, hangup);
+  ofCall(peer: string): ClientBacklog {
+    return new CallBacklog(this, peer);
+  }
+
+  isLong(peer: string): boolean {
+    return this.byPeer.get(peer)?.isLong === true;
+  }
+
+  /** Counts the response of a unary call until `hangup`, the end of the call. */
+  add(peer: string, response: unknown, hangup: Hangup): void {
+    const bytes = payloadBytes(response);
+    if (hangup.hasHappened || bytes === 0) return;
+    const backlog = this.byPeer.get(peer) ?? this.open();
+    this.byPeer.set(peer, backlog);
+    backlog.resize(backlog.bytes + bytes);
+    hangup.listeners.add(() => {
+      backlog.resize(backlog.bytes - bytes);
+      if (backlog.bytes === 0) this.byPeer.delete(peer);
+    });
   }
 }

@@ -21,10 +21,10 @@ export function unaryHandler<Request, Response>(
     // grpc-js also cancels a call when its deadline passes, and when its stream closes after the response.
     const hangup = new Hangup();
     call.on('cancelled', () => hangup.happen());
-    const backlog = backlogs?.ofCall(call.getPeer(), hangup);
+    const peer = call.getPeer();
     const respond = async (): Promise<Response> => {
-      const response = await handle(call.request, new RemoteCaller(hangup, Infinity, backlog));
-      backlog?.add(response);
+      const response = await handle(call.request, new RemoteCaller(hangup, Infinity, backlogs?.ofCall(peer)));
+      backlogs?.add(peer, response, hangup);
       return response;
     };
     void answer(method, respond, callback);
