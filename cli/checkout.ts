@@ -38,7 +38,9 @@ export interface Teach {
   tryOwnTests(course: string): void;
 }
 
-const FILES: Readonly<Record<keyof (Checkout & Teach), string>> = {
+type Functions = Checkout & Teach;
+
+const FILES: Readonly<Record<keyof Functions, string>> = {
   assignsOnlyOwnLabs: '#teach/pack/only-own-labs',
   buildDist: '#tools/package/build-dist',
   bundleStep: '#tools/package/bundle-step',
@@ -54,21 +56,17 @@ const FILES: Readonly<Record<keyof (Checkout & Teach), string>> = {
   withLaterStubs: '#tools/stubs/later-stubs',
 };
 
-/**
- * Returns the checkout-only function `name`, after loading the file that defines it. Call this only in a checkout of
- * TypeKV.
- */
-export function fromCheckout<Name extends keyof Checkout>(name: Name): Checkout[Name] {
+function load<Name extends keyof Functions>(name: Name): Functions[Name] {
   // Uses `require`, because the compiler hook does not see a dynamic `import()`.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
-  return (require(FILES[name]) as Checkout)[name];
+  return (require(FILES[name]) as Functions)[name];
 }
 
-/** Like `fromCheckout`, for a function of instructors. Do not call this in an edition for students. */
-export function fromTeach<Name extends keyof Teach>(name: Name): Teach[Name] {
-  // eslint-disable-next-line @typescript-eslint/no-require-imports
-  return (require(FILES[name]) as Teach)[name];
-}
+/** Loads a function that only a checkout of TypeKV has. Call this only in a checkout. */
+export const fromCheckout: <Name extends keyof Checkout>(name: Name) => Functions[Name] = load;
+
+/** Loads a function of instructors. Do not call this in an edition for students. */
+export const fromTeach: <Name extends keyof Teach>(name: Name) => Functions[Name] = load;
 
 /** Applies the option `--course` of a command that students have, too. Call it before the parts are read. */
 export function useCourse(file: string | undefined): void {

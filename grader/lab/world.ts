@@ -85,15 +85,21 @@ export class LabWorld {
   }
 
   node(name: string, start: Start<Methods>): LabNode {
+    this.requireRoomFor(1);
     return this.createGroup([name], start)[0]!;
   }
 
   nodes(count: number, name: string, start: Start<Methods>): LabNode[] {
-    requireInteger('the number of nodes', count, 1);
+    this.requireRoomFor(count);
     requireText('the name of the nodes', name);
-    requireThat(count <= NODES_MAX, 'the number of nodes', `at most ${NODES_MAX}`, count);
     const names = Array.from({ length: count }, (_, i) => `${name} ${i + 1}`);
     return this.createGroup(names, start);
+  }
+
+  private requireRoomFor(count: number): void {
+    requireInteger('the number of nodes', count, 1);
+    const total = this.byName.size + count;
+    requireThat(total <= NODES_MAX, 'the number of nodes', `at most ${NODES_MAX}`, total);
   }
 
   private createGroup(group: readonly string[], start: Start<Methods>): LabNode[] {
@@ -108,7 +114,6 @@ export class LabWorld {
     requireText('the name of a node', name);
     const isFree = !RESERVED_NAMES.test(name) && !this.byName.has(name);
     requireThat(isFree, 'the name of a node', 'unique, and not client…, world, simulation or test', name);
-    requireThat(this.byName.size < NODES_MAX, 'the number of nodes', `at most ${NODES_MAX}`, NODES_MAX + 1);
     const neighbours: Neighbours = {
       group,
       nodes: this.byName,
@@ -125,14 +130,20 @@ export class LabWorld {
     });
     simulated.disk.keepsOrder = true;
     const node = new LabNode(name, simulated, this.context);
-    simulated.callListener = {
-      called: (_, { method }) => this.guard(() => node.requireMethod(method)),
-      answered: (_, { method }, response) => void this.guard(() => node.copyResult(method, response)),
-    };
     this.simulation.note(simulated.actor, 'subject', () => ({ name, kind: 'shared', isLabNode: true }));
     this.simulation.names.set(simulated.actor, name);
-    this.byName.set(name, node);
+    this.add(node, { checksResults: true });
     return node;
+  }
+
+  private add(node: LabNode, { checksResults }: { readonly checksResults: boolean }): void {
+    this.byName.set(node.name, node);
+    node.simulated.callListener = {
+      called: (_, { method }) => this.guard(() => node.requireMethod(method)),
+      answered: (_, { method }, response) => {
+        if (checksResults) this.guard(() => node.copyResult(method, response));
+      },
+    };
   }
 
   raftNodes(count: number): LabNode[] {
@@ -148,9 +159,8 @@ export class LabWorld {
   }
 
   private createReadyMade(kind: ReadyMadeFile.GroupKind, count: number): LabNode[] {
-    requireInteger('the number of nodes', count, 1);
-    requireThat(count <= NODES_MAX, 'the number of nodes', `at most ${NODES_MAX}`, count);
     if (this.byName.size > 0) throw misuse(ONLY_NODES);
+    this.requireRoomFor(count);
     // Loaded only when it is needed, so that the tests of other labs start fast.
     // eslint-disable-next-line @typescript-eslint/no-require-imports
     const { ReadyMadeGroup } = require('./ready-made-group') as typeof ReadyMadeFile;
@@ -158,11 +168,7 @@ export class LabWorld {
       this.askInterceptors(...sent),
     );
     for (const node of this.readyMade.nodes) {
-      this.byName.set(node.name, node);
-      node.simulated.callListener = {
-        called: (_, { method }) => this.guard(() => node.requireMethod(method)),
-        answered: () => undefined,
-      };
+      this.add(node, { checksResults: false });
       this.firstStarts.set(node, node.restart());
     }
     return [...this.readyMade.nodes];

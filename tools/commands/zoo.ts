@@ -135,8 +135,7 @@ export function define(command: Command): Action {
 
 export const optionRules: OptionRules<ZooFlags> = {
   ...always('quick', 'update', 'all', 'shrink', 'bug', 'json', 'import', 'rebase', 'explanations', 'generated'),
-  sample: ({ rebase: isRebase, import: diff }) =>
-    (isRebase === true || diff !== undefined) && `with ${isRebase === true ? '--rebase' : '--import'}`,
+  sample: withoutGrading,
   variation: (flags) => flags.import === undefined && 'without --import',
   ...sameRule(['half', 'patches'], ({ explanations }: ZooFlags) => explanations !== true && 'without --explanations'),
   solution: ({ patches }) => patches === undefined && 'without --patches',
@@ -144,11 +143,15 @@ export const optionRules: OptionRules<ZooFlags> = {
     ['base', 'rename', 'resolved'],
     ({ rebase: isRebase }: ZooFlags) => isRebase !== true && 'without --rebase',
   ),
-  workers: ({ workers, rebase: isRebase, import: diff }) =>
-    workers !== 1 &&
-    (isRebase === true || diff !== undefined) &&
-    `with ${isRebase === true ? '--rebase' : '--import'}, which runs in one process`,
+  workers: (flags) => {
+    const reason = flags.workers !== 1 && withoutGrading(flags);
+    return reason && `${reason}, which runs in one process`;
+  },
 };
+
+function withoutGrading(flags: ZooFlags): string | false {
+  return flags.rebase === true ? 'with --rebase' : flags.import !== undefined && 'with --import';
+}
 
 /** Reads one `--rename old=new`, and adds it to those before. */
 function addRename(text: string, before: readonly Rename[] = []): readonly Rename[] {

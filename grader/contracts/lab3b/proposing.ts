@@ -1,6 +1,6 @@
 /** The clauses that are common to the three functions that get an admin command on a leader. */
-import type { RaftNode } from '#cluster/raft-node';
 import type { Call, Clause, Effect } from '#grader/contracts/contract';
+import { roleOf } from '#grader/contracts/lab2b/propose';
 import { errorName, showNotLeader, showPosition } from '#grader/contracts/show';
 import { showList } from '#grader/contracts/values';
 import { equalValues } from '#harness/checkers/difference';
@@ -84,7 +84,7 @@ export class Proposing {
   ) {
     this.waiting = peer.proposals.map(showPosition);
     this.encoded = encodeCommand(command);
-    this.term = termOf(peer.raft);
+    this.term = roleOf(peer.raft).term;
     const { region, self } = peer;
     call.given(
       () =>
@@ -162,9 +162,4 @@ function showAnswer({ header }: RaftCmdResponse): string {
   const error = header?.error;
   if (error === undefined) return 'success';
   return error.notLeader ? showNotLeader(error.notLeader.leader) : errorName(error);
-}
-
-/** The `status` of a real node calls lab2a, which a contract must not do. */
-function termOf(raft: RegionRaft | RaftNode): number {
-  return ('inspect' in raft ? raft.inspect() : raft.status()).term;
 }
