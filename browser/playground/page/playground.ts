@@ -188,9 +188,9 @@ export class Playground {
     return this.loadedTypes;
   }
 
-  private async typeErrors({ folder }: Part): Promise<readonly TypeError[]> {
+  private async typeErrors(part: Part): Promise<readonly TypeError[]> {
     const types = await this.types.catch(() => undefined);
-    const paths = Object.keys(this.files.all()).filter((path) => path.startsWith(`${folder}/`) && !isTestFile(path));
+    const paths = this.pathsOf(part).filter((path) => !isTestFile(path));
     return types === undefined ? [] : (await Promise.all(paths.map((path) => types.ask('errors', path)))).flat();
   }
 

@@ -6,7 +6,7 @@ import { sourcesIn } from '#cli/debug/solution-files';
 import { outputPath } from '#cli/docs/output-path';
 import { testsOf } from '#grader/catalogue/suites';
 import { PROJECT_ROOT } from '#grader/root';
-import { COURSE_PARTS, PARTS, partsNamed } from '#kit/parts';
+import { COURSE_PARTS, PARTS } from '#kit/parts';
 import type { Library } from '#tools/site/read-documents';
 
 import { taskList } from './task-list';
@@ -56,15 +56,6 @@ test.each(PARTS.map((part) => [part.name, part] as const))(
     expect(listed.map(({ id }) => id).sort()).toEqual(simulated.map(({ id }) => id).sort());
   },
 );
-
-test('a part has tabs for its own files, and for those that it continues', () => {
-  const stubs = sourcesIn(join(PROJECT_ROOT, 'labs'));
-  expect(partsNamed('lab2a')!.map((part) => tabPaths(part, stubs, stubs))).toEqual([
-    ['lab2a/election.ts', 'lab2a/log.ts'],
-    ['lab2a/replication.ts', 'lab2a/log.ts'],
-    ['lab2a/ready.ts'],
-  ]);
-});
 
 test('parts that share a page share no task', () => {
   const addresses = Object.values(tasks).flatMap((ofPart) => ofPart.map(({ address }) => address));

@@ -1,4 +1,4 @@
-import { PART_FOLDERS, type Part } from '#kit/parts';
+import { PARTS, PART_FOLDERS, type Part } from '#kit/parts';
 
 import type { Files } from '../../program/interface';
 
@@ -35,9 +35,10 @@ export function ownPaths({ folder, files }: Part, all: Files, stubs: Files): rea
   return [...given, ...inFolder.filter((path) => !(path in stubs))];
 }
 
-/** The files that have a tab. */
+/** The files that have a tab. Tasks also refer to the functions of the earlier parts in the folder. */
 export function tabPaths(part: Part, all: Files, stubs: Files): readonly string[] {
-  return [...ownPaths(part, all, stubs), ...(part.continues ?? []).map((file) => `${part.folder}/${file}`)];
+  const earlier = PARTS.slice(0, PARTS.indexOf(part)).filter(({ folder }) => folder === part.folder);
+  return [...new Set([part, ...earlier].flatMap((each) => ownPaths(each, all, stubs)))];
 }
 
 /** Paths as in a checkout, so that the files can be unpacked there. */
