@@ -30,8 +30,10 @@ const timeout = /--(?:testTimeout|test-timeout)[= ](\d+)/.exec(words.join(' '))?
 if (timeout !== undefined) process.env.JEST_TEST_TIMEOUT = timeout;
 
 // jest does not reliably escape `<rootDir>` in globs and regular expressions, and it may be `[CS 451] kv`.
+/** @param {string} path */
 const inRoot = (path) => `${__dirname.replaceAll(sep, '/')}/${path}`.replaceAll(/[$()*+.?[\]^{|}]/g, '\\$&');
 // macOS writes the binary files `._*`.
+/** @param {string} ending */
 const endingWith = (ending) => [`**/*${ending}`, '!**/._*'];
 
 const shared = {
@@ -113,9 +115,9 @@ if (noProject !== undefined)
 
 // Acceptance tests get more workers than there are cores, because many of them mostly wait for other processes.
 // Nightly test files run one after another, because one of them loads the machine and others need an idle one.
+/** @param {string} project */
 const selects = (project) => words.some((word) => word.endsWith(`=${project}`));
-const cores = availableParallelism();
-const maxWorkers = selects('nightly') ? 1 : Math.ceil(cores * (selects('acceptance') ? 1.5 : 1));
+const maxWorkers = selects('nightly') ? 1 : Math.ceil(availableParallelism() * (selects('acceptance') ? 1.5 : 1));
 
 module.exports = {
   // Far longer than any test takes, so that a busy machine does not fail it.

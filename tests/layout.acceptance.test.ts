@@ -1,7 +1,9 @@
 /** The limits that keep the repository easy to read. Lint checks the direction of imports. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { join, posix } from 'node:path';
+import { dirname, join, posix, resolve } from 'node:path';
+
+import ts from 'typescript';
 
 import { PROJECT_ROOT } from '#grader/root';
 
@@ -13,13 +15,29 @@ const NOT_OURS_TO_FORMAT = /^(?:reference|labs|releases\/\w+|tests\/(?:grader\/c
 
 const read = (file: string): string => readFileSync(join(PROJECT_ROOT, file), 'utf8');
 
-/** The source files that git tracks, and the untracked ones that it does not ignore. */
-const CODE = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '*.ts', '*.js'], {
-  cwd: PROJECT_ROOT,
-  encoding: 'utf8',
-})
-  .split('\0')
-  .filter((file) => file !== '' && existsSync(join(PROJECT_ROOT, file)));
+/** The files that git tracks, and the untracked ones that it does not ignore. */
+function filesMatching(...patterns: string[]): string[] {
+  const words = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', ...patterns];
+  return execFileSync('git', words, { cwd: PROJECT_ROOT, encoding: 'utf8' })
+    .split('\0')
+    .filter((file) => file !== '' && existsSync(join(PROJECT_ROOT, file)));
+}
+
+const CODE = filesMatching('*.ts', '*.js');
+
+test('npm run typecheck checks every JavaScript file', () => {
+  const { scripts } = JSON.parse(read('package.json')) as { scripts: { typecheck: string } };
+  const checked = scripts.typecheck.match(/\S+\.json/g)!.flatMap((project) => {
+    const path = join(PROJECT_ROOT, project);
+    const config = ts.readJsonConfigFile(path, ts.sys.readFile);
+    const { options, fileNames } = ts.parseJsonSourceFileConfigFileContent(config, ts.sys, dirname(path));
+    return options.checkJs === true ? fileNames.map((file) => resolve(file)) : [];
+  });
+  const files = filesMatching('*.js', '*.cjs', '*.mjs').filter((file) => !file.startsWith('tests/releases/fixtures/'));
+  expect(files).toContain('harness/workers/pool/watchdog.js');
+  expect(files.filter((file) => !checked.includes(join(PROJECT_ROOT, file)))).toEqual([]);
+  expect(files.filter((file) => /@ts-(?:nocheck|ignore)/.test(read(file)))).toEqual([]);
+});
 
 test('a folder has at most 25 source files, except for the graded suites', () => {
   const folders = CODE.filter((file) => !/\.(?:test|bench)\.ts$|^grader\/suites\//.test(file)).map(posix.dirname);

@@ -21,6 +21,11 @@ test('a project has the versions of TypeKV of what both need, so npm installs it
   });
 });
 
+test("the compiler leaves a student's JavaScript files alone, although it checks ours", async () => {
+  const files = await projectFiles('my-kv', 'file:.typekv/typekv.tgz');
+  expect(JSON.parse(files.get('tsconfig.json')!)).not.toHaveProperty('compilerOptions.checkJs');
+});
+
 test('a project gets a container with a supported Node, unless the student has one in another place', async () => {
   const path = '.devcontainer/devcontainer.json';
   const files = await projectFiles('my-kv', 'file:.typekv/typekv.tgz');

@@ -140,8 +140,8 @@ function packageFile(name: string, dependency: string): object {
   };
 }
 
-/** Compiler options that apply only to the folder layout of TypeKV itself. */
-const LAYOUT_OPTIONS = ['paths', 'incremental', 'tsBuildInfoFile'];
+/** Compiler options that apply only to the files of TypeKV itself. */
+const CHECKOUT_OPTIONS = ['paths', 'checkJs', 'incremental', 'tsBuildInfoFile'];
 
 /**
  * Matches the paths of all packages except TypeKV, which has TypeScript files. pnpm installs TypeKV in
@@ -157,7 +157,7 @@ function compilerSettings(): object {
   };
   return {
     compilerOptions: Object.fromEntries(
-      Object.entries(compilerOptions).filter(([name]) => !LAYOUT_OPTIONS.includes(name)),
+      Object.entries(compilerOptions).filter(([name]) => !CHECKOUT_OPTIONS.includes(name)),
     ),
     files: ['node_modules/typekv/harness/language/library.d.ts'],
     include: ['labs', 'scripts'],

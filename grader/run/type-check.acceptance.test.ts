@@ -32,6 +32,14 @@ test('imports and folders that the loader accepts have no type errors, and a rea
   ]);
 });
 
+test('a JavaScript file is no part of a solution, so importing one is an error', async () => {
+  const folder = join(home, 'with-javascript', 'lab1');
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, 'names.js'), 'export const one = 1;\n');
+  writeFileSync(join(folder, 'main.ts'), "export { one } from './names';\n");
+  expect(await startTypeCheck({ lab1: folder }, [PARTS[0]!]).errors()).toEqual([expect.stringContaining('TS7016')]);
+});
+
 test('all parts of the reference are checked together', async () => {
   const check = startTypeCheck(foldersFor(findSolution('reference'), PARTS, new Set()), PARTS);
   expect([await check.errors(), check.hasSucceeded()]).toEqual([[], true]);

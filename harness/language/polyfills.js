@@ -91,6 +91,12 @@ for (const dispose of [Symbol.dispose, Symbol.asyncDispose])
 
 // The order of texts must not depend on the machine's locale. With one argument, it is the order that `ses` sets.
 Object.assign(String.prototype, {
+  /**
+   * @this {string}
+   * @param {string} other
+   * @param {Intl.LocalesArgument} [locale]
+   * @param {Intl.CollatorOptions} [options]
+   */
   localeCompare(other, locale, options) {
     if ((locale ?? options) !== undefined) return new Intl.Collator(locale ?? 'en', options).compare(this, other);
     return Number(`${this}` > `${other}`) - Number(`${this}` < `${other}`);

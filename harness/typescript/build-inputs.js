@@ -11,12 +11,22 @@ const { readCheckedFile, writeCheckedFile } = require('./cache-file.js');
 
 const MISSING = 'missing';
 
+/**
+ * One entry of the cache of builds. Paths are absolute, or relative to `root`.
+ * @template [Result=unknown]
+ */
 class BuildInputs {
   #root;
   #file;
   #seed;
+  /** @type {Map<string, string>} */
   #states = new Map();
 
+  /**
+   * @param {string} root the folder of `package.json`
+   * @param {string} name
+   * @param {unknown} settings all that changes the result and is not a file. Like the result, it must be valid JSON.
+   */
   constructor(root, name, settings = null) {
     this.#root = root;
     this.#file = path.join(root, '.cache', 'builds', encodeURIComponent(name));
@@ -26,20 +36,30 @@ class BuildInputs {
     for (const input of [__filename, 'package.json', 'node_modules/.package-lock.json']) this.add(input);
   }
 
+  /** Returns the saved result, and takes over its inputs. `undefined` if it is missing, damaged or outdated. */
   load() {
     const content = readCheckedFile(this.#file, this.#seed);
     if (content === undefined) return undefined;
+    /** @type {[[string, string][], Result]} */
     const [states, result] = JSON.parse(content.toString());
     if (!states.every(([input, state]) => stateOf(input) === state)) return undefined;
     this.#states = new Map(states);
     return result;
   }
 
+  /**
+   * Call it before the file is read, so that an edit in between is noticed the next time. It need not exist.
+   * @param {string} input
+   */
   add(input) {
     const full = path.resolve(this.#root, input);
     if (!this.#states.has(full)) this.#states.set(full, stateOf(full));
   }
 
+  /**
+   * Adds a folder and all folders below it, so that a new or removed file is noticed.
+   * @param {string} folder
+   */
   addTree(folder) {
     const full = path.resolve(this.#root, folder);
     this.add(full);
@@ -48,6 +68,10 @@ class BuildInputs {
       if (entry.isDirectory()) this.addTree(path.join(full, entry.name));
   }
 
+  /**
+   * For inputs that were added after they were read: whether one may have changed since `timeMs`.
+   * @param {number} timeMs
+   */
   hasChangedSince(timeMs) {
     return [...this.#states].some(([input, state]) => {
       const stats = statsOf(input);
@@ -55,12 +79,16 @@ class BuildInputs {
     });
   }
 
+  /** @param {Result} result */
   save(result) {
     writeCheckedFile(this.#file, this.#seed, Buffer.from(JSON.stringify([[...this.#states], result])));
   }
 }
 
-/** A folder's state is the names in it. A file's state has the time of its last change, which no program can set. */
+/**
+ * A folder's state is the names in it. A file's state has the time of its last change, which no program can set.
+ * @param {string} input
+ */
 function stateOf(input) {
   const stats = statsOf(input);
   if (stats === undefined) return MISSING;
@@ -69,6 +97,7 @@ function stateOf(input) {
   return names.sort().join('/');
 }
 
+/** @param {string} input */
 function statsOf(input) {
   try {
     return statSync(input, { throwIfNoEntry: false });
@@ -77,4 +106,5 @@ function statsOf(input) {
   }
 }
 
-module.exports = { BuildInputs };
+// The compiler exports the type of a class only in this form.
+exports.BuildInputs = BuildInputs;

@@ -11,6 +11,7 @@ const { crc32 } = require('node:zlib');
 const { readCheckedFile, writeCheckedFile } = require('./cache-file.js');
 const { cachedBundle } = require('./cached-bundles.js');
 
+/** @type {import('./cached-bundles.js').BundleOptions} */
 const OPTIONS = {
   bundle: true,
   platform: 'node',
@@ -20,6 +21,11 @@ const OPTIONS = {
   minifyWhitespace: true,
 };
 
+/**
+ * Bundles a program for Node into one file.
+ * @param {string} root the folder of `package.json`
+ * @param {string} source a path from `root`
+ */
 function bundleProgram(root, source) {
   return cachedBundle(root, OPTIONS, source);
 }
@@ -27,6 +33,9 @@ function bundleProgram(root, source) {
 /**
  * Runs `code` as the module `dist/NAME`. The bytecode is cached at exit, so that it includes the functions that were
  * called.
+ * @param {string} root
+ * @param {string} name
+ * @param {string} code
  */
 function runBundle(root, name, code) {
   const filename = path.join(root, 'dist', name);

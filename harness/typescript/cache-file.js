@@ -9,7 +9,11 @@ const { crc32 } = require('node:zlib');
 
 const CHECKSUM_BYTES = 4;
 
-/** Returns an empty buffer if the file cannot be read. */
+/**
+ * Returns an empty buffer if the file cannot be read.
+ * @param {string} file
+ * @returns {Buffer}
+ */
 function readCacheFile(file) {
   try {
     return readFileSync(file);
@@ -18,7 +22,11 @@ function readCacheFile(file) {
   }
 }
 
-/** Writes a cache file, if that is possible. It does not wait for a busy file, because compiling again is faster. */
+/**
+ * Writes a cache file, if that is possible. It does not wait for a busy file, because compiling again is faster.
+ * @param {string} file
+ * @param {string | Uint8Array} content
+ */
 function writeCacheFile(file, content) {
   const unfinished = `${file}.${process.pid}`;
   try {
@@ -38,6 +46,8 @@ function writeCacheFile(file, content) {
 /**
  * Reads a cache file and verifies its checksum. `undefined` if the file is missing or damaged, or if its checksum was
  * computed with another initial value `seed`.
+ * @param {string} file
+ * @param {number} seed
  */
 function readCheckedFile(file, seed) {
   const bytes = readCacheFile(file);
@@ -45,6 +55,11 @@ function readCheckedFile(file, seed) {
   return content.length > 0 && bytes.readUInt32LE() === crc32(content, seed) ? content : undefined;
 }
 
+/**
+ * @param {string} file
+ * @param {number} seed
+ * @param {Buffer} content
+ */
 function writeCheckedFile(file, seed, content) {
   const checksum = Buffer.alloc(CHECKSUM_BYTES);
   checksum.writeUInt32LE(crc32(content, seed));

@@ -5,20 +5,53 @@ const { crc32 } = require('node:zlib');
 
 const { BuildInputs } = require('./build-inputs.js');
 
+/** @import { BuildOptions, BuildResult, Metafile, Plugin } from 'esbuild' */
+
+/** @typedef {import('./build-inputs.js').BuildInputs<Bundle>} Entry */
+
+/**
+ * @typedef {object} Bundle
+ * @property {string} code
+ * @property {readonly string[]} inputs the files whose code is in the bundle, relative to the root
+ */
+
+/**
+ * The cache cannot know what the result of a plugin depends on, so there are no plugins.
+ * @typedef {Omit<BuildOptions, 'entryPoints' | 'plugins'>} BundleOptions
+ */
+
+/**
+ * TypeScript code to use instead of some files, by their paths. Its imports start at the root.
+ * @typedef {Readonly<Record<string, string>>} Replacements
+ */
+
 /** The clock of a file system can be behind that of a process by some milliseconds. */
 const CLOCK_LAG_MS = 50;
 
+/**
+ * Bundles a program, or takes it from the cache.
+ * @param {string} root the folder of `package.json`
+ * @param {BundleOptions} options
+ * @param {string} entryPoint a path from `root`, with `/`
+ */
 function cachedBundle(root, options, entryPoint) {
   const build = new Build(root, options, [entryPoint], {});
   if (build.outdated.length > 0) build.finish(loadEsbuild().buildSync(build.esbuildOptions()));
-  return build.bundles.get(entryPoint);
+  return build.bundleOf(entryPoint);
 }
 
+/**
+ * Like `cachedBundle` for each entry point, but faster if they have many files in common.
+ * @param {string} root
+ * @param {BundleOptions} options
+ * @param {readonly string[]} entryPoints
+ * @param {Replacements} replaced
+ */
 async function cachedBundles(root, options, entryPoints, replaced = {}) {
   const build = new Build(root, options, entryPoints, replaced);
   if (build.outdated.length > 0)
     build.finish(await loadEsbuild().build({ ...build.esbuildOptions(), plugins: [replacing(root, replaced)] }));
-  return entryPoints.map((entryPoint) => build.bundles.get(entryPoint));
+  return entryPoints.map((entryPoint) => build.bundleOf(entryPoint));
 }
 
 function loadEsbuild() {
@@ -27,7 +60,12 @@ function loadEsbuild() {
   return require('esbuild');
 }
 
+/**
+ * @param {string} root
+ * @param {Replacements} replaced
+ */
 function replacing(root, replaced) {
+  /** @type {Plugin['setup']} */
   const setup = ({ onLoad }) => {
     // Each file that matches a filter costs a round trip from esbuild's process to this one.
     for (const [file, contents] of Object.entries(replaced))
@@ -42,6 +80,12 @@ function replacing(root, replaced) {
 class Build {
   begunMs = Date.now() - CLOCK_LAG_MS;
 
+  /**
+   * @param {string} root
+   * @param {BundleOptions} options
+   * @param {readonly string[]} entryPoints
+   * @param {Replacements} replaced
+   */
   constructor(root, options, entryPoints, replaced) {
     this.root = root;
     this.options = options;
@@ -50,20 +94,33 @@ class Build {
     this.outdated = entryPoints.filter((entryPoint) => this.bundles.get(entryPoint) === undefined);
   }
 
+  /** @param {string} entryPoint one that was cached, or that `finish` has added */
+  bundleOf(entryPoint) {
+    return /** @type {Bundle} */ (this.bundles.get(entryPoint));
+  }
+
+  /**
+   * @param {string} entryPoint
+   * @returns {Entry}
+   */
   entryOf(entryPoint) {
     return new BuildInputs(this.root, `${entryPoint}-${crc32(JSON.stringify(this.options))}`, this.replaced);
   }
 
+  /** @returns {BuildOptions & { write: false, metafile: true }} */
   esbuildOptions() {
-    const output = { outbase: '.', outdir: '.', write: false, metafile: true, logLevel: 'silent' };
-    return { ...this.options, ...output, absWorkingDir: this.root, entryPoints: this.outdated };
+    const places = { absWorkingDir: this.root, entryPoints: this.outdated, outbase: '.', outdir: '.' };
+    return { ...this.options, ...places, write: false, metafile: true, logLevel: 'silent' };
   }
 
+  /** @param {BuildResult<{ write: false, metafile: true }>} result */
   finish({ outputFiles, metafile }) {
     for (const entryPoint of this.outdated) {
       const output = entryPoint.replace(/ts$/, 'js');
-      const { text } = outputFiles.find((file) => file.path === path.join(this.root, output));
-      const bundle = { code: text, inputs: Object.keys(metafile.outputs[output].inputs) };
+      const code = outputFiles.find((file) => file.path === path.join(this.root, output))?.text;
+      const inputs = metafile.outputs[output]?.inputs;
+      if (code === undefined || inputs === undefined) throw new Error(`esbuild has not made ${output}`);
+      const bundle = { code, inputs: Object.keys(inputs) };
       this.bundles.set(entryPoint, bundle);
 
       const entry = this.entryOf(entryPoint);
@@ -76,7 +133,11 @@ class Build {
   }
 }
 
-/** The files that `roots` import, directly or not. */
+/**
+ * The files that `roots` import, directly or not.
+ * @param {Metafile} metafile
+ * @param {string[]} roots
+ */
 function reachable({ inputs }, roots) {
   const files = new Set(roots);
   // A loop over a set also visits the elements that are added meanwhile.
@@ -85,7 +146,12 @@ function reachable({ inputs }, roots) {
   return files;
 }
 
-/** Adds a source file, and all else that decides how esbuild compiles it and resolves its imports. */
+/**
+ * Adds a source file, and all else that decides how esbuild compiles it and resolves its imports.
+ * @param {Entry} entry
+ * @param {string} file
+ * @param {{ path: string }[]} imports
+ */
 function addSource(entry, file, imports) {
   entry.add(file);
   // Every entry already depends on npm's list of the installed packages.

@@ -18,7 +18,9 @@ function checkPackages(folder, checked = new Set()) {
   if (checked.has(folder)) return;
   checked.add(folder);
   const file = path.join(folder, 'package.json');
+  /** @type {{ name: string, dependencies?: object, optionalDependencies?: object }} */
   const { name, dependencies = {}, optionalDependencies = {} } = JSON.parse(readFileSync(file, 'utf8'));
+  /** @param {string} wanted */
   const find = (wanted) => findPackage(folder, wanted);
   for (const wanted of Object.keys(dependencies).filter((each) => !(each in optionalDependencies))) {
     const found = find(wanted);
@@ -29,14 +31,19 @@ function checkPackages(folder, checked = new Set()) {
   if (name !== '@swc/core') return;
   // npm installs the compiler's binary only for the system on which it runs, and a virus scanner may remove it.
   const binaries = Object.keys(optionalDependencies).filter((each) => each.includes(SYSTEM));
+  /** @param {string | undefined} found */
   const hasBinary = (found) => found !== undefined && readdirSync(found).some((each) => each.endsWith('.node'));
   if (!binaries.map(find).some(hasBinary)) throw missingBinary(name);
 }
 
-/** @returns {string | undefined} the folder in which the package in `folder` finds the package `name` */
+/**
+ * Returns the folder in which the package in `folder` finds the package `name`.
+ * @param {string} folder
+ * @param {string} name
+ */
 function findPackage(folder, name) {
   // `require.resolve` would fail for packages that have only types, or that do not export their package.json.
-  const places = createRequire(path.join(folder, 'package.json')).resolve.paths('any-package');
+  const places = createRequire(path.join(folder, 'package.json')).resolve.paths('any-package') ?? [];
   return places.map((place) => path.join(place, name)).find((each) => existsSync(path.join(each, 'package.json')));
 }
 
@@ -45,7 +52,10 @@ function missingBinary(name) {
   return notFound(`${name} has no working binary for ${SYSTEM}`);
 }
 
-/** The code is Node's own for a missing module. The loader of solutions knows that it must not cost points. */
+/**
+ * The code is Node's own for a missing module. The loader of solutions knows that it must not cost points.
+ * @param {string} message
+ */
 function notFound(message) {
   return Object.assign(new Error(message), { code: 'MODULE_NOT_FOUND' });
 }
@@ -56,13 +66,17 @@ const BINARY_ERRORS = {
   esbuild: /installed esbuild for another platform|is needed by esbuild|^The service (?:was stopped|is no longer)/,
 };
 
-/** @returns {string | undefined} the cause and its cure; `undefined` if the installation is not the cause */
+/**
+ * @param {unknown} error
+ * @returns {string | undefined} the cause and its cure; `undefined` if the installation is not the cause
+ */
 function describeInstallationError(error) {
   if (!(error instanceof Error)) return undefined;
   if (error.name === 'NoCompilerFolder') return error.message;
   if (error.message.startsWith('No native build was found for platform=win32 arch=arm64'))
     return 'This command needs LevelDB, which has no binary for Windows on Arm: use WSL, or the x64 build of Node.';
-  const name = Object.keys(BINARY_ERRORS).find((each) => BINARY_ERRORS[each].test(error.message));
+  const [name] = Object.entries(BINARY_ERRORS).find(([, pattern]) => pattern.test(error.message)) ?? [];
+  /** @type {NodeJS.ErrnoException} */
   const { code, message } = name === undefined ? error : missingBinary(name);
   if (code !== 'MODULE_NOT_FOUND') return undefined;
   return (

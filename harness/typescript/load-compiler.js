@@ -11,6 +11,7 @@ const OWN_FOLDER = path.join(__dirname, '..', '..', '.cache', 'compiler');
 
 /** The machine has no folder for the compiler. Callers compare the name, because some of them also run in a browser. */
 class NoCompilerFolder extends Error {
+  /** @override */
   name = 'NoCompilerFolder';
 }
 
@@ -37,9 +38,13 @@ function loadCompiler() {
   }
 }
 
-/** swc tries several native modules, and lists their errors as the cause. */
+/**
+ * swc tries several native modules, and lists their errors as the cause.
+ * @param {unknown} error
+ */
 function folderProblem(error) {
-  return [error.cause].flat().find((cause) => cause?.code === 'ERR_SWC_NATIVE_CACHE');
+  const { cause: causes } = /** @type {{ cause?: NodeJS.ErrnoException | NodeJS.ErrnoException[] }} */ (error);
+  return [causes].flat().find((cause) => cause?.code === 'ERR_SWC_NATIVE_CACHE');
 }
 
 module.exports = { loadCompiler };

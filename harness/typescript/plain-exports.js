@@ -6,10 +6,14 @@ const LIVE_EXPORT = /\bexport\b(?!\s+(?:abstract|async|class|const|enum|function
 /**
  * Replaces the getters by which a compiled module exports its names with frozen values. Every use of an import calls
  * such a getter, which costs a server about a seventh of its time until V8 has optimized the code.
+ * @param {unknown} exports
+ * @param {string} source the TypeScript of the module that has just loaded
+ * @returns {unknown}
  */
 function plainExports(exports, source) {
-  if (exports?.__esModule !== true || LIVE_EXPORT.test(source)) return exports;
-  return Object.freeze(Object.defineProperty({ ...exports }, '__esModule', { value: true }));
+  const compiled = /** @type {{ __esModule?: unknown } | undefined} */ (exports);
+  if (compiled?.__esModule !== true || LIVE_EXPORT.test(source)) return exports;
+  return Object.freeze(Object.defineProperty({ ...compiled }, '__esModule', { value: true }));
 }
 
 module.exports = { plainExports };

@@ -5,7 +5,6 @@
  */
 const { createHash } = require('node:crypto');
 const { readFileSync } = require('node:fs');
-const { enableCompileCache, flushCompileCache } = require('node:module');
 const path = require('node:path');
 
 const { install } = require('@cspotcode/source-map-support');
@@ -14,16 +13,21 @@ const { readCacheFile, writeCacheFile } = require('./cache-file.js');
 const { loadCompiler } = require('./load-compiler.js');
 const { plainExports } = require('./plain-exports.js');
 
+/** @typedef {{ enableCompileCache?: (folder: string) => void, flushCompileCache?: () => void }} CompileCache */
+/** @typedef {NodeJS.Module & { _compile(code: string, file: string, format: string): void }} LoadingModule */
+
 const ROOT = path.join(__dirname, '..', '..');
 const FOLDER = path.join(ROOT, '.cache', 'compiled');
 
 // Node 22 and later can cache bytecode, too. Flush that cache as soon as the program is loaded, because workers are
 // killed and never exit normally.
+const { enableCompileCache, flushCompileCache } = /** @type {CompileCache} */ (require('node:module'));
 if (enableCompileCache !== undefined) {
   enableCompileCache(path.join(ROOT, '.cache', 'bytecode'));
   setImmediate(() => flushCompileCache?.()).unref();
 }
 
+/** @type {import('@swc/core').Options} */
 const OPTIONS = {
   jsc: { parser: { syntax: 'typescript' }, target: 'es2022', keepClassNames: true },
   // Keep `import()` untransformed, because it loads packages that are ES modules.
@@ -36,21 +40,30 @@ const OPTIONS = {
 /** Part of the cache key: everything except the source file that affects the compiler's output. */
 const SETTINGS = JSON.stringify([require('@swc/core/package.json').version, OPTIONS]);
 
-/** The compiled output of each file. Its source map translates stack traces to source lines. */
+/**
+ * The compiled output of each file. Its source map translates stack traces to source lines.
+ * @type {Map<string, string>}
+ */
 const outputs = new Map();
 
+/** @type {(module: NodeJS.Module, file: string) => void} */
 require.extensions['.ts'] = (module, file) => {
   const source = readFileSync(file, 'utf8');
   const output = compile(file, source);
   outputs.set(file, output);
   // Strip the source map, which is longer than the code, so that Node does not have to parse it.
-  module._compile(output.slice(0, output.lastIndexOf('//# sourceMappingURL=')), file, 'commonjs');
+  const code = output.slice(0, output.lastIndexOf('//# sourceMappingURL='));
+  /** @type {LoadingModule} */ (module)._compile(code, file, 'commonjs');
   module.exports = plainExports(module.exports, source);
 };
 install({ environment: 'node', retrieveFile: (file) => outputs.get(file) ?? '', redirectConflictingLibrary: true });
 require('./find-own-file.js');
 
-/** Compiles a file, or takes the output from the cache. A cache entry contains its key and the output. */
+/**
+ * Compiles a file, or takes the output from the cache. A cache entry contains its key and the output.
+ * @param {string} file
+ * @param {string} source
+ */
 function compile(file, source) {
   const key = createHash('sha256').update(`${SETTINGS}\n${file}\n${source}`).digest('hex');
   const entry = path.join(FOLDER, `${encodeURIComponent(path.relative(ROOT, file))}.js`);

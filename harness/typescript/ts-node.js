@@ -10,17 +10,24 @@
  *   only once.
  * - As for the compiler, `./log.js` in a TypeScript file can mean `./log.ts`.
  */
-const Module = require('node:module');
 const { join, sep } = require('node:path');
 
 require('#harness/language/polyfills');
+
+/** @import { Resolver } from './find-own-file.js' */
+
+const Module = /** @type {typeof import('node:module') & Resolver} */ (require('node:module'));
 
 const ROOT = join(__dirname, '..', '..');
 const IS_INSTALLED = ROOT.split(sep).includes('node_modules');
 
 /** Resolves imports from the point of view of the project that has installed this package. */
-const project = Module.createRequire(join(ROOT.split(`${sep}node_modules${sep}`)[0], 'package.json'));
+const project = Module.createRequire(join(...ROOT.split(`${sep}node_modules${sep}`, 1), 'package.json'));
 
+/**
+ * @param {string} name
+ * @param {string | undefined} importer
+ */
 function fileOf(name, importer) {
   if (!IS_INSTALLED) return name === 'typekv' ? join(ROOT, 'server', 'connect', 'connect.ts') : undefined;
   const isGivenCode = importer?.startsWith(ROOT + sep) === true && importer.endsWith('.ts');
@@ -29,7 +36,9 @@ function fileOf(name, importer) {
 
 const resolveFilename = Module._resolveFilename;
 
+/** @type {Resolver['_resolveFilename']} */
 Module._resolveFilename = function (name, importer, ...others) {
+  /** @param {string} wanted */
   const resolve = (wanted) =>
     fileOf(wanted, importer?.filename) ?? resolveFilename.call(this, wanted, importer, ...others);
   try {

@@ -16,7 +16,7 @@ function parentIsGone(parent, own = process) {
     return false;
   } catch (error) {
     // With EPERM, the process exists and belongs to another user.
-    return error.code === 'ESRCH';
+    return /** @type {NodeJS.ErrnoException} */ (error).code === 'ESRCH';
   }
 }
 

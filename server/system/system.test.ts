@@ -4,11 +4,9 @@
  */
 import type { ChildProcess } from 'node:child_process';
 
+import { parentIsGone } from './parent-is-gone';
 import { System } from './system';
 import { macos, NO_CALLS, WINDOWS } from './testing/fake-systems';
-
-// eslint-disable-next-line @typescript-eslint/no-require-imports
-const { parentIsGone } = require('./parent-is-gone.js') as { parentIsGone: (parent: number, own: object) => boolean };
 
 const PS = '    1     0  13520\n  501     1   2048\n70312   501 409600\n';
 

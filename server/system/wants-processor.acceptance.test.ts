@@ -2,8 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
 
-// eslint-disable-next-line @typescript-eslint/no-require-imports
-const { wantsProcessor } = require('./wants-processor.js') as { wantsProcessor: (id: number) => boolean };
+import { wantsProcessor } from './wants-processor';
 
 test('on Linux, a process that computes wants the processor', () => {
   expect(wantsProcessor(process.pid)).toBe(process.platform === 'linux');

@@ -13,7 +13,7 @@ function wantsProcessor(id) {
   try {
     // The state follows the name of the program, which is in parentheses and may contain some: see proc(5).
     const stat = readFileSync(`/proc/${id}/task/${id}/stat`, 'latin1');
-    return 'RD'.includes(stat[stat.lastIndexOf(')') + 2]);
+    return ['R', 'D'].includes(stat.charAt(stat.lastIndexOf(')') + 2));
   } catch {
     return false;
   }

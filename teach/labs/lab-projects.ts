@@ -23,6 +23,7 @@ export function projectOfTests({ name, folder, solution }: Lab): object {
       ...NOT_INCREMENTAL,
       module: 'commonjs',
       moduleResolution: 'bundler',
+      checkJs: false,
       allowImportingTsExtensions: true,
       rootDir: null,
       types: ['node'],

@@ -67,8 +67,8 @@ test('each Node that package.json names runs without a warning', async () => {
     expect(await runWithNode(version)).toMatchObject({ status: EXIT.pass, stderr: '' });
 });
 
-test('Node 10 can parse the script that checks its version', () => {
-  const script = readFileSync(join(copy, 'typekv'), 'utf8');
+test.each(['typekv', 'cli/start.js'])('Node 10 can parse %s, so it gets to the check of its version', (file) => {
+  const script = readFileSync(join(copy, file), 'utf8');
   expect(() => parse(script, { ecmaVersion: 2019, allowHashBang: true })).not.toThrow();
 });
 

@@ -12,7 +12,10 @@ const SLOW_TIMEOUT_MS = 300_000;
 refuseFocus();
 refuseUnsupported();
 
-/** Declares the tests of a file, and hooks for what jest-light-runner lacks: a timeout, and a final cleanup. */
+/**
+ * Declares the tests of a file, and hooks for what jest-light-runner lacks: a timeout, and a final cleanup.
+ * @param {string} file
+ */
 module.exports = function loadTestFile(file) {
   const name = path.relative(process.cwd(), file);
   const isSlow = /\.(?:acceptance|nightly)\.test\.ts$/.test(file);
@@ -24,6 +27,7 @@ module.exports = function loadTestFile(file) {
   jest.setTimeout = (ms) => {
     timeoutMs = ms;
     watch();
+    return jest;
   };
   const { env } = process;
   const end = () => {

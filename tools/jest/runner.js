@@ -10,13 +10,28 @@ const { fork } = require('node:child_process');
 const { once } = require('node:events');
 const { join } = require('node:path');
 
+/** @import { ChildProcess } from 'node:child_process' */
+/** @import { Socket } from 'node:net' */
+/** @import { Config, OnTestFailure, OnTestStart, OnTestSuccess, Test, TestWatcher } from 'jest-runner' */
+/** @import { Outcome, Report, Task } from './worker.js' */
+
+/** @typedef {[code: number | null, signal: string | null]} Exit */
+
 module.exports = class WorkerRunner {
   #globalConfig;
 
+  /** @param {Config.GlobalConfig} globalConfig */
   constructor(globalConfig) {
     this.#globalConfig = globalConfig;
   }
 
+  /**
+   * @param {Test[]} tests
+   * @param {TestWatcher} watcher
+   * @param {OnTestStart} onStart
+   * @param {OnTestSuccess} onResult
+   * @param {OnTestFailure} onFailure
+   */
   async runTests(tests, watcher, onStart, onResult, onFailure) {
     const globalConfig = this.#globalConfig;
     if (tests.length > 0 && (globalConfig.collectCoverage || globalConfig.detectOpenHandles))
@@ -25,10 +40,10 @@ module.exports = class WorkerRunner {
     const work = async () => {
       const worker = new TestProcess();
       while (queue.length > 0 && !watcher.isInterrupted()) {
-        const test = queue.shift();
+        const test = /** @type {Test} */ (queue.shift());
         await onStart(test);
-        const { result, error } = await worker.run({ globalConfig, config: test.context.config, path: test.path });
-        await (error === undefined ? onResult(test, result) : onFailure(test, error));
+        const outcome = await worker.run({ globalConfig, config: test.context.config, path: test.path });
+        await ('result' in outcome ? onResult(test, outcome.result) : onFailure(test, outcome.error));
       }
       const error = await worker.end();
       if (error !== undefined) throw error;
@@ -39,21 +54,22 @@ module.exports = class WorkerRunner {
 
 /** Runs one test file at a time. It starts a process for the first file, and another one if that process has ended. */
 class TestProcess {
-  #child;
-  #exit;
+  /** @type {{ child: ChildProcess, exit: Promise<Exit> } | undefined} */
+  #running;
 
-  /** Returns the `result` of the file, or an `error`. */
+  /**
+   * @param {Task} task
+   * @returns {Promise<Outcome>}
+   */
   async run(task) {
-    if (this.#child === undefined) {
-      this.#child = startWorker();
-      this.#exit = once(this.#child, 'exit');
-    }
+    const { child, exit } = (this.#running ??= startWorker());
     // Sending fails only if the process has ended, and that is reported below.
-    this.#child.send(task, () => {});
-    const [report] = await Promise.race([once(this.#child, 'message'), this.#exit.then(() => [])]);
+    child.send(task, () => {});
+    const [report] = /** @type {Report[]} */ (await Promise.race([once(child, 'message'), exit.then(() => [])]));
     if (report === undefined) {
-      this.#child = undefined;
-      return { error: exitError(await this.#exit) };
+      this.#running = undefined;
+      const { message, stack } = exitError(await exit);
+      return { error: { message, stack } };
     }
     // Whatever a failed file has left running must not fail the next one.
     if (!report.hasPassed) await this.end();
@@ -62,25 +78,28 @@ class TestProcess {
 
   /** Ends the process. Returns an error if it has failed since its last report. */
   async end() {
-    if (this.#child === undefined) return undefined;
-    if (this.#child.connected) this.#child.disconnect();
-    this.#child = undefined;
-    const exit = await this.#exit;
-    return exit[0] === 0 ? undefined : exitError(exit);
+    if (this.#running === undefined) return undefined;
+    const { child, exit } = this.#running;
+    this.#running = undefined;
+    if (child.connected) child.disconnect();
+    const status = await exit;
+    return status[0] === 0 ? undefined : exitError(status);
   }
 }
 
 /** The worker gets no terminal, so tests behave as they do in CI, and never take the keys of --watch. */
 function startWorker() {
   const child = fork(join(__dirname, 'worker.js'), { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
-  for (const name of ['stdout', 'stderr']) {
-    child[name].on('data', (chunk) => process[name].write(chunk));
+  for (const name of /** @type {const} */ (['stdout', 'stderr'])) {
+    const pipe = /** @type {Socket} */ (child[name]);
+    pipe.on('data', (chunk) => process[name].write(chunk));
     // A process that a test has left behind may hold the pipe open.
-    child[name].unref();
+    pipe.unref();
   }
-  return child;
+  return { child, exit: /** @type {Promise<Exit>} */ (once(child, 'exit')) };
 }
 
+/** @param {Exit} exit */
 function exitError([code, signal]) {
   return new Error(
     `The process of the tests ended with ${signal ?? `exit code ${code}`}. If it printed an error, that is above. ` +

@@ -2,11 +2,15 @@
 
 const { default: Sequencer } = require('@jest/test-sequencer');
 
+/** @import { Test } from 'jest-runner' */
+
 /** The test files that take longest, the longest first. */
 const SLOW = `
   edition optional-labs two-sided screens pages package production next results variations contracts written-code playground
   figures equal-results runner traces docs cheats sql shrunk cluster-changes bad-solutions class cluster kv
-  primary-backup elsewhere cluster-bench`.match(/\S+/g);
+  primary-backup elsewhere cluster-bench`
+  .trim()
+  .split(/\s+/);
 
 /**
  * Starts the slowest files first, so that no worker is left alone with one of them at the end. On a fresh checkout,
@@ -15,11 +19,16 @@ const SLOW = `
 module.exports = class SlowFirst extends Sequencer {
   static SLOW = SLOW;
 
+  /**
+   * @override
+   * @param {Test[]} tests
+   */
   sort(tests) {
-    return [...super.sort(tests)].sort((left, right) => rank(left) - rank(right));
+    return [.../** @type {Test[]} */ (super.sort(tests))].sort((left, right) => rank(left) - rank(right));
   }
 };
 
+/** @param {Test} test */
 function rank({ path }) {
   const position = SLOW.findIndex((name) => path.includes(`/${name}.`));
   return position < 0 ? SLOW.length : position;

@@ -1,8 +1,7 @@
 import { readdirSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { basename, join } from 'node:path';
 
-const { SLOW } = createRequire(__filename)('./slow-first.js') as { readonly SLOW: readonly string[] };
+import SlowFirst from './slow-first';
 
 const ROOT = join(__dirname, '..', '..');
 const FOLDERS = ['browser', 'grader', 'harness', 'tests', 'tools'];
@@ -11,5 +10,5 @@ test('each name in the list of slow files is that of an acceptance test', () => 
   const names = FOLDERS.flatMap((folder) => readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }))
     .filter((path) => path.endsWith('.acceptance.test.ts'))
     .map((path) => basename(path).split('.')[0]);
-  expect(SLOW.filter((name) => !names.includes(name))).toEqual([]);
+  expect(SlowFirst.SLOW.filter((name) => !names.includes(name))).toEqual([]);
 });

@@ -7,7 +7,10 @@
  */
 const { writeSync } = require('node:fs');
 const inspector = require('node:inspector');
-const { workerData: step } = require('node:worker_threads');
+const { workerData } = require('node:worker_threads');
+
+/** @type {import('./watchdog.js').Step} */
+const step = workerData;
 
 const SAMPLE_MS = 250;
 /** A process that uses less CPU time than this in a sample is waiting. */
@@ -18,14 +21,15 @@ const CPU_SHARE = 1 / 3;
 const PAUSE_TIMEOUT_MS = 2_000;
 const FRAMES_MAX = 10;
 
-let watched = { number: undefined };
+/** @type {{ number: number, cpuAtStartMs: number, cpuAtSampleMs: number, idleMs: number } | undefined} */
+let watched;
 const timer = setInterval(sample, SAMPLE_MS);
 
 /** The time of a step counts from the first sample that finds it. */
 function sample() {
   const [number, cpuNowMs] = [Atomics.load(step.number, 0), cpuMs()];
-  const [timeoutMs] = step.timeoutMs;
-  if (number !== watched.number || timeoutMs === 0) {
+  const [timeoutMs = 0] = step.timeoutMs;
+  if (number !== watched?.number || timeoutMs === 0) {
     watched = { number, cpuAtStartMs: cpuNowMs, cpuAtSampleMs: cpuNowMs, idleMs: 0 };
     return;
   }
@@ -41,7 +45,10 @@ function cpuMs() {
   return (user + system) / 1000;
 }
 
-/** Kills the process. The runner fails the file, and continues with a new process. */
+/**
+ * Kills the process. The runner fails the file, and continues with a new process.
+ * @param {string} reason
+ */
 function end(reason) {
   const [name] = Buffer.from(step.name).toString().split('\0');
   clearInterval(timer);
@@ -58,12 +65,15 @@ function end(reason) {
 /**
  * Asks the main thread for its stack, and for the title of its test, which jest-light-runner tells no hook. The
  * frames have no line numbers, because the inspector knows only those of the compiled code.
+ * @param {(title: string | undefined, frames: string[]) => void} report
  */
 function inspectMainThread(report) {
+  /** @type {string | undefined} */
   let title;
   setTimeout(() => report(title, []), PAUSE_TIMEOUT_MS);
   const session = new inspector.Session();
   session.connectToMainThread();
+  /** @type {Map<string, string>} */
   const files = new Map();
   session.on('Debugger.scriptParsed', ({ params }) => files.set(params.scriptId, params.url));
   session.on('Debugger.paused', ({ params }) => {

@@ -4,7 +4,10 @@ const inspector = require('node:inspector');
 const path = require('node:path');
 const { Worker } = require('node:worker_threads');
 
-/** One thread watches all test files of a process. */
+/**
+ * One thread watches all test files of a process.
+ * @type {Worker | undefined}
+ */
 let thread;
 
 /** The thread polls this memory. A message would wake it several times per test. */
@@ -16,6 +19,8 @@ const step = {
   /** UTF-8, up to the first zero. */
   name: new Uint8Array(new SharedArrayBuffer(4096)),
 };
+
+/** @typedef {typeof step} Step */
 
 /**
  * Tells `watchdog-thread.js` what this process runs from now on.

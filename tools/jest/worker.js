@@ -5,7 +5,7 @@
  * An uncaught error or an unhandled rejection ends the process, as in any program, and so fails the current file.
  */
 const { once } = require('node:events');
-const { register, registerHooks } = require('node:module');
+const nodeModule = require('node:module');
 const { relative } = require('node:path');
 const { pathToFileURL } = require('node:url');
 const { inspect } = require('node:util');
@@ -15,6 +15,12 @@ const { useCondition } = require('#harness/typescript/find-own-file');
 const { load } = require('./import-hook.js');
 const { stopWatching, watchStep } = require('./watchdog.js');
 
+/** @import { Config, OnTestFailure, OnTestSuccess } from 'jest-runner' */
+
+/** @typedef {{ globalConfig: Config.GlobalConfig, config: Config.ProjectConfig, path: string }} Task */
+/** @typedef {{ result: Parameters<OnTestSuccess>[1] } | { error: Parameters<OnTestFailure>[1] }} Outcome */
+/** @typedef {Outcome & { hasPassed: boolean }} Report */
+
 /** How long the timers, sockets and processes of a file may continue after its last test. Then the file fails. */
 const LEFTOVERS_TIMEOUT_MS = Number(process.env.JEST_TEST_TIMEOUT ?? 45_000);
 
@@ -22,21 +28,27 @@ const LEFTOVERS_TIMEOUT_MS = Number(process.env.JEST_TEST_TIMEOUT ?? 45_000);
 Error.stackTraceLimit = 100;
 
 useCondition('reference');
-if (registerHooks === undefined) register('./import-hook.js', pathToFileURL(__filename));
+// Node 20 lacks this function.
+const { registerHooks } = /** @type {{ registerHooks?: (hooks: { load: typeof load }) => void }} */ (nodeModule);
+if (registerHooks === undefined) nodeModule.register('./import-hook.js', pathToFileURL(__filename));
 else registerHooks({ load });
 
 process.once('disconnect', () => process.exit());
-process.on('message', async (task) => {
+process.on('message', async (/** @type {Task} */ task) => {
   const outcome = await runFile(task);
   // A failed test may have skipped its cleanup. Waiting for that would only replace its message with a timeout.
-  const hasPassed = outcome.result?.numFailingTests === 0;
+  const hasPassed = 'result' in outcome && outcome.result.numFailingTests === 0;
   if (hasPassed) await waitUntilIdle(relative(process.cwd(), task.path));
-  process.send({ ...outcome, hasPassed });
+  process.send?.({ ...outcome, hasPassed });
 });
 
-/** Calls jest-light-runner as jest does. With one worker, it runs the file in this process. */
+/**
+ * Calls jest-light-runner as jest does. With one worker, it runs the file in this process.
+ * @param {Task} task
+ */
 async function runFile({ globalConfig, config, path }) {
   const { default: LightRunner } = await import('jest-light-runner');
+  /** @type {Outcome | undefined} */
   let outcome;
   await new LightRunner({ ...globalConfig, maxWorkers: 1 }).runTests(
     [{ path, context: { config } }],
@@ -45,15 +57,18 @@ async function runFile({ globalConfig, config, path }) {
     (_, result) => (outcome = { result }),
     (_, error) => (outcome = { error: { message: error?.message ?? inspect(error), stack: error?.stack ?? '' } }),
   );
-  return outcome;
+  return /** @type {Outcome} */ (outcome);
 }
 
-/** Waits until the event loop is empty, because a callback of the file can fail until then. */
+/**
+ * Waits until the event loop is empty, because a callback of the file can fail until then.
+ * @param {string} name
+ */
 async function waitUntilIdle(name) {
   watchStep(`${name} left a timer, a socket or a process open. Try --detectOpenHandles.`, LEFTOVERS_TIMEOUT_MS);
-  process.channel.unref();
+  process.channel?.unref();
   await once(process, 'beforeExit');
-  process.channel.ref();
+  process.channel?.ref();
   stopWatching();
   if (process.exitCode) process.exit();
 }

@@ -7,6 +7,7 @@ const READS_UTF8 =
 /**
  * Forbids reading a file directly as UTF-8, because users save files in several encodings and with either kind of line
  * ending.
+ * @type {import('@typescript-eslint/utils').TSESLint.RuleModule<'utf8'>}
  */
 module.exports = {
   meta: {

@@ -1,5 +1,7 @@
 'use strict';
 
+/** @import { IConfiguration, IForbiddenRuleType } from 'dependency-cruiser' with { 'resolution-mode': 'import' } */
+
 /** The modules and folders of these top folders, from the bottom up. Each may import only those before it. */
 const ORDER = {
   cluster: [
@@ -36,6 +38,7 @@ const ORDER = {
   ],
 };
 
+/** @type {IForbiddenRuleType[]} */
 const oneWay = Object.entries(ORDER).flatMap(([top, layers]) =>
   layers.slice(0, -1).map((layer, i) => ({
     name: `${top}-imports-one-way`,
@@ -56,6 +59,7 @@ const DATABASE = [
   '^harness/(scenario/[^/]+|checkers/(raft|snapshot-isolation|store))/',
 ];
 
+/** @type {IForbiddenRuleType} */
 const protocolFreeCore = {
   name: 'core-knows-no-protocol',
   comment: 'The core imports nothing of the database, not even indirectly. Pass it in, as `Scenario.reporting` does.',
@@ -68,7 +72,7 @@ const protocolFreeCore = {
  * Rejects import cycles between files, also of imports that are types only. `npm run lint` runs it with
  * dependency-cruiser: a lint rule looks at one file at a time, and would parse the whole repository for each.
  *
- * @type {import('dependency-cruiser').IConfiguration}
+ * @type {IConfiguration}
  */
 module.exports = {
   forbidden: [

@@ -19,7 +19,10 @@ const UPPER = ['harness', 'grader', 'cli', 'browser', 'teach', 'tools', 'tests']
 
 const LOWER = ['kit', 'part', 'cluster', 'server', 'sql', 'releases'];
 
-/** The folders that each folder may import besides packages. `part` means every `#labs/…` name. */
+/**
+ * The folders that each folder may import besides packages. `part` means every `#labs/…` name.
+ * @type {Record<string, string[]>}
+ */
 const MAY_IMPORT = {
   kit: ['kit'],
   part: ['kit', 'part'],

@@ -5,7 +5,17 @@ const { MAY_IMPORT, MAY_READ_ROOT, PARTS, TESTS_MAY_USE_HARNESS } = require('./l
 const { importVisitor } = require('./import-visitor');
 const { placeOfFile, placeOfName } = require('./place');
 
-/** Imports between the folders of the repository point one way, and use the import names of package.json. */
+/** @import { TSESLint } from '@typescript-eslint/utils' */
+/** @import { Place } from './place' */
+
+/** @typedef {'arrow' | 'laterPart' | 'ownPart' | 'byName' | 'rootFile' | 'unknownName' | 'unknownPart'} MessageId */
+/** @typedef {{ messageId: MessageId, data: Record<string, string | undefined> }} Problem */
+/** @typedef {Place & { layer: string, isTest: boolean }} Importer */
+
+/**
+ * Imports between the folders of the repository point one way, and use the import names of package.json.
+ * @type {TSESLint.RuleModule<MessageId>}
+ */
 module.exports = {
   meta: {
     type: 'problem',
@@ -27,13 +37,13 @@ module.exports = {
   },
 
   create(context) {
-    const from = placeOfFile(context.filename);
-    if (from.layer === undefined) return {};
-    const isTest = /\.(test|bench)\.ts$/.test(context.filename);
+    const place = placeOfFile(context.filename);
+    if (place.layer === undefined) return {};
+    const from = { ...place, layer: place.layer, isTest: /\.(test|bench)\.ts$/.test(context.filename) };
 
     return {
       Program(node) {
-        if (from.layer !== 'part' || PARTS.includes(from.part)) return;
+        if (from.layer !== 'part' || rankOf(from) >= 0) return;
         context.report({
           node,
           messageId: 'unknownPart',
@@ -41,62 +51,93 @@ module.exports = {
         });
       },
       ...importVisitor((node, specifier) => {
-        const problem = problemOf(from, isTest, specifier, context.filename);
+        const problem = problemOf(from, specifier, context.filename);
         if (problem) context.report({ node, ...problem });
       }),
     };
   },
 };
 
-function problemOf(from, isTest, specifier, filename) {
-  if (specifier.startsWith('#')) return problemOfName(from, isTest, specifier);
-  if (specifier.startsWith('.')) return problemOfPath(from, isTest, path.resolve(path.dirname(filename), specifier));
+/**
+ * @param {Importer} from
+ * @param {string} specifier
+ * @param {string} filename
+ */
+function problemOf(from, specifier, filename) {
+  if (specifier.startsWith('#')) return problemOfName(from, specifier);
+  if (specifier.startsWith('.')) return problemOfPath(from, path.resolve(path.dirname(filename), specifier));
   return undefined;
 }
 
-function problemOfName(from, isTest, specifier) {
+/**
+ * @param {Importer} from
+ * @param {string} specifier
+ * @returns {Problem | undefined}
+ */
+function problemOfName(from, specifier) {
   const to = placeOfName(specifier);
   if (to.layer === undefined) return { messageId: 'unknownName', data: { specifier, names: allNames() } };
   if (from.layer === 'part' && from.part === to.part) return { messageId: 'ownPart', data: { specifier } };
-  return problemOfArrow(from, isTest, to);
+  return problemOfArrow(from, to);
 }
 
-function problemOfPath(from, isTest, target) {
+/**
+ * @param {Importer} from
+ * @param {string} target
+ * @returns {Problem | undefined}
+ */
+function problemOfPath(from, target) {
   const to = placeOfFile(target);
   if (to.atRoot)
-    return isTest || MAY_READ_ROOT.includes(from.layer)
+    return from.isTest || MAY_READ_ROOT.includes(from.layer)
       ? undefined
       : { messageId: 'rootFile', data: { from: nameOf(from) } };
   if (to.folder === from.folder && to.part === from.part) return undefined;
-  const arrow = to.layer && problemOfArrow(from, isTest, to);
+  const arrow = to.layer === undefined ? undefined : problemOfArrow(from, to);
   return arrow ?? { messageId: 'byName', data: { from: nameOf(from), name: to.importName ?? '#…' } };
 }
 
-function problemOfArrow(from, isTest, to) {
-  const allowed = allowedFrom(from, isTest);
-  if (!allowed.includes(to.layer)) {
+/**
+ * @param {Importer} from
+ * @param {Place} to
+ * @returns {Problem | undefined}
+ */
+function problemOfArrow(from, to) {
+  const allowed = allowedFrom(from);
+  if (!allowed.some((layer) => layer === to.layer)) {
     return {
       messageId: 'arrow',
       data: { from: nameOf(from), to: nameOf(to), allowed: allowed.map(layerName).join(', ') },
     };
   }
-  if (from.layer === 'part' && to.layer === 'part' && PARTS.indexOf(to.part) > PARTS.indexOf(from.part)) {
-    const earlier = PARTS.slice(0, PARTS.indexOf(from.part)).join(', ') || 'none';
+  if (from.layer === 'part' && to.layer === 'part' && rankOf(to) > rankOf(from)) {
+    const earlier = PARTS.slice(0, rankOf(from)).join(', ') || 'none';
     return { messageId: 'laterPart', data: { from: nameOf(from), to: to.part, earlier } };
   }
   return undefined;
 }
 
-function allowedFrom(from, isTest) {
-  const allowed = MAY_IMPORT[from.layer];
-  return isTest && TESTS_MAY_USE_HARNESS.includes(from.layer) ? [...allowed, 'cluster', 'harness'] : allowed;
+/**
+ * The position of a part in the course, or -1.
+ * @param {Place} place
+ */
+function rankOf({ part }) {
+  return PARTS.findIndex((each) => each === part);
 }
 
+/** @param {Importer} from */
+function allowedFrom(from) {
+  const allowed = MAY_IMPORT[from.layer] ?? [];
+  return from.isTest && TESTS_MAY_USE_HARNESS.includes(from.layer) ? [...allowed, 'cluster', 'harness'] : allowed;
+}
+
+/** @param {Place} place */
 function nameOf(place) {
   if (place.layer !== 'part') return place.layer;
   return place.folder ? `${place.folder}/${place.part}` : place.part;
 }
 
+/** @param {string} layer */
 function layerName(layer) {
   return layer === 'part' ? '#labs/…' : `#${layer}`;
 }

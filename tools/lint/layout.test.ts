@@ -3,8 +3,7 @@
  * each case lints one import under a given file path. For each error, check that the message says what to write
  * instead.
  */
-import { rules } from './index';
-import { inTree, ruleTester } from './rule-tester';
+import { inTree, testRule } from './rule-tester';
 
 function allowed(file: string, code: string): { name: string; filename: string; code: string } {
   return { name: `${file} may: ${code}`, filename: inTree(file), code };
@@ -14,7 +13,7 @@ function refused(file: string, code: string, message: string | RegExp) {
   return { ...allowed(file, code), name: `${file} must not: ${code}`, errors: [{ message }] };
 }
 
-ruleTester.run('layout', rules.layout, {
+testRule('layout', {
   valid: [
     allowed('kit/storage.ts', `import type { Engine } from '#kit/engine';`),
     allowed('kit/engines/mem-engine.ts', `import { bytesOf } from '../bytes';`),

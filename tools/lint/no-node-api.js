@@ -3,10 +3,15 @@
 const { importVisitor } = require('./import-visitor');
 const { GLOBALS, MEMBERS, replacementOfModule } = require('./node-api');
 
+/** @import { TSESLint, TSESTree } from '@typescript-eslint/utils' */
+
+/** @typedef {(node: TSESTree.Node, name: string, replacement: string | undefined) => void} Report */
+
 /**
  * Code that runs in the simulation reaches time, randomness, disk and network only through the interfaces of kit.
  * Otherwise a run is no function of its seed, and the simulation cannot run in a browser. .oxlintrc.json says which
  * files implement a runtime and are exempt; `allow` lists globals that one file may use.
+ * @type {TSESLint.RuleModule<'module' | 'global', [{ allow?: string[] }?]>}
  */
 module.exports = {
   meta: {
@@ -27,6 +32,7 @@ module.exports = {
 
   create(context) {
     const allow = context.options[0]?.allow ?? [];
+    /** @type {Report} */
     const report = (node, name, replacement) => {
       if (replacement && !allow.includes(name))
         context.report({ node, messageId: 'global', data: { name, replacement } });
@@ -46,6 +52,7 @@ module.exports = {
 
 /**
  * Identifiers used as values that are not declared in the file: undeclared ones, and the globals of the configuration.
+ * @param {TSESLint.Scope.Scope} globalScope
  */
 function globalReferences(globalScope) {
   const known = globalScope.variables
@@ -54,21 +61,31 @@ function globalReferences(globalScope) {
   return [...globalScope.through, ...known].filter(isValue).map((reference) => reference.identifier);
 }
 
-/** The TypeScript parser knows which references are types only. `Date` as a type is allowed. */
+/**
+ * The TypeScript parser knows which references are types only. `Date` as a type is allowed.
+ * @param {{ isValueReference?: boolean }} reference
+ */
 function isValue(reference) {
   return reference.isValueReference !== false;
 }
 
+/**
+ * @param {TSESTree.Identifier | TSESTree.JSXIdentifier} identifier
+ * @param {Report} report
+ */
 function checkGlobal(identifier, report) {
   const { name } = identifier;
   if (Object.hasOwn(GLOBALS, name)) report(identifier, name, GLOBALS[name]);
   for (const { node, property } of propertiesTaken(identifier)) {
     if (name === 'globalThis' && Object.hasOwn(GLOBALS, property)) report(node, property, GLOBALS[property]);
-    if (Object.hasOwn(MEMBERS, name)) report(node, `${name}.${property}`, MEMBERS[name][property]);
+    if (Object.hasOwn(MEMBERS, name)) report(node, `${name}.${property}`, MEMBERS[name]?.[property]);
   }
 }
 
-/** The properties read from an object by `object.x`, `object['x']`, or `const { x } = object`. */
+/**
+ * The properties read from an object by `object.x`, `object['x']`, or `const { x } = object`.
+ * @param {TSESTree.Identifier | TSESTree.JSXIdentifier} identifier
+ */
 function propertiesTaken(identifier) {
   const { parent } = identifier;
   if (parent.type === 'MemberExpression' && parent.object === identifier) {
@@ -82,6 +99,10 @@ function propertiesTaken(identifier) {
   return [];
 }
 
+/**
+ * @param {TSESTree.Node} key
+ * @param {boolean} computed
+ */
 function keyName(key, computed) {
   if (!computed && key.type === 'Identifier') return key.name;
   return key.type === 'Literal' ? String(key.value) : '';

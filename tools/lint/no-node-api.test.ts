@@ -3,14 +3,13 @@
  * one use of such an API. A local name that only looks like a global must pass. The test of the configuration checks
  * which files the rule covers.
  */
-import { rules } from './index';
-import { ruleTester } from './rule-tester';
+import { testRule } from './rule-tester';
 
 function refused(code: string, ...messages: RegExp[]) {
   return { name: `refused: ${code}`, code, errors: messages.map((message) => ({ message })) };
 }
 
-ruleTester.run('no-node-api', rules['no-node-api'], {
+testRule('no-node-api', {
   valid: [
     `const now = runtime.now(); runtime.setTimer(10, () => {}); const one = Math.max(1, runtime.random(6));`,
     `import { bytesOf } from '#kit/bytes'; import memdown from 'memdown'; import process1 from 'processed';`,

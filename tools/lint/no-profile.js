@@ -7,6 +7,7 @@ const NAMES_PROFILE =
 /**
  * Forbids code that knows the profile in which it runs. Such code is two programs in one, and a reader must understand
  * both. Only the assemblies may know the profile: they choose the policies and options that the other code gets.
+ * @type {import('@typescript-eslint/utils').TSESLint.RuleModule<'profile'>}
  */
 module.exports = {
   meta: {

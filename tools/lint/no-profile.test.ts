@@ -1,7 +1,6 @@
-import { rules } from './index';
-import { ruleTester } from './rule-tester';
+import { testRule } from './rule-tester';
 
-ruleTester.run('no-profile', rules['no-profile'], {
+testRule('no-profile', {
   valid: [
     `import { SQL_CLIENT_OPTIONS } from '#cluster/profiles';`,
     `if (options.readsLocally) read(); // The production profile sets this option.`,

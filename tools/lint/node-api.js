@@ -11,7 +11,10 @@ const ARGUMENT = 'take what you need as an argument';
 const NETWORK = 'send through the interfaces of kit, which the simulated network implements';
 const COLLECTOR = 'the garbage collector does not depend on the seed; close things explicitly';
 
-/** Globals that an interface replaces, with what to use instead. */
+/**
+ * Globals that an interface replaces, with what to use instead.
+ * @type {Record<string, string>}
+ */
 const GLOBALS = {
   Date: CLOCK,
   performance: CLOCK,
@@ -29,9 +32,13 @@ const GLOBALS = {
   FinalizationRegistry: COLLECTOR,
 };
 
-/** Forbidden properties of globals that are otherwise allowed, with what to use instead. */
+/**
+ * Forbidden properties of globals that are otherwise allowed, with what to use instead.
+ * @type {Record<string, Record<string, string>>}
+ */
 const MEMBERS = { Math: { random: RANDOM }, AbortSignal: { timeout: TIMER } };
 
+/** @type {Record<string, string>} */
 const MODULES = {
   assert: 'use kit/assert',
   buffer: BYTES,
@@ -49,10 +56,13 @@ const MODULES = {
 const OTHER_MODULES =
   'put it behind an interface of kit, and implement it in a file that .oxlintrc.json lists as a runtime';
 
-/** The replacement for the module `specifier`; undefined if it is not a module of Node. */
+/**
+ * The replacement for the module `specifier`; undefined if it is not a module of Node.
+ * @param {string} specifier
+ */
 function replacementOfModule(specifier) {
   if (!specifier.startsWith('node:') && !builtinModules.includes(specifier)) return undefined;
-  const [name] = specifier.replace(/^node:/, '').split('/');
+  const [name = ''] = specifier.replace(/^node:/, '').split('/');
   return MODULES[name] ?? OTHER_MODULES;
 }
 

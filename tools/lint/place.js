@@ -3,15 +3,25 @@
 const path = require('node:path');
 const { MAY_IMPORT, PARTS, PART_FOLDERS } = require('./layout-map');
 
+/**
+ * A place in the repository.
+ * @typedef {object} Place
+ * @property {string} [layer] the top-level folder, or `part` for labs/ and reference/. Missing outside the layout
+ * @property {string} [folder] the top-level folder of a file
+ * @property {string} [part]
+ * @property {string} [importName]
+ * @property {boolean} [atRoot]
+ */
+
 const ROOT = path.resolve(__dirname, '../..');
 
 /**
- * The place of a file in the repository: its top-level folder, its layer (`part` for labs/ and reference/), its part if
- * it has one, and its import name. `layer` is undefined for files outside the layout.
+ * @param {string} filename
+ * @returns {Place}
  */
 function placeOfFile(filename) {
   const relative = path.relative(ROOT, filename).split(path.sep).join('/');
-  const [folder, ...inside] = relative.split('/');
+  const [folder = '', ...inside] = relative.split('/');
   if (folder === '..') return { folder, layer: undefined, atRoot: false };
   if (inside.length === 0) return { folder: '', layer: undefined, atRoot: true };
   if (PART_FOLDERS.includes(folder)) {
@@ -26,13 +36,21 @@ function placeOfFile(filename) {
   };
 }
 
-/** The place that a `#…` name refers to; `layer` is undefined for an unknown name. */
+/**
+ * The place that a `#…` name refers to; `layer` is undefined for an unknown name.
+ * @param {string} specifier
+ * @returns {Place}
+ */
 function placeOfName(specifier) {
-  const [name, part] = specifier.slice(1).split('/');
+  const [name = '', part = ''] = specifier.slice(1).split('/');
   if (name === 'labs' && PARTS.includes(part)) return { layer: 'part', part };
   return { layer: name !== 'part' && name in MAY_IMPORT ? name : undefined };
 }
 
+/**
+ * @param {string} first
+ * @param {string[]} rest
+ */
 function importName(first, rest) {
   return `#${[first, ...rest].join('/').replace(/\.(ts|js)$/, '')}`;
 }

@@ -2,8 +2,7 @@
  * Goal: the rule rejects every construct that would leak a piece of the solution into a stub, or leave a stub without a
  * type. Method: each case lints one construct, and checks that the message says what to write instead.
  */
-import { rules } from './index';
-import { ruleTester } from './rule-tester';
+import { testRule } from './rule-tester';
 
 const LEAK = 'so that the generated stub leaks nothing of the solution';
 
@@ -11,7 +10,7 @@ function refused(code: string, ...messages: (string | RegExp)[]) {
   return { name: `refused: ${code}`, code, errors: messages.map((message) => ({ message })) };
 }
 
-ruleTester.run('reference-shape', rules['reference-shape'], {
+testRule('reference-shape', {
   valid: [
     `/** Says. */ export function f(a: number, b = 3, { c }: Options = {}): void { secret(); }`,
     '/** Says. */ export function f(a: number): void; export function f(a: string): void; export function f(a: ' +

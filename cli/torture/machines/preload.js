@@ -8,14 +8,18 @@ const net = require('node:net');
 
 const POLL_MS = 100;
 
-const { owner, clockFile, networkPort } = JSON.parse(process.env.TYPEKV_TORTURE);
+/** @type {{ owner: number, clockFile?: string, networkPort?: number }} */
+const { owner, clockFile, networkPort } = JSON.parse(/** @type {string} */ (process.env.TYPEKV_TORTURE));
 
-/** Moves the wall clock by the milliseconds in the file. Timers and `performance.now` stay monotonic, as in reality. */
-function followClock() {
+/**
+ * Moves the wall clock by the milliseconds in the file. Timers and `performance.now` stay monotonic, as in reality.
+ * @param {string} file
+ */
+function followClock(file) {
   let offsetMs = 0;
   const read = () => {
     try {
-      offsetMs = Number(readFileSync(clockFile, 'utf8'));
+      offsetMs = Number(readFileSync(file, 'utf8'));
     } catch {
       // The file does not exist before the first jump.
     }
@@ -32,14 +36,21 @@ function followClock() {
   });
 }
 
-/** Sends the connections of a store through `Network`, which reads their source and target from the first line. */
-function useNetwork(storeId) {
+/**
+ * Sends the connections of a store through `Network`, which reads their source and target from the first line.
+ * @param {number} proxyPort
+ * @param {number} storeId
+ */
+function useNetwork(proxyPort, storeId) {
   const { connect } = net;
-  net.connect = ({ host, port }, connected) => {
-    const socket = connect({ host: '127.0.0.1', port: networkPort }, connected);
+  /** @type {(target: net.TcpNetConnectOpts, connected?: () => void) => net.Socket} */
+  const connectThroughProxy = ({ host, port }, connected) => {
+    const socket = connect({ host: '127.0.0.1', port: proxyPort }, connected);
     socket.write(`${storeId} ${host}:${port}\n`);
     return socket;
   };
+  // grpc-js calls only this form of `connect`.
+  net.connect = /** @type {typeof connect} */ (connectThroughProxy);
 }
 
 /** Ends this process if `torture` was killed and could not stop it. */
@@ -54,6 +65,7 @@ function endWithOwner() {
 }
 
 endWithOwner();
-if (clockFile !== undefined) followClock();
+if (clockFile !== undefined) followClock(clockFile);
 // Only a store has its options as JSON in the first argument.
-if (networkPort !== undefined && process.argv[2]?.startsWith('{')) useNetwork(JSON.parse(process.argv[2]).storeId);
+if (networkPort !== undefined && process.argv[2]?.startsWith('{'))
+  useNetwork(networkPort, JSON.parse(process.argv[2]).storeId);

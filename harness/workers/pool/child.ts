@@ -8,6 +8,7 @@ import {
   MAX_RESIDENT_BYTES,
   type ToChild,
   WATCHDOG_DESCRIPTOR,
+  type WatchdogSettings,
 } from '#harness/workers/pool/protocol';
 
 export interface TaskControl<Progress> {
@@ -75,7 +76,7 @@ function writeAtOnce(stream: NodeJS.WriteStream): void {
 
 function startWatchdog(): Int32Array {
   const beats = new SharedArrayBuffer(8);
-  const workerData = {
+  const workerData: WatchdogSettings = {
     beats,
     blockedSeconds: BLOCKED_SECONDS,
     maxBytes: MAX_RESIDENT_BYTES,

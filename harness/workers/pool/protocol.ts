@@ -25,6 +25,20 @@ export interface CpuUse {
 /** The file descriptor to which a child's watchdog thread writes its reports, as lines of JSON. */
 export const WATCHDOG_DESCRIPTOR = 4;
 
+/** The `workerData` of a watchdog thread. */
+export interface WatchdogSettings {
+  /**
+   * Two 32-bit integers. The first is incremented with every event. The second is the running task's spin limit in
+   * seconds of CPU time, or 0 without a task.
+   */
+  readonly beats: SharedArrayBuffer;
+  readonly blockedSeconds: number;
+  readonly maxBytes: number;
+  readonly maxHeapMegabytes?: number;
+  readonly descriptor: number;
+  readonly parent?: number;
+}
+
 export type WatchdogReport =
   /**
    * A heartbeat, about once per second: the CPU time that the process has used so far, and the memory that it holds.

@@ -16,16 +16,13 @@ const { workerData } = require('node:worker_threads');
 const { parentIsGone } = require('../../../server/system/parent-is-gone.js');
 const { wantsProcessor } = require('../../../server/system/wants-processor.js');
 
-/**
- * @type {{ beats: SharedArrayBuffer, blockedSeconds: number, maxHeapMegabytes?: number, maxBytes: number, descriptor:
- *   number, parent?: number }}
- */
-const { beats, blockedSeconds, maxHeapMegabytes, maxBytes, descriptor } = workerData;
-/**
- * Element 0 is incremented with every event. Element 1 is the running task's spin limit in seconds of CPU time, or 0
- * without a task.
- */
+/** @import { StackFrame, WatchdogReport, WatchdogSettings } from './protocol' */
+
+/** @type {WatchdogSettings} */
+const { beats, blockedSeconds, maxHeapMegabytes, maxBytes, descriptor, parent = process.ppid } = workerData;
 const counters = new Int32Array(beats);
+const currentBeat = () => Atomics.load(counters, 0);
+const spinLimitMicroseconds = () => Atomics.load(counters, 1) * 1e6;
 
 const SAMPLE_MS = 250;
 const SAMPLES_PER_SIGN = 4;
@@ -57,30 +54,36 @@ const RETURN_WITHIN_MICROSECONDS = 500_000;
  */
 const FULL_HEAP = 0.8;
 
-const parent = workerData.parent ?? process.ppid;
-let lastBeat = counters[0];
+/**
+ * The watchdog is `inspecting` from the moment when the spin limit has passed, until it has found the endless loop.
+ * @type {'watching' | 'inspecting' | 'reported'}
+ */
+let state = 'watching';
+let lastBeat = currentBeat();
 let cpuAtLastBeat = cpuMicroseconds();
 let cpuAtLastSample = cpuAtLastBeat;
 let idleSamples = 0;
 let samples = 0;
 let residentBefore = 0;
-let reported = false;
-/** The CPU time until which the watchdog waits for the main thread to pause. */
-let pauseUntil = Infinity;
-/** Creates the report to send if the main thread does not pause in time. */
+/** The CPU time until which the inspecting watchdog waits for the main thread to pause. */
+let pauseUntil = 0;
+/**
+ * Creates the report to send if the main thread does not pause in time.
+ * @type {() => WatchdogReport}
+ */
 let unpaused = () => (isResidentHeapFull() ? { kind: 'memory' } : { kind: 'spinning', stack: [] });
 
 setInterval(() => {
   if (parentIsGone(parent)) process.kill(process.pid, 'SIGKILL');
-  if (reported) return;
+  if (state === 'reported') return;
   const cpu = cpuMicroseconds();
-  if (cpu > pauseUntil) return report(unpaused());
+  if (state === 'inspecting' && cpu > pauseUntil) return report(unpaused());
   if (samples++ % SAMPLES_PER_SIGN === 0) writeSign(process.memoryUsage.rss());
   // The checks below are skipped while a debugger is attached, because it may pause the main thread for any length of
   // time.
-  const spinCpuSeconds = counters[1];
-  if (counters[0] !== lastBeat || spinCpuSeconds === 0 || inspector.url() !== undefined) {
-    lastBeat = counters[0];
+  const spinLimit = spinLimitMicroseconds();
+  if (currentBeat() !== lastBeat || spinLimit === 0 || inspector.url() !== undefined) {
+    lastBeat = currentBeat();
     cpuAtLastBeat = cpu;
     idleSamples = 0;
   } else {
@@ -89,18 +92,19 @@ setInterval(() => {
   }
   cpuAtLastSample = cpu;
   if (idleSamples >= BLOCKED_SAMPLES) return report({ kind: 'blocked' });
-  if (spinCpuSeconds > 0 && cpu - cpuAtLastBeat >= spinCpuSeconds * 1e6) reportStack();
+  if (state === 'watching' && spinLimit > 0 && cpu - cpuAtLastBeat >= spinLimit) reportStack();
 }, SAMPLE_MS);
 
 // Report memory growth immediately: in a small container, the operating system may kill the process before the next
 // heartbeat is due.
 setInterval(() => {
-  if (reported) return;
+  if (state === 'reported') return;
   const residentBytes = process.memoryUsage.rss();
   if (residentBytes > GROWTH * residentBefore) writeSign(residentBytes);
   if (residentBytes > maxBytes) report({ kind: 'memory' });
 }, MEMORY_SAMPLE_MS);
 
+/** @param {number} residentBytes */
 function writeSign(residentBytes) {
   residentBefore = residentBytes;
   write({ kind: 'alive', cpuMicroseconds: cpuMicroseconds(), residentBytes });
@@ -111,21 +115,26 @@ function cpuMicroseconds() {
   return user + system;
 }
 
+/** @param {WatchdogReport} line */
 function write(line) {
   try {
     writeSync(descriptor, `${JSON.stringify(line)}\n`);
   } catch (error) {
     // The parent is gone (Windows reports EOF). Kill the process: an exception would end only this thread, and leave a
     // spinning main thread.
-    if (error.code === 'EPIPE' || error.code === 'EOF') process.kill(process.pid, 'SIGKILL');
+    const { code } = /** @type {NodeJS.ErrnoException} */ (error);
+    if (code === 'EPIPE' || code === 'EOF') process.kill(process.pid, 'SIGKILL');
     throw error;
   }
 }
 
-/** Reports why the process must end. One report is enough, because the parent then kills the process. */
+/**
+ * Reports why the process must end. One report is enough, because the parent then kills the process.
+ * @param {WatchdogReport} death
+ */
 function report(death) {
-  if (reported) return;
-  reported = true;
+  if (state === 'reported') return;
+  state = 'reported';
   write(death);
 }
 
@@ -136,30 +145,32 @@ function report(death) {
  * The sampling timer keeps running, because nothing else keeps this thread alive until the inspector answers.
  */
 function reportStack() {
-  cpuAtLastBeat = Infinity;
+  state = 'inspecting';
   const session = new inspector.Session();
   session.connectToMainThread();
-  pauseUntil = cpuMicroseconds() + Math.min(PAUSE_WITHIN_MICROSECONDS, counters[1] * 1e6);
+  pauseUntil = cpuMicroseconds() + Math.min(PAUSE_WITHIN_MICROSECONDS, spinLimitMicroseconds());
+  /** @type {Map<string, string>} */
   const urls = new Map();
   session.on('Debugger.scriptParsed', ({ params }) => urls.set(params.scriptId, params.url));
   let stepsInNode = 0;
   let stepsOut = 0;
-  let first;
-  const beat = counters[0];
+  /** @type {StackFrame[]} The stack at the first pause. It is empty until then. */
+  let first = [];
+  const beat = currentBeat();
   session.on('Debugger.paused', ({ params }) => {
     const stack = params.callFrames.slice(0, MAX_FRAMES).map((frame) => frameOf({ ...frame, ...frame.location }));
     // A simulation event has run since the first pause, so the code was only slow, not in an endless loop. It has still
     // exceeded its CPU limit. Report that now, because a later report would be blamed on the next task.
-    if (first !== undefined && counters[0] !== beat) return report({ kind: 'spinning', stack: first });
+    if (stepsOut > 0 && currentBeat() !== beat) return report({ kind: 'spinning', stack: first });
     if (stack.every(({ file }) => file.startsWith('node:')) && ++stepsInNode <= MAX_STEPS)
       return session.post('Debugger.stepInto');
     stepsInNode = 0;
-    if (first !== undefined)
-      return stepsOut === MAX_FRAMES ? reportAsyncLoop(stack, params.asyncStackTrace) : stepOut(stack);
+    if (stepsOut > 0) return stepsOut === MAX_FRAMES ? reportAsyncLoop(stack, params.asyncStackTrace) : stepOut(stack);
     // If the heap is nearly full, the CPU time went to the garbage collector. Then report a lack of memory instead of
     // an endless loop.
     session.post('Runtime.getHeapUsage', (error, usage) => {
-      if (!error && usage.usedSize > FULL_HEAP * heapLimitBytes()) return report({ kind: 'memory' });
+      if (!error && /** @type {{ usedSize: number }} */ (usage).usedSize > FULL_HEAP * heapLimitBytes())
+        return report({ kind: 'memory' });
       first = stack;
       stepOut(stack);
     });
@@ -168,6 +179,10 @@ function reportStack() {
   session.post('Debugger.setAsyncCallStackDepth', { maxDepth: MAX_FRAMES });
   session.post('Debugger.pause');
 
+  /**
+   * @param {inspector.Debugger.Location & { functionName: string, url: string }} frame
+   * @returns {StackFrame}
+   */
   function frameOf({ functionName, url, scriptId, lineNumber, columnNumber = 0 }) {
     return {
       name: functionName || '(anonymous)',
@@ -182,6 +197,8 @@ function reportStack() {
    * out of functions never finds one that does not return. The async stack is used instead. It contains only the calls
    * that were made since the inspector was connected. Its outermost function has been running all that time, so it
    * contains the loop.
+   * @param {StackFrame[]} stack
+   * @param {inspector.Runtime.StackTrace | undefined} asyncStack
    */
   function reportAsyncLoop(stack, asyncStack) {
     const frames = [...stack];
@@ -194,6 +211,7 @@ function reportStack() {
     });
   }
 
+  /** @param {StackFrame[]} stack */
   function stepOut(stack) {
     stepsOut++;
     unpaused = () => ({ kind: 'spinning', stack: first, endless: stack });

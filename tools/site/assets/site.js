@@ -1,11 +1,14 @@
 'use strict';
+/** @import { AsPlainObject, default as MiniSearch, Options, SearchResult } from 'minisearch' */
+
 /** The interactive elements of the pages: the search, and the list of pages. */
 (() => {
   const root = document.body.dataset.root;
-  const find = (selector) => document.querySelector(selector);
-  const input = find('#searchField');
+  /** @param {string} selector of an element that every page has */
+  const find = (selector) => /** @type {HTMLElement} */ (document.querySelector(selector));
+  const input = /** @type {HTMLInputElement} */ (find('#searchField'));
   const results = find('#searchResults');
-  for (const element of document.querySelectorAll('.search, .menu')) element.hidden = false;
+  for (const element of document.querySelectorAll('.search, .menu')) element.removeAttribute('hidden');
 
   // The button that opens the list of pages.
 
@@ -19,16 +22,15 @@
 
   if (window.name === 'typekv-lesson') {
     document.documentElement.classList.add('beside-editor');
-    for (const link of document.querySelectorAll('a[href^="http"]')) link.target = '_blank';
-    for (const link of document.querySelectorAll('a[href*="playground.html"]')) link.target = '_top';
+    for (const link of document.querySelectorAll('a[href^="http"]')) link.setAttribute('target', '_blank');
+    for (const link of document.querySelectorAll('a[href*="playground.html"]')) link.setAttribute('target', '_top');
   }
 
   // A link to a target inside a closed hint opens the hint.
 
   function openTarget() {
     const target = location.hash === '' ? null : document.getElementById(decodeURIComponent(location.hash.slice(1)));
-    const closed = target?.closest('details:not([open])');
-    if (closed) closed.open = true;
+    target?.closest('details:not([open])')?.setAttribute('open', '');
   }
   addEventListener('hashchange', openTarget);
   openTarget();
@@ -36,10 +38,18 @@
   // Search. The index is loaded at first use. It is a script, because a page that was opened from disk may not fetch
   // data.
 
-  let index;
+  /**
+   * The globals that the two scripts of the search define.
+   * @typedef {object} SearchScripts
+   * @property {typeof MiniSearch} MiniSearch
+   * @property {{ index: AsPlainObject, options: Options, ofLabs?: object[] }} TYPEKV_SEARCH
+   */
+
+  /** @type {Promise<MiniSearch> | undefined} */
   let loading;
   let selected = -1;
 
+  /** @param {string} path */
   function loadScript(path) {
     return new Promise((resolve, reject) => {
       const script = document.createElement('script');
@@ -54,13 +64,21 @@
     loading ??= loadScript('minisearch.js')
       .then(() => loadScript('search-index.js'))
       .then(() => {
-        const { index: data, options, ofLabs = [] } = window.TYPEKV_SEARCH;
-        index = window.MiniSearch.loadJS(data, options);
+        const loaded = /** @type {typeof window & SearchScripts} */ (window);
+        const { index: data, options, ofLabs = [] } = loaded.TYPEKV_SEARCH;
+        const index = loaded.MiniSearch.loadJS(data, options);
         index.addAll(ofLabs);
+        return index;
       });
     return loading;
   }
 
+  /**
+   * @template {keyof HTMLElementTagNameMap} Tag
+   * @param {Tag} tag
+   * @param {string} className
+   * @param {string} text
+   */
   function element(tag, className, text) {
     const made = document.createElement(tag);
     made.className = className;
@@ -68,6 +86,10 @@
     return made;
   }
 
+  /**
+   * @param {SearchResult} result
+   * @param {number} position
+   */
   function resultItem({ address, page, section, excerpt }, position) {
     const link = element('a', '', '');
     link.id = `result-${position}`;
@@ -82,6 +104,7 @@
     return link;
   }
 
+  /** @param {string} text */
   function noResults(text) {
     const item = element('p', 'nothing', `No results for “${text}”.`);
     item.setAttribute('role', 'option');
@@ -92,30 +115,36 @@
   const RESULTS_MAX = 8;
 
   async function search() {
-    await loadIndex();
+    const index = await loadIndex();
     const text = input.value.trim();
-    const found = index.search(text, { boostDocument: (_id, _term, { weight }) => weight }).slice(0, RESULTS_MAX);
+    const found = index
+      .search(text, { boostDocument: (_id, _term, stored) => Number(stored?.weight) })
+      .slice(0, RESULTS_MAX);
     results.replaceChildren(...found.map(resultItem));
     if (text !== '' && found.length === 0) results.append(noResults(text));
     show(text !== '');
     select(found.length > 0 ? 0 : -1);
   }
 
+  /** @param {boolean} open */
   function show(open) {
     results.hidden = !open;
     input.setAttribute('aria-expanded', String(open));
     if (!open) input.removeAttribute('aria-activedescendant');
   }
 
+  /** @param {number} position */
   function select(position) {
     const items = [...results.querySelectorAll('a')];
     selected = items.length === 0 ? -1 : (position + items.length) % items.length;
     items.forEach((item, i) => item.setAttribute('aria-selected', String(i === selected)));
-    if (selected < 0) return input.removeAttribute('aria-activedescendant');
-    input.setAttribute('aria-activedescendant', items[selected].id);
-    items[selected].scrollIntoView({ block: 'nearest' });
+    const active = items[selected];
+    if (active === undefined) return input.removeAttribute('aria-activedescendant');
+    input.setAttribute('aria-activedescendant', active.id);
+    active.scrollIntoView({ block: 'nearest' });
   }
 
+  /** @type {Record<string, () => void>} */
   const KEYS = {
     ArrowDown: () => select(selected + 1),
     ArrowUp: () => select(selected - 1),
@@ -126,16 +155,18 @@
   input.addEventListener('focus', loadIndex);
   input.addEventListener('input', search);
   input.addEventListener('keydown', (event) => {
-    if (results.hidden || KEYS[event.key] === undefined) return;
+    const action = KEYS[event.key];
+    if (results.hidden || action === undefined) return;
     event.preventDefault();
-    KEYS[event.key]();
+    action();
   });
   results.addEventListener('click', () => show(false));
-  document.addEventListener('click', (event) => {
-    if (!event.target.closest('.search')) show(false);
+  document.addEventListener('click', ({ target }) => {
+    if (!(target instanceof Element && target.closest('.search'))) show(false);
   });
   document.addEventListener('keydown', (event) => {
-    const typing = event.composedPath()[0].closest?.('input, textarea, [contenteditable]');
+    const [target] = event.composedPath();
+    const typing = target instanceof Element && target.closest('input, textarea, [contenteditable]');
     if (event.key !== '/' || typing || event.ctrlKey || event.metaKey || event.altKey) return;
     event.preventDefault();
     input.focus();

@@ -1,0 +1,57 @@
+'use strict';
+/**
+ * The start of the program `typekv`. A very old Node must get as far as the check of its version, so this file avoids
+ * newer syntax such as `?.`.
+ */
+const path = require('path');
+
+const ROOT = path.dirname(__dirname);
+
+/** An uncaught error would give the exit code 1, which means that points were lost. */
+const INTERNAL_ERROR = 3;
+
+if (checkNode()) start(process.argv.slice(2));
+else process.exitCode = INTERNAL_ERROR;
+
+/** Prints a message unless `engines` of package.json has this Node. Returns whether TypeKV can run nevertheless. */
+function checkNode() {
+  const version = process.versions.node;
+  const [major = 0, minor = 0] = version.split('.').map(Number);
+  if (major >= 24 || (major === 22 && minor >= 13) || (major === 20 && minor >= 19)) return true;
+  const canRun = major === 23 || (major === 22 && minor >= 2);
+  const problem = canRun ? 'is not tested with' : 'does not run with';
+  console.error(`TypeKV ${problem} Node ${version}: install Node 24 or later from https://nodejs.org.`);
+  return canRun;
+}
+
+/** @param {string[]} words */
+function start(words) {
+  const { checkPackages, describeInstallationError } = require('#harness/typescript/installation');
+  try {
+    // People wait for `kv`, so it runs as one compiled file.
+    const kv = words[0] === 'kv' ? compiledKv() : undefined;
+    if (kv !== undefined) {
+      require('#harness/typescript/bundled-program').runBundle(ROOT, 'kv.js', kv);
+    } else {
+      // Everything else is TypeScript.
+      checkPackages(ROOT);
+      require('#harness/typescript/register');
+      require('./main.ts').main(words);
+    }
+  } catch (error) {
+    console.error(describeInstallationError(error) || error);
+    process.exitCode = INTERNAL_ERROR;
+  }
+}
+
+/** The npm package has this file. A checkout makes it at first use, if its development tools work. */
+function compiledKv() {
+  if (ROOT.split(path.sep).includes('node_modules'))
+    return require('node:fs').readFileSync(`${ROOT}/dist/kv.js`, 'utf8');
+  try {
+    return require('#harness/typescript/bundled-program').bundleProgram(ROOT, 'cli/kv/main.ts').code;
+  } catch {
+    // The bundle only saves time. Without it, the command works or reports its own problem.
+    return undefined;
+  }
+}

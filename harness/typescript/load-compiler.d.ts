@@ -1,3 +1,0 @@
-import type * as Swc from '@swc/core';
-
-export function loadCompiler(): typeof Swc;
