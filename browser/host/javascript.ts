@@ -23,6 +23,7 @@ export function callInLoops(called: () => void): void {
 /** Evaluates an expression. Stack traces attribute it to `file`. */
 export function evaluate(file: string, expression: string): unknown {
   // An indirect call, so that the code sees only global names.
+  // eslint-disable-next-line no-eval -- running the student's code is this function's job
   const evaluateGlobally = eval;
   if (round !== undefined) {
     const counted = withRounds(expression, 'typekvRound()');

@@ -10,7 +10,7 @@ const HEADER = { typekv: 2, timestamp: '7' };
 const anyBytes = fc.oneof(
   fc.uint8Array({ maxLength: 9 }),
   // Other programs treat some of these characters as line breaks. Others contain the bytes of one in UTF-16.
-  fc.string({ unit: fc.constantFrom(...'a"\n\r\u2028\ufeff\0ü😀\u0a05\u0100') }).map(bytesOf),
+  fc.string({ unit: fc.constantFrom(...Array.from('a"\n\r\u2028\ufeff\0ü😀\u0a05\u0100')) }).map(bytesOf),
 );
 
 const ENCODINGS: ((text: string) => Uint8Array)[] = [

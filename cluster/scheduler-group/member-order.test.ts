@@ -64,7 +64,7 @@ async function follow(
     info = { ...info, region: { ...info.region, peers } };
     sizes.push(peers.filter((each) => !isLearner(each)).length);
   }
-  return { stores: info.region.peers.map(({ storeId }) => storeId).sort(), sizes };
+  return { stores: info.region.peers.map(({ storeId }) => storeId).sort((left, right) => left - right), sizes };
 }
 
 test.each([

@@ -34,7 +34,7 @@ function additions(cluster: ModelCluster): number {
 
 /** The stores of the first region's peers. */
 function storesOf(cluster: ModelCluster, position = 0): number[] {
-  return cluster.regions[position]!.region.peers.map(({ storeId }) => storeId).sort();
+  return cluster.regions[position]!.region.peers.map(({ storeId }) => storeId).sort((left, right) => left - right);
 }
 
 describe.each([

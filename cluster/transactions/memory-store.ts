@@ -52,7 +52,7 @@ export class MemoryStore implements RegionHost {
   async execute(command: RaftCmdRequest): Promise<CommandAnswer> {
     if (this.isRecording) this.commands.push(command);
     this.before(command);
-    const { regionId = 0, term = 0 } = command.header!;
+    const { regionId, term } = command.header!;
     const region = this.peer(regionId)?.region;
     const error = region === undefined ? regionNotFound(regionId) : this.rangeError(region, command);
     if (error !== undefined) return { response: refusal(this.term, error), reader: undefined };

@@ -13,6 +13,7 @@ export function showValue(value: unknown): string {
   if (value === undefined) return 'nothing';
   if (value instanceof Uint8Array) return printBytes(value);
   if (Array.isArray(value)) return value.length === 0 ? 'none' : value.map(showNested).join(', ');
+  // eslint-disable-next-line typescript/no-base-to-string -- the value is not an object
   if (!isObject(value)) return String(value);
   const fields = Object.entries(value).filter(([, field]) => field !== undefined);
   return fields.length === 0 ? '{}' : fields.map(([name, field]) => `${name} ${showNested(field)}`).join(', ');

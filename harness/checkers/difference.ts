@@ -107,5 +107,6 @@ function printInner(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value === 'bigint') return `${value}n`;
   const kind = kindOf(value);
+  // eslint-disable-next-line typescript/no-base-to-string -- the value is not an object
   return kind === 'primitive' ? String(value) : `${kind === 'object' ? 'an' : 'a'} ${kind}`;
 }

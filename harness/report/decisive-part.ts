@@ -93,7 +93,7 @@ function sizeOf({ data }: TraceEvent): number {
 function firstIllegal(events: readonly TraceEvent[], illegal: readonly ClientOperation[]): number | undefined {
   const names = new Set(illegal.map(({ actor, operation }) => `${actor} ${operation}`));
   const first = events.findIndex(
-    ({ actor, kind, data }) => kind === 'invoke' && names.has(`${actor} ${data['operation']}`),
+    ({ actor, kind, data }) => kind === 'invoke' && names.has(`${actor} ${String(data['operation'])}`),
   );
   return first < 0 ? undefined : first;
 }

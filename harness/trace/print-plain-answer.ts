@@ -27,6 +27,7 @@ function print(value: unknown, printKnown?: PrintKnown): string {
   if (value instanceof Uint8Array) return printBytes(value);
   if (Array.isArray(value)) return `[${value.map((item) => print(item ?? 'nothing', printKnown)).join(', ')}]`;
   if (typeof value === 'object' && value !== null) return printKnown?.(value) ?? printFields(value, printKnown);
+  // eslint-disable-next-line typescript/no-base-to-string -- the value is not an object
   return value === undefined || value === null ? '' : String(value);
 }
 

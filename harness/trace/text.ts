@@ -26,7 +26,7 @@ export function tellWithoutEngine(event: TraceEvent): string {
 }
 
 function tellWhat({ kind, data }: TraceEvent): string {
-  const { digest: _, ...rest } = data;
+  const { digest: _, ...rest } = data as Readonly<Record<string, string | number>>;
   if (kind === 'send')
     return (
       `sent ${rest['type']} #${rest['message']}${rest['with'] === undefined ? '' : ` with #${rest['with']}`} to ` +

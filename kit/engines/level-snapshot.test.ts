@@ -65,7 +65,7 @@ test.each([10, 300_000])('a snapshot with values of %d bytes reads the same afte
   const readAll = (reader: EngineSnapshot): Promise<unknown[]> =>
     Promise.all([
       ...ranges.map((range) => rest(reader.iterator('lock', range))),
-      ...[...'abcz'].map(async (key) => (await reader.get('lock', bytesOf(key)))?.[0]),
+      ...Array.from('abcz').map(async (key) => (await reader.get('lock', bytesOf(key)))?.[0]),
     ]);
   const reader = engine.snapshot();
   const before = await readAll(reader);
@@ -148,7 +148,7 @@ test.each([0, 1, 2, 3])(
   async (seed) => {
     let state = seed + 1;
     const draw = (count: number): number => (state = (state * 48_271) % 2_147_483_647) % count;
-    const keys = [...'abcdefghijklmnop'];
+    const keys = Array.from('abcdefghijklmnop');
     const model = new Map<string, number>();
     const write = (): Promise<void> => {
       const [key, version] = [keys[draw(keys.length)]!, draw(200)];

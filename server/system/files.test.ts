@@ -66,7 +66,7 @@ describe('in a folder that editors and systems have used', () => {
 
   test('a copy has everything but the litter', () => {
     copyFiles(join(home, 'labs'), join(home, 'new', 'labs'));
-    const copied = readdirSync(join(home, 'new', 'labs'), { recursive: true }).sort();
+    const copied = readdirSync(join(home, 'new', 'labs'), { recursive: true, encoding: 'utf8' }).sort();
     expect(copied).toEqual(['.hidden', 'a.ts', 'inner', join('inner', 'b.ts')]);
   });
 

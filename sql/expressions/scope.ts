@@ -96,6 +96,7 @@ export class Scope {
     return outer && this.fromParent(outer);
   }
 
+  // eslint-disable-next-line no-unused-private-class-members -- it is called on the parent
   private findAlias({ name, table }: ColumnReference): Expression | undefined {
     const found = table === undefined ? this.alias?.(name) : undefined;
     return found?.subqueries.length === 0 ? found : undefined;

@@ -46,7 +46,7 @@ test('of two sessions that lock the same tables in opposite orders, one gets all
   const { holder, other, pass } = await setUp();
   const locks = [holder.start('LOCK TABLES t WRITE, u WRITE'), other.start('LOCK TABLES u WRITE, t WRITE')];
   await pass(5_000);
-  expect(locks.map(({ outcome }) => outcome).sort()).toEqual(['0', undefined]);
+  expect(locks.map(({ outcome }) => outcome ?? 'waiting').sort()).toEqual(['0', 'waiting']);
   await (locks[0]!.outcome === '0' ? holder : other).run('UNLOCK TABLES');
   await pass(5_000);
   expect(locks.map(({ outcome }) => outcome)).toEqual(['0', '0']);

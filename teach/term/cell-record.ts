@@ -61,7 +61,7 @@ export function readingOf(handIn: OwnedRow): Reading {
 /** The `options` of a grade that the students get with `npx typekv grade`. */
 const DEFAULT_OPTIONS = 'the default seeds';
 
-function optionWords({ options: { seeds, seedBase, assumed = [] } }: ClassResults): string {
+function optionWords({ options: { seeds, seedBase, assumed } }: ClassResults): string {
   const count = seeds === null ? DEFAULT_OPTIONS : quantity(seeds, 'seed');
   const reference = assumed.length === 0 ? '' : ` and --assume ${assumed.toSorted().join()}`;
   return `${count}${seedBase === 1 ? '' : ` from ${seedBase}`}${reference}`;

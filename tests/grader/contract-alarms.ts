@@ -59,7 +59,7 @@ export async function alarmsOf(all: PartFolders, options: AlarmOptions): Promise
         const { clues, errors, traceHash } = await checked.run(test, { seed });
         const plain = comparesHashes ? await runScenario(test, { seed, code, keepEvents: false }) : { traceHash };
         const problem = clues[0]?.claim ?? errors[0] ?? (plain.traceHash === traceHash ? undefined : 'another hash');
-        if (problem !== undefined) alarms.push(`${test.id}, seed ${seed}: ${String(problem)}`);
+        if (problem !== undefined) alarms.push(`${test.id}, seed ${seed}: ${String(problem as Error | string)}`);
       }
     }
   }

@@ -55,7 +55,7 @@ export class BenchPrograms {
     this.running.delete(child);
     clearTimeout(timer);
     if (end === 0) return output;
-    throw new Error(`${program} ended with ${end}: ${reasonIn(output)}`);
+    throw new Error(`${program} ended with ${String(end)}: ${reasonIn(output)}`);
   }
 
   /** Kills all programs, and starts no more. A clean shutdown is unnecessary, because their data is deleted. */

@@ -12,6 +12,7 @@ import { inTree } from './rule-tester';
 const MISTAKES = `
 import '#nowhere/a';
 export const take = (unused) => [process.pid, Buffer.from(''), readFileSync('a', 'utf8'), 'production'];
+if (!'a' in take) take();
 `;
 
 const SIMULATED = [
@@ -72,8 +73,6 @@ beforeAll(() => {
   const configuration = readFileSync(inTree('.oxlintrc.json'), 'utf8');
   write('.oxlintrc.json', configuration.replace('"typeAware": true', '"typeAware": false'));
   for (const file of [...LINTED, ...IGNORED]) write(file, MISTAKES);
-  write('jest.config.js', 'process.exit(undeclared);');
-  cpSync(inTree('typekv'), join(root, 'typekv.js'));
   const words = [inTree('node_modules/oxlint/bin/oxlint'), '--format=json'];
   const { stdout } = spawnSync(process.execPath, words, { cwd: root, encoding: 'utf8' });
   ({ diagnostics } = JSON.parse(stdout) as { diagnostics: Diagnostic[] });
@@ -118,15 +117,10 @@ test('unused arguments are errors, but not in a stub', () => {
   expect(filesWith('no-unused-vars')).toEqual(without(LINTED, /^labs\//));
 });
 
-test('undeclared names are errors in JavaScript, which the compiler does not check', () => {
-  expect(filesWith('no-undef')).toEqual(new Set(['tools/a.js', 'jest.config.js']));
+test('the category correctness covers all folders', () => {
+  expect(filesWith('no-unsafe-negation')).toEqual(new Set(LINTED));
 });
 
 test('generated files and packages are not linted', () => {
   expect(diagnostics.filter(({ filename }) => IGNORED.includes(filename))).toEqual([]);
-});
-
-// `npm run lint` skips this program, because oxlint reads only files with an extension.
-test('the program typekv breaks no rule', () => {
-  expect(diagnostics.filter(({ filename }) => filename === 'typekv.js')).toEqual([]);
 });

@@ -69,7 +69,7 @@ function signaturesOf(node: ts.Declaration, checker: ts.TypeChecker): string[] {
   const generics = (parts?: readonly ts.Node[]): string => (parts === undefined ? '' : `<${list(parts)}>`);
   if (ts.isInterfaceDeclaration(node)) {
     const required = node.members.filter((member) => member.questionToken === undefined);
-    const names = required.map((member) => member.name?.getText()).sort();
+    const names = required.map((member) => member.name?.getText() ?? '').sort();
     return [
       `interface${generics(node.typeParameters)}`,
       ...(node.heritageClauses ?? []).flatMap(({ types }) => types.map((base) => `extends ${print(base)}`)),

@@ -288,6 +288,7 @@ function withoutStep({ step: _, ...decision }: DecisionAt): Decision {
 }
 
 function same(left: Decision, right: Decision | undefined): boolean {
-  const fields = (decision: Decision): string => JSON.stringify(Object.entries(decision).sort());
+  const fields = (decision: Decision): string =>
+    JSON.stringify(Object.entries(decision).sort(([left], [right]) => (left < right ? -1 : 1)));
   return right !== undefined && fields(left) === fields(right);
 }

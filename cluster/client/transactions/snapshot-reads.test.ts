@@ -104,7 +104,7 @@ test('a scan finds each entry once, whatever the bytes are at which the regions 
         formatEntries(await reader.scan({ start: bytesOf('b'), limit })),
       ];
     };
-    const entries = [...'abcdexyz'].map((key) => `${key}=old`);
+    const entries = Array.from('abcdexyz').map((key) => `${key}=old`);
     expect(await all.cluster.clock.run(run())).toEqual([entries.join(' '), entries.slice(1, 1 + limit).join(' ')]);
   });
   await fc.assert(property, { seed: 1, numRuns: 50 });

@@ -51,7 +51,7 @@ function caughtUp(cluster: SteppedStores): Promise<void> {
 
 /** Splits off the regions 20 to 25, which begin at the keys `f` to `a`. */
 async function splitUp(cluster: SteppedStores): Promise<[regionId: number, key: string][]> {
-  const regions = [...'fedcba'].map((key, i): [number, string] => [20 + i, key]);
+  const regions = Array.from('fedcba').map((key, i): [number, string] => [20 + i, key]);
   for (const [id, key] of regions) {
     await cluster.split(7, key, id);
     await cluster.elect(1, id);

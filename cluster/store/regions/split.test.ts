@@ -36,7 +36,7 @@ function applied(cluster: StoreCluster, regionId: number, stores = [1, 2, 3]): P
 }
 
 function rangeText({ startKey, endKey }: Region): string {
-  return `[${[startKey, endKey].map((key) => new TextDecoder().decode(key))})`.replace(',', ' ');
+  return `[${[startKey, endKey].map((key) => new TextDecoder().decode(key)).join(' ')})`;
 }
 
 test('both halves serve at once, under the next version, and each only its own keys', async () => {

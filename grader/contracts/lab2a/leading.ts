@@ -134,7 +134,9 @@ export function expectAppends(
   expectSilent(call, withoutAppends(sent));
   const followers = otherMembers(state);
   for (const append of sent) {
-    call.check(followers.includes(append.to), SENDS_TO_FOLLOWERS, () => ({ to: [`one of ${followers}`, append.to] }));
+    call.check(followers.includes(append.to), SENDS_TO_FOLLOWERS, () => ({
+      to: [`one of ${followers.join(', ')}`, append.to],
+    }));
     if (append.msgType === MessageType.MsgAppend) expectContent(call, state, before, append);
   }
   for (const id of followers) {

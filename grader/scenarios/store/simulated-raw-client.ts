@@ -93,6 +93,7 @@ export function checkDone(
   check(
     typeof response === 'object' && response !== null,
     'answers',
+    // eslint-disable-next-line typescript/no-base-to-string -- the response is not an object
     () => `${what}: expected a response object, found ${String(response)}.`,
     () => malformed('response'),
   );

@@ -81,9 +81,10 @@ function period(group: ScriptedGroup, when: string, responses: readonly Response
     group.tick(1);
     group.takeInFlight();
   }
+  const members = group.ids.filter((id) => heard.has(id));
   const what =
     `${group.electionTicks} ticks after ${when}, since which it has heard from ` +
-    `${[...heard].sort().join(', ')} (itself included), ${heard.size} of ${group.ids.length}. Votes do not count`;
+    `${members.join(', ')} (itself included), ${heard.size} of ${group.ids.length}. Votes do not count`;
   if (heard.size > group.ids.length / 2) expectLeads(group, before, what);
   else expectSteppedDown(group, before, what);
 }

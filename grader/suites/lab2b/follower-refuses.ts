@@ -158,6 +158,7 @@ function passError(store: ScriptedStore, error: Error): void {
     thrown = caught;
   }
   const found = (): string =>
+    // eslint-disable-next-line typescript/no-base-to-string -- a solution can throw anything
     thrown === undefined ? `no error; the command was answered: ${callback.describe()}` : String(thrown);
   check(
     thrown === error,

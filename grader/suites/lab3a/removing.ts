@@ -73,7 +73,7 @@ async function commit(context: ScenarioContext): Promise<void> {
 async function election(context: ScenarioContext): Promise<void> {
   const group = await withoutNode4(context);
   const requests = group.becomeCandidate(2);
-  const receivers = requests.map(({ to }) => to).sort();
+  const receivers = requests.map(({ to }) => to).sort((left, right) => left - right);
   check(
     !receivers.includes(4),
     PROPERTY,

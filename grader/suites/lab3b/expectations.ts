@@ -50,7 +50,7 @@ const FIELDS: readonly { readonly name: string; readonly read: (region: Region) 
 
 function printField(field: Field): string {
   if (field instanceof Uint8Array) return printBytes(field);
-  return Array.isArray(field) ? field.map(({ id, storeId }) => `${id} on ${storeId}`).join() : String(field);
+  return typeof field === 'object' ? field.map(({ id, storeId }) => `${id} on ${storeId}`).join() : String(field);
 }
 
 /** Like `expectRegion`, but ignores the order of the peers. */

@@ -34,7 +34,7 @@ const COMMIT = purpose('regions: commit');
 const CRASH = purpose('regions: crash');
 
 const STEPS = 80;
-const KEYS = [...'abcdefghijklmnopqrstuvwxyz'];
+const KEYS = Array.from('abcdefghijklmnopqrstuvwxyz');
 const STORES_MAX = 5;
 
 export const randomCommands = gradedTest('lab3b', 'random-commands', {

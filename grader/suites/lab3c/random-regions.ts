@@ -8,7 +8,7 @@ import type { Draws } from '#grader/scenarios/draws';
 const STORES = [1, 2, 3, 4, 5];
 const REGIONS_MAX = 8;
 /** The keys at which regions can be split. */
-const SPLIT_KEYS: readonly Uint8Array[] = [...'bcdefghijklmnopqrstuvwxy'].map(bytesOf);
+const SPLIT_KEYS: readonly Uint8Array[] = Array.from('bcdefghijklmnopqrstuvwxy').map(bytesOf);
 
 /** The true state of a cluster's regions, independent of the scheduler's view. The regions change at random. */
 export class RandomRegions {

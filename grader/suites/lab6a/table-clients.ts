@@ -61,7 +61,7 @@ export class TableClients {
 
   constructor(
     private readonly context: ScenarioContext,
-    private readonly cluster: TransactionCluster,
+    cluster: TransactionCluster,
     private readonly code: RowCode,
     private readonly options: TableClientsOptions,
   ) {

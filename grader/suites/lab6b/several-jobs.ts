@@ -116,7 +116,7 @@ class SeveralJobs {
       const isSameCode = error instanceof SqlError && failure instanceof SqlError && error.code === failure.code;
       if (error !== failure && !isSameCode) throw error;
       isRejected = true;
-      this.history.push(`runIndexJob rejects: ${String(error)}`);
+      this.history.push(`runIndexJob rejects: ${String(error as Error)}`);
     });
     this.failure = undefined;
     if (!this.hasFailed) return;

@@ -53,7 +53,7 @@ export function placeAt(line: unknown, name: unknown): Place {
   return {
     file: String(line).slice(0, colon),
     line: Number(String(line).slice(colon + 1)),
-    function: String(name ?? ''),
+    function: typeof name === 'string' ? name : '',
   };
 }
 

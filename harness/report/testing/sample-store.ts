@@ -77,6 +77,7 @@ export class SampleStore {
     if (term > this.term) this.become('follower', term, 0);
   }
 
+  // eslint-disable-next-line no-unused-private-class-members -- it is called on the other stores
   private follow(leader: number, term: number, commit: number): void {
     this.commit = Math.max(this.commit, commit);
     this.become('follower', term, leader);

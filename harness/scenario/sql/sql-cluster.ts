@@ -40,10 +40,7 @@ export class SimulatedSqlCluster {
   private written = 0;
   private indexes = 0;
 
-  private constructor(
-    private readonly context: ScenarioContext,
-    readonly nodes: readonly SqlNode[],
-  ) {}
+  private constructor(readonly nodes: readonly SqlNode[]) {}
 
   static async start(context: ScenarioContext, { scheduler, times }: SqlClusterOptions): Promise<SimulatedSqlCluster> {
     const nodes = times.map((some) =>
@@ -52,7 +49,7 @@ export class SimulatedSqlCluster {
       ),
     );
     await Promise.all(nodes.map((node) => node.start()));
-    const cluster = new SimulatedSqlCluster(context, nodes);
+    const cluster = new SimulatedSqlCluster(nodes);
     await nodes[0]!.service!.host.changeSchema((schema) => withTable(schema, numbersTable(schema.version + 1)));
     return cluster;
   }

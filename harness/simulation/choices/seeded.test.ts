@@ -39,7 +39,7 @@ test('choices are within their bounds, and all values are about equally frequent
     const value = chooseBetween(choices, DELAY, i % 7, i, 10, 15);
     counts.set(value, (counts.get(value) ?? 0) + 1);
   }
-  expect([...counts.keys()].sort()).toEqual([10, 11, 12, 13, 14, 15]);
+  expect([...counts.keys()].sort((left, right) => left - right)).toEqual([10, 11, 12, 13, 14, 15]);
   for (const count of counts.values()) expect(Math.abs(count - 1000)).toBeLessThan(150);
 });
 

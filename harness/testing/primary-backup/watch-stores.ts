@@ -42,7 +42,7 @@ class Agreement {
   private readonly known = new Map<number, { readonly state: string; readonly actor: string }>();
 
   check(actor: string, { sequence, values }: State): void {
-    const state = JSON.stringify(Object.entries(values).sort());
+    const state = JSON.stringify(Object.entries(values).sort(([left], [right]) => (left < right ? -1 : 1)));
     const first = this.known.get(sequence);
     if (first === undefined) this.known.set(sequence, { state, actor });
     const message = (): string =>

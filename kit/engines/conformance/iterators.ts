@@ -42,7 +42,7 @@ export function describeIterators<E extends Engine>(subject: SuiteSubject<E>): v
       // Add keys to the other column families, to check that no range returns them.
       const others = ['lock', 'write', 'raft'].flatMap((cf) => ['', 'c', 'e', 'z'].map((key) => put(key, 'other', cf)));
       await engine.write(
-        [...'fbd'].map((key) => put(key, 'x')),
+        Array.from('fbd').map((key) => put(key, 'x')),
         NO_SYNC,
       );
       await engine.write(others, NO_SYNC);

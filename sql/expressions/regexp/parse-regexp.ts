@@ -115,7 +115,9 @@ class RegexpParser {
   }
 
   private changeFlags([, added = '', removed = '']: RegExpExecArray): void {
-    this.flags = [...'imsx'].filter((flag) => (this.flags + added).includes(flag) && !removed.includes(flag)).join('');
+    this.flags = Array.from('imsx')
+      .filter((flag) => (this.flags + added).includes(flag) && !removed.includes(flag))
+      .join('');
   }
 
   private repeated(body: RegexpNode): RegexpNode {

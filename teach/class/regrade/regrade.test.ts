@@ -177,8 +177,8 @@ test('of two namesakes, the one at the same path is replaced, and a name alone i
   const before = (await run(['monday', 'friday'])).results.submissions;
   handIn('friday/ada', 5);
   const { submissions } = (await run(['friday/ada'])).results;
-  expect(submissions.map(({ key, earned }) => [key, earned]).sort()).toEqual(
-    before.map(({ key, source }) => [key, source === 'friday/ada' ? 5 : 1]).sort(),
+  expect(submissions.map(({ key, earned }) => `${key} ${earned}`).sort()).toEqual(
+    before.map(({ key, source }) => `${key} ${source === 'friday/ada' ? 5 : 1}`).sort(),
   );
   await expect(run(['mail/ada'])).rejects.toThrow('The name does not tell');
 });

@@ -83,10 +83,12 @@ test('copies of the reference are named as such, and are no pairs', () => {
   const submissions = new Map([...independent, ['yan', some], ['zoe', disguised(some)]]);
   submissions.delete('error-helper');
   const pairs = findSimilar({ submissions, given, reference: some });
-  expect(namesOf(pairs).sort()).toEqual([
-    ['yan', REFERENCE],
-    ['zoe', REFERENCE],
-  ]);
+  expect(new Set(namesOf(pairs))).toEqual(
+    new Set([
+      ['yan', REFERENCE],
+      ['zoe', REFERENCE],
+    ]),
+  );
 });
 
 test('code of the tests is found amid much work of the student, and its copies are no pairs', () => {
@@ -98,10 +100,12 @@ test('code of the tests is found amid much work of the student, and its copies a
     ['ada', independent.get('flat')!],
   ]);
   const pairs = findSimilar({ submissions, given, tests });
-  expect(pairs.map(({ left, right, places }) => [left, right, places[0]!.right.file]).sort()).toEqual([
-    ['yan', EDITION_TESTS, 'grader/suites/lab1/model.ts'],
-    ['zoe', EDITION_TESTS, 'grader/suites/lab1/model.ts'],
-  ]);
+  expect(new Set(pairs.map(({ left, right, places }) => [left, right, places[0]!.right.file]))).toEqual(
+    new Set([
+      ['yan', EDITION_TESTS, 'grader/suites/lab1/model.ts'],
+      ['zoe', EDITION_TESTS, 'grader/suites/lab1/model.ts'],
+    ]),
+  );
 });
 
 test('what most of the class has counts little', () => {

@@ -83,7 +83,8 @@ export class MariaDbServers {
       if (size !== String(NODES)) throw new Error(`Galera has ${size} nodes instead of ${NODES}`);
       counts.add(await lastValue(basePort + node, `SELECT COUNT(*) FROM ${table}`));
     }
-    if (counts.size > 1) throw new Error(`the nodes of Galera have different numbers of rows: ${[...counts]}`);
+    if (counts.size > 1)
+      throw new Error(`the nodes of Galera have different numbers of rows: ${[...counts].join(', ')}`);
   }
 
   private async startServer(name: string, port: number, settings: readonly string[]): Promise<void> {

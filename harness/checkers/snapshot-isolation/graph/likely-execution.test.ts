@@ -41,7 +41,7 @@ test('two writers of one key are never open at the same time; write skew, of dif
     transaction(1, [1, 2], [reads('x', null), writes('y', '1')]),
     transaction(2, [3, 4], [reads('y', null), writes('x', '2')]),
   ];
-  expect(commits(skew).sort()).toEqual([1, 2]);
+  expect(commits(skew).sort((left, right) => left - right)).toEqual([1, 2]);
   const chain = [
     transaction(1, [1, 2], [reads('x', '2'), writes('x', '1')]),
     transaction(2, [3, 4], [reads('x', null), writes('x', '2')]),

@@ -64,7 +64,12 @@ class ScheduleSearch {
   private isNew({ started, committed, doomed, state }: SchedulePosition): boolean {
     const ids = (set: ReadonlySet<Transaction>): number[] =>
       this.transactions.filter((each) => set.has(each)).map(({ id }) => id);
-    const name = JSON.stringify([ids(started), ids(committed), ids(doomed), [...state].sort()]);
+    const name = JSON.stringify([
+      ids(started),
+      ids(committed),
+      ids(doomed),
+      [...state].sort(([left], [right]) => (left < right ? -1 : 1)),
+    ]);
     const isNew = !this.seen.has(name);
     this.seen.add(name);
     return isNew;
