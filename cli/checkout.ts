@@ -3,7 +3,8 @@
  * every edition, so a command must not import it. This file declares their functions, and loads each one dynamically by
  * its file name.
  */
-import type { ExtraTestFiles } from '#grader/catalogue/extra-tests';
+import { type Course, EDITION } from '#grader/catalogue/course';
+import type { CoursePart } from '#grader/catalogue/course-part';
 import { thisKind } from '#grader/edition';
 import type { Selection } from '#grader/run/plan/plan';
 import type { Solution } from '#grader/run/plan/solution';
@@ -25,17 +26,17 @@ export interface Checkout {
   debuggerPrograms(): Promise<DebuggerPrograms>;
   generateGuidedStubs(root: string): Promise<ReadonlyMap<string, string>>;
   renderSite(options: RenderOptions): Promise<number | undefined>;
-  withLaterStubs(solution: Solution, parts: readonly Part[], assumed: ReadonlySet<string>): Promise<MadeFolders>;
+  withLaterStubs(solution: Solution, parts: readonly CoursePart[], assumed: ReadonlySet<string>): Promise<MadeFolders>;
 }
 
 /** The functions that instructors have, in the npm package and in a checkout. */
 export interface Teach {
   assignsOnlyOwnLabs(course: string): boolean;
+  courseToTry(file: string): Course;
   examineClass(folder: string, flags: ExamFlags): Promise<ExitCode>;
   labPagesOfCourse(course: string, hasAnswers: boolean): readonly LabPage[];
   queuedRounds(url: string, code: SoakedCode): Promise<Rounds>;
-  renderLabPages(files: ExtraTestFiles): readonly LabPage[];
-  tryOwnTests(course: string): void;
+  renderLabPages(course: Course): readonly LabPage[];
 }
 
 type Functions = Checkout & Teach;
@@ -45,6 +46,7 @@ const FILES: Readonly<Record<keyof Functions, string>> = {
   buildDist: '#tools/package/build-dist',
   bundleStep: '#tools/package/bundle-step',
   checkParts: '#tools/check-parts',
+  courseToTry: '#teach/own-tests/own-tests',
   debuggerPrograms: '#browser/build/debugger-programs',
   examineClass: '#teach/exam/examine-class',
   generateGuidedStubs: '#tools/stubs/generate-stubs',
@@ -52,7 +54,7 @@ const FILES: Readonly<Record<keyof Functions, string>> = {
   queuedRounds: '#teach/queued-rounds',
   renderLabPages: '#teach/labs/page/lab-pages',
   renderSite: '#tools/site/render-site',
-  tryOwnTests: '#teach/own-tests/own-tests',
+
   withLaterStubs: '#tools/stubs/later-stubs',
 };
 
@@ -68,11 +70,11 @@ export const fromCheckout: <Name extends keyof Checkout>(name: Name) => Function
 /** Loads a function of instructors. Do not call this in an edition for students. */
 export const fromTeach: <Name extends keyof Teach>(name: Name) => Functions[Name] = load;
 
-/** Applies the option `--course` of a command that students have, too. Call it before the parts are read. */
-export function useCourse(file: string | undefined): void {
-  if (file === undefined) return;
+/** The course of a command that students have, too. @param file the value of `--course` */
+export function courseFor(file: string | undefined): Course {
+  if (file === undefined) return EDITION;
   requireTeach('--course');
-  fromTeach('tryOwnTests')(file);
+  return fromTeach('courseToTry')(file);
 }
 
 /** @throws UsageError in an edition for students, which does not have `teach/` */
@@ -110,7 +112,7 @@ export interface DebuggerPrograms {
 export interface SoakedCode {
   readonly solution: Solution;
   readonly folders: PartFolders;
-  readonly selection: Pick<Selection, 'parts' | 'assumed'>;
+  readonly selection: Pick<Selection, 'course' | 'parts' | 'assumed'>;
   readonly loadsLaterParts: boolean;
 }
 

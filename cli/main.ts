@@ -1,7 +1,6 @@
 import { type Command, CommanderError } from 'commander';
 
 import { guardOutput } from '#server/store-process/process-output';
-import { useLabsOfEdition } from '#grader/catalogue/tests-of-edition';
 import { describeFileError, isFileError } from '#grader/file-error';
 import { UsageError } from '#grader/usage-error';
 import { describeInstallationError } from '#harness/typescript/installation';
@@ -29,7 +28,7 @@ export function main(words: string[], load = loadCommand): void {
 
 async function run(words: readonly string[], load: typeof loadCommand): Promise<ExitCode> {
   let code: ExitCode = EXIT.pass;
-  useLabsOfEdition();
+
   const name = Object.keys(COMMANDS).find((candidate) => candidate === words[0]);
   const refusal = name === undefined ? whyNotInProject(words[0] ?? '') : undefined;
   if (refusal !== undefined) throw new UsageError(refusal);

@@ -7,9 +7,9 @@ import { existsSync } from 'node:fs';
 
 import type { Command, Option } from 'commander';
 
+import { EDITION } from '#grader/catalogue/course';
 import { shellCommand } from '#grader/shell-command';
 import { UsageError } from '#grader/usage-error';
-import { partsNamed } from '#kit/parts';
 
 import { printError } from './print';
 
@@ -147,5 +147,5 @@ function looksLikeValue(option: Option, word: string): boolean {
 }
 
 function isParts(word: string): boolean {
-  return word.split(/[, ]/).every((name) => partsNamed(name) !== undefined);
+  return word.split(/[, ]/).every((name) => EDITION.partsNamed(name) !== undefined);
 }

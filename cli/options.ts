@@ -101,7 +101,7 @@ export function instructorOption(flags: string, description: string): Option {
   return forInstructors(new Option(flags, description));
 }
 
-/** The commands that students have, too, apply this option with `useCourse`. */
+/** The commands that students have, too, apply this option with `courseFor`. */
 export function courseOption(): Option {
   return instructorOption('--course <file>', 'the course file, with your own labs, tests and settings');
 }

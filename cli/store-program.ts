@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import type { StoreProgram } from '#server/supervisor/supervised-store';
-import { PARTS } from '#kit/parts';
 import { PROJECT_ROOT, TYPESCRIPT_HOOK } from '#grader/root';
 import { assumedParts } from '#grader/run/plan/plan';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
@@ -43,7 +43,7 @@ export function storeProgram(
 ): StoreProgram {
   const found = findSolution(solution);
   const assumed = assumedParts(assume);
-  const parts = PARTS.filter(
+  const parts = EDITION.parts.filter(
     ({ name, folder }) => assumed.has(name) || findFile(found.folder, join(found.folder, folder)) !== undefined,
   );
   // A grade needs all parts before the last one. A store treats a missing part like one that still has its stubs.

@@ -8,7 +8,8 @@ import { join } from 'node:path';
 
 import { debuggedRun } from '#cli/debug/debugged-run';
 import { findEngine } from '#cli/engine/engine-code';
-import { useTestFile } from '#cli/grade/test-file';
+import { withTestFile } from '#cli/grade/test-file';
+import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
 import { PART_FOLDERS } from '#kit/parts';
 
@@ -43,7 +44,7 @@ test.each<[string, string, (solution: string) => unknown]>([
 test('--file refuses a test in Windows-1252, but not a file of the solution that the test imports', () => {
   const file = join(solutionWithOldFile('lab1'), 'lab1', 'own.test.ts');
   writeFileSync(file, "import './old';\n// Größe", 'latin1');
-  expect(() => useTestFile(file)).toThrow('own.test.ts: line 2 has bytes that are not UTF-8');
+  expect(() => withTestFile(EDITION, file)).toThrow('own.test.ts: line 2 has bytes that are not UTF-8');
   writeFileSync(file, "import type { size } from './old';\n// Größe");
-  expect(() => useTestFile(file)).toThrow('it has no tests');
+  expect(() => withTestFile(EDITION, file)).toThrow('it has no tests');
 });

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { ownLabSource } from '#grader/catalogue/own-labs';
+import { EDITION } from '#grader/catalogue/course';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
-import { PART_FOLDERS, partsNamed } from '#kit/parts';
+import { partsNamed } from '#kit/parts';
 
 /**
  * Each kind has the commands and pages of the one before it, and adds its own: the file that `pack` writes for
@@ -19,14 +19,9 @@ export interface Edition {
 }
 
 /** Returns the edition of the running TypeKV. */
-export function thisEdition(): Edition {
-  const reference = PART_FOLDERS.filter((folder) => existsSync(referencePath(folder)));
-  return { kind: thisKind(), reference: new Set(reference) };
-}
-
-/** The folder with the reference solution of a part, if this edition has it. An own lab's is in the lab's folder. */
-export function referencePath(folder: string): string {
-  return ownLabSource(folder)?.solution ?? join(PROJECT_ROOT, 'reference', folder);
+export function thisEdition(course = EDITION): Edition {
+  const included = course.parts.filter(({ reference }) => existsSync(reference));
+  return { kind: thisKind(), reference: new Set(included.map(({ folder }) => folder)) };
 }
 
 export function thisKind(): EditionKind {
@@ -45,5 +40,6 @@ export const CLUSTER_LABS = ['lab1', 'lab2', 'lab3', 'lab4'];
 
 /** @param names labs, parts or folders: `lab2`, `lab2aa`, `lab2a`. An unknown name has no reference. */
 export function hasReferenceOf(names: readonly string[], edition = thisEdition()): boolean {
-  return names.every((name) => partsNamed(name)?.every(({ folder }) => edition.reference.has(folder)) === true);
+  const folders = names.flatMap((name) => partsNamed(name)?.map(({ folder }) => folder) ?? name);
+  return folders.every((folder) => edition.reference.has(folder));
 }

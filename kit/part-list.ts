@@ -1,4 +1,5 @@
-/** The list of parts. It can change, so a solution cannot import this file. Read the list through `kit/parts.ts`. */
+/** The parts that come with TypeKV. Read the list through `kit/parts.ts`. */
+import { TypeKVError } from './errors';
 import parts from './parts.json';
 
 /** A part of the course: the smallest unit of code that can be graded. */
@@ -40,31 +41,23 @@ export interface Part {
 /** The parts that come with TypeKV, in the order of the course: a part may import the parts before it. */
 export const TYPEKV_PARTS: readonly Part[] = parts;
 
-/** All parts of this course: those of TypeKV, and then the instructor's own labs. See `setOwnLabs`. */
-export let PARTS = TYPEKV_PARTS;
+/** Another name of `TYPEKV_PARTS`. It does not have the own labs of an instructor. */
+export const PARTS = TYPEKV_PARTS;
 
 /** The folders of the parts, each once, in the order of the course. */
-export let PART_FOLDERS = distinct('folder');
+export const PART_FOLDERS = distinct('folder');
 
 /** The labs, each once, in the order of the course. */
-export let LABS = distinct('lab');
+export const LABS = distinct('lab');
 
 function distinct(field: 'folder' | 'lab'): readonly string[] {
   return Object.freeze([...new Set(PARTS.map((part) => part[field]))]);
 }
 
 /**
- * Sets the instructor's own labs in this process. That happens after the modules have loaded, so a constant of a module
- * must not be derived from the lists above. A lab that is set again keeps its `Part`, because parts are compared by
- * identity.
+ * A name of version 0.4.0, which the package does not export.
+ * @throws TypeKVError unless `labs` is empty, because the lists above never change
  */
 export function setOwnLabs(labs: readonly Pick<Part, 'name' | 'title'>[]): void {
-  const own = labs.map(
-    ({ name, title }) =>
-      PARTS.find((part) => part.name === name && part.title === title) ??
-      Object.freeze({ name, lab: name, folder: name, title, page: name, optional: true, isOwnLab: true }),
-  );
-  PARTS = Object.freeze([...TYPEKV_PARTS, ...own]);
-  PART_FOLDERS = distinct('folder');
-  LABS = distinct('lab');
+  if (labs.length > 0) throw new TypeKVError('InvalidArgument', 'List your own labs in the course file, under labs.');
 }

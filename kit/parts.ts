@@ -1,4 +1,4 @@
-import { PARTS, type Part, TYPEKV_PARTS } from './part-list';
+import { PARTS, PART_FOLDERS, type Part, TYPEKV_PARTS } from './part-list';
 
 export { LABS, PARTS, PART_FOLDERS, type Part, TYPEKV_PARTS } from './part-list';
 
@@ -14,13 +14,11 @@ export function countedAs({ lab, name, optional }: Part): string {
 export const COURSE_PARTS: readonly Part[] = TYPEKV_PARTS.filter(({ optional }) => optional !== true);
 
 /** The folders of the parts that come with TypeKV. */
-export const TYPEKV_FOLDERS: readonly string[] = [...new Set(TYPEKV_PARTS.map((part) => part.folder))];
+export const TYPEKV_FOLDERS: readonly string[] = PART_FOLDERS;
 
 /** The parts that the tests of `graded` can load: these parts, and all that they may import. */
 export function partsLoadedBy(graded: readonly Pick<Part, 'name'>[]): readonly Part[] {
-  const isGraded = (part: Part): boolean => graded.some(({ name }) => name === part.name);
-  const last = TYPEKV_PARTS.findLastIndex(isGraded);
-  return PARTS.filter((part, position) => position <= last || isGraded(part));
+  return PARTS.slice(0, PARTS.findLastIndex((part) => graded.some(({ name }) => name === part.name)) + 1);
 }
 
 /** The file of the page that teaches a part: `docs/lab2aa.md`. It has the part's tasks, contract and hints. */

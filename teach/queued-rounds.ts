@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import type { SoakedCode } from '#cli/checkout';
 import { print } from '#cli/print';
 import type { Rounds } from '#cli/soak/rounds';
-import { courseOptions, extraTestFiles } from '#grader/catalogue/extra-tests';
 import { writeReport } from '#grader/output/write-report';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
@@ -17,7 +16,7 @@ import { filesOfPart } from './hand-in/part-files';
 /** @throws UsageError if there is no server at this address */
 export async function queuedRounds(
   url: string,
-  { solution, folders, selection: { parts, assumed }, loadsLaterParts }: SoakedCode,
+  { solution, folders, selection: { course, parts, assumed }, loadsLaterParts }: SoakedCode,
 ): Promise<Rounds> {
   const files = Object.entries(folders).flatMap(([part, folder]) => [...filesOfPart(folder, part)]);
   for (const [path, file] of findHelpers(Object.values(folders))) files.push([path, readFileSync(file)]);
@@ -28,8 +27,8 @@ export async function queuedRounds(
     files: encodeFiles(files),
     solution: solution.name,
     loadsLaterParts,
-    extraTests: extraTestFiles(),
-    courseOptions: courseOptions().length === 0 ? undefined : courseOptions(),
+    extraTests: course.files,
+    courseOptions: course.findOptions,
   });
 }
 

@@ -13,9 +13,8 @@ import { debuggerPrograms } from '#browser/build/debugger-programs';
 import { debuggedRun } from '#cli/debug/debugged-run';
 import { renderDebugger } from '#cli/debug/html/page';
 import type { Moment } from '#cli/debug/messages';
-import { useExtraTests } from '#grader/catalogue/extra-tests';
+import { Course } from '#grader/catalogue/course';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
-import { useOwnLabs } from '#grader/catalogue/own-labs';
 import { testById } from '#grader/catalogue/suites';
 import { RELAY_FILES, writeRelaySolution } from '#grader/lab/testing/relay-lab';
 import { select } from '#grader/run/plan/plan';
@@ -41,7 +40,7 @@ describeInBrowser('the debugger in an own lab', () => {
 
   async function open(test: string): Promise<void> {
     const file = join(folder, `${test}.html`);
-    const run = debuggedRun(select({ parts: ['relay'], test, seed: 1 }), folder);
+    const run = debuggedRun(select({ parts: ['relay'], test, seed: 1 }, new Course({ files: RELAY_FILES })), folder);
     writeFileSync(file, renderDebugger({ run, ...(await debuggerPrograms()) }));
     await page.goto(pathToFileURL(file).href);
   }
@@ -75,7 +74,7 @@ describeInBrowser('the debugger in an own lab', () => {
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'typekv-debugger-'));
     writeRelaySolution(folder);
-    useExtraTests(RELAY_FILES);
+
     browser = await chromium.launch(CHROMIUM);
     page = await browser.newPage();
     await page.addInitScript(KEEP_MOMENT);
@@ -84,8 +83,6 @@ describeInBrowser('the debugger in an own lab', () => {
   });
 
   afterAll(async () => {
-    useExtraTests(undefined);
-    useOwnLabs([]);
     await browser.close();
     rmSync(folder, { recursive: true, force: true });
   });

@@ -4,13 +4,12 @@ import type { Command } from 'commander';
 
 import { renderDebugger } from '#cli/debug/html/page';
 import { loadPrograms } from '#cli/debug/programs';
-import { courseSuites } from '#grader/catalogue/suite-list';
 import { isWriteError, reasonOf } from '#grader/file-error';
 import { type Selection, select } from '#grader/run/plan/plan';
 import { readReplay } from '#grader/run/plan/replay-file';
 import { UsageError } from '#grader/usage-error';
 import { makeFolder } from '#kit/engines/make-folder';
-import { useCourse } from '#cli/checkout';
+import { courseFor } from '#cli/checkout';
 import type { Action } from '#cli/commands';
 import { debuggedRun } from '#cli/debug/debugged-run';
 import { withFailingRun } from '#cli/debug/failing-run';
@@ -19,7 +18,7 @@ import { openInBrowser } from '#cli/debug/open-in-browser';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always, sameRule } from '#cli/option-rules';
 import { seedRule } from '#cli/grade/seed-rule';
-import { useTestFile } from '#cli/grade/test-file';
+import { withTestFile } from '#cli/grade/test-file';
 import { assumeOption, courseOption, fileOption, integer, positiveInteger, solutionOption } from '#cli/options';
 import { print } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
@@ -75,7 +74,7 @@ export const optionRules: OptionRules<DebugFlags> = {
 /** Writes the debugger page, in which the user chooses the next event of a run. */
 async function debug(part: string | undefined, flags: DebugFlags): Promise<ExitCode> {
   const { solution, output, open } = flags;
-  useCourse(flags.course);
+
   const run = debuggedRun(await selectRun(part, flags), solution);
   const file = output ?? join('reports', `debug-${run.testId.replace('/', '-')}-${run.seed}.html`);
   showProgress('Building the debugger');
@@ -87,10 +86,11 @@ async function debug(part: string | undefined, flags: DebugFlags): Promise<ExitC
 
 function selectRun(part: string | undefined, flags: DebugFlags): Selection | Promise<Selection> {
   const { stores, clients, seed, replay, solution } = flags;
-  if (flags.file !== undefined) useTestFile(flags.file);
+  const named = courseFor(flags.course);
+  const course = flags.file === undefined ? named : withTestFile(named, flags.file);
   // A replay file names its part. The solution need not have the later ones.
   const name = part ?? (replay === undefined ? undefined : readReplay(replay).test.split('/')[0]);
-  const selection = select({ ...flags, parts: name === undefined ? [] : [name] }, courseSuites());
+  const selection = select({ ...flags, parts: name === undefined ? [] : [name] }, course, course.suites);
   if (stores !== undefined) return withFreeRun(selection, stores, clients, seed);
   return seed === undefined && replay === undefined ? withFailingRun(selection, solution) : selection;
 }

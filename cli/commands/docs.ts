@@ -8,10 +8,9 @@ import { type LabPage, labPagesOfEdition, withLabPages } from '#cli/docs/lab-pag
 import { projectSite, publicSite } from '#cli/docs/project-site';
 import { SiteStamp } from '#cli/docs/site-stamp';
 import { checkWritable, filesOfSite, readSite, writeSite } from '#cli/docs/write-site';
-import { hasOnlyOwnLabs, requireUsed } from '#grader/catalogue/used-parts';
+import { EDITION } from '#grader/catalogue/course';
 import { IS_INSTALLED } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
-import { partsNamed } from '#kit/parts';
 import type { Action } from '#cli/commands';
 import { findPage, pageNamed } from '#cli/docs/find-page';
 import { openPage, pageUrl } from '#cli/docs/open-page';
@@ -49,10 +48,14 @@ async function docsOfPackage(page: string | undefined, flags: DocsFlags): Promis
   if (withoutSolutions === true) requireTeach('--without-solutions');
   const labs = labPages(flags);
   const [name = ''] = page?.split('#') ?? [];
-  requireUsed(name, partsNamed(name) ?? []);
+  EDITION.requireUsed(name, EDITION.partsNamed(name) ?? []);
   showProgress('Writing the pages');
   const files = await (withoutSolutions === true ? publicSite(labs) : projectSite('.', labs));
-  const address = findPage(page ?? (hasOnlyOwnLabs() ? labs[0]!.name : 'index'), [...files.keys()], namesOf(labs));
+  const address = findPage(
+    page ?? (EDITION.hasOnlyOwnLabs ? labs[0]!.name : 'index'),
+    [...files.keys()],
+    namesOf(labs),
+  );
   if (filesOfSite(output).length === 0 && [...files.keys()].some((path) => existsSync(join(output, path))))
     throw new UsageError(
       `The folder ${output} has files that the pages would replace. Name another folder with --output.`,

@@ -17,6 +17,7 @@ import { addOwnPackage } from '#cli/project/own-package';
 import { bytesToSave, readOwnText } from '#cli/project/own-text';
 import { projectFiles } from '#cli/project/project-files';
 import { OWN_FOLDER, saveBase } from '#cli/project/saved-base';
+import { EDITION } from '#grader/catalogue/course';
 import { describeFileError, isFileError } from '#grader/file-error';
 import { PROJECT_ROOT } from '#grader/root';
 import { findSolution } from '#grader/run/plan/solution';
@@ -24,7 +25,6 @@ import { shellCommand } from '#grader/shell-command';
 import { UsageError } from '#grader/usage-error';
 import { findHelpers } from '#harness/workers/loader/helper-files';
 import { makeFolder } from '#kit/engines/make-folder';
-import { PART_FOLDERS } from '#kit/parts';
 import { copyFiles, discardFiles, overwriteFile } from '#server/system/files';
 import { isForeign, listNames } from '#server/system/list-files';
 
@@ -145,7 +145,7 @@ function packageName(project: string): string {
 }
 
 function copyWork(from: string, to: string): void {
-  const parts = PART_FOLDERS.filter((part) => existsSync(join(from, part)));
+  const parts = EDITION.folders.filter((part) => existsSync(join(from, part)));
   const helpers = findHelpers(parts.map((part) => join(from, part))).keys();
   // Everything in labs/ is the student's work. Another folder may also contain unrelated files.
   const names = basename(from) === 'labs' ? listNames(from).filter((name) => !isForeign(name)) : [...parts, ...helpers];

@@ -4,8 +4,7 @@ import { styleFor } from '#grader/output/terminal';
 import { type TestTexts, select } from '#grader/run/plan/plan';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { UsageError } from '#grader/usage-error';
-import { PARTS } from '#kit/parts';
-import { useCourse } from '#cli/checkout';
+import { courseFor } from '#cli/checkout';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
@@ -51,18 +50,19 @@ export const optionRules: OptionRules<NextFlags> = {
 /** Shows the one test to work on now. */
 async function next(
   parts: readonly string[],
-  { solution: name, assume, course, workers, test: text, more = false, watch = false }: NextFlags,
+  { solution: name, assume, course: courseFile, workers, test: text, more = false, watch = false }: NextFlags,
 ): Promise<ExitCode> {
-  useCourse(course);
-  const { parts: selected, tests, assumed } = select({ parts, assume, test: text });
-  const solution = findSolution(name);
+  const course = courseFor(courseFile);
+  const { parts: selected, tests, assumed } = select({ parts, assume, test: text }, course);
+  const solution = findSolution(name, course);
+  const code = { course, solution, assumed };
   const graded = selected.filter((part) => !assumed.has(part.name));
   if (graded.length === 0) throw new UsageError(`--assume ${assume}: no part is left to work on.`);
-  const ownLabs = parts.length === 0 && text === undefined ? printOwnLabs('next', { solution, assumed }) : '';
-  if (watch)
-    return loadWatch().watchCourse({ solution, assumed, parts: graded, tests, text, workers, course, ownLabs });
+  const ownLabs = parts.length === 0 && text === undefined ? printOwnLabs('next', code) : '';
+  if (watch) return loadWatch().watchCourse({ ...code, parts: graded, tests, text, workers, courseFile, ownLabs });
   warnAboutEncodings(foldersFor(solution, graded, assumed));
   const test = await findNext(solution, graded, {
+    course,
     tests,
     assumed,
     workers,
@@ -74,16 +74,16 @@ async function next(
   }
   if (test === undefined) {
     const { columns } = styleFor(process.stdout);
-    process.stdout.write(printAllPass(graded, { course: PARTS, code: { solution, assumed }, columns }) + ownLabs);
+    process.stdout.write(printAllPass(graded, { parts: course.parts, code, columns }) + ownLabs);
     return EXIT.pass;
   }
-  new LastFailure(solution).save([test], assumed, course);
-  const described = describeTest(test, { solution, assumed }, styleFor(process.stdout).columns);
+  new LastFailure(solution, course).save([test], assumed, courseFile);
+  const described = describeTest(test, code, styleFor(process.stdout).columns);
   const shown = new ShownHints(solution, test.id, described.hints);
   // The first hint of the page counts as shown, because a failure and its report show it too, also on other machines.
   const seen = Math.max(shown.count, described.section?.hint === undefined ? 0 : 1);
   const count = more ? Math.min(seen + 1, described.hints.length) : seen;
-  if (!more) process.stdout.write(await printSlips(test, { solution, assumed }, styleFor(process.stdout)));
+  if (!more) process.stdout.write(await printSlips(test, code, styleFor(process.stdout)));
   process.stdout.write(more ? printHint(described, count) : printNext(described) + ownLabs);
   shown.save(count);
   return test.verdict === 'unknown' ? EXIT.internalError : EXIT.pointsLost;

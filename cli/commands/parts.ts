@@ -1,11 +1,12 @@
 import Table from 'cli-table3';
 import type { Command } from 'commander';
 
+import type { Course } from '#grader/catalogue/course';
+import type { CoursePart } from '#grader/catalogue/course-part';
 import { testsOf } from '#grader/catalogue/suites';
-import { usedFolders, usedParts } from '#grader/catalogue/used-parts';
-import { PARTS, type Part } from '#kit/parts';
+import { PARTS } from '#kit/parts';
 import { visibleText } from '#kit/visible-text';
-import { fromCheckout, requireCheckout, useCourse } from '#cli/checkout';
+import { courseFor, fromCheckout, requireCheckout } from '#cli/checkout';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always, sameRule } from '#cli/option-rules';
@@ -33,16 +34,16 @@ export const optionRules: OptionRules<PartsFlags> = {
   ...sameRule(['json', 'course'], ({ check }: PartsFlags) => check === true && 'with --check'),
 };
 
-function list({ json, course }: PartsFlags): ExitCode {
-  useCourse(course);
-  process.stdout.write(`${json === true ? JSON.stringify(usedFolders()) : printTable()}\n`);
+function list({ json, course: file }: PartsFlags): ExitCode {
+  const course = courseFor(file);
+  process.stdout.write(`${json === true ? JSON.stringify(course.usedFolders) : printTable(course)}\n`);
   return EXIT.pass;
 }
 
 const TITLE_WIDTH_MIN = 16;
 
-function printTable(): string {
-  const parts = usedParts();
+function printTable(course: Course): string {
+  const parts = course.usedParts;
   const head = ['part', 'title', 'folder', 'points', 'tests', 'seeds'];
   // With the borders, the table has 80 columns. A long name of an own lab leaves less room for the titles.
   const nameWidth = Math.max('folder'.length, ...parts.map(({ name }) => name.length)) + 2;
@@ -52,13 +53,14 @@ function printTable(): string {
     wordWrap: true,
     style: { head: [], border: [], compact: true },
   });
-  table.push(...parts.map(row));
+  table.push(...parts.map((part) => row(part, course)));
   return `${table.toString()}\nTo open the lesson of a part: npx typekv docs ${parts[0]!.name}`;
 }
 
-function row(part: Part): string[] {
-  const { name, title, folder, optional, isOwnLab = false } = part;
-  const tests = isOwnLab ? testsOf(part) : (loadSuite(folder) ?? []).filter((test) => test.part === name);
+function row(part: CoursePart, course: Course): string[] {
+  const { name, title, folder, optional, suite, isOwnLab = false } = part;
+  const tests =
+    suite === undefined ? testsOf(part, course) : (loadSuite(suite) ?? []).filter((test) => test.part === name);
   const points = tests.reduce((sum, test) => sum + test.points, 0);
   const seeds = tests.reduce((sum, test) => sum + (test.kind === 'simulated' ? test.seeds : 0), 0);
   return [

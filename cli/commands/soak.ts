@@ -1,9 +1,8 @@
+import { EDITION } from '#grader/catalogue/course';
 import { quantity } from '#kit/quantity';
 import type { Command } from 'commander';
 
-import { type MadeFolders, fromCheckout, fromTeach, requireCheckout, requireTeach, useCourse } from '#cli/checkout';
-import { courseSuites, isWithoutPoints } from '#grader/catalogue/suite-list';
-import { hasOnlyOwnLabs, usedFolders } from '#grader/catalogue/used-parts';
+import { type MadeFolders, courseFor, fromCheckout, fromTeach, requireCheckout, requireTeach } from '#cli/checkout';
 import { UsageError } from '#grader/usage-error';
 import { applyGates } from '#grader/run/gates';
 import { type Selection, select } from '#grader/run/plan/plan';
@@ -87,17 +86,17 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
  */
 async function soak(named: readonly string[], flags: SoakFlags): Promise<ExitCode> {
   const given = flags.part === undefined ? named : [...named, flags.part];
-  const parts = given.length === 0 && hasOnlyOwnLabs() ? usedFolders() : given;
+  const parts = given.length === 0 && EDITION.hasOnlyOwnLabs ? EDITION.usedFolders : given;
   if (parts.length === 0) throw new UsageError('Name the part to soak, for example: npx typekv soak lab1');
   if (!(flags.minutes > 0)) throw new UsageError(`--minutes ${flags.minutes}: expected a number above 0.`);
   checkWritable(flags);
-  useCourse(flags.course);
-  const selection = select({ parts, assume: flags.assume }, courseSuites());
-  const suite = parts.find(isWithoutPoints);
+  const course = courseFor(flags.course);
+  const selection = select({ parts, assume: flags.assume }, course, course.suites);
+  const suite = parts.find((name) => course.isWithoutPoints(name));
   if (suite !== undefined && (flags.queue !== undefined || flags.laterStubs === true))
     throw new UsageError(`--queue and --later-stubs are for parts. Soak ${suite} without them.`);
   if (selection.tests.length === 0) throw new UsageError(`--assume ${flags.assume}: no part is left to soak.`);
-  const solution = findSolution(flags.solution);
+  const solution = findSolution(flags.solution, course);
   const { folders, discard } = await foldersOf(solution, selection, flags);
   warnAboutEncodings(folders);
   const session = new SoakSession(selection, await roundsFor(solution, folders, selection, flags), flags);
@@ -124,7 +123,8 @@ async function roundsFor(
 ): Promise<Rounds> {
   const { queue, workers, laterStubs = false } = flags;
   const options = { workers, loadsLaterParts: laterStubs, reportFolder: REPORT_FOLDER };
-  if (queue === undefined) return new LocalRounds(folders, { solution, assumed: selection.assumed }, options);
+  if (queue === undefined)
+    return new LocalRounds(folders, { course: selection.course, solution, assumed: selection.assumed }, options);
   requireTeach('--queue');
   return fromTeach('queuedRounds')(queue, { solution, folders, selection, loadsLaterParts: laterStubs });
 }
@@ -147,7 +147,7 @@ class SoakSession {
   async runRounds(): Promise<ExitCode> {
     for (let round = 0; ; round++) {
       showProgress(`Running round ${round + 1}`);
-      await this.rounds.run(planRound(this.selection.tests, this.flags.seedBase, round));
+      await this.rounds.run(planRound(this.selection.tests, this.flags.seedBase, round, this.selection.course));
       this.addRound();
       process.stdout.write(
         `round ${round + 1}: ${this.sum((test) => test.seedsRun)} seeds, ${this.sum((test) => test.events)} ` +
@@ -165,7 +165,9 @@ class SoakSession {
     await this.rounds.close();
     const results = this.results(end === EXIT.interrupted);
     for (const test of this.totals.values()) process.stdout.write(printCoverage(test));
-    process.stdout.write(printResults(results, { typeErrors: [], ...styleFor(process.stdout) }));
+    process.stdout.write(
+      printResults(results, { course: this.selection.course, typeErrors: [], ...styleFor(process.stdout) }),
+    );
     const idle = this.selection.tests.filter(({ test }) => !this.totals.has(test.id)).map(({ test }) => test.id);
     if (idle.length > 0 && this.rounds.problems.length === 0)
       process.stdout.write(`The time was too short to run: ${idle.join(', ')}.\n`);
@@ -231,12 +233,12 @@ class SoakSession {
  */
 async function foldersOf(
   solution: Solution,
-  { parts, assumed }: Selection,
+  { course, parts, assumed }: Selection,
   { laterStubs }: SoakFlags,
 ): Promise<MadeFolders> {
   if (laterStubs !== true) return { folders: foldersFor(solution, parts, assumed), discard: () => undefined };
   requireCheckout('--later-stubs');
-  const own = parts.find(({ isOwnLab }) => isOwnLab === true);
+  const own = course.ownParts.find((part) => parts.includes(part));
   if (own !== undefined) throw new UsageError(`--later-stubs: ${own.name} is an own lab, so no part comes after it.`);
   const made = await fromCheckout('withLaterStubs')(solution, parts, assumed);
   process.once('exit', made.discard);

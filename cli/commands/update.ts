@@ -10,7 +10,7 @@ import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { installPackages, packageManagerOf, runNpm } from '#cli/package-manager';
-import { ownParts, printOwnLabs } from '#cli/parts/print-own-labs';
+import { printOwnLabs } from '#cli/parts/print-own-labs';
 import { print, printError, printUnwrapped } from '#cli/print';
 import { contentsOf, contentsOfProject, describeLosses, saveContents } from '#cli/project/edition-contents';
 import { chooseGuidance, saveGuidance } from '#cli/project/guidance';
@@ -22,6 +22,7 @@ import { projectFiles, withoutSecondContainer } from '#cli/project/project-files
 import { OWN_FOLDER, readBase, saveBase, stubsOfLostLabs, withoutDeclined } from '#cli/project/saved-base';
 import { type UnmergedFile, noSuchFile, placesIn, summary } from '#cli/project/update-messages';
 import { hideProgress, showInTerminal } from '#cli/progress/progress';
+import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import { makeFolder } from '#kit/engines/make-folder';
@@ -109,7 +110,7 @@ async function update({ guided: flag, install }: UpdateFlags): Promise<ExitCode>
   removeOtherPackages(project, dependency);
   if (install && changes.length > 0) installUpdate(project);
   print(changes.length === 0 ? 'Your project is up to date.' : summary(unmerged));
-  const added = ownParts().filter(({ name: lab }) => earlier.labs?.includes(lab) !== true);
+  const added = EDITION.ownParts.filter(({ name: lab }) => earlier.labs?.includes(lab) !== true);
   process.stdout.write(printOwnLabs('next', undefined, added));
   if (losses.length > 0) print(`\n${losses.join('\n')}`);
   saveContents(project, contents);

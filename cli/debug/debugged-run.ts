@@ -3,9 +3,7 @@ import { existsSync } from 'node:fs';
 import { warnAboutEncodings } from '#cli/warn-about-encodings';
 import { compileTestFile } from '#grader/catalogue/extra-test-host';
 import { optionsToFind } from '#grader/catalogue/extra-tests';
-import { ownLab } from '#grader/catalogue/own-labs';
 import { type PageTest, pageTest } from '#grader/catalogue/page-tests';
-import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { PROJECT_ROOT } from '#grader/root';
 import type { PlannedTest, Selection } from '#grader/run/plan/plan';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
@@ -29,15 +27,16 @@ const HOME = '/typekv';
  */
 export function debuggedRun(selection: Selection, solutionName: string): DebuggedRun {
   const { test, firstSeed, variation = {} } = onlyTest(selection);
-  const extra = pageTest(test.id);
+  const extra = pageTest(test);
   if (extra?.missingModule !== undefined)
     throw new UsageError(
       `The debugger cannot show ${test.id}, because this test imports '${extra.missingModule}', which a browser does ` +
         'not have. Its report shows the run. To stop in your code, set a breakpoint and add --in-process to ' +
         'npx typekv grade.',
     );
-  const isOwnLab = ownLab(test.part) !== undefined;
-  const folders = foldersFor(findSolution(solutionName), selection.parts, selection.assumed);
+  const { course } = selection;
+  const { actor } = course.suiteOfTest(test.id)!;
+  const folders = foldersFor(findSolution(solutionName, course), selection.parts, selection.assumed);
   warnAboutEncodings(folders);
   const parts = Object.entries(folders).filter(([, folder]) => existsSync(folder));
   const sources = parts.flatMap(([part, folder]) => Object.entries(below(`labs/${part}`, sourcesIn(folder))));
@@ -48,9 +47,9 @@ export function debuggedRun(selection: Selection, solutionName: string): Debugge
     seed: firstSeed,
     variation,
     folders: Object.fromEntries(Object.keys(folders).map((part) => [part, `${HOME}/labs/${part}`])),
-    ...(extra && { extraTests: { files: extra.files, options: optionsToFind(test.id) }, isOwnLab }),
+    ...(extra && { extraTests: { files: extra.files, options: optionsToFind(test.id, course) }, actor }),
     files: {
-      ...(!isOwnLab && below(HOME, givenSources(PROJECT_ROOT, isWithoutPoints(test.part)))),
+      ...(actor === 'store' && below(HOME, givenSources(PROJECT_ROOT, course.isWithoutPoints(test.part)))),
       ...(extra && precompiledTests(extra)),
       ...below(HOME, Object.fromEntries(sources)),
       ...precompiledFiles(HOME, Object.fromEntries(sources.map(([path, text]) => [path, precompile(path, text)]))),

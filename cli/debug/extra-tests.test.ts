@@ -3,8 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { useExtraTests } from '#grader/catalogue/extra-tests';
-import { useOwnLabs } from '#grader/catalogue/own-labs';
+import { Course } from '#grader/catalogue/course';
 import { RELAY_FILES, writeRelaySolution } from '#grader/lab/testing/relay-lab';
 import { select } from '#grader/run/plan/plan';
 
@@ -12,16 +11,14 @@ import { debuggedRun } from './debugged-run';
 import { withFreeRun } from './with-free-run';
 
 const folder = mkdtempSync(join(tmpdir(), 'typekv-relay-'));
-const runOf = (test: string) => debuggedRun(select({ parts: ['relay'], test }), folder);
+const course = new Course({ files: RELAY_FILES });
+const runOf = (test: string) => debuggedRun(select({ parts: ['relay'], test }, course), folder);
 
 beforeAll(() => {
   writeRelaySolution(folder);
-  useExtraTests(RELAY_FILES);
 });
 
 afterAll(() => {
-  useExtraTests(undefined);
-  useOwnLabs([]);
   rmSync(folder, { recursive: true });
 });
 
@@ -42,8 +39,8 @@ test('the author can debug a hidden test', () => {
 });
 
 test('an added test of one of our parts also gets the given code', () => {
-  const run = debuggedRun(select({ parts: ['lab1'], test: 'added' }), 'labs');
-  expect([run.isOwnLab, '/typekv/cluster/store/store.ts' in run.files]).toEqual([false, true]);
+  const run = debuggedRun(select({ parts: ['lab1'], test: 'added' }, course), 'labs');
+  expect([run.actor, '/typekv/cluster/store/store.ts' in run.files]).toEqual(['store', true]);
 });
 
 test('a test that imports an internal module is refused with the name of that module', () => {
@@ -51,5 +48,7 @@ test('a test that imports an internal module is refused with the name of that mo
 });
 
 test('an own lab has no free run', () => {
-  expect(() => withFreeRun(select({ parts: ['relay'] }), 3)).toThrow('only the tests of relay know how to start');
+  expect(() => withFreeRun(select({ parts: ['relay'] }, course), 3)).toThrow(
+    'only the tests of relay know how to start',
+  );
 });

@@ -10,9 +10,10 @@ import { printError } from '#cli/print';
  * @returns the same selection if all of its tests pass
  */
 export async function withFailingRun(selection: Selection, solutionName: string): Promise<Selection> {
-  const { parts, tests, assumed } = selection;
+  const { course, parts, tests, assumed } = selection;
   const shown = tests.filter(({ test }) => test.kind === 'simulated');
-  const failed = await findNext(findSolution(solutionName), parts, {
+  const failed = await findNext(findSolution(solutionName, course), parts, {
+    course,
     tests: shown,
     assumed,
     workers: undefined,

@@ -1,11 +1,11 @@
-import type { ExtraTestFiles } from '#grader/catalogue/extra-tests';
+import type { CoursePart } from '#grader/catalogue/course-part';
+import type { ExtraTestFiles } from '#grader/catalogue/tests-of-edition';
 import type { ReportEvent } from '#harness/report/report-data';
 import type { Verdict } from '#harness/verdict/verdict';
 import type { RunVariation } from '#harness/scenario/context';
 import type { Decision, DecisionAt } from '#harness/simulation/decisions/decision';
 import type { Clue } from '#harness/story/clue';
 import type { Story } from '#harness/story/story';
-
 import type { NodeNames } from '#harness/trace/renamed';
 
 /**
@@ -21,10 +21,10 @@ export interface DebuggedRun {
   readonly folders: Readonly<Record<string, string>>;
   /** The student's code, also precompiled, and the given code, by path. */
   readonly files: Readonly<Record<string, string>>;
-  /** The arguments of `useExtraTests`, unless the test comes with TypeKV. `files` above has the precompiled code. */
+  /** The data of the course, unless the test comes with TypeKV. `files` above has the precompiled code. */
   readonly extraTests?: { readonly files: ExtraTestFiles; readonly options: readonly string[] | undefined };
-  /** Whether the test belongs to an instructor's own lab, which has nodes instead of stores with Raft. */
-  readonly isOwnLab?: boolean;
+  /** What the test starts. Only stores have Raft. Default: `store`. */
+  readonly actor?: CoursePart['actor'];
 }
 
 /**

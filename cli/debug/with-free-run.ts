@@ -20,11 +20,11 @@ export function withFreeRun(selection: Selection, stores: number, clients = 2, s
   const part = selection.parts.at(-1)!;
   if (part.loads !== undefined)
     throw new UsageError(`--stores: the suite ${part.name} chooses its stores itself. Use --seed, or name a part.`);
-  if (part.isOwnLab === true)
+  if (part.actor === 'node')
     throw new UsageError(
       `--stores: only the tests of ${part.name} know how to start its nodes. Choose one with --test.`,
     );
-  if (PARTS.indexOf(part) < FIRST)
+  if (part.buildsOn().length < FIRST)
     throw new UsageError(`--stores: ${part.name} has no replication that runs by itself. Use lab2ac or a later part.`);
   if (Math.max(stores, clients) > SIZE_MAX)
     throw new UsageError(`--stores and --clients: the largest number is ${SIZE_MAX}.`);

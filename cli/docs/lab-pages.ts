@@ -5,8 +5,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { EXTRA_TESTS_FOLDER } from '#grader/catalogue/extra-tests';
-import { hasOnlyOwnLabs } from '#grader/catalogue/used-parts';
+import { EDITION } from '#grader/catalogue/course';
+import { EXTRA_TESTS_FOLDER } from '#grader/catalogue/tests-of-edition';
 import { PROJECT_ROOT } from '#grader/root';
 import { escapeMarkup } from '#harness/story/html/escape';
 import { decodeText } from '#kit/decode-text';
@@ -68,7 +68,7 @@ export function withLabPages(
 /** A course that has only own labs needs no links to the lessons and cheat sheets of TypeKV's parts. */
 function isUsed({ links }: SidebarGroup): boolean {
   const ofParts = [...lessonFiles(TYPEKV_PARTS), ...TYPEKV_FOLDERS.map(cheatSheetFile)].map(outputPath);
-  return !hasOnlyOwnLabs() || links.some(({ page }) => !ofParts.includes(page));
+  return !EDITION.hasOnlyOwnLabs || links.some(({ page }) => !ofParts.includes(page));
 }
 
 /** In the search, an own lab counts as much as one of our lessons. */

@@ -12,12 +12,12 @@ import { deflateSync } from 'node:zlib';
 import { renderDebugger } from '#cli/debug/html/page';
 import { loadPrograms } from '#cli/debug/programs';
 import { below, givenSources, sourcesIn } from '#cli/debug/solution-files';
-import { ownLab } from '#grader/catalogue/own-labs';
+import { EDITION } from '#grader/catalogue/course';
 import { withLicences } from '#grader/output/licence-notices';
 import { PROJECT_ROOT } from '#grader/root';
 import { isForSolutions, standardName } from '#harness/workers/loader/import-rules';
 import { decodeText } from '#kit/decode-text';
-import { TYPEKV_PARTS, lessonFiles } from '#kit/parts';
+import { PART_FOLDERS, TYPEKV_PARTS, lessonFiles } from '#kit/parts';
 import { listNames } from '#server/system/list-files';
 
 import { pageFor } from './edition-page';
@@ -51,9 +51,9 @@ export async function withPlaygroundData(
 
 /** The stubs, and the reference of the parts in `included`. The playground has no own labs. */
 export function codeScripts(included: ReadonlySet<string>): readonly (readonly [path: string, text: string])[] {
-  const reference = new Set([...included].filter((folder) => ownLab(folder) === undefined));
+  const reference = new Set([...included].filter((folder) => PART_FOLDERS.includes(folder)));
   const all = Object.entries(sourcesIn(join(PROJECT_ROOT, 'labs')));
-  const stubs = JSON.stringify(Object.fromEntries(all.filter(([path]) => ownLab(path.split('/')[0]!) === undefined)));
+  const stubs = JSON.stringify(Object.fromEntries(all.filter(([path]) => !EDITION.addedStubs.has(`labs/${path}`))));
   const folders = JSON.stringify([...reference]);
   const files = `globalThis.TYPEKV_STUBS = ${stubs};\nglobalThis.TYPEKV_REFERENCE_FOLDERS = ${folders};\n`;
   if (reference.size === 0) return [[`${PLAYGROUND_FOLDER}/files.js`, files]];

@@ -32,7 +32,7 @@ const [SHEET, KEY] = [join(FOLDER, 'sheet.html'), join(FOLDER, 'key.html')];
 export async function practise(parts: readonly string[], flags: ExamFlags): Promise<ExitCode> {
   const { seed = randomInt(1_000_000) } = flags;
   const selection = select({ parts, assume: flags.assume });
-  const own = selection.parts.find(({ isOwnLab }) => isOwnLab === true);
+  const own = selection.course.ownParts.find((part) => selection.parts.includes(part));
   if (own !== undefined)
     throw new UsageError(`${own.name} is an own lab of your course. exam asks only about TypeKV's parts.`);
   if (selection.tests.length === 0) throw new UsageError(`--assume ${flags.assume}: no part is left to ask about.`);

@@ -1,4 +1,4 @@
-import { useCourse } from '#cli/checkout';
+import { courseFor } from '#cli/checkout';
 import { endCommand } from '#cli/end-command';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { KnownResults, isForPerson } from '#cli/grade/known-results';
@@ -9,10 +9,11 @@ import type * as TestFile from '#cli/grade/test-file';
 import { printOwnLabs } from '#cli/parts/print-own-labs';
 import { printError } from '#cli/print';
 import { watchSolution } from '#cli/watch-solution';
-import { courseSuites } from '#grader/catalogue/suite-list';
+import type { Course } from '#grader/catalogue/course';
 import { testsOf } from '#grader/catalogue/suites';
 import { isFileError, reasonOf } from '#grader/file-error';
 import { EarlierParts } from '#grader/run/explain/earlier-parts';
+import type { GradedCode } from '#grader/run/explain/replay-command';
 import { guesser } from '#grader/guess/guesser';
 import { OldReports } from '#grader/output/old-reports';
 import { printDifference } from '#grader/output/print-difference';
@@ -41,7 +42,6 @@ import { SlipCheck } from '#grader/slips/slip-check';
 import type { PartFolders } from '#grader/worker/task';
 import { wrap } from '#harness/report/text/wrap';
 import type { CpuBudget } from '#harness/workers/pool/cpu-budget';
-import { PARTS } from '#kit/parts';
 import { visibleTexts } from '#kit/visible-text';
 
 export interface GradeFlags {
@@ -79,13 +79,11 @@ export async function gradeParts(
   given: GradeFlags,
   takePool: () => GradePool,
 ): Promise<ExitCode> {
-  useCourse(given.course);
-  const solution = findSolution(given.solution);
-  const { parts, flags } = chooseRun(named, given, solution);
-  // Loaded only when it is needed, so that a grade starts fast.
-  // eslint-disable-next-line @typescript-eslint/no-require-imports
-  if (flags.file !== undefined) (require('#cli/grade/test-file') as typeof TestFile).useTestFile(flags.file);
-  const selection = select({ parts, ...flags }, courseSuites());
+  const base = courseFor(given.course);
+  const solution = findSolution(given.solution, base);
+  const { parts, flags, course: chosen } = chooseRun(named, given, solution, base);
+  const course = withFile(chosen, flags);
+  const selection = select({ parts, ...flags }, course, course.suites);
   checkWritable(flags);
   const isDefault = parts.length === 0 && (flags.test ?? flags.replay ?? flags.file) === undefined;
   const run = async (signal?: AbortSignal): Promise<ExitCode> => {
@@ -99,7 +97,7 @@ export async function gradeParts(
     const code = grading.print(await grading.run(signal));
     if (code === EXIT.interrupted) return endCommand(code);
     stopListening();
-    if (isDefault) process.stdout.write(printOwnLabs('grade', { solution, assumed: selection.assumed }));
+    if (isDefault) process.stdout.write(printOwnLabs('grade', { course, solution, assumed: selection.assumed }));
     return code;
   };
   if (flags.watch !== true) return run();
@@ -108,15 +106,21 @@ export async function gradeParts(
   return watchSolution(solution.folder, run);
 }
 
-type ChosenRun = { readonly parts: readonly string[]; readonly flags: GradeFlags };
+type ChosenRun = { readonly parts: readonly string[]; readonly flags: GradeFlags; readonly course: Course };
 
 /** Replaces `--part-of` and `--last-failure` with the parts and options that they stand for. */
-function chooseRun(parts: readonly string[], flags: GradeFlags, solution: Solution): ChosenRun {
-  if (flags.partOf !== undefined) return { parts: partsOfFile(flags.partOf, solution), flags };
-  if (flags.lastFailure !== true) return { parts, flags };
-  const run = new LastFailure(solution).read();
-  useCourse(run.course);
-  return { parts: [partOf(run.test)], flags: { ...flags, ...run } };
+function chooseRun(parts: readonly string[], flags: GradeFlags, solution: Solution, course: Course): ChosenRun {
+  if (flags.partOf !== undefined) return { parts: partsOfFile(flags.partOf, solution, course), flags, course };
+  if (flags.lastFailure !== true) return { parts, flags, course };
+  const run = new LastFailure(solution, course).read();
+  const ofRun = run.course === undefined ? course : courseFor(run.course);
+  return { parts: [partOf(run.test)], flags: { ...flags, ...run }, course: ofRun };
+}
+
+function withFile(course: Course, { file }: GradeFlags): Course {
+  // Loaded only when it is needed, so that a grade starts fast.
+  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  return file === undefined ? course : (require('#cli/grade/test-file') as typeof TestFile).withTestFile(course, file);
 }
 
 /** The time budget for writing reports after an interrupt, so that the results appear within about a second. */
@@ -129,7 +133,7 @@ To debug the smaller run, replace --seed by --replay and the .replay.json file t
 `;
 
 /** The results of a grade, with everything that explains them. */
-export interface Graded extends Omit<PrintOptions, keyof TextStyle> {
+export interface Graded extends Omit<PrintOptions, keyof TextStyle | 'course'> {
   readonly results: GradeResults;
   readonly explanations: ReadonlyMap<string, Explanation>;
   /** Why reports are missing. */
@@ -139,6 +143,7 @@ export interface Graded extends Omit<PrintOptions, keyof TextStyle> {
 /** One grade, from the first test to the final table of points. */
 export class Grading {
   private readonly begun = process.hrtime.bigint();
+  private readonly code: GradedCode;
   private readonly folders: PartFolders;
   /**
    * The background type check. `undefined` with `--no-type-check`, and under a debugger, which would attach to that
@@ -165,20 +170,26 @@ export class Grading {
     private readonly flags: GradeFlags,
     private readonly pool: GradePool,
   ) {
+    const { course } = selection;
+    this.code = { course, solution, assumed: selection.assumed };
     this.folders = foldersFor(solution, selection.parts, selection.assumed);
     if (flags.typeCheck && flags.inProcess !== true) this.slips = new SlipCheck(solution.folder, this.folders);
     this.known = new KnownResults(solution, this.folders, selection, flags);
     this.saved = new SavedGrades(solution, selection.assumed);
-    this.reports = new Reports(flags.report, { solution, assumed: selection.assumed });
+    this.reports = new Reports(flags.report, this.code);
     this.budget = gradeBudget(selection.tests);
     const { plans: tests, results: remembered } = this.known;
-    this.progress = makeProgress({ tests, remembered, showsFailuresAtOnce: isForPerson(flags) }, process.stdout);
+    this.progress = makeProgress(
+      { course, tests, remembered, showsFailuresAtOnce: isForPerson(flags) },
+      process.stdout,
+    );
   }
 
   /** @param signal abandons the grade: its processes end, it saves nothing more, and the promise rejects */
   async run(signal?: AbortSignal): Promise<Graded> {
     signal?.addEventListener('abort', () => this.abandon());
     const tests = runTests(this.pool, this.folders, this.known.plans, {
+      course: this.code.course,
       progressed: (run) => this.progress.update(run),
       finished: (run) => this.testFinished(run),
       previewed: this.showsPreview ? (run) => this.preview(run) : undefined,
@@ -186,13 +197,8 @@ export class Grading {
       // stop at every breakpoint again.
       confirm: this.flags.inProcess !== true,
       explaining: (left) => this.progress.shrinking(left),
-      guess: guesser(this.pool),
-      earlierParts: new EarlierParts(
-        this.pool,
-        this.folders,
-        { solution: this.solution, assumed: this.selection.assumed },
-        this.known.usable,
-      ),
+      guess: guesser(this.pool, this.code.course),
+      earlierParts: new EarlierParts(this.pool, this.folders, this.code, this.known.usable),
       keepsOutput: this.printsRuns,
       budget: this.budget,
     });
@@ -209,7 +215,7 @@ export class Grading {
     // A test suite that is not a part of the course has no student code of its own. For such a suite, type-check the
     // parts that it loads.
     const parts = selection.parts.flatMap((suite) =>
-      suite.loads === undefined ? [suite] : PARTS.filter(({ folder }) => folder in this.folders),
+      suite.loads === undefined ? [suite] : selection.course.parts.filter(({ folder }) => folder in this.folders),
     );
     const graded = parts.filter((part) => !selection.assumed.has(part.name));
     if (flags.inProcess === true || !flags.typeCheck || this.known.hasNoTypeErrors) return;
@@ -228,7 +234,7 @@ export class Grading {
   }
 
   private preview(run: TestRun): void {
-    const code = { solution: this.solution, assumed: this.selection.assumed };
+    const { code } = this;
     const explanation = explanationOf(reportSource(this.flags.report, run, code)!);
     this.progress.preview!(visibleTexts(testResult(run, { code, reportOf: () => null })), explanation);
   }
@@ -293,16 +299,17 @@ export class Grading {
 
   /** Prints the results as `grade` does, and writes the files that its options ask for. */
   print({ results, problems: ofReports, ...options }: Graded): ExitCode {
-    process.stdout.write(printResults(results, { ...options, ...styleFor(process.stdout) }));
+    const { course } = this.code;
+    process.stdout.write(printResults(results, { course, ...options, ...styleFor(process.stdout) }));
     process.stdout.write(printSkippedGates(this.selection, results, styleFor(process.stdout).columns));
     if (this.flags.inProcess === true && this.flags.seed !== undefined && hasFailure(results))
       process.stdout.write(NOT_SHRUNK);
     process.stdout.write(printDifference(this.difference(results), styleFor(process.stdout).columns));
-    const { solution, selection, folders, isWhole } = this;
+    const { folders, isWhole } = this;
     const { columns } = styleFor(process.stdout);
     if (this.flags.file === undefined)
-      process.stdout.write(printWhatNext(results, { solution, assumed: selection.assumed, folders, isWhole, columns }));
-    if (this.flags.problems === true) process.stdout.write(printProblems(results, folders, options));
+      process.stdout.write(printWhatNext(results, { ...this.code, folders, isWhole, columns }));
+    if (this.flags.problems === true) process.stdout.write(printProblems(results, folders, options, course));
     const problems = [...ofReports, ...writeResults(results, this.flags)];
     for (const problem of problems) printError(problem);
     return problems.length > 0 && !results.interrupted ? EXIT.internalError : exitCode(results);
@@ -311,7 +318,7 @@ export class Grading {
   private remember(results: GradeResults): void {
     this.known.save(results, this.types);
     const tests = results.parts.flatMap((part) => part.tests);
-    const last = new LastFailure(this.solution);
+    const last = new LastFailure(this.solution, this.code.course);
     if (this.hasDefaultSeeds) {
       new OldReports(this.solution, this.selection.assumed).update(tests);
       last.forgetIfPassed(tests);
@@ -347,7 +354,7 @@ export class Grading {
   }
 
   private results(): GradeResults {
-    const { selection, solution, flags } = this;
+    const { selection, code, flags } = this;
     return collect({
       selection,
       runs: this.finished,
@@ -355,7 +362,7 @@ export class Grading {
       wallSeconds: Number(process.hrtime.bigint() - this.begun) / 1e9,
       cpuBudgetSeconds: this.budget.seconds,
       interrupted: this.state === 'interrupted',
-      code: { solution, assumed: selection.assumed },
+      code,
       replayed: flags.replay,
       reportOf: (run) => this.reports.pathOf(run),
     });
@@ -375,9 +382,9 @@ function hasFailure({ earned, possible, parts }: GradeResults): boolean {
 }
 
 /** Warns if a grade of some tests shows points that a gate, which has not run, may still withhold. */
-function printSkippedGates({ parts }: Selection, results: GradeResults, columns: number): string {
+function printSkippedGates({ course }: Selection, results: GradeResults, columns: number): string {
   const skipped = results.parts.flatMap(({ part, earned, tests }) => {
-    const gates = earned === 0 ? [] : testsOf(parts.find(({ name }) => name === part)!).filter(({ gate }) => gate);
+    const gates = earned === 0 ? [] : testsOf({ name: part }, course).filter(({ gate }) => gate);
     return gates.map(({ id }) => id).filter((id) => tests.every((test) => test.id !== id));
   });
   if (skipped.length === 0) return '';

@@ -32,10 +32,10 @@ export class KnownResults {
   constructor(
     solution: Solution,
     folders: PartFolders,
-    { tests, parts, assumed }: Selection,
+    { course, tests, parts, assumed }: Selection,
     flags: KnownResultsFlags,
   ) {
-    const remembered = new RememberedResults(solution, folders);
+    const remembered = new RememberedResults(solution, folders, course);
     if (hasUsualSeeds(flags)) this.remembered = remembered;
     if (!runsAll(flags)) this.usable = remembered;
     const usable = this.remembered && this.usable;

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 
+import type { Course } from '#grader/catalogue/course';
 import { reasonsOf } from '#grader/output/failure-reasons';
 import { SolutionCache } from '#grader/remembered/solution-cache';
 import { commandFor } from '#grader/run/explain/replay-command';
@@ -30,7 +31,10 @@ export function findReplayFile(report: string | null): string | undefined {
 export class LastFailure {
   private readonly cache: SolutionCache<FailingRun>;
 
-  constructor(private readonly solution: Solution) {
+  constructor(
+    private readonly solution: Solution,
+    private readonly course: Course,
+  ) {
     this.cache = new SolutionCache('last-failure', solution);
   }
 
@@ -40,7 +44,10 @@ export class LastFailure {
    * @param file the value of `--file`
    */
   save(results: readonly TestResult[], assumed: ReadonlySet<string>, course?: string, file?: string): void {
-    const first = reasonsOf(results.filter(({ failure }) => failure !== undefined))[0]?.[0];
+    const first = reasonsOf(
+      results.filter(({ failure }) => failure !== undefined),
+      this.course,
+    )[0]?.[0];
     if (first === undefined) return;
     const { seed, report } = first.failure!;
     const run: FailingRun = {
@@ -70,7 +77,7 @@ export class LastFailure {
       throw new UsageError(
         'There is no failure to repeat: no test has failed, or the last one passes now.\n' +
           'Grade your code first, with Run Build Task in VS Code or with ' +
-          commandFor(['next'], { solution: this.solution, assumed: new Set() }),
+          commandFor(['next'], { course: this.course, solution: this.solution, assumed: new Set() }),
       );
     const hasReplay = run.replay !== undefined && existsSync(run.replay);
     return hasReplay ? { ...run, seed: undefined } : { ...run, replay: undefined };

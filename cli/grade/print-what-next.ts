@@ -3,9 +3,8 @@ import { relative } from 'node:path';
 
 import { fromTeach } from '#cli/checkout';
 import { printNextPart } from '#cli/next/print-next';
-import { courseOptions } from '#grader/catalogue/extra-tests';
-import { ownLabSource } from '#grader/catalogue/own-labs';
-import { hasReferenceOf } from '#grader/edition';
+import type { CoursePart } from '#grader/catalogue/course-part';
+import { hasReferenceOf, thisEdition } from '#grader/edition';
 import { areUntouched, findStub, hasStubs } from '#grader/next/find-stub';
 import { failedTests, reasonsOf } from '#grader/output/failure-reasons';
 import { type GradedCode, commandForPart } from '#grader/run/explain/replay-command';
@@ -13,7 +12,7 @@ import type { GradeResults, TestResult } from '#grader/run/results';
 import { shellCommand } from '#grader/shell-command';
 import type { PartFolders } from '#grader/worker/task';
 import { wrap } from '#harness/report/text/wrap';
-import { PARTS, type Part, partsLoadedBy } from '#kit/parts';
+import type { Part } from '#kit/parts';
 import { visibleText } from '#kit/visible-text';
 import { withSlashes } from '#server/system/paths';
 
@@ -32,17 +31,20 @@ export function hasOnlyStubFailures(results: GradeResults): boolean {
 
 /** The end of a grade: the next command, if the student must write more code or has finished a part. */
 export function printWhatNext(results: GradeResults, options: WhatNextOptions): string {
-  const graded = PARTS.filter(({ name }) => results.parts.some(({ part, assumed }) => part === name && !assumed));
+  const { course } = options;
+  const graded = course.parts.filter(({ name }) =>
+    results.parts.some(({ part, assumed }) => part === name && !assumed),
+  );
   const failed = failedTests(results);
-  const first = reasonsOf(failed)[0]?.[0];
+  const first = reasonsOf(failed, course)[0]?.[0];
   if (graded.length === 0 || results.interrupted) return '';
   if (first === undefined) {
     if (!options.isWhole || results.earned < results.possible) return '';
     if (options.solution.name === 'reference') return `\n${afterReference(graded[0]!, options)}\n`;
-    return `\n${printNextPart(graded, { course: PARTS, code: options, columns: options.columns })}`;
+    return `\n${printNextPart(graded, { parts: course.parts, code: options, columns: options.columns })}`;
   }
   const part = graded.find(({ name }) => first.id.startsWith(`${name}/`))!;
-  const earlier = PARTS.find(
+  const earlier = course.parts.find(
     ({ folder }) =>
       graded.every((each) => each.folder !== folder) && failed.some(({ failure }) => failure!.cause?.folder === folder),
   );
@@ -52,14 +54,23 @@ export function printWhatNext(results: GradeResults, options: WhatNextOptions): 
 }
 
 /** The author of a lab has no stubs to work on: only a project that is made from an edition has them. */
-function afterReference({ name }: Part, { solution }: GradedCode): string {
-  if (ownLabSource(name) === undefined) {
-    const code = { solution: { ...solution, name: 'labs' }, assumed: new Set<string>() };
+function afterReference({ name, source }: CoursePart, { course, solution }: GradedCode): string {
+  if (source === undefined) {
+    const code = { course, solution: { ...solution, name: 'labs' }, assumed: new Set<string>() };
     return `To write it yourself: ${commandForPart('next', name, code)}`;
   }
-  const [, course] = courseOptions();
-  const only = course !== undefined && fromTeach('assignsOnlyOwnLabs')(course) ? ['--only-own-labs'] : [];
-  const words = ['npx', 'typekv', 'pack', ...courseOptions(), ...only, '--without-solutions', '--out', '../typekv.tgz'];
+  const [, file] = course.commandOptions;
+  const only = file !== undefined && fromTeach('assignsOnlyOwnLabs')(file) ? ['--only-own-labs'] : [];
+  const words = [
+    'npx',
+    'typekv',
+    'pack',
+    ...course.commandOptions,
+    ...only,
+    '--without-solutions',
+    '--out',
+    '../typekv.tgz',
+  ];
   return `To make the file for your students:\n  ${shellCommand(words)}`;
 }
 
@@ -69,8 +80,17 @@ function writeStub(part: Part, { failure }: TestResult, options: WhatNextOptions
     stub === undefined
       ? failure!.message
       : `Write ${stub.name} in ${withSlashes(relative(process.cwd(), stub.file))}:${stub.line}.`;
-  const passing = shellCommand(['npx', 'typekv', 'grade', part.name, ...courseOptions(), '--solution', 'reference']);
-  const showsPassing = isUntouched(part, options) && hasReferenceOf(Object.keys(options.folders));
+  const { course, folders } = options;
+  const passing = shellCommand([
+    'npx',
+    'typekv',
+    'grade',
+    part.name,
+    ...course.commandOptions,
+    '--solution',
+    'reference',
+  ]);
+  const showsPassing = isUntouched(part, options) && hasReferenceOf(Object.keys(folders), thisEdition(course));
   return [
     ...wrap(stateSentence(part, options), options.columns),
     ...wrap(task, options.columns),
@@ -79,9 +99,9 @@ function writeStub(part: Part, { failure }: TestResult, options: WhatNextOptions
   ];
 }
 
-function writeEarlierPart(part: Part, earlier: Part, options: WhatNextOptions): string[] {
+function writeEarlierPart(part: CoursePart, earlier: CoursePart, options: WhatNextOptions): string[] {
   // A test stops at its first stub, so it can need further parts. Assume all that are unfinished.
-  const unfinished = partsLoadedBy([part]).filter(({ folder }) => {
+  const unfinished = part.buildsOn().filter(({ folder }) => {
     const path = options.folders[folder]!;
     return folder !== part.folder && hasReferenceOf([folder]) && (!existsSync(path) || hasStubs(path));
   });
@@ -101,6 +121,6 @@ function stateSentence(part: Part, options: WhatNextOptions): string {
     : `${part.name} is not finished: every test that fails calls a stub.`;
 }
 
-function isUntouched({ folder, files }: Part, { folders }: WhatNextOptions): boolean {
-  return areUntouched(folders[folder]!, files);
+function isUntouched({ folder, files }: Part, { course, folders }: WhatNextOptions): boolean {
+  return areUntouched(folders[folder]!, files, course);
 }

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { basename, relative, resolve, sep } from 'node:path';
 
-import { hasOnlyOwnLabs, usedFolders } from '#grader/catalogue/used-parts';
+import type { Course } from '#grader/catalogue/course';
 import { findStub } from '#grader/next/find-stub';
 import { failedTests, reasonsOf } from '#grader/output/failure-reasons';
 import type { Explanation } from '#grader/output/print-failure';
@@ -12,7 +12,6 @@ import type { Slip } from '#grader/slips/slip';
 import { UsageError } from '#grader/usage-error';
 import type { PartFolders } from '#grader/worker/task';
 import { showPath } from '#harness/workers/loader/show-path';
-import { PARTS } from '#kit/parts';
 import { visibleText } from '#kit/visible-text';
 import { realPath } from '#server/system/files';
 
@@ -21,11 +20,11 @@ import { realPath } from '#server/system/files';
  * A file that the student has added belongs to all parts of its folder.
  * @throws UsageError if the file is not in the folder of a part
  */
-export function partsOfFile(file: string, solution: Solution): readonly string[] {
+export function partsOfFile(file: string, solution: Solution, course: Course): readonly string[] {
   if (!existsSync(file)) throw new UsageError(`--part-of ${file}: there is no such file.`);
   const [folder] = relative(realPath(solution.folder), realPath(file)).split(sep);
-  const inFolder = PARTS.filter((part) => part.folder === folder);
-  const example = hasOnlyOwnLabs() ? `one in labs/${usedFolders()[0]}/` : 'labs/lab1/raw-api.ts';
+  const inFolder = course.parts.filter((part) => part.folder === folder);
+  const example = course.hasOnlyOwnLabs ? `one in labs/${course.usedFolders[0]}/` : 'labs/lab1/raw-api.ts';
   if (inFolder.length === 0)
     throw new UsageError(
       `--part-of: ${showPath(resolve(file))} is not in the folder of a part.\n` +
@@ -52,8 +51,13 @@ interface Problem {
  * Prints one line per problem, for the problem matchers of `.vscode/tasks.json`. Type errors keep the compiler's
  * format. Slips and the first failure have the format `FILE:LINE: error: MESSAGE`.
  */
-export function printProblems(results: GradeResults, folders: PartFolders, sources: ProblemSources): string {
-  const first = reasonsOf(failedTests(results))[0]?.[0];
+export function printProblems(
+  results: GradeResults,
+  folders: PartFolders,
+  sources: ProblemSources,
+  course: Course,
+): string {
+  const first = reasonsOf(failedTests(results), course)[0]?.[0];
   const problems: readonly Problem[] = [
     ...(sources.slips ?? []).map((slip) => ({ ...slip, severity: 'warning' as const })),
     ...(first === undefined ? [] : problemOf(first, sources.explanations.get(first.id), folders)),

@@ -1,50 +1,54 @@
-/** `--file`: reads a student's own test file with its helpers, and makes its tests the extra tests of this process. */
+/** `--file`: reads a student's own test file with its helpers. */
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, posix, resolve, sep } from 'node:path';
 
-import { extraTests, placeOfExtraTest, useExtraTests } from '#grader/catalogue/extra-tests';
+import type { Course } from '#grader/catalogue/course';
+import { extraTestsOf } from '#grader/catalogue/extra-tests';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { pathsOfImport } from '#grader/catalogue/load-extra-tests';
-import { ownLabs } from '#grader/catalogue/own-labs';
 import { findPageWith } from '#grader/next/lesson-page';
 import { UsageError } from '#grader/usage-error';
 import { readUserText } from '#grader/user-text';
 import { loadCompiler } from '#harness/typescript/load-compiler';
 import { decodeText } from '#kit/decode-text';
-import { PARTS, PART_FOLDERS } from '#kit/parts';
 
 /** The files in `labs/` that are no part of a solution, as in `labs/tsconfig.json`. */
 const TEST_CODE = /\.(?:test|spec)\.ts$|\/testing\//;
 
-/** @throws UsageError if the file or one of its tests is invalid */
-export function useTestFile(file: string): void {
+/**
+ * The same course, but with the tests of the file as its only extra tests.
+ * @throws UsageError if the file or one of its tests is invalid
+ */
+export function withTestFile(base: Course, file: string): Course {
   if (!isFile(file)) throw new UsageError(`--file ${file}: there is no such file.`);
   if (!file.endsWith('.ts')) throw new UsageError(`--file ${file}: the name of a test file must end with .ts.`);
-  const path = pathInProject(file);
+  const path = pathInProject(file, base);
   const sources = withHelpers(path, resolve(file));
-  useExtraTests({ public: [path], hidden: [], sources, labs: ownLabs(), ungraded: true }, ['--file', file]);
-  const tests = extraTests();
+  const files = { public: [path], hidden: [], sources, labs: base.files?.labs ?? [], ungraded: true };
+  const course = base.with({ files, findOptions: ['--file', file] });
+  const tests = extraTestsOf(course);
   if (tests.length === 0)
     throw new UsageError(`--file ${file}: it has no tests. Import test from 'typekv/lab', and call it.`);
   for (const test of tests) {
-    const problem = problemOf(test, tests);
-    if (problem !== undefined) throw new UsageError(`${placeOfExtraTest(test) ?? path}: ${problem}`);
+    const problem = problemOf(test, tests, course);
+    if (problem !== undefined) throw new UsageError(`${test.origin!.place() ?? path}: ${problem}`);
   }
+  return course;
 }
 
-function problemOf(test: GradedTest, all: readonly GradedTest[]): string | undefined {
+function problemOf(test: GradedTest, all: readonly GradedTest[], course: Course): string | undefined {
   if (all.find(({ title }) => title === test.title) !== test)
     return 'an earlier test has the same title. Choose another one.';
-  const part = PARTS.find(({ name }) => name === test.part)!;
+  const part = course.part(test.part)!;
   return findPageWith(test.docsAnchor, part) === undefined
     ? `the page of ${part.name} has no section '${test.docsAnchor}'.`
     : undefined;
 }
 
 /** The path of a file in a project: `labs/lab2b/x.test.ts`. Only its name if it is not in the folder of a part. */
-function pathInProject(file: string): string {
+function pathInProject(file: string, { folders }: Course): string {
   const names = resolve(file).split(sep);
-  const folder = names.findLastIndex((name) => PART_FOLDERS.includes(name));
+  const folder = names.findLastIndex((name) => folders.includes(name));
   return folder < 0 ? basename(file) : ['labs', ...names.slice(folder)].join('/');
 }
 

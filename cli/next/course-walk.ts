@@ -1,25 +1,33 @@
 /** Decides which task `next --watch` grades, and when it moves on. */
+import { EDITION } from '#grader/catalogue/course';
+import type { CoursePart } from '#grader/catalogue/course-part';
 import { taskHeading } from '#grader/next/task-order';
 import { failedTests } from '#grader/output/failure-reasons';
 import type { PlannedTest } from '#grader/run/plan/plan';
-import type { Part } from '#kit/parts';
 import type { Graded } from '#cli/grade/grading';
 
 import { stepsOf } from './find-next';
 
 /** The tests of one task of a lesson, or a part's tests on real sockets. */
 export interface Task {
-  readonly part: Part;
+  readonly part: CoursePart;
   /** `lab1, Task 1: the storage` */
   readonly title: string;
   readonly tests: readonly PlannedTest[];
 }
 
-export function tasksOfCourse(parts: readonly Part[], planned: readonly PlannedTest[]): readonly Task[] {
+export function tasksOfCourse(
+  parts: readonly CoursePart[],
+  planned: readonly PlannedTest[],
+  course = EDITION,
+): readonly Task[] {
   return parts.flatMap((part) =>
-    stepsOf(planned.filter(({ test }) => test.part === part.name)).map((tests) => {
+    stepsOf(
+      planned.filter(({ test }) => test.part === part.name),
+      course,
+    ).map((tests) => {
       const { id, kind } = tests[0]!.test;
-      const heading = kind === 'real' ? 'the tests on real sockets' : (taskHeading(id) ?? part.title);
+      const heading = kind === 'real' ? 'the tests on real sockets' : (taskHeading(id, course) ?? part.title);
       return { part, title: `${part.name}, ${heading}`, tests };
     }),
   );
@@ -29,9 +37,9 @@ export function tasksOfCourse(parts: readonly Part[], planned: readonly PlannedT
 export interface TaskGrader {
   grade(task: Task, signal: AbortSignal): Promise<Graded>;
   /** The id of the test that `next` would show; `undefined` if all tests of the parts pass. */
-  findNext(parts: readonly Part[], signal: AbortSignal): Promise<string | undefined>;
+  findNext(parts: readonly CoursePart[], signal: AbortSignal): Promise<string | undefined>;
   /** For each part, a fingerprint of the code that its tests load; `undefined` if a file cannot be read. */
-  fingerprints(): ReadonlyMap<Part, string | undefined>;
+  fingerprints(): ReadonlyMap<CoursePart, string | undefined>;
 }
 
 /** Where the student stands after a save. */
@@ -48,7 +56,7 @@ export class CourseWalk {
    * The fingerprints with which parts have passed. Tests on real sockets are not in the cache of results, so without
    * this they would run for all earlier parts after each task.
    */
-  private readonly passed = new Map<Part, string>();
+  private readonly passed = new Map<CoursePart, string>();
 
   constructor(
     private readonly tasks: readonly Task[],

@@ -1,3 +1,5 @@
+import type { Course } from '#grader/catalogue/course';
+import type { CoursePart } from '#grader/catalogue/course-part';
 import { taskOfTest } from '#grader/next/task-order';
 import { reasonsOf } from '#grader/output/failure-reasons';
 import { RememberedResults } from '#grader/remembered/remembered-results';
@@ -12,6 +14,7 @@ import type { Part } from '#kit/parts';
 import { showInTerminal } from '#cli/progress/progress';
 
 export interface FindNextOptions {
+  readonly course: Course;
   /** The tests to look at. */
   readonly tests: readonly PlannedTest[];
   /** Parts that are taken from the reference. Default: none. */
@@ -31,10 +34,14 @@ export interface FindNextOptions {
  */
 export async function findNext(
   solution: Solution,
-  parts: readonly Part[],
+  parts: readonly CoursePart[],
   options: FindNextOptions,
 ): Promise<TestResult | undefined> {
-  const remembered = new RememberedResults(solution, foldersFor(solution, parts, options.assumed ?? new Set()));
+  const remembered = new RememberedResults(
+    solution,
+    foldersFor(solution, parts, options.assumed ?? new Set()),
+    options.course,
+  );
   for (const part of parts) {
     const grading = new PartGrading(solution, part, remembered, options);
     const close = (): void => grading.close();
@@ -47,14 +54,20 @@ export async function findNext(
 }
 
 /** The tests of a part in the groups in which they run: those of each task, and then those on real sockets. */
-export function stepsOf(tests: readonly PlannedTest[]): readonly (readonly PlannedTest[])[] {
+export function stepsOf(tests: readonly PlannedTest[], course: Course): readonly (readonly PlannedTest[])[] {
   const real = tests.filter(({ test }) => test.kind === 'real');
-  return [...tasksOf(tests.filter(({ test }) => test.kind === 'simulated')), ...(real.length === 0 ? [] : [real])];
+  return [
+    ...tasksOf(
+      tests.filter(({ test }) => test.kind === 'simulated'),
+      course,
+    ),
+    ...(real.length === 0 ? [] : [real]),
+  ];
 }
 
 /** Groups the tests of a part by the task of the lab's instructions that they check, in the order of these tasks. */
-function tasksOf(tests: readonly PlannedTest[]): readonly (readonly PlannedTest[])[] {
-  const numbers = tests.map(({ test }) => taskOfTest(test.id));
+function tasksOf(tests: readonly PlannedTest[], course: Course): readonly (readonly PlannedTest[])[] {
+  const numbers = tests.map(({ test }) => taskOfTest(test.id, course));
   return [...new Set(numbers)]
     .sort((left, right) => left - right)
     .map((number) => tests.filter((_, i) => numbers[i] === number));
@@ -66,16 +79,16 @@ class PartGrading {
 
   constructor(
     private readonly solution: Solution,
-    private readonly part: Part,
+    private readonly part: CoursePart,
     private readonly remembered: RememberedResults,
     private readonly options: FindNextOptions,
   ) {}
 
   async firstFailure(): Promise<TestResult | undefined> {
     const tests = this.options.tests.filter(({ test }) => test.part === this.part.name);
-    for (const task of stepsOf(tests)) {
+    for (const task of stepsOf(tests, this.options.course)) {
       const failed = (await this.resultsOf(task)).filter(({ failure }) => failure !== undefined);
-      if (failed.length > 0) return reasonsOf(failed)[0]![0];
+      if (failed.length > 0) return reasonsOf(failed, this.options.course)[0]![0];
     }
     return undefined;
   }
@@ -90,11 +103,14 @@ class PartGrading {
     if (waiting.length === 0) return known;
     if (this.pool === undefined) this.options.grading(this.part);
     this.pool ??= makePool(this.options.workers);
-    const { assumed = new Set<string>() } = this.options;
+    const { course, assumed = new Set<string>() } = this.options;
     showInTerminal(`Running the tests of ${this.part.name}`);
     const progressed = ({ test }: TestRun): void => showInTerminal(`Running ${test.id}`);
-    const runs = await runTests(this.pool, foldersFor(this.solution, [this.part], assumed), waiting, { progressed });
-    const code = { solution: this.solution, assumed };
+    const runs = await runTests(this.pool, foldersFor(this.solution, [this.part], assumed), waiting, {
+      course,
+      progressed,
+    });
+    const code = { course, solution: this.solution, assumed };
     const results = runs.map((run) => testResult(run, { code, reportOf: () => null }));
     this.remembered.save(waiting, results);
     return [...known, ...results];

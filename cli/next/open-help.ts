@@ -6,7 +6,7 @@ import { execFile } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-import { courseOptions } from '#grader/catalogue/extra-tests';
+import type { Course } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import { UsageError } from '#grader/usage-error';
@@ -22,8 +22,8 @@ import type { NextTest } from './print-next';
 export const REPORTS = 'reports';
 const SITE = 'site';
 
-export async function openLesson({ docs }: NextTest, signal: AbortSignal): Promise<string> {
-  await runTypekv(['docs', docs, '--output', SITE], signal);
+export async function openLesson({ docs }: NextTest, course: Course, signal: AbortSignal): Promise<string> {
+  await runTypekv(['docs', docs, '--output', SITE], course, signal);
   const address = findPage(docs, filesOfSite(SITE));
   openPage(SITE, address);
   return opened(pageUrl(SITE, address));
@@ -41,7 +41,11 @@ export async function openDebugger({ test }: NextTest, code: GradedCode, signal:
   const run = replay === undefined ? ['--test', test.id, '--seed', String(seed)] : ['--replay', replay];
   const assume = code.assumed.size === 0 ? [] : ['--assume', [...code.assumed].join(',')];
   const part = test.id.split('/')[0]!;
-  await runTypekv(['debug', part, ...run, '--solution', code.solution.name, ...assume, '--output', file], signal);
+  await runTypekv(
+    ['debug', part, ...run, '--solution', code.solution.name, ...assume, '--output', file],
+    code.course,
+    signal,
+  );
   return openFile(file);
 }
 
@@ -58,11 +62,11 @@ function opened(url: string): string {
  * Runs a command with the same course file in another process, so that saves and keys are handled meanwhile.
  * @throws UsageError with the command's message if it fails
  */
-function runTypekv(words: readonly string[], signal: AbortSignal): Promise<void> {
+function runTypekv(words: readonly string[], course: Course, signal: AbortSignal): Promise<void> {
   return new Promise((done, fail) => {
     execFile(
       process.execPath,
-      [join(PROJECT_ROOT, 'typekv'), ...words, ...courseOptions()],
+      [join(PROJECT_ROOT, 'typekv'), ...words, ...course.commandOptions],
       { signal, ...NO_WINDOW },
       (error, _, stderr) => (error === null ? done() : fail(new UsageError(stderr.trim() || error.message))),
     );

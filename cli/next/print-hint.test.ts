@@ -14,6 +14,7 @@ const NEXT: NextTest = {
   test: TEST,
   docs: 'docs/lab1.md#scans',
   page: 'docs/lab1.md',
+  toOpen: { page: 'docs/lab1.md', docs: 'docs/lab1.md#scans' },
   section: undefined,
   stub: undefined,
   hints: HINTS,

@@ -2,14 +2,14 @@ import { pagePaths } from '#grader/output/page-path';
 import { hintCommand } from '#harness/report/hint-command';
 import { wrap } from '#harness/report/text/wrap';
 
-import { type NextTest, isFileOfCheckout } from './print-next';
+import type { NextTest } from './print-next';
 
 /** @param number the 1-based number of the hint; 0 if the page has no hint about this failure */
-export function printHint({ test, page, docs, section, hints, command, columns }: NextTest, number: number): string {
+export function printHint({ test, page, toOpen, section, hints, command, columns }: NextTest, number: number): string {
   const read =
     section === undefined
-      ? pagePaths(page)
-      : `"${section.heading}", ${isFileOfCheckout(page) ? `${page}:${section.line}` : pagePaths(docs)}`;
+      ? toOpen.page
+      : `"${section.heading}", ${toOpen.page === page ? `${page}:${section.line}` : toOpen.docs}`;
   const title = wrap(`${test.name}  (${test.id})`, columns);
   if (number === 0) return [...title, '', `The page has no hint about this failure. Read: ${read}`, ''].join('\n');
   const next =

@@ -1,3 +1,4 @@
+import { EDITION } from '#grader/catalogue/course';
 import type { Part } from '#kit/parts';
 
 import { printAllPass } from './print-next';
@@ -12,8 +13,8 @@ const part = (name: string, optional?: boolean): Part => ({
 });
 
 const [first, last, optional, more] = [part('lab7'), part('lab8'), part('lab9a', true), part('lab9b', true)];
-const code = { solution: { name: 'labs', folder: '' }, assumed: new Set<string>() };
-const options = { course: [first, last, optional, more], code, columns: 80 };
+const code = { course: EDITION, solution: { name: 'labs', folder: '' }, assumed: new Set<string>() };
+const options = { parts: [first, last, optional, more], code, columns: 80 };
 
 test('the message after all required parts says that the course is complete, and names the first optional part', () => {
   expect(printAllPass([first, last], options)).toMatch(
@@ -30,7 +31,7 @@ test('the message after some parts names the next part, and does not say that th
 
 test('no part leads to an own lab, and an own lab leads to no part', () => {
   const [gossip, locks] = ['gossip', 'locks'].map((name) => ({ ...part(name, true), isOwnLab: true }));
-  const withOwn = { ...options, course: [...options.course, gossip!, locks!] };
+  const withOwn = { ...options, parts: [...options.parts, gossip!, locks!] };
   expect(printAllPass([more], withOwn)).toBe('All tests of lab9b pass.\n');
   expect(printAllPass([gossip!], withOwn)).toBe('All tests of gossip pass.\n');
   expect(printAllPass([first, gossip!], withOwn)).toContain('The next part is lab8,');

@@ -3,10 +3,8 @@ import { relative } from 'node:path';
 
 import { createColors } from 'picocolors';
 
-import { suiteOfTest } from '#grader/catalogue/suite-list';
 import { hintsOfPart } from '#grader/next/hints-of-part';
 import { type NextStep, nextStep } from '#grader/next/next-step';
-import type { PageSection } from '#grader/next/page-section';
 import { pagePaths } from '#grader/output/page-path';
 import { printFindings } from '#grader/output/print-results';
 import type { TextStyle } from '#grader/output/terminal';
@@ -24,17 +22,21 @@ import { withSlashes } from '#server/system/paths';
 /** Everything that `next` shows about a failing test. */
 export interface NextTest extends NextStep {
   readonly test: TestResult;
+  /** How the reader opens `page` and `docs`. See `pagePaths`. */
+  readonly toOpen: { readonly page: string; readonly docs: string };
   /** A command that runs only this test. */
   readonly command: string;
   /** The maximum length of a line. */
   readonly columns: number;
 }
 
-export function describeTest(test: TestResult, { solution, assumed }: GradedCode, columns: number): NextTest {
-  const part = suiteOfTest(test.id)!;
+export function describeTest(test: TestResult, { course, solution, assumed }: GradedCode, columns: number): NextTest {
+  const part = course.suiteOfTest(test.id)!;
+  const step = nextStep(test, Object.values(foldersFor(solution, [part], assumed)), hintsOfPart(part), course);
   return {
     test,
-    ...nextStep(test, Object.values(foldersFor(solution, [part], assumed)), hintsOfPart(part)),
+    ...step,
+    toOpen: { page: pagePaths(step.page, course), docs: pagePaths(step.docs, course) },
     // Remove the seed from the replay command, so that it runs all seeds of this test.
     command: test.failure!.replay.replace(/ --seed \d+/, ''),
     columns,
@@ -44,10 +46,10 @@ export function describeTest(test: TestResult, { solution, assumed }: GradedCode
 /** Searches for the slips of JavaScript that may explain a failure, and formats them as a grade does. */
 export async function printSlips(
   test: TestResult,
-  { solution, assumed }: GradedCode,
+  { course, solution, assumed }: GradedCode,
   style: TextStyle,
 ): Promise<string> {
-  const part = suiteOfTest(test.id)!;
+  const part = course.suiteOfTest(test.id)!;
   const check = new SlipCheck(solution.folder, foldersFor(solution, [part], assumed));
   check.testFailed(part.name, { ...test.failure, verdict: test.verdict });
   const findings = { typeErrors: [], ...(await check.findings()) };
@@ -69,7 +71,8 @@ export function printNext(next: NextTest): string {
 
 /** Says what to write or to correct, and what to read. */
 export function printAssignment(next: NextTest): string[] {
-  const { test, docs, page, section, stub, columns } = visibleTexts(next);
+  const shown = visibleTexts(next);
+  const { test, stub, columns } = shown;
   const { id, name, points, failure } = test;
   const title = [name, `(${id}, ${quantity(points, 'point')})`];
   return [
@@ -79,7 +82,7 @@ export function printAssignment(next: NextTest): string[] {
     ...paragraph(stub === undefined ? 'Next test' : 'Test', title.join('  '), columns),
     ...(stub === undefined ? message(failure!.rule, failure!.message, columns) : []),
     ...cause(failure!, columns),
-    ...about(page, docs, section, columns),
+    ...about(shown),
   ];
 }
 
@@ -99,20 +102,15 @@ function cause({ clause }: TestFailure, columns: number): string[] {
   return clause === undefined ? [] : paragraph('Cause', `${clause.text} (${clause.file}:${clause.line}).`, columns);
 }
 
-function about(page: string, docs: string, section: PageSection | undefined, columns: number): string[] {
-  if (section === undefined) return [`Read: ${pagePaths(docs)}`, ''];
+function about({ page, docs, toOpen, section, columns }: NextTest): string[] {
+  if (section === undefined) return [`Read: ${toOpen.docs}`, ''];
   const { heading, line, hint, beginning } = section;
   const help = hint === undefined ? beginning : `Hint: ${hint}`;
   return [
-    `Read: "${heading}", ${isFileOfCheckout(page) ? `${page}:${line} (${docs})` : pagePaths(docs)}`,
+    `Read: "${heading}", ${toOpen.page === page ? `${page}:${line} (${docs})` : toOpen.docs}`,
     ...help.split('\n').flatMap((text) => wrap(`  ${text}`, columns)),
     '',
   ];
-}
-
-/** Whether the reader can open a page under this path. If not, `pagePaths` says how to open it. */
-export function isFileOfCheckout(page: string): boolean {
-  return pagePaths(page) === page;
 }
 
 function paragraph(label: string, text: string, columns: number): string[] {
@@ -121,7 +119,7 @@ function paragraph(label: string, text: string, columns: number): string[] {
 
 export interface NextPartOptions {
   /** All parts, in their order. */
-  readonly course: readonly Part[];
+  readonly parts: readonly Part[];
   readonly code: GradedCode;
   readonly columns: number;
 }
@@ -136,7 +134,7 @@ export function printAllPass(graded: readonly Part[], options: NextPartOptions):
 }
 
 /** Says what follows the graded parts. An own lab follows no part, and no part follows it. */
-export function printNextPart(graded: readonly Part[], { course: all, code, columns }: NextPartOptions): string {
+export function printNextPart(graded: readonly Part[], { parts: all, code, columns }: NextPartOptions): string {
   const course = all.filter(({ isOwnLab }) => isOwnLab !== true);
   const last = course.findLast((part) => graded.includes(part));
   if (last === undefined) return '';

@@ -2,6 +2,7 @@
 import { dirname, join } from 'node:path';
 import { type Key as Keypress, emitKeypressEvents } from 'node:readline';
 
+import type { CoursePart } from '#grader/catalogue/course-part';
 import { failedTests, reasonsOf } from '#grader/output/failure-reasons';
 import { canRedraw, styleFor } from '#grader/output/terminal';
 import { partState } from '#grader/remembered/files-state';
@@ -11,7 +12,6 @@ import { makePool } from '#grader/run/make-pool';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import type { PlannedTest, TestTexts } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
-import { PARTS, type Part } from '#kit/parts';
 import { visibleText } from '#kit/visible-text';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { Grading } from '#cli/grade/grading';
@@ -31,22 +31,22 @@ import { KEYS, type Key, type Screen, printKeys, printScreen, whyUnavailable } f
 
 export interface WatchedCourse extends GradedCode {
   /** The parts to work on, without the assumed ones. */
-  readonly parts: readonly Part[];
+  readonly parts: readonly CoursePart[];
   readonly tests: readonly PlannedTest[];
   /** The value of `--test`. */
   readonly text: TestTexts | undefined;
   readonly workers: number | undefined;
   /** The value of `--course`. */
-  readonly course: string | undefined;
+  readonly courseFile: string | undefined;
   /** A text about the own labs of the course, for a student who has named no part. */
   readonly ownLabs: string;
 }
 
 /** Runs until the user quits. */
-export function watchCourse(course: WatchedCourse): Promise<ExitCode> {
+export function watchCourse(watched: WatchedCourse): Promise<ExitCode> {
   // Refuse a wrong `--assume` or `--solution` at once, as without `--watch`.
-  foldersFor(course.solution, course.parts, course.assumed);
-  return new CourseWatch(course).run();
+  foldersFor(watched.solution, watched.parts, watched.assumed);
+  return new CourseWatch(watched).run();
 }
 
 class CourseWatch {
@@ -63,13 +63,13 @@ class CourseWatch {
   private isGrading = true;
   private code: ExitCode = EXIT.pass;
 
-  constructor(private readonly course: WatchedCourse) {
-    this.tasks = tasksOfCourse(course.parts, course.tests);
+  constructor(private readonly watched: WatchedCourse) {
+    this.tasks = tasksOfCourse(watched.parts, watched.tests, watched.course);
     this.walk = new CourseWalk(
       this.tasks,
-      taskGrader(course, (activity) => this.announce(activity)),
+      taskGrader(watched, (activity) => this.announce(activity)),
     );
-    this.watch = new SolutionWatch(course.solution.folder, (text) => this.show({ text }));
+    this.watch = new SolutionWatch(watched.solution.folder, (text) => this.show({ text }));
   }
 
   async run(): Promise<ExitCode> {
@@ -100,7 +100,7 @@ class CourseWatch {
   private async grade(signal: AbortSignal): Promise<void> {
     this.isGrading = true;
     const screen = this.screenAt(await this.walk.advance(signal));
-    const deleted = await deletedStubOf(screen, this.course);
+    const deleted = await deletedStubOf(screen, this.watched);
     if (!signal.aborted) this.show({ ...screen, deleted });
   }
 
@@ -111,16 +111,20 @@ class CourseWatch {
   }
 
   private screenAt(position: Position): Screen {
-    const { parts, text, ownLabs } = this.course;
+    const { course, parts, text, ownLabs } = this.watched;
     const { columns } = styleFor(process.stdout);
     if (position.failing === undefined) {
-      const options = { course: PARTS, code: this.course, columns };
+      const options = { parts: course.parts, code: this.watched, columns };
       return {
         ...position,
         text: text === undefined ? printAllPass(parts, options) + ownLabs : printMatchingPass(text),
       };
     }
-    const next = describeTest(reasonsOf(failedTests(position.failing.graded.results))[0]![0]!, this.course, columns);
+    const next = describeTest(
+      reasonsOf(failedTests(position.failing.graded.results), course)[0]![0]!,
+      this.watched,
+      columns,
+    );
     // A hint stays on the screen while the student works on the failure that it is about.
     const { next: before, hint } = this.screen;
     const isSame = hint !== undefined && before!.hints[hint - 1] === next.hints[hint - 1];
@@ -140,10 +144,15 @@ class CourseWatch {
     this.screen = { ...this.screen, ...changes };
     if (this.isGrading || this.ended.signal.aborted) return;
     const { stdout } = process;
-    const withoutKeys = this.hasKeys ? undefined : visibleText(waitingFor(this.course.solution.folder));
+    const withoutKeys = this.hasKeys ? undefined : visibleText(waitingFor(this.watched.solution.folder));
     clearScreen();
     stdout.write(
-      printScreen(this.screen, this.tasks, { ...styleFor(stdout), rows: stdout.rows || Infinity, withoutKeys }),
+      printScreen(this.screen, this.tasks, {
+        ...styleFor(stdout),
+        course: this.watched.course,
+        rows: stdout.rows || Infinity,
+        withoutKeys,
+      }),
     );
   }
 
@@ -190,7 +199,7 @@ class CourseWatch {
 
   /** Begins with the last hint that the student has seen. After the last hint comes the first one again. */
   private showHint({ test, hints }: NextTest): void {
-    const shown = new ShownHints(this.course.solution, test.id, hints);
+    const shown = new ShownHints(this.watched.solution, test.id, hints);
     const { hint: before } = this.screen;
     const hint = before === undefined ? Math.min(shown.count || 1, hints.length) : (before % hints.length) + 1;
     shown.save(hint);
@@ -204,7 +213,11 @@ class CourseWatch {
     try {
       if (key === 'o') this.draw({ note: openReport(next) });
       else
-        this.draw({ note: await (key === 'l' ? openLesson(next, signal) : openDebugger(next, this.course, signal)) });
+        this.draw({
+          note: await (key === 'l'
+            ? openLesson(next, this.watched.course, signal)
+            : openDebugger(next, this.watched, signal)),
+        });
     } catch (error) {
       this.draw({ note: explain(error) });
     } finally {
@@ -216,14 +229,16 @@ class CourseWatch {
 /** Deleted code makes a test crash, or keeps the solution from loading. */
 async function deletedStubOf(
   { failing, next }: Screen,
-  { solution, assumed }: GradedCode,
+  { course, solution, assumed }: GradedCode,
 ): Promise<DeletedStubFile.DeletedStub | undefined> {
   if (failing === undefined || next!.test.verdict !== 'crash' || next!.stub !== undefined) return undefined;
   // The stubs of a checkout are made from its reference, which is not possible while that is broken.
   if (solution.folder === join(PROJECT_ROOT, 'reference')) return undefined;
   const loaded = Object.entries(foldersFor(solution, [failing.task.part], assumed));
   const own = Object.fromEntries(loaded.filter(([, folder]) => dirname(folder) === solution.folder));
-  const stubs = await (chooseGuidance(dirname(solution.folder), undefined) === true ? guidedStubs() : stubTexts());
+  const stubs = await (chooseGuidance(dirname(solution.folder), undefined) === true
+    ? guidedStubs(course)
+    : stubTexts(course));
   // Loaded lazily, because it imports the compiler.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const { findDeletedStub } = require('./deleted-stub') as typeof DeletedStubFile;
@@ -231,26 +246,26 @@ async function deletedStubOf(
 }
 
 /** Grades with the code of `grade` and `next`. */
-function taskGrader(course: WatchedCourse, announce: (activity: string) => void): TaskGrader {
-  const { solution, assumed, workers } = course;
+function taskGrader(watched: WatchedCourse, announce: (activity: string) => void): TaskGrader {
+  const { course, solution, assumed, workers } = watched;
   return {
     grade({ part, title, tests }, signal) {
       announce(`Grading ${title}`);
-      const flags = { solution: solution.name, course: course.course, report: REPORTS, typeCheck: true };
+      const flags = { solution: solution.name, course: watched.courseFile, report: REPORTS, typeCheck: true };
       const pool = makePool(workers);
-      const grading = new Grading({ parts: [part], assumed, tests }, solution, flags, pool);
+      const grading = new Grading({ course, parts: [part], assumed, tests }, solution, flags, pool);
       return grading.run(signal).finally(() => pool.close());
     },
     async findNext(parts, signal) {
       announce('Looking for your next task');
-      return (await findNext(solution, parts, { ...course, signal, grading: () => undefined }))?.id;
+      return (await findNext(solution, parts, { ...watched, signal, grading: () => undefined }))?.id;
     },
     fingerprints() {
-      const folders = foldersFor(solution, course.parts, assumed);
+      const folders = foldersFor(solution, watched.parts, assumed);
       const hashes = new Map(Object.values(folders).map((folder) => [folder, partState(folder)?.hash]));
       return new Map(
-        course.parts.map((part) => {
-          const loaded = Object.values(foldersUpTo(part.name, folders)).map((folder) => hashes.get(folder));
+        watched.parts.map((part) => {
+          const loaded = Object.values(foldersUpTo(part.name, folders, course)).map((folder) => hashes.get(folder));
           return [part, loaded.includes(undefined) ? undefined : loaded.join()];
         }),
       );

@@ -1,3 +1,4 @@
+import { EDITION } from '#grader/catalogue/course';
 import type { TestFailure } from '#grader/run/results';
 
 import type { NextTest } from './print-next';
@@ -9,7 +10,7 @@ function failing(failure: Partial<TestFailure>, next: Partial<NextTest> = {}): S
 }
 
 function print(screen: Screen, style: Partial<ScreenStyle> = {}): string {
-  return printScreen(screen, [], { color: false, columns: 80, rows: 24, ...style }).trim();
+  return printScreen(screen, [], { course: EDITION, color: false, columns: 80, rows: 24, ...style }).trim();
 }
 
 test.each([

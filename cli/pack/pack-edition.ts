@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import { EXTRA_TESTS_FILE, EXTRA_TESTS_FOLDER, type ExtraTestFiles } from '#grader/catalogue/extra-tests';
+import { type Course, EDITION } from '#grader/catalogue/course';
+import type { CoursePart } from '#grader/catalogue/course-part';
 import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
-import { type OwnLab, ownLabSource, ownLabs } from '#grader/catalogue/own-labs';
 import { fromCheckout, fromTeach } from '#cli/checkout';
 import { runNpm } from '#cli/package-manager';
 import { readProjectFile } from '#cli/project/project-files';
@@ -14,8 +14,8 @@ import { hasPage } from '#cli/docs/navigation';
 import { SITES } from '#cli/docs/project-site';
 import { filesOfSite } from '#cli/docs/write-site';
 import { asStep, showProgress } from '#cli/progress/progress';
+import { EXTRA_TESTS_FILE, EXTRA_TESTS_FOLDER, type ExtraTestFiles } from '#grader/catalogue/tests-of-edition';
 import { type Edition, thisEdition } from '#grader/edition';
-import { areGuessesOn } from '#grader/guess/setting';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { decodeExactly, decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
@@ -28,12 +28,10 @@ import { stubTexts } from './stub-texts';
 export interface PackOptions {
   /** The folders of the parts whose reference is in the package. Default: all that this TypeKV has. */
   readonly reference?: ReadonlySet<string> | undefined;
-  /** The tests that an instructor adds to the package. An edition for students keeps the ones that it has. */
-  readonly extraTests?: ExtraTestFiles | undefined;
+  /** The instructor's labs, tests and settings. Without it, an edition for students keeps those that it has. */
+  readonly course?: Course | undefined;
   /** Whether projects get guided stubs by default. An edition for students keeps its setting. */
   readonly guided?: boolean | undefined;
-  /** Whether the course uses none of TypeKV's parts. An edition for students keeps its setting. */
-  readonly onlyOwnLabs?: boolean | undefined;
 }
 
 /**
@@ -48,12 +46,13 @@ export function packEdition(file: string, options: PackOptions = {}): Promise<vo
 }
 
 async function pack(file: string, options: PackOptions): Promise<void> {
-  const { reference = thisEdition().reference, extraTests } = options;
-  const pages = extraTests?.labs && fromTeach('renderLabPages')(extraTests);
+  const { course = EDITION, reference = thisEdition(course).reference } = options;
+  const extraTests = options.course?.files;
+  const pages = extraTests?.labs && fromTeach('renderLabPages')(course);
   showProgress('Making the stubs');
   const edition: Edition = { kind: 'students', reference };
-  const labs = extraTests?.labs ?? ownLabs();
-  const stubs = await stubTexts(labs);
+
+  const stubs = await stubTexts(course);
   const folder = makeTemporaryFolder('typekv-pack-');
   try {
     showProgress('Copying the files of the package');
@@ -65,7 +64,7 @@ async function pack(file: string, options: PackOptions): Promise<void> {
     choosePassages(join(folder, 'dist', SITES.students), reference);
     for (const [path, text] of stubs) write(join(folder, path), text);
     if (extraTests !== undefined) writeExtraTests(join(folder, EXTRA_TESTS_FOLDER), extraTests);
-    for (const lab of extraTests?.labs ?? []) writeOwnLab(folder, lab, reference.has(lab.name));
+    for (const { name } of extraTests?.labs ?? []) writeOwnLab(folder, course.part(name)!, reference.has(name));
     if (pages !== undefined) write(join(folder, LAB_PAGES_FILE), JSON.stringify(pages));
     writeFileSync(join(folder, 'package.json'), packageFile(options));
     showProgress('Compressing the package');
@@ -97,12 +96,12 @@ function writeExtraTests(folder: string, files: ExtraTestFiles): void {
 }
 
 /** A grade takes the page from the data of the lab, and the copy is for readers. */
-function writeOwnLab(edition: string, { name, page }: OwnLab, hasSolution: boolean): void {
-  write(join(edition, pageFile({ page: name })), page);
+function writeOwnLab(edition: string, part: CoursePart, hasSolution: boolean): void {
+  write(join(edition, pageFile(part)), part.readPage());
   if (!hasSolution) return;
-  const { solution } = ownLabSource(name)!;
-  for (const [path, text] of Object.entries(sourcesIn(solution, decodeExactly)))
-    write(join(edition, 'reference', name, path), text);
+
+  for (const [path, text] of Object.entries(sourcesIn(part.reference, decodeExactly)))
+    write(join(edition, 'reference', part.folder, path), text);
 }
 
 /** All files of the installed package, except files that TypeKV has written there since the installation. */
@@ -152,7 +151,7 @@ function forStudents(dependencies: Dependencies): Dependencies {
 }
 
 /** The `package.json` of the package. It omits the scripts, which need a checkout. */
-function packageFile({ guided = false, onlyOwnLabs = false }: PackOptions): string {
+function packageFile({ guided = false, course = EDITION }: PackOptions): string {
   const file = JSON.parse(readProjectFile('package.json')) as {
     readonly typekv?: object;
     readonly dependencies: Dependencies;
@@ -161,8 +160,8 @@ function packageFile({ guided = false, onlyOwnLabs = false }: PackOptions): stri
   const settings = {
     ...file.typekv,
     ...(guided && { guided }),
-    ...(onlyOwnLabs && { onlyOwnLabs }),
-    ...(!areGuessesOn() && { guesses: false }),
+    ...(course.hasOnlyOwnLabs && { onlyOwnLabs: true }),
+    ...(!course.hasGuesses && { guesses: false }),
   };
   const packed = {
     ...file,

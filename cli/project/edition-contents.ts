@@ -2,16 +2,11 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import {
-  EXTRA_TESTS_FILE,
-  EXTRA_TESTS_FOLDER,
-  type ExtraTestFiles,
-  readExtraTests,
-} from '#grader/catalogue/extra-tests';
+import { readEdition } from '#grader/catalogue/course';
 import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
+import { EXTRA_TESTS_FOLDER, type ExtraTestFiles } from '#grader/catalogue/tests-of-edition';
 import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
-import { PART_FOLDERS } from '#kit/parts';
 import { overwriteFile } from '#server/system/files';
 
 import { OWN_FOLDER } from './saved-base';
@@ -32,14 +27,13 @@ export interface EditionContents {
 
 /** @param root the folder of a TypeKV */
 export function contentsOf(root: string): EditionContents {
-  const { typekv } = readJson(join(root, 'package.json')) as { typekv?: { guesses?: boolean; onlyOwnLabs?: boolean } };
-  const files = readExtraTests(join(root, EXTRA_TESTS_FOLDER, EXTRA_TESTS_FILE));
+  const { files, folders, hasGuesses, hasOnlyOwnLabs } = readEdition(root);
   return {
     tests: files === undefined ? [] : testsIn(files),
     labs: files?.labs?.map(({ name }) => name),
-    reference: PART_FOLDERS.filter((folder) => existsSync(join(root, 'reference', folder))),
-    hasGuesses: typekv?.guesses !== false,
-    onlyOwnLabs: typekv?.onlyOwnLabs,
+    reference: folders.filter((folder) => existsSync(join(root, 'reference', folder))),
+    hasGuesses,
+    onlyOwnLabs: hasOnlyOwnLabs || undefined,
   };
 }
 

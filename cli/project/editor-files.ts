@@ -1,8 +1,8 @@
 /** The files that connect a student's project to VS Code. */
-import { isInEdition } from '#grader/catalogue/extra-tests';
+import { type Course, EDITION } from '#grader/catalogue/course';
+import { extraTestsOf, optionsToFind } from '#grader/catalogue/extra-tests';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { testsOf } from '#grader/catalogue/suites';
-import { hasOnlyOwnLabs, usedParts } from '#grader/catalogue/used-parts';
 import { HIDDEN_IN_KIT, OFFERED_IN_KIT } from '#harness/workers/loader/import-rules';
 
 export const EXTENSIONS = ['orta.vscode-jest', 'esbenp.prettier-vscode'];
@@ -11,12 +11,12 @@ export const EXTENSIONS = ['orta.vscode-jest', 'esbenp.prettier-vscode'];
  * The content of each file in `.vscode/`, by path.
  * @param read returns the text of a file of TypeKV itself
  */
-export function editorFiles(read: (path: string) => string): Readonly<Record<string, object>> {
+export function editorFiles(read: (path: string) => string, course = EDITION): Readonly<Record<string, object>> {
   const ofCheckout = (path: string): object =>
     JSON.parse(read(path).replaceAll('}/typekv"', '}/node_modules/typekv/typekv"')) as object;
   return {
     '.vscode/extensions.json': { recommendations: EXTENSIONS },
-    '.vscode/launch.json': debuggerSettings(ofCheckout('.vscode/launch.json') as LaunchFile),
+    '.vscode/launch.json': debuggerSettings(ofCheckout('.vscode/launch.json') as LaunchFile, course),
     '.vscode/settings.json': EDITOR_SETTINGS,
     '.vscode/tasks.json': ofCheckout('.vscode/tasks.json'),
   };
@@ -28,16 +28,16 @@ interface LaunchFile {
 }
 
 /** The test that serves as an example in a course that has only own labs; `undefined` in other courses. */
-function firstOwnTest(): GradedTest | undefined {
-  return hasOnlyOwnLabs() ? usedParts().flatMap(testsOf)[0] : undefined;
+function firstOwnTest(course: Course): GradedTest | undefined {
+  return course.hasOnlyOwnLabs ? extraTestsOf(course)[0] : undefined;
 }
 
 /** The project's debugger configuration: that of a checkout, adapted to the programs of the package. */
-function debuggerSettings(launch: LaunchFile): object {
+function debuggerSettings(launch: LaunchFile, course: Course): object {
   // Remove jest's `--selectProjects unit` from the arguments, because a student's project has only one kind of tests.
   const argsOf = (args: readonly string[]): readonly string[] =>
     args.filter((word) => !['--selectProjects', 'unit'].includes(word));
-  const [part, test] = firstOwnTest()?.id.split('/') ?? [];
+  const [part, test] = firstOwnTest(course)?.id.split('/') ?? [];
   const defaults: Readonly<Record<string, string | undefined>> = { part, test };
   return {
     ...launch,
@@ -73,14 +73,14 @@ const EDITOR_SETTINGS = {
 export const GRADED_TESTS_FILE = 'graded.test.js';
 
 /** Writes out one call per graded test, because a test explorer finds tests by parsing a file, without running it. */
-export function gradedTestsFile(): string {
-  const parts = usedParts().map((part) => {
-    const calls = testsOf(part)
-      .filter(({ id }) => isInEdition(id))
+export function gradedTestsFile(course = EDITION): string {
+  const parts = course.usedParts.map((part) => {
+    const calls = testsOf(part, course)
+      .filter(({ id }) => optionsToFind(id, course)?.length === 0)
       .map(({ id, title }) => `  test(${JSON.stringify(`${id}: ${title}`)}, () => gradeTest(${JSON.stringify(id)}));`);
     return `describe(${JSON.stringify(part.name)}, () => {\n${calls.join('\n')}\n});\n`;
   });
-  const example = firstOwnTest()?.id ?? 'lab1/delete';
+  const example = firstOwnTest(course)?.id ?? 'lab1/delete';
   return [
     `// The graded tests, for a test explorer or for \`npm run test:graded -- -t ${example}\`.`,
     '// `npx typekv update` keeps this list current. Changing it does not change your grade.',

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { guidedStubs, stubTexts } from '#cli/pack/stub-texts';
-import { hasOnlyOwnLabs, usedFolders, usedParts } from '#grader/catalogue/used-parts';
+import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import { readUserText } from '#grader/user-text';
 
@@ -48,7 +48,7 @@ export async function projectFiles(
   const given = [...(await (guided ? guidedStubs() : stubTexts())), ...copied];
   return new Map([
     ...given.filter(([path]) => !isOfUnusedPart(path)),
-    ...(hasOnlyOwnLabs() ? filesForOwnLabs() : []),
+    ...(EDITION.hasOnlyOwnLabs ? filesForOwnLabs() : []),
     ['package.json', json(packageFile(name, dependency))],
     ['pnpm-workspace.yaml', PNPM_SETTINGS],
     ['tsconfig.json', json(compilerSettings())],
@@ -60,8 +60,8 @@ export async function projectFiles(
 
 /** The files that take the place of those in `COPIED` that speak of TypeKV's parts. */
 function filesForOwnLabs(): readonly (readonly [path: string, text: string])[] {
-  const [labs, workflow] = [usedFolders(), '.github/workflows/grade.yml'];
-  const list = usedParts().map(({ name, title }) => `- \`labs/${name}/\`: ${title}`);
+  const [labs, workflow] = [EDITION.usedFolders, '.github/workflows/grade.yml'];
+  const list = EDITION.usedParts.map(({ name, title }) => `- \`labs/${name}/\`: ${title}`);
   const beginning = readProjectFile('cli/project/template/README-own-labs.md')
     .replaceAll('FIRST_LAB', labs[0]!)
     .replace('LIST_OF_LABS', () => list.join('\n'));
@@ -134,7 +134,7 @@ function packageFile(name: string, dependency: string): object {
     scripts: PROJECT_SCRIPTS,
     imports: { '#kit/*': 'typekv/kit/*', '#cluster/*': 'typekv/cluster/*', '#labs/*': './labs/*.ts' },
     // An own lab comes without an example test.
-    jest: { preset: 'typekv', ...(hasOnlyOwnLabs() && { passWithNoTests: true }) },
+    jest: { preset: 'typekv', ...(EDITION.hasOnlyOwnLabs && { passWithNoTests: true }) },
     dependencies: { typekv: dependency },
     devDependencies: Object.fromEntries([...TOOLS, ...SHARED_WITH_TOOLS].sort().map((each) => [each, versions[each]])),
   };

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { usedFolders } from '#grader/catalogue/used-parts';
+import { EDITION } from '#grader/catalogue/course';
 import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
@@ -40,14 +40,14 @@ export function withoutDeclined(
 }
 
 /** The base of the labs that this edition lacks. It is kept, so that a later edition with such a lab can be merged. */
-export function stubsOfLostLabs(base: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
-  return new Map([...base].filter(([path]) => isOfUnusedPart(path)));
+export function stubsOfLostLabs(base: ReadonlyMap<string, string>, course = EDITION): ReadonlyMap<string, string> {
+  return new Map([...base].filter(([path]) => isOfUnusedPart(path, course)));
 }
 
 /** Whether a path of a project is in the folder of a part that the course does not use. */
-export function isOfUnusedPart(path: string): boolean {
+export function isOfUnusedPart(path: string, course = EDITION): boolean {
   const [, folder] = /^labs\/([^/]+)\//.exec(path) ?? [];
-  return folder !== undefined && !usedFolders().includes(folder);
+  return folder !== undefined && !course.usedFolders.includes(folder);
 }
 
 /** @throws UsageError if the folder is not a project that `init` made */

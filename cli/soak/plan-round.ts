@@ -1,4 +1,4 @@
-import { isWithoutPoints } from '#grader/catalogue/suite-list';
+import { type Course, EDITION } from '#grader/catalogue/course';
 import { type PlannedTest, isSeedless } from '#grader/run/plan/plan';
 
 /** A normal grade uses few seeds, to be fast. A full round of a soak test multiplies their number by this factor. */
@@ -19,13 +19,18 @@ const FIRST_SHARES = [1 / 8, 1 / 4, 1 / 2];
  *
  * @param round 0 for the first round
  */
-export function planRound(tests: readonly PlannedTest[], seedBase: number, round: number): readonly PlannedTest[] {
+export function planRound(
+  tests: readonly PlannedTest[],
+  seedBase: number,
+  round: number,
+  course = EDITION,
+): readonly PlannedTest[] {
   return tests
     .filter(({ test }) => !isSeedless(test) || round === 0)
-    .map((plan) => (isSeedless(plan.test) ? plan : planSeeds(plan, seedBase, round)));
+    .map((plan) => (isSeedless(plan.test) ? plan : planSeeds(plan, seedBase, round, course)));
 }
 
-function planSeeds(plan: PlannedTest, seedBase: number, round: number): PlannedTest {
+function planSeeds(plan: PlannedTest, seedBase: number, round: number, course: Course): PlannedTest {
   const full = Math.max(plan.seeds * ROUND_SEEDS_FACTOR, ROUND_SEEDS_MIN);
   const seedsOf = (which: number): number => Math.ceil(full * (FIRST_SHARES[which] ?? 1));
   const before = Array.from({ length: round }, (_, earlier) => seedsOf(earlier)).reduce(
@@ -35,5 +40,5 @@ function planSeeds(plan: PlannedTest, seedBase: number, round: number): PlannedT
   const next = { ...plan, firstSeed: seedBase + before, seeds: seedsOf(round) };
   // In a suite that gives no points, a single round need not reach the test's coverage points. The soak test reports
   // the coverage of all rounds together at the end.
-  return isWithoutPoints(plan.test.part) ? { ...next, isCoverageOptional: true } : next;
+  return course.isWithoutPoints(plan.test.part) ? { ...next, isCoverageOptional: true } : next;
 }

@@ -47,7 +47,12 @@ export class LocalRounds implements Rounds {
       showCount('Running a round', done, 'seeds', planned);
     };
     const { loadsLaterParts } = this.options;
-    await runTests(this.pool, this.folders, plans, { progressed: noted, finished: noted, loadsLaterParts });
+    await runTests(this.pool, this.folders, plans, {
+      course: this.code.course,
+      progressed: noted,
+      finished: noted,
+      loadsLaterParts,
+    });
   }
 
   take(): readonly TestResult[] {

@@ -8,7 +8,7 @@ const DEFAULT_SEEDS = 3;
 type Required = Pick<SimulatedTest, 'title' | 'points' | 'references' | 'docsAnchor' | 'run'>;
 
 /** The fields of a test definition that have defaults. */
-interface Optional extends Partial<Omit<SimulatedTest, keyof Required | 'kind' | 'id' | 'part'>> {
+interface Optional extends Partial<Omit<SimulatedTest, keyof Required | 'kind' | 'id' | 'part' | 'origin'>> {
   /**
    * Whether the trace begins with the test's name. Set it in tests that record little else, so that no two tests have
    * the same trace. Default: false.

@@ -3,6 +3,9 @@ import type {} from '#harness/scenario/database/modules';
 import type { Scenario } from '#harness/scenario/scenario';
 import type { Setting } from '#harness/scenario/settings';
 import type { ModuleScope } from '#harness/simulation/code-source';
+import type { PrintedFrame } from '#harness/trace/stack-frame';
+
+import type { ExtraTestFiles } from './tests-of-edition';
 
 /** The description of a graded test. The command line, the documents and the handout read it. */
 interface About {
@@ -22,6 +25,21 @@ interface About {
   readonly references: string;
   /** The heading in the part's page in `docs/`: `durability`. */
   readonly docsAnchor: string;
+  /** Set when an instructor's or a student's test is loaded. TypeKV's own tests have none. */
+  readonly origin?: TestOrigin;
+}
+
+/** Where an extra test is written. */
+export interface TestOrigin {
+  readonly files: ExtraTestFiles;
+  /** The listed file that has the test. */
+  readonly path: string;
+  /** Whether students do not get the test. */
+  readonly isHidden: boolean;
+  /** The file and line at which the test is declared with `typekv/lab`: `scans.ts:12`. */
+  place(): string | undefined;
+  /** The file and line of a stack frame; `undefined` unless one of the files has this code. */
+  placeOf(frame: PrintedFrame): string | undefined;
 }
 
 /** A test that runs in the deterministic simulation, once per seed. */

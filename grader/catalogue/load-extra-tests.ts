@@ -8,9 +8,9 @@ import { UsageError } from '#grader/usage-error';
 import { type PrintedFrame, stackFramesIn, standardStack } from '#harness/trace/stack-frame';
 import { standardName } from '#harness/workers/loader/import-rules';
 import { originalLine } from '#harness/workers/loader/javascript';
-import { PARTS } from '#kit/parts';
 import { CHANGED_MODULES } from '#releases/test-imports';
 
+import { type CoursePart, courseParts } from './course-part';
 import { compileTestFile, moduleFunction, namedImports, requireModule, resolveModule } from './extra-test-host';
 import type { GradedTest } from './graded-test';
 import { type OwnLab, SOLUTION_FOLDER } from './own-labs';
@@ -52,6 +52,7 @@ export class ExtraTestLoader {
   /** The texts of the files by path. Stubs take the place of the solutions of own labs. */
   private readonly sources: Readonly<Record<string, string>>;
   private readonly labs: readonly OwnLab[];
+  private readonly parts: readonly CoursePart[];
 
   /**
    * @param folder where stack traces locate the files, relative to the root of TypeKV
@@ -67,6 +68,7 @@ export class ExtraTestLoader {
     );
     this.sources = { ...sources, ...Object.fromEntries(stubs) };
     this.labs = labs;
+    this.parts = courseParts(labs);
   }
 
   /**
@@ -122,7 +124,11 @@ export class ExtraTestLoader {
       const values = [(name: string) => this.require(path, name), module, module.exports];
       // No run is active while files load.
       setScopeOfRun(undefined);
-      module.declared = collectTests(this.partWith(path), () => (run as (...values: unknown[]) => void)(...values));
+      module.declared = collectTests(
+        this.partWith(path),
+        () => (run as (...values: unknown[]) => void)(...values),
+        this.parts,
+      );
     } catch (error) {
       if (error instanceof UsageError) throw error;
       throw new UsageError(`${this.placeOfError(error) ?? path} does not load: ${reasonOf(error)}`);
@@ -151,7 +157,7 @@ export class ExtraTestLoader {
   /** The lab in whose folder a file is. A student's file is in `labs/`, and belongs to the last part of its folder. */
   private partWith(path: string): string | undefined {
     const lab = this.labs.find(({ folder }) => path.startsWith(`${folder}/`));
-    return (lab ?? PARTS.findLast(({ folder }) => path.startsWith(`labs/${folder}/`)))?.name;
+    return (lab ?? this.parts.findLast(({ folder }) => path.startsWith(`labs/${folder}/`)))?.name;
   }
 
   private placeOfImport(importer: string, name: string): string {

@@ -1,7 +1,8 @@
 /** Decides whether the debugger's page can run an extra test, and which files it needs for that. */
-import { EXTRA_TESTS_FOLDER, type ExtraTestFiles, listedFileOf } from './extra-tests';
+import type { GradedTest } from './graded-test';
 import { ExtraTestLoader, solutionPrefix } from './load-extra-tests';
 import { isPageModule } from './page-modules';
+import { EXTRA_TESTS_FOLDER, type ExtraTestFiles } from './tests-of-edition';
 
 export interface PageTest {
   /** The file of the test, and the files and stubs that it imports. The pages of the labs are left out. */
@@ -13,8 +14,7 @@ export interface PageTest {
 }
 
 /** `undefined` for a test of TypeKV itself. */
-export function pageTest(id: string): PageTest | undefined {
-  const listed = listedFileOf(id);
+export function pageTest({ origin: listed }: GradedTest): PageTest | undefined {
   if (listed === undefined) return undefined;
   // A new loader loads only what this one file imports.
   const loader = new ExtraTestLoader(listed.files, EXTRA_TESTS_FOLDER);

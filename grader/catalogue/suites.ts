@@ -3,8 +3,8 @@ import type * as FreeRunFile from '#grader/scenarios/free-run/free-run';
 import type { FreeRun } from '#grader/scenarios/free-run/free-run-size';
 import type { Part } from '#kit/parts';
 
-import { extraTests } from './extra-tests';
-import { suiteOfTest } from './suite-list';
+import { EDITION } from './course';
+import { extraTestsOf } from './extra-tests';
 
 /** The exports of `grader/suites/<folder>/tests.ts`. */
 interface SuiteFile {
@@ -33,17 +33,17 @@ function loadSuite(folder: string): SuiteFile {
  * The tests of a part, with the extra tests of an instructor at the end. Loads only the suite that contains them, so
  * that a grade of one part starts fast.
  */
-export function testsOf(part: Part): readonly GradedTest[] {
-  const ours = part.isOwnLab === true ? [] : suiteOf(part.folder);
-  return [...ours, ...extraTests()].filter((test) => test.part === part.name);
+export function testsOf({ name }: Pick<Part, 'name'>, course = EDITION): readonly GradedTest[] {
+  const suite = course.suites.find((each) => each.name === name)?.suite;
+  return [...(suite === undefined ? [] : suiteOf(suite)), ...extraTestsOf(course)].filter(({ part }) => part === name);
 }
 
 /**
  * Returns the free run with this id, if any. A free run is the debugger's ungraded scenario, in which the user decides
  * what happens. It can be replayed like a test.
  */
-function freeRun(id: string, { folder, isOwnLab }: Part): GradedTest | undefined {
-  if (isOwnLab === true || !id.includes('/free-run-')) return undefined;
+function freeRun(id: string, folder: string): GradedTest | undefined {
+  if (!id.includes('/free-run-')) return undefined;
   // Loaded only when it is needed, so that a worker starts fast.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   return (require('../scenarios/free-run/free-run') as typeof FreeRunFile).freeRunById(id, loadSuite(folder).freeRun);
@@ -54,9 +54,10 @@ function freeRun(id: string, { folder, isOwnLab }: Part): GradedTest | undefined
  *
  * @throws Error for an id that is not in the catalogue
  */
-export function testById(id: string): GradedTest {
-  const part = suiteOfTest(id);
-  const test = part && (testsOf(part).find((candidate) => candidate.id === id) ?? freeRun(id, part));
+export function testById(id: string, course = EDITION): GradedTest {
+  const suite = course.suiteOfTest(id)?.suite;
+  const ours = suite === undefined ? undefined : (suiteOf(suite).find((test) => test.id === id) ?? freeRun(id, suite));
+  const test = ours ?? extraTestsOf(course).find((each) => each.id === id);
   if (test === undefined) throw new Error(`unknown graded test ${id}`);
   return test;
 }

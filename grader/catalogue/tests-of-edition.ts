@@ -1,14 +1,9 @@
-/**
- * Reads the extra tests of an edition as data. Bundled programs, such as `kv`, import this file, so it must not import
- * the loader of the tests, which needs the native compiler.
- */
+/** The extra tests of a course as plain data, and their file in an edition. */
 import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 
-import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 
-import { type OwnLab, useOwnLabs } from './own-labs';
+import type { OwnLab } from './own-labs';
 
 /** The source files of extra tests. Paths are relative to the course file, and use `/`. */
 export interface ExtraTestFiles {
@@ -27,15 +22,6 @@ export interface ExtraTestFiles {
 /** The folder of an edition that has its extra tests, and the file in it that has their `ExtraTestFiles` as JSON. */
 export const EXTRA_TESTS_FOLDER = 'grader/extra-tests';
 export const EXTRA_TESTS_FILE = 'tests.json';
-
-export function filesOfEdition(): ExtraTestFiles | undefined {
-  return readExtraTests(join(PROJECT_ROOT, EXTRA_TESTS_FOLDER, EXTRA_TESTS_FILE));
-}
-
-/** Adds the own labs of this edition to the parts, without loading their tests. Call it before the parts are read. */
-export function useLabsOfEdition(): void {
-  useOwnLabs(filesOfEdition()?.labs ?? []);
-}
 
 /** Reads a JSON file that TypeKV has written. `undefined` if there is no such file. */
 export function readExtraTests(file: string): ExtraTestFiles | undefined {

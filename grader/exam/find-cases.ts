@@ -1,5 +1,4 @@
 /** Searches a part for **cases**: a mutation, and a run that passes without it and violates a property with it. */
-import { isExtraTest } from '#grader/catalogue/extra-tests';
 import { anchorOf } from '#grader/catalogue/properties';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { ExplainedFailure } from '#grader/worker/task';
@@ -40,7 +39,7 @@ const PASSES_ENOUGH = 5;
 export async function passedRuns(trials: Trials, planned: readonly PlannedTest[]): Promise<PassedRun[]> {
   // An instructor's own tests may be secret, and an exploration has no single run.
   const runs = planned.flatMap(({ test, firstSeed: seed }): Run[] =>
-    test.kind === 'simulated' && test.method !== 'exploration' && !isExtraTest(test.id) ? [{ test, seed }] : [],
+    test.kind === 'simulated' && test.method !== 'exploration' && test.origin === undefined ? [{ test, seed }] : [],
   );
   let passed: PassedRun[] = [];
   // The loop also visits the runs that it adds.

@@ -1,8 +1,7 @@
 /** The part of a trial that runs in a worker. */
-import { useExtraTests } from '#grader/catalogue/extra-tests';
 import { testById } from '#grader/catalogue/suites';
 import { ProbedSolution } from '#grader/guess/probed-solution';
-import { forStudent } from '#grader/worker/run-task';
+import { courseOfTask, forStudent } from '#grader/worker/run-task';
 import type { TrialResult, TrialTask } from '#grader/worker/task';
 import { assert } from '#kit/assert';
 
@@ -11,8 +10,7 @@ let last: { readonly code: string; readonly solution: ProbedSolution } | undefin
 
 export async function runTrial(task: TrialTask, beats: Record<number, number>): Promise<TrialResult> {
   const { folders, probed, edit, seed, variation, costMax } = task;
-  if (task.extraTests !== undefined) useExtraTests(task.extraTests);
-  const test = testById(task.testId);
+  const test = testById(task.testId, courseOfTask(task));
   assert(test.kind === 'simulated', 'a trial needs a simulated test');
   const code = JSON.stringify([folders, probed, edit]);
   if (last?.code !== code) last = { code, solution: new ProbedSolution(folders, probed, beats, edit) };

@@ -1,5 +1,5 @@
 /** Runs the tests of one part, with and without a mutation. All limits count steps, so no result depends on time. */
-import { extraFilesOf } from '#grader/catalogue/extra-tests';
+import { EDITION } from '#grader/catalogue/course';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import type { GradePool } from '#grader/run/make-pool';
 import type { ExplainResult, ExplainTask, PartFolders, SourceEdit, TrialResult, TrialTask } from '#grader/worker/task';
@@ -35,6 +35,7 @@ export class Trials {
     private readonly pool: GradePool,
     readonly folders: PartFolders,
     readonly part: Part,
+    private readonly course = EDITION,
   ) {}
 
   async run({ test, seed, variation, hasDetails }: Run, costMax: number, mutation?: Mutation): Promise<TrialResult> {
@@ -62,7 +63,7 @@ export class Trials {
   }
 
   private taskFor({ id }: SimulatedTest, mutation?: Mutation): Omit<ExplainTask, 'kind' | 'seed' | 'maxEvents'> {
-    return { testId: id, extraTests: extraFilesOf(id), folders: this.folders, edit: this.editFor(mutation) };
+    return { testId: id, extraTests: this.course.files, folders: this.folders, edit: this.editFor(mutation) };
   }
 
   private editFor(mutation: Mutation | undefined): SourceEdit | undefined {

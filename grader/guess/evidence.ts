@@ -1,6 +1,5 @@
-import { isExtraTest } from '#grader/catalogue/extra-tests';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
-import { testsOf } from '#grader/catalogue/suites';
+import { suiteOf } from '#grader/catalogue/suites';
 import type { Part } from '#kit/parts';
 
 import type { ProbedRun, ProbedSolution, RunInput } from './probed-solution';
@@ -22,10 +21,10 @@ const [OTHER_FAILURES_MAX, OTHER_PASSES_MAX] = [2, 4];
  */
 export type SwitchEffect = 'helps' | 'cures' | 'curesAll';
 
-/** The scripted tests of a part, with their first seed. */
+/** TypeKV's scripted tests of a part, with their first seed. */
 function cheapRuns(part: Part): readonly RunInput[] {
-  const tests = testsOf(part).filter(
-    (test): test is SimulatedTest => test.kind === 'simulated' && test.method === 'scripted' && !isExtraTest(test.id),
+  const tests = suiteOf(part.folder).filter(
+    (test): test is SimulatedTest => test.kind === 'simulated' && test.method === 'scripted' && test.part === part.name,
   );
   return tests.map((test) => ({ test, seed: 1 }));
 }

@@ -3,8 +3,8 @@
  * passing runs, and repeats the failing run with small changes of the solution's behaviour ("predicate switching":
  * Zhang, Gupta and Gupta, Locating faults through automated predicate switching, 2006).
  */
-import { useExtraTests } from '#grader/catalogue/extra-tests';
 import { testById } from '#grader/catalogue/suites';
+import { courseOfTask } from '#grader/worker/run-task';
 import type { GuessResult, GuessTask } from '#grader/worker/task';
 import type { Clue } from '#harness/story/clue';
 import { assert } from '#kit/assert';
@@ -22,13 +22,12 @@ const PROBABILITY_MIN = 0.8;
 const FAILING_COST_MAX = 400_000;
 
 export async function guess(task: GuessTask, beats: Record<number, number>): Promise<GuessResult> {
-  if (task.extraTests !== undefined) useExtraTests(task.extraTests);
   return { kind: 'guess', guess: await findSuspect(task, beats) };
 }
 
 async function findSuspect(task: GuessTask, beats: Record<number, number>): Promise<Clue | undefined> {
   const { seed, variation, stack } = task;
-  const test = testById(task.testId);
+  const test = testById(task.testId, courseOfTask(task));
   assert(test.kind === 'simulated', 'a test on real sockets has no guess');
   const part = PARTS.find(({ name }) => name === test.part)!;
   const solution = new ProbedSolution(task.folders, part.folder, beats);

@@ -1,4 +1,4 @@
-import { extraFilesOf } from '#grader/catalogue/extra-tests';
+import { type Course, EDITION } from '#grader/catalogue/course';
 import { type PlannedRun, isExplainable } from '#grader/run/explain/confirm';
 import { inOrderOfWork } from '#grader/run/explain/order-of-work';
 import { urgently } from '#grader/run/budgets';
@@ -7,8 +7,6 @@ import type { RunTestsOptions } from '#grader/run/run-tests';
 import type { GuessTask } from '#grader/worker/task';
 import { COURSE_PARTS } from '#kit/parts';
 
-import { areGuessesOn } from './setting';
-
 /** These failures name their cause exactly, or are not about one run. */
 const WITHOUT_GUESS: ReadonlySet<string> = new Set(['not implemented', 'forbidden call', 'determinism']);
 
@@ -16,16 +14,17 @@ const WITHOUT_GUESS: ReadonlySet<string> = new Set(['not implemented', 'forbidde
  * Creates the option `guess` of `runTests`. It sets `TestRun.guess` of the failure that a grade prints first, if there
  * is a good guess. The search runs in a shared worker, while other processes confirm and shrink the failures.
  */
-export function guesser(pool: GradePool): RunTestsOptions['guess'] {
-  return areGuessesOn() ? (runs, explained) => guessFirstFailure(pool, runs, explained) : undefined;
+export function guesser(pool: GradePool, course = EDITION): RunTestsOptions['guess'] {
+  return course.hasGuesses ? (runs, explained) => guessFirstFailure(pool, runs, explained, course) : undefined;
 }
 
 async function guessFirstFailure(
   pool: GradePool,
   runs: readonly PlannedRun[],
   explained: Promise<void>,
+  course: Course,
 ): Promise<void> {
-  const first = firstFailure(runs);
+  const first = firstFailure(runs, course);
   const task = first && guessTask(first);
   if (first === undefined || task === undefined) return;
   const options = urgently();
@@ -34,19 +33,19 @@ async function guessFirstFailure(
   run.guessSeconds = options.budget.usedSeconds;
   await explained;
   // The confirmation may have replaced the failure.
-  if (firstFailure(runs) !== first || WITHOUT_GUESS.has(run.smallestFailure!.failure.property)) return;
+  if (firstFailure(runs, course) !== first || WITHOUT_GUESS.has(run.smallestFailure!.failure.property)) return;
   // The guess searches only the test's own part.
   if (run.earlierTest === undefined && end?.kind === 'done' && end.result.kind === 'guess')
     run.guess = end.result.guess;
 }
 
-function firstFailure(runs: readonly PlannedRun[]): PlannedRun | undefined {
+function firstFailure(runs: readonly PlannedRun[], course: Course): PlannedRun | undefined {
   const failed = runs.filter(({ run }) => run.smallestFailure !== undefined);
-  return inOrderOfWork(failed, ({ run }) => ({ testId: run.test.id, ...run.smallestFailure!.failure }))[0];
+  return inOrderOfWork(failed, ({ run }) => ({ testId: run.test.id, ...run.smallestFailure!.failure }), course)[0];
 }
 
 /** `undefined` if the failure gets no guess. */
-function guessTask({ plan, folders, run }: PlannedRun): GuessTask | undefined {
+function guessTask({ course, plan, folders, run }: PlannedRun): GuessTask | undefined {
   const { test, variation } = plan;
   const { seed, failure } = run.smallestFailure!;
   // The weights of the guess are measured only for the required parts.
@@ -56,7 +55,7 @@ function guessTask({ plan, folders, run }: PlannedRun): GuessTask | undefined {
   return {
     kind: 'guess',
     testId: test.id,
-    extraTests: extraFilesOf(test.id),
+    extraTests: course.files,
     folders,
     seed,
     variation,

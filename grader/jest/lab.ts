@@ -4,9 +4,10 @@
  */
 import { join, relative, sep } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import type { TestOptions } from '#grader/lab/api';
 import { areUntouched } from '#grader/next/find-stub';
-import { PARTS, type Part } from '#kit/parts';
+import type { Part } from '#kit/parts';
 
 import { SOLUTION, runGrade } from './grade-test';
 
@@ -42,9 +43,9 @@ function partNotStarted(testPath: string, named: string | undefined): string | u
   if (SOLUTION !== 'labs' || labs < 0) return undefined;
   const isOfTest = ({ name, folder }: Part): boolean =>
     named === undefined ? folder === names[labs + 1] : name === named;
-  // This process does not know the own labs of an instructor. Their names are those of their folders.
-  const ownLab = named ?? names[labs + 1]!;
-  const { name, folder, files } = PARTS.findLast(isOfTest) ?? { name: ownLab, folder: ownLab };
+  const part = EDITION.parts.findLast(isOfTest);
+  if (part === undefined) return undefined;
+  const { name, folder, files } = part;
   const path = join(names.slice(0, labs + 1).join(sep), folder);
   return path !== testPath && areUntouched(path, files) ? name : undefined;
 }

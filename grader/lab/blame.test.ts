@@ -2,9 +2,9 @@
  * Goal: an error in a test of `typekv/lab` ends without a verdict and names its line, and an error in a solution never
  * does. The test is a text that the real loader runs. The functions of this file play the solution.
  */
-import { extraTests, useExtraTests } from '#grader/catalogue/extra-tests';
+import { Course } from '#grader/catalogue/course';
+import { extraTestsOf } from '#grader/catalogue/extra-tests';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
-import { useOwnLabs } from '#grader/catalogue/own-labs';
 import { PROJECT_ROOT } from '#grader/root';
 import { mistakeInTest } from '#grader/worker/mistake-in-test';
 import { runScenario } from '#harness/scenario/run-scenario';
@@ -12,18 +12,13 @@ import type { Failure } from '#harness/verdict/verdict';
 import { isForSolutions } from '#harness/workers/loader/import-rules';
 import type { Node } from '#kit/node';
 
-afterEach(() => {
-  useExtraTests(undefined);
-  useOwnLabs([]);
-});
-
 const STUBS = {
   'node.ts': 'export function start() {} export class Box {} export enum Color { Red = 3 } export const LIMIT = 5;',
   'sub/index.ts': "export { start as begin } from '../node';",
 };
 
-/** Runs `body` as line 5 of a test. `exports` creates the modules of the solution, once per instance. */
-async function run(body: string, exports: () => object = () => ({ start: () => ({ get: () => 1 }) })) {
+/** A test that has `body` as its line 5. */
+function testWith(body: string): SimulatedTest {
   const source = `import { check, test } from 'typekv/lab';
 import * as all from './solution/node.js'; import { begin } from './solution/sub'; const { start, Box } = all;
 test('A title', { faults: ${body.includes('underFaults') ? "['loss']" : '[]'} }, async (world) => {
@@ -31,8 +26,13 @@ test('A title', { faults: ${body.includes('underFaults') ? "['loss']" : '[]'} },
   ${body}
 });`;
   const labs = [{ name: 'tiny', title: 'Tiny', folder: 'tiny', page: '# Tiny', stubs: STUBS }];
-  useExtraTests({ public: ['tiny/tests.ts'], hidden: [], sources: { 'tiny/tests.ts': source }, labs });
-  const test = extraTests()[0] as SimulatedTest;
+  const files = { public: ['tiny/tests.ts'], hidden: [], sources: { 'tiny/tests.ts': source }, labs };
+  return extraTestsOf(new Course({ files }))[0] as SimulatedTest;
+}
+
+/** `exports` creates the modules of the solution, once per instance. */
+async function run(body: string, exports: () => object = () => ({ start: () => ({ get: () => 1 }) })) {
+  const test = testWith(body);
   const instance = () => {
     const loaded = exports();
     return { load: () => loaded as never };
@@ -137,13 +137,12 @@ describe.each(["await client.call(n, 'get')", "n.inspect('get')"])('with %s', (f
   });
 });
 
-test('an unhandled rejection of any error of the test has no verdict', async () => {
-  await run('');
+test('an unhandled rejection of any error of the test has no verdict', () => {
   const file = `${PROJECT_ROOT}/grader/extra-tests/tiny/tests.ts`;
   const stack = [{ name: '', method: '', file, line: 1 }];
   const message = 'A promise was rejected.\nError: oops';
   const failure = { verdict: 'crash', property: 'unhandled rejection', message, stack } as const;
-  expect(mistakeInTest(extraTests()[0]!, failure, [])?.message).toContain('(Error: oops)');
+  expect(mistakeInTest(testWith(''), failure, [])?.message).toContain('(Error: oops)');
 });
 
 test.each([

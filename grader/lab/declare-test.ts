@@ -1,9 +1,9 @@
 /** Turns the calls of `test` in a file into graded tests. */
+import { type CoursePart, courseParts } from '#grader/catalogue/course-part';
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { slug } from '#grader/next/slug';
 import type { NetworkOptions } from '#harness/simulation/network/simulated-network';
-import { PARTS } from '#kit/parts';
 
 import { FAULTS, type TestOptions, type World } from './api';
 import {
@@ -33,16 +33,23 @@ export interface DeclaredTest {
 }
 
 /** The file that is being loaded. */
-let loading: { readonly part: string | undefined; readonly tests: DeclaredTest[] } | undefined;
+let loading:
+  | { readonly part: string | undefined; readonly parts: readonly CoursePart[]; readonly tests: DeclaredTest[] }
+  | undefined;
 
 /**
  * Returns the tests that are declared during `load`.
  *
  * @param part the part in whose folder the file is
+ * @param parts all parts that a test may name
  */
-export function collectTests(part: string | undefined, load: () => void): readonly DeclaredTest[] {
+export function collectTests(
+  part: string | undefined,
+  load: () => void,
+  parts = courseParts(),
+): readonly DeclaredTest[] {
   const [outer, tests] = [loading, []];
-  loading = { part, tests };
+  loading = { part, parts, tests };
   try {
     load();
     return tests;
@@ -63,9 +70,9 @@ export function declareTest(title: string, given: unknown, run: unknown): void {
   const options = checkedOptions(given);
   const { id = idFor(title), part: name = loading.part, points = 1, seeds = DEFAULT_SEEDS, faults = [] } = options;
   if (name === undefined) throw misuse("this file is not in a lab, so add an option such as part: 'lab2b'");
-  const part = PARTS.find((each) => each.name === name);
-  requireThat(part !== undefined, 'part', `one of ${PARTS.map((each) => each.name).join(', ')}`, name);
-  const firstHeading = part.isOwnLab === true ? part.title : `${part.name}: ${part.title}`;
+  const { parts } = loading;
+  const part = parts.find((each) => each.name === name);
+  requireThat(part !== undefined, 'part', `one of ${parts.map((each) => each.name).join(', ')}`, name);
   const test = gradedTest(name, id, {
     title,
     points,
@@ -73,12 +80,12 @@ export function declareTest(title: string, given: unknown, run: unknown): void {
     faults,
     ...(options.gate === true && { gate: true }),
     references: '',
-    docsAnchor: slug(options.section ?? firstHeading),
+    docsAnchor: slug(options.section ?? part.heading),
     method: 'simulation',
     usesLabApi: true,
     network: NETWORK,
     maxMilliseconds: RUN_MS_MAX,
-    ...(part.isOwnLab === true && { reporting: LAB_REPORTING }),
+    ...(part.actor === 'node' && { reporting: LAB_REPORTING }),
     run: (context) => new LabWorld(context, faults.length > 0, name).run(run as (world: World) => Promise<void>),
   });
   loading.tests.push({ test, origin: new Error() });

@@ -1,9 +1,10 @@
+import type { Course } from '#grader/catalogue/course';
 import type { Diagnosis } from '#harness/verdict/cause';
 
 import type { CommentHint } from './hint-tag';
 import { blocksBelow, sectionsOf } from './outline';
 import { codeIn, hintGroupsOf } from './page-section';
-import { taskOf, tasksOn } from './task-order';
+import { taskOf, tasksOn, testsBeside } from './task-order';
 
 export interface FailedTest extends Pick<Diagnosis, 'stack'> {
   readonly id: string;
@@ -23,11 +24,12 @@ export function commentHints(
   all: readonly CommentHint[],
   page: string,
   { id, anchor, stack = [] }: FailedTest,
+  course: Course,
 ): readonly string[] {
   const section = sectionsOf(page).find((each) => each.anchor === anchor);
   const property = section && { blocks: blocksBelow(page, section, 3) };
   const groups = hintGroupsOf(page).filter(({ links }) => links.includes(`#${anchor}`));
-  const task = tasksOn(page)[taskOf(page, id)];
+  const task = tasksOn(page)[taskOf(page, id, testsBeside(id, course))];
   const code = [property, ...groups, task].map((passage) => codeIn(passage?.blocks ?? []));
   const named = [
     ...all.filter(({ name }) => stack.some((frame) => frame.name === name)),

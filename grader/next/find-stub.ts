@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
-import { ownLabs } from '#grader/catalogue/own-labs';
+import { type Course, EDITION } from '#grader/catalogue/course';
 import type { Cause } from '#harness/verdict/cause';
 import { sourceText } from '#harness/workers/loader/helper-files';
 import { isForeign, listNames } from '#server/system/list-files';
@@ -34,10 +34,10 @@ export function hasStubs(folder: string): boolean {
 }
 
 /** Whether no function in a part's folder is written yet. @param names only these files. Default: all */
-export function areUntouched(folder: string, names?: readonly string[]): boolean {
+export function areUntouched(folder: string, names?: readonly string[], course = EDITION): boolean {
   const files = existsSync(folder) ? filesIn(folder).filter((file) => names?.includes(basename(file)) ?? true) : [];
   const sources = files.filter((file) => !file.endsWith('.test.ts'));
-  return sources.length > 0 && sources.every((file) => isStub(sourceText(file)));
+  return sources.length > 0 && sources.every((file) => isStub(sourceText(file), course));
 }
 
 const COMMENT_OR_STRING = /\/\/.*|\/\*[^]*?(?:\*\/|$)|'(?:\\.|[^'\\\n])*'?|"(?:\\.|[^"\\\n])*"?/g;
@@ -49,8 +49,8 @@ const FUNCTION_BODY = /\)\s*(?::[\w\s<>[\]|,.]{0,200}[\w>\]]\s*)?\{|\bconst\b[^;
  * Whether no function of a file is written yet. We look at the code and not at a list of hashes, so the stubs of every
  * release are recognized, also after a formatter has changed them.
  */
-export function isStub(text: string): boolean {
-  if (isAsInOwnLab(text)) return true;
+export function isStub(text: string, course = EDITION): boolean {
+  if (isAsAdded(text, course)) return true;
   if (!text.includes('NotImplemented(')) return false;
   const code = text.replace(COMMENT_OR_STRING, (found) => (found.startsWith('/') ? '' : "''"));
   const rest = code.replace(STUB_BODY, ';');
@@ -58,10 +58,10 @@ export function isStub(text: string): boolean {
 }
 
 /** An own lab can also hand out complete files, such as the types of its messages. They are no work of a student. */
-function isAsInOwnLab(text: string): boolean {
+function isAsAdded(text: string, { addedStubs }: Course): boolean {
   const squeezed = (source: string): string =>
     source.replace(COMMENT_OR_STRING, (found) => (found.startsWith('/') ? '' : found)).replace(/[\s,;'"]/g, '');
-  const given = ownLabs().flatMap(({ stubs }) => Object.values(stubs));
+  const given = [...addedStubs.values()];
   return given.length > 0 && given.map(squeezed).includes(squeezed(text));
 }
 

@@ -1,10 +1,8 @@
+import { type Course, EDITION } from '#grader/catalogue/course';
 import { optionsToFind } from '#grader/catalogue/extra-tests';
-import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { partOf } from '#grader/run/gates';
-import { PARTS } from '#kit/parts';
 
 import { hintsOfPart } from './hints-of-part';
-import { readPage } from './lesson-page';
 import { type FailedResult, nextStep } from './next-step';
 
 export interface FirstHint {
@@ -14,15 +12,15 @@ export interface FirstHint {
 }
 
 /** Whether `typekv next` has hints for a test: it has points, and the reader has it. */
-export function hasHints(testId: string): boolean {
-  return !isWithoutPoints(partOf(testId)) && optionsToFind(testId) !== undefined;
+function hasHints(testId: string, course: Course): boolean {
+  return !course.isWithoutPoints(partOf(testId)) && optionsToFind(testId, course) !== undefined;
 }
 
 /** Whether `typekv next --more` may say something about a failure. The author of a lab need not write any hints. */
-export function offersHints(result: FailedResult): boolean {
-  if (!hasHints(result.id)) return false;
-  const part = PARTS.find(({ name }) => name === partOf(result.id));
-  return part?.isOwnLab !== true || nextStep(result, [], hintsOfPart(part)).hints.length > 0;
+export function offersHints(result: FailedResult, course = EDITION): boolean {
+  if (!hasHints(result.id, course)) return false;
+  const part = course.part(partOf(result.id));
+  return part?.isOwnLab !== true || nextStep(result, [], hintsOfPart(part), course).hints.length > 0;
 }
 
 /**
@@ -31,13 +29,14 @@ export function offersHints(result: FailedResult): boolean {
  *
  * @returns `undefined` if neither has a hint, if the code is not written yet, or if students do not have the test
  */
-export function firstHint(result: FailedResult): FirstHint | undefined {
+export function firstHint(result: FailedResult, course = EDITION): FirstHint | undefined {
   const { id, verdict, failure } = result;
-  const part = PARTS.find(({ name }) => name === partOf(id));
+  const part = course.part(partOf(id));
   if (failure === undefined || verdict === 'unknown' || failure.rule === 'not implemented') return undefined;
-  if (part === undefined || !hasHints(id)) return undefined;
+  if (part === undefined || !hasHints(id, course)) return undefined;
   // A browser may not have the pages.
-  if (readPage(failure.docs.split('#')[0]!) === '') return failure.clause && { text: failure.clause.hint, count: 1 };
-  const { section, hints } = nextStep(result, [], hintsOfPart(part));
+  if (course.readPage(failure.docs.split('#')[0]!) === '')
+    return failure.clause && { text: failure.clause.hint, count: 1 };
+  const { section, hints } = nextStep(result, [], hintsOfPart(part), course);
   return section?.hint === undefined ? undefined : { text: section.hint, count: hints.length };
 }

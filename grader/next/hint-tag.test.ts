@@ -1,3 +1,4 @@
+import { EDITION } from '#grader/catalogue/course';
 import { stackFramesIn } from '#harness/trace/stack-frame';
 
 import { commentHints } from './comment-hints';
@@ -54,6 +55,11 @@ test.each([
 ])('a failure gets the hints of the functions of %s', (_, id, anchor, stack, names) => {
   const page = '### Task 1\n\nWrite `get`. Test: `reads`.\n\n### Durability\n\n`write(batch)` is durable.\n';
   const group = '### Lost\n\nAbout: [Scans](#scans).\n\nLook at `get`.\n';
-  const hints = commentHints(hintsIn('a.ts', SOURCE), page + group, { id, anchor, stack: stackFramesIn(stack) });
+  const hints = commentHints(
+    hintsIn('a.ts', SOURCE),
+    page + group,
+    { id, anchor, stack: stackFramesIn(stack) },
+    EDITION,
+  );
   expect(hints.map((text) => /^One way to write (.*):/.exec(text)![1])).toEqual(names);
 });

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 
-import { useOwnLabs } from '#grader/catalogue/own-labs';
+import { Course } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import type { TestResult } from '#grader/run/results';
 import type { Cause } from '#harness/verdict/cause';
@@ -40,13 +40,12 @@ describe('an unwritten function of an own lab', () => {
     `## Tasks\n\nBegin here.\n\nWrite \`add(a, b)\`.\n\n${hint('Use plus.')}\n\n${hint('')}`,
   ].join('\n\n');
   const stub = '/**\n * Adds.\n * @hint\n * Carry the one.\n */\nexport function add() {}\n';
+  const labs = [{ name: 'sums', title: 'Sums', folder: 'sums', page, stubs: {} }];
+  const course = new Course({ files: { public: [], hidden: [], sources: {}, labs } });
   const stepOf = (name: string): NextStep => {
     const failure = { docs: 'docs/sums.md#sums', rule: 'not implemented', cause: { kind: 'stub', name } };
-    return nextStep({ id: 'sums/adds', verdict: 'crash', failure } as TestResult, [], hintsIn('add.ts', stub));
+    return nextStep({ id: 'sums/adds', verdict: 'crash', failure } as TestResult, [], hintsIn('add.ts', stub), course);
   };
-
-  beforeAll(() => useOwnLabs([{ name: 'sums', title: 'Sums', folder: 'sums', page, stubs: {} }]));
-  afterAll(() => useOwnLabs([]));
 
   test('gets the task that names it, the hints of that task that have a text, and its @hint', () => {
     expect(stepOf('add')).toMatchObject({

@@ -1,3 +1,4 @@
+import { EDITION } from '#grader/catalogue/course';
 import type { FailedClause, TestFailure, TestResult } from '#grader/run/results';
 import type { Diagnosis } from '#harness/verdict/cause';
 
@@ -6,7 +7,6 @@ import { topicsOf } from './failure-topics';
 import { type StubPlace, findStub } from './find-stub';
 import { functionHints, ownFunctionHints } from './function-hints';
 import type { CommentHint } from './hint-tag';
-import { ownLabOfPage, readPage } from './lesson-page';
 import { sectionsOf } from './outline';
 import { type PageSection, anchorAbout, findSection } from './page-section';
 import { findOwnTask, findTask } from './task-section';
@@ -42,12 +42,13 @@ export function nextStep(
   { id, verdict, failure }: FailedResult,
   folders: readonly string[],
   ofComments: readonly CommentHint[] = [],
+  course = EDITION,
 ): NextStep {
   const { docs, cause, stack } = failure!;
   const [page, anchor] = docs.split('#') as [string, string];
-  const text = readPage(page);
+  const text = course.readPage(page);
   const stub = findStub(cause, folders);
-  const isOwnLab = ownLabOfPage(page) !== undefined;
+  const isOwnLab = course.partOfPage(page)?.isOwnLab === true;
   const isUnwritten = cause?.kind === 'missing export' || (isOwnLab && cause?.kind === 'stub');
   const missing = stub?.name ?? (isUnwritten ? cause.name : undefined);
   if (missing === undefined) {
@@ -55,7 +56,7 @@ export function nextStep(
     const { clause, earlierTest } = failure!;
     if (clause !== undefined) return { docs, page, stub, ...aboutClause(clause, section, ofComments) };
     if (earlierTest !== undefined) return { docs, page, section: withoutHints(section), stub, hints: [] };
-    const hints = [...(section?.hints ?? []), ...commentHints(ofComments, text, { id, anchor, stack })];
+    const hints = [...(section?.hints ?? []), ...commentHints(ofComments, text, { id, anchor, stack }, course)];
     return { docs: `${page}#${anchor}`, page, section, stub, hints };
   }
   const task = (isOwnLab ? findOwnTask : findTask)(text, missing);

@@ -1,9 +1,7 @@
+import { type Course, EDITION } from '#grader/catalogue/course';
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { suiteOfTest } from '#grader/catalogue/suite-list';
 import { testsOf } from '#grader/catalogue/suites';
-import { pageFile } from '#kit/parts';
 
-import { readPage } from './lesson-page';
 import { type Section, blocksBelow, sectionsOf } from './outline';
 import { codeIn } from './page-section';
 
@@ -15,17 +13,13 @@ export function tasksOn(page: string): readonly Section[] {
 }
 
 /** The position of the test's task on the page of its part: see `taskOf`. Without the page, all tests have the same. */
-export function taskOfTest(id: string): number {
-  return taskOf(pageOfTest(id), id);
+export function taskOfTest(id: string, course: Course): number {
+  return taskOf(course.suiteOfTest(id)!.readPage(), id, testsBeside(id, course));
 }
 
 /** The heading of the test's task: `Task 1: the storage`. `undefined` if no task names the test. */
-export function taskHeading(id: string): string | undefined {
-  return tasksOn(pageOfTest(id))[taskOfTest(id)]?.text;
-}
-
-function pageOfTest(id: string): string {
-  return readPage(pageFile(suiteOfTest(id)!));
+export function taskHeading(id: string, course: Course): string | undefined {
+  return tasksOn(course.suiteOfTest(id)!.readPage())[taskOfTest(id, course)]?.text;
 }
 
 /**
@@ -41,7 +35,11 @@ function pageOfTest(id: string): string {
  * @param id the test's id, for example `lab1/scan-bounds`
  * @param tests those of the test's part. As in a grade, the whole name of one of them selects no other test
  */
-export function taskOf(page: string, id: string, tests: readonly Pick<GradedTest, 'id'>[] = testsBeside(id)): number {
+export function taskOf(
+  page: string,
+  id: string,
+  tests: readonly Pick<GradedTest, 'id'>[] = testsBeside(id, EDITION),
+): number {
   const [part = '', name = ''] = id.split('/');
   const isPiece = (text: string): boolean => tests.every((test) => ![text, `${part}/${text}`].includes(test.id));
   const tasks = tasksOn(page).map((task) => ({ code: codeIn(task.blocks), commands: gradeCommands(task, part) }));
@@ -54,9 +52,10 @@ export function taskOf(page: string, id: string, tests: readonly Pick<GradedTest
   return positions.find((position) => position >= 0) ?? tasks.length;
 }
 
-function testsBeside(id: string): readonly GradedTest[] {
-  const suite = suiteOfTest(id);
-  return suite === undefined ? [] : testsOf(suite);
+/** The tests of the part that has the test `id`. */
+export function testsBeside(id: string, course: Course): readonly GradedTest[] {
+  const suite = course.suiteOfTest(id);
+  return suite === undefined ? [] : testsOf(suite, course);
 }
 
 /** For each command in the code blocks of a task that grades the part, the values of its options `--test`. */

@@ -1,3 +1,4 @@
+import type { Course } from '#grader/catalogue/course';
 import type { FailureKind } from '#grader/run/explain/basic-first';
 import { groupByReason } from '#grader/run/explain/reasons';
 import type { GradeResults, TestResult } from '#grader/run/results';
@@ -7,8 +8,12 @@ export function failedTests({ parts }: GradeResults): readonly TestResult[] {
 }
 
 /** The failed tests, grouped by their reason. The first test of the first group is the one to work on now. */
-export function reasonsOf(failed: readonly TestResult[]): readonly (readonly TestResult[])[] {
-  return groupByReason(failed, (test) => ({ ...test.failure!, ...kindOf(test), clause: test.failure!.clause?.text }));
+export function reasonsOf(failed: readonly TestResult[], course: Course): readonly (readonly TestResult[])[] {
+  return groupByReason(
+    failed,
+    (test) => ({ ...test.failure!, ...kindOf(test), clause: test.failure!.clause?.text }),
+    course,
+  );
 }
 
 export function kindOf({ id, verdict, failure }: TestResult): FailureKind {

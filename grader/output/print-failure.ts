@@ -1,8 +1,7 @@
 import type { createColors } from 'picocolors';
 
-import { isExtraTest } from '#grader/catalogue/extra-tests';
-import { ownLab } from '#grader/catalogue/own-labs';
-import { isWithoutPoints } from '#grader/catalogue/suite-list';
+import type { Course } from '#grader/catalogue/course';
+import { extraTestsOf } from '#grader/catalogue/extra-tests';
 import { firstHint, offersHints } from '#grader/next/first-hint';
 import { partOf } from '#grader/run/gates';
 import type { TestResult } from '#grader/run/results';
@@ -22,6 +21,7 @@ import { aboutFailure } from './about-failure';
 import { pagePaths } from './page-path';
 
 export interface FailureStyle {
+  readonly course: Course;
   readonly colors: ReturnType<typeof createColors>;
   /** The maximum length of a line. */
   readonly columns: number;
@@ -103,13 +103,13 @@ export function printPreview(test: TestResult, explanation: Explanation, room: n
 function printTitle(
   test: TestResult,
   explanation: Explanation | undefined,
-  { colors, columns }: FailureStyle,
+  { course, colors, columns }: FailureStyle,
 ): string[] {
   const { seed } = test.failure!;
   const about = [
     test.id,
     ...(seed === null ? [] : [`seed ${seed}`]),
-    ...(isWithoutPoints(partOf(test.id)) ? [] : [`0 of ${quantity(test.points, 'point')}`]),
+    ...(course.isWithoutPoints(partOf(test.id)) ? [] : [`0 of ${quantity(test.points, 'point')}`]),
   ];
   const room = columns - LABEL_WIDTH;
   const lines = [
@@ -169,36 +169,47 @@ function printCommands(
   test: TestResult,
   explanation: Explanation | undefined,
   extras: Extras,
-  { colors, columns }: FailureStyle,
+  { course, colors, columns }: FailureStyle,
 ): string[] {
   const { replay, report } = test.failure!;
   const { read } = aboutFailure(test);
   const room = columns - LABEL_WIDTH;
   const under = (label: string, lines: readonly string[]): string[] =>
     labelled(colors.bold(label.padEnd(LABEL_WIDTH)), lines);
-  const isOfOwnLab = ownLab(partOf(test.id)) !== undefined;
+  const isOfOwnLab = course.part(partOf(test.id))?.isOwnLab === true;
+  const isExtra = extraTestsOf(course).some(({ id }) => id === test.id);
   const events = explanation === undefined ? '' : `All ${quantity(explanation.events, 'event')}: `;
   return [
     ...under('First', explanation?.earlier?.command ? breakCommand(explanation.earlier.command, room) : []),
     ...under('Repeat', replay === '' ? wrap(NO_REPLAY, room) : breakCommand(replay, room)),
     // TypeKV's own tests use this room for hints. Their reports and pages name the debugger.
-    ...under('Debug', explanation?.debug && isExtraTest(test.id) ? breakCommand(explanation.debug, room) : []),
+    ...under('Debug', explanation?.debug && isExtra ? breakCommand(explanation.debug, room) : []),
     ...under(
       'Hint',
-      offersHints(test) && explanation?.earlier?.isCause !== false ? printHint(test, explanation, extras, room) : [],
+      offersHints(test, course) && explanation?.earlier?.isCause !== false
+        ? printHint(test, explanation, extras, room, course)
+        : [],
     ),
     // Without a report, the terminal is the only place that says what to read. An own lab may have no other help.
     ...under(
       'Read',
-      read !== undefined && (extras.has('reading') || report === null || isOfOwnLab) ? wrap(pagePaths(read), room) : [],
+      read !== undefined && (extras.has('reading') || report === null || isOfOwnLab)
+        ? wrap(pagePaths(read, course), room)
+        : [],
     ),
     ...under('Report', report === null ? [] : [`${events}${report}`.length <= room ? `${events}${report}` : report]),
   ];
 }
 
 /** Prints the first hint if there is room for it, and the command that shows the first hint that is not printed. */
-function printHint(test: TestResult, explanation: Explanation | undefined, extras: Extras, room: number): string[] {
-  const hint = explanation === undefined ? firstHint(test) : explanation.hint;
+function printHint(
+  test: TestResult,
+  explanation: Explanation | undefined,
+  extras: Extras,
+  room: number,
+  course: Course,
+): string[] {
+  const hint = explanation === undefined ? firstHint(test, course) : explanation.hint;
   const command = (more: boolean): string[] => breakCommand(hintCommand(test.id, test.failure!.replay, { more }), room);
   if (hint === undefined) return command(true);
   if (explanation === undefined || !extras.has('first hint')) return command(false);

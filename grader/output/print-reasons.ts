@@ -24,7 +24,7 @@ export function printReasons(
   maxLines: number,
   style: FailureStyle,
 ): string[] {
-  const [first, ...others] = reasonsOf(failed);
+  const [first, ...others] = reasonsOf(failed, style.course);
   if (first === undefined) return [];
   const shown = first[0]!;
   const same = [...printSame(shown, first, style), ...printOtherPlaces(shown, first)].map(style.colors.dim);

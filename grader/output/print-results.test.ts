@@ -1,4 +1,5 @@
 import { CATALOGUE } from '#grader/catalogue/catalogue';
+import { EDITION } from '#grader/catalogue/course';
 import type { GradeResults, TestFailure, TestResult } from '#grader/run/results';
 import type { Slip } from '#grader/slips/slip';
 import type { CauseKind } from '#harness/verdict/cause';
@@ -49,7 +50,14 @@ function print(
     interrupted: false,
     parts: parts.filter((part) => part.tests.length > 0).map((part) => ({ ...part, ...sums })),
   };
-  return printResults(results, { typeErrors: [], slips, color: false, columns, remembered: new Set(remembered) });
+  return printResults(results, {
+    course: EDITION,
+    typeErrors: [],
+    slips,
+    color: false,
+    columns,
+    remembered: new Set(remembered),
+  });
 }
 
 const reported = (id: string, eventsShrunk: number): TestResult =>

@@ -1,7 +1,6 @@
 import pc from 'picocolors';
 
-import { runsUngradedTests } from '#grader/catalogue/extra-tests';
-import { isWithoutPoints } from '#grader/catalogue/suite-list';
+import type { Course } from '#grader/catalogue/course';
 import type { TextStyle } from '#grader/output/terminal';
 import { whyWithheld } from '#grader/run/gates';
 import type { GradeResults, PartResult, TestResult } from '#grader/run/results';
@@ -20,6 +19,7 @@ import { printTable } from './print-table';
 import { type Findings, firstEncodings, firstSlips, firstTypeErrors } from './type-errors';
 
 export interface PrintOptions extends TextStyle, SlipFindings {
+  readonly course: Course;
   /** The compiler's errors, one line each: `labs/lab1/raw-api.ts(3,1): error TS…`. */
   readonly typeErrors: readonly string[];
   /** The files that were read with replaced characters, one sentence each. Default: none. */
@@ -33,6 +33,7 @@ export interface PrintOptions extends TextStyle, SlipFindings {
 }
 
 interface Paint extends TextStyle {
+  readonly course: Course;
   readonly colors: ReturnType<typeof pc.createColors>;
   readonly remembered: ReadonlySet<string>;
 }
@@ -73,7 +74,7 @@ export function printFindings(
     slipsSkipped,
     encodings = [],
   }: Pick<PrintOptions, 'typeErrors' | 'encodings'> & SlipFindings,
-  { colors, columns }: FailureStyle,
+  { colors, columns }: Omit<FailureStyle, 'course'>,
 ): string[] {
   const print = ({ title, lines }: Findings): string[] => [
     ...wrap(title, columns).map((line) => colors.yellow(line)),
@@ -93,9 +94,11 @@ export function printFindings(
 const REMEMBERED = 'remembered: passed before with the same code; --fresh runs all tests';
 
 function printSum(results: GradeResults, failed: readonly TestResult[], paint: Paint): string[] {
-  const { colors, columns, remembered } = paint;
+  const { course, colors, columns, remembered } = paint;
   const graded = results.parts.filter((part) => !part.assumed);
-  const { sum, of, all } = graded.some(({ part }) => isWithoutPoints(part)) ? passOrFail(results) : points(results);
+  const { sum, of, all } = graded.some(({ part }) => course.isWithoutPoints(part))
+    ? passOrFail(results, course)
+    : points(results);
   const details = `(${of}) in ${results.wallSeconds} s${countRemembered(results, remembered)}`;
   const fits = `${sum}  ${details}`.length <= columns;
   const dim = (text: string): string[] => wrap(text, columns).map((line) => colors.dim(line));
@@ -127,8 +130,8 @@ function points({ earned, possible, parts, interrupted }: GradeResults): Summary
 }
 
 /** The summary of a student's own tests, or of a suite that has no score. Such a suite always runs alone. */
-function passOrFail({ parts, interrupted }: GradeResults): Summary {
-  const part = runsUngradedTests() ? 'your tests' : parts[0]!.part;
+function passOrFail({ parts, interrupted }: GradeResults, { files }: Course): Summary {
+  const part = files?.ungraded === true ? 'your tests' : parts[0]!.part;
   const tests = parts.flatMap((each) => each.tests);
   const hasFailed = tests.some(({ verdict }) => verdict !== 'pass' && verdict !== 'unknown');
   const all = tests.length > 0 && tests.every(({ verdict }) => verdict === 'pass') && !interrupted;

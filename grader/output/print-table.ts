@@ -1,10 +1,11 @@
 import Table from 'cli-table3';
 import type { createColors } from 'picocolors';
 
-import { isWithoutPoints } from '#grader/catalogue/suite-list';
+import type { Course } from '#grader/catalogue/course';
 import type { GradeResults, PartResult } from '#grader/run/results';
 
 export interface TableStyle {
+  readonly course: Course;
   readonly colors: ReturnType<typeof createColors>;
   /** The maximum length of a line. */
   readonly columns: number;
@@ -28,11 +29,11 @@ function tableOf([head, ...rows]: readonly string[][]): string {
   return table.toString();
 }
 
-function partRows(part: PartResult, { colors, remembered }: TableStyle): string[][] {
+function partRows(part: PartResult, { course, colors, remembered }: TableStyle): string[][] {
   if (part.assumed) return [[part.part, '', 'assumed', '', '']];
   return part.tests.map((test) => [
     test.id,
-    (isWithoutPoints(part.part) ? 'none' : `${test.earned}/${test.points}`).padStart(5),
+    (course.isWithoutPoints(part.part) ? 'none' : `${test.earned}/${test.points}`).padStart(5),
     test.verdict === 'pass' ? colors.green(remembered.has(test.id) ? 'remembered' : 'pass') : colors.red(test.verdict),
     test.traceHash === null ? 'real' : String(test.seedsRun),
     String(test.events),

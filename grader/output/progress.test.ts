@@ -1,6 +1,7 @@
 import type { WriteStream } from 'node:tty';
 import { stripVTControlCharacters } from 'node:util';
 
+import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
 import { testResult } from '#grader/run/collect';
 import { TestRun } from '#grader/run/test-run';
@@ -32,7 +33,7 @@ function start(showsFailuresAtOnce: boolean, isTTY = true) {
     }
   };
   const out = { isTTY, columns: 40, rows: 12, write } as unknown as WriteStream;
-  const progress = makeProgress({ tests: [], remembered: [], showsFailuresAtOnce }, out);
+  const progress = makeProgress({ course: EDITION, tests: [], remembered: [], showsFailuresAtOnce }, out);
   return { progress, screen: () => lines.filter((line) => line !== '') };
 }
 
@@ -78,7 +79,7 @@ test('a log says once that a test has failed, and leaves the names to the result
 
 function withPreview() {
   const started = start(true);
-  const code = { solution: { name: 'labs', folder: 'labs' }, assumed: new Set<string>() };
+  const code = { course: EDITION, solution: { name: 'labs', folder: 'labs' }, assumed: new Set<string>() };
   const test = testResult(failingRun('lab1/delete', 21, 'Wrong.\n'.repeat(30)), { code, reportOf: () => null });
   started.progress.update(runs[1]!);
   started.progress.preview!(test, { story: { actors: [] }, clues: [] } as unknown as Explanation);

@@ -6,7 +6,6 @@ import { stripVTControlCharacters } from 'node:util';
 
 import { createColors } from 'picocolors';
 
-import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { type GatedResult, applyGates } from '#grader/run/gates';
 import type { Selection } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
@@ -33,7 +32,7 @@ export interface GradeProgress {
 }
 
 /** The tests that will run. */
-export interface ProgressPlan extends Pick<Selection, 'tests'> {
+export interface ProgressPlan extends Pick<Selection, 'course' | 'tests'> {
   /** The results of the tests that passed before and need not run again. */
   readonly remembered: readonly GatedResult[];
   /**
@@ -139,7 +138,7 @@ class TerminalProgress implements GradeProgress {
     const colors = createColors(styleFor(this.out).color);
     // Lines that have scrolled out of the screen could not be erased.
     const room = Math.min((this.out.rows || ROWS_UNKNOWN) - 3, FAILURE_LINES_MAX);
-    const lines = printPreview(test, explanation, room, { colors, columns: this.columns });
+    const lines = printPreview(test, explanation, room, { course: this.plan.course, colors, columns: this.columns });
     this.failureLines = [colors.dim(ABOUT_PREVIEW), ...lines, ''].map((line) => this.cut(line));
     this.hasPreview = true;
     this.draw();
@@ -212,7 +211,9 @@ class TerminalProgress implements GradeProgress {
 
   private pointsText(): string {
     const earned = applyGates(this.results).reduce((sum, result) => sum + result.earned, 0);
-    return this.plan.tests.some(({ test }) => isWithoutPoints(test.part)) ? '' : `, ${quantity(earned, 'point')}`;
+    return this.plan.tests.some(({ test }) => this.plan.course.isWithoutPoints(test.part))
+      ? ''
+      : `, ${quantity(earned, 'point')}`;
   }
 
   private seedsText(): string {

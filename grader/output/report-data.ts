@@ -1,4 +1,4 @@
-import { isExtraTest } from '#grader/catalogue/extra-tests';
+import type { GradedTest } from '#grader/catalogue/graded-test';
 import type * as PageTestsFile from '#grader/catalogue/page-tests';
 import { recordOf } from '#grader/catalogue/properties';
 import { firstHint, offersHints } from '#grader/next/first-hint';
@@ -6,9 +6,7 @@ import { withExcerpt } from '#grader/output/excerpt';
 import { pagePaths } from '#grader/output/page-path';
 import { failedClause } from '#grader/run/collect';
 import { type GradedCode, replayCommand } from '#grader/run/explain/replay-command';
-import { partOf } from '#grader/run/gates';
 import type { Clue } from '#harness/story/clue';
-import { PARTS } from '#kit/parts';
 import { docsOf } from '#grader/run/explain/docs-of';
 import type { TestRun } from '#grader/run/test-run';
 import type { ExplainedFailure } from '#grader/worker/task';
@@ -24,6 +22,7 @@ import { changedSettings } from '#harness/scenario/settings';
  */
 export function reportData(run: TestRun, explained: ExplainedFailure, replay: string, code: GradedCode): FailureReport {
   const { test, smallestFailure } = run;
+  const { course } = code;
   const { seed: shownSeed, verdict, property, message, faults, description, operations, anomaly } = explained;
   const { events: part, isScripted, leftOut, names } = explained.part;
   const events = isScripted ? withoutIdle(reportEvents(part)) : reportEvents(part);
@@ -38,12 +37,12 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
     property,
     message,
     references: test.references,
-    docs: pagePaths(docsOf(test, property)),
+    docs: pagePaths(docsOf(test, property, course), course),
     replay,
     // The debugger can show only simulated stores, and only in the tests that a page can load. Its command takes the
     // same arguments as the replay command.
     debug:
-      isScripted || part.at(-1)!.at === 0 || replay === '' || !loadsInPage(test.id)
+      isScripted || part.at(-1)!.at === 0 || replay === '' || !loadsInPage(test)
         ? undefined
         : replay.replace('typekv grade', 'typekv debug'),
     // For a transaction anomaly, use steps: the transactions take only a few milliseconds, so a time axis would squeeze
@@ -60,7 +59,7 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
   const { story, clues } = explainRun({ ...report, topic, subject: explained.subject, events });
   const failure = {
     ...explained,
-    docs: docsOf(test, property),
+    docs: docsOf(test, property, course),
     rule: property,
     clause: failedClause(run),
     earlierTest: run.earlierTest,
@@ -71,19 +70,19 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
     events,
     story,
     earlier: earlierTest(run, code),
-    ...(!offersHints({ id: test.id, verdict, failure }) && { hasHints: false }),
-    hint: firstHint({ id: test.id, verdict, failure }),
+    ...(!offersHints({ id: test.id, verdict, failure }, course) && { hasHints: false }),
+    hint: firstHint({ id: test.id, verdict, failure }, course),
     clues: chooseClues(run, explained.clue === undefined ? clues : [explained.clue]).map((clue) =>
       withExcerpt(clue, code.solution.folder),
     ),
   };
 }
 
-function loadsInPage(id: string): boolean {
-  if (!isExtraTest(id)) return true;
+function loadsInPage(test: GradedTest): boolean {
+  if (test.origin === undefined) return true;
   // Loaded only when it is needed, so that a grade without extra tests starts fast.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
-  return (require('#grader/catalogue/page-tests') as typeof PageTestsFile).pageTest(id)!.missingModule === undefined;
+  return (require('#grader/catalogue/page-tests') as typeof PageTestsFile).pageTest(test)!.missingModule === undefined;
 }
 
 /**
@@ -112,7 +111,7 @@ function isAtLineOf({ place: { file, line } }: Clue): (clue: Clue) => boolean {
 function earlierTest(run: TestRun, code: GradedCode): FailureReport['earlier'] {
   const { earlierTest: testId } = run;
   if (testId === undefined) return undefined;
-  const { folder } = PARTS.find(({ name }) => name === partOf(testId))!;
+  const { folder } = code.course.suiteOfTest(testId)!;
   const isCause = failedClause(run)?.file.split('/').at(-2) === folder;
   return { testId, command: replayCommand({ kind: 'test', testId }, code), isCause };
 }

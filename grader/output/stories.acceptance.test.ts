@@ -9,7 +9,8 @@ import { join } from 'node:path';
 
 import pc from 'picocolors';
 
-import { SUITES } from '#grader/catalogue/suite-list';
+import { EDITION } from '#grader/catalogue/course';
+import { SUITES } from '#grader/catalogue/course-part';
 import { testById } from '#grader/catalogue/suites';
 import { recordOf } from '#grader/catalogue/properties';
 import { testResult } from '#grader/run/collect';
@@ -52,7 +53,7 @@ function explained(id: string): Promise<Explained> {
 
 async function explain(id: string, withClause: boolean): Promise<Explained> {
   const mutant = mutants.find((each) => each.id === id)!;
-  const { parts } = select({ parts: [mutant.part] }, SUITES);
+  const { parts } = select({ parts: [mutant.part] }, EDITION, SUITES);
   const copy = join(home, String(withClause), id);
   const solution = { name: 'labs', folder: join(copy, 'reference') };
   injectMutant(mutant, copy);
@@ -71,9 +72,12 @@ async function explain(id: string, withClause: boolean): Promise<Explained> {
     summary: () => ({}),
     budget: { usedSeconds: 0 },
   } as unknown as TestRun;
-  const report = reportData(run, failure, '', { solution, assumed: new Set() });
-  const result = testResult(run, { code: { solution, assumed: new Set() }, reportOf: () => 'reports/a.html' });
-  const style = { colors: pc.createColors(false), columns: 80 };
+  const report = reportData(run, failure, '', { course: EDITION, solution, assumed: new Set() });
+  const result = testResult(run, {
+    code: { course: EDITION, solution, assumed: new Set() },
+    reportOf: () => 'reports/a.html',
+  });
+  const style = { course: EDITION, colors: pc.createColors(false), columns: 80 };
   return {
     report,
     subject: failure.subject,

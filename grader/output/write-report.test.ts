@@ -2,6 +2,7 @@
  * Goal: Ctrl-C ends a grade quickly, however many reports are left to write.
  * Method: send a signal while the first report is being written.
  */
+import { EDITION } from '#grader/catalogue/course';
 import type { TestRun } from '#grader/run/test-run';
 
 import { Reports } from './write-report';
@@ -10,7 +11,7 @@ class CountedReports extends Reports {
   count = 0;
 
   constructor(private readonly wrote: () => void) {
-    super('reports', { solution: { name: 'labs', folder: '/' }, assumed: new Set() });
+    super('reports', { course: EDITION, solution: { name: 'labs', folder: '/' }, assumed: new Set() });
   }
 
   override write(): void {

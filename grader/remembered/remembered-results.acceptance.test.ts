@@ -5,9 +5,9 @@ import { join } from 'node:path';
 
 import { assert, constantFrom, property, array, record } from 'fast-check';
 
+import { EDITION } from '#grader/catalogue/course';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
-
 import { PARTS } from '#kit/parts';
 
 import { RememberedResults } from './remembered-results';
@@ -28,7 +28,8 @@ beforeEach(() => {
 });
 afterEach(() => course.discard());
 
-const remembered = (): RememberedResults => new RememberedResults(course.solution, course.folders, course.root);
+const remembered = (): RememberedResults =>
+  new RememberedResults(course.solution, course.folders, EDITION, course.root);
 const plan = planOf('lab1');
 
 function saveAll(...results: readonly TestResult[]): void {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { basename, join } from 'node:path';
 
-import { extraFilesOf } from '#grader/catalogue/extra-tests';
+import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
@@ -48,6 +48,7 @@ export class InputFiles {
   constructor(
     private readonly folders: PartFolders,
     root: string = PROJECT_ROOT,
+    private readonly course = EDITION,
   ) {
     this.typekv = root === PROJECT_ROOT ? loadedState() : typekvState(root);
     this.parts = new Map(Object.entries(folders).map(([part, folder]) => [part, partState(folder)]));
@@ -72,7 +73,10 @@ export class InputFiles {
    */
   of({ test, firstSeed, seeds, variation }: PlannedTest): TestInputs | undefined {
     if (test.kind === 'real' || variation !== undefined) return undefined;
-    return this.inputsOf([test.id, firstSeed, seeds, extraFilesOf(test.id)], foldersUpTo(test.part, this.folders));
+    return this.inputsOf(
+      [test.id, firstSeed, seeds, test.origin?.files],
+      foldersUpTo(test.part, this.folders, this.course),
+    );
   }
 
   /** The inputs of the type check, which reads imported files of all parts. */

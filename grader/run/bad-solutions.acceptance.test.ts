@@ -7,7 +7,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { PARTS } from '#kit/parts';
+import { EDITION } from '#grader/catalogue/course';
 
 import { type GradePool, makePool } from './make-pool';
 import { select } from './plan/plan';
@@ -195,7 +195,7 @@ test('an error of the engine in a response names the line of the solution that m
 test('a file of a later part that does not compile costs no points, also if both parts are graded', async () => {
   const solution = breakReference({});
   writeFileSync(join(solution.folder, 'lab3a', 'leader-transfer.ts'), 'not finished');
-  const folders = foldersFor({ name: solution.folder, folder: solution.folder }, PARTS, new Set());
+  const folders = foldersFor({ name: solution.folder, folder: solution.folder }, EDITION.parts, new Set());
   const [run] = await runTests(pool, folders, select({ parts: ['lab2aa'], test: 'lab2aa/one-vote', seeds: 1 }).tests);
   solution.discard();
   expect(run!.verdict()).toBe('pass');

@@ -1,6 +1,6 @@
 /** Goal: a test or a grade that uses more CPU time than its budget is ended, and the results say so. */
+import { EDITION } from '#grader/catalogue/course';
 import { CpuBudget } from '#harness/workers/pool/cpu-budget';
-import { partsNamed } from '#kit/parts';
 
 import { gradeBudget, testBudget } from './budgets';
 import { makePool } from './make-pool';
@@ -8,7 +8,7 @@ import { select } from './plan/plan';
 import { runTests } from './run-tests';
 import { findSolution, foldersFor } from './plan/solution';
 
-const folders = foldersFor(findSolution('reference'), partsNamed('lab1')!, new Set());
+const folders = foldersFor(findSolution('reference'), EDITION.partsNamed('lab1')!, new Set());
 
 test('more seeds than in the catalogue have a larger budget, in proportion; fewer seeds have the same', () => {
   const [plan] = select({ parts: ['lab1'], test: 'delete' }).tests;

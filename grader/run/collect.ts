@@ -1,5 +1,3 @@
-import { isHiddenTest } from '#grader/catalogue/extra-tests';
-import { isWithoutPoints } from '#grader/catalogue/suite-list';
 import { VERSION } from '#grader/version';
 
 import { docsOf } from './explain/docs-of';
@@ -67,7 +65,7 @@ type AboutRun = Pick<CollectOptions, 'code' | 'replayed' | 'reportOf'>;
 
 /** The result of a test by itself. `applyGates` decides whether its points count. */
 export function testResult(run: TestRun, options: AboutRun): TestResult {
-  const { id, title, points, gate } = run.test;
+  const { id, title, points, gate, origin } = run.test;
   const verdict = run.verdict();
   const figures = run.figures();
   const result = {
@@ -78,10 +76,10 @@ export function testResult(run: TestRun, options: AboutRun): TestResult {
     verdict,
     ...run.summary(),
     cpuSeconds: inHundredths(run.budget.usedSeconds),
-    ...(isHiddenTest(id) && { hidden: true as const }),
+    ...(origin?.isHidden === true && { hidden: true as const }),
     ...(gate === true && { gate }),
     ...(figures !== undefined && { figures }),
-    ...(isWithoutPoints(run.test.part) && { coverage: coverageOf(run) }),
+    ...(options.code.course.isWithoutPoints(run.test.part) && { coverage: coverageOf(run) }),
   };
   const failure = failureOf(run, options);
   return failure === undefined ? result : { ...result, failure };
@@ -105,7 +103,7 @@ function failureOf(run: TestRun, { code, replayed, reportOf }: AboutRun): TestFa
     ...(cause && { cause }),
     ...(stack && { stack }),
     replay: replayCommand(replayedRun(test.id, seed, replayed), code),
-    docs: docsOf(test, property),
+    docs: docsOf(test, property, code.course),
     references: test.references,
     report: reportOf(run),
     eventsShrunk: run.explanation?.eventsShrunk ?? null,

@@ -3,8 +3,8 @@
  * first seeds miss a rare event. Method: run tests on the reference, with seeds and coverage points that differ from
  * those in the catalogue.
  */
+import { EDITION } from '#grader/catalogue/course';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
-import { partsNamed } from '#kit/parts';
 
 import { type GradePool, makePool } from './make-pool';
 import { select } from './plan/plan';
@@ -21,7 +21,7 @@ beforeAll(() => void (pool = makePool(2)));
 afterAll(() => pool.close());
 
 async function run(definition: Partial<SimulatedTest>, seeds = 2): Promise<TestRun> {
-  const folders = foldersFor(findSolution('reference'), partsNamed('lab1')!, new Set());
+  const folders = foldersFor(findSolution('reference'), EDITION.partsNamed('lab1')!, new Set());
   const [plan] = select({ parts: ['lab1'], test: 'lab1/batch-atomic-in-crash', seeds, seedBase: SEED_BASE }).tests;
   const test = { ...(plan!.test as SimulatedTest), seeds: 2, ...definition };
   const [result] = await runTests(pool, folders, [{ ...plan!, test }]);

@@ -1,3 +1,4 @@
+import { EDITION } from '#grader/catalogue/course';
 import { junit } from '#grader/output/junit';
 import { printResults } from '#grader/output/print-results';
 import { gradescope } from '#grader/output/write-results';
@@ -22,7 +23,8 @@ function grade(tests: readonly TestResult[]): GradeResults {
   return { schema: 1, version: '0.2.0', ...sums, ...times, interrupted: false, parts };
 }
 
-const print = (results: GradeResults): string => printResults(results, { typeErrors: [], color: false, columns: 80 });
+const print = (results: GradeResults): string =>
+  printResults(results, { course: EDITION, typeErrors: [], color: false, columns: 80 });
 
 test.each(['violation', 'stuck', 'crash'] as const)('a gate with the verdict %s closes only its part', (verdict) => {
   expect(points([gate(verdict), ...OTHERS, result('lab7b/plain', 'pass')])).toEqual([0, 0, 0, 10]);

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { cacheFolder } from '#grader/cache-folder';
+import { EDITION } from '#grader/catalogue/course';
 import { PARTS } from '#kit/parts';
 
 import { findSolution, foldersFor } from './plan/solution';
@@ -41,7 +42,7 @@ test('a JavaScript file is no part of a solution, so importing one is an error',
 });
 
 test('all parts of the reference are checked together', async () => {
-  const check = startTypeCheck(foldersFor(findSolution('reference'), PARTS, new Set()), PARTS);
+  const check = startTypeCheck(foldersFor(findSolution('reference'), EDITION.parts, new Set()), PARTS);
   expect([await check.errors(), check.hasSucceeded()]).toEqual([[], true]);
 });
 

@@ -8,7 +8,7 @@ import { projectConfig } from '#grader/run/type-check';
 import type { PartFolders } from '#grader/worker/task';
 import type { Failure } from '#harness/verdict/verdict';
 import { workerEnvironment } from '#harness/workers/pool/worker-environment';
-import { PARTS } from '#kit/parts';
+import { partsNamed } from '#kit/parts';
 
 import type { Slip, SlipSearch } from './slip';
 
@@ -58,7 +58,7 @@ export class SlipCheck {
   /** The slips in the folders of the parts that failed come first. Never rejects. */
   async findings(): Promise<SlipFindings> {
     const { slips = [], ...skipped } = (await this.found) ?? {};
-    const failed = PARTS.filter(({ name }) => this.failedParts.has(name)).map(({ folder }) => this.folders[folder]!);
+    const failed = [...this.failedParts].flatMap((name) => this.folders[partsNamed(name)?.[0]!.folder ?? name] ?? []);
     const isInFailed = ({ file }: Slip): boolean => failed.some((folder) => file.startsWith(folder + sep));
     return { slips: [...slips.filter(isInFailed), ...slips.filter((slip) => !isInFailed(slip))], ...skipped };
   }

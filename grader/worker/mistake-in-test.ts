@@ -1,6 +1,5 @@
 /** Tells a mistake in an instructor's test from one in the solution. */
-import { placeInExtraTest, placeOfExtraTest } from '#grader/catalogue/extra-tests';
-import type { GradedTest } from '#grader/catalogue/graded-test';
+import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { isGivenFile } from '#harness/trace/stack-frame';
 import type { CauseKind } from '#harness/verdict/cause';
 import { type Failure, MISTAKE_IN_TEST } from '#harness/verdict/verdict';
@@ -12,27 +11,27 @@ const PROGRAMMING_ERRORS: readonly CauseKind[] = ['programming error', 'missing 
 /**
  * Replaces a failure with "no verdict" if the test's own code, or a helper that it has called, has caused a programming
  * error. A test that is written with `typekv/lab` fails a run with `check`, so any other error of it counts, too,
- * except a failed assertion. `undefined` for any other failure.
+ * except a failed assertion. `undefined` for any other failure, and for a test of TypeKV itself.
  *
  * @param solution the folders and helper files of the solution
  */
 export function mistakeInTest(
-  test: GradedTest,
+  { origin, usesLabApi = false }: Pick<SimulatedTest, 'origin' | 'usesLabApi'>,
   { verdict, property, message, cause, stack = [] }: Failure,
   solution: readonly string[],
 ): Failure | undefined {
+  if (origin === undefined) return undefined;
   if (property === MISTAKE_IN_TEST) {
-    const place = stack.map(placeInExtraTest).find((found) => found !== undefined) ?? placeOfExtraTest(test);
+    const place = stack.map((frame) => origin.placeOf(frame)).find((found) => found !== undefined) ?? origin.place();
     return { verdict, property, message: `The test is wrong at ${place}: ${message}.\nIts author must correct it.` };
   }
   const isOfFrozenData = property === 'unmodified input';
   const isProgrammingError = verdict === 'crash' && cause !== undefined && PROGRAMMING_ERRORS.includes(cause.kind);
-  const usesLabApi = test.kind === 'simulated' && test.usesLabApi === true;
   const isThrown = usesLabApi && verdict === 'crash' && ['exception', 'unhandled rejection'].includes(property);
   if (!isOfFrozenData && !isProgrammingError && !isThrown) return undefined;
   const error = isOfFrozenData ? 'it has changed frozen data' : (cause?.error ?? errorIn(property, message));
   for (const frame of stack) {
-    const place = placeInExtraTest(frame);
+    const place = origin.placeOf(frame);
     if (place !== undefined) return { verdict: 'unknown', property: MISTAKE_IN_TEST, message: advice(place, error) };
     if (isGivenFile(frame.file) || solution.some((path) => isBelow(path, frame.file))) break;
   }

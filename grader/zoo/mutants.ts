@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 
-import { SUITES } from '#grader/catalogue/suite-list';
+import { SUITES } from '#grader/catalogue/course-part';
 import { PROJECT_ROOT } from '#grader/root';
 
 import { DESIGNS_FOLDER, designWith } from './designs';

@@ -1,5 +1,5 @@
 /** Goal: each mutant of the zoo has a description and a known kill, and its edits apply. */
-import { isWithoutPoints } from '#grader/catalogue/suite-list';
+import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
 
 import { DESIGNS_FOLDER, designsOf } from './designs';
@@ -26,7 +26,7 @@ test('every mutant has a description of at most four lines, and changes only its
     ]).toEqual([id, true, true]);
     const changed = editedPaths(edits);
     const solutions = [`reference/${part}/`, ...designsOf(part).map((design) => `${DESIGNS_FOLDER}/${design}/`)];
-    const isOwn = isWithoutPoints(part)
+    const isOwn = EDITION.isWithoutPoints(part)
       ? changed.every(isGivenCode)
       : solutions.some((folder) => changed.every((path) => path.startsWith(folder)));
     expect([id, changed.length > 0 && isOwn]).toEqual([id, true]);

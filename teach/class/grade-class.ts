@@ -1,7 +1,5 @@
 import { createHash } from 'node:crypto';
 
-import { extraTestFiles } from '#grader/catalogue/extra-tests';
-import { areGuessesOn } from '#grader/guess/setting';
 import { renderFiles } from '#grader/output/write-report';
 import { typekvFingerprint } from '#grader/remembered/fingerprint';
 import type { Selection } from '#grader/run/plan/plan';
@@ -105,7 +103,7 @@ class ClassGrading {
       parts: graded.map(({ name }) => name),
       assumed: [...selection.assumed],
       ...seeds,
-      ...(!areGuessesOn() && { guesses: false }),
+      ...(!selection.course.hasGuesses && { guesses: false }),
     };
     this.tests = selection.tests.map(({ test: { id, part, title, points, references, gate } }) => ({
       id,
@@ -150,7 +148,7 @@ class ClassGrading {
     const { files, problem: _problem, timing: _timing, rivals: _rivals, ...origin } = submission;
     const filesHash = files.size === 0 ? null : hashOfFiles(files);
     const inputs = createHash('sha256')
-      .update(JSON.stringify([this.typekv, extraTestFiles(), this.options, filesHash]))
+      .update(JSON.stringify([this.typekv, this.settings.selection.course.files, this.options, filesHash]))
       .digest('hex');
     return { head: { ...origin, filesHash, folder: `submissions/${origin.key}` }, inputs };
   }
@@ -190,7 +188,7 @@ class ClassGrading {
     const end = this.settings.queue.run({
       options: this.options,
       files: encodeFiles(files),
-      extraTests: extraTestFiles(),
+      extraTests: this.settings.selection.course.files,
     });
     this.ends.set(filesHash, end);
     return end;

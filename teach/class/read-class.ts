@@ -1,6 +1,5 @@
 /** The steps of `class` before the grade: find the students, choose the attempt of each, and take its files. */
 import type { Selection } from '#grader/run/plan/plan';
-import { PARTS } from '#kit/parts';
 import { type CountingWork, type RowSettings, countingWorks, isNamedBy } from '#teach/course/counting-work';
 import type { Assignment } from '#teach/course/course';
 import { knownGroup } from '#teach/course/group-members';
@@ -44,7 +43,7 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
   const tests = options.selection.tests.map(({ test }) => test);
   if (options.assignment !== undefined) checkedMaximum(options.assignment, tests);
   const readAt = new Date(Date.now()).toISOString();
-  const download = await readDownloads(paths);
+  const download = await readDownloads(paths, options.selection.course);
   try {
     const { roster, column, regrade } = options;
     const all = regrade?.withKept(download) ?? download.students;
@@ -119,6 +118,7 @@ async function readAttempt(
   const { assignment } = options;
   const attempt = work?.attempt ?? attempts.at(-1)!;
   const { files, notes, account, repository, isUntouched, problem } = await readHandIn(attempt.items, {
+    course: options.selection.course,
     parts: neededFolders(options.selection),
     graded: options.selection.parts.filter((part) => !options.selection.assumed.has(part.name)),
     skipsRemote: options.skipsRemote,
@@ -156,7 +156,8 @@ async function readAttempt(
 /** The name of a new column of the gradebook, such as `TypeKV lab1`. */
 function columnTitle({ assignment, selection }: ReadClassOptions): string {
   const graded = selection.parts.filter(({ name }) => !selection.assumed.has(name));
-  const isWhole = (lab: string): boolean => PARTS.every((part) => part.lab !== lab || graded.includes(part));
+  const isWhole = (lab: string): boolean =>
+    selection.course.parts.every((part) => part.lab !== lab || graded.includes(part));
   const names = new Set(graded.map(({ lab, name }) => (isWhole(lab) ? lab : name)));
   return `TypeKV ${assignment?.name ?? [...names].join(' ')}`;
 }

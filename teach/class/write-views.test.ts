@@ -2,6 +2,8 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, 
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
+
 import { sampleClass } from './testing/sample-class';
 import { writeViews } from './write-views';
 
@@ -15,7 +17,7 @@ test('each link of the pages of a class leads to a file', () => {
   const report = join(folder, 'submissions', 'ben', 'reports', 'lab1-crash-2.html');
   mkdirSync(dirname(report));
   writeFileSync(report, '');
-  writeViews(folder, sampleClass, { stubs: new Map(), earlier: { ...sampleClass, submissions: [] } });
+  writeViews(folder, sampleClass, { course: EDITION, stubs: new Map(), earlier: { ...sampleClass, submissions: [] } });
 
   const pages = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.html'));
   expect(pages).toHaveLength(2 + sampleClass.submissions.length + 1);

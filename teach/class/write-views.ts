@@ -2,9 +2,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { below, sourcesIn } from '#cli/debug/solution-files';
-import { extraTestFiles } from '#grader/catalogue/extra-tests';
-import { ownLab } from '#grader/catalogue/own-labs';
-import { referencePath } from '#grader/edition';
+import type { Course } from '#grader/catalogue/course';
 import { htmlBundle } from '#grader/output/html-bundle';
 import { PROJECT_ROOT } from '#grader/root';
 
@@ -21,6 +19,7 @@ import type { CodeFiles } from './similarity/normalize';
 import { readCode, readGivenCode, readTestCode } from './similarity/read-code';
 
 export interface ViewOptions {
+  readonly course: Course;
   /** The files that students begin with: `labs/lab1/raw-api.ts` and its text. */
   readonly stubs: CodeFiles;
   /** The results of an earlier run, with which these are compared. */
@@ -54,11 +53,11 @@ export function writeViews(folder: string, results: ClassResults, options: ViewO
 function similarPairs(
   folder: string,
   { options, submissions }: ClassResults,
-  { stubs, earlierTerms }: ViewOptions,
+  { course, stubs, earlierTerms }: ViewOptions,
 ): readonly SimilarPair[] {
-  const codeOf = (home: string): CodeFiles => readCode(home, options.parts);
-  const ofOwnLabs = options.parts.flatMap((part) =>
-    ownLab(part) === undefined ? [] : Object.entries(below(part, sourcesIn(referencePath(part)))),
+  const codeOf = (home: string): CodeFiles => readCode(home, options.parts, course);
+  const ofOwnLabs = course.ownParts.flatMap(({ name, reference }) =>
+    options.parts.includes(name) ? Object.entries(below(name, sourcesIn(reference))) : [],
   );
   return findSimilar({
     submissions: new Map(
@@ -67,6 +66,6 @@ function similarPairs(
     earlier: earlierTerms,
     given: new Map([...stubs, ...readGivenCode()]),
     reference: new Map([...codeOf(join(PROJECT_ROOT, 'reference')), ...ofOwnLabs]),
-    tests: new Map([...readTestCode(options.parts), ...Object.entries(extraTestFiles()?.sources ?? {})]),
+    tests: new Map([...readTestCode(options.parts), ...Object.entries(course.files?.sources ?? {})]),
   });
 }

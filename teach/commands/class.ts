@@ -45,9 +45,8 @@ import {
   assignmentOption,
   partsToGrade,
   readAssignment,
-  useGuessSetting,
 } from '#teach/course/course-options';
-import { useOwnTests } from '#teach/own-tests/own-tests';
+import { courseToGrade } from '#teach/own-tests/own-tests';
 import { withGradebookPlan, writeGradebook } from '#teach/gradebook/class-gradebook';
 import { readRoster } from '#teach/gradebook/roster';
 
@@ -143,16 +142,18 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
   if (paths.length + remove.length === 0)
     throw new UsageError('Name the submissions: folders, archives or repositories.');
   const assignment = readAssignment(flags);
-  useOwnTests({ ...flags, assignment: assignment?.name });
-  useGuessSetting(flags);
+  const course = courseToGrade({ ...flags, assignment: assignment?.name });
   const named = parts.split(',').filter((name) => name !== '');
-  const selection = select({
-    parts: partsToGrade(assignment, { parts: named, assume, test }),
-    assume,
-    test,
-    seeds,
-    seedBase,
-  });
+  const selection = select(
+    {
+      parts: partsToGrade(assignment, { parts: named, assume, test }),
+      assume,
+      test,
+      seeds,
+      seedBase,
+    },
+    course,
+  );
   const earlier = flags.since === undefined ? undefined : readClassResults('--since', flags.since);
   const roster = flags.roster === undefined ? undefined : readRoster(flags.roster);
   roster?.notes.forEach((note) => print(note));
@@ -185,12 +186,14 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
   if (folder === undefined)
     return conclude(withGradebookPlan(withRemarks(dryRunSummary(toGrade), remarks()), found, selection, assignment));
 
-  const results = regrade.merged(withScores(await grade(toGrade, { selection, folder }, flags), toGrade, assignment));
+  const results = regrade.merged(
+    withScores(await grade(toGrade, { selection, folder }, flags), toGrade, assignment, course),
+  );
 
   showProgress('Comparing the submissions, and writing the pages');
   folder.writeClass(results);
   folder.writeRecord(CLASS_RECORD, regrade.record());
-  writeViews(folder.path, results, { stubs: await stubTexts(), earlier, earlierTerms: terms.code });
+  writeViews(folder.path, results, { course, stubs: await stubTexts(course), earlier, earlierTerms: terms.code });
   const summary = withRemarks(gradeSummary(results, join(folder.path, 'index.html')), remarks(results));
   return conclude(writeGradebook(summary, found, results, folder.path));
 }

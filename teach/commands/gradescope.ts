@@ -11,11 +11,10 @@ import {
   assignmentOption,
   partsToGrade,
   readAssignment,
-  useGuessSetting,
 } from '#teach/course/course-options';
 import { gradescopePolicy, gradescopeRemarks } from '#teach/course/gradescope-policy';
 import { rounded, weighted } from '#teach/course/score';
-import { useOwnTests } from '#teach/own-tests/own-tests';
+import { courseToGrade } from '#teach/own-tests/own-tests';
 import { autograderArchive } from '#teach/gradescope/autograder-archive';
 import { neededFolders } from '#teach/hand-in/part-files';
 import { assumeOption, courseOption, integer, positiveInteger, testOption, workersOption } from '#cli/options';
@@ -24,7 +23,6 @@ import { isWriteError, reasonOf } from '#grader/file-error';
 import { type TestTexts, select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import { UsageError } from '#grader/usage-error';
-import { PARTS } from '#kit/parts';
 import { quantity } from '#kit/quantity';
 
 interface GradescopeFlags extends CourseFlags {
@@ -77,14 +75,14 @@ async function gradescope(named: readonly string[], flags: GradescopeFlags): Pro
   const assignment = readAssignment(flags);
   const policy = assignment && gradescopePolicy(assignment);
   const parts = partsToGrade(assignment, { ...flags, parts: named });
-  useOwnTests({ ...flags, assignment: assignment?.name });
-  useGuessSetting(flags);
-  const selection = select({ parts, ...flags });
-  const ofTypekv = selection.parts.filter(({ isOwnLab }) => isOwnLab !== true);
+  const course = courseToGrade({ ...flags, assignment: assignment?.name });
+  const selection = select({ parts, ...flags }, course);
+  const ofTypekv = selection.parts.filter((part) => !course.ownParts.includes(part));
   // Call this only to check that the reference of the assumed parts exists. The folder of the submission is a dummy.
   foldersFor({ name: 'labs', folder: '/' }, ofTypekv, selection.assumed);
-  const reference = new Set(PARTS.filter(({ name }) => selection.assumed.has(name)).map(({ folder }) => folder));
+  const reference = new Set(course.parts.filter(({ name }) => selection.assumed.has(name)).map(({ folder }) => folder));
   const archive = await autograderArchive({
+    course,
     parts: neededFolders(selection),
     words: wordsFor(parts, flags),
     seconds: timeout * 60 - MARGIN_SECONDS,

@@ -7,16 +7,15 @@ import { type OptionRules, always } from '#cli/option-rules';
 import { listOption } from '#cli/options';
 import { packEdition } from '#cli/pack/pack-edition';
 import { print } from '#cli/print';
-import type { ExtraTestFiles } from '#grader/catalogue/extra-tests';
+import type { Course } from '#grader/catalogue/course';
 import { thisEdition } from '#grader/edition';
-import { areGuessesOn } from '#grader/guess/setting';
 import { UsageError } from '#grader/usage-error';
-import { PARTS, TYPEKV_FOLDERS, partsNamed } from '#kit/parts';
-import { COURSE_RULES, type CourseFlags, readAssignments, useGuessSetting } from '#teach/course/course-options';
+import { TYPEKV_FOLDERS } from '#kit/parts';
+import { COURSE_RULES, type CourseFlags, readAssignments } from '#teach/course/course-options';
 import { describeOwnFiles } from '#teach/pack/describe-own-files';
 import { assignsOnlyOwnLabs, checkOnlyOwnLabs } from '#teach/pack/only-own-labs';
 import { openPartWarnings } from '#teach/pack/open-parts';
-import { publicTests } from '#teach/own-tests/own-tests';
+import { publicCourse } from '#teach/own-tests/own-tests';
 
 interface PackFlags extends CourseFlags {
   readonly out: string;
@@ -53,23 +52,23 @@ export const optionRules: OptionRules<PackFlags> = {
 async function pack(flags: PackFlags): Promise<ExitCode> {
   const { out, withoutSolutions = false, reveal, course, guided, onlyOwnLabs = false } = flags;
   if (!out.endsWith('.tgz')) throw new UsageError(`--out ${out}: npm installs only files whose names end with .tgz.`);
-  const tests = publicTests(flags);
-  useGuessSetting(flags);
-  const revealed = revealedFolders(reveal ?? '');
+  const packed = publicCourse(flags).with({ hasOnlyOwnLabs: onlyOwnLabs });
+  const tests = packed.files;
+  const revealed = revealedFolders(reveal ?? '', packed);
   if (onlyOwnLabs) checkOnlyOwnLabs(flags, tests, revealed);
-  const lacking = lackingLabs(flags, tests);
+  const lacking = lackingLabs(packed);
   const absent = lacking.find((name) => revealed.has(name));
   if (absent !== undefined)
     throw new UsageError(`--reveal ${absent}: this lab is not a part of the assignment ${flags.assignment}.`);
   const leftOut = [...lacking, ...(onlyOwnLabs ? TYPEKV_FOLDERS : [])];
   const reference = withoutSolutions
     ? revealed
-    : new Set([...thisEdition().reference].filter((name) => !leftOut.includes(name)));
-  await packEdition(out, { reference, extraTests: tests, guided, onlyOwnLabs });
+    : new Set([...thisEdition(packed).reference].filter((name) => !leftOut.includes(name)));
+  await packEdition(out, { reference, course: packed, guided });
   if (tests !== undefined) for (const line of describeOwnFiles(course!, tests, reference)) print(line);
-  else if (course !== undefined && areGuessesOn())
+  else if (course !== undefined && packed.hasGuesses)
     print(`${course} lists no public tests, so the edition has nothing of it.`);
-  if (!areGuessesOn()) print('The grades of this edition make no guesses.');
+  if (!packed.hasGuesses) print('The grades of this edition make no guesses.');
   const solutions = !withoutSolutions
     ? 'with the reference'
     : revealed.size === 0
@@ -87,8 +86,7 @@ async function pack(flags: PackFlags): Promise<ExitCode> {
 }
 
 /** The own labs of the course file that `--assignment` leaves out. */
-function lackingLabs({ course }: CourseFlags, tests: ExtraTestFiles | undefined): readonly string[] {
-  const all = readAssignments({ course })[0]?.labs ?? [];
+function lackingLabs({ sources: all = [], files: tests }: Course): readonly string[] {
   return all.map(({ name }) => name).filter((name) => tests?.labs?.some((lab) => lab.name === name) !== true);
 }
 
@@ -115,17 +113,17 @@ function warnings({ course, assignment, reveal }: PackFlags, revealed: ReadonlyS
  * @param list labs and parts: `lab1,lab2a`
  * @throws UsageError for an unknown name, or for a part that shares its folder with parts that are not in the list
  */
-function revealedFolders(list: string): ReadonlySet<string> {
+function revealedFolders(list: string, course: Course): ReadonlySet<string> {
   const names = list.split(',').filter((name) => name !== '');
   const parts = names.flatMap((name) => {
-    const named = partsNamed(name);
+    const named = course.partsNamed(name);
     if (named === undefined)
       throw new UsageError(
-        `--reveal ${name}: unknown part. Available parts: ${PARTS.map((part) => part.name).join(', ')}.`,
+        `--reveal ${name}: unknown part. Available parts: ${course.parts.map((part) => part.name).join(', ')}.`,
       );
     return named;
   });
-  const half = parts.find(({ folder }) => PARTS.some((part) => part.folder === folder && !parts.includes(part)));
+  const half = parts.find(({ folder }) => course.parts.some((part) => part.folder === folder && !parts.includes(part)));
   if (half !== undefined)
     throw new UsageError(
       `--reveal ${half.name}: this part shares the folder ${half.folder} with other parts. ` +

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 
-import { extraTestFiles } from '#grader/catalogue/extra-tests';
+import { type Course, EDITION } from '#grader/catalogue/course';
 import { isExcused, needsScore } from '#teach/class/personal-grades';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
 import type { FoundClass } from '#teach/class/submission';
@@ -19,7 +19,12 @@ import {
 } from './work-score';
 
 /** Adds the scores to the results of a class. The points stay as they are. */
-export function withScores(results: ClassResults, found: FoundClass, assignment: Assignment | undefined): ClassResults {
+export function withScores(
+  results: ClassResults,
+  found: FoundClass,
+  assignment: Assignment | undefined,
+  course = EDITION,
+): ClassResults {
   if (assignment === undefined) return { ...results, submissions: results.submissions.map((each) => checked(each)) };
   const byKey = new Map(found.submissions.map((submission) => [submission.key, submission]));
   const scored = (result: SubmissionResult): SubmissionResult => {
@@ -57,7 +62,7 @@ export function withScores(results: ClassResults, found: FoundClass, assignment:
   return {
     ...results,
     submissions,
-    assignment: { name: assignment.name, ownTestsHash: ownTestsHash() },
+    assignment: { name: assignment.name, ownTestsHash: ownTestsHash(course) },
     courseProblems: found.courseProblems,
     possibleScore: checkedMaximum(assignment, results.tests),
   };
@@ -69,13 +74,12 @@ function checked(result: SubmissionResult, work?: ScoredWork, score?: number): S
 }
 
 /** The instructor's tests without the pages of the labs, because the correction of a page changes no points. */
-export function decidingTestFiles(): object | undefined {
-  const files = extraTestFiles();
+export function decidingTestFiles({ files }: Course): object | undefined {
   return files && { ...files, labs: files.labs?.map(({ name, stubs }) => ({ name, stubs })) };
 }
 
-/** Identifies the instructor's tests that this process uses; `undefined` if there are none. */
-export function ownTestsHash(): string | undefined {
-  const files = decidingTestFiles();
+/** Identifies the instructor's tests of a course; `undefined` if there are none. */
+export function ownTestsHash(course: Course): string | undefined {
+  const files = decidingTestFiles(course);
   return files && createHash('sha256').update(JSON.stringify(files)).digest('hex');
 }

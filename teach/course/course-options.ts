@@ -2,10 +2,9 @@
 import { Option } from 'commander';
 
 import { type OptionRules, always } from '#cli/option-rules';
-import { setGuesses } from '#grader/guess/setting';
+import { Course } from '#grader/catalogue/course';
 import { type TestTexts, assumedParts } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
-import { partsNamed } from '#kit/parts';
 
 import type { Assignment } from './course';
 import { readCourse } from './read-course';
@@ -47,11 +46,6 @@ export function readAssignment(flags: CourseFlags): Assignment | undefined {
   throw new UsageError(`${flags.course} has several assignments. Choose one with --assignment: ${names}.`);
 }
 
-/** Applies the key `guesses` of the course file to this process. */
-export function useGuessSetting({ course }: CourseFlags): void {
-  if (course !== undefined) setGuesses(readCourse(course)[0]!.hasGuesses);
-}
-
 interface SelectingFlags {
   readonly parts: readonly string[];
   readonly assume?: string;
@@ -70,12 +64,13 @@ export function partsToGrade(assignment: Assignment | undefined, flags: Selectin
     const names = assignment.parts.map(({ name }) => name).join(', ');
     throw new UsageError(`${assignment.place}: the assignment ${assignment.name} grades ${names}, but ${conflict}`);
   };
-  const named = new Set(flags.parts.flatMap((name) => partsNamed(name)?.map((part) => part.name) ?? [name]));
+  const course = new Course({ sources: assignment.labs });
+  const named = new Set(flags.parts.flatMap((name) => course.partsNamed(name)?.map((part) => part.name) ?? [name]));
   if (named.size > 0 && (named.size !== parts.length || parts.some((part) => !named.has(part))))
     refuse(`the command names ${flags.parts.join(', ')}. Remove the parts from the command.`);
-  const assumed = parts.find((part) => assumedParts(flags.assume).has(part));
+  const assumed = parts.find((part) => assumedParts(flags.assume, course).has(part));
   if (assumed !== undefined) refuse(`--assume takes ${assumed} from the reference. Assume only other parts.`);
-  const own = assignment.labs?.find(({ name }) => assumedParts(flags.assume).has(name));
+  const own = assignment.labs?.find(({ name }) => assumedParts(flags.assume, course).has(name));
   if (own !== undefined) throw new UsageError(`--assume ${own.name}: no part builds on an own lab. Leave it out.`);
   if (flags.test !== undefined) refuse('--test selects only some of their tests. Leave out --test or --course.');
   return parts;

@@ -4,11 +4,12 @@ import { basename, dirname, resolve } from 'node:path';
 
 import { IANAZone } from 'luxon';
 
-import { type OwnLabSource, useOwnLabSources } from '#grader/catalogue/own-labs';
+import { Course } from '#grader/catalogue/course';
+import type { OwnLabSource } from '#grader/catalogue/own-labs';
 import { UsageError } from '#grader/usage-error';
 import { readUserText } from '#grader/user-text';
 import { isSimilar } from '#harness/workers/loader/similar-names';
-import { LABS, PARTS, PART_FOLDERS, TYPEKV_FOLDERS, partsNamed } from '#kit/parts';
+import { TYPEKV_FOLDERS } from '#kit/parts';
 import { isBelow } from '#server/system/paths';
 import { findLab } from '#teach/labs/lab-folder';
 
@@ -19,7 +20,7 @@ import { NO_LATE_WORK, budgetOf, lateOf } from './read-late';
 import { Setting, suggest } from './setting';
 import { endOf, instantsOf, plusDays, timeText } from './times';
 
-interface Course {
+interface CourseFile {
   readonly zone: string;
   readonly hasGuesses: boolean;
   readonly lateBudget?: LateBudget;
@@ -29,10 +30,7 @@ interface Course {
   readonly folder: string;
 }
 
-/**
- * Also adds the labs of the course file to the parts of this process.
- * @throws UsageError
- */
+/** @throws UsageError */
 export function readCourse(file: string): readonly Assignment[] {
   if (!isFile(file)) throw new UsageError(`--course ${file}: there is no such file.`);
   return parseCourse(readUserText(file, `--course ${file}`), file);
@@ -64,7 +62,7 @@ function assignmentsOf(root: Setting, file: string): readonly Assignment[] {
   const withdrawn = students.filter(({ isWithdrawn }) => isWithdrawn).map(({ id, place }) => ({ id, place }));
   const folder = dirname(resolve(file));
   const labs = labsOf(fields.labs, folder);
-  useOwnLabSources(labs);
+
   const course = { zone, hasGuesses, lateBudget, withdrawn, labs, folder };
   const all = entries.map((entry) => assignmentOf(entry, course));
   if (all.every(({ late }) => late.budget === undefined))
@@ -114,12 +112,12 @@ const KEYS = [
   'reason',
 ] as const;
 
-function assignmentOf(setting: Setting, course: Course): Assignment {
+function assignmentOf(setting: Setting, course: CourseFile): Assignment {
   const fields = setting.fields(KEYS);
   const { zone, hasGuesses, lateBudget, withdrawn, labs } = course;
   const common = { name: setting.key, place: setting.place, zone, hasGuesses, lateBudget, withdrawn, labs };
   if (fields.parts === undefined && fields['out-of'] !== undefined) return { ...common, ...examOf(setting) };
-  const parts = partsOf(fields.parts ?? setting.refuse(NEEDS_PARTS));
+  const parts = partsOf(fields.parts ?? setting.refuse(NEEDS_PARTS), new Course({ sources: labs }));
   (fields['out-of'] ?? fields.reason)?.refuse('this key is only for an assignment without parts, such as an exam.');
   const deadline = fields.deadline && deadlineOf(fields.deadline, course);
   const attempt = fields.attempt?.oneOf(['last', 'first', 'last-on-time', 'best']) ?? 'last';
@@ -149,14 +147,14 @@ function assignmentOf(setting: Setting, course: Course): Assignment {
 const NEEDS_PARTS = "parts is missing. Add a line such as 'parts: [lab1]', or 'out-of: 30' for an exam.";
 const NEEDS_DEADLINE = 'this has no effect without a deadline. Add the key deadline to the assignment.';
 
-function partsOf(setting: Setting): readonly WeightedParts[] {
+function partsOf(setting: Setting, course: Course): readonly WeightedParts[] {
   const entries = setting.isMap ? setting.entries() : setting.items();
   if (entries.length === 0) setting.refuse('name at least one lab or part.');
   const seen = new Set<string>();
   return entries.map((entry) => {
     const name = setting.isMap ? entry.key : entry.text();
-    const names = [...new Set([...LABS, ...PART_FOLDERS, ...PARTS.map((part) => part.name)])].sort();
-    const named = partsNamed(name) ?? entry.refuse(`unknown part '${name}'. ${suggest(name, names)}`);
+    const names = [...new Set(course.parts.flatMap((part) => [part.lab, part.folder, part.name]))].sort();
+    const named = course.partsNamed(name) ?? entry.refuse(`unknown part '${name}'. ${suggest(name, names)}`);
     const parts = named.map((part) => part.name);
     for (const part of parts) {
       if (seen.has(part)) entry.refuse(`${part} would count twice. Name each part once.`);
@@ -167,7 +165,7 @@ function partsOf(setting: Setting): readonly WeightedParts[] {
   });
 }
 
-function studentOf(setting: Setting, deadline: number | undefined, course: Course): StudentSettings {
+function studentOf(setting: Setting, deadline: number | undefined, course: CourseFile): StudentSettings {
   const fields = setting.fields(['extension', 'submitted', 'use', 'revision', ...HAND_KEYS]);
   const { extension, submitted, use, revision } = fields;
   if (deadline === undefined) (extension ?? submitted)?.refuse(NEEDS_DEADLINE);
@@ -182,7 +180,7 @@ function studentOf(setting: Setting, deadline: number | undefined, course: Cours
   };
 }
 
-function extensionOf(setting: Setting, deadline: number, course: Course): number {
+function extensionOf(setting: Setting, deadline: number, course: CourseFile): number {
   const extension = /^\d{4}-/.test(setting.text())
     ? deadlineOf(setting, course)
     : plusDays(
@@ -195,14 +193,14 @@ function extensionOf(setting: Setting, deadline: number, course: Course): number
 }
 
 /** Only a path that begins with `./` or `../` is on disk. So no file of the instructor hides a student's. */
-function useOf(setting: Setting, { folder }: Course): string {
+function useOf(setting: Setting, { folder }: CourseFile): string {
   const text = setting.text();
   if (!/^\.\.?[/\\]/.test(text)) return text;
   const path = resolve(folder, text);
   return existsSync(path) ? path : setting.refuse(`${path} does not exist.`);
 }
 
-function testsOf(setting: Setting, { folder }: Course): readonly OwnTestFile[] {
+function testsOf(setting: Setting, { folder }: CourseFile): readonly OwnTestFile[] {
   const seen = new Set<string>();
   return setting.items().map((item) => {
     const fields = item.fields(['file', 'hidden']);
@@ -214,11 +212,11 @@ function testsOf(setting: Setting, { folder }: Course): readonly OwnTestFile[] {
   });
 }
 
-function deadlineOf(setting: Setting, course: Course): number {
+function deadlineOf(setting: Setting, course: CourseFile): number {
   return endOf(instantOf(setting, course), setting.text());
 }
 
-function instantOf(setting: Setting, { zone }: Course): number {
+function instantOf(setting: Setting, { zone }: CourseFile): number {
   const text = setting.text();
   const instants =
     instantsOf(text, zone) ?? setting.refuse(`'${text}' is not a valid date and time. Write it as 2027-03-01 23:59.`);

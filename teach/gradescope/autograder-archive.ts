@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 import { type Zippable, strToU8, zipSync } from 'fflate';
 
-import { extraTestFiles } from '#grader/catalogue/extra-tests';
+import type { Course } from '#grader/catalogue/course';
 import { type AutograderStep, fromCheckout } from '#cli/checkout';
 import { packEdition } from '#cli/pack/pack-edition';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
@@ -13,6 +13,7 @@ import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import type { GradescopePolicy } from '#teach/course/gradescope-score';
 
 export interface Autograder {
+  readonly course: Course;
   /** The folders of the parts that a student hands in. */
   readonly parts: readonly string[];
   /** The command-line arguments that follow `typekv grade`. */
@@ -31,7 +32,14 @@ export interface Autograder {
 const PACKAGE = { name: 'autograder', private: true, dependencies: { typekv: 'file:typekv.tgz' } };
 
 /** The archive that an instructor uploads: `setup.sh`, `run_autograder`, and TypeKV as a package. */
-export async function autograderArchive({ parts, words, seconds, reference, policy }: Autograder): Promise<Uint8Array> {
+export async function autograderArchive({
+  course,
+  parts,
+  words,
+  seconds,
+  reference,
+  policy,
+}: Autograder): Promise<Uint8Array> {
   const values = {
     NODE_VERSION: process.versions.node,
     ARGUMENTS: shellCommand(words, 'linux'),
@@ -47,7 +55,7 @@ export async function autograderArchive({ parts, words, seconds, reference, poli
       'policy.json': withMode(0o644, strToU8(JSON.stringify(policy))),
     }),
     'package.json': withMode(0o644, strToU8(`${JSON.stringify(PACKAGE, null, 2)}\n`)),
-    'typekv.tgz': withMode(0o644, await packedEdition(reference)),
+    'typekv.tgz': withMode(0o644, await packedEdition(reference, course)),
   };
   return zipSync(files, { mtime: '2000-01-01T00:00:00' });
 }
@@ -69,12 +77,12 @@ function template(name: string, values: Readonly<Record<string, string>>): strin
   return text.replace(/@([A-Z_]+)@/g, (_, key: string) => values[key]!);
 }
 
-async function packedEdition(reference: ReadonlySet<string>): Promise<Uint8Array> {
+async function packedEdition(reference: ReadonlySet<string>, course: Course): Promise<Uint8Array> {
   const folder = makeTemporaryFolder('typekv-autograder-');
   try {
     const file = join(folder, 'typekv.tgz');
     // Hidden tests are included: students cannot download an autograder.
-    await packEdition(file, { reference, extraTests: extraTestFiles() });
+    await packEdition(file, { reference, course });
     return readFileSync(file);
   } finally {
     discardFiles(folder);

@@ -5,13 +5,11 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import { useLabsOfEdition } from '#grader/catalogue/tests-of-edition';
 import { listWithLitter } from '#server/system/list-files';
 import { standardFiles } from '#teach/hand-in/part-files';
 import { readHandIn } from '#teach/hand-in/read-hand-in';
 
 async function readSubmission(submission: string, results: string, parts: readonly string[]): Promise<void> {
-  useLabsOfEdition();
   // Neither of these is the student's fault, so they end without results.
   if (listWithLitter(submission).length === 0) throw new Error(`${submission} is empty.`);
   if (parts.some((part) => standardFiles(part).length === 0)) throw new Error('TypeKV is not installed.');

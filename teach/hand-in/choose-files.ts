@@ -1,6 +1,8 @@
 /** Decides which version of each part is graded, or that the hand-in does not say. */
 import { posix } from 'node:path';
 
+import type { Course } from '#grader/catalogue/course';
+
 import type { Candidate, HandInFindings, SourceFile } from './findings';
 import { standardFiles } from './part-files';
 
@@ -25,7 +27,7 @@ const isIn = (files: readonly SourceFile[], { name, text }: SourceFile): boolean
 /** @param chosen the candidates that the instructor has chosen, of all parts */
 export function choosePart(part: string, findings: HandInFindings, chosen: readonly Candidate[]): PartChoice {
   const all = findings.candidates.filter((candidate) => candidate.part === part);
-  const running = inTheRunning(all, chosen);
+  const running = inTheRunning(all, chosen, findings.course);
   const shadowed = chosen.length > 0 ? [] : all.filter(({ shadowedBy }) => shadowedBy !== undefined);
   const rivals = rivalsOf(running, shadowed);
   const taken = rivals.length > 0 ? [] : merge(running);
@@ -43,16 +45,16 @@ export function choosePart(part: string, findings: HandInFindings, chosen: reado
   const notes = others.map(
     ({ path, shadowedBy }) => `${path} was not graded, because 'npx typekv grade' in the project takes ${shadowedBy}.`,
   );
-  return { taken, rivals, notes: [...notesOn(part, taken), ...notes] };
+  return { taken, rivals, notes: [...notesOn(part, taken, findings.course), ...notes] };
 }
 
 /** The candidates that can be graded. A choice of single files leaves the other files of the part open. */
-function inTheRunning(all: readonly Candidate[], chosen: readonly Candidate[]): readonly Candidate[] {
+function inTheRunning(all: readonly Candidate[], chosen: readonly Candidate[], course: Course): readonly Candidate[] {
   const isOwn = ({ shadowedBy }: Candidate): boolean => shadowedBy === undefined;
   const inChoice = chosen.filter(({ part }) => part === all[0]?.part);
   const preferred = inChoice.some(isOwn) ? inChoice.filter(isOwn) : inChoice;
   const names = new Set(versionsOf(preferred).map(({ name }) => name));
-  if (preferred.some(({ part }) => standardFiles(part).every((name) => names.has(name)))) return preferred;
+  if (preferred.some(({ part }) => standardFiles(part, course).every((name) => names.has(name)))) return preferred;
   // A chosen file outside of labs/ brings the other files of the part that lie beside it.
   const isBeside = ({ isLoose, path }: Candidate): boolean =>
     isLoose && preferred.some((each) => each.isLoose && posix.dirname(each.path) === posix.dirname(path));
@@ -103,12 +105,12 @@ function whyIgnored(version: Version, taken: readonly Version[], isChosen: boole
 }
 
 /** The standard files that a part lacks, although it has others. Such a part cannot be loaded. */
-export function missingFiles(part: string, taken: readonly Version[]): readonly string[] {
-  const missing = standardFiles(part).filter((name) => !taken.some((file) => file.name === name));
+export function missingFiles(part: string, taken: readonly Version[], course: Course): readonly string[] {
+  const missing = standardFiles(part, course).filter((name) => !taken.some((file) => file.name === name));
   return taken.length === 0 ? [] : missing.map((name) => `${part}/${name}`);
 }
 
-function notesOn(part: string, taken: readonly Version[]): readonly string[] {
+function notesOn(part: string, taken: readonly Version[], course: Course): readonly string[] {
   if (taken.length === 0) return [`There is no ${part}/.`];
   const candidates = [...new Set(taken.map(({ candidate }) => candidate))];
   const isMixed = candidates.length > 1 && candidates.some(({ isLoose }) => !isLoose);
@@ -118,7 +120,7 @@ function notesOn(part: string, taken: readonly Version[]): readonly string[] {
     ...candidates
       .filter(({ path }) => /(?:^|\/)reference\//i.test(path))
       .map(({ path }) => `${path} may be the reference solution.`),
-    ...missingFiles(part, taken).map((path) => `There is no ${path}.`),
+    ...missingFiles(part, taken, course).map((path) => `There is no ${path}.`),
     ...(taken.some(({ isWork }) => isWork) ? [] : [`The files of ${part} are untouched stubs.`]),
   ];
 }

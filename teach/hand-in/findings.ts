@@ -1,4 +1,6 @@
 /** What the search of a hand-in has found, and what became of each file. */
+import { EDITION } from '#grader/catalogue/course';
+
 import type { TreeFile, TreeFolder, TreeNode } from './file-tree';
 import type { GradedCommit } from './graded-commit';
 import type { FileAccount, RepositoryCommit } from './hand-in';
@@ -48,6 +50,8 @@ export class HandInFindings {
   /** The repositories that were not cloned. */
   readonly skipped = new Set<TreeNode>();
   private readonly marks = new Map<TreeNode, Omit<FileAccount, 'path'>>();
+
+  constructor(readonly course = EDITION) {}
 
   /** A file can belong to several candidates. It is used if one of them uses it. */
   mark(node: TreeNode, use: FileAccount['use'], reason: string): void {

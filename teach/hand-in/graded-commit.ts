@@ -1,6 +1,7 @@
 /** What the history of a repository says about the commit that is graded. */
+import type { Course } from '#grader/catalogue/course';
+import type { CoursePart } from '#grader/catalogue/course-part';
 import { isStub } from '#grader/next/find-stub';
-import { PART_FOLDERS, type Part } from '#kit/parts';
 import { isForeign } from '#server/system/list-files';
 
 import type { TreeNode } from './file-tree';
@@ -27,10 +28,11 @@ export class GradedCommit {
     private readonly repository: RepositoryCommit,
     private readonly root: string,
     private readonly others: readonly Branch[],
+    private readonly course: Course,
   ) {}
 
   /** @param files those that the part uses, at least one */
-  async lastChange(part: Part, files: readonly TreeNode[]): Promise<LastChange> {
+  async lastChange(part: CoursePart, files: readonly TreeNode[]): Promise<LastChange> {
     const paths = this.pathsOf(files);
     const changes = await this.git.changes(this.repository.commit, paths);
     const { commit, time } = changes[0]!;
@@ -74,20 +76,24 @@ export class GradedCommit {
   }
 
   /** The first branch that has work on a part in a file that the graded commit does not have in this form. */
-  async branchWithWork(part: Part): Promise<Branch | undefined> {
+  async branchWithWork(part: CoursePart): Promise<Branch | undefined> {
     const graded = new Set((await this.git.entries(this.repository.commit)).map(({ id }) => id));
     for (const branch of this.others) if (await this.hasWork(branch.commit, part, graded)) return branch;
     return undefined;
   }
 
   /** @param ignored the hashes of contents that do not count */
-  private async hasWork(commit: string, part: Part, ignored: ReadonlySet<string> = new Set()): Promise<boolean> {
+  private async hasWork(commit: string, part: CoursePart, ignored: ReadonlySet<string> = new Set()): Promise<boolean> {
     const names = ownFiles(part).map((path) => path.slice(part.folder.length + 1));
     const isElsewhere = (name: string): boolean =>
-      isForeign(name) || name === 'reference' || (name !== part.folder && PART_FOLDERS.includes(name));
+      isForeign(name) || name === 'reference' || (name !== part.folder && this.course.folders.includes(name));
     for (const { id, kind, size, names: path, read } of await this.git.entries(commit)) {
       if (kind !== 'file' || size > FILE_BYTES_MAX || ignored.has(id)) continue;
-      if (names.includes(path.at(-1)!) && !path.some(isElsewhere) && !isStub(decodeSource(await read()) ?? ''))
+      if (
+        names.includes(path.at(-1)!) &&
+        !path.some(isElsewhere) &&
+        !isStub(decodeSource(await read()) ?? '', this.course)
+      )
         return true;
     }
     return false;

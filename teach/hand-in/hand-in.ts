@@ -1,5 +1,6 @@
 /** The input and the output of the reader of hand-ins. `class` and the autograder for Gradescope both use it. */
-import type { Part } from '#kit/parts';
+import type { Course } from '#grader/catalogue/course';
+import type { CoursePart } from '#grader/catalogue/course-part';
 
 /** A file, a folder or a git repository that a student has handed in. */
 export type HandedItem =
@@ -22,10 +23,12 @@ export type HandedItem =
     };
 
 export interface HandInOptions {
+  /** Default: the course of the edition. */
+  readonly course?: Course;
   /** The folders of the parts whose files are needed. */
   readonly parts: readonly string[];
   /** The parts that earn points. Default: all parts in those folders. */
-  readonly graded?: readonly Part[];
+  readonly graded?: readonly CoursePart[];
   /** Writes a time for a message. Default: ISO 8601. */
   readonly printTime?: (time: Date) => string;
   /**

@@ -3,11 +3,11 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { givenFiles } from '#grader/run/plan/parts-home';
+import { EDITION } from '#grader/catalogue/course';
+import { withEarlierParts } from '#grader/catalogue/course-part';
 import type { Selection } from '#grader/run/plan/plan';
 import { isSimilar } from '#harness/workers/loader/similar-names';
 import { NotText, decodeText } from '#kit/decode-text';
-import { TYPEKV_FOLDERS, partsLoadedBy } from '#kit/parts';
 import { isForeign, treeFiles } from '#server/system/list-files';
 
 /** The maximum size of a source file. The loader has the same limit. */
@@ -15,17 +15,12 @@ export const FILE_BYTES_MAX = 1_000_000;
 
 /** The folders that a student hands in: the graded parts and those that they build on, unless they are assumed. */
 export function neededFolders({ parts, assumed }: Selection): readonly string[] {
-  return [...new Set(partsLoadedBy(parts).flatMap(({ name, folder }) => (assumed.has(name) ? [] : [folder])))];
+  return [...new Set(withEarlierParts(parts).flatMap(({ name, folder }) => (assumed.has(name) ? [] : [folder])))];
 }
 
-const standard = new Map<string, readonly string[]>();
-
 /** The names of the **standard files** of a part: the files that a new project has in the part's folder. */
-export function standardFiles(part: string): readonly string[] {
-  // The own labs can change, so their files are not cached.
-  if (!TYPEKV_FOLDERS.includes(part)) return givenFiles(part).filter(isSource);
-  if (!standard.has(part)) standard.set(part, givenFiles(part).filter(isSource));
-  return standard.get(part)!;
+export function standardFiles(folder: string, course = EDITION): readonly string[] {
+  return course.partsNamed(folder)?.[0]!.givenFiles().filter(isSource) ?? [];
 }
 
 export function isSource(name: string): boolean {

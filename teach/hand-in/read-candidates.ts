@@ -1,6 +1,7 @@
 /** Reads the versions of a part in one folder: the folder of the part, or a folder with loose files. */
 import { posix } from 'node:path';
 
+import type { Course } from '#grader/catalogue/course';
 import { isStub } from '#grader/next/find-stub';
 import { findName, folded } from '#harness/workers/loader/find-file';
 import { importedPaths, isHelperPath } from '#harness/workers/loader/helper-files';
@@ -18,8 +19,8 @@ const BYTES_MAX = 2_000_000;
 
 type Origin = Pick<Candidate, 'part' | 'shadowedBy' | 'repository'>;
 
-export function hasStandardFile(folder: TreeFolder, part: string): boolean {
-  return filesOf(folder).some(({ name }) => standardFiles(part).some((wanted) => standsFor(name, wanted)));
+export function hasStandardFile(folder: TreeFolder, part: string, course: Course): boolean {
+  return filesOf(folder).some(({ name }) => standardFiles(part, course).some((wanted) => standsFor(name, wanted)));
 }
 
 /**
@@ -38,14 +39,14 @@ export async function readPartFolder(
   const rivals: [TreeFile, string, string | undefined][] = [];
   const notes =
     folded(folder.name) === origin.part ? [] : [`The folder '${folder.name}' was taken for ${origin.part}/.`];
-  for (const wanted of standardFiles(origin.part)) {
+  for (const wanted of standardFiles(origin.part, findings.course)) {
     const similar = filesOf(folder).filter(({ name }) => standsFor(name, wanted));
     const exact = findName(similar, wanted);
     const taken = exact ?? similar[0];
     if (taken === undefined) continue;
     sources.set(taken, wanted);
     if (exact === undefined) notes.push(renamed(taken, wanted));
-    const copies = exact === undefined ? [] : await renamedCopies(exact, folder, origin.part);
+    const copies = exact === undefined ? [] : await renamedCopies(exact, folder, origin.part, findings.course);
     for (const other of new Set([...similar.filter((file) => file !== taken), ...copies])) {
       // `raw-api-2.ts` beside `raw-api.ts` can be a module that the student imports.
       if (exact !== undefined && isSource(other.name) && (await isImported(other.name, sources))) continue;
@@ -55,7 +56,7 @@ export async function readPartFolder(
   }
   // The loop also visits the helpers that it adds.
   for (const [importer, name] of sources)
-    for (const path of await helpersImported(importer, name))
+    for (const path of await helpersImported(importer, name, findings.course))
       for (const [file, found] of filesAt(home, path.split('/').slice(1))) sources.set(file, `../${found}`);
   const seen = new Set<string>();
   for (const [file, name] of sources) {
@@ -70,13 +71,22 @@ export async function readPartFolder(
 }
 
 /** The files that extend the name of a file and export one of its names: `raw-api-final.ts` for `raw-api.ts`. */
-async function renamedCopies(file: TreeFile, folder: TreeFolder, part: string): Promise<readonly TreeFile[]> {
+async function renamedCopies(
+  file: TreeFile,
+  folder: TreeFolder,
+  part: string,
+  course: Course,
+): Promise<readonly TreeFile[]> {
   const stem = folded(file.name).replace(/\.ts$/, '');
   const exportsOf = async (each: TreeFile): Promise<readonly string[]> =>
     Array.from((await textIn(each)).matchAll(/^export (?:async )?(?:function|class) (\w+)/gm), ([, name]) => name!);
   const copies: TreeFile[] = [];
   for (const other of filesOf(folder)) {
-    if (!isSource(other.name) || !folded(other.name).includes(stem) || standardFiles(part).includes(folded(other.name)))
+    if (
+      !isSource(other.name) ||
+      !folded(other.name).includes(stem) ||
+      standardFiles(part, course).includes(folded(other.name))
+    )
       continue;
     const [names, otherNames] = [await exportsOf(file), await exportsOf(other)];
     if (otherNames.some((name) => names.includes(name))) copies.push(other);
@@ -88,14 +98,14 @@ async function renamedCopies(file: TreeFile, folder: TreeFolder, part: string): 
 export async function readLooseFiles(folder: TreeFolder, origin: Origin, findings: HandInFindings): Promise<void> {
   const { part } = origin;
   for (const file of filesOf(folder)) {
-    const wanted = standardFiles(part).find((name) => standsFor(file.name, name));
+    const wanted = standardFiles(part, findings.course).find((name) => standsFor(file.name, name));
     if (wanted === undefined) continue;
     // A project can have other programs with a name such as `get.ts`.
     if (origin.shadowedBy !== undefined && !/(?:#|typekv\/)kit\//.test(await textIn(file))) continue;
     const sources = new Map([[file, wanted]]);
     for (const [importer, name] of sources)
       for (const path of await importsOf(importer, name)) {
-        if (standardFiles(part).includes(folded(path))) continue;
+        if (standardFiles(part, findings.course).includes(folded(path))) continue;
         const [found, ...others] = imported(folder, path, findings);
         if (found !== undefined) sources.set(found, path);
         for (const other of others)
@@ -116,7 +126,9 @@ export async function readLooseFiles(folder: TreeFolder, origin: Origin, finding
 export async function readLooseHelpers(looseFiles: readonly TreeFile[], findings: HandInFindings): Promise<void> {
   const { candidates } = findings;
   const inFolders = candidates.filter(({ isLoose }) => !isLoose).flatMap(({ files }) => files);
-  const helpers = new Set(inFolders.filter(({ name }) => isHelperPath(name)).map(({ file }) => file));
+  const helpers = new Set(
+    inFolders.filter(({ name }) => isHelperPath(name, findings.course.folders)).map(({ file }) => file),
+  );
   // A helper such as `labs/log.ts` is no version of `lab2a/log.ts`.
   const others = candidates.filter(({ isLoose, files }) => !isLoose || !helpers.has(files[0]!.file));
   candidates.splice(0, Infinity, ...others);
@@ -133,7 +145,9 @@ async function readLooseSharedHelpers(looseFiles: readonly TreeFile[], findings:
   // The loop also visits the candidates that it adds.
   for (const { part, files, shadowedBy } of free.length === 0 ? [] : findings.candidates) {
     if (shadowedBy !== undefined) continue;
-    for (const path of (await Promise.all(files.map(({ file, name }) => helpersImported(file, name)))).flat()) {
+    for (const path of (
+      await Promise.all(files.map(({ file, name }) => helpersImported(file, name, findings.course)))
+    ).flat()) {
       if (seen.has(`${part}/${path}`)) continue;
       seen.add(`${part}/${path}`);
       // Every import can mean an `index.ts`, so that name alone proves nothing.
@@ -150,7 +164,9 @@ async function readLooseFilesOfFolders(files: readonly TreeFile[], findings: Han
   const folders = findings.candidates.filter(({ isLoose, shadowedBy }) => !isLoose && shadowedBy === undefined);
   for (const { part, files: sources } of files.length === 0 ? [] : folders) {
     const imports = new Set((await Promise.all(sources.map(({ file, name }) => importsOf(file, name)))).flat());
-    const helpers = [...imports].filter((path) => !path.startsWith('../') && !standardFiles(part).includes(path));
+    const helpers = [...imports].filter(
+      (path) => !path.startsWith('../') && !standardFiles(part, findings.course).includes(path),
+    );
     for (const file of files) {
       const path = helpers.find((each) => standsFor(file.name, posix.basename(each)));
       // Every import can mean an `index.ts`, so that name alone proves nothing.
@@ -184,8 +200,8 @@ async function importsOf(file: TreeFile, name: string): Promise<readonly string[
 }
 
 /** The paths of helpers that the imports of a file can mean. */
-async function helpersImported(file: TreeFile, name: string): Promise<readonly string[]> {
-  return (await importsOf(file, name)).filter(isHelperPath);
+async function helpersImported(file: TreeFile, name: string, { folders }: Course): Promise<readonly string[]> {
+  return (await importsOf(file, name)).filter((path) => isHelperPath(path, folders));
 }
 
 /** The files that the loader would find at a path, each with its own spelling of it. An archive can have several. */
@@ -250,12 +266,13 @@ async function add(
         name,
         bytes,
         text: text ?? Buffer.from(bytes).toString('latin1'),
-        isWork: !isStub(text ?? ''),
+        isWork: !isStub(text ?? '', findings.course),
       });
     } catch (error) {
       const reason = reasonOf(error);
       findings.mark(file, 'ignored', reason);
-      if (standardFiles(about.part).includes(name) || (await isImported(name, sources))) refuse(file, reason);
+      if (standardFiles(about.part, findings.course).includes(name) || (await isImported(name, sources)))
+        refuse(file, reason);
       else notes.push(`${file.path} was left out. ${reason}`);
     }
   }

@@ -5,8 +5,6 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, isAbsolute, posix } from 'node:path';
 
-import { PART_FOLDERS } from '#kit/parts';
-
 import { choosePart, missingFiles } from './choose-files';
 import { type TreeFolder, type TreeNode, diskNode, filesOf, foldersOf } from './file-tree';
 import type { Candidate, HandInFindings, Obstacle } from './findings';
@@ -156,7 +154,7 @@ async function decide(
   // A student sees the notes at once and can hand in again. An instructor would only see 0 points among many rows.
   if (audience === 'instructor' && use === undefined) {
     if (history.workElsewhere !== undefined) return withProblem('ambiguous', history.workElsewhere);
-    const missing = parts.flatMap(({ part, taken: files }) => missingFiles(part, files));
+    const missing = parts.flatMap(({ part, taken: files }) => missingFiles(part, files, findings.course));
     if (missing.length > 0) return refuse('unreadable', `It is incomplete: there is no ${list(missing)}.`);
   }
   if (taken.length === 0) return refuse('unreadable', ...whyNothing(findings, options.parts));
@@ -231,11 +229,15 @@ function describeRivals(part: string, rivals: readonly Candidate[]): string {
 
 function whyNothing(findings: HandInFindings, parts: readonly string[]): readonly string[] {
   const files = [...findings.searched].flatMap((node) => (node.kind === 'folder' ? filesOf(node) : []));
-  const names = parts.flatMap(standardFiles).map((name) => name.replace(/\.ts$/, '.js'));
+  const names = parts
+    .flatMap((part) => standardFiles(part, findings.course))
+    .map((name) => name.replace(/\.ts$/, '.js'));
   const compiled = files.find(({ name }) => names.includes(name));
   const [first] = parts;
   const folders = [...findings.searched].flatMap((node) => (node.kind === 'folder' ? foldersOf(node) : []));
-  const others = PART_FOLDERS.filter((part) => !parts.includes(part) && folders.some(({ name }) => name === part));
+  const others = findings.course.folders.filter(
+    (part) => !parts.includes(part) && folders.some(({ name }) => name === part),
+  );
   const instead = others.length > 0 ? others : files.map(({ name }) => name);
   return [
     `There is no ${first}/ and no labs/${first}/ with the TypeScript files of the part.`,

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-import { partsNamed } from '#kit/parts';
+import { EDITION } from '#grader/catalogue/course';
 import { countingWork, latenessOf } from '#teach/course/counting-work';
 import { DUE, LATE, assignmentWith } from '#teach/course/testing/sample-assignment';
 
@@ -40,7 +40,7 @@ async function read(name: string, part = 'lab1') {
   const attempt = { items: [], source: name };
   const { options } = countingWork(assignment, [attempt], {});
   const parts = part === 'lab1' ? ['lab1'] : ['lab1', 'lab2a'];
-  const handIn = await folder.read([name], { ...options, parts, graded: partsNamed(part) });
+  const handIn = await folder.read([name], { ...options, parts, graded: EDITION.partsNamed(part) });
   return { ...handIn, timing: latenessOf(assignment, { attempt, repository: handIn.repository }, {}) };
 }
 

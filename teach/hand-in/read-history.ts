@@ -1,5 +1,5 @@
 /** What the repositories of a hand-in say about the graded parts: how old they are, and what work is left out. */
-import type { Part } from '#kit/parts';
+import type { CoursePart } from '#grader/catalogue/course-part';
 
 import type { Version } from './choose-files';
 import type { GradedCommit, LaterChange } from './graded-commit';
@@ -59,7 +59,7 @@ export async function readHistory(commits: Commits, taken: readonly Taken[], opt
 }
 
 /** Whether a file belongs to a part. Parts that share a folder have only their standard files. */
-export function isOf(part: Part, key: string): boolean {
+export function isOf(part: CoursePart, key: string): boolean {
   return part.files === undefined ? key.startsWith(`${part.folder}/`) : ownFiles(part).includes(key);
 }
 
@@ -96,7 +96,7 @@ function notesOn(branches: readonly Branch[], { commit, printTime = isoTime }: H
 
 async function findWork(
   commits: Commits,
-  untouched: readonly Part[],
+  untouched: readonly CoursePart[],
   { printTime = isoTime }: HandInOptions,
 ): Promise<string | undefined> {
   for (const [graded, commit] of commits)

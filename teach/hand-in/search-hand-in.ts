@@ -6,7 +6,6 @@ import { constants, gunzipSync } from 'node:zlib';
 import { homeIn } from '#grader/run/plan/parts-home';
 import { findName, folded } from '#harness/workers/loader/find-file';
 import { isSimilar } from '#harness/workers/loader/similar-names';
-import { PART_FOLDERS } from '#kit/parts';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { isForeign } from '#server/system/list-files';
 
@@ -42,13 +41,15 @@ interface Scope {
 }
 
 export class HandInSearch {
-  readonly findings = new HandInFindings();
+  readonly findings: HandInFindings;
   private temporary: string | undefined;
   private archives = 0;
   /** The files outside of projects and of the folders of parts. */
   private readonly looseFiles: TreeFile[] = [];
 
-  constructor(private readonly options: HandInOptions) {}
+  constructor(private readonly options: HandInOptions) {
+    this.findings = new HandInFindings(options.course);
+  }
 
   /** @param items a folder with the files and folders that were handed in */
   async searchItems(items: TreeFolder): Promise<void> {
@@ -83,7 +84,7 @@ export class HandInSearch {
   private async searchFiles(folder: TreeFolder, outer: Scope, ofParts = outer): Promise<void> {
     const { findings } = this;
     findings.searched.add(folder);
-    const home = homeIn(folder, foldersOf);
+    const home = homeIn(folder, foldersOf, findings.course);
     const labs = home === folder ? undefined : home;
     let scope = outer;
     if (labs !== undefined) {
@@ -113,9 +114,10 @@ export class HandInSearch {
     parent: TreeFolder,
     { scope, ofParts }: Record<'scope' | 'ofParts', Scope>,
   ): Promise<void> {
-    const part = PART_FOLDERS.find((each) => isSimilar(folder.name, each));
+    const { course } = this.findings;
+    const part = course.folders.find((each) => isSimilar(folder.name, each));
     // A project or a wrapper can have the name of a part, too.
-    if (part === undefined || !hasStandardFile(folder, part)) return this.searchFolder(folder, scope);
+    if (part === undefined || !hasStandardFile(folder, part, course)) return this.searchFolder(folder, scope);
     if (!this.options.parts.includes(part)) return;
     const exact = findName(foldersOf(parent), part);
     const isCopy = exact !== undefined && exact.name !== folder.name;
@@ -232,7 +234,7 @@ export class HandInSearch {
         : await git.branches();
     const others = branches.filter((each) => each.commit !== commit && (each.isDefault || branch === undefined));
     const repository = { address, commit, time };
-    this.findings.commits.set(repository, new GradedCommit(git, repository, root, others));
+    this.findings.commits.set(repository, new GradedCommit(git, repository, root, others, this.findings.course));
     return repository;
   }
 

@@ -1,12 +1,13 @@
 /** Which files of a hand-in a part uses. Only these decide how late the part is, and only these deserve a note. */
 import { posix } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
+import { type CoursePart, withEarlierParts } from '#grader/catalogue/course-part';
 import { folded } from '#harness/workers/loader/find-file';
 import { importedPaths } from '#harness/workers/loader/helper-files';
-import { PARTS, type Part, partsLoadedBy } from '#kit/parts';
 
 import type { HandInOptions } from './hand-in';
-import { standardFiles } from './part-files';
+import { isSource } from './part-files';
 
 /** The earlier folders whose code the tests of a folder run. The tests of any other folder may run all earlier ones. */
 export const EARLIER_FOLDERS: Readonly<Record<string, readonly string[]>> = {
@@ -17,19 +18,19 @@ export const EARLIER_FOLDERS: Readonly<Record<string, readonly string[]>> = {
   lab7a: [],
 };
 
-export function gradedParts({ graded, parts }: HandInOptions): readonly Part[] {
-  return graded ?? PARTS.filter(({ folder }) => parts.includes(folder));
+export function gradedParts({ course = EDITION, graded, parts }: HandInOptions): readonly CoursePart[] {
+  return graded ?? course.parts.filter(({ folder }) => parts.includes(folder));
 }
 
 /** The standard files that belong to a part, by their paths: `lab2a/election.ts`. */
-export function ownFiles({ folder, files }: Part): readonly string[] {
-  return (files ?? standardFiles(folder)).map((name) => `${folder}/${name}`);
+export function ownFiles(part: CoursePart): readonly string[] {
+  return (part.files ?? part.givenFiles().filter(isSource)).map((name) => `${part.folder}/${name}`);
 }
 
 /** The part itself, and the earlier parts whose code its tests run. */
-export function usedParts(part: Part): readonly Part[] {
+export function usedParts(part: CoursePart): readonly CoursePart[] {
   const earlier = EARLIER_FOLDERS[part.folder];
-  return partsLoadedBy([part]).filter(({ folder }) => folder === part.folder || (earlier?.includes(folder) ?? true));
+  return withEarlierParts([part]).filter(({ folder }) => folder === part.folder || (earlier?.includes(folder) ?? true));
 }
 
 /**
@@ -37,7 +38,7 @@ export function usedParts(part: Part): readonly Part[] {
  * @param files the `key` of a file is its path in the solution
  */
 export function usedFiles<File extends { readonly key: string; readonly text: string }>(
-  part: Part,
+  part: CoursePart,
   files: readonly File[],
 ): readonly File[] {
   const byKey = new Map(files.map((file) => [folded(file.key), file]));

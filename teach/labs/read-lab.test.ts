@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import type { ExtraTestFiles } from '#grader/catalogue/extra-tests';
+import type { ExtraTestFiles } from '#grader/catalogue/tests-of-edition';
 import { readTestFiles } from '#teach/own-tests/test-files';
 import { writeCourse } from '#teach/own-tests/testing/sample-course';
 

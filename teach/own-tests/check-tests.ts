@@ -1,13 +1,14 @@
-import { EXTRA_TESTS_FOLDER, type ExtraTestFiles } from '#grader/catalogue/extra-tests';
+import type { Course } from '#grader/catalogue/course';
+import type { CoursePart } from '#grader/catalogue/course-part';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
-import { useOwnLabs } from '#grader/catalogue/own-labs';
-import { suiteOf } from '#grader/catalogue/suites';
+import { testsOf } from '#grader/catalogue/suites';
+import { EXTRA_TESTS_FOLDER } from '#grader/catalogue/tests-of-edition';
 import { findPageWith } from '#grader/next/lesson-page';
 import { pagePaths } from '#grader/output/page-path';
 import { UsageError } from '#grader/usage-error';
 import { KINDS, isFaultKind } from '#harness/simulation/faults/kinds';
-import { PARTS, type Part, pageFile } from '#kit/parts';
+import { pageFile } from '#kit/parts';
 
 /**
  * Loads the tests of an instructor, and checks their definitions. No compiler has checked their types.
@@ -15,8 +16,8 @@ import { PARTS, type Part, pageFile } from '#kit/parts';
  * @param partsFor gives the parts of the assignments that list a file
  * @throws UsageError that names the file and the test
  */
-export function checkTests(files: ExtraTestFiles, partsFor: (path: string) => readonly string[]): void {
-  useOwnLabs(files.labs ?? []);
+export function checkTests(course: Course, partsFor: (path: string) => readonly string[]): void {
+  const files = course.files!;
   const loader = new ExtraTestLoader(files, EXTRA_TESTS_FOLDER);
   const fileOfTest = new Map<string, string>();
   for (const path of [...files.public, ...files.hidden]) {
@@ -27,7 +28,7 @@ export function checkTests(files: ExtraTestFiles, partsFor: (path: string) => re
     for (const test of tests) {
       const other = fileOfTest.get(test.id);
       const problem =
-        other === undefined ? problemOf(test, parts) : `has the id of a test in ${other}. Choose another name.`;
+        other === undefined ? problemOf(test, parts, course) : `has the id of a test in ${other}. Choose another name.`;
       const place = loader.placeOfTest(test) ?? path;
       if (problem !== undefined) throw new UsageError(`${place}: the test ${test.id} ${problem}`);
       fileOfTest.set(test.id, place);
@@ -36,18 +37,17 @@ export function checkTests(files: ExtraTestFiles, partsFor: (path: string) => re
 }
 
 /** The end of a sentence that begins with the test; `undefined` if its definition is valid. */
-function problemOf(test: GradedTest, parts: readonly string[]): string | undefined {
-  const part = PARTS.find(({ name }) => name === test.part);
-  if (part === undefined)
-    return `names the unknown part '${test.part}'. Available parts: ${PARTS.map(({ name }) => name).join(', ')}.`;
+function problemOf(test: GradedTest, parts: readonly string[], course: Course): string | undefined {
+  const part = course.part(test.part);
+  const names = course.parts.map(({ name }) => name);
+  if (part === undefined) return `names the unknown part '${test.part}'. Available parts: ${names.join(', ')}.`;
   if (!parts.includes(part.name))
     return `would never count: the assignment that lists this file grades only ${parts.join(', ')}.`;
   // The name becomes a word of commands, and a part of the file names of reports.
   if (!new RegExp(`^${part.name}/[a-z0-9][a-z0-9-]{0,79}$`).test(test.id))
     return "needs a name of at most 80 lower-case letters, digits and '-', such as 'large-values'.";
-  if (part.isOwnLab !== true && suiteOf(part.folder).some(({ id }) => id === test.id))
-    return 'has the id of a test of TypeKV. Choose another name.';
-  return problemOfFields(test) ?? problemOfAnchor(test, part);
+  if (testsOf(part).some(({ id }) => id === test.id)) return 'has the id of a test of TypeKV. Choose another name.';
+  return problemOfFields(test) ?? problemOfAnchor(test, part, course);
 }
 
 function problemOfFields(test: GradedTest): string | undefined {
@@ -64,14 +64,14 @@ function problemOfFields(test: GradedTest): string | undefined {
   return undefined;
 }
 
-function problemOfAnchor(test: GradedTest, part: Part): string | undefined {
+function problemOfAnchor(test: GradedTest, part: CoursePart, course: Course): string | undefined {
   const { docsAnchor } = test;
   const isGiven = typeof docsAnchor === 'string' && docsAnchor !== '';
   if (isGiven && findPageWith(docsAnchor, part) !== undefined) return undefined;
   if (test.kind === 'simulated' && test.usesLabApi === true)
-    return `names the section '${docsAnchor}', but ${pagePaths(pageFile(part))} has no such heading.`;
-  const tests = suiteOf(part.folder).filter((each) => each.part === part.name);
-  const usual = [...new Set(tests.map((each) => each.docsAnchor))];
+    return `names the section '${docsAnchor}', but ${pagePaths(pageFile(part), course)} has no such heading.`;
+
+  const usual = [...new Set(testsOf(part).map((each) => each.docsAnchor))];
   return (
     `${isGiven ? `has the unknown docsAnchor '${docsAnchor}'` : 'has no docsAnchor'}. ` +
     `Name the heading of ${pageFile(part)} that explains the property, for example: ${usual.join(', ')}.`

@@ -4,41 +4,53 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { printOwnLabs } from '#cli/parts/print-own-labs';
-import { extraTestFiles, useExtraTests } from '#grader/catalogue/extra-tests';
-import { ownLab, useOwnLabSources, useOwnLabs } from '#grader/catalogue/own-labs';
+import { EDITION } from '#grader/catalogue/course';
+import { testById } from '#grader/catalogue/suites';
 import { isStub } from '#grader/next/find-stub';
 import { replayCommand } from '#grader/run/explain/replay-command';
 import { hasFilesOf } from '#grader/run/plan/parts-home';
 import { select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
+import { courseOfTask } from '#grader/worker/run-task';
 import { hintCommand } from '#harness/report/hint-command';
-import { partsNamed } from '#kit/parts';
+import { PARTS } from '#kit/parts';
 import { ownTestsHash } from '#teach/course/class-scores';
 import { partsToGrade } from '#teach/course/course-options';
 import { parseCourse } from '#teach/course/read-course';
 import { describeOwnFiles } from '#teach/pack/describe-own-files';
 
-import { tryOwnTests } from './own-tests';
+import { courseToTry } from './own-tests';
 import { SECRET, sampleLab, writeCourse } from './testing/sample-course';
 
 const folder = mkdtempSync(join(tmpdir(), 'typekv-test-'));
-const course = writeCourse(folder, sampleLab());
-const code = { solution: { name: 'labs', folder }, assumed: new Set<string>() };
+const file = writeCourse(folder, sampleLab());
+const course = courseToTry(file);
+const code = { course, solution: { name: 'labs', folder }, assumed: new Set<string>() };
 
-beforeAll(() => tryOwnTests(course));
-afterAll(() => {
-  useExtraTests(undefined);
-  useOwnLabs([]);
-  useOwnLabSources([]);
-  rmSync(folder, { recursive: true });
+afterAll(() => rmSync(folder, { recursive: true }));
+
+test('reading a course file changes neither the parts of the kit nor another course', () => {
+  const own = (parts: readonly { name: string }[]): boolean => parts.some(({ name }) => name === 'add-one');
+  expect([course.parts, EDITION.parts, PARTS].map(own)).toEqual([true, false, false]);
+  expect(() => select({ parts: ['add-one'] })).toThrow("Unknown part 'add-one'");
+  expect([course, course.parts, ...course.parts].every((value) => Object.isFrozen(value))).toBe(true);
+});
+
+test("a worker builds the course from a task's data, whichever tasks it has run before", () => {
+  const task = { kind: 'seeds', testId: 'lab1/delete', folders: {}, firstSeed: 1, seeds: 1 } as const;
+  const built = [course.files, undefined, structuredClone(course.files)].map((extraTests) =>
+    courseOfTask({ ...task, extraTests }),
+  );
+  expect(built.map(({ folders }) => folders)).toEqual([course.folders, EDITION.folders, course.folders]);
+  expect(testById('add-one/adds', built[2])).toBe(testById('add-one/adds', built[0]));
 });
 
 test('the data that editions and jobs get has no solution, mutant or answer', () => {
-  expect(JSON.stringify(extraTestFiles())).not.toContain(SECRET);
+  expect(JSON.stringify(course.files)).not.toContain(SECRET);
 });
 
 test('pack lists what students get of a lab, and says whether the solution is among it', () => {
-  const describe = (...revealed: string[]) => describeOwnFiles(course, extraTestFiles()!, new Set(revealed)).join('\n');
+  const describe = (...revealed: string[]) => describeOwnFiles(file, course.files!, new Set(revealed)).join('\n');
   expect(describe()).toMatch(/stubs: add.ts, step.ts\n {2}tests: add-one.tests.ts\nThey do not get its solution\.$/);
   expect(describe('add-one')).toMatch(/also contains your solution of add-one\.$/);
 });
@@ -46,51 +58,47 @@ test('pack lists what students get of a lab, and says whether the solution is am
 test('the commands that an author reads name the course file', () => {
   const replay = replayCommand({ kind: 'seed', testId: 'add-one/adds', seed: 1 }, code);
   expect(hintCommand('add-one/adds', replay)).toMatch(/--more --course .*course\.yml/);
-  expect(printOwnLabs('next')).toMatch(/npx typekv next add-one --course .*course\.yml/);
+  expect(printOwnLabs('next', code)).toMatch(/npx typekv next add-one --course .*course\.yml/);
 });
 
 test('a test of an own lab that is not named leads to that lab', () => {
-  expect(() => select({ parts: ['lab3c'], test: 'adds' })).toThrow('name the lab add-one');
+  expect(() => select({ parts: ['lab3c'], test: 'adds' }, course)).toThrow('name the lab add-one');
 });
 
 test('an author who grades no project is told to use the reference', () => {
   mkdirSync(join(folder, 'empty'));
   for (const home of [folder, join(folder, 'empty')])
-    expect(() => foldersFor({ name: 'labs', folder: home }, partsNamed('add-one')!, new Set())).toThrow(
+    expect(() => foldersFor({ name: 'labs', folder: home }, course.partsNamed('add-one')!, new Set())).toThrow(
       'add --solution reference',
     );
 });
 
 test('a complete file that a lab hands out is no work until a student changes its code', () => {
-  const given = ownLab('add-one')!.stubs['step.ts']!;
-  expect([given, '// Mine.\nexport const STEP=1', given.replace('= 1', '= 2')].map(isStub)).toEqual([
-    true,
-    true,
-    false,
-  ]);
+  const given = course.addedStubs.get('labs/add-one/step.ts')!;
+  expect(
+    [given, '// Mine.\nexport const STEP=1', given.replace('= 1', '= 2')].map((text) => isStub(text, course)),
+  ).toEqual([true, true, false]);
 });
 
 test('a folder with the bare files of a lab is recognized', () => {
-  const found = [join(folder, 'add-one', 'solution'), folder].map((path) => hasFilesOf(path, 'add-one'));
+  const found = [join(folder, 'add-one', 'solution'), folder].map((path) => hasFilesOf(path, course.part('add-one')!));
   expect(found).toEqual([true, false]);
 });
 
 test('--assume refuses an own lab, because its solution would have to reach the jobs', () => {
-  const [assignment] = parseCourse('timezone: UTC\nlabs: [add-one]\nassignments: { a: { parts: lab1 } }', course);
+  const [assignment] = parseCourse('timezone: UTC\nlabs: [add-one]\nassignments: { a: { parts: lab1 } }', file);
   expect(() => partsToGrade(assignment, { parts: [], assume: 'add-one' })).toThrow('no part builds on an own lab');
 });
 
 test('the course file refuses a name that a hand-in could confuse with another', () => {
   const text = 'timezone: UTC\nlabs: [add-one, addone]\nassignments: { a: { parts: lab1 } }';
-  expect(() => parseCourse(text, course)).toThrow('addone is too similar to add-one');
+  expect(() => parseCourse(text, file)).toThrow('addone is too similar to add-one');
 });
 
 test('a changed test outdates the results of a term, but a corrected page does not', () => {
-  const hashAfter = (path: string): string | undefined => {
-    tryOwnTests(writeCourse(folder, { [path]: `${sampleLab()[path]}\n// More.\n` }));
-    return ownTestsHash();
-  };
-  const before = ownTestsHash();
+  const hashAfter = (path: string): string | undefined =>
+    ownTestsHash(courseToTry(writeCourse(folder, { [path]: `${sampleLab()[path]}\n// More.\n` })));
+  const before = ownTestsHash(course);
   expect(hashAfter('add-one/lab.md')).toBe(before);
   expect(hashAfter('add-one/tests.ts')).not.toBe(before);
 });

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { extraFilesOf, useExtraTests } from '#grader/catalogue/extra-tests';
+import { type Course, EDITION } from '#grader/catalogue/course';
 import { suiteOf, testById } from '#grader/catalogue/suites';
 import { InputFiles } from '#grader/remembered/test-inputs';
 import { PROJECT_ROOT } from '#grader/root';
@@ -11,14 +11,13 @@ import { replayCommand } from '#grader/run/explain/replay-command';
 import { select } from '#grader/run/plan/plan';
 import { CHANGED_MODULES } from '#releases/test-imports';
 
-import { publicTests, tryOwnTests, useOwnTests } from './own-tests';
+import { courseToGrade, courseToTry, publicCourse } from './own-tests';
 import { readTestFiles } from './test-files';
 import { SECRET, sampleCourse, testSource, writeCourse } from './testing/sample-course';
 
 let folder: string;
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'typekv-test-'))));
 afterEach(() => {
-  useExtraTests(undefined);
   rmSync(folder, { recursive: true });
 });
 
@@ -34,21 +33,21 @@ function courseWith(files: Readonly<Record<string, string>>): string {
   return writeCourse(folder, { 'course.yml': COURSE, 'a.ts': testSource('a'), 'b.ts': testSource('b'), ...files });
 }
 
-const idsOfLab1 = (): string[] => select({ parts: ['lab1'] }).tests.map(({ test }) => test.id);
+const idsOfLab1 = (course = EDITION): string[] => select({ parts: ['lab1'] }, course).tests.map(({ test }) => test.id);
 
 test('the tests follow those of their part, hidden ones last, and the suite that the pages show is unchanged', () => {
   const before = idsOfLab1();
-  useOwnTests({ course: writeCourse(folder, sampleCourse()) });
-  expect(idsOfLab1()).toEqual([...before, 'lab1/large-value', 'lab1/overwrite']);
-  expect(testById('lab1/overwrite').points).toBe(7);
+  const course = courseToGrade({ course: writeCourse(folder, sampleCourse()) });
+  expect(idsOfLab1(course)).toEqual([...before, 'lab1/large-value', 'lab1/overwrite']);
+  expect(testById('lab1/overwrite', course).points).toBe(7);
   expect(suiteOf('lab1').map(({ id }) => id)).toEqual(before);
-  expect(extraFilesOf('lab1/delete')).toBeUndefined();
+  expect(testById('lab1/delete', course).origin).toBeUndefined();
 });
 
 test('students get the public files and their helpers, and no byte of a hidden file or of its helpers', () => {
   const files = { ...sampleCourse(), 'tests/shared/index.ts': 'export type Size = number;' };
   const source = `import type { Size } from './shared';\n${sampleCourse()['tests/large-value.ts']}`;
-  const given = publicTests({ course: writeCourse(folder, { ...files, 'tests/large-value.ts': source }) });
+  const given = publicCourse({ course: writeCourse(folder, { ...files, 'tests/large-value.ts': source }) }).files;
   expect(Object.keys(given!.sources)).toEqual(['tests/large-value.ts', 'tests/shared/index.ts']);
   expect(JSON.stringify(given)).not.toMatch(new RegExp(`${SECRET}|exam`));
 });
@@ -62,7 +61,7 @@ test.each([
 ])('a public test that imports a hidden file %s is refused', (_, files, importer) => {
   const course = courseWith(files);
   symlinkSync('b.ts', join(folder, 'link.ts'));
-  expect(() => publicTests({ course })).toThrow(
+  expect(() => publicCourse({ course }).files).toThrow(
     `${importer} belongs to public tests, but it imports the hidden file b.ts`,
   );
 });
@@ -70,7 +69,9 @@ test.each([
 test('a file that another assignment hides is not public', () => {
   const other = '  exam:\n    parts: [lab1]\n    tests: [{ file: a.ts, hidden: true }]\n';
   const course = courseWith({ 'course.yml': COURSE + other });
-  expect(() => publicTests({ course, assignment: 'store' })).toThrow('a.ts is listed as public, and also as hidden.');
+  expect(() => publicCourse({ course, assignment: 'store' }).files).toThrow(
+    'a.ts is listed as public, and also as hidden.',
+  );
 });
 
 test('a hidden file in the checkout is refused, because an edition could include it', () => {
@@ -103,13 +104,13 @@ test.each([
   [testSource('a', 'seeds: 0'), 'has invalid seeds'],
   [testSource('a', "faults: ['fire']"), 'has invalid faults'],
 ])('a mistake in a file is refused by name (%#)', (source, message) => {
-  expect(() => useOwnTests({ course: courseWith({ 'a.ts': source }) })).toThrow(message);
+  expect(() => courseToGrade({ course: courseWith({ 'a.ts': source }) })).toThrow(message);
 });
 
 test('a test may import a moved module by its earlier name', () => {
   const imports = [...CHANGED_MODULES.keys()].map((name) => `import '${name}';\n`).join('');
-  useOwnTests({ course: courseWith({ 'a.ts': imports + testSource('a') }) });
-  expect(idsOfLab1()).toContain('lab1/a');
+  const course = courseToGrade({ course: courseWith({ 'a.ts': imports + testSource('a') }) });
+  expect(idsOfLab1(course)).toContain('lab1/a');
 });
 
 test('a test may import a renamed export by its earlier name', () => {
@@ -120,34 +121,40 @@ import { describeThrown, textOf } from '#harness/simulation/failure-from';
 deepEqual([RegionMap, textOf], [CommittedRegionMap, describeThrown]);
 deepEqual([moduleOf('kvGet'), moduleOf('kvCheckTxnStatus')], ['#labs/lab4b/get', '#labs/lab4c/check-txn-status']);
 `;
-  useOwnTests({ course: courseWith({ 'a.ts': source + testSource('a') }) });
-  expect(idsOfLab1()).toContain('lab1/a');
+  const course = courseToGrade({ course: courseWith({ 'a.ts': source + testSource('a') }) });
+  expect(idsOfLab1(course)).toContain('lab1/a');
 });
 
 test("a test may import a type without the word 'type'", () => {
   const source =
     "import { Purpose, purpose } from '#harness/simulation/choices/choices';\nlet p: Purpose = purpose('p');\n";
-  useOwnTests({ course: courseWith({ 'a.ts': source + testSource('a') }) });
-  expect(idsOfLab1()).toContain('lab1/a');
+  const course = courseToGrade({ course: courseWith({ 'a.ts': source + testSource('a') }) });
+  expect(idsOfLab1(course)).toContain('lab1/a');
 });
 
 test('a replay command is offered only to a reader who has the test', () => {
   const code = { solution: { name: 'labs', folder }, assumed: new Set<string>() };
-  const commands = (): string[] =>
-    ['a', 'b', 'delete'].map((name) => replayCommand({ kind: 'test', testId: `lab1/${name}` }, code, 'linux'));
-  const [course, grade] = [courseWith({}), 'npx typekv grade lab1 --test'];
-  useOwnTests({ course });
-  expect(commands()).toEqual([`${grade} a`, '', `${grade} delete`]);
-  tryOwnTests(course);
-  expect(commands()).toEqual([`${grade} a --course ${course}`, `${grade} b --course ${course}`, `${grade} delete`]);
+  const commands = (course: Course): string[] =>
+    ['a', 'b', 'delete'].map((name) =>
+      replayCommand({ kind: 'test', testId: `lab1/${name}` }, { ...code, course }, 'linux'),
+    );
+  const [file, grade] = [courseWith({}), 'npx typekv grade lab1 --test'];
+  expect(commands(courseToGrade({ course: file }))).toEqual([`${grade} a`, '', `${grade} delete`]);
+  expect(commands(courseToTry(file))).toEqual([
+    `${grade} a --course ${file}`,
+    `${grade} b --course ${file}`,
+    `${grade} delete`,
+  ]);
 });
 
 test("an edit of a helper file outdates the remembered results of the instructor's tests, and no others", () => {
   writeFileSync(join(folder, 'package.json'), '{ "imports": {} }');
   const keysWith = (helper: string): (string | undefined)[] => {
-    useOwnTests({ course: courseWith({ 'a.ts': `import './c';\n${testSource('a')}`, 'c.ts': helper }) });
+    const course = courseToGrade({
+      course: courseWith({ 'a.ts': `import './c';\n${testSource('a')}`, 'c.ts': helper }),
+    });
     const files = new InputFiles({}, folder);
-    return ['lab1/a', 'lab1/delete'].map((id) => files.of({ test: testById(id), firstSeed: 1, seeds: 1 })!.key);
+    return ['lab1/a', 'lab1/delete'].map((id) => files.of({ test: testById(id, course), firstSeed: 1, seeds: 1 })!.key);
   };
   const [before, after] = [keysWith('// one'), keysWith('// two')];
   expect(after[0]).not.toBe(before[0]);

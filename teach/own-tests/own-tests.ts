@@ -1,38 +1,39 @@
-/** Reads the tests and labs of a course file, and makes them the extra tests of this process or of an edition. */
+/** Builds a `Course` from the tests, the labs and the settings of a course file. */
 import { dirname, resolve } from 'node:path';
 
-import { type ExtraTestFiles, useExtraTests } from '#grader/catalogue/extra-tests';
-import { areGuessesOn } from '#grader/guess/setting';
+import { Course } from '#grader/catalogue/course';
+import type { ExtraTestFiles } from '#grader/catalogue/tests-of-edition';
 import { UsageError } from '#grader/usage-error';
 import type { Assignment } from '#teach/course/course';
-import { type CourseFlags, readAssignments, useGuessSetting } from '#teach/course/course-options';
+import { type CourseFlags, readAssignments } from '#teach/course/course-options';
 
 import type * as CheckTestsFile from './check-tests';
 import type * as TestFilesFile from './test-files';
 
-/** Adds the public and hidden tests of the course file to their parts. Call it before tests are selected. */
-export function useOwnTests(flags: CourseFlags): void {
-  useExtraTests(readOwnTests(flags)?.all);
+/** The course with the public and the hidden tests of the selected assignments. */
+export function courseToGrade(flags: CourseFlags): Course {
+  return courseWith(flags, readOwnTests(flags)?.all);
 }
 
-/**
- * Adds the tests of all assignments for `grade --course` and similar commands, whose output names the course file.
- * It also applies the setting for guesses.
- */
-export function tryOwnTests(course: string): void {
-  const tests = readOwnTests({ course });
-  useGuessSetting({ course });
-  if (tests === undefined && areGuessesOn())
+/** The course with the tests that students may get. */
+export function publicCourse(flags: CourseFlags): Course {
+  return courseWith(flags, readOwnTests(flags)?.forStudents);
+}
+
+/** The course with the tests of all assignments, for `grade --course` and other commands that name the file again. */
+export function courseToTry(file: string): Course {
+  const course = courseToGrade({ course: file });
+  if (course.files === undefined && course.hasGuesses)
     throw new UsageError(
-      `--course ${course}: it lists no tests or labs, and leaves guesses on. ` +
+      `--course ${file}: it lists no tests or labs, and leaves guesses on. ` +
         'This command uses nothing else of a course file.',
     );
-  useExtraTests(tests?.all, ['--course', course]);
+  return course.with({ findOptions: ['--course', file] });
 }
 
-/** The files that students may get; `undefined` if there are no public tests. */
-export function publicTests(flags: CourseFlags): ExtraTestFiles | undefined {
-  return readOwnTests(flags)?.forStudents;
+function courseWith(flags: CourseFlags, files: ExtraTestFiles | undefined): Course {
+  const [first] = readAssignments(flags);
+  return new Course({ files, sources: first?.labs, hasGuesses: first?.hasGuesses });
 }
 
 /**
@@ -60,7 +61,7 @@ function readOwnTests(flags: CourseFlags): TestFilesFile.OwnTests | undefined {
     const shown = [...new Set([...labs.map(({ tests }) => tests), ...filesOf(selected, false)])];
     const listed = { public: shown, hidden: filesOf(selected, true) };
     const tests = readTestFiles(folder, listed, secret, { used: labs, all: allLabs });
-    checkTests(tests.all, (path) => partsFor(all, resolve(folder, path)));
+    checkTests(new Course({ files: tests.all, sources: allLabs }), (path) => partsFor(all, resolve(folder, path)));
     return tests;
   } catch (error) {
     throw error instanceof UsageError ? new UsageError(`${course}: ${error.message}`) : error;

@@ -3,9 +3,9 @@ import { join, relative, resolve } from 'node:path';
 
 import { preProcessFile } from 'typescript';
 
-import type { ExtraTestFiles } from '#grader/catalogue/extra-tests';
 import { pathsOfImport } from '#grader/catalogue/load-extra-tests';
 import type { OwnLabSource } from '#grader/catalogue/own-labs';
+import type { ExtraTestFiles } from '#grader/catalogue/tests-of-edition';
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import { readUserText } from '#grader/user-text';

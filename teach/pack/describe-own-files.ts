@@ -1,4 +1,4 @@
-import type { ExtraTestFiles } from '#grader/catalogue/extra-tests';
+import type { ExtraTestFiles } from '#grader/catalogue/tests-of-edition';
 
 /**
  * Tells an instructor what students get of the labs and tests of a course file, so that no secret leaves unnoticed.

@@ -8,12 +8,8 @@ import { describeLosses } from '#cli/project/edition-contents';
 import { editorFiles, gradedTestsFile } from '#cli/project/editor-files';
 import { readProjectFile } from '#cli/project/project-files';
 import { stubsOfLostLabs } from '#cli/project/saved-base';
-import { useExtraTests } from '#grader/catalogue/extra-tests';
-import { useOwnLabSources, useOwnLabs } from '#grader/catalogue/own-labs';
-import { courseSuites } from '#grader/catalogue/suite-list';
-import { setOnlyOwnLabs } from '#grader/catalogue/used-parts';
 import { type SelectOptions, select } from '#grader/run/plan/plan';
-import { publicTests, tryOwnTests } from '#teach/own-tests/own-tests';
+import { courseToTry, publicCourse } from '#teach/own-tests/own-tests';
 import { sampleLab, testSource, writeCourse } from '#teach/own-tests/testing/sample-course';
 
 import { assignsOnlyOwnLabs, checkOnlyOwnLabs } from './only-own-labs';
@@ -33,16 +29,12 @@ assignments:
 });
 
 afterAll(() => {
-  setOnlyOwnLabs(false);
-  useExtraTests(undefined);
-  useOwnLabs([]);
-  useOwnLabSources([]);
   rmSync(folder, { recursive: true });
 });
 
 describe('pack', () => {
   const check = (course: string, assignment?: string, ...revealed: string[]): void =>
-    checkOnlyOwnLabs({ course, assignment }, publicTests({ course, assignment }), new Set(revealed));
+    checkOnlyOwnLabs({ course, assignment }, publicCourse({ course, assignment }).files, new Set(revealed));
 
   test('accepts the option if the packed assignments have only own labs', () => {
     expect(() => check(own, undefined, 'add-one')).not.toThrow();
@@ -62,15 +54,12 @@ describe('pack', () => {
 });
 
 describe('in an edition with only own labs', () => {
-  beforeAll(() => {
-    tryOwnTests(own);
-    setOnlyOwnLabs(true);
-  });
+  const course = courseToTry(own).with({ hasOnlyOwnLabs: true });
 
   test('a command without a part means the own labs, and does not advertise them', () => {
-    expect(select({ parts: [] }).tests.map(({ test }) => test.id)).toEqual(['add-one/adds']);
-    expect(select({ parts: [], test: ['adds', 'add-one/adds'] }).parts).toHaveLength(1);
-    expect(printOwnLabs('next')).toBe('');
+    expect(select({ parts: [] }, course).tests.map(({ test }) => test.id)).toEqual(['add-one/adds']);
+    expect(select({ parts: [], test: ['adds', 'add-one/adds'] }, course).parts).toHaveLength(1);
+    expect(printOwnLabs('next', { course, solution: { name: 'labs', folder }, assumed: new Set() })).toBe('');
   });
 
   test.each<[string, SelectOptions]>([
@@ -79,18 +68,20 @@ describe('in an edition with only own labs', () => {
     ['lab1', { parts: [], assume: 'lab1' }],
     ['lab1', { parts: [], test: 'lab1/delete' }],
   ])('%s is refused in %j', (name, options) => {
-    expect(() => select(options, courseSuites())).toThrow(`This course does not use ${name}. Its labs: add-one.`);
+    expect(() => select(options, course, course.suites)).toThrow(
+      `This course does not use ${name}. Its labs: add-one.`,
+    );
   });
 
   test("the editor's files name no part of TypeKV", () => {
-    expect(JSON.stringify(editorFiles(readProjectFile)) + gradedTestsFile()).not.toMatch(/lab\d/);
+    expect(JSON.stringify(editorFiles(readProjectFile, course)) + gradedTestsFile(course)).not.toMatch(/lab\d/);
   });
 
   test("an update keeps the base of TypeKV's stubs for a later edition, and says that the work is kept", () => {
     const base = new Map(
       ['labs/lab1/raw-api.ts', 'labs/add-one/add.ts', 'labs/tsconfig.json'].map((path) => [path, '']),
     );
-    expect([...stubsOfLostLabs(base).keys()]).toEqual(['labs/lab1/raw-api.ts']);
+    expect([...stubsOfLostLabs(base, course).keys()]).toEqual(['labs/lab1/raw-api.ts']);
     const before = { tests: [], reference: [], hasGuesses: true };
     expect(describeLosses(before, { ...before, onlyOwnLabs: true })[1]).toMatch(/Your files in labs\/ are kept/);
   });

@@ -1,6 +1,6 @@
 /** Whether a course can do without TypeKV's parts, as `pack --only-own-labs` requires. */
-import { EXTRA_TESTS_FOLDER, type ExtraTestFiles } from '#grader/catalogue/extra-tests';
 import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
+import { EXTRA_TESTS_FOLDER, type ExtraTestFiles } from '#grader/catalogue/tests-of-edition';
 import { UsageError } from '#grader/usage-error';
 import { TYPEKV_FOLDERS, TYPEKV_PARTS } from '#kit/parts';
 import type { Assignment } from '#teach/course/course';

@@ -1,5 +1,5 @@
 /** Finds the assignments that still accept work on parts whose reference an edition has. */
-import { PARTS } from '#kit/parts';
+import { courseParts } from '#grader/catalogue/course-part';
 import type { Assignment } from '#teach/course/course';
 import { plusDays, timeText } from '#teach/course/times';
 
@@ -14,8 +14,8 @@ export function openPartWarnings(
   revealed: ReadonlySet<string>,
   now: number,
 ): readonly string[] {
-  return assignments.flatMap(({ name, parts, deadline, late, students, zone }) => {
-    const graded = PARTS.filter((part) => parts.some((each) => each.parts.includes(part.name)));
+  return assignments.flatMap(({ name, parts, deadline, late, students, zone, labs }) => {
+    const graded = courseParts([], labs).filter((part) => parts.some((each) => each.parts.includes(part.name)));
     const folders = [...new Set(graded.map(({ folder }) => folder))].filter((folder) => revealed.has(folder));
     if (folders.length === 0) return [];
     const start = `Warning: this edition has the reference of ${folders.join(', ')}, but the assignment ${name}`;

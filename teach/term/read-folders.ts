@@ -2,6 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
+import type { Course } from '#grader/catalogue/course';
 import { UsageError } from '#grader/usage-error';
 import { visibleText } from '#kit/visible-text';
 import { listNames } from '#server/system/list-files';
@@ -11,7 +12,7 @@ import { CLASS_RECORD, type ClassRecord } from '#teach/class/regrade/saved-class
 import type { ClassResults } from '#teach/class/results';
 import { ownTestsHash } from '#teach/course/class-scores';
 import type { Assignment } from '#teach/course/course';
-import { useOwnTests } from '#teach/own-tests/own-tests';
+import { courseToGrade } from '#teach/own-tests/own-tests';
 
 export interface GradedFolder {
   readonly path: string;
@@ -34,8 +35,8 @@ export function readFolders(paths: readonly string[], course: string, all: reado
     const results = readClassResults('The file', join(path, 'class.json'));
     if (!Array.isArray(results.options?.parts)) throw new UsageError(`${path}: its class.json is incomplete.`);
     const assignment = assignmentOf(path, results, all);
-    useOwnTests({ course, assignment: assignment.name });
-    return { path, assignment, results, history: historyOf(path, results), outdated: whyOutdated(assignment, results) };
+    const outdated = whyOutdated(assignment, results, courseToGrade({ course, assignment: assignment.name }));
+    return { path, assignment, results, history: historyOf(path, results), outdated };
   });
 }
 
@@ -76,9 +77,9 @@ function assignmentOf(path: string, results: ClassResults, all: readonly Assignm
   );
 }
 
-function whyOutdated(assignment: Assignment, results: ClassResults): string | undefined {
+function whyOutdated(assignment: Assignment, results: ClassResults, course: Course): string | undefined {
   const lacking = partsOf(assignment).filter((part) => !results.options.parts.includes(part));
   if (lacking.length > 0) return `It has no results for ${lacking.join(', ')}.`;
   if (results.options.test !== undefined) return 'It has only the tests that --test selected.';
-  return results.assignment?.ownTestsHash === ownTestsHash() ? undefined : 'Your own tests have changed.';
+  return results.assignment?.ownTestsHash === ownTestsHash(course) ? undefined : 'Your own tests have changed.';
 }

@@ -2,7 +2,7 @@ import { debuggerPrograms } from '#browser/build/debugger-programs';
 import { type Checkout, type Teach, fromCheckout, fromTeach } from '#cli/checkout';
 import { examineClass } from '#teach/exam/examine-class';
 import { labPagesOfCourse, renderLabPages } from '#teach/labs/page/lab-pages';
-import { tryOwnTests } from '#teach/own-tests/own-tests';
+import { courseToTry } from '#teach/own-tests/own-tests';
 import { assignsOnlyOwnLabs } from '#teach/pack/only-own-labs';
 import { queuedRounds } from '#teach/queued-rounds';
 import { checkParts } from '#tools/check-parts';
@@ -24,11 +24,11 @@ const FUNCTIONS: Checkout = {
 };
 const OF_TEACH: Teach = {
   assignsOnlyOwnLabs,
+  courseToTry,
   examineClass,
   labPagesOfCourse,
   queuedRounds,
   renderLabPages,
-  tryOwnTests,
 };
 
 test.each(Object.keys(FUNCTIONS) as (keyof Checkout)[])('a checkout finds %s by the name of its file', (name) => {

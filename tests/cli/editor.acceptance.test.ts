@@ -13,6 +13,7 @@ import { partsOfFile } from '#cli/grade/problems';
 import { guidedStubs, stubTexts } from '#cli/pack/stub-texts';
 import { editorFiles } from '#cli/project/editor-files';
 import { readProjectFile } from '#cli/project/project-files';
+import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import { findSolution } from '#grader/run/plan/solution';
 import { type BrokenSolution, inDelete } from '#grader/run/testing/broken-solution';
@@ -83,7 +84,8 @@ test('the task marks the stub that a test calls', async () => {
 });
 
 test('a file selects its own part, also in a folder with several parts', () => {
-  const partsOf = (path: string): readonly string[] => partsOfFile(join(PROJECT_ROOT, path), findSolution('labs'));
+  const partsOf = (path: string): readonly string[] =>
+    partsOfFile(join(PROJECT_ROOT, path), findSolution('labs'), EDITION);
   expect(partsOf('labs/lab2a/replication.ts')).toEqual(['lab2ab']);
   expect(partsOf('labs/lab2a/log.ts')).toEqual(['lab2aa', 'lab2ab']);
   expect(partsOf('labs/lab2b/apply.ts')).toEqual(['lab2b']);

@@ -10,8 +10,9 @@ import { join } from 'node:path';
 
 import { findNext } from '#cli/next/find-next';
 import { piecesOf } from '#cli/project/merge/pieces';
+import { EDITION } from '#grader/catalogue/course';
+import { readPage } from '#grader/catalogue/course-part';
 import { isNamedIn } from '#grader/next/comment-hints';
-import { readPage } from '#grader/next/lesson-page';
 import type { Section } from '#grader/next/outline';
 import { codeIn } from '#grader/next/page-section';
 import { gradeCommands, taskOfTest, tasksOn } from '#grader/next/task-order';
@@ -79,7 +80,7 @@ const NAMED_PARTS = TYPEKV_PARTS.map((part) => [part.name, part] as const);
 
 test.each(NAMED_PARTS)('the tasks of %s end in order', async (_, part) => {
   const tests = select({ parts: [part.name], seed: 1 }).tests.filter(({ test }) => test.kind === 'simulated');
-  const positions = tests.map(({ test }) => taskOfTest(test.id));
+  const positions = tests.map(({ test }) => taskOfTest(test.id, EDITION));
   const states = stubsAfterTasks(part);
   const folder = mkdtempSync(join(tmpdir(), 'typekv-tasks-'));
   try {
@@ -87,11 +88,16 @@ test.each(NAMED_PARTS)('the tasks of %s end in order', async (_, part) => {
     for (const [at, unwritten] of states.entries()) {
       if (unwritten.length === 0 || !positions.includes(at)) continue;
       writeSolution(folder, part, unwritten);
-      const next = await findNext({ name: folder, folder }, [part], { tests, workers: 1, grading: () => undefined });
+      const next = await findNext({ name: folder, folder }, [EDITION.part(part.name)!], {
+        course: EDITION,
+        tests,
+        workers: 1,
+        grading: () => undefined,
+      });
       // A later task that has no function to write may pass at once.
       const writing = states.findIndex(({ length }) => length < unwritten.length);
       const expected = writing < 0 ? undefined : Math.min(...positions.filter((position) => position >= writing));
-      const found = { after: at, task: next && taskOfTest(next.id), failure: next?.failure!.message };
+      const found = { after: at, task: next && taskOfTest(next.id, EDITION), failure: next?.failure!.message };
       expect(found).toEqual({ ...found, task: expected });
     }
   } finally {
@@ -109,7 +115,7 @@ test.each(NAMED_PARTS)('no command in a task of %s runs a test of a later task',
     gradeCommands(task, part.name)
       .flat()
       .flatMap((text) => select({ parts: [part.name], test: text }).tests.map(({ test }) => ({ text, id: test.id })))
-      .filter(({ id }) => taskOfTest(id) > at),
+      .filter(({ id }) => taskOfTest(id, EDITION) > at),
   );
   expect(early).toEqual([]);
 });

@@ -7,6 +7,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
@@ -17,7 +18,6 @@ import { PROJECT_ROOT } from '#grader/root';
 import { injectMutant } from '#grader/zoo/inject-mutant';
 import { readKnownKills } from '#grader/zoo/known-kills';
 import { findMutants } from '#grader/zoo/mutants';
-import { partsNamed } from '#kit/parts';
 
 jest.setTimeout(850_000);
 
@@ -126,7 +126,7 @@ function outcomeOf(run: TestRun): object {
 
 async function grade(pool: GradePool, { folder, test, seeds }: Case): Promise<object> {
   const [part = ''] = test.split('/');
-  const folders = foldersFor({ name: folder, folder }, partsNamed(part)!, new Set());
+  const folders = foldersFor({ name: folder, folder }, EDITION.partsNamed(part)!, new Set());
   const plans = select({ parts: [part], test, ...seeds }).tests.filter((plan) => plan.test.id === test);
   const [run] = await runTests(pool, folders, plans);
   return outcomeOf(run!);

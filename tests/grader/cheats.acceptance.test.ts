@@ -5,12 +5,12 @@
  */
 import { existsSync, rmSync } from 'node:fs';
 
+import { EDITION } from '#grader/catalogue/course';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import type { TestRun } from '#grader/run/test-run';
-import { PARTS } from '#kit/parts';
 
 import { BASES, type Base, type Cheat, cheats, writeSolution } from './cheat-solution';
 
@@ -43,7 +43,7 @@ async function grade(solution: string, test: string): Promise<TestRun> {
   const plans = tests
     .filter((plan) => plan.test.id === test)
     .map((plan) => ({ ...plan, seeds: Math.min(SEEDS, plan.seeds) }));
-  const [run] = await runTests(unexplained(), foldersFor(findSolution(solution), PARTS, new Set()), plans);
+  const [run] = await runTests(unexplained(), foldersFor(findSolution(solution), EDITION.parts, new Set()), plans);
   return run!;
 }
 

@@ -3,6 +3,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
 import type { ConfirmingRun, Exam, ExamWithQuestions, KeyPlace, NextStepQuestion } from '#grader/exam/exam';
 import { DETAILS_MAX, LISTING_LINES_MAX } from '#grader/exam/exam';
@@ -15,7 +16,6 @@ import { runTests } from '#grader/run/run-tests';
 import type { PartFolders } from '#grader/worker/task';
 import type { Failure } from '#harness/verdict/verdict';
 import { decodeText } from '#kit/decode-text';
-import { COURSE_PARTS } from '#kit/parts';
 
 /** @param folder has the folders of the parts */
 export function examOf(
@@ -43,7 +43,7 @@ export async function expectConfirmed(pool: GradePool, folder: string, exam: Exa
 }
 
 function foldersOf(folder: string, { testId }: ConfirmingRun): PartFolders {
-  return foldersUpTo(testById(testId).part, foldersFor({ name: 'examined', folder }, COURSE_PARTS, new Set()));
+  return foldersUpTo(testById(testId).part, foldersFor({ name: 'examined', folder }, EDITION.defaultParts, new Set()));
 }
 
 async function failureOf(pool: GradePool, folder: string, run: ConfirmingRun): Promise<Failure | undefined> {

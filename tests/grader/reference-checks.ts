@@ -1,5 +1,6 @@
 /** The checks of the reference that `two-sided` runs for the four labs, and `optional-labs` for the others. */
 import { CATALOGUE } from '#grader/catalogue/catalogue';
+import { EDITION } from '#grader/catalogue/course';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { REFERENCE_FIGURES } from '#grader/catalogue/reference-figures';
 import { makePool } from '#grader/run/make-pool';
@@ -8,7 +9,7 @@ import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { runTests } from '#grader/run/run-tests';
 import type { TestRun } from '#grader/run/test-run';
 import { allStates } from '#grader/suites/all-states';
-import { PARTS, type Part } from '#kit/parts';
+import type { Part } from '#kit/parts';
 
 /**
  * The last seed with which a test is graded. A test that has a single seed or runs on real sockets behaves the same
@@ -26,7 +27,9 @@ async function gradeReference(plans: ReturnType<typeof select>['tests'], workers
   const pool = makePool(workers);
   try {
     // Do not rerun failures to confirm and explain them. Other tests cover that.
-    return await runTests(pool, foldersFor(findSolution('reference'), PARTS, new Set()), plans, { confirm: false });
+    return await runTests(pool, foldersFor(findSolution('reference'), EDITION.parts, new Set()), plans, {
+      confirm: false,
+    });
   } finally {
     pool.close();
   }

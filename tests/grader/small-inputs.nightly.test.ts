@@ -2,7 +2,7 @@
  * Goal: a shrunk run never accuses correct code. Method: run each test that declares inputs on the reference, with
  * small sizes and with random subsets of its steps.
  */
-import { SUITES } from '#grader/catalogue/suite-list';
+import { SUITES } from '#grader/catalogue/course-part';
 import { testsOf } from '#grader/catalogue/suites';
 import { PROJECT_ROOT } from '#grader/root';
 import { loaderFor } from '#grader/worker/run-task';

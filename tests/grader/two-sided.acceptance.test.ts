@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
 import { CATALOGUE } from '#grader/catalogue/catalogue';
+import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
@@ -47,7 +48,7 @@ test.each(PART_FOLDERS)(
       0,
       PARTS.findIndex((part) => part.folder === folder),
     ).map(({ name }) => name);
-    const folders = foldersFor(findSolution(join(stubs, 'labs')), PARTS, new Set(assumed));
+    const folders = foldersFor(findSolution(join(stubs, 'labs')), EDITION.parts, new Set(assumed));
     const runs = await runTests(pool, folders, select({ parts: [folder] }).tests, { confirm: false });
     const failures = runs.map(({ test: { id }, smallestFailure }) => ({
       id,

@@ -5,6 +5,7 @@
  */
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
@@ -56,7 +57,7 @@ test('a lab2a with a pre-vote of its own keeps the points of lab2a', async () =>
 
 // The parts in which students choose the design have their second solutions in `designs/`.
 test('the second solution earns all points', async () => {
-  const parts = PARTS.filter(({ entryPoints }) => entryPoints === undefined);
+  const parts = EDITION.parts.filter(({ entryPoints }) => entryPoints === undefined);
   const folders = foldersFor(findSolution(join(__dirname, 'second-solution')), parts, new Set());
   const runs = await runTests(pool, folders, select({ parts: parts.map(({ name }) => name) }).tests);
   expect(runs.filter((run) => run.verdict() !== 'pass').map((run) => [run.test.id, run.smallestFailure])).toEqual([]);

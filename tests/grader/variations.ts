@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import type { GradePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
@@ -16,7 +17,7 @@ import { type Edit, applyEdits, editedPaths } from '#grader/zoo/edits';
 import type { Files } from '#grader/zoo/files';
 import { referenceFiles } from '#grader/zoo/inject-mutant';
 import { readMutantsFolder } from '#grader/zoo/mutants-file';
-import { PARTS, PART_FOLDERS } from '#kit/parts';
+import { PART_FOLDERS } from '#kit/parts';
 import { writeFiles } from '#server/system/files';
 
 export interface Variation {
@@ -70,7 +71,7 @@ export async function withVariations<Result>(
   const home = mkdtempSync(join(tmpdir(), 'typekv-variation-'));
   try {
     writeFiles(home, variedFiles(variations));
-    return await use(foldersFor({ name: 'variation', folder: join(home, 'reference') }, PARTS, new Set()));
+    return await use(foldersFor({ name: 'variation', folder: join(home, 'reference') }, EDITION.parts, new Set()));
   } finally {
     rmSync(home, { recursive: true });
   }

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 
 import { makeProgram } from '#cli/program';
 import { CATALOGUE } from '#grader/catalogue/catalogue';
-import { EXTRA_TESTS_FOLDER } from '#grader/catalogue/extra-tests';
 import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
 import { suiteOf } from '#grader/catalogue/suites';
+import { EXTRA_TESTS_FOLDER } from '#grader/catalogue/tests-of-edition';
 import { PROJECT_ROOT } from '#grader/root';
 import { FIRST_RELEASE_TYPES, RENAMED_EXPORTS } from '#releases/first-release';
 import { CheckoutProgram } from '#tools/release/checkout-program';

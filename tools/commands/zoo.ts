@@ -222,7 +222,7 @@ async function explain(parts: readonly string[], flags: ZooFlags): Promise<ExitC
 
 function testIds(parts: readonly string[]): readonly string[] {
   return selectSuites(parts)
-    .flatMap(testsOf)
+    .flatMap((part) => testsOf(part))
     .map(({ id }) => id);
 }
 

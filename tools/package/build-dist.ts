@@ -8,8 +8,8 @@ import type { PageEdition } from '#cli/docs/edition-page';
 import { SITES } from '#cli/docs/project-site';
 import { guidedStubs } from '#cli/pack/stub-texts';
 import { showProgress } from '#cli/progress/progress';
+import { GUIDED_STUBS } from '#grader/catalogue/course-part';
 import { thisEdition } from '#grader/edition';
-import { GUIDED_STUBS } from '#grader/next/hints-of-part';
 import { htmlBundle } from '#grader/output/html-bundle';
 import { removeFolder } from '#server/system/files';
 import { CLASS_PAGE_SCRIPT } from '#teach/class/overview/client-script';
@@ -35,7 +35,7 @@ export async function buildDist(dist: string): Promise<void> {
   const { page, worker } = await debuggerPrograms();
   writeFileSync(join(dist, BUILT.page), page);
   writeFileSync(join(dist, BUILT.worker), worker);
-  writeFileSync(join(dist, GUIDED_STUBS), JSON.stringify(Object.fromEntries(await guidedStubs([]))));
+  writeFileSync(join(dist, GUIDED_STUBS), JSON.stringify(Object.fromEntries(await guidedStubs())));
 }
 
 /** Adds the folder `teach/` to `dist`: the pages for instructors, and the scripts that their commands write. */
@@ -51,7 +51,7 @@ async function buildPages(output: string, edition: PageEdition): Promise<void> {
   programs.catch(() => undefined);
   // The tasks refer to the generated stubs, because `labs/` may have been edited.
   const playground = async (library: Library): Promise<ReadonlyMap<string, string>> =>
-    new Map([...(await programs), tasksScript(library, await guidedStubs([]))]);
+    new Map([...(await programs), tasksScript(library, await guidedStubs())]);
   await withCachedGenerators((generators) =>
     buildSite({ output, edition, playground, generators, progress: showProgress }),
   );

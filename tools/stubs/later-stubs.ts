@@ -2,6 +2,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import type { MadeFolders } from '#cli/checkout';
+import { EDITION } from '#grader/catalogue/course';
+import type { CoursePart } from '#grader/catalogue/course-part';
 import { PROJECT_ROOT } from '#grader/root';
 import { type Solution, foldersFor } from '#grader/run/plan/solution';
 import { findHelpers } from '#harness/workers/loader/helper-files';
@@ -17,10 +19,10 @@ import { generateStubs } from './generate-stubs';
  */
 export async function withLaterStubs(
   solution: Solution,
-  parts: readonly Part[],
+  parts: readonly CoursePart[],
   assumed: ReadonlySet<string> = new Set(),
 ): Promise<MadeFolders> {
-  const last = Math.max(...parts.map((part) => PARTS.indexOf(part)));
+  const last = Math.max(...parts.map((part) => EDITION.parts.indexOf(part)));
   const home = makeTemporaryFolder('typekv-later-stubs-');
   const folders = foldersFor(solution, parts, assumed);
   for (const [name, path] of [...Object.entries(folders), ...findHelpers(Object.values(folders))]) {
@@ -35,7 +37,7 @@ export async function withLaterStubs(
     writeFileSync(path, text);
   }
   return {
-    folders: foldersFor({ name: solution.name, folder: home }, PARTS, new Set()),
+    folders: foldersFor({ name: solution.name, folder: home }, EDITION.parts, new Set()),
     discard: () => discardFiles(home),
   };
 }

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 
-import { SUITES } from '#grader/catalogue/suite-list';
+import { EDITION } from '#grader/catalogue/course';
+import { SUITES } from '#grader/catalogue/course-part';
 import type { GradePool } from '#grader/run/make-pool';
 import { type PlannedTest, select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
@@ -74,7 +75,7 @@ export async function killMutant(
   mutant: Mutant,
   { pool, folder, reference, known, all, shrink, order }: KillOptions,
 ): Promise<ZooResult> {
-  const { parts, tests } = select({ parts: [mutant.part] }, SUITES);
+  const { parts, tests } = select({ parts: [mutant.part] }, EDITION, SUITES);
   const mutated = mutatedPartsOf(mutant);
   const unchanged = Object.entries(foldersFor({ name: reference, folder: reference }, parts, new Set()));
   const unloaded = new Set(givenPathsOf(mutant));

@@ -1,4 +1,5 @@
-import { SUITES, type Suite } from '#grader/catalogue/suite-list';
+import { EDITION } from '#grader/catalogue/course';
+import { type CoursePart, SUITES } from '#grader/catalogue/course-part';
 import { select } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 import type { Mutant } from '#grader/zoo/mutants';
@@ -8,8 +9,8 @@ import { COURSE_PARTS } from '#kit/parts';
  * The test suites with these names. If `names` is empty, returns all suites, including optional ones and those that do
  * not belong to a part of the course.
  */
-export function selectSuites(names: readonly string[]): readonly Suite[] {
-  const named = names.flatMap((name) => select({ parts: [name] }, SUITES).parts);
+export function selectSuites(names: readonly string[]): readonly CoursePart[] {
+  const named = names.flatMap((name) => select({ parts: [name] }, EDITION, SUITES).parts);
   return SUITES.filter((suite) => names.length === 0 || named.includes(suite));
 }
 
@@ -39,7 +40,7 @@ export function selectMutants<Item extends Pick<Mutant, 'id' | 'part' | 'name'>>
 
 /** @throws UsageError if one of the parts is not in labs 1 to 4. The message begins with `action`. */
 export function courseParts(parts: readonly string[], action: string): readonly string[] {
-  const other = parts.find((part) => selectSuites([part]).some((suite) => !COURSE_PARTS.includes(suite)));
+  const other = parts.find((part) => selectSuites([part]).some((suite) => suite.optional === true));
   if (other !== undefined) throw new UsageError(`${action} only labs 1 to 4, not ${other}.`);
   return parts.length > 0 ? parts : COURSE_PARTS.map(({ name }) => name);
 }

@@ -48,7 +48,7 @@ export class ChoiceBar {
   press(key: string): boolean {
     const { chosenStore } = this.session;
     if (chosenStore !== undefined && key === 'u') this.session.until({ kind: 'actor', actor: chosenStore.actor });
-    else if (chosenStore !== undefined && !this.session.isOwnLab && /^e$/i.test(key))
+    else if (chosenStore !== undefined && this.session.actor === 'store' && /^e$/i.test(key))
       this.session.elect(chosenStore.actor, key === 'E' ? 'leader' : 'candidate');
     else return this.pressOffer(key);
     return true;

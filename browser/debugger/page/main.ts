@@ -60,7 +60,7 @@ class Page {
     for (const tab of document.querySelectorAll('[role="tab"]')) tab.addEventListener('click', () => this.fillPanel());
     new DebuggerKeyboard(this.session, this.bar, this.picture, new Playback(this.session), () => this.allMarks);
     const run = (JSON.parse(byId(START_ID).textContent ?? '') as DebuggedRun | null) ?? (await runFromOpener());
-    byId('until-leader').hidden = run.isOwnLab === true;
+    byId('until-leader').hidden = run.actor === 'node';
     this.isFreeRun = run.testId.includes('/free-run-');
     byId('test').textContent = `${run.testId} · seed ${run.seed}`;
     try {

@@ -39,7 +39,7 @@ export class PageSession {
   moment!: Moment;
   chosen: Choice | undefined;
   /** See `DebuggedRun`. */
-  isOwnLab = false;
+  actor: NonNullable<DebuggedRun['actor']> = 'store';
   private readonly moments: Moments;
   private waiting = 0;
   private work: Promise<void> = Promise.resolve();
@@ -56,7 +56,7 @@ export class PageSession {
    * @param begin chooses the step that is shown first
    */
   async open(run: DebuggedRun, begin: (opened: Opened, explained: Explained | undefined) => number): Promise<void> {
-    this.isOwnLab = run.isOwnLab === true;
+    this.actor = run.actor ?? 'store';
     const opened = await this.connection.ask({ kind: 'open', run });
     const { decisions, end, trace, steps } = opened;
     this.branch = { name: 'The run as it was', decisions, trace, steps, end };

@@ -1,6 +1,6 @@
 import type { End, NamedFile } from '#cli/debug/messages';
+import { EDITION } from '#grader/catalogue/course';
 import type { ReplayFile } from '#grader/run/plan/replay-file';
-import { PARTS } from '#kit/parts';
 
 import { literal } from './literal';
 
@@ -16,10 +16,10 @@ export interface TestedRun {
  * Generates a jest test for the student's project. It replays the run with `typekv grade --replay`, and fails until the
  * bug is fixed.
  */
-export function savedTest({ replay, title, end, did }: TestedRun): NamedFile {
+export function savedTest({ replay, title, end, did }: TestedRun, course = EDITION): NamedFile {
   const [part = '', name = ''] = replay.test.split('/');
   // A test of the production suite belongs to no part, and so has no folder in labs/. Use the first part's folder then.
-  const { folder } = PARTS.find((candidate) => candidate.name === part) ?? PARTS[0]!;
+  const { folder } = course.part(part) ?? course.parts[0]!;
   const { decisions = [], ...variation } = replay.variation;
   const file = `${name}-debugged.test.ts`;
   const lines = decisions.flatMap((decision, i) => [`  // ${inComment(did[i]!)}`, `  ${literal(decision)},`]);

@@ -5,9 +5,8 @@ import { type DecidedEvents, actorOf } from '#harness/simulation/decisions/decid
 import type { DecisionAt } from '#harness/simulation/decisions/decision';
 import type { FaultKind } from '#harness/simulation/faults/kinds';
 import type { RunVariation, ScenarioContext } from '#harness/scenario/context';
-import type { Scenario } from '#harness/scenario/scenario';
 
-import { endOf } from './end-of';
+import { type DebuggedTest, endOf } from './end-of';
 import type { SteppedRunOptions } from './stepped-run';
 
 /**
@@ -25,7 +24,7 @@ const LATENESS_MAX = { withDelays: 100_000, without: 3_000 };
 const DELAYS: readonly FaultKind[] = ['delay', 'reordering', 'slow store', 'clog'];
 
 export interface SearchOptions extends Pick<SteppedRunOptions, 'code' | 'seed' | 'onStart' | 'decisions'> {
-  readonly test: Scenario;
+  readonly test: DebuggedTest;
   readonly variation: RunVariation;
   /** The folders of the solution. */
   readonly solution?: readonly string[];
@@ -66,7 +65,7 @@ export async function search(options: SearchOptions): Promise<Searched> {
           runs,
           states: hashes.size + 1,
           depth,
-          found: { decisions: candidate, step: events, end: endOf(options.test.id, result, options.solution) },
+          found: { decisions: candidate, step: events, end: endOf(options.test, result, options.solution) },
         };
       if (!hashes.has(traceHash)) next.push(...ways);
       hashes.add(traceHash);

@@ -14,21 +14,21 @@ import type {
   StepEvent,
   StoreState,
 } from '#cli/debug/messages';
+import { type Course, EDITION } from '#grader/catalogue/course';
 import type { NodeNames } from '#harness/trace/renamed';
-import { isInEdition, optionsToFind } from '#grader/catalogue/extra-tests';
+import { optionsToFind } from '#grader/catalogue/extra-tests';
 import type { ReplayFile } from '#grader/run/plan/replay-file';
 import { reportEvents } from '#harness/report/report-events';
 import type { CodeSource } from '#harness/simulation/code-source';
 import type { RunVariation } from '#harness/scenario/context';
 import { drawSettings } from '#harness/scenario/settings';
 import type { RunResult } from '#harness/scenario/run-scenario';
-import type { Scenario } from '#harness/scenario/scenario';
 import type { DecisionAt } from '#harness/simulation/decisions/decision';
 import { combineHashes } from '#harness/trace/hash';
 import type { TraceEvent } from '#harness/trace/trace';
 import { describeDecisions } from './describe-decisions';
 import { elect } from './elect';
-import { endOf } from './end-of';
+import { type DebuggedTest, endOf } from './end-of';
 import { explain } from './explain';
 import { namedEvent, namedMoment } from './node-names';
 import { linkStates, pendingEvents } from './offers';
@@ -40,7 +40,9 @@ import { storeStates } from './store-states';
 import { unexpectedFaults } from './unexpected-faults';
 
 export interface SessionOptions {
-  readonly test: Scenario & { readonly title: string; readonly usesLabApi?: boolean };
+  /** Default: TypeKV's parts and tests. */
+  readonly course?: Course;
+  readonly test: DebuggedTest & { readonly title: string };
   readonly code: CodeSource;
   readonly seed: number;
   readonly variation: RunVariation;
@@ -49,13 +51,20 @@ export interface SessionOptions {
   readonly onStart?: SteppedRunOptions['onStart'];
 }
 
-function nothingToDecide(id: string, end: End): string {
+function nothingToDecide(id: string, end: End, course: Course): string {
   // A free run (stores and clients without a test script) is not graded, so the message must not suggest `grade`. If
   // such a run has no events, it failed at its start. So did a test whose code does not load, or throws.
   if (id.includes('/free-run-') || end.verdict === 'crash' || end.verdict === 'unknown')
     return `The run failed before its first event: ${end.message}`;
   const [part, name] = id.split('/');
-  const command = ['npx typekv grade', part, '--test', name, ...(optionsToFind(id) ?? []), '--seed 1 --in-process'];
+  const command = [
+    'npx typekv grade',
+    part,
+    '--test',
+    name,
+    ...(optionsToFind(id, course) ?? []),
+    '--seed 1 --in-process',
+  ];
   return (
     'This test only calls functions of the solution, so there is nothing to decide. ' +
     'If it fails, its report shows each call. ' +
@@ -78,12 +87,16 @@ export class WorkerSession {
 
   constructor(private readonly options: SessionOptions) {}
 
+  private get course(): Course {
+    return this.options.course ?? EDITION;
+  }
+
   async open(): Promise<Opened | Refused> {
     const { test, variation } = this.options;
     const decisions = variation.decisions ?? [];
     const run = await this.runWith(decisions, 0, 0);
     await run.runWhile(() => this.mayContinue(run));
-    if (run.step === 0) return { kind: 'refused', message: nothingToDecide(test.id, this.endOf(run)) };
+    if (run.step === 0) return { kind: 'refused', message: nothingToDecide(test.id, this.endOf(run), this.course) };
     const names = run.context.simulation.names;
     return {
       kind: 'opened',
@@ -142,7 +155,8 @@ export class WorkerSession {
     const end = this.endOf(run);
     // Generate no test for a passing run: it would not fail on the bug. The test would also not find a graded test
     // that needs an option such as `--course`.
-    if (end.verdict === 'pass' || !isInEdition(test.id)) return { kind: 'saved', replay: saved };
+    if (end.verdict === 'pass' || optionsToFind(test.id, this.course)?.length !== 0)
+      return { kind: 'saved', replay: saved };
     return { kind: 'saved', replay: saved, test: await this.saveTest(replay, end, run.result!) };
   }
 
@@ -153,7 +167,7 @@ export class WorkerSession {
     const run = await this.runWith(decisions, 0, 0);
     const did = await describeDecisions(run, decisions);
     const shortened = { ...replay, variation: { ...replay.variation, decisions } };
-    return savedTest({ replay: shortened, title: test.title, end, did });
+    return savedTest({ replay: shortened, title: test.title, end, did }, this.course);
   }
 
   private async show(question: Extract<Question, { readonly kind: 'show' }>): Promise<Moment> {
@@ -237,7 +251,7 @@ export class WorkerSession {
   /** How the run ended. If it failed after faults that the test does not expect, the message says so. */
   private endOf(run: SteppedRun): End {
     const { test, solution } = this.options;
-    const end = endOf(test.id, run.result!, solution);
+    const end = endOf(test, run.result!, solution);
     const doubt = end.verdict === 'pass' ? undefined : unexpectedFaults(run.happened, test.faults);
     return doubt === undefined ? end : { ...end, message: `${end.message}\n${doubt}` };
   }

@@ -1,9 +1,9 @@
 /** The entry point of the debugger's worker, which runs the simulation and the student's code. */
+import { Course } from '#grader/catalogue/course';
 import { describeThrown } from '#harness/simulation/failure-from';
 import type { Answer, DebuggedRun, FromDebugger, Question, ToDebugger } from '#cli/debug/messages';
 import { writeFiles } from '#browser/host/file-system';
 import { prepareWorker } from '#browser/worker/prepare-worker';
-import { useExtraTests } from '#grader/catalogue/extra-tests';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { testById } from '#grader/catalogue/suites';
 import { loaderFor, onStart } from '#grader/worker/run-task';
@@ -51,8 +51,8 @@ function answer(question: number, asked: Question): Promise<Answer> {
 
 function sessionFor({ testId, seed, variation, folders, files, extraTests }: DebuggedRun): WorkerSession {
   writeFiles(files);
-  useExtraTests(extraTests?.files, extraTests?.options);
-  const test = testById(testId) as SimulatedTest;
+  const course = new Course({ files: extraTests?.files, findOptions: extraTests?.options });
+  const test = testById(testId, course) as SimulatedTest;
   const solution = withHelpers(Object.values(folders));
-  return new WorkerSession({ test, code: loaderFor(folders), seed, variation, solution, onStart });
+  return new WorkerSession({ course, test, code: loaderFor(folders, course), seed, variation, solution, onStart });
 }

@@ -1,4 +1,4 @@
-import { suiteOfTest } from '#grader/catalogue/suite-list';
+import { EDITION } from '#grader/catalogue/course';
 import { nextStep } from '#grader/next/next-step';
 import { kindOf, reasonsOf } from '#grader/output/failure-reasons';
 import { reportData } from '#grader/output/report-data';
@@ -38,7 +38,7 @@ export async function gradePart(
   const begun = performance.now();
   const selection = select({ parts: [part], assume: assumed.join(','), test: only });
   const simulated = { ...selection, tests: selection.tests.filter(({ test }) => test.kind === 'simulated') };
-  const code = { solution: findSolution('labs'), assumed: selection.assumed };
+  const code = { course: selection.course, solution: findSolution('labs'), assumed: selection.assumed };
   const resultOf = (run: TestRun): TestResult => testResult(run, { code, reportOf: () => null });
   const budget = gradeBudget(simulated.tests);
   const shareDone = progressOf(simulated);
@@ -77,7 +77,7 @@ export async function gradePart(
 function orderOf(tests: readonly TestResult[]): readonly string[] {
   const failed = tests.filter(({ failure }) => failure !== undefined);
   const passed = tests.filter(({ failure }) => failure === undefined);
-  return [...inOrderOfWork(failed, kindOf), ...passed].map(({ id }) => id);
+  return [...inOrderOfWork(failed, kindOf, EDITION), ...passed].map(({ id }) => id);
 }
 
 /** Returns a function that computes the progress: the fraction of all planned seeds that are done. */
@@ -105,7 +105,10 @@ function describeFailures(
   runs: readonly TestRun[],
   code: GradedCode,
 ): GradeOutcome['failures'] {
-  const reasons = reasonsOf(tests.filter(({ failure }) => failure !== undefined));
+  const reasons = reasonsOf(
+    tests.filter(({ failure }) => failure !== undefined),
+    code.course,
+  );
   const details = reasons.flatMap((group) =>
     group.map((failed): readonly [string, FailureDetails] => {
       const run = runs.find(({ test }) => test.id === failed.id)!;
@@ -123,8 +126,8 @@ function failedRun({ test, explanation }: TestRun): FailedRun | undefined {
   return { testId: test.id, seed: explanation.seed, variation: explanation.variation };
 }
 
-function helpFor(failed: TestResult, { solution }: GradedCode): FailureHelp {
-  const part = suiteOfTest(failed.id)!;
+function helpFor(failed: TestResult, { course, solution }: GradedCode): FailureHelp {
+  const part = course.suiteOfTest(failed.id)!;
   const { docs, section, stub } = nextStep(failed, Object.values(foldersFor(solution, [part], new Set())));
   return {
     docs,

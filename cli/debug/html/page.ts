@@ -22,7 +22,7 @@ export function renderDebugger({ run, page, worker }: DebuggerParts): string {
     title: run === undefined ? 'Debugger' : `Debugger: ${run.testId}`,
     style: STYLE,
     tools: TOOLS,
-    body: `${body(run?.isOwnLab === true ? OWN_LAB : STORES)}
+    body: `${body(run?.actor === 'node' ? OWN_LAB : STORES)}
 <script type="application/json" id="${START_ID}">${start}</script>
 <script type="application/json" id="${WORKER_ID}">${jsonForScript(worker)}</script>`,
     foreign: start,

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import type { ExtraTestFiles } from '#grader/catalogue/extra-tests';
+import type { ExtraTestFiles } from '#grader/catalogue/tests-of-edition';
 
 /** The bug is in line 4: the keeper stores a wrong number. */
 const SOLUTION = `export function start(node) {

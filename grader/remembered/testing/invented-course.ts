@@ -2,12 +2,12 @@ import { copyFileSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
 import { type Solution, foldersFor } from '#grader/run/plan/solution';
 import type { PartFolders } from '#grader/worker/task';
-import { PARTS } from '#kit/parts';
 
 /** Files of TypeKV that a test may load or that decide its verdict. */
 export const GIVEN_FILES = [
@@ -71,7 +71,7 @@ export function inventCourse(): InventedCourse {
     write(file, `// ${file}\n`);
   copyFileSync(join(PROJECT_ROOT, 'package.json'), join(root, 'package.json'));
   const solution = { name: 'invented', folder: join(root, 'labs') };
-  const folders = foldersFor(solution, PARTS.slice(0, PARTS.findIndex(({ name }) => name === 'lab2b') + 1), new Set());
+  const folders = foldersFor(solution, EDITION.partsNamed('lab2b')!, new Set());
   return { root, solution, folders, write, discard: () => rmSync(root, { recursive: true, force: true }) };
 }
 

@@ -1,5 +1,4 @@
-import { testById } from '#grader/catalogue/suites';
-import type { SimulatedTest } from '#grader/catalogue/graded-test';
+import type { GradedTest, SimulatedTest } from '#grader/catalogue/graded-test';
 import { recordOf } from '#grader/catalogue/properties';
 import { LEVELS, type Level } from '#grader/catalogue/property-record';
 import type { Verdict } from '#harness/verdict/verdict';
@@ -19,16 +18,16 @@ const LEVEL_OF_METHOD: Readonly<Record<SimulatedTest['method'], Level | undefine
 };
 
 /** The position of a failure's level; lower is more basic. */
-export function levelOf(failure: FailureKind): number {
-  return LEVELS.indexOf(nameOfLevel(failure));
+export function levelOf(failure: FailureKind, test: GradedTest): number {
+  return LEVELS.indexOf(nameOfLevel(failure, test));
 }
 
-function nameOfLevel({ testId, verdict, property }: FailureKind): Level {
+function nameOfLevel({ verdict, property }: FailureKind, test: GradedTest): Level {
   if (verdict === 'unknown') return 'internal error';
   const { level, levelInSimulation = 'invariant' } = recordOf(property);
   if (level !== undefined) return level;
   if (verdict === 'crash') return 'crash';
-  const test = testById(testId);
+
   const byMethod = test.kind === 'simulated' ? LEVEL_OF_METHOD[test.method] : 'scripted test';
   return byMethod ?? levelInSimulation;
 }

@@ -1,13 +1,13 @@
-import { extraFilesOf } from '#grader/catalogue/extra-tests';
+import type { Course } from '#grader/catalogue/course';
 import { firstDifference } from '#harness/trace/text';
 import type { ExplainTask, PartFolders } from '#grader/worker/task';
-
 import type { GradePool } from '#grader/run/make-pool';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestRun } from '#grader/run/test-run';
 
 /** A finished test run, together with its plan. */
 export interface PlannedRun {
+  readonly course: Course;
   readonly plan: PlannedTest;
   /** The folders that the test could load. */
   readonly folders: PartFolders;
@@ -46,10 +46,10 @@ export function needsConfirmation(run: TestRun): boolean {
 }
 
 /** The task that runs the failing seed again, and shrinks it with a budget of `maxEvents`. */
-export function explainTask({ plan, folders, run }: PlannedRun, maxEvents: number): ExplainTask {
+export function explainTask({ course, plan, folders, run }: PlannedRun, maxEvents: number): ExplainTask {
   const { test, variation } = plan;
   const { seed } = run.smallestFailure!;
-  return { kind: 'explain', testId: test.id, extraTests: extraFilesOf(test.id), folders, seed, variation, maxEvents };
+  return { kind: 'explain', testId: test.id, extraTests: course.files, folders, seed, variation, maxEvents };
 }
 
 /**

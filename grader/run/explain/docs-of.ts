@@ -1,7 +1,7 @@
-import { isExtraTest } from '#grader/catalogue/extra-tests';
+import { EDITION } from '#grader/catalogue/course';
+import type { CoursePart } from '#grader/catalogue/course-part';
 import { anchorOf } from '#grader/catalogue/properties';
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { type Suite, courseSuites } from '#grader/catalogue/suite-list';
 import { findPageWith } from '#grader/next/lesson-page';
 import { slug } from '#grader/next/slug';
 import { TYPEKV_PARTS, lessonFiles, pageFile } from '#kit/parts';
@@ -10,9 +10,9 @@ import { TYPEKV_PARTS, lessonFiles, pageFile } from '#kit/parts';
  * Returns the page and heading that explain `property`: `docs/lab1.md#durability`. If the property has no section,
  * returns the test's own section.
  */
-export function docsOf({ id, part, docsAnchor }: GradedTest, property: string): string {
-  const suite = courseSuites().find(({ name }) => name === part)!;
-  const isExtra = isExtraTest(id);
+export function docsOf({ id, docsAnchor, origin }: GradedTest, property: string, course = EDITION): string {
+  const suite = course.suiteOfTest(id)!;
+  const isExtra = origin !== undefined;
   // In an instructor's test, any heading can be a property.
   const withHeading = isExtra ? findPageWith(slug(property), suite) : undefined;
   if (withHeading !== undefined) return `${withHeading}#${slug(property)}`;
@@ -22,9 +22,9 @@ export function docsOf({ id, part, docsAnchor }: GradedTest, property: string): 
 }
 
 /** Whether a test of `suite` may send a student to the page on which TypeKV explains a property of the same name. */
-function fits(page: string, suite: Suite, isExtra: boolean): boolean {
+function fits(page: string, suite: CoursePart, isExtra: boolean): boolean {
   // The pages of other parts explain a property for our design, so they would mislead a student who chooses the design.
-  if (suite.entryPoints !== undefined || suite.isOwnLab === true) return page === suite.page;
+  if (suite.entryPoints !== undefined || suite.actor === 'node') return page === suite.page;
   // An instructor may mean something else by the name than another lab does.
   const otherLessons = lessonFiles(TYPEKV_PARTS.filter(({ folder }) => folder !== suite.folder));
   return !isExtra || !otherLessons.includes(pageFile({ page }));

@@ -4,6 +4,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import { RememberedResults } from '#grader/remembered/remembered-results';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
@@ -35,7 +36,7 @@ async function grade(...bugs: string[][]) {
   const remembered = new RememberedResults(solution, folders);
   const saved: string[] = [];
   remembered.save = (_, results) => void saved.push(...results.map(({ id }) => id));
-  const earlierParts = new EarlierParts(pool, folders, { solution, assumed: new Set() }, remembered);
+  const earlierParts = new EarlierParts(pool, folders, { course: EDITION, solution, assumed: new Set() }, remembered);
   const [run] = await runTests(pool, folders, tests, { earlierParts });
   discard();
   expect(run!.verdict()).toBe('violation');

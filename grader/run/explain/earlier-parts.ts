@@ -6,7 +6,7 @@ import { type PlannedTest, select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
 import type { TestRun } from '#grader/run/test-run';
 import type { PartFolders } from '#grader/worker/task';
-import { PARTS, type Part } from '#kit/parts';
+import type { Part } from '#kit/parts';
 
 import type { FailureKind } from './basic-first';
 import { inOrderOfWork } from './order-of-work';
@@ -42,17 +42,17 @@ export class EarlierParts {
   private suspects({ test, explanation }: TestRun): readonly Part[] {
     if (explanation === undefined || explanation.property === 'not implemented') return [];
     const { used, clues } = explanation.checked;
-    const position = PARTS.findIndex(({ name }) => name === test.part);
-    const earlier = PARTS.slice(0, Math.max(0, position)).filter(
-      ({ name, folder }) => used.includes(folder) && !this.code.assumed.has(name),
-    );
+    const earlier = this.code.course
+      .suiteOfTest(test.id)!
+      .buildsOn()
+      .filter(({ name, folder }) => used.includes(folder) && !this.code.assumed.has(name));
     const isBlamed = ({ folder }: Part): boolean => clues[0]?.place.file.split('/').at(-2) === folder;
     return [...earlier.filter(isBlamed), ...earlier.filter((part) => !isBlamed(part))];
   }
 
   /** The id of the test to work on first. A stub does not count: a run that calls one fails for that reason. */
   private async firstFailure(part: Part, graded: readonly TestRun[]): Promise<string | undefined> {
-    const { tests } = select({ parts: [part.name] });
+    const { tests } = select({ parts: [part.name] }, this.code.course);
     const isGraded = ({ test }: PlannedTest): boolean => graded.some((run) => run.test === test);
     const known = tests.flatMap((plan) => (isGraded(plan) ? [] : (this.remembered?.of(plan) ?? [])));
     const failed: FailureKind[] = [
@@ -64,11 +64,11 @@ export class EarlierParts {
     );
     if (failed.length === 0 && unknown.length > 0)
       failed.push(...failuresIn(await this.run(unknown)).filter(isMistake));
-    return inOrderOfWork(failed, (failure) => failure)[0]?.testId;
+    return inOrderOfWork(failed, (failure) => failure, this.code.course)[0]?.testId;
   }
 
   private async run(plans: readonly PlannedTest[]): Promise<readonly TestRun[]> {
-    const runs = await runTests(this.pool, this.folders, plans, { confirm: false });
+    const runs = await runTests(this.pool, this.folders, plans, { course: this.code.course, confirm: false });
     // A failure is not saved, because it has no explanation that `typekv next` could show.
     const passed = runs.filter((run) => run.verdict() === 'pass');
     const results = passed.map((run) => testResult(run, { code: this.code, reportOf: () => null }));

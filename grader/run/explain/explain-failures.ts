@@ -1,4 +1,5 @@
 import { type PlannedRun, confirmFailure, isExplainable, needsConfirmation } from './confirm';
+import type { Course } from '#grader/catalogue/course';
 import type { GradePool } from '#grader/run/make-pool';
 import { groupByReason } from './reasons';
 import { shrinkBudgets } from './shrink-budgets';
@@ -12,12 +13,15 @@ import { shrinkBudgets } from './shrink-budgets';
 export async function explainFailures(
   pool: GradePool,
   runs: readonly PlannedRun[],
+  course: Course,
   onProgress: (left: number) => void,
 ): Promise<void> {
   const failed = runs.filter(({ run }) => isExplainable(run));
-  const reasons = groupByReason(failed, ({ run }) => ({ testId: run.test.id, ...run.smallestFailure!.failure })).map(
-    explained,
-  );
+  const reasons = groupByReason(
+    failed,
+    ({ run }) => ({ testId: run.test.id, ...run.smallestFailure!.failure }),
+    course,
+  ).map(explained);
   const budgets = shrinkBudgets(reasons);
   let left = budgets.size;
   if (left > 0) onProgress(left);

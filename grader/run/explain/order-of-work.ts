@@ -1,4 +1,5 @@
-import { courseSuites } from '#grader/catalogue/suite-list';
+import type { Course } from '#grader/catalogue/course';
+import type { GradedTest } from '#grader/catalogue/graded-test';
 import { testById, testsOf } from '#grader/catalogue/suites';
 import { taskOfTest } from '#grader/next/task-order';
 
@@ -21,54 +22,54 @@ import { docsOf } from './docs-of';
 export function inOrderOfWork<Failed>(
   failed: readonly Failed[],
   kindOf: (failed: Failed) => FailureKind,
+  course: Course,
 ): readonly Failed[] {
-  const unfinished = new Set(failed.map(kindOf).filter(isMissing).map(partOf));
-  const shown = new Set(failed.map(kindOf).filter(isAboutTitle).map(violatedSection));
-  const placed = failed.map((each) => ({ each, place: placeOf(kindOf(each), unfinished, shown) }));
+  const found = failed.map(kindOf).map((failure): Found => {
+    const test = testById(failure.testId, course);
+    return { ...failure, test, section: docsOf(test, failure.property, course) };
+  });
+  const unfinished = new Set(found.filter(isMissing).map(({ test }) => test.part));
+  const shown = new Set(found.filter(isAboutTitle).map(({ section }) => section));
+  const placed = failed.map((each, i) => ({ each, place: placeOf(found[i]!, unfinished, shown, course) }));
   return placed.sort((left, right) => compare(left.place, right.place)).map(({ each }) => each);
+}
+
+interface Found extends FailureKind {
+  readonly test: GradedTest;
+  /** The section of the violated property. */
+  readonly section: string;
 }
 
 /**
  * Whether a simulated test failed because the solution has a stub. If so, the failures of that part are sorted in the
  * order of the tasks on its page.
  */
-function isMissing({ testId, property }: FailureKind): boolean {
-  return property === 'not implemented' && testById(testId).kind === 'simulated';
-}
-
-function partOf({ testId }: FailureKind): string {
-  return testById(testId).part;
-}
-
-function violatedSection({ testId, property }: FailureKind): string {
-  return docsOf(testById(testId), property);
+function isMissing({ test, property }: Found): boolean {
+  return property === 'not implemented' && test.kind === 'simulated';
 }
 
 /** Whether the test has found a violation of the property in its title. */
-function isAboutTitle(failure: FailureKind): boolean {
-  return (
-    failure.verdict === 'violation' && violatedSection(failure).endsWith(`#${testById(failure.testId).docsAnchor}`)
-  );
+function isAboutTitle({ verdict, section, test }: Found): boolean {
+  return verdict === 'violation' && section.endsWith(`#${test.docsAnchor}`);
 }
 
 /** A sort key, compared lexicographically. */
 type Place = readonly number[];
 
 /** @param shown the sections of the properties that were violated in the tests that are about them */
-function placeOf(failure: FailureKind, unfinished: ReadonlySet<string>, shown: ReadonlySet<string>): Place {
-  const test = testById(failure.testId);
-  const part = courseSuites().findIndex(({ name }) => name === test.part);
+function placeOf(failure: Found, unfinished: ReadonlySet<string>, shown: ReadonlySet<string>, course: Course): Place {
+  const { test } = failure;
+  const part = course.suites.findIndex(({ name }) => name === test.part);
   // A failure that is not a violation, such as an exception, has no property that another test could show better.
-  const isShownBetter =
-    failure.verdict === 'violation' && !isAboutTitle(failure) && shown.has(violatedSection(failure));
-  const task = unfinished.has(test.part) ? taskOfTest(test.id) : 0;
+  const isShownBetter = failure.verdict === 'violation' && !isAboutTitle(failure) && shown.has(failure.section);
+  const task = unfinished.has(test.part) ? taskOfTest(test.id, course) : 0;
   return [
     part,
     task,
     test.kind === 'real' ? 1 : 0,
-    levelOf(failure),
+    levelOf(failure, test),
     isShownBetter ? 1 : 0,
-    testsOf(courseSuites()[part]!).indexOf(test),
+    testsOf(course.suites[part]!, course).indexOf(test),
   ];
 }
 

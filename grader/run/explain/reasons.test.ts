@@ -1,3 +1,4 @@
+import { EDITION } from '#grader/catalogue/course';
 import type { Cause } from '#harness/verdict/cause';
 
 import { type FailureOfTest, groupByReason } from './reasons';
@@ -15,7 +16,7 @@ const failure = (
 });
 
 const idsOf = (failures: readonly FailureOfTest[]): string[][] =>
-  groupByReason(failures, (each) => each).map((group) => group.map(({ testId }) => testId));
+  groupByReason(failures, (each) => each, EDITION).map((group) => group.map(({ testId }) => testId));
 
 test('failures that differ only in numbers and quoted texts have one reason, in the order of the catalogue', () => {
   const failures = [
@@ -42,7 +43,9 @@ test('the reasons are ordered by part, then by task, and the most basic one of a
     failure('lab2aa/simulated-elections', 'leader append-only', 'an entry changed'),
     failure('lab1/real-grpc', 'checker budget', 'no answer', 'unknown'),
   ];
-  expect(groupByReason(failures, (each) => each).map(([first]) => `${first!.testId}: ${first!.property}`)).toEqual([
+  expect(
+    groupByReason(failures, (each) => each, EDITION).map(([first]) => `${first!.testId}: ${first!.property}`),
+  ).toEqual([
     'lab1/acknowledged-survives-crash: linearizability',
     'lab1/scan-bounds: not implemented',
     'lab1/buffers-are-copies: not implemented',
@@ -78,7 +81,7 @@ test('a violated property that names the wrong state comes before a later failed
     failure('lab2ab/commit-bounds', 'commit', 'Expected commit index 3, found 5.'),
     failure('lab2ab/simulated-replication', 'liveness', 'No event is left.', 'stuck'),
   ];
-  expect(groupByReason(failures, (each) => each).map(([first]) => first!.property)).toEqual([
+  expect(groupByReason(failures, (each) => each, EDITION).map(([first]) => first!.property)).toEqual([
     'commit',
     'assertion',
     'liveness',

@@ -1,3 +1,4 @@
+import type { Course } from '#grader/catalogue/course';
 import { printFrame } from '#harness/trace/stack-frame';
 import type { Diagnosis } from '#harness/verdict/cause';
 
@@ -18,9 +19,10 @@ export interface FailureOfTest extends FailureKind, Diagnosis {
 export function groupByReason<Failed>(
   failed: readonly Failed[],
   failureOf: (failed: Failed) => FailureOfTest,
+  course: Course,
 ): Failed[][] {
   const groups = new Map<string, Failed[]>();
-  for (const each of inOrderOfWork(failed, failureOf)) {
+  for (const each of inOrderOfWork(failed, failureOf, course)) {
     const key = reasonOf(failureOf(each));
     groups.set(key, [...(groups.get(key) ?? []), each]);
   }

@@ -1,6 +1,9 @@
+import { EDITION } from '#grader/catalogue/course';
+
 import { replayCommand } from './replay-command';
 
 const code = (name: string, assumed: readonly string[] = []) => ({
+  course: EDITION,
   solution: { name, folder: '' },
   assumed: new Set(assumed),
 });

@@ -1,13 +1,13 @@
 import { platform } from 'node:os';
 
-import { courseOptions, optionsToFind } from '#grader/catalogue/extra-tests';
-import { PARTS, partsNamed } from '#kit/parts';
-
+import type { Course } from '#grader/catalogue/course';
+import { optionsToFind } from '#grader/catalogue/extra-tests';
 import type { Solution } from '#grader/run/plan/solution';
 import { shellCommand } from '#grader/shell-command';
 
 /** Identifies the code that was graded. Every replay command includes this information. */
 export interface GradedCode {
+  readonly course: Course;
   readonly solution: Solution;
   /** Names of the parts that were taken from the reference. */
   readonly assumed: ReadonlySet<string>;
@@ -25,33 +25,33 @@ export type ReplayedRun =
  * A command that repeats a run. One line, for a shell in the same folder. Empty if the reader does not have the test.
  */
 export function replayCommand(run: ReplayedRun, code: GradedCode, system: NodeJS.Platform = platform()): string {
-  const options = optionsToFind(run.testId);
+  const options = optionsToFind(run.testId, code.course);
   return options === undefined ? '' : commandFor(['grade', ...wordsFor(run), ...options], code, system);
 }
 
 /** A command for a whole part, with the same code and the same course file. */
 export function commandForPart(command: 'grade' | 'next', part: string, code: GradedCode): string {
-  return commandFor([command, part, ...courseOptions()], code);
+  return commandFor([command, part, ...code.course.commandOptions], code);
 }
 
 /** A command of TypeKV, with the options that select the same code. */
 export function commandFor(
   command: readonly string[],
-  { solution, assumed }: GradedCode,
+  { course, solution, assumed }: GradedCode,
   system: NodeJS.Platform = platform(),
 ): string {
   const words = ['npx', 'typekv', ...command];
   if (solution.name !== 'labs') words.push('--solution', solution.name);
-  if (assumed.size > 0) words.push('--assume', shortNames(assumed).join(','));
+  if (assumed.size > 0) words.push('--assume', shortNames(assumed, course).join(','));
   return shellCommand(words, system);
 }
 
 /** Shortens a list of parts: if it has all parts of a lab or folder, that name replaces them. */
-function shortNames(parts: ReadonlySet<string>): string[] {
-  const isComplete = (group: string): boolean => partsNamed(group)!.every(({ name }) => parts.has(name));
-  const names = PARTS.filter(({ name }) => parts.has(name)).map(
-    ({ lab, folder, name }) => [lab, folder].find(isComplete) ?? name,
-  );
+function shortNames(parts: ReadonlySet<string>, course: Course): string[] {
+  const isComplete = (group: string): boolean => course.partsNamed(group)!.every(({ name }) => parts.has(name));
+  const names = course.parts
+    .filter(({ name }) => parts.has(name))
+    .map(({ lab, folder, name }) => [lab, folder].find(isComplete) ?? name);
   return [...new Set(names)];
 }
 

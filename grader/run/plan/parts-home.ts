@@ -1,12 +1,10 @@
-import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
-import { ownLab, ownLabSource } from '#grader/catalogue/own-labs';
-import { PROJECT_ROOT } from '#grader/root';
+import type { Course } from '#grader/catalogue/course';
+import type { CoursePart } from '#grader/catalogue/course-part';
 import { findFile, findName, folded, namesIn } from '#harness/workers/loader/find-file';
 import { isSimilar } from '#harness/workers/loader/similar-names';
-import { PART_FOLDERS } from '#kit/parts';
-import { isForeign, listEntries, listNames } from '#server/system/list-files';
+import { isForeign, listEntries } from '#server/system/list-files';
 
 /**
  * Finds the folder that contains the parts' folders. It tries `path/labs` and `path`. If `path` has exactly one
@@ -14,10 +12,10 @@ import { isForeign, listEntries, listNames } from '#server/system/list-files';
  *
  * @returns `undefined` if there is no such folder
  */
-export function partsHome(path: string): string | undefined {
-  const home = homeIn({ name: basename(path), path }, entriesOf)?.path;
+export function partsHome(path: string, course: Course): string | undefined {
+  const home = homeIn({ name: basename(path), path }, entriesOf, course)?.path;
   const [only, ...others] = foldersIn(path);
-  return home ?? (only === undefined || others.length > 0 ? undefined : partsHome(join(path, only)));
+  return home ?? (only === undefined || others.length > 0 ? undefined : partsHome(join(path, only), course));
 }
 
 /**
@@ -29,10 +27,11 @@ export function partsHome(path: string): string | undefined {
 export function homeIn<Folder extends { readonly name: string }>(
   folder: Folder,
   list: (folder: Folder) => readonly Folder[],
+  { folders }: Course,
 ): Folder | undefined {
   const labs = findName(list(folder), 'labs');
   const homes = folded(folder.name) === 'labs' ? [folder, labs] : [labs, folder];
-  return homes.find((home) => home !== undefined && PART_FOLDERS.some((part) => findName(list(home), part)));
+  return homes.find((home) => home !== undefined && folders.some((part) => findName(list(home), part)));
 }
 
 function entriesOf({ path }: { readonly path: string }): { name: string; path: string }[] {
@@ -50,17 +49,18 @@ export function similarFolder(home: string, part: string): string | undefined {
  * @param name the folder as the user named it
  * @returns a sentence, or nothing if the folder has nothing in common with a solution
  */
-export function adviceFor(name: string, path: string): string {
-  const inner = foldersIn(path).filter((folder) => partsHome(join(path, folder)) !== undefined);
+export function adviceFor(name: string, path: string, course: Course): string {
+  const inner = foldersIn(path).filter((folder) => partsHome(join(path, folder), course) !== undefined);
   if (inner.length > 0)
     return `Did you mean ${inner
       .slice(0, 3)
       .map((folder) => join(name, folder))
       .join(' or ')}?`;
-  for (const part of PART_FOLDERS) {
+  for (const record of course.parts) {
+    const part = record.folder;
     const similar = similarFolder(path, part);
     if (similar !== undefined) return renameFolder(similar, part);
-    if (!hasFilesOf(path, part)) continue;
+    if (!hasFilesOf(path, record)) continue;
     if (isSimilar(basename(path), part)) return `It is the folder of ${part} itself. Did you mean ${join(name, '..')}?`;
     return `It contains the files of ${part} themselves. Move them into a folder ${part}/ in it.`;
   }
@@ -72,16 +72,8 @@ export function renameFolder(similar: string, part: string): string {
 }
 
 /** Whether a file of `part` lies directly in `path`, instead of in a subfolder for that part. */
-export function hasFilesOf(path: string, part: string): boolean {
-  return givenFiles(part).some((file) => findFile(path, join(path, file)) !== undefined);
-}
-
-/** The files that a new project has in a part's folder. For an own lab that was not read, those of its solution. */
-export function givenFiles(part: string): readonly string[] {
-  const own = ownLab(part);
-  if (own !== undefined) return Object.keys(own.stubs);
-  const folder = ownLabSource(part)?.solution ?? join(PROJECT_ROOT, 'labs', part);
-  return existsSync(folder) ? listNames(folder) : [];
+export function hasFilesOf(path: string, part: CoursePart): boolean {
+  return part.givenFiles().some((file) => findFile(path, join(path, file)) !== undefined);
 }
 
 /** The names of the folders in a folder, without those that systems and package managers add. */

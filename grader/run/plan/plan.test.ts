@@ -8,7 +8,7 @@ const namesOf = (options: Partial<Parameters<typeof select>[0]>): string[] =>
 describe('optional parts', () => {
   test('are left out if nobody names a part, and the others have 400 points', () => {
     const { parts, tests } = select({ parts: [] });
-    expect(parts).toEqual(COURSE_PARTS);
+    expect(parts).toMatchObject(COURSE_PARTS);
     expect(tests.reduce((sum, { test }) => sum + test.points, 0)).toBe(400);
     expect(COURSE_PARTS.length).toBeLessThan(PARTS.length);
   });

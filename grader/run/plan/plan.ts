@@ -1,11 +1,11 @@
-import { extraTests } from '#grader/catalogue/extra-tests';
+import { type Course, EDITION } from '#grader/catalogue/course';
+import type { CoursePart } from '#grader/catalogue/course-part';
+import { extraTestsOf } from '#grader/catalogue/extra-tests';
 import { type GradedTest, settingsOf } from '#grader/catalogue/graded-test';
-import type { Suite } from '#grader/catalogue/suite-list';
 import { testById, testsOf } from '#grader/catalogue/suites';
-import { defaultParts, requireUsed, usedParts } from '#grader/catalogue/used-parts';
 import { UsageError } from '#grader/usage-error';
 import type { RunVariation } from '#harness/scenario/context';
-import { PARTS, type Part, partsNamed } from '#kit/parts';
+import { PARTS, type Part } from '#kit/parts';
 
 import { type ReplayFile, readReplay } from './replay-file';
 
@@ -29,8 +29,9 @@ export interface PlannedTest {
 }
 
 export interface Selection {
+  readonly course: Course;
   /** The parts that are shown, including the assumed ones. */
-  readonly parts: readonly Suite[];
+  readonly parts: readonly CoursePart[];
   readonly assumed: ReadonlySet<string>;
   readonly tests: readonly PlannedTest[];
 }
@@ -49,7 +50,7 @@ export interface SelectOptions {
   readonly parts: readonly string[];
   /** The path of a replay file. The grader writes such a file next to the report of a failure. */
   readonly replay?: string;
-  /** The student's own test file, which `useTestFile` has read. If it is given, only its tests are selected. */
+  /** The student's own test file, which `withTestFile` has read. If it is given, only its tests are selected. */
   readonly file?: string;
   /** Comma-separated names of parts. */
   readonly assume?: string;
@@ -63,52 +64,69 @@ export interface SelectOptions {
  * @param available the suites that the command can run. Default: those of the parts
  * @throws UsageError that lists the valid names
  */
-export function select(options: SelectOptions, available: readonly Suite[] = PARTS): Selection {
+export function select(options: SelectOptions, course = EDITION, available = course.parts): Selection {
   const replayed = options.replay === undefined ? undefined : readReplay(options.replay);
-  if (options.file !== undefined) return selectOwn(options, replayed, available);
+  if (options.file !== undefined) return selectOwn(options, replayed, course, available);
   const parts =
     options.parts.length === 0
-      ? partsWith([replayed?.test ?? options.test ?? []].flat(), available)
-      : namedParts(options.parts, available);
+      ? partsWith([replayed?.test ?? options.test ?? []].flat(), course, available)
+      : namedParts(options.parts, course, available);
   const alone = parts.find(({ loads }) => loads !== undefined);
   if (alone !== undefined && parts.length > 1)
     throw new UsageError(`The suite ${alone.name} has no points, so it cannot run together with parts. Run it alone.`);
-  const assumed = assumedParts(options.assume);
-  const inParts = parts.filter((part) => !assumed.has(part.name)).flatMap(testsOf);
-  if (replayed !== undefined) return { parts, assumed, tests: [planReplay(inParts, replayed, options.test)] };
-  return { parts, assumed, tests: matching(inParts, options.test).map((test) => plan(test, options)) };
+  const assumed = assumedParts(options.assume, course);
+  const inParts = parts.filter((part) => !assumed.has(part.name)).flatMap((part) => testsOf(part, course));
+  return { course, parts, assumed, tests: planTests(inParts, options, replayed, course) };
 }
 
-function selectOwn(options: SelectOptions, replayed: ReplayFile | undefined, available: readonly Suite[]): Selection {
-  const assumed = assumedParts(options.assume);
-  const named = options.parts.length === 0 ? available : namedParts(options.parts, available);
-  const own = extraTests().filter(({ part }) => !assumed.has(part) && named.some(({ name }) => name === part));
+function selectOwn(
+  options: SelectOptions,
+  replayed: ReplayFile | undefined,
+  course: Course,
+  available: readonly CoursePart[],
+): Selection {
+  const assumed = assumedParts(options.assume, course);
+  const named = options.parts.length === 0 ? available : namedParts(options.parts, course, available);
+  const own = extraTestsOf(course).filter(({ part }) => !assumed.has(part) && named.some(({ name }) => name === part));
   if (own.length === 0)
     throw new UsageError(`--file ${options.file}: its tests belong to parts that are assumed, or not selected.`);
-  for (const { part } of own) requireUsed(part, partsNamed(part) ?? []);
-  const tests =
-    replayed === undefined
-      ? matching(own, options.test).map((test) => plan(test, options))
-      : [planReplay(own, replayed, options.test)];
-  return { parts: available.filter(({ name }) => tests.some(({ test }) => test.part === name)), assumed, tests };
+  for (const { part } of own) course.requireUsed(part, course.partsNamed(part) ?? []);
+  const tests = planTests(own, options, replayed, course);
+  return {
+    course,
+    parts: available.filter(({ name }) => tests.some(({ test }) => test.part === name)),
+    assumed,
+    tests,
+  };
+}
+
+function planTests(
+  tests: readonly GradedTest[],
+  options: SelectOptions,
+  replayed: ReplayFile | undefined,
+  course: Course,
+): readonly PlannedTest[] {
+  if (replayed !== undefined) return [planReplay(tests, replayed, options.test, course)];
+  return matching(tests, options.test, course).map((test) => plan(test, options));
 }
 
 /**
  * @param list the value of `--assume`: comma-separated names of parts, folders or labs
  * @throws UsageError that lists the valid names
  */
-export function assumedParts(list = ''): ReadonlySet<string> {
-  const assumed = new Set(namedParts(list.split(',').filter((name) => name !== '')).map(({ name }) => name));
+export function assumedParts(list = '', course = EDITION): ReadonlySet<string> {
+  const names = list.split(',').filter((name) => name !== '');
+  const assumed = new Set(namedParts(names, course, course.parts).map(({ name }) => name));
   refuseHalfFolders(assumed);
   return assumed;
 }
 
-function namedParts(names: readonly string[], available: readonly Suite[] = PARTS): readonly Suite[] {
+function namedParts(names: readonly string[], course: Course, available: readonly CoursePart[]): readonly CoursePart[] {
   const named = new Set(
     names.flatMap((name) => {
       const suite = available.find((each) => each.loads !== undefined && each.name === name);
-      const parts = suite === undefined ? resolve(name) : [suite];
-      requireUsed(name, parts);
+      const parts = suite === undefined ? resolve(name, course) : [suite];
+      course.requireUsed(name, parts);
       return parts;
     }),
   );
@@ -116,13 +134,14 @@ function namedParts(names: readonly string[], available: readonly Suite[] = PART
 }
 
 /** Returns the parts to grade if the user names none. A test id among `texts` implies its part. */
-function partsWith(texts: readonly string[], available: readonly Suite[]): readonly Suite[] {
+function partsWith(texts: readonly string[], course: Course, available: readonly CoursePart[]): readonly CoursePart[] {
   for (const part of available)
-    if (texts.some((text) => text.startsWith(`${part.name}/`))) requireUsed(part.name, [part]);
+    if (texts.some((text) => text.startsWith(`${part.name}/`))) course.requireUsed(part.name, [part]);
+  const { defaultParts } = course;
   const isNamed = (part: Part, text: string): boolean => part.optional === true && text.startsWith(`${part.name}/`);
   const optional = available.filter((part) => texts.some((text) => isNamed(part, text)));
   const needsOthers = texts.some((text) => !available.some((part) => isNamed(part, text)));
-  return optional.length > 0 ? [...new Set([...(needsOthers ? defaultParts() : []), ...optional])] : defaultParts();
+  return optional.length > 0 ? [...new Set([...(needsOthers ? defaultParts : []), ...optional])] : defaultParts;
 }
 
 /**
@@ -140,31 +159,31 @@ function refuseHalfFolders(assumed: ReadonlySet<string>): void {
     );
 }
 
-function resolve(name: string): readonly Part[] {
-  const parts = partsNamed(name);
+function resolve(name: string, course: Course): readonly CoursePart[] {
+  const parts = course.partsNamed(name);
   if (parts !== undefined) return parts;
   // Guess the intended name from spellings such as `2b`, `Lab-2B` or `labs/lab2b/`.
   const meant = `lab${name.toLowerCase().replaceAll(/labs?|part|[\W_]/g, '')}`;
-  if (partsNamed(meant)?.every((part) => usedParts().includes(part)) === true)
+  if (course.partsNamed(meant)?.every((part) => course.usedParts.includes(part)) === true)
     throw new UsageError(`Unknown part '${name}'. Did you mean ${meant}?`);
-  const available = usedParts().map((part) => part.name);
+  const available = course.usedParts.map((part) => part.name);
   throw new UsageError(`Unknown part '${name}'. Available parts: ${available.join(', ')}.`);
 }
 
-function matching(tests: readonly GradedTest[], texts: TestTexts | undefined): readonly GradedTest[] {
+function matching(tests: readonly GradedTest[], texts: TestTexts | undefined, course: Course): readonly GradedTest[] {
   if (texts === undefined) return tests;
-  const found = new Set([texts].flat().flatMap((text) => withText(tests, text)));
+  const found = new Set([texts].flat().flatMap((text) => withText(tests, text, course)));
   return tests.filter((test) => found.has(test));
 }
 
-function withText(tests: readonly GradedTest[], text: string): readonly GradedTest[] {
+function withText(tests: readonly GradedTest[], text: string, course: Course): readonly GradedTest[] {
   const lower = text.toLowerCase();
   const exact = tests.filter((test) => [test.id, test.id.split('/')[1], test.title].includes(text));
   const found =
     exact.length > 0 ? exact : tests.filter((test) => `${test.id} ${test.title}`.toLowerCase().includes(lower));
   if (found.length > 0) return found;
-  const ofOwnLab = PARTS.filter(({ isOwnLab }) => isOwnLab === true)
-    .flatMap(testsOf)
+  const ofOwnLab = course.ownParts
+    .flatMap((part) => testsOf(part, course))
     .find(({ id, part }) => id === `${part}/${text}`);
   if (ofOwnLab !== undefined)
     throw new UsageError(
@@ -186,12 +205,14 @@ export function isSeedless(test: GradedTest): boolean {
 function planReplay(
   tests: readonly GradedTest[],
   { test: id, seed, variation }: ReplayFile,
-  texts?: TestTexts,
+  texts: TestTexts | undefined,
+  course: Course,
 ): PlannedTest {
-  const test = tests.find((candidate) => candidate.id === id) ?? (id.includes('/free-run-') ? testById(id) : undefined);
+  const test =
+    tests.find((candidate) => candidate.id === id) ?? (id.includes('/free-run-') ? testById(id, course) : undefined);
   if (test === undefined)
     throw new UsageError(`--replay: the file replays the test ${id}, which is not in the selected parts.`);
-  if (texts !== undefined && !matching(tests, texts).includes(test))
+  if (texts !== undefined && !matching(tests, texts, course).includes(test))
     throw new UsageError(`--test does not select ${id}, the test that --replay runs. Leave out --test.`);
   const drawn = settingsOf(test);
   const [unknown] =

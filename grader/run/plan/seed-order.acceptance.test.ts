@@ -6,12 +6,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import type { PartFolders, SeedsResult } from '#grader/worker/task';
 import { injectMutant } from '#grader/zoo/inject-mutant';
 import { findMutants } from '#grader/zoo/mutants';
 import { combineHashes } from '#harness/trace/hash';
-import { partsNamed } from '#kit/parts';
-
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { type PlannedTest, select } from './plan';
 import { runTests } from '#grader/run/run-tests';
@@ -46,7 +45,11 @@ test.each([
   const injected = findMutants().find(({ id }) => id === mutant)!;
   expect(injectMutant(injected, solution)).toBeUndefined();
   const [part] = id.split('/');
-  const folders = foldersFor({ name: mutant, folder: join(solution, 'reference') }, partsNamed(part!)!, new Set());
+  const folders = foldersFor(
+    { name: mutant, folder: join(solution, 'reference') },
+    EDITION.partsNamed(part!)!,
+    new Set(),
+  );
   const [plan] = select({ parts: [part!], test: id }).tests;
   const expected = await oneAfterTheOther(plan!, folders);
   expect(expected).toMatchObject({ seed, failure: { message: expect.any(String) as string } });

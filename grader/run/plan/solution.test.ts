@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import { UsageError } from '#grader/usage-error';
-import { PARTS } from '#kit/parts';
 
 import { foldersUpTo } from './folders-up-to';
 import { findSolution, foldersFor, referenceFolder } from './solution';
@@ -22,7 +22,7 @@ function find(...files: readonly string[]): string {
     writeFileSync(join(home, file), '');
   }
   try {
-    return foldersFor(findSolution(home), [PARTS[0]!], new Set())['lab1']!.replace(`${home}/`, '');
+    return foldersFor(findSolution(home), [EDITION.parts[0]!], new Set())['lab1']!.replace(`${home}/`, '');
   } catch (error) {
     if (error instanceof UsageError) return error.message.replaceAll(home, 'ada');
     throw error;
@@ -79,7 +79,7 @@ test('the folder of a part, a file and a missing folder are no solutions', () =>
 
 test('a part that was not handed in has a folder that does not exist', () => {
   find('lab1/raw-api.ts');
-  expect(foldersFor(findSolution(home), PARTS, new Set(['lab1']))).toMatchObject({
+  expect(foldersFor(findSolution(home), EDITION.parts, new Set(['lab1']))).toMatchObject({
     lab1: expect.stringMatching(/reference\/lab1$/) as string,
     lab4c: join(home, 'lab4c'),
   });

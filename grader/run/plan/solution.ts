@@ -1,14 +1,11 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 
-import { courseOptions } from '#grader/catalogue/extra-tests';
-import { ownLabSource } from '#grader/catalogue/own-labs';
-import type { LoadedParts, Suite } from '#grader/catalogue/suite-list';
-import { usedFolders } from '#grader/catalogue/used-parts';
+import { EDITION } from '#grader/catalogue/course';
+import { type CoursePart, type LoadedParts, SUITES, withEarlierParts } from '#grader/catalogue/course-part';
 import { hasReferenceOf, thisEdition } from '#grader/edition';
 import { hasStubs } from '#grader/next/find-stub';
 import { findFile } from '#harness/workers/loader/find-file';
-import { PARTS, PART_FOLDERS, type Part, partsLoadedBy } from '#kit/parts';
 import { UsageError } from '#grader/usage-error';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import type { PartFolders } from '#grader/worker/task';
@@ -35,13 +32,13 @@ const WHOSE_CODE =
  *   `labs/`
  * @throws UsageError if there is no such folder
  */
-export function findSolution(name: string): Solution {
+export function findSolution(name: string, course = EDITION): Solution {
   if (name === 'labs' && !IS_INSTALLED) return { name, folder: join(PROJECT_ROOT, name) };
   if (name === 'reference')
     return { name, folder: referenceFolder('--solution reference', 'For your own code, use --solution labs.') };
   const path = spelledLike(PROJECT_ROOT, name);
   if (!existsSync(path)) {
-    if (name === 'labs' && courseOptions().length > 0)
+    if (name === 'labs' && course.commandOptions.length > 0)
       throw new UsageError(`There is no folder labs/ here. ${WHOSE_CODE}`);
     if (name === 'labs')
       throw new UsageError(
@@ -49,20 +46,21 @@ export function findSolution(name: string): Solution {
           'npx typekv init my-kv',
       );
     const usage =
-      `Use 'labs', ${thisEdition().reference.size > 0 ? "'reference', " : ''}or a folder that contains ` +
-      `${usedFolders()[0]}/ and so on.`;
+      `Use 'labs', ${thisEdition(course).reference.size > 0 ? "'reference', " : ''}or a folder that contains ` +
+      `${course.usedFolders[0]}/ and so on.`;
     throw new UsageError(`--solution ${name}: there is no such folder. ${usage}`);
   }
   if (!statSync(path).isDirectory())
     throw new UsageError(`--solution ${name}: this is a file. Unpack an archive first, and name the folder.`);
-  const home = partsHome(path);
+  const home = partsHome(path, course);
   if (home === undefined) {
-    const own = PART_FOLDERS.map(ownLabSource).find((lab) => lab?.solution === resolve(path));
+    const own = course.parts.find(({ source }) => source?.solution === resolve(path));
     if (own !== undefined)
       throw new UsageError(`--solution ${name}: this is the solution of ${own.name}. ${WHOSE_CODE}`);
-    const [first] = usedFolders();
+    const [first] = course.usedFolders;
+    const advice = adviceFor(name, path, course);
     throw new UsageError(
-      `--solution ${name}: this folder contains no ${first}/ and no labs/${first}/. ${adviceFor(name, path)}`.trimEnd(),
+      `--solution ${name}: this folder contains no ${first}/ and no labs/${first}/. ${advice}`.trimEnd(),
     );
   }
   if (realpathSync(home) !== join(realpathSync(path), relative(path, home))) {
@@ -92,20 +90,22 @@ export function referenceFolder(what: string, instead: string, root = PROJECT_RO
  * @throws UsageError if a folder is missing and the user probably meant a similar folder, or if such a suite lacks a
  *   part
  */
-export function foldersFor(solution: Solution, parts: readonly Suite[], assumed: ReadonlySet<string>): PartFolders {
+export function foldersFor(
+  solution: Solution,
+  parts: readonly CoursePart[],
+  assumed: ReadonlySet<string>,
+): PartFolders {
   const [first] = parts;
   if (first?.loads !== undefined) return foldersOfSuite(solution, first.name, first.loads, assumed);
   // An edition may include the reference solution of an optional lab, but not that of an earlier optional lab.
-  const isLeftOut = (part: Part): boolean =>
+  const isLeftOut = (part: CoursePart): boolean =>
     solution.name === 'reference' &&
     part.optional === true &&
     !parts.includes(part) &&
     !existsSync(join(solution.folder, part.folder));
-  const needed = partsLoadedBy(parts).filter((part) => !isLeftOut(part));
-  const folderOf = ({ name, folder }: Part): string =>
-    assumed.has(name)
-      ? referenceOf(folder, `--assume ${folder}`, 'The part must be in your solution.')
-      : folderIn(solution, folder);
+  const needed = withEarlierParts(parts).filter((part) => !isLeftOut(part));
+  const folderOf = (part: CoursePart): string =>
+    assumed.has(part.name) ? assumedFolder(part) : folderIn(solution, part);
   return Object.fromEntries(needed.map((part) => [part.folder, folderOf(part)]));
 }
 
@@ -116,8 +116,8 @@ function foldersOfSuite(
   assumed: ReadonlySet<string>,
 ): PartFolders {
   const finished = (folder: string): string | undefined => {
-    if (PARTS.some((part) => part.folder === folder && assumed.has(part.name)))
-      return referenceOf(folder, `--assume ${folder}`, 'The part must be in your solution.');
+    const fromReference = SUITES.find((part) => part.folder === folder && assumed.has(part.name));
+    if (fromReference !== undefined) return assumedFolder(fromReference);
     const found = findFile(solution.folder, join(solution.folder, folder));
     return found === undefined || hasStubs(found) ? undefined : found;
   };
@@ -134,26 +134,32 @@ function foldersOfSuite(
   return Object.fromEntries([...needed, ...complete.flat()].map((folder) => [folder, finished(folder)!]));
 }
 
+function assumedFolder(part: CoursePart): string {
+  return referenceOf(part, `--assume ${part.folder}`, 'The part must be in your solution.');
+}
+
 /** Returns the folder of one part's reference solution. An edition may include the reference of only some parts. */
-function referenceOf(part: string, what: string, instead: string): string {
-  const folder = ownLabSource(part)?.solution ?? join(referenceFolder(what, instead), part);
-  if (!existsSync(folder))
-    throw new UsageError(`${what}: this edition of the course has no reference solution of ${part}. ${instead}`);
-  return folder;
+function referenceOf({ folder, reference }: CoursePart, what: string, instead: string): string {
+  if (existsSync(reference)) return reference;
+  // An edition without any reference has a message of its own.
+  referenceFolder(what, instead);
+  throw new UsageError(`${what}: this edition of the course has no reference solution of ${folder}. ${instead}`);
 }
 
 /**
  * Returns the folder of a part in a solution. If the part was not handed in, its tests fail later and name the missing
  * file.
  */
-function folderIn({ name, folder }: Solution, part: string): string {
-  if (name === 'reference') return referenceOf(part, '--solution reference', 'For your own code, use --solution labs.');
+function folderIn({ name, folder }: Solution, record: CoursePart): string {
+  if (name === 'reference')
+    return referenceOf(record, '--solution reference', 'For your own code, use --solution labs.');
+  const { folder: part, source } = record;
   const path = join(folder, part);
   const found = findFile(folder, path);
   const similar = found === undefined ? similarFolder(folder, part) : undefined;
   if (similar !== undefined)
     throw new UsageError(`--solution ${name}: there is no ${part}/. ${renameFolder(similar, part)}`);
-  const source = ownLabSource(part);
+
   if (source !== undefined && found === undefined)
     throw new UsageError(`There is no ${part}/ in ${name}. ${WHOSE_CODE}`);
   if (source !== undefined && realpathSync(found!) === realpathSync(source.folder))

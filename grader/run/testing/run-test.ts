@@ -1,4 +1,4 @@
-import { partsNamed } from '#kit/parts';
+import { EDITION } from '#grader/catalogue/course';
 import type { GradePool } from '#grader/run/make-pool';
 import { type SelectOptions, select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
@@ -12,7 +12,7 @@ export async function runTest(
   test: string,
   seeds: Pick<SelectOptions, 'seed' | 'seeds'> = {},
 ): Promise<TestRun> {
-  const folders = foldersFor({ name: folder, folder }, partsNamed('lab1')!, new Set());
+  const folders = foldersFor({ name: folder, folder }, EDITION.partsNamed('lab1')!, new Set());
   const { tests } = select({ parts: ['lab1'], test, ...seeds });
   const [run] = await runTests(pool, folders, tests);
   return run!;

@@ -3,7 +3,7 @@
  * `labs/shared/keys.ts`. Helpers are found by following imports, because a solution's folder may have other files.
  */
 import { readFileSync, statSync } from 'node:fs';
-import { dirname, join, posix, relative, sep } from 'node:path';
+import { basename, dirname, join, posix, relative, sep } from 'node:path';
 
 import { findFile, folded } from '#harness/workers/loader/find-file';
 import { filesBelow } from '#harness/workers/loader/similar-names';
@@ -28,11 +28,14 @@ export function importedPaths(importer: string, text: string): readonly string[]
   });
 }
 
-/** Whether a helper may have this path, which starts at the folder of a part. */
-export function isHelperPath(path: string): boolean {
+/**
+ * Whether a helper may have this path, which starts at the folder of a part.
+ * @param folders the names of the folders of all parts
+ */
+export function isHelperPath(path: string, folders = PART_FOLDERS): boolean {
   const [up, ...names] = path.split('/');
   // A further `..` is foreign too, because it begins with a dot.
-  return up === '..' && names.length > 0 && !names.some(isForeign) && !PART_FOLDERS.includes(folded(names[0]!));
+  return up === '..' && names.length > 0 && !names.some(isForeign) && !folders.includes(folded(names[0]!));
 }
 
 /** The path of a file as `importedPaths` and `isHelperPath` write it. */
@@ -48,11 +51,13 @@ export function pathFromPart(part: string, file: string): string {
  */
 export function findHelpers(parts: readonly string[]): ReadonlyMap<string, string> {
   const helpers = new Map<string, string>();
+  const folders = [...PART_FOLDERS, ...parts.map((part) => basename(part))];
+  const isHelper = (path: string): boolean => isHelperPath(path, folders);
   for (const part of parts) {
     // The loop also visits the files that it adds.
     const files = new Set(filesBelow(part).filter((file) => /\.ts$/i.test(file)));
     for (const importer of files)
-      for (const path of importedPaths(pathFromPart(part, importer), sourceText(importer)).filter(isHelperPath)) {
+      for (const path of importedPaths(pathFromPart(part, importer), sourceText(importer)).filter(isHelper)) {
         const file = findFile(dirname(part), join(part, path));
         if (file === undefined) continue;
         files.add(file);

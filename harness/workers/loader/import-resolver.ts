@@ -21,6 +21,8 @@ export interface ResolverOptions {
   readonly root: string;
   /** The folder of each part: `lab1` → `…/labs/lab1`. */
   readonly parts: ReadonlyMap<string, string>;
+  /** The names of the folders of all parts of the course, also of those that are not loaded. Default: TypeKV's. */
+  readonly courseFolders?: readonly string[];
   /** The folders of given code that are instantiated separately for each store. Default: `cluster` and `sql`. */
   readonly ownFolders?: readonly string[];
 }
@@ -78,7 +80,12 @@ export class ImportResolver {
 
   importsLaterPart(written: string, importer: string): boolean {
     const [folder, part = ''] = this.nameFor(currentImport(written), importer).split('/');
-    return folder === '#labs' && PART_FOLDERS.includes(part) && !this.options.parts.has(part);
+    return folder === '#labs' && this.isPart(part) && !this.options.parts.has(part);
+  }
+
+  private isPart(folder: string): boolean {
+    const { parts, courseFolders = PART_FOLDERS } = this.options;
+    return parts.has(folder) || courseFolders.includes(folder);
   }
 
   /** The source files of the parts, without the student's tests, and the helpers that they import. */
@@ -116,7 +123,7 @@ export class ImportResolver {
     if (up !== '..') return written;
     const inPackage = rest.join('/').replace(INSTALLED_PACKAGE, '');
     if (folder === '..' && inPackage.startsWith('kit/')) return standardName(`#${inPackage}`);
-    return PART_FOLDERS.includes(folder) ? ['#labs', folder, ...rest].join('/') : written;
+    return this.isPart(folder) ? ['#labs', folder, ...rest].join('/') : written;
   }
 
   private findFile(name: string, importer: string | undefined): string | undefined {
@@ -136,7 +143,7 @@ export class ImportResolver {
     const [part = '', ...file] = path.split('/');
     const home = this.options.parts.get(part);
     if (home !== undefined) return this.existing(join(home, ...file), name, importer);
-    if (!this.isOfSolution(importer) || PART_FOLDERS.includes(part)) return undefined;
+    if (!this.isOfSolution(importer) || this.isPart(part)) return undefined;
     return this.resolveHelper(join(this.nearestPart(importer)!, '..', path), name, importer);
   }
 
@@ -153,7 +160,11 @@ export class ImportResolver {
     const part = this.nearestPart(importer)!;
     const home = dirname(part);
     const index = join(target, 'index.ts');
-    if (!isHelperPath(pathFromPart(part, index)) || this.partOf(index) !== undefined || this.isOfTypeKV(index, part))
+    if (
+      !isHelperPath(pathFromPart(part, index), this.options.courseFolders) ||
+      this.partOf(index) !== undefined ||
+      this.isOfTypeKV(index, part)
+    )
       throw new ForbiddenCall(refusedPath(name, importer));
     const file = typescriptFile(target, home);
     if (file === undefined) throw this.missing(target, name, importer);

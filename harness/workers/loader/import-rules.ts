@@ -23,7 +23,7 @@ function kitEntries({ areHidden }: { readonly areHidden: boolean }): readonly st
 
 /**
  * What `exports` in `package.json` hides from a solution, as paths below `kit/`. Engines and `make-folder` reach the
- * real disk, and `part-list` has state.
+ * real disk, and `part-list` is read through `parts`.
  */
 export const HIDDEN_IN_KIT = kitEntries({ areHidden: true });
 

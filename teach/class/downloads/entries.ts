@@ -1,9 +1,9 @@
 /** The files and folders of a download, and what can be said about them without opening a hand-in. */
 import { join } from 'node:path';
 
+import type { Course } from '#grader/catalogue/course';
 import { hasFilesOf } from '#grader/run/plan/parts-home';
 import { isSimilar } from '#harness/workers/loader/similar-names';
-import { PART_FOLDERS } from '#kit/parts';
 import { isForeign, listWithLitter } from '#server/system/list-files';
 import { hasArchiveEnding } from '#teach/hand-in/archives/formats';
 import type { HandedItem } from '#teach/hand-in/hand-in';
@@ -58,28 +58,32 @@ export function isContainer(entry: Entry): boolean {
 const PROJECTS_BESIDE_PARTS_MIN = 3;
 
 /** Whether a folder is the top of one project, and not a folder of submissions. */
-export function isProject(folder: Entry): boolean {
+export function isProject(folder: Entry, course: Course): boolean {
   if (isBareRepository(folder.path)) return true;
   const entries = entriesIn(folder);
   const hasManifest = entries.some(({ name }) => name === 'package.json');
-  const others = (): number => entries.filter((entry) => !isPartsEntry(entry) && mayHoldProject(entry)).length;
-  if (hasParts(folder)) return hasManifest || others() < PROJECTS_BESIDE_PARTS_MIN;
+  const others = (): number =>
+    entries.filter((entry) => !isPartsEntry(entry, course) && mayHoldProject(entry, course)).length;
+  if (hasParts(folder, course)) return hasManifest || others() < PROJECTS_BESIDE_PARTS_MIN;
   return hasManifest && others() < 2;
 }
 
-function hasParts(folder: Entry): boolean {
-  return entriesIn(folder).some(isPartsEntry) || PART_FOLDERS.some((part) => hasFilesOf(folder.path, part));
+function hasParts(folder: Entry, course: Course): boolean {
+  return (
+    entriesIn(folder).some((inner) => isPartsEntry(inner, course)) ||
+    course.parts.some((part) => hasFilesOf(folder.path, part))
+  );
 }
 
 /** Whether an entry is `labs/` or the folder of a part. The name is not enough: a download may be in `lab1/`, too. */
-function isPartsEntry(entry: Entry): boolean {
+function isPartsEntry(entry: Entry, course: Course): boolean {
   if (entry.kind !== 'folder') return false;
-  if (isSimilar(entry.name, 'labs')) return entriesIn(entry).some(isPartsEntry);
-  return PART_FOLDERS.some((part) => isSimilar(entry.name, part) && hasFilesOf(entry.path, part));
+  if (isSimilar(entry.name, 'labs')) return entriesIn(entry).some((inner) => isPartsEntry(inner, course));
+  return course.parts.some((part) => isSimilar(entry.name, part.folder) && hasFilesOf(entry.path, part));
 }
 
-export function mayHoldProject(entry: Entry, depth = 3): boolean {
+export function mayHoldProject(entry: Entry, course: Course, depth = 3): boolean {
   if (!isContainer(entry)) return false;
-  if (entry.kind === 'file' || isBareRepository(entry.path) || hasParts(entry)) return true;
-  return depth > 0 && entriesIn(entry).some((inner) => mayHoldProject(inner, depth - 1));
+  if (entry.kind === 'file' || isBareRepository(entry.path) || hasParts(entry, course)) return true;
+  return depth > 0 && entriesIn(entry).some((inner) => mayHoldProject(inner, course, depth - 1));
 }

@@ -3,6 +3,7 @@
  * decision rests on all entries of a folder, never on one name.
  */
 
+import type { Course } from '#grader/catalogue/course';
 import { makeTemporaryFolder } from '#server/system/files';
 import { isForeign } from '#server/system/list-files';
 import { unpackDownload } from '#teach/hand-in/archives/unpack-download';
@@ -33,6 +34,7 @@ const ARCHIVES_IN_ARCHIVES_MAX = 3;
 
 /** Where the search is. */
 interface Place {
+  readonly course: Course;
   /** The folder for unpacked archives. */
   readonly scratch: string;
   /** The number of archives around the entry. */
@@ -45,7 +47,7 @@ interface Place {
 type Content = Findings | { readonly student: string; readonly notes?: readonly string[] };
 
 /** Finds the attempts in the arguments of the command. */
-export async function findAttempts(entries: readonly Entry[], scratch: string): Promise<Findings> {
+export async function findAttempts(entries: readonly Entry[], scratch: string, course: Course): Promise<Findings> {
   // With `download/*`, the shell gives the entries of a download as arguments.
   const named = await readPlatforms(entries, 2);
   const contents = new Map<Entry, Content>();
@@ -53,7 +55,7 @@ export async function findAttempts(entries: readonly Entry[], scratch: string): 
   for (const entry of named.rest) {
     const file = entries.length > 1 && !isContainer(entry) ? accountOf(entry) : undefined;
     if (file?.use === 'ignored') account.push(file);
-    else contents.set(entry, await contentOf(entry, { scratch, depth: 0, isAmongOthers: false }));
+    else contents.set(entry, await contentOf(entry, { course, scratch, depth: 0, isAmongOthers: false }));
   }
   // The files of one student count as Canvas's only now, because a whole download can have such a name, too.
   const singles = [...contents.keys()].filter((entry) => 'student' in contents.get(entry)!);
@@ -101,10 +103,10 @@ const STUDENTS_BESIDE_PROJECT_MIN = 3;
 
 async function contentOfFolder(folder: Entry, place: Place): Promise<Content> {
   const student = withoutEnding(folder.name);
-  const isOne = isProject(folder);
+  const isOne = isProject(folder, place.course);
   const studentsMin = isOne ? STUDENTS_BESIDE_PROJECT_MIN : place.isAmongOthers ? 2 : 1;
   const named = await readPlatforms(entriesIn(folder), studentsMin);
-  if (isOne && named.attempts.length < 2) return oneStudent(student, entriesIn(folder));
+  if (isOne && named.attempts.length < 2) return oneStudent(student, entriesIn(folder), place);
   const containers = named.rest.filter(isContainer);
   const account = named.rest.filter((entry) => !isContainer(entry)).map(accountOf);
   const isWrapper = named.attempts.length === 0 && containers.length === 1;
@@ -115,15 +117,17 @@ async function contentOfFolder(folder: Entry, place: Place): Promise<Content> {
   if (named.attempts.length === 0 && students.length === contents.length) {
     const names = students.map((inside) => inside.student);
     if (place.isAmongOthers || !isClass(student, names))
-      return isWrapper ? { student, notes: students[0]!.notes } : oneStudent(student, containers);
+      return isWrapper ? { student, notes: students[0]!.notes } : oneStudent(student, containers, place);
   }
   const found = containers.map((entry, i) => findingsOf(entry, contents[i]!));
   return joinFindings([named, ...found, { attempts: [], account }]);
 }
 
 /** A folder with several projects can also be a section of the class, if their names may be those of students. */
-function oneStudent(student: string, entries: readonly Entry[]): Content {
-  const projects = entries.filter((entry) => mayNameStudent(withoutEnding(entry.name)) && mayHoldProject(entry));
+function oneStudent(student: string, entries: readonly Entry[], { course }: Place): Content {
+  const projects = entries.filter(
+    (entry) => mayNameStudent(withoutEnding(entry.name)) && mayHoldProject(entry, course),
+  );
   if (projects.length < 2) return { student };
   const note =
     `These were taken as the work of one student: ${projects.map(({ source }) => source).join(', ')}. ` +

@@ -2,6 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, posix, resolve, sep } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import { UsageError } from '#grader/usage-error';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { isRepositoryAddress } from '#teach/hand-in/git-addresses';
@@ -17,13 +18,13 @@ import type { Download, Student } from './student';
  *
  * @throws UsageError for an argument that does not exist
  */
-export async function readDownloads(paths: readonly string[]): Promise<Download> {
+export async function readDownloads(paths: readonly string[], course = EDITION): Promise<Download> {
   const entries = entriesOf(paths.filter((path) => !isRepositoryAddress(path)));
   const repositories = groupsOf(paths.filter(isRepositoryAddress).map(attemptAt), ({ owner }) => owner);
   const scratch = makeTemporaryFolder('typekv-class-');
   const discard = (): void => discardFiles(scratch);
   try {
-    const { attempts, account } = await findAttempts(entries, scratch);
+    const { attempts, account } = await findAttempts(entries, scratch, course);
     const found = groupsOf([...attempts, ...repositories.map(([first]) => first)], ({ owner }) => owner);
     return { students: withNamesakes(found.map(studentOf)), account, discard };
   } catch (error) {

@@ -6,11 +6,11 @@
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 
-import { EXTRA_TESTS_FILE, readExtraTests, useExtraTests } from '#grader/catalogue/extra-tests';
+import { Course } from '#grader/catalogue/course';
+import { EXTRA_TESTS_FILE, readExtraTests } from '#grader/catalogue/tests-of-edition';
 import type { Exam, ExamOptions } from '#grader/exam/exam';
 import type * as PrepareExamFile from '#grader/exam/prepare-exam';
 import { guesser } from '#grader/guess/guesser';
-import type { ClassOptions } from '#teach/class/results';
 import { reportSource } from '#grader/output/report-source';
 import { gradeBudget } from '#grader/run/budgets';
 import { collect } from '#grader/run/collect';
@@ -19,33 +19,32 @@ import { makePool } from '#grader/run/make-pool';
 import { type Selection, select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
 import { foldersFor } from '#grader/run/plan/solution';
-import { PARTS } from '#kit/parts';
 
 import type { JobResults, JobSettings } from './job';
 
 const [, , resultsFile, settings] = process.argv;
 
 async function grade(job: JobSettings): Promise<JobResults> {
-  const { options, only, solution: name = 'labs', courseOptions, loadsLaterParts } = job;
+  const { only, solution: name = 'labs', loadsLaterParts } = job;
   const begun = process.hrtime.bigint();
   // Use one worker: the other cores grade other submissions.
   const pool = makePool(1);
-  useExtraTests(readExtraTests(EXTRA_TESTS_FILE), courseOptions);
-  const selection = selectTests(options, only);
+  const selection = selectTests(job);
+  const { course } = selection;
   const folder = resolve('labs');
   // The solution's `name` is only for the commands that the results print. Do not pass it to `foldersFor`: the name
   // `reference` would select this checkout's reference solution instead of the job's files.
-  const code = { solution: { name, folder }, assumed: selection.assumed };
+  const code = { course, solution: { name, folder }, assumed: selection.assumed };
   const folders = foldersFor(
     { name: 'labs', folder },
-    loadsLaterParts === true ? PARTS : selection.parts,
+    loadsLaterParts === true ? course.parts : selection.parts,
     selection.assumed,
   );
   const budget = gradeBudget(selection.tests);
   // A job of a soak runs only one test, and does not know which failure comes first.
-  const guess = options.guesses === false || only !== undefined ? undefined : guesser(pool);
+  const guess = only === undefined ? guesser(pool, course) : undefined;
   const earlierParts = only === undefined ? new EarlierParts(pool, folders, code) : undefined;
-  const runs = await runTests(pool, folders, selection.tests, { budget, loadsLaterParts, guess, earlierParts });
+  const runs = await runTests(pool, folders, selection.tests, { course, budget, loadsLaterParts, guess, earlierParts });
   pool.close();
   const reports = new Map(runs.map((run) => [run, reportSource('reports', run, code)]));
   const results = collect({
@@ -62,33 +61,38 @@ async function grade(job: JobSettings): Promise<JobResults> {
   return { results, reports: [...reports.values()].filter((report) => report !== undefined), unexplained };
 }
 
-async function examine(options: ClassOptions, examOptions: ExamOptions): Promise<Exam> {
+async function examine(job: JobSettings, examOptions: ExamOptions): Promise<Exam> {
   // Loaded only here, so that a grade starts fast.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const { prepareExam } = require('#grader/exam/prepare-exam') as typeof PrepareExamFile;
   const pool = makePool(1);
-  const selection = selectTests(options, undefined);
+  const selection = selectTests(job);
   const folders = foldersFor({ name: 'labs', folder: resolve('labs') }, selection.parts, selection.assumed);
   const exam = await prepareExam(pool, folders, selection, examOptions);
   pool.close();
   return exam;
 }
 
-function selectTests({ parts, assumed, seeds, seedBase, test }: ClassOptions, only: JobSettings['only']): Selection {
-  const selection = select({
-    parts,
-    assume: assumed.join(','),
-    test: only?.test ?? test,
-    seeds: seeds ?? undefined,
-    seedBase,
-  });
+function selectTests({ options, only, courseOptions: findOptions }: JobSettings): Selection {
+  const { parts, assumed, seeds, seedBase, test, guesses: hasGuesses } = options;
+  const course = new Course({ files: readExtraTests(EXTRA_TESTS_FILE), findOptions, hasGuesses });
+  const selection = select(
+    {
+      parts,
+      assume: assumed.join(','),
+      test: only?.test ?? test,
+      seeds: seeds ?? undefined,
+      seedBase,
+    },
+    course,
+  );
   return only === undefined
     ? selection
     : { ...selection, tests: selection.tests.map((plan) => ({ ...plan, ...only, test: plan.test })) };
 }
 
 const job = JSON.parse(settings!) as JobSettings;
-void (job.exam === undefined ? grade(job) : examine(job.options, job.exam)).then((results) => {
+void (job.exam === undefined ? grade(job) : examine(job, job.exam)).then((results) => {
   writeFileSync(resultsFile!, JSON.stringify(results));
   process.exit(0);
 });

@@ -1,4 +1,4 @@
-import type { ExtraTestFiles } from '#grader/catalogue/extra-tests';
+import type { ExtraTestFiles } from '#grader/catalogue/tests-of-edition';
 import type { ExamOptions } from '#grader/exam/exam';
 import type { ClassOptions } from '#teach/class/results';
 import type { ReportSource } from '#grader/output/report-source';

@@ -1,7 +1,7 @@
 import { lstatSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 
-import { EXTRA_TESTS_FILE } from '#grader/catalogue/extra-tests';
+import { EXTRA_TESTS_FILE } from '#grader/catalogue/tests-of-edition';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { PROJECT_ROOT } from '#grader/root';
 import { isRecord } from '#harness/workers/pool/protocol';

@@ -106,7 +106,7 @@ export class Regrade {
     // Only `term` uses the late budget. The settings of each row say who has withdrawn.
     const assignment = hashOf([
       { ...this.run.assignment, students: undefined, lateBudget: undefined, withdrawn: undefined, labs: undefined },
-      decidingTestFiles(),
+      decidingTestFiles(this.run.selection.course),
     ]);
     students.forEach(({ name, id, email, login, members, notes, ambiguity, rosterProblem, attempts }, i) => {
       const kept = this.kept[i - this.matches.length];

@@ -2,6 +2,7 @@
 import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
+import type { Course } from '#grader/catalogue/course';
 import type { Selection } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 import { makeFolder } from '#kit/engines/make-folder';
@@ -64,10 +65,11 @@ type NamedCode = readonly [name: string, code: CodeFiles];
 async function studentsIn(path: string, parts: readonly string[], options: ReadOptions): Promise<readonly NamedCode[]> {
   if (!isRepositoryAddress(path) && !existsSync(path))
     throw new UsageError(`--compare-with ${path}: there is no such file or folder.`);
+  const { course } = options.selection;
   const folders = resultFolders(path);
   if (folders.length === 0) {
     const { submissions } = await readClass([path], { selection: options.selection, skipsRemote: options.skipsRemote });
-    return submissions.map((submission) => [nameWithId(submission), codeOf(submission, parts)]);
+    return submissions.map((submission) => [nameWithId(submission), codeOf(submission, parts, course)]);
   }
   const own = options.out !== undefined && existsSync(options.out) ? realPath(options.out) : undefined;
   if (folders.some((folder) => realPath(folder) === own))
@@ -75,7 +77,10 @@ async function studentsIn(path: string, parts: readonly string[], options: ReadO
   return folders.flatMap((folder) =>
     readClassResults('--compare-with', join(folder, CLASS_FILE))
       .submissions.filter(({ state }) => state !== 'missing')
-      .map((row): NamedCode => [nameWithId(row), readCode(join(folder, 'submissions', row.key, 'labs'), parts)]),
+      .map((row): NamedCode => [
+        nameWithId(row),
+        readCode(join(folder, 'submissions', row.key, 'labs'), parts, course),
+      ]),
   );
 }
 
@@ -92,14 +97,14 @@ function resultFolders(path: string): readonly string[] {
 }
 
 /** `readCode` follows imports on disk, so it needs the files in a folder. */
-function codeOf({ files }: Submission, parts: readonly string[]): CodeFiles {
+function codeOf({ files }: Submission, parts: readonly string[], course: Course): CodeFiles {
   const folder = makeTemporaryFolder('typekv-compare-');
   try {
     for (const [name, bytes] of files) {
       makeFolder(dirname(join(folder, name)));
       writeFileSync(join(folder, name), bytes);
     }
-    return readCode(folder, parts);
+    return readCode(folder, parts, course);
   } finally {
     discardFiles(folder);
   }

@@ -34,7 +34,7 @@ const REASONS = [
  */
 export function largeClass(count: number, parts: readonly string[]): ClassResults {
   const tests = PARTS.filter(({ name }) => parts.includes(name))
-    .flatMap(testsOf)
+    .flatMap((part) => testsOf(part))
     .map(({ id, part, title, points, references }): ClassTest => ({ id, part, name: title, points, references }));
   const submissions = Array.from({ length: count }, (_, i) => submissionOf(i, tests));
   return {

@@ -4,13 +4,14 @@ import { availableParallelism } from 'node:os';
 
 import { print } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
-import { type OwnLabSource, ownLab } from '#grader/catalogue/own-labs';
+import type { Course } from '#grader/catalogue/course';
+import type { OwnLabSource } from '#grader/catalogue/own-labs';
 import { defaultPoolSize, makePool } from '#grader/run/make-pool';
 import { UsageError } from '#grader/usage-error';
 import { removeFolder } from '#server/system/files';
 import { readCourse } from '#teach/course/read-course';
 import { suggest } from '#teach/course/setting';
-import { tryOwnTests } from '#teach/own-tests/own-tests';
+import { courseToTry } from '#teach/own-tests/own-tests';
 
 import { checkFolder } from './folder';
 import { LabRunner, outputFolder } from './lab-runner';
@@ -38,19 +39,21 @@ export async function checkLabs(names: readonly string[], flags: CheckFlags): Pr
   const assignments = readCourse(course);
   const labs = chooseLabs(assignments[0]!.labs ?? [], names, course);
   const listed = assignments.flatMap(({ tests }) => tests.map(({ file }) => file));
-  const loadError = loadTests(course);
+  const loaded = loadTests(course);
+  const tested = loaded instanceof UsageError ? undefined : loaded;
   const failed: string[] = [];
   for (const lab of labs) {
     print(`${lab.name}: ${lab.title}`);
     showProgress(`Checking the files of ${lab.name}`);
     removeFolder(outputFolder(lab));
-    const stubs = loadError === undefined ? writeStubs(lab, ownLab(lab.name)!.stubs) : undefined;
-    const sections = checkFolder(lab, { course, listed, stubs });
+    const stubs = tested && writeStubs(lab, Object.fromEntries(tested.part(lab.name)!.hintedSources()));
+    const sections = checkFolder(lab, { course, listed, stubs, tested });
     if (stubs === undefined) sections.filter(isFailed).forEach(printSection);
-    else if (!(await report(sections, runLab(lab, stubs, flags, sections.some(isFailed))))) failed.push(lab.name);
+    else if (!(await report(sections, runLab(lab, tested!, stubs, flags, sections.some(isFailed)))))
+      failed.push(lab.name);
     print('');
   }
-  if (loadError !== undefined) throw loadError;
+  if (loaded instanceof UsageError) throw loaded;
   print(failed.length === 0 ? 'All checks have passed.' : `Correct what has failed in ${failed.join(', ')}.`);
   return failed.length === 0;
 }
@@ -67,10 +70,9 @@ function chooseLabs(all: readonly OwnLabSource[], names: readonly string[], cour
 }
 
 /** Returns the error instead of throwing it, because the compiler can still find other mistakes. */
-function loadTests(course: string): UsageError | undefined {
+function loadTests(course: string): Course | UsageError {
   try {
-    tryOwnTests(course);
-    return undefined;
+    return courseToTry(course);
   } catch (error) {
     if (error instanceof UsageError) return error;
     throw error;
@@ -90,6 +92,7 @@ async function report(ofFolder: readonly Section[], ofRuns: AsyncIterable<Sectio
 /** @param hasMistakes whether the folder has any. Then the slow steps wait for the next check */
 async function* runLab(
   lab: OwnLabSource,
+  course: Course,
   stubs: string,
   flags: CheckFlags,
   hasMistakes: boolean,
@@ -97,7 +100,7 @@ async function* runLab(
   const { workers = defaultPoolSize(availableParallelism(), process.constrainedMemory()) } = flags;
   const pool = makePool(workers);
   try {
-    const runner = new LabRunner(lab, pool, workers);
+    const runner = new LabRunner(lab, course, pool, workers);
     const ofSolution = await checkSolution(runner, flags.seeds);
     yield* ofSolution;
     yield await checkStubs(runner, stubs);

@@ -3,8 +3,8 @@ import { dirname, join, resolve, sep } from 'node:path';
 
 import ts from 'typescript';
 
-import { extraTestFiles } from '#grader/catalogue/extra-tests';
-import { type OwnLabSource, ownLab, ownLabs } from '#grader/catalogue/own-labs';
+import type { Course } from '#grader/catalogue/course';
+import type { OwnLabSource } from '#grader/catalogue/own-labs';
 import { parse } from '#grader/exam/source';
 import { descendants } from '#grader/slips/syntax';
 import { quantity } from '#kit/quantity';
@@ -22,9 +22,11 @@ export interface Surroundings {
   readonly listed: readonly string[];
   /** The folder of the generated stubs; `undefined` if the tests do not load. */
   readonly stubs: string | undefined;
+  /** The course with the tests; `undefined` if they do not load. */
+  readonly tested: Course | undefined;
 }
 
-export function checkFolder(lab: OwnLabSource, { course, listed, stubs }: Surroundings): Section[] {
+export function checkFolder(lab: OwnLabSource, { course, listed, stubs, tested }: Surroundings): Section[] {
   const solutionErrors = errorsOfSolution(lab, lab.solution);
   // A stub would repeat each wrong type of the solution.
   const stubErrors = stubs === undefined || solutionErrors.length > 0 ? [] : errorsOfSolution(lab, stubs);
@@ -35,11 +37,11 @@ export function checkFolder(lab: OwnLabSource, { course, listed, stubs }: Surrou
   const mistakes = [
     ...solutionErrors,
     ...stubErrors.map(({ text }) => ({ text: `${text} This file is a generated stub, so correct the solution.` })),
-    ...(stubs === undefined ? [] : [...lostExports(lab), ...mistakesInPage(lab)]),
+    ...(tested === undefined ? [] : [...lostExports(lab, tested), ...mistakesInPage(lab, tested)]),
     ...typeErrors(program, code.files),
     ...code.mistakes(),
     ...properties.wrong,
-    ...(stubs === undefined ? [] : unlistedTests(code, [lab.tests, ...listed], course)),
+    ...(tested === undefined ? [] : unlistedTests(code, [lab.tests, ...listed], course, tested)),
   ].sort((left, right) => left.text.localeCompare(right.text, 'en', { numeric: true }));
   const failed = `The folder has ${quantity(mistakes.length, 'mistake')}:`;
   const section = sectionOf(mistakes, { ok: 'The files have no mistakes.', failed });
@@ -48,8 +50,8 @@ export function checkFolder(lab: OwnLabSource, { course, listed, stubs }: Surrou
   return [section, { status: 'advice', summary, details: properties.unknown }];
 }
 
-function mistakesInPage({ name }: OwnLabSource): Detail[] {
-  const problems = pageProblems(ownLab(name)!, ownLabs());
+function mistakesInPage({ name }: OwnLabSource, course: Course): Detail[] {
+  const problems = pageProblems(name, course);
   return problems.map(({ file, line, message }) => ({ text: `${shown(file)}:${line}: ${message}` }));
 }
 
@@ -84,18 +86,21 @@ function typeErrors(program: ts.Program, files: readonly ts.SourceFile[]): Detai
 }
 
 /** The generator of stubs leaves out an exported variable, because its value could reveal the solution. */
-function lostExports(lab: OwnLabSource): Detail[] {
-  return Object.entries(ownLab(lab.name)!.stubs).flatMap(([path, stub]) => {
-    const file = join(lab.solution, path);
-    const kept = exportedVariables(stub).map(({ name }) => name.getText());
-    const lost = exportedVariables(readLabFile(file)).filter(({ name }) => !kept.includes(name.getText()));
-    return lost.map((variable) => {
-      const advice = ts.isFunctionLike(variable.initializer)
-        ? "Write it as 'export function'."
-        : 'To hand it out, add the doc comment /** @given */. Otherwise do not export it from this file.';
-      return at(variable, `the stub for students lacks ${variable.name.getText()}. ${advice}`, file);
+function lostExports(lab: OwnLabSource, course: Course): Detail[] {
+  return course
+    .part(lab.name)!
+    .hintedSources()
+    .flatMap(([path, stub]) => {
+      const file = join(lab.solution, path);
+      const kept = exportedVariables(stub).map(({ name }) => name.getText());
+      const lost = exportedVariables(readLabFile(file)).filter(({ name }) => !kept.includes(name.getText()));
+      return lost.map((variable) => {
+        const advice = ts.isFunctionLike(variable.initializer)
+          ? "Write it as 'export function'."
+          : 'To hand it out, add the doc comment /** @given */. Otherwise do not export it from this file.';
+        return at(variable, `the stub for students lacks ${variable.name.getText()}. ${advice}`, file);
+      });
     });
-  });
 }
 
 function exportedVariables(text: string): ts.VariableDeclaration[] {
@@ -105,8 +110,8 @@ function exportedVariables(text: string): ts.VariableDeclaration[] {
 }
 
 /** A helper may declare tests in a function that a listed file calls. Its top level declares none that would run. */
-function unlistedTests(code: TestCode, listed: readonly string[], course: string): Detail[] {
-  const loaded = Object.keys(extraTestFiles()!.sources).map((path) => resolve(dirname(course), path));
+function unlistedTests(code: TestCode, listed: readonly string[], course: string, { files }: Course): Detail[] {
+  const loaded = Object.keys(files!.sources).map((path) => resolve(dirname(course), path));
   return code.files.flatMap((file) => {
     const path = resolve(file.fileName);
     const isLost = (test: ts.Node): boolean => !loaded.includes(path) || !ts.findAncestor(test, ts.isFunctionLike);

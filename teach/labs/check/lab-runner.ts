@@ -3,6 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 
 import { showCount } from '#cli/progress/progress';
+import type { Course } from '#grader/catalogue/course';
 import type { GradedTest, SimulatedTest } from '#grader/catalogue/graded-test';
 import type { OwnLabSource } from '#grader/catalogue/own-labs';
 import { testsOf } from '#grader/catalogue/suites';
@@ -13,7 +14,6 @@ import { runTests } from '#grader/run/run-tests';
 import type { TestRun } from '#grader/run/test-run';
 import type { PartFolders } from '#grader/worker/task';
 import type { Failure } from '#harness/verdict/verdict';
-import { PARTS } from '#kit/parts';
 import { shown } from '#teach/labs/lab-folder';
 
 import type { Detail } from './report';
@@ -45,14 +45,15 @@ export class LabRunner {
 
   constructor(
     readonly lab: OwnLabSource,
+    readonly course: Course,
     readonly pool: GradePool,
     private readonly workers: number,
   ) {
-    const part = PARTS.find(({ name }) => name === lab.name)!;
-    this.tests = testsOf(part);
+    const part = course.part(lab.name)!;
+    this.tests = testsOf(part, course);
     this.simulated = this.tests.filter((test) => test.kind === 'simulated');
     this.folders = { [lab.name]: lab.solution };
-    this.trials = new Trials(pool, this.folders, part);
+    this.trials = new Trials(pool, this.folders, part, course);
   }
 
   /** Runs all tests on the code in `folder` as a grade does, but explains no failure. */
@@ -68,7 +69,11 @@ export class LabRunner {
       const done = [...started.add(run)].reduce((sum, { seedsDone }) => sum + seedsDone, 0);
       showCount(activity, done, 'runs', total);
     };
-    return runTests(this.pool, { [this.lab.name]: folder }, planned, { confirm: false, progressed });
+    return runTests(this.pool, { [this.lab.name]: folder }, planned, {
+      course: this.course,
+      confirm: false,
+      progressed,
+    });
   }
 
   /** Works on one item per worker at a time, so that a worker seldom has to compile other code. */
@@ -93,17 +98,17 @@ export class LabRunner {
 }
 
 /** @param solution the value of `--solution` */
-export function commandToRepeat(run: ReplayedRun, solution = 'reference'): string {
-  return replayCommand(run, { solution: { name: solution, folder: solution }, assumed: new Set() });
+export function commandToRepeat({ course }: LabRunner, run: ReplayedRun, solution = 'reference'): string {
+  return replayCommand(run, { course, solution: { name: solution, folder: solution }, assumed: new Set() });
 }
 
 /** The command that shows the failure of a test. @param folder the part's folder, unless it is the lab's solution */
-export function commandToShow({ test, smallestFailure }: TestRun, folder?: string): string {
+export function commandToShow(runner: LabRunner, { test, smallestFailure }: TestRun, folder?: string): string {
   const run: ReplayedRun =
     test.kind === 'real'
       ? { kind: 'test', testId: test.id }
       : { kind: 'seed', testId: test.id, seed: smallestFailure!.seed };
-  return commandToRepeat(run, folder && shown(dirname(folder)));
+  return commandToRepeat(runner, run, folder && shown(dirname(folder)));
 }
 
 /** The beginning of a failure's message. */
@@ -112,8 +117,8 @@ export function quote({ message }: Failure): string[] {
 }
 
 /** @param folder see `commandToShow` */
-export function describeFailure(run: TestRun, folder?: string): Detail {
+export function describeFailure(runner: LabRunner, run: TestRun, folder?: string): Detail {
   const { seed, failure } = run.smallestFailure!;
   const text = `${run.test.id} fails on seed ${seed} (${failure.property}):`;
-  return { text, quoted: quote(failure), command: commandToShow(run, folder) };
+  return { text, quoted: quote(failure), command: commandToShow(runner, run, folder) };
 }

@@ -2,7 +2,6 @@
 import { createHash } from 'node:crypto';
 
 import { showProgress } from '#cli/progress/progress';
-import { extraFilesOf, placeOfExtraTest } from '#grader/catalogue/extra-tests';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import type { ReplayFile } from '#grader/run/plan/replay-file';
 import type { TestRun } from '#grader/run/test-run';
@@ -23,7 +22,7 @@ export async function checkSolution(runner: LabRunner, seeds?: number): Promise<
   const seedsOf = (test: SimulatedTest): number => seeds ?? SEEDS_FACTOR * test.seeds;
   const runs = await runner.grade('Running the solution', runner.lab.solution, seedsOf);
   const total = runs.reduce((sum, { seedsDone }) => sum + seedsDone, 0);
-  const failures = runs.filter((run) => run.verdict() !== 'pass').map((run) => describeFailure(run));
+  const failures = runs.filter((run) => run.verdict() !== 'pass').map((run) => describeFailure(runner, run));
   return [
     sectionOf(failures, {
       ok: `The solution passes ${quantity(runs.length, 'test')} in ${quantity(total, 'run')}.`,
@@ -40,7 +39,7 @@ async function checkDeterminism(runner: LabRunner, runs: readonly TestRun[]): Pr
     const seed = await findDifferentSeed(runner, run);
     if (seed === undefined) continue;
     const text =
-      `${placeOfExtraTest(run.test) ?? shown(runner.lab.tests)}: two runs of ${run.test.id} differ on seed ${seed}. ` +
+      `${run.test.origin!.place() ?? shown(runner.lab.tests)}: two runs of ${run.test.id} differ on seed ${seed}. ` +
       'Use world.random and world.now, and keep no state in a variable outside of the test.';
     mistakes.unshift({ text });
   }
@@ -48,13 +47,13 @@ async function checkDeterminism(runner: LabRunner, runs: readonly TestRun[]): Pr
 }
 
 /** Repeats seeds in another process and in reverse order, which reveals state that one run leaves to the next. */
-async function findDifferentSeed({ pool, folders }: LabRunner, run: TestRun): Promise<number | undefined> {
+async function findDifferentSeed({ course, pool, folders }: LabRunner, run: TestRun): Promise<number | undefined> {
   const { id } = run.test;
   const first = Array.from({ length: REPEATED_SEEDS_MAX }, (_, i) => i + 1);
   for (const seed of [...first, run.smallestFailure?.seed ?? 1].reverse()) {
     const before = run.runOf(seed);
     if (before === undefined) continue;
-    const task = { testId: id, extraTests: extraFilesOf(id), folders, firstSeed: seed, seeds: 1 };
+    const task = { testId: id, extraTests: course.files, folders, firstSeed: seed, seeds: 1 };
     const end = await pool.runApart({ kind: 'seeds', ...task });
     const again = end.kind === 'done' && end.result.kind === 'seeds' ? end.result.runs[0] : undefined;
     if (again?.traceHash !== before.traceHash) return seed;
@@ -78,7 +77,7 @@ export async function checkShrinking(runner: LabRunner, seedsMax = Infinity): Pr
         const replay: ReplayFile = { schema: 1, test: test.id, seed, variation: { ...variation, steps: {} } };
         const file = shown(writeOutput(runner.lab, `${test.id.split('/')[1]}.replay.json`, JSON.stringify(replay)));
         const text = `${test.id} fails on seed ${seed} ${how} (${failure?.property ?? outcome}):`;
-        const command = commandToRepeat({ kind: 'file', testId: test.id, file });
+        const command = commandToRepeat(runner, { kind: 'file', testId: test.id, file });
         return [{ text, quoted: failure && quote(failure), command }];
       }
     }

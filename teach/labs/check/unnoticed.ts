@@ -29,7 +29,7 @@ export async function checkChanges(runner: LabRunner): Promise<Section[]> {
   const { trials } = runner;
   const runs = await recordRuns(runner);
   const failed = runs.find(({ outcome }) => outcome !== 'pass');
-  if (failed !== undefined) return [describeFailed(failed)];
+  if (failed !== undefined) return [describeFailed(runner, failed)];
   const passed = runs.map(({ test, seed, cost, lines }) => ({ test, seed, cost, lines: new Set(lines) }));
   const all = sourcesOf(trials.part, runner.folders).flatMap(changesOf);
   const unreached = all.filter((change) => runsThatReach(change, passed).length === 0);
@@ -52,8 +52,8 @@ function recordRuns(runner: LabRunner): Promise<(Run & TrialResult)[]> {
 }
 
 /** With a low `--seeds`, the solution has not yet run all seeds of a grade. */
-function describeFailed({ test, seed, failure }: Run & TrialResult): Section {
-  const command = commandToRepeat({ kind: 'seed', testId: test.id, seed });
+function describeFailed(runner: LabRunner, { test, seed, failure }: Run & TrialResult): Section {
+  const command = commandToRepeat(runner, { kind: 'seed', testId: test.id, seed });
   const details = [{ text: `${test.id} fails on seed ${seed}:`, quoted: failure && quote(failure), command }];
   return { status: 'FAILED', summary: 'The solution does not pass the seeds of a grade:', details };
 }

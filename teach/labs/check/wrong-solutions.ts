@@ -2,7 +2,6 @@
 import { existsSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 
-import { placeOfExtraTest } from '#grader/catalogue/extra-tests';
 import type { OwnLabSource } from '#grader/catalogue/own-labs';
 import type { TestRun } from '#grader/run/test-run';
 import { UsageError } from '#grader/usage-error';
@@ -32,9 +31,9 @@ export async function checkStubs(runner: LabRunner, stubs: string): Promise<Sect
     ...earning
       .filter(({ test }) => !isWithheld || test.gate === true)
       .map(({ test }) => ({
-        text: `${placeOfExtraTest(test) ?? shown(runner.lab.tests)}: the stubs pass ${test.id}.`,
+        text: `${test.origin!.place() ?? shown(runner.lab.tests)}: the stubs pass ${test.id}.`,
       })),
-    ...runs.filter((run) => run.verdict() === 'unknown').map((run) => describeFailure(run, stubs)),
+    ...runs.filter((run) => run.verdict() === 'unknown').map((run) => describeFailure(runner, run, stubs)),
   ];
   return sectionOf(mistakes, { ok: 'The stubs earn nothing.', failed: 'The stubs must fail and earn nothing:' });
 }
@@ -73,7 +72,10 @@ async function tryMutant(runner: LabRunner, file: string): Promise<Outcome> {
   }
   const runs = await runner.grade(`Grading ${basename(file)}`, folder);
   const wrong = (text: string, run?: TestRun): Outcome => {
-    const evidence = run && { quoted: quote(run.smallestFailure!.failure), command: commandToShow(run, folder) };
+    const evidence = run && {
+      quoted: quote(run.smallestFailure!.failure),
+      command: commandToShow(runner, run, folder),
+    };
     return { isKilled: false, detail: { text: `${shown(file)}:1: ${text}`, ...evidence } };
   };
   const unloaded = runs.find((run) => run.smallestFailure?.failure.property === 'does not load');
@@ -83,7 +85,7 @@ async function tryMutant(runner: LabRunner, file: string): Promise<Outcome> {
   const killer = runs.find((run) => isLost(run) && (run.test.points > 0 || run.test.gate === true));
   if (killer === undefined) return wrong('it earns all points. Add a test, or give a test more seeds.');
   const text = `${basename(file)} fails ${killer.test.id} (${killer.smallestFailure!.failure.property}):`;
-  return { isKilled: true, detail: { text, command: commandToShow(killer, folder) } };
+  return { isKilled: true, detail: { text, command: commandToShow(runner, killer, folder) } };
 }
 
 /** Writes a copy of the solution with the mutant's edits, and returns its folder. */

@@ -1,12 +1,12 @@
 /** Turns the addresses of links and images in the page of a lab into those of the site. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { basename, dirname, extname, join, relative, resolve } from 'node:path';
+import { extname, join, relative, resolve } from 'node:path';
 
 import { pageFor } from '#cli/docs/edition-page';
 import { navigationOf } from '#cli/docs/navigation';
 import { outputPath, sourcePath } from '#cli/docs/output-path';
-import { type OwnLab, type OwnLabSource, ownLabSource } from '#grader/catalogue/own-labs';
-import { readPage } from '#grader/next/lesson-page';
+import { readPage } from '#grader/catalogue/course-part';
+import type { OwnLab, OwnLabSource } from '#grader/catalogue/own-labs';
 import { sectionsOf } from '#grader/next/outline';
 import { realPath } from '#server/system/files';
 import { isBelow, withSlashes } from '#server/system/paths';
@@ -21,6 +21,8 @@ export interface LinkedLab {
   readonly lab: OwnLab;
   /** All labs that have a page in the same site. */
   readonly labs: readonly OwnLab[];
+  /** All labs of the course file. */
+  readonly sources: readonly OwnLabSource[];
 }
 
 const SCHEME = /^(?:[a-z][a-z\d+.-]*:|\/\/)/i;
@@ -28,12 +30,12 @@ const SCHEME = /^(?:[a-z][a-z\d+.-]*:|\/\/)/i;
 export function linkTarget(address: string, from: LinkedLab): Target {
   if (/^(?:https?:\/\/|mailto:)/i.test(address)) return { address };
   if (SCHEME.test(address)) return { problem: 'a link to the web must begin with https://, http:// or mailto:' };
-  const { source, lab, labs } = from;
+  const { source, lab, labs, sources } = from;
   const [path = '', anchor = ''] = address.split('#').map(decoded);
   const file = path === '' ? source.page : resolve(source.folder, path);
   if (file === source.page) return sectionTarget(anchor === '' ? `${lab.name}.html` : '', lab.page, anchor);
-  const other = ownLabSource(basename(dirname(file)));
-  if (other?.page === file) {
+  const other = sources.find(({ page }) => page === file);
+  if (other !== undefined) {
     const page = labs.find(({ name }) => name === other.name)?.page;
     return page === undefined ? {} : sectionTarget(`${other.name}.html`, page, anchor);
   }

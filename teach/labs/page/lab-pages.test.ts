@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pageFor } from '#cli/docs/edition-page';
 import { type LabPage, withLabPages } from '#cli/docs/lab-pages';
 import { SIDEBAR_FILE, pageTemplate } from '#cli/docs/page-template';
-import { type OwnLab, useOwnLabSources, useOwnLabs } from '#grader/catalogue/own-labs';
+import { Course } from '#grader/catalogue/course';
 import { makeTemporaryFolder } from '#server/system/files';
 
 import { findLab } from '../lab-folder';
@@ -21,29 +21,23 @@ beforeAll(() => {
   write('a ring.svg', '<svg/>');
   write('large.png', 'x'.repeat(2 ** 20 + 1));
 });
-afterEach(() => {
-  useOwnLabSources([]);
-  useOwnLabs([]);
-});
 afterAll(() => rmSync(root, { recursive: true }));
 
 /** The text begins in line 3. */
-function labWith(text: string): OwnLab {
+function courseWith(text: string): Course {
   const whole = `# Gossip\n\n${text}\n`;
   write('lab.md', whole);
-  useOwnLabSources([findLab(join(root, 'gossip'))]);
   const page = pageFor({ kind: 'students', reference: new Set() }, whole);
-  return { name: 'gossip', title: 'Gossip', folder: 'gossip', page, stubs: { 'node.ts': 'the stub' } };
-}
-
-function render(text: string, hasAnswers = false): LabPage {
+  const labs = [{ name: 'gossip', title: 'Gossip', folder: 'gossip', page, stubs: { 'node.ts': 'the stub' } }];
   const declare = (title: string): string =>
     `import { test } from 'typekv/lab'; test('${title}', { part: 'gossip', points: 7, seeds: 3 }, () => {});`;
   const sources = { 'shown.ts': declare('it spreads'), 'hidden.ts': declare('it is hidden') };
-  return renderLabPages(
-    { public: ['shown.ts'], hidden: ['hidden.ts'], sources, labs: [labWith(text)] },
-    hasAnswers,
-  )[0]!;
+  const files = { public: ['shown.ts'], hidden: ['hidden.ts'], sources, labs };
+  return new Course({ files, sources: [findLab(join(root, 'gossip'))] });
+}
+
+function render(text: string, hasAnswers = false): LabPage {
+  return renderLabPages(courseWith(text), hasAnswers)[0]!;
 }
 
 test('the page ends with its public tests', () => {
@@ -93,7 +87,7 @@ test.each([
   ['<details>', 3, 'never closed'],
   ['<details class="answer">\n\n## Why\n</details>\n\n[a](#why)', 8, 'without the answers'],
 ])('%j has a problem in line %d, and is refused', (text, line, words) => {
-  expect(pageProblems(labWith(text))).toEqual([
+  expect(pageProblems('gossip', courseWith(text))).toEqual([
     { file: join(root, 'gossip', 'lab.md'), line, message: expect.stringContaining(words) as string },
   ]);
   expect(() => render(text)).toThrow(`lab.md:${line}: `);

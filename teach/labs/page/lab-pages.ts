@@ -1,12 +1,12 @@
 /** Makes the pages of the own labs of a course file: for an edition, for `docs --course`, and for a check. */
 import type { LabPage } from '#cli/docs/lab-pages';
-import { EXTRA_TESTS_FOLDER, type ExtraTestFiles } from '#grader/catalogue/extra-tests';
-import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
-import { type OwnLab, ownLabSource, useOwnLabSources, useOwnLabs } from '#grader/catalogue/own-labs';
+import type { Course } from '#grader/catalogue/course';
+import { extraTestsOf } from '#grader/catalogue/extra-tests';
 import { UsageError } from '#grader/usage-error';
-import { publicTests } from '#teach/own-tests/own-tests';
+import { publicCourse } from '#teach/own-tests/own-tests';
 
 import { readLabFile, shown } from '../lab-folder';
+import type { LinkedLab } from './addresses';
 import { type LineProblem, renderPage } from './render-page';
 
 export interface PageProblem extends LineProblem {
@@ -17,14 +17,14 @@ export interface PageProblem extends LineProblem {
 /**
  * The broken links and images of a lab's page, its unpaired tags, and whether it is too large.
  *
- * @param lab a lab whose source this process knows: see `ownLabSource`
- * @param labs the labs to whose pages it may link
+ * @param course has the source and the data of the lab
  */
-export function pageProblems(lab: OwnLab, labs: readonly OwnLab[] = [lab]): readonly PageProblem[] {
-  const source = ownLabSource(lab.name)!;
+export function pageProblems(name: string, course: Course): readonly PageProblem[] {
+  const linked = linkedLab(name, course);
+  const { source, lab } = linked;
   const text = readLabFile(source.page);
   const problemsOf = (page: string): readonly PageProblem[] =>
-    renderPage({ source, lab: { ...lab, page }, labs }, []).problems.map((each) => ({ file: source.page, ...each }));
+    renderPage({ ...linked, lab: { ...lab, page } }, []).problems.map((each) => ({ file: source.page, ...each }));
   const problems = problemsOf(text);
   if (problems.length > 0 || text === lab.page) return problems;
   // A link may lead into an answer. The students' page has fewer lines, so look the line up in the file.
@@ -41,29 +41,33 @@ export function pageProblems(lab: OwnLab, labs: readonly OwnLab[] = [lab]): read
  *
  * @throws UsageError that lists the problems of all pages
  */
-export function renderLabPages(files: ExtraTestFiles, hasAnswers = false): readonly LabPage[] {
-  const { labs = [] } = files;
-  const problems = labs.flatMap((lab) => pageProblems(lab, labs));
+export function renderLabPages(course: Course, hasAnswers = false): readonly LabPage[] {
+  const labs = course.files?.labs ?? [];
+  const problems = labs.flatMap((lab) => pageProblems(lab.name, course));
   if (problems.length > 0)
     throw new UsageError(problems.map(({ file, line, message }) => `${shown(file)}:${line}: ${message}`).join('\n'));
-  const loader = new ExtraTestLoader(files, EXTRA_TESTS_FOLDER);
-  const tests = files.public.flatMap((path) => loader.testsIn(path));
+  const tests = extraTestsOf(course).filter(({ origin }) => !origin!.isHidden);
   return labs.map((lab) => {
-    const source = ownLabSource(lab.name)!;
-    const page = hasAnswers ? readLabFile(source.page) : lab.page;
+    const linked = linkedLab(lab.name, course);
+    const page = hasAnswers ? readLabFile(linked.source.page) : lab.page;
     const ofLab = tests.filter(({ part }) => part === lab.name);
-    return renderPage({ source, lab: { ...lab, page }, labs }, ofLab).page;
+    return renderPage({ ...linked, lab: { ...lab, page } }, ofLab).page;
   });
 }
 
-/** The pages for `docs --course`. Afterwards the labs are no parts of this process, so our pages stay as they are. */
-export function labPagesOfCourse(course: string, hasAnswers: boolean): readonly LabPage[] {
-  try {
-    const files = publicTests({ course });
-    if (files?.labs !== undefined) return renderLabPages(files, hasAnswers);
-    throw new UsageError(`--course ${course}: it lists no labs. docs uses nothing else of a course file.`);
-  } finally {
-    useOwnLabSources([]);
-    useOwnLabs([]);
-  }
+function linkedLab(name: string, course: Course): LinkedLab {
+  const { labs = [] } = course.files!;
+  return {
+    source: course.part(name)!.source!,
+    lab: labs.find((lab) => lab.name === name)!,
+    labs,
+    sources: course.sources!,
+  };
+}
+
+/** The pages for `docs --course`. */
+export function labPagesOfCourse(file: string, hasAnswers: boolean): readonly LabPage[] {
+  const course = publicCourse({ course: file });
+  if (course.files?.labs !== undefined) return renderLabPages(course, hasAnswers);
+  throw new UsageError(`--course ${file}: it lists no labs. docs uses nothing else of a course file.`);
 }

@@ -6,7 +6,6 @@ import type { Task, Tasks } from '#browser/playground/page/tasks/task';
 import { sourcesIn } from '#cli/debug/solution-files';
 import { outputPath } from '#cli/docs/output-path';
 import type { Heading } from '#cli/docs/page-template';
-import { extraTests } from '#grader/catalogue/extra-tests';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { taskOf } from '#grader/next/task-order';
 import { PROJECT_ROOT } from '#grader/root';
@@ -82,9 +81,10 @@ function tasksOf(part: Part, pages: Pages, allStubs: readonly Stub[]): readonly 
   const page = decodeText(readFileSync(join(PROJECT_ROOT, document.file)));
   const stubs = allStubs.filter(({ path }) => path.startsWith(`${part.folder}/`));
   const testsOf = ({ name }: Part): readonly (Pick<GradedTest, 'id' | 'title' | 'kind'> & { task: number })[] =>
-    [...pages.generators('catalogue-tables').listTests(name), ...extraTests().filter((test) => test.part === name)].map(
-      ({ id, title, kind }, _, all) => ({ id, title, kind, task: taskOf(page, id, all) }),
-    );
+    pages
+      .generators('catalogue-tables')
+      .listTests(name)
+      .map(({ id, title, kind }, _, all) => ({ id, title, kind, task: taskOf(page, id, all) }));
   const tests = testsOf(part).filter(({ kind }) => kind === 'simulated');
   const tasks = sectionsOf(document)
     .filter(({ level, text }) => level === 3 && /^Task \d/.test(text))

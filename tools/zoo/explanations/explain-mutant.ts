@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import { guesser } from '#grader/guess/guesser';
 import { reportData } from '#grader/output/report-data';
 import type { GradePool } from '#grader/run/make-pool';
@@ -102,7 +103,11 @@ export async function explainMutant(mutant: Mutant | PatchMutant, options: Expla
   const { seed, failure } = run!.smallestFailure ?? {};
   const report =
     run!.explanation &&
-    reportData(run!, run!.explanation, '', { solution: { name: 'labs', folder: home }, assumed: new Set() });
+    reportData(run!, run!.explanation, '', {
+      course: EDITION,
+      solution: { name: 'labs', folder: home },
+      assumed: new Set(),
+    });
   return {
     ...nothing,
     mutatedFunctions: functions,

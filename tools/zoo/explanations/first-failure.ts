@@ -1,3 +1,4 @@
+import { EDITION } from '#grader/catalogue/course';
 import type { GradePool } from '#grader/run/make-pool';
 import type { FailureKind } from '#grader/run/explain/basic-first';
 import { inOrderOfWork } from '#grader/run/explain/order-of-work';
@@ -35,7 +36,7 @@ export async function findFirstFailure(
 
 function earlier(...failures: readonly (FirstFailure | undefined)[]): FirstFailure | undefined {
   const found = failures.filter((failure) => failure !== undefined);
-  return inOrderOfWork(found, (failure) => failure)[0];
+  return inOrderOfWork(found, (failure) => failure, EDITION)[0];
 }
 
 async function runTest(pool: GradePool, folders: PartFolders, plan: PlannedTest): Promise<FirstFailure | undefined> {

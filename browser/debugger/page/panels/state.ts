@@ -43,12 +43,12 @@ export function statePanel({
       ? [row(store, undefined, old, columns)]
       : store.peers.map((peer, i) => row(i === 0 ? store : { ...store, actor: '' }, peer, old, columns));
   });
-  const titles = ['', session.isOwnLab ? 'status' : 'role', ...columns];
+  const titles = ['', session.actor === 'node' ? 'status' : 'role', ...columns];
   const head = element('tr', {}, ...titles.map((name) => element('th', { scope: 'col' }, name)));
   const steps = story.map((mark) => markItem(session, mark, mark.step === session.step));
   return [
     happened(recent, end, lines),
-    element('h2', {}, `${session.isOwnLab ? 'Nodes' : 'Stores'} after this event`),
+    element('h2', {}, `${session.actor === 'node' ? 'Nodes' : 'Stores'} after this event`),
     element('table', {}, element('thead', {}, head), element('tbody', {}, ...rows)),
     ...stores.flatMap((store) => internals(store, before, store.actor === failing)),
     ...(story.length === 0 ? [] : [element('h2', {}, 'The story'), element('ol', { class: 'marks' }, ...steps)]),

@@ -58,7 +58,7 @@ export function stepPanel(session: PageSession, marks: readonly Mark[]): readonl
 }
 
 /** Shows how the stores' states differ from those of the parent branch at the same step. */
-function comparison({ branch, branches, step, isOwnLab }: PageSession): readonly HTMLElement[] {
+function comparison({ branch, branches, step, actor }: PageSession): readonly HTMLElement[] {
   const other = branches.find(({ name }) => name === branch.from) ?? branches.find((one) => one !== branch);
   if (other === undefined) return [];
   const differences = differencesOf(
@@ -67,7 +67,7 @@ function comparison({ branch, branches, step, isOwnLab }: PageSession): readonly
   );
   const title = element('h2', {}, `Compared with “${other.name}” at ${timeAfter(other.trace, step)}`);
   if (differences.length === 0)
-    return [title, element('p', { class: 'muted' }, `The states of all ${isOwnLab ? 'nodes' : 'stores'} are equal.`)];
+    return [title, element('p', { class: 'muted' }, `The states of all ${actor}s are equal.`)];
   const heads = ['', 'here', 'there', 'since'].map((name) => element('th', { scope: 'col' }, name));
   const rows = differences
     .slice(0, DIFFERENCES_MAX)

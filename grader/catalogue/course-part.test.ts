@@ -12,13 +12,14 @@ import { foldersFor } from '#grader/run/plan/solution';
 import { COURSE_PARTS, PART_FOLDERS } from '#kit/parts';
 
 import { CATALOGUE } from './catalogue';
+import { EDITION } from './course';
+import { SUITES } from './course-part';
 import type { SimulatedTest } from './graded-test';
-import { SUITES } from './suite-list';
 
 const home = mkdtempSync(join(tmpdir(), 'typekv-suite-'));
 afterAll(() => rmSync(home, { recursive: true, force: true }));
 
-const production = select({ parts: ['production'] }, SUITES);
+const production = select({ parts: ['production'] }, EDITION, SUITES);
 const OF_COURSE = [...new Set(COURSE_PARTS.map(({ folder }) => folder))];
 
 /** Returns the folders that the production suite loads from a solution in which some folders are stubs or absent. */
@@ -32,14 +33,14 @@ function loaded({ stubs = [], absent = [], assumed = [] }: Readonly<Record<strin
 }
 
 test('the production suite is neither in the catalogue nor in a default grade, and runs alone', () => {
-  const others = [...CATALOGUE, ...select({ parts: [] }, SUITES).tests.map(({ test }) => test)];
+  const others = [...CATALOGUE, ...select({ parts: [] }, EDITION, SUITES).tests.map(({ test }) => test)];
   expect(others.filter(({ part }) => part === 'production')).toEqual([]);
   expect(() => select({ parts: ['production'] })).toThrow("Unknown part 'production'");
-  expect(() => select({ parts: ['lab1', 'production'] }, SUITES)).toThrow('Run it alone.');
+  expect(() => select({ parts: ['lab1', 'production'] }, EDITION, SUITES)).toThrow('Run it alone.');
 });
 
 test('the id of a test selects its suite', () => {
-  expect(select({ parts: [], test: production.tests[0]!.test.id }, SUITES).parts).toEqual(production.parts);
+  expect(select({ parts: [], test: production.tests[0]!.test.id }, EDITION, SUITES).parts).toEqual(production.parts);
 });
 
 test('optional parts are left out if they are absent or have stubs, and lab6a is left out with lab6b', () => {

@@ -1,0 +1,143 @@
+/** The record of a part. It has the same fields and methods for a part of TypeKV and for an instructor's own lab. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
+import { decodeText } from '#kit/decode-text';
+import { PARTS, type Part, pageFile } from '#kit/parts';
+import { listNames } from '#server/system/list-files';
+
+import type { OwnLab, OwnLabSource } from './own-labs';
+
+/**
+ * A part of the course, or a suite such as `production`, which has no code in `labs/` and no score. No file is read
+ * before a method needs it. `testsOf` gives the tests.
+ */
+export interface CoursePart extends Part {
+  /** The folder in `grader/suites/` with TypeKV's tests of the part, if it has any. */
+  readonly suite?: string;
+  /** The parts of a solution that the tests load. Set only for a suite that is not a part of the course. */
+  readonly loads?: LoadedParts;
+  /** What the tests start: the stores of the database, or the nodes of `typekv/lab`. */
+  readonly actor: 'store' | 'node';
+  /** The first heading of its page. */
+  readonly heading: string;
+  /** The folder of the reference solution. An edition may not have it. */
+  readonly reference: string;
+  /** The files of the part's author, if the course file names them. */
+  readonly source?: OwnLabSource | undefined;
+  /** The earlier parts whose code the tests can load, in the order of the course. */
+  buildsOn(): readonly CoursePart[];
+  /** The Markdown of its page. */
+  readPage(): string;
+  /** The names of the files that a new project has in the part's folder. */
+  givenFiles(): readonly string[];
+  /** The files of the part's folder with the hints of their doc comments. */
+  hintedSources(): readonly (readonly [path: string, text: string])[];
+}
+
+export interface LoadedParts {
+  /** The parts that a solution must have. */
+  readonly required: readonly CoursePart[];
+  /** Groups of folders. A group is loaded if the solution has all its folders without stubs. */
+  readonly optional: readonly (readonly string[])[];
+}
+
+function typekvPart(part: Part & Pick<CoursePart, 'loads'>, position: number): CoursePart {
+  const { name, title, folder } = part;
+  const reference = join(PROJECT_ROOT, 'reference', folder);
+  let given: readonly string[] | undefined;
+  return Object.freeze({
+    ...part,
+    suite: folder,
+    actor: 'store',
+    heading: `${name}: ${title}`,
+    reference,
+    buildsOn: () => OF_TYPEKV.slice(0, position),
+    readPage: () => readPage(pageFile(part)),
+    givenFiles: () => (given ??= namesIn(join(PROJECT_ROOT, 'labs', folder))),
+    hintedSources() {
+      if (IS_INSTALLED) return [...packedGuidedStubs()].filter(([path]) => path.startsWith(`labs/${folder}/`));
+      // A checkout reads the comments from the reference, because generating the guided stubs takes seconds.
+      const files = namesIn(reference).filter((file) => /^\w.*\.ts$/.test(file));
+      return files.map((file) => [file, decodeText(readFileSync(join(reference, file)))] as const);
+    },
+  });
+}
+
+/** @param lab `undefined` if the course file names the lab, but the command does not need its page and its stubs */
+function ownPart({ name, title }: Pick<Part, 'name' | 'title'>, lab?: OwnLab, source?: OwnLabSource): CoursePart {
+  const reference = source?.solution ?? join(PROJECT_ROOT, 'reference', name);
+  return Object.freeze({
+    ...{ name, lab: name, folder: name, title, page: name, optional: true, isOwnLab: true },
+    actor: 'node',
+    heading: title,
+    reference,
+    source,
+    buildsOn: () => [],
+    readPage: () => lab?.page ?? '',
+    givenFiles: () => (lab === undefined ? namesIn(reference) : Object.keys(lab.stubs)),
+    hintedSources: () => Object.entries(lab?.stubs ?? {}),
+  });
+}
+
+/** All courses share these records, so they can be compared by identity. */
+const OF_TYPEKV: readonly CoursePart[] = PARTS.map(typekvPart);
+
+/** Simulates the whole system as `typekv cluster` runs it. */
+export const PRODUCTION = typekvPart(
+  {
+    name: 'production',
+    lab: 'production',
+    folder: 'production',
+    title: 'The production suite',
+    page: 'production-suite',
+    optional: true,
+    loads: {
+      required: OF_TYPEKV.filter(({ optional }) => optional !== true),
+      optional: [['lab5a'], ['lab5b'], ['lab5c'], ['lab6a', 'lab6b'], ['lab6c']],
+    },
+  },
+  0,
+);
+
+/** The suites that come with TypeKV: those of the parts, in the order of the course, and then the others. */
+export const SUITES: readonly CoursePart[] = [...OF_TYPEKV, PRODUCTION];
+
+/** TypeKV's parts, and then the own labs: those of the course file, or else those whose data have arrived. */
+export function courseParts(labs: readonly OwnLab[] = [], sources?: readonly OwnLabSource[]): readonly CoursePart[] {
+  const dataOf = ({ name }: OwnLabSource): OwnLab | undefined => labs.find((lab) => lab.name === name);
+  const own = sources?.map((source) => ownPart(source, dataOf(source), source));
+  return [...OF_TYPEKV, ...(own ?? labs.map((lab) => ownPart(lab, lab)))];
+}
+
+/** The parts that the tests of `graded` can load: these parts, and all that they build on. */
+export function withEarlierParts(graded: readonly CoursePart[]): readonly CoursePart[] {
+  return [...new Set(graded.flatMap((part) => [...part.buildsOn(), part]))];
+}
+
+const pages = new Map<string, string>();
+
+/**
+ * The text of a page of TypeKV. It is empty if the page is unavailable, as it may be in a browser.
+ * @param file for example `docs/lab1.md`
+ */
+export function readPage(file: string): string {
+  const path = join(PROJECT_ROOT, file);
+  if (!pages.has(file)) pages.set(file, existsSync(path) ? decodeText(readFileSync(path)) : '');
+  return pages.get(file)!;
+}
+
+/** The file in the package's `dist/` that has the guided stubs. An edition without the reference has it too. */
+export const GUIDED_STUBS = 'guided-stubs.json';
+
+/** The guided stubs of an installed package, by their paths. Empty in a browser, which does not have the file. */
+export function packedGuidedStubs(): ReadonlyMap<string, string> {
+  const file = join(PROJECT_ROOT, 'dist', GUIDED_STUBS);
+  if (!existsSync(file)) return new Map();
+  return new Map(Object.entries(JSON.parse(decodeText(readFileSync(file))) as Record<string, string>));
+}
+
+function namesIn(folder: string): readonly string[] {
+  return existsSync(folder) ? listNames(folder) : [];
+}

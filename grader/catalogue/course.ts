@@ -1,0 +1,132 @@
+/**
+ * Bundled programs, such as `kv`, import this file. So it imports neither the suites nor the loader of extra tests,
+ * which needs the native compiler. `suites.ts` finds the tests of a course.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { UsageError } from '#grader/usage-error';
+import { decodeText } from '#kit/decode-text';
+import { pageFile } from '#kit/parts';
+
+import { type CoursePart, PRODUCTION, courseParts, readPage } from './course-part';
+import type { OwnLabSource } from './own-labs';
+import { EXTRA_TESTS_FILE, EXTRA_TESTS_FOLDER, type ExtraTestFiles, readExtraTests } from './tests-of-edition';
+
+/** What an instructor, or a student with `--file`, has added to TypeKV or changed in it. */
+export interface CourseData {
+  /** The extra tests, with the pages and the stubs of the own labs. This is all that a worker needs. */
+  readonly files?: ExtraTestFiles | undefined;
+  /** The own labs that the course file names, if the command has read one. */
+  readonly sources?: readonly OwnLabSource[] | undefined;
+  /** The options of `grade` with which the reader of the output finds the extra tests. A project needs none. */
+  readonly findOptions?: readonly string[] | undefined;
+  /** Whether a failing grade may guess the faulty line. Default: true. */
+  readonly hasGuesses?: boolean | undefined;
+  /** Whether the course uses none of TypeKV's parts. Default: false. */
+  readonly hasOnlyOwnLabs?: boolean | undefined;
+}
+
+/** The parts, the extra tests and the settings of a course. A command builds it once, and it never changes. */
+export class Course implements CourseData {
+  readonly files: CourseData['files'];
+  readonly sources: CourseData['sources'];
+  readonly findOptions: CourseData['findOptions'];
+  readonly hasGuesses: boolean;
+  readonly hasOnlyOwnLabs: boolean;
+  /** TypeKV's parts in their order, and then the own labs. */
+  readonly parts: readonly CoursePart[];
+  /** The parts, and the suites without points. */
+  readonly suites: readonly CoursePart[];
+  readonly folders: readonly string[];
+  readonly ownParts: readonly CoursePart[];
+  /** The parts that a project has, and that its commands accept. */
+  readonly usedParts: readonly CoursePart[];
+  readonly usedFolders: readonly string[];
+  /** The parts that a command means if the user names none. */
+  readonly defaultParts: readonly CoursePart[];
+  /** The stubs that the course adds, with their hints, by their paths in a project: `labs/commit/participant.ts`. */
+  readonly addedStubs: ReadonlyMap<string, string>;
+  /** The options that name the course file, for the commands that are printed or started. */
+  readonly commandOptions: readonly string[];
+
+  constructor(private readonly data: CourseData = {}) {
+    const { files, sources, findOptions, hasGuesses = true, hasOnlyOwnLabs = false } = data;
+    [this.files, this.sources, this.findOptions] = [files, sources, findOptions];
+    [this.hasGuesses, this.hasOnlyOwnLabs] = [hasGuesses, hasOnlyOwnLabs];
+    this.parts = Object.freeze(courseParts(files?.labs, sources));
+    this.suites = [...this.parts, PRODUCTION];
+    this.folders = foldersOf(this.parts);
+    this.ownParts = this.parts.filter(({ isOwnLab }) => isOwnLab === true);
+    this.usedParts = hasOnlyOwnLabs ? this.ownParts : this.parts;
+    this.usedFolders = foldersOf(this.usedParts);
+    this.defaultParts = hasOnlyOwnLabs ? this.ownParts : this.parts.filter(({ optional }) => optional !== true);
+    this.addedStubs = new Map(
+      files?.labs?.flatMap(({ name, stubs }) =>
+        Object.entries(stubs).map(([path, text]) => [`labs/${name}/${path}`, text] as const),
+      ),
+    );
+    this.commandOptions = files?.ungraded === true ? [] : (findOptions ?? []);
+    Object.freeze(this);
+  }
+
+  with(changes: CourseData): Course {
+    return new Course({ ...this.data, ...changes });
+  }
+
+  part(name: string): CoursePart | undefined {
+    return this.parts.find((part) => part.name === name);
+  }
+
+  /** The parts that a name on the command line means: a part, a folder or a lab. `undefined` for an unknown name. */
+  partsNamed(name: string): readonly CoursePart[] | undefined {
+    const named = this.parts.filter((part) => part.name === name || part.folder === name || part.lab === name);
+    return named.length > 0 ? named : undefined;
+  }
+
+  /** @param testId for example `lab1/delete` */
+  suiteOfTest(testId: string): CoursePart | undefined {
+    return this.suites.find(({ name }) => testId.startsWith(`${name}/`));
+  }
+
+  /** @param file for example `docs/commit.md` */
+  partOfPage(file: string): CoursePart | undefined {
+    return this.parts.find((part) => pageFile(part) === file);
+  }
+
+  /** The text of a part's page, or of another page of TypeKV. */
+  readPage(file: string): string {
+    return this.partOfPage(file)?.readPage() ?? readPage(file);
+  }
+
+  /** Whether the tests of a suite have no score: it is not a part of the course, or a student's own tests run. */
+  isWithoutPoints(name: string): boolean {
+    return this.files?.ungraded === true || this.suites.some((each) => each.name === name && each.loads !== undefined);
+  }
+
+  /**
+   * @param parts the parts or suites that the user means by `name`
+   * @throws UsageError if the course does not use them
+   */
+  requireUsed(name: string, parts: readonly CoursePart[]): void {
+    if (this.hasOnlyOwnLabs && parts.some((part) => !this.usedParts.includes(part)))
+      throw new UsageError(`This course does not use ${name}. Its labs: ${this.usedFolders.join(', ')}.`);
+  }
+}
+
+function foldersOf(parts: readonly CoursePart[]): readonly string[] {
+  return [...new Set(parts.map(({ folder }) => folder))];
+}
+
+/** The course that `pack` has written into the TypeKV in the folder `root`. A browser has none of these files. */
+export function readEdition(root: string): Course {
+  const file = join(root, 'package.json');
+  const manifest = existsSync(file) ? decodeText(readFileSync(file)) : '{}';
+  const { typekv } = JSON.parse(manifest) as { typekv?: { guesses?: boolean; onlyOwnLabs?: boolean } };
+  const files = readExtraTests(join(root, EXTRA_TESTS_FOLDER, EXTRA_TESTS_FILE));
+  return new Course({ files, hasGuesses: typekv?.guesses, hasOnlyOwnLabs: typekv?.onlyOwnLabs });
+}
+
+/** The course of a command without `--course` and `--file`. In a checkout, it has only TypeKV's parts and tests. */
+export const EDITION = readEdition(PROJECT_ROOT);
