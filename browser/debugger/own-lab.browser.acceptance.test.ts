@@ -24,6 +24,8 @@ import { runScenario } from '#harness/scenario/run-scenario';
 import type { DecisionAt } from '#harness/simulation/decisions/decision';
 import { combineHashes } from '#harness/trace/hash';
 
+const COURSE = new Course({ files: RELAY_FILES });
+
 /** The page shows no hash, so this script keeps the last state that the worker has sent. */
 const KEEP_MOMENT = `Worker = class extends Worker {
   constructor(address) {
@@ -40,7 +42,7 @@ describeInBrowser('the debugger in an own lab', () => {
 
   async function open(test: string): Promise<void> {
     const file = join(folder, `${test}.html`);
-    const run = debuggedRun(select({ parts: ['relay'], test, seed: 1 }, new Course({ files: RELAY_FILES })), folder);
+    const run = debuggedRun(select({ parts: ['relay'], test, seed: 1 }, COURSE), folder);
     writeFileSync(file, renderDebugger({ run, ...(await debuggerPrograms()) }));
     await page.goto(pathToFileURL(file).href);
   }
@@ -50,7 +52,7 @@ describeInBrowser('the debugger in an own lab', () => {
     await page.locator('#choice', { hasText: 'The run ends here' }).waitFor();
     const { traceHash, end } = await page.evaluate<Moment>('last');
     const options = { seed: 1, code: newLoader({ relay: join(folder, 'relay') }), keepEvents: false };
-    const graded = await runScenario(testById('relay/keeps') as SimulatedTest, {
+    const graded = await runScenario(testById('relay/keeps', COURSE) as SimulatedTest, {
       ...options,
       variation: { decisions },
     });
