@@ -3,6 +3,7 @@ import { changesDisk } from '#harness/report/model/first-view';
 import { lowerBound } from '#harness/report/model/interval-index';
 import type { ReportEvent } from '#harness/report/report-data';
 import { DISK_KINDS } from '#harness/trace/vocabulary';
+import { syncsFiles } from '#harness/report/model/files';
 
 import { fit, font, type Frame, GUTTER, inSight } from './frame';
 
@@ -24,7 +25,7 @@ export function drawTicks(frame: Frame, times: readonly number[]): void {
 }
 
 function isFault({ kind, data }: ReportEvent): boolean {
-  return kind === 'fault' || (kind === 'file done' && data['error'] !== undefined);
+  return kind === 'fault' || (kind === 'file done' && data.error !== undefined);
 }
 
 function markOf(event: ReportEvent, disk: boolean): { color: string; width: number; height: number } | undefined {
@@ -32,9 +33,8 @@ function markOf(event: ReportEvent, disk: boolean): { color: string; width: numb
   if (event.kind === 'log' || event.kind === 'output') return { color: 'blue', width: 4, height: 4 };
   if (isFault(event)) return { color: 'red', width: 3, height: 9 };
   if (!disk) return undefined;
-  if (event.kind === 'file' && String(event.data['call']).startsWith('sync'))
-    return { color: 'slow', width: 1.5, height: 9 };
-  if (event.kind === 'write') return { color: event.data['sync'] === true ? 'slow' : 'edge', width: 1.5, height: 9 };
+  if (event.kind === 'file' && syncsFiles(event.data)) return { color: 'slow', width: 1.5, height: 9 };
+  if (event.kind === 'write') return { color: event.data.sync === true ? 'slow' : 'edge', width: 1.5, height: 9 };
   return DISK_KINDS.has(event.kind) || event.kind === 'timer' ? { color: 'edge', width: 1, height: 5 } : undefined;
 }
 
@@ -53,7 +53,7 @@ export function drawLabels(frame: Frame, times: readonly number[]): void {
     if (lane === undefined || left < GUTTER) return;
     const next = indexes.slice(i + 1).find((other) => view.events[other]!.actor === event.actor);
     const room = Math.min(width, next === undefined ? width : x(view.events[next]!.at)) - left - 10;
-    const text = fit(context, describeEvent(view.run, index).replace(/^call: /, ''), room);
+    const text = fit(context, event.kind === 'call' ? event.data.what : describeEvent(view.run, index), room);
     if (isFault(event)) {
       // Cover the messages behind the text.
       context.fillStyle = palette.color('card');

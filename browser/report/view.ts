@@ -1,5 +1,5 @@
 import { causalPast } from '#harness/report/model/causal-past';
-import { dataOf, isSimulation } from '#harness/report/model/event-data';
+import { isSimulation, messageNumberIn } from '#harness/report/model/event-data';
 import { type FirstView, firstView } from '#harness/report/model/first-view';
 import { lowerBound } from '#harness/report/model/interval-index';
 import { type Routine, routineEvents } from '#harness/report/model/interesting-events';
@@ -173,9 +173,7 @@ export class View {
 
   /** The message that an event sends, receives or drops. */
   messageOf(index: number): SentMessage | undefined {
-    const event = this.events[index]!;
-    const data = dataOf(event, 'send') ?? dataOf(event, 'receive') ?? dataOf(event, 'drop');
-    return this.run.messages.get(data?.message ?? NaN);
+    return this.run.messages.get(messageNumberIn(this.events[index]!));
   }
 
   /** The nearest visible event before (-1) or after (+1) `from`; only of `actor`, if given. */
@@ -193,8 +191,9 @@ export class View {
       if (message.sentIndex !== index) return message.sentIndex;
       return this.run.transmissions.find((transmission) => transmission.message === message)?.endIndex;
     }
-    const { actor, data } = this.events[index]!;
-    const operation = this.run.operationsByKey.get(operationKey(actor, Number(data['operation'])));
+    const { actor, kind, data } = this.events[index]!;
+    if (kind !== 'invoke' && kind !== 'return') return undefined;
+    const operation = this.run.operationsByKey.get(operationKey(actor, data.operation));
     return operation?.invokedIndex === index ? operation.returnedIndex : operation?.invokedIndex;
   }
 }

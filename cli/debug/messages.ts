@@ -7,6 +7,7 @@ import type { Decision, DecisionAt } from '#harness/simulation/decisions/decisio
 import type { Clue } from '#harness/story/clue';
 import type { Story } from '#harness/story/story';
 import type { NodeNames } from '#harness/trace/renamed';
+import type { AnyKind } from '#harness/trace/vocabulary';
 
 /**
  * What the debugger shows: a run of a graded test. The command writes it into the page, and the page sends it to the
@@ -164,9 +165,7 @@ export interface Moment {
  * An event of the trace, with its step. A step can have several events, or none. Step 0 is the time before the first
  * event.
  */
-export interface StepEvent extends ReportEvent {
-  readonly step: number;
-}
+export type StepEvent<Kind extends AnyKind = AnyKind> = ReportEvent<Kind> & { readonly step: number };
 
 /**
  * The line of the student's code that sent a message, wrote to disk, or opened or closed a storage reader:
@@ -205,7 +204,9 @@ export interface PendingEvent {
   readonly from?: string;
   /** The numbers of the messages that arrive together, as in the trace. */
   readonly messages?: readonly number[];
-  /** A description of the event: `append request: entries 4..6 after 3@2, commit 3`. */
+  /** The type of the first message. */
+  readonly type?: string;
+  /** A description of the event: `append: term 2: entries 4..6 after 3@2, commit 3`. */
   readonly summary: string;
   /** When the event is scheduled to happen, in virtual microseconds. */
   readonly at: number;

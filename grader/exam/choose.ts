@@ -1,7 +1,6 @@
 /** Rates the questions that the cases allow, and chooses three that have different ideas. */
 import { recordOf } from '#grader/catalogue/properties';
 import { inputText } from '#harness/report/story/episodes';
-import { literalsIn } from '#harness/report/story/subject';
 import type { Story } from '#harness/story/story';
 
 import { DETAILS_MAX, type ExamWithQuestions } from './exam';
@@ -9,6 +8,7 @@ import { FAILURES_MAX, isRandom } from './find-cases';
 import { harmOf } from './harms';
 import { changedExcerpt, markedExcerpt } from './listing';
 import { type MutationKind, isRemoval, nameOf, weakensGuard } from './mutations';
+import { literalsIn } from './next-step';
 import { type ToldCase, findBugQuestion, messageLines, nextStepQuestion, shownRun, whyLineQuestion } from './questions';
 import { MORE_EFFECTS } from './tell-failure';
 import { describeDeeds } from './turning-point';

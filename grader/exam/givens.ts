@@ -2,11 +2,12 @@
  * The **givens** of a step: everything besides its input that decides what the code does in it. They are the state
  * before the step, what the test's fakes return, and the faults that the test injects meanwhile.
  */
-import { type Episode, STATE_KINDS, endIndex, eventsOfKind, inputText } from '#harness/report/story/episodes';
-import { sentenceFor, withoutEmptyItems } from '#harness/report/story/sentences';
+import { type Episode, endIndex, eventsOfKind, inputText } from '#harness/report/story/episodes';
+import { sentenceFor } from '#harness/report/story/sentences';
 import { subjectIn } from '#harness/report/story/subject';
+import { stateFieldsIn } from '#harness/report/model/event-data';
 
-import { READY_NOTE, type RunStep, isFakePeer, isInput } from './turning-point';
+import { type RunStep, isFakePeer, isInput } from './turning-point';
 
 /** The note of a call that a fake answers: `raft.propose throws NotLeader: …`. */
 const FAKE_NOTE = /^(raft\.propose\w*|checkApply)\b.*? ((?:returns|throws) .+)$/s;
@@ -25,15 +26,14 @@ export function isFault({ cause }: Episode): boolean {
  * @param other the same step of the other version of the code. It may call a fake that the first version does not
  */
 export function describeGivens(step: RunStep, other: RunStep): string[] {
-  const notes = notesOf(step);
-  const readies = notes.filter((note) => READY_NOTE.test(note));
+  const readies = eventsOfKind(step.episode, 'result').filter(({ data }) => data.method === 'raft.ready');
   const during = [step, other].flatMap((each) => [
     ...fakeResults(each).map((result) => `If it is called, ${result}.`),
     ...faultsDuring(each).map((fault) => `In this step: ${sentenceFor(fault, subjectIn(each.run), 0)}`),
   ]);
   return [
     ...describeState(step),
-    ...readies.map((note) => `Its ready has ${withoutEmptyItems(note.replace(READY_NOTE, ''))}`),
+    ...readies.map(({ data }) => `Its ready has ${data.gave?.content}`),
     ...new Set(during),
   ];
 }
@@ -57,15 +57,15 @@ export function hasState(step: RunStep): boolean {
 }
 
 function notesOf({ episode }: RunStep): string[] {
-  return eventsOfKind(episode, 'result').map(({ data }) => String(data['what']));
+  return eventsOfKind(episode, 'result').map(({ data }) => data.what);
 }
 
 export function stateBefore({ run, episode }: RunStep): ReadonlyMap<string, string> {
   const fields = new Map<string, string>();
   const earlier = run.events.slice(0, episode.events[0]!.index);
-  for (const { actor, kind, data } of earlier)
-    if (actor === episode.actor && STATE_KINDS.has(kind))
-      for (const [name, value] of Object.entries(data)) fields.set(name, String(value));
+  for (const event of earlier)
+    if (event.actor === episode.actor)
+      for (const [name, value] of Object.entries(stateFieldsIn(event) ?? {})) fields.set(name, String(value));
   fields.delete('lastIndex');
   return fields;
 }

@@ -1,8 +1,9 @@
 /** The story of "What happens next?": the run up to the input of a turning point, and the givens of that step. */
 import { type Episode, endIndex, eventsOfKind, inputText } from '#harness/report/story/episodes';
-import { capitalized, literalsIn, subjectIn } from '#harness/report/story/subject';
+import { capitalized, subjectIn } from '#harness/report/story/subject';
 import { findWitness } from '#harness/report/story/witness';
 import { SENTENCE_MAX, type Story } from '#harness/story/story';
+import { LITERAL } from '#harness/report/story/wrong-answer';
 
 import { DETAILS_MAX } from './exam';
 import { RECORDS, isSelfContained } from './failed-run';
@@ -53,10 +54,14 @@ export function nextStep(point: TurningPoint, mutation: Mutation): NextStep | un
 /** Whether an earlier episode can decide the step: it is a fault, or changes one of its keys or the store. */
 function mayDecide(earlier: Episode, point: TurningPoint): boolean {
   if (isFault(earlier)) return true;
-  const written = eventsOfKind(earlier, 'write').map(({ data }) => String(data['operations']));
+  const written = eventsOfKind(earlier, 'write').map(({ data }) => data.operations);
   if (written.length === 0) return isInput(earlier) && literalsIn(inputText(earlier)).length === 0;
   const asked = literalsIn([inputText(point.passed.episode), ...point.real, ...point.changed].join(' '));
   return literalsIn(written.join(' ')).some((literal) => asked.includes(literal));
+}
+
+export function literalsIn(text: string): readonly string[] {
+  return text.match(LITERAL) ?? [];
 }
 
 /** Whether the step depends on something that the trace does not have, such as the content of entries. */

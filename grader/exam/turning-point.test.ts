@@ -1,9 +1,9 @@
-import type { ReportEventData } from '#harness/report/report-data';
 import { episodesIn } from '#harness/report/story/episodes';
+import type { ResultNote } from '#harness/trace/facts';
 
 import { deedsIn } from './turning-point';
 
-test.each<[ReportEventData, string]>([
+test.each<[Partial<ResultNote>, string]>([
   [{ answer: 'done' }, 'success'],
   [{ answer: 'unknown' }, '`outcomeUnknown`'],
   [{ answer: 'error', error: 'StaleCommand' }, 'the error `StaleCommand`'],

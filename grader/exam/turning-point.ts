@@ -4,11 +4,10 @@
  */
 import type { Conduct } from '#grader/catalogue/property-record';
 import { failingPart } from '#harness/report/failing-part';
-import type { ReportEventData } from '#harness/report/report-data';
-import { type Episode, episodesIn, eventsOfKind, inputText } from '#harness/report/story/episodes';
+import { type Episode, answerIn, callIn, episodesIn, eventsOfKind, inputText } from '#harness/report/story/episodes';
 import type { FailedRun } from '#harness/report/story/failed-run';
-import { fakeMessageIn, withoutEmptyItems } from '#harness/report/story/sentences';
 import type { TraceEvent } from '#harness/trace/trace';
+import { type ResultNote, messageDetail } from '#harness/trace/facts';
 
 import { failedRun } from './failed-run';
 import type { Case } from './find-cases';
@@ -87,12 +86,11 @@ export function isRound(episode: Episode): boolean {
 
 /** What the solution does in an episode, by aspect. The aspects that are easier to ask about come first. */
 export function deedsIn(episode: Episode): ReadonlyMap<string, readonly string[]> {
-  const texts = (field: string, ...kinds: string[]): string[] =>
-    eventsOfKind(episode, ...kinds).map(({ data }) => String(data[field] ?? ''));
   const isRequest = episode.cause === 'request';
-  const answers = isRequest ? texts('result', 'return').map((text) => `answers ${code(text)}`) : answersIn(episode);
-  const sent = isRequest ? [] : texts('summary', 'send', 'attempt');
-  const written = texts('operations', 'write').flatMap((batch) => batch.split('; '));
+  const answer = answerIn(episode);
+  const answers = isRequest ? (answer ? [`answers ${code(answer.result ?? '')}`] : []) : answersIn(episode);
+  const sent = isRequest ? [] : eventsOfKind(episode, 'send', 'attempt').map(({ data }) => data.summary ?? '');
+  const written = eventsOfKind(episode, 'write').flatMap(({ data }) => (data.operations ?? '').split('; '));
   const changes = isFakePeer(episode) ? undefined : episode.changes;
   return new Map([
     ['answer', answers],
@@ -111,24 +109,24 @@ export function deedsIn(episode: Episode): ReadonlyMap<string, readonly string[]
 /** The notes of a call, as predicates. A note that is no predicate is a call that the solution makes. */
 function answersIn(episode: Episode): string[] {
   const notes = eventsOfKind(episode, 'result')
-    .map(({ data }) => ({ data, text: String(data['what']).replace(/^the function (adds .*)\. It returns$/s, '$1') }))
+    .map(({ data }) => ({ data, text: data.what }))
     .filter(({ text }) => !READY_NOTE.test(text) && !/RunFailed|^raft\.advance/.test(text));
   const answers = notes
     .filter(({ text }) => !END_NOTE.test(text))
-    .flatMap(({ data, text }) => (data['answer'] === undefined ? predicates(text) : describeAnswer(data, episode)));
+    .flatMap(({ data }) => (data.answer === undefined ? predicates(data) : describeAnswer(data, episode)));
   // A proposal of a peer that throws leaves no note.
   const hasThrown = isFakePeer(episode) && inputText(episode).startsWith('propose') && notes.length === 0;
   return hasThrown ? ['throws an error'] : answers;
 }
 
-function predicates(note: string): string[] {
+function predicates({ what: note, content }: ResultNote): string[] {
   const [, verb, object] = /^(returns|throws|sends|adds to the batch):? (.+)$/s.exec(note) ?? [];
   if (verb === undefined) return [`calls ${code(note.replace(/ (?:returns|throws|is called).*/, ''))}`];
-  const items = verb === 'adds to the batch' ? object!.split('; ') : [withoutEmptyItems(object!)];
+  const items = verb === 'adds to the batch' ? object!.split('; ') : [content ?? object!];
   return items.map((item) => `${verb} ${code(item)}`);
 }
 
-function describeAnswer({ name: command, answer, error }: ReportEventData, episode: Episode): string {
+function describeAnswer({ name: command, answer, error }: ResultNote, episode: Episode): string {
   // Only a round can answer several commands, so only a round needs the test's name for a command.
   const receiver = isRound(episode)
     ? String(command).replace(/^[A-Z]/, (letter) => letter.toLowerCase())
@@ -162,8 +160,8 @@ export function code(text: string): string {
 /** The input of an episode, as a clause: ``node 1 receives `vote …` from node 2``. */
 export function describeInput(episode: Episode): string {
   const { cause, actor, origin } = episode;
-  const [fake, text] = [fakeMessageIn(episode), inputText(episode).replace(/with peers $/, 'with no peers')];
-  if (fake !== undefined) return `${actor} receives ${code(`${fake.type}, ${fake.content}`)} from ${fake.from}`;
+  const [fake, text] = [callIn(episode)?.fake, inputText(episode).replace(/with peers $/, 'with no peers')];
+  if (fake !== undefined) return `${actor} receives ${code(`${fake.type}, ${messageDetail(fake)}`)} from ${fake.from}`;
   if (cause === 'delivery')
     return `${actor} receives ${code(text.replace(/ \d+→\d+/, ','))} from ${origin?.send.actor}`;
   if (cause === 'request') return `${actor} calls ${code(text)}`;

@@ -1,16 +1,28 @@
 import { check } from '#harness/checkers/check';
 import { capitalized } from '#harness/report/story/subject';
 import type { Property } from '#harness/verdict/property';
+import { valuesIn } from '#harness/trace/print-message';
 
-import type { Actor, Expectation } from './api';
+import { type Actor, type Expectation, NO_ANSWER } from './api';
 import { misuse, requireFunction, requireKeys, requireText, requireThat } from './arguments';
 import { isSameData, printData } from './data';
 
-/** The clock of the current run, and the time at which a check has last passed in it. */
-let run: { readonly clock: { readonly now: number }; acceptedAtMicros?: number } | undefined;
+/** The clock of the current run, the time at which a check has last passed in it, and its last call of `inspect`. */
+let run:
+  | {
+      readonly clock: { readonly now: number };
+      acceptedAtMicros?: number;
+      inspected?: { at: number; request: unknown };
+    }
+  | undefined;
 
 export function setClockOfRun(clock: { readonly now: number }): void {
   run = { clock };
+}
+
+/** If a check fails at the same moment, the story is about this request. */
+export function noteInspection(request: unknown): void {
+  if (run !== undefined) run.inspected = { at: run.clock.now, request };
 }
 
 /** @param otherKeys the keys that the expectation may have besides those of `check` */
@@ -49,10 +61,18 @@ export function checkExpectation<Value>(property: string, expectation: Expectati
     () => `${capitalized(what)}: expected ${printExpected()}, found ${printData(found)}.`,
     () => ({
       actors: [at].flat().map(({ name }) => name),
-      what,
+      values: {
+        asked: textsIn(run?.inspected?.at === run?.clock.now ? run?.inspected?.request : undefined),
+        expected: textsIn(holds === undefined ? expected : undefined),
+        yours: found === NO_ANSWER ? undefined : textsIn(found),
+      },
       acceptedAtMicros: run?.acceptedAtMicros,
       comparison: [{ label: '', expected: printExpected(), yours: printData(found) }],
     }),
   );
   if (run !== undefined) run.acceptedAtMicros = run.clock.now;
+}
+
+function textsIn(data: unknown): string[] {
+  return valuesIn(data).map(String);
 }

@@ -4,7 +4,7 @@ import { ownFunction } from '#harness/simulation/own-data';
 import type { NodeInterfaces, SimulatedNode } from '#harness/simulation/simulated-node';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { NodeDescription } from '#harness/scenario/node-description';
-import { printMessage } from '#harness/trace/print-message';
+import { ownMessageNote } from '#harness/trace/print-message';
 import { RunFailed, crash } from '#harness/verdict/verdict';
 import type { TypedMessage } from '#kit/design/replicated-store';
 import { TypeKVError } from '#kit/errors';
@@ -14,6 +14,7 @@ import { NO_ANSWER } from './api';
 import { checkedRequest } from './arguments';
 import { copyData, printData } from './data';
 import { diskOn } from './disk';
+import { noteInspection } from './expectation';
 import { Outages } from './scripted-faults';
 
 export type Methods = Readonly<Record<string, (request?: unknown) => unknown>>;
@@ -76,6 +77,7 @@ export class LabNode {
 
   inspect(method: string, ...values: unknown[]): unknown {
     const request = checkedRequest(method, values);
+    noteInspection(request);
     const { service } = this.simulated;
     if (service === undefined) return NO_ANSWER;
     this.requireMethod(method);
@@ -134,7 +136,7 @@ export function nodeFor(
     const type: unknown = (message as TypedMessage | undefined)?.type;
     if (typeof type !== 'string') refuse(`a message needs a text as its type, but is ${printData(message)}`);
     const heldMs = neighbours.intercept(message, name, to);
-    messages.send(receiver.simulated.id, type, message, { summary: printMessage, heldMs });
+    messages.send(receiver.simulated.id, type, message, { summary: ownMessageNote, heldMs });
   };
   return Object.freeze<Node>({
     name,

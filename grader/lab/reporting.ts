@@ -1,6 +1,7 @@
 import type { Reporting } from '#harness/simulation/simulation';
 import { PLAIN_PRINTERS } from '#harness/trace/printers';
-import type { WriteOperation } from '#kit/engine';
+import type { RecordFacts } from '#harness/trace/facts';
+import { valuesIn } from '#harness/trace/print-message';
 
 import { printData } from './data';
 import { decodeKey, decodeValue } from './disk';
@@ -13,9 +14,10 @@ function printRecord(cf: string, key: Uint8Array, value: Uint8Array): string {
   return `${printKey(cf, key)}=${printData(decodeValue(value))}`;
 }
 
-function printOperation(operation: WriteOperation): string {
-  const { cf, key } = operation;
-  return operation.type === 'delete' ? `delete ${printKey(cf, key)}` : `put ${printRecord(cf, key, operation.value)}`;
+function recordFacts(family: string, key: Uint8Array, bytes: Uint8Array | undefined): RecordFacts {
+  const value = bytes && decodeValue(bytes);
+  const values = valuesIn([decodeKey(key), value]);
+  return { record: 'data', family, keys: [printKey(family, key)], value: bytes && printData(value), values };
 }
 
 function printAnswer(answer: unknown): string {
@@ -30,6 +32,7 @@ export const LAB_REPORTING: Reporting = {
     answer: printAnswer,
     key: printKey,
     record: printRecord,
-    batch: (batch) => batch.map(printOperation).join('; '),
+    requestFacts: ({ request }) => ({ values: valuesIn(request) }),
+    recordFacts,
   },
 };

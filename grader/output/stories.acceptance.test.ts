@@ -22,12 +22,15 @@ import type { ExplainResult } from '#grader/worker/task';
 import { injectMutant } from '#grader/zoo/inject-mutant';
 import { readKnownKills } from '#grader/zoo/known-kills';
 import { findMutants } from '#grader/zoo/mutants';
-import type { FailureReport, ReportEvent, ReportEventData } from '#harness/report/report-data';
+import type { FailureReport, ReportEvent } from '#harness/report/report-data';
 import { explainRun } from '#harness/report/story/explain-run';
 import { sampleAnomaly } from '#harness/report/testing/sample-anomaly';
 import { comparisonLines } from '#harness/report/text/comparison-table';
 import { MESSAGES_MAX, STEPS_MAX, statesAfterSteps } from '#harness/story/story';
 import type { CheckSubject } from '#harness/verdict/subject';
+import { restored, rewordedRun } from '#harness/report/testing/reword';
+import { printRawRequest, rawRequestFacts } from '#harness/trace/print-request';
+import { bytesOf } from '#kit/bytes';
 
 import { withExcerpt } from './excerpt';
 import { FAILURE_LINES_MAX, printFailure } from './print-failure';
@@ -152,12 +155,8 @@ test('a wrong answer to a command follows the call that has proposed it', async 
 });
 
 test('a story has the entry that was replaced, and the healing of the partition', () => {
-  const event = (at: number, kind: string, data: ReportEventData): ReportEvent => ({
-    at,
-    actor: 'store 1',
-    kind,
-    data,
-  });
+  const event = (at: number, kind: string, data: object): ReportEvent =>
+    ({ at, actor: 'store 1', kind, data }) as ReportEvent;
   const { story } = explainRun({
     verdict: 'violation',
     property: 'log',
@@ -166,9 +165,9 @@ test('a story has the entry that was replaced, and the healing of the partition'
     subject: { actors: ['store 1'], index: 2 },
     faults: [{ label: 'store 1 is cut off', kind: 'partition', actors: ['store 1'], fromMicros: 15, toMicros: 45 }],
     illegalOperations: [],
-    events: ['1@1', '1@1 2@1', '1@1 2@1 3@1', '1@1 2@1 3@1 4@1', '1@1 2@2'].flatMap((log, i) => [
+    events: [[1], [1, 1], [1, 1, 1], [1, 1, 1, 1], [1, 2]].flatMap((terms, i) => [
       event(10 * (i + 1), 'call', { what: `call ${i + 1}` }),
-      event(10 * (i + 1), 'state', { log }),
+      event(10 * (i + 1), 'state', { log: terms.join(), logFacts: { entries: terms.map((term, j) => [j + 1, term]) } }),
     ]),
   });
   expect(story.steps.map(({ say }) => /call \d|cut off|heals|Wrong/.exec(say)?.[0])).toEqual([
@@ -181,8 +180,23 @@ test('a story has the entry that was replaced, and the healing of the partition'
   ]);
 });
 
+test('a call that has only a description is told with that description', () => {
+  const { story } = explainRun({
+    ...{ verdict: 'violation', property: 'log', topic: 'log', message: 'Wrong.', faults: [], illegalOperations: [] },
+    events: [
+      { at: 1, actor: 'cache', kind: 'call', data: { what: 'evict "a"' } },
+      { at: 1, actor: 'cache', kind: 'result', data: { what: 'it is gone' } },
+    ],
+  });
+  expect(story.steps.map(({ say }) => say)).toEqual(['The test calls `evict "a"`.', 'Wrong.']);
+});
+
 test('a run that is stuck says who waits for what, and which store is down', () => {
-  const at = (actor: string, kind: string, data = {}) => ({ at: 1, actor, kind, data });
+  const at = (actor: string, kind: string, data = {}) => ({ at: 1, actor, kind, data }) as ReportEvent;
+  const invoke = (actor: string, operation: number, verb: 'get' | 'put', key: string, value?: Uint8Array) => {
+    const raw = { verb, key: bytesOf(key), value };
+    return at(actor, 'invoke', { operation, what: printRawRequest(raw), request: rawRequestFacts(raw) });
+  };
   const { story } = explainRun({
     verdict: 'stuck',
     property: 'liveness',
@@ -191,11 +205,11 @@ test('a run that is stuck says who waits for what, and which store is down', () 
     faults: [],
     illegalOperations: [],
     events: [
-      at('client 1', 'invoke', { operation: 1, what: 'get "a"' }),
+      invoke('client 1', 1, 'get', 'a'),
       at('client 1', 'return', { operation: 1, outcome: 'answered', result: 'notFound' }),
       at('store 2', 'crash'),
-      at('client 2', 'invoke', { operation: 1, what: 'put "a"="1"' }),
-      at('client 1', 'invoke', { operation: 2, what: 'get "b"' }),
+      invoke('client 2', 1, 'put', 'a', bytesOf('1')),
+      invoke('client 1', 2, 'get', 'b'),
     ],
   });
   expect(story.steps.map(({ say }) => say).slice(-4)).toEqual([
@@ -261,7 +275,7 @@ test.each(ALL)('rewording the message of %s changes only the sentence that displ
   const { report, subject } = await explained(id);
   const explain = (message: string): unknown => {
     const events = report.events.map((event) =>
-      event.actor === 'world' ? { ...event, data: { ...event.data, message } } : event,
+      event.actor === 'world' ? ({ ...event, data: { ...event.data, message } } as ReportEvent) : event,
     );
     const { story, clues } = explainRun({
       ...report,
@@ -279,6 +293,30 @@ test.each(ALL)('rewording the message of %s changes only the sentence that displ
   const misleading =
     'get "1" by client 2 returned "x". Expected nothing: the commit index of node 3, store 3, term, ready.';
   expect([explain(''), explain(misleading)]).toEqual([explain(report.message), explain(report.message)]);
+});
+
+const OF_OTHER_LABS = [
+  'lab2c/first-key-kept',
+  'lab3a/removed-leader-leads-on',
+  'lab3b/split-at-start-key',
+  'lab4a/lock-written-without-async-commit',
+  'lab4b/committed-at-start',
+  'lab5a/yes-with-own-term',
+];
+
+test.each([...ALL, ...OF_OTHER_LABS])(
+  'rewording all descriptions in the run of %s changes no step, state or mark',
+  async (id) => {
+    const { report, subject } = await explained(id);
+    const run = { ...report, topic: recordOf(report.property).topic, subject };
+    expect(explainRun(rewordedRun(run)).story).not.toEqual(explainRun(run).story);
+    expect(restored(explainRun(rewordedRun(run)))).toEqual(restored(explainRun(run)));
+  },
+);
+
+test('in lab5, a fake message is told as a message that the node receives', async () => {
+  const { steps } = (await explained('lab5a/yes-with-own-term')).report.story;
+  expect(steps.at(-2)!.say).toMatch(/^Node \d+ receives `pre-vote[,:] .*` from node \d+/);
 });
 
 test.each(ALL)('the failure of %s has a short story, and fits on one screen beside its table', async (id) => {

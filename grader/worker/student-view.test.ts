@@ -89,12 +89,8 @@ test('an error in given code without a line of the solution names what the solut
 });
 
 test('the last call of a test is named as the test names the node', () => {
-  const event = (actor: string, kind: TraceEvent['kind'], data: TraceEvent['data']): TraceEvent => ({
-    at: 0,
-    actor,
-    kind,
-    data,
-  });
+  const event = (actor: string, kind: TraceEvent['kind'], data: object): TraceEvent =>
+    ({ at: 0, actor, kind, data }) as TraceEvent;
   const trace = [
     event('store 7', 'subject', { name: 'node 1' }),
     event('store 7', 'call', { what: 'tick' }),

@@ -4,6 +4,9 @@ import type { LocalState } from '#harness/exploration/local-histories';
 import type { Input } from '#harness/exploration/local-run';
 import type { MessageTable } from '#harness/exploration/message-table';
 import type { Simulation } from '#harness/simulation/simulation';
+import { raftMessageNote } from '#harness/trace/describe-ready';
+import { logFacts } from '#harness/trace/describe-state';
+import type { StateNote } from '#harness/trace/vocabulary';
 
 /** One step of a path to a state of the group. */
 export interface PathStep {
@@ -55,7 +58,7 @@ export function recordPath(path: readonly PathStep[], simulation: Simulation): v
     const { node, kind, message, sent, after } = step;
     const actor = `store ${node}`;
     if (kind !== 'deliver' && kind !== 'restart')
-      simulation.note(actor, 'call', () => ({ what: `step ${i + 1}: ${printStep(step)}` }));
+      simulation.note(actor, 'call', () => ({ what: `step ${i + 1}: ${printStep(step)}`, actorKind: 'node' }));
     if (kind === 'restart') simulation.record(actor, 'crash', {});
     if (kind === 'restart') simulation.record(actor, 'start', {});
     if (message !== undefined) {
@@ -68,20 +71,16 @@ export function recordPath(path: readonly PathStep[], simulation: Simulation): v
         actor,
         'send',
         { message: numbers, to: `store ${next.to}`, type: messageName(next.msgType) },
-        () => ({
-          summary: describeMessage(next),
-        }),
+        () => raftMessageNote(next),
       );
     }
     simulation.record(actor, 'status', { role: after.role, term: after.term, commit: after.commit });
-    simulation.note(actor, 'state', () => ({ vote: after.vote, log: describeTerms(after) }));
+    simulation.note(actor, 'state', () => ({ vote: after.vote, ...describeTerms(after) }));
   }
 }
 
 /** The entries of a log as index and term: `1@1 2@1`. */
-function describeTerms({ start, log }: PathStep['after']): string {
-  return log.terms
-    .slice(0, log.length)
-    .map((term, i) => `${start + 1 + i}@${term}`)
-    .join(' ');
+function describeTerms({ start, log }: PathStep['after']): StateNote {
+  const entries = log.terms.slice(0, log.length).map((term, i) => ({ index: start + 1 + i, term }));
+  return { log: entries.map(({ index, term }) => `${index}@${term}`).join(' '), logFacts: logFacts(entries) };
 }

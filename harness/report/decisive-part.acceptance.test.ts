@@ -6,16 +6,12 @@ import { decisivePart, omittedEvents } from '#harness/report/decisive-part';
 import { omission } from '#harness/report/omission';
 import { shortHistory } from '#harness/report/short-history';
 import { printReport } from '#harness/report/text';
-import type { TraceData, TraceEvent } from '#harness/trace/trace';
+import type { TraceEvent } from '#harness/trace/trace';
 
 import { tinyReport } from './testing/tiny-report';
 
-const event = (at: number, actor: string, kind: TraceEvent['kind'], data: TraceData = {}): TraceEvent => ({
-  at,
-  actor,
-  kind,
-  data,
-});
+const event = (at: number, actor: string, kind: TraceEvent['kind'], data: object = {}): TraceEvent =>
+  ({ at, actor, kind, data }) as TraceEvent;
 const end = (at: number): TraceEvent => event(at, 'world', 'stuck', { property: 'liveness', message: 'No end' });
 const kindsOf = (events: readonly TraceEvent[]): string[] => events.map(({ kind }) => kind);
 
@@ -44,7 +40,7 @@ test('of a flood of messages, the beginning and the end are shown, and the numbe
   const shown = decisivePart(events);
   expect(shown.length).toBeLessThan(10_100);
   expect(kindsOf(shown).slice(0, 5)).toEqual(['start', 'status', 'status', 'send', 'receive']);
-  expect(shown[3]!.data['message']).toBe(0);
+  expect(shown[3]!.data).toMatchObject({ message: 0 });
   expect(shown.at(-1)).toEqual(events.at(-1));
   expect(omittedEvents(shown) + shown.filter(({ kind }) => kind !== 'omitted').length).toBe(events.length);
 });

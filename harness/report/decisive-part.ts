@@ -1,6 +1,6 @@
 import { type FailingPart, failingPart } from '#harness/report/failing-part';
 import type { ClientOperation } from '#harness/verdict/verdict';
-import { type TraceData, type TraceEvent, omission } from '#harness/trace/trace';
+import { type TraceEvent, omission } from '#harness/trace/trace';
 
 /**
  * The limits for the events of a report, by count and by characters. A longer run is truncated, or its page would have
@@ -49,7 +49,7 @@ export function decisivePart(
   events: readonly TraceEvent[],
   illegal: readonly ClientOperation[] = [],
 ): readonly TraceEvent[] {
-  const sizes = events.map(sizeOf);
+  const sizes = events.map(({ data }) => sizeOf(data));
   const whole = { events: EVENTS_MAX, characters: CHARACTERS_MAX };
   if (startOf(sizes, whole) === 0) return events;
   const focus = firstIllegal(events, illegal) ?? floodStart(events);
@@ -61,8 +61,8 @@ export function decisivePart(
 }
 
 /** The number of events that `decisivePart` has left out. */
-export function omittedEvents(events: readonly { readonly kind: string; readonly data: TraceData }[]): number {
-  return events.reduce((sum, { kind, data }) => (kind === 'omitted' ? sum + Number(data['events']) : sum), 0);
+export function omittedEvents(events: readonly TraceEvent[]): number {
+  return events.reduce((sum, { kind, data }) => (kind === 'omitted' ? sum + data.events : sum), 0);
 }
 
 type Budget = Record<'events' | 'characters', number>;
@@ -80,20 +80,17 @@ function endOf(sizes: readonly number[], from: number, { events, characters }: B
   return end;
 }
 
-/** The size of an event's data in characters, without the names of the fields. */
-function sizeOf({ data }: TraceEvent): number {
-  let size = 0;
-  for (const name in data) {
-    const value = data[name];
-    if (typeof value === 'string' || value instanceof Uint8Array) size += value.length;
-  }
-  return size;
+/** The number of characters and bytes in a value, without the names of its fields. */
+function sizeOf(value: unknown): number {
+  if (typeof value === 'string' || value instanceof Uint8Array) return value.length;
+  if (typeof value !== 'object' || value === null) return 0;
+  return Object.values(value).reduce((size: number, part) => size + sizeOf(part), 0);
 }
 
 function firstIllegal(events: readonly TraceEvent[], illegal: readonly ClientOperation[]): number | undefined {
   const names = new Set(illegal.map(({ actor, operation }) => `${actor} ${operation}`));
   const first = events.findIndex(
-    ({ actor, kind, data }) => kind === 'invoke' && names.has(`${actor} ${String(data['operation'])}`),
+    ({ actor, kind, data }) => kind === 'invoke' && names.has(`${actor} ${data.operation}`),
   );
   return first < 0 ? undefined : first;
 }
@@ -135,14 +132,12 @@ const ENDS: ReadonlySet<string> = new Set(['receive', 'drop', 'return', 'file do
  * A key for what an event describes: a message, an operation, or the status of an actor. A later event with the same
  * key supersedes the earlier one.
  */
-function subjectOf({ actor, kind, data }: TraceEvent): string {
-  if (CONDITIONS.has(kind)) return `${actor} condition`;
-  if (kind === 'description') return `${actor} ${kind}`;
-  if (STATES.has(kind)) return `${actor} ${kind} ${String(data['region'])}`;
-  if (kind === 'file' || kind === 'file done') return `${actor} file ${String(data['number'])}`;
-  return data['message'] === undefined
-    ? `${actor} operation ${String(data['operation'])}`
-    : `message ${String(data['message'])}`;
+export function subjectOf({ actor, kind, data }: TraceEvent): string {
+  if (kind === 'status' || kind === 'region') return `${actor} ${kind} ${data.region}`;
+  if (kind === 'file' || kind === 'file done') return `${actor} file ${data.number}`;
+  if (kind === 'invoke' || kind === 'return') return `${actor} operation ${data.operation}`;
+  if (kind === 'send' || kind === 'receive' || kind === 'drop') return `message ${data.message}`;
+  return `${actor} ${CONDITIONS.has(kind) ? 'condition' : kind}`;
 }
 
 function stillTrue(gap: readonly TraceEvent[], referred: ReadonlySet<string>): TraceEvent[] {
@@ -163,7 +158,7 @@ function stillTrue(gap: readonly TraceEvent[], referred: ReadonlySet<string>): T
  * Reduces a `state` event to the fields that `isNew` accepts. A `state` event has only the fields that changed, so some
  * fields of an older event may still be current.
  */
-function newFields(event: TraceEvent, isNew: (name: string) => boolean): TraceEvent[] {
+function newFields(event: TraceEvent<'state'>, isNew: (name: string) => boolean): TraceEvent[] {
   const { region } = event.data;
   const fields = Object.entries(event.data).filter(
     ([name]) => name !== 'region' && isNew(`${event.actor} state ${String(region)} ${name}`),

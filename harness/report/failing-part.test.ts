@@ -4,14 +4,9 @@
  */
 import { failingPart } from '#harness/report/failing-part';
 import type { TraceEvent } from '#harness/trace/trace';
-import type { TraceData } from '#harness/trace/trace';
 
-const event = (actor: string, kind: TraceEvent['kind'], data: TraceData = {}): TraceEvent => ({
-  at: 0,
-  actor,
-  kind,
-  data,
-});
+const event = (actor: string, kind: TraceEvent['kind'], data: object = {}): TraceEvent =>
+  ({ at: 0, actor, kind, data }) as TraceEvent;
 const subject = (actor: string, name: string, kind?: string): TraceEvent => event(actor, 'subject', { name, kind });
 const send = (from: string, to: string): TraceEvent => event(from, 'send', { message: 1, to });
 const actorsOf = (events: readonly TraceEvent[]): string[] => events.map(({ actor }) => actor);
@@ -33,7 +28,7 @@ test('a group of nodes whose part passed is left out, and the actors of the last
   ];
   const { events, isScripted, leftOut } = failingPart(trace);
   expect(actorsOf(events)).toEqual(['node 1', 'world']);
-  expect(events[0]!.data['to']).toBe('node 2');
+  expect(events[0]!.data).toMatchObject({ to: 'node 2' });
   expect([isScripted, leftOut]).toEqual([true, 2]);
 });
 

@@ -1,5 +1,5 @@
 import { renamed, withNames } from '#harness/trace/renamed';
-import type { TraceEvent } from '#harness/trace/trace';
+import { type TraceEvent, ofKind } from '#harness/trace/trace';
 
 /** The part of a run that failed. */
 export interface FailingPart {
@@ -34,7 +34,7 @@ interface Subject {
  */
 export function failingPart(trace: readonly TraceEvent[]): FailingPart {
   const subjects = trace.flatMap(({ actor, kind, data }, madeAt) =>
-    kind === 'subject' ? [{ actor, name: String(data['name']), kind: String(data['kind'] ?? ''), madeAt }] : [],
+    kind === 'subject' ? [{ actor, name: data.name, kind: data.kind ?? '', madeAt }] : [],
   );
   const own = subjects.filter(({ kind }) => kind !== 'shared');
   const shown = shownSubjects(trace, own);
@@ -53,7 +53,7 @@ export function failingPart(trace: readonly TraceEvent[]): FailingPart {
   const leftOut = silent.filter(({ madeAt }) => madeAt < start).length;
   const labNodes = labNodeNames(trace);
   // The `Disk` of a lab opens readers itself, so its solution knows none. Closing one marks the end of a read.
-  const told = kept.filter(({ kind, actor, data }) => !(kind === 'reader' && data['opened'] && labNodes.has(actor)));
+  const told = kept.filter(({ kind, actor, data }) => !(kind === 'reader' && data.opened && labNodes.has(actor)));
   return {
     events: told.map((event) => renamed(labNodes.size === 0 ? event : ofLab(event, labNodes), names)),
     isScripted: shown.some(({ kind }) => kind === ''),
@@ -99,14 +99,14 @@ function namesOf(subjects: readonly Subject[]): ReadonlyMap<string, string> {
 
 /** The names of the nodes of `typekv/lab`, keyed by actor. */
 export function labNodeNames(trace: readonly TraceEvent[]): ReadonlyMap<string, string> {
-  const notes = trace.filter(({ kind, data }) => kind === 'subject' && data['isLabNode'] === true);
-  return new Map(notes.map(({ actor, data }) => [actor, String(data['name'])]));
+  const notes = ofKind(trace, 'subject').filter(({ data }) => data.isLabNode === true);
+  return new Map(notes.map(({ actor, data }) => [actor, data.name]));
 }
 
 /** Marks the starts and reads of a lab's nodes for the report, and puts their names into notes of faults. */
 function ofLab(event: TraceEvent, names: ReadonlyMap<string, string>): TraceEvent {
   const { actor, kind, data } = event;
   if (['start', 'get', 'next', 'reader'].includes(kind) && names.has(actor))
-    return { ...event, data: { ...data, isLabNode: true } };
-  return kind === 'fault' ? { ...event, data: { ...data, what: withNames(String(data['what']), names) } } : event;
+    return { ...event, data: { ...data, isLabNode: true } } as TraceEvent;
+  return kind === 'fault' ? { ...event, kind, data: { ...data, what: withNames(data.what, names) } } : event;
 }

@@ -6,34 +6,35 @@ import { decisivePart } from '#harness/report/decisive-part';
 import { reportBody } from '#harness/report/html/page';
 import { routineEvents } from '#harness/report/model/interesting-events';
 import { runModelOf } from '#harness/report/model/run-model';
-import type { ReportEvent, ReportEventData } from '#harness/report/report-data';
+import type { ReportEvent } from '#harness/report/report-data';
 import { tinyReport } from '#harness/report/testing/tiny-report';
 import { printReport } from '#harness/report/text';
 import type { TraceEvent } from '#harness/trace/trace';
+import { ownMessageNote } from '#harness/trace/print-message';
 
-function event(ms: number, kind: string, data: ReportEventData, actor = 'store 1'): ReportEvent {
-  return { at: ms * 1000, actor, kind, data };
+function event(ms: number, kind: string, data: object, actor = 'store 1'): ReportEvent {
+  return { at: ms * 1000, actor, kind, data } as ReportEvent;
 }
 
 interface Series {
   readonly type?: string;
   readonly times?: readonly number[];
-  readonly summary?: (i: number) => string;
-  readonly answer?: (i: number) => string;
+  readonly body?: (i: number) => object;
+  readonly answer?: (i: number) => object;
   /** The message that makes its receiver write. */
   readonly stored?: number;
 }
 
 /** Store 1 sends messages, and store 2 answers each. @returns a letter per message: `p` if periodic, `.` if not */
-function folded({ type = 'ping', times = [0, 50, 100, 150, 200], summary, answer, stored }: Series): string[] {
+function folded({ type = 'ping', times = [0, 50, 100, 150, 200], body, answer, stored }: Series): string[] {
   const events = times.flatMap((ms, i) => [
-    event(ms, 'send', { message: 2 * i, to: 'store 2', type, summary: summary?.(i) ?? 'view 1' }),
+    event(ms, 'send', { message: 2 * i, to: 'store 2', type, ...ownMessageNote(body?.(i) ?? { view: 1 }) }),
     event(ms + 1 + (i % 2), 'receive', { message: 2 * i, from: 'store 1' }, 'store 2'),
     ...(i === stored ? [event(ms + 1 + (i % 2), 'write', { number: 1, sync: true }, 'store 2')] : []),
     event(
       ms + 1 + (i % 2),
       'send',
-      { message: 2 * i + 1, to: 'store 1', type: 'ok', summary: answer?.(i) ?? '' },
+      { message: 2 * i + 1, to: 'store 1', type: 'ok', ...ownMessageNote(answer?.(i) ?? {}) },
       'store 2',
     ),
   ]);
@@ -49,12 +50,12 @@ function folded({ type = 'ping', times = [0, 50, 100, 150, 200], summary, answer
 
 test.each<[string, Series, string, string]>([
   ['equal messages in a rhythm are folded with their answers, except the first', {}, '.pppp', '.pppp'],
-  ['a counter does not prevent folding', { summary: (i) => `view 1, round ${i}` }, '..ppp', '..ppp'],
-  ['a new content is shown', { summary: (i) => `view ${i < 3 ? 1 : 2}` }, '.pp.p', '.pp.p'],
-  ['a new answer is shown', { answer: (i) => `ok ${i < 3}` }, '.pppp', '.pp.p'],
+  ['a counter does not prevent folding', { body: (i) => ({ view: 1, round: i }) }, '..ppp', '..ppp'],
+  ['a new content is shown', { body: (i) => ({ view: i < 3 ? 1 : 2 }) }, '.pp.p', '.pp.p'],
+  ['a new answer is shown', { answer: (i) => ({ ok: i < 3 }) }, '.pppp', '.pp.p'],
   ['messages without a rhythm are shown', { times: [0, 5, 100, 110, 400] }, '.....', '.....'],
   ['a message that is stored is shown', { stored: 2 }, '.p.pp', '.p.pp'],
-  ['a "heartbeat" with data is shown', { type: 'heartbeat', summary: (i) => `value "v${i}"` }, '.....', '.....'],
+  ['a "heartbeat" with data is shown', { type: 'heartbeat', body: (i) => ({ value: `v${i}` }) }, '.....', '.....'],
 ])('%s', (_, series, messages, answers) => {
   expect(folded(series)).toEqual([messages, answers]);
 });

@@ -3,6 +3,7 @@ import type { Anomaly } from '#harness/verdict/anomaly';
 import type { Verdict } from '#harness/verdict/verdict';
 import type { Clue } from '#harness/story/clue';
 import type { Story } from '#harness/story/story';
+import type { AnyKind, KindData } from '#harness/trace/vocabulary';
 
 /**
  * The data of the report of a failing run. Plain JSON: the page contains it unchanged.
@@ -65,15 +66,17 @@ export type ReportAxis = 'time' | 'step';
  * One event of the trace (`harness/trace/trace.ts`), with bytes as text. `harness/trace/vocabulary.ts` defines its
  * data.
  */
-export interface ReportEvent {
-  /** Virtual microseconds since the start of the run. */
-  readonly at: number;
-  readonly actor: string;
-  readonly kind: string;
-  readonly data: ReportEventData;
-}
+export type ReportEvent<Kind extends AnyKind = AnyKind> = {
+  [Each in Kind]: {
+    /** Virtual microseconds since the start of the run. */
+    readonly at: number;
+    readonly actor: string;
+    readonly kind: Each;
+    readonly data: WithoutBytes<KindData[Each]>;
+  };
+}[Kind];
 
-export type ReportEventData = Readonly<Record<string, string | number | boolean>>;
+type WithoutBytes<Data> = { readonly [Field in keyof Data]: Exclude<Data[Field], Uint8Array> };
 
 export interface ReportFault {
   /** One line: `store 1 is partitioned from store 2 and store 3`. */
@@ -82,6 +85,8 @@ export interface ReportFault {
   readonly kind: string;
   /** The actors that it affects; for a partition, the smaller side. */
   readonly actors: readonly string[];
+  /** For a partition that loses messages: the other side. Empty if that is all other actors. */
+  readonly others?: readonly string[];
   readonly fromMicros: number;
   /** When the fault ends; `null` if it lasts until the end of the run, because JSON has no Infinity. */
   readonly toMicros: number | null;

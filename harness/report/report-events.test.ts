@@ -4,9 +4,9 @@ import { bytesOf } from '#kit/bytes';
 
 test('events become plain JSON: bytes as text, and no undefined values', () => {
   const events = reportEvents([
-    { at: 1, actor: 'store 1', kind: 'get', data: { key: bytesOf('k'), found: true, more: undefined } },
+    { at: 1, actor: 'store 1', kind: 'get', data: { cf: 'lock', key: bytesOf('k'), found: true, line: undefined } },
   ]);
-  expect(events).toEqual([{ at: 1, actor: 'store 1', kind: 'get', data: { key: '"k"', found: true } }]);
+  expect(events).toEqual([{ at: 1, actor: 'store 1', kind: 'get', data: { cf: 'lock', key: '"k"', found: true } }]);
   expect(JSON.parse(JSON.stringify(events))).toEqual(events);
 });
 
@@ -22,7 +22,7 @@ test('the lanes are clients, called files, other objects of the test, stores and
     'the cluster',
     'store 2',
   ];
-  const events = actors.map((actor) => ({ at: 0, actor, kind: 'log', data: {} }));
+  const events = actors.map((actor) => ({ at: 0, actor, kind: 'timer' as const, data: {} }));
   expect(actorsOf(events)).toEqual([
     'client 1',
     'client 2',

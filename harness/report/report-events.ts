@@ -1,7 +1,7 @@
 import { printBytes } from '#kit/bytes';
-import type { ReportEvent, ReportEventData } from '#harness/report/report-data';
+import type { ReportEvent } from '#harness/report/report-data';
 import { SIMULATION_ACTOR } from '#harness/trace/vocabulary';
-import type { TraceData, TraceEvent } from '#harness/trace/trace';
+import type { TraceEvent } from '#harness/trace/trace';
 
 /**
  * The order of the lanes by kind of actor, from the top. A `region` is a fake peer, and a `file` is a module whose
@@ -11,15 +11,13 @@ const LANE_ORDER = ['client', 'file', 'region', 'node', 'peer', 'other', 'store'
 
 /** The events of a trace as plain JSON: bytes as printable text, and no undefined values. */
 export function reportEvents(trace: readonly TraceEvent[]): ReportEvent[] {
-  return trace.map((event) => ({ ...event, data: plain(event.data) }));
-}
-
-function plain(data: TraceData): ReportEventData {
-  const result: Record<string, string | number | boolean> = {};
-  for (const [name, value] of Object.entries(data)) {
-    if (value !== undefined) result[name] = value instanceof Uint8Array ? printBytes(value) : value;
-  }
-  return result;
+  return trace.map((event) => {
+    const data: Record<string, unknown> = {};
+    for (const [name, value] of Object.entries(event.data)) {
+      if (value !== undefined) data[name] = value instanceof Uint8Array ? printBytes(value) : value;
+    }
+    return { ...event, data } as ReportEvent;
+  });
 }
 
 /**

@@ -1,6 +1,6 @@
 import { type Fault, descriptionOf } from '#harness/simulation/faults/kinds';
 import type { ReportFault } from '#harness/report/report-data';
-import { actorName } from '#harness/simulation/address';
+import { type Address, actorName } from '#harness/simulation/address';
 import { withNames } from '#harness/trace/renamed';
 
 const MICROSECONDS_PER_MILLISECOND = 1000;
@@ -12,13 +12,12 @@ const MICROSECONDS_PER_MILLISECOND = 1000;
 export function reportFault(fault: Fault, names: ReadonlyMap<string, string> = new Map()): ReportFault {
   const definition = descriptionOf(fault.kind);
   const { fromMs, toMs } = definition.time(fault);
+  const nameOf = (address: Address): string => names.get(actorName(address)) ?? actorName(address);
   return {
     label: withNames(definition.describe(fault), names),
     kind: definition.name ?? fault.kind,
-    actors: definition
-      .addresses(fault)
-      .map(actorName)
-      .map((actor) => names.get(actor) ?? actor),
+    actors: definition.addresses(fault).map(nameOf),
+    ...(fault.kind === 'partition' && fault.border !== 'stall' && { others: (fault.from ?? []).map(nameOf) }),
     fromMicros: Math.round(fromMs * MICROSECONDS_PER_MILLISECOND),
     toMicros: toMs === Infinity ? null : Math.round(toMs * MICROSECONDS_PER_MILLISECOND),
   };

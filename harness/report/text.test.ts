@@ -198,7 +198,7 @@ test('a report explains index@term only if it names a log entry', () => {
 });
 
 test('text of a solution cannot control a terminal', () => {
-  const events = [{ at: 0, actor: 'store 1', kind: 'log', data: { message: 'a\u001b[2Jb\nc' } }];
+  const events = [{ at: 0, actor: 'store 1', kind: 'log' as const, data: { message: 'a\u001b[2Jb\nc' } }];
   const text = printReport(tinyReport(events, { message: 'x\u001b[2Jy', history: 'h\u001b[2J' }));
   expect(text).toContain('log: a�[2Jb c');
   expect(text).not.toContain('\u001b');

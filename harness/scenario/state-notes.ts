@@ -1,5 +1,5 @@
 import type { Simulation } from '#harness/simulation/simulation';
-import type { StoreStatus, TraceValue } from '#harness/trace/vocabulary';
+import { type StateNote, type TraceValue, shownFields } from '#harness/trace/vocabulary';
 
 /**
  * Records an actor's internal state in the trace whenever it changes, for reports. Does nothing if events are not kept.
@@ -16,15 +16,16 @@ export class StateNotes {
    * Records the fields that have changed.
    * @param describe returns the complete state
    */
-  show(describe: () => StoreStatus): void {
+  show(describe: () => StateNote): void {
     if (!this.simulation.trace.keepsEvents) return;
-    const { region, ...fields } = describe();
+    const state = describe();
+    const { region, ...fields } = shownFields(state);
     const changed = Object.entries(fields).filter(([name, value]) => this.isNew(`${region ?? ''} ${name}`, value));
     if (changed.length === 0) return;
-    this.simulation.note(this.actor, 'state', () => ({
-      ...(region === undefined ? {} : { region }),
-      ...Object.fromEntries(changed),
-    }));
+    const note: StateNote = { ...(region === undefined ? {} : { region }), ...Object.fromEntries(changed) };
+    if ('log' in note) note.logFacts = state.logFacts;
+    if ('proposals' in note) note.lastProposal = state.lastProposal;
+    this.simulation.note(this.actor, 'state', () => note);
   }
 
   /** Whether a field has changed. An empty value of a field that was never set is no change. */

@@ -1,7 +1,8 @@
 import { StateNotes } from '#harness/scenario/state-notes';
 import { type MethodTexts, tracedCalls } from '#harness/scenario/traced-calls';
 import type { Simulation } from '#harness/simulation/simulation';
-import type { NoteData, StoreStatus } from '#harness/trace/vocabulary';
+import { type CallNote, type ResultNote, asNote } from '#harness/trace/facts';
+import type { StateNote } from '#harness/trace/vocabulary';
 
 /**
  * Records for reports how a scripted test uses one of its objects: the calls, their effects, and the state after them.
@@ -14,21 +15,22 @@ export class SubjectNotes {
     readonly simulation: Simulation,
     readonly actor: string,
     name: string,
+    readonly actorKind?: CallNote['actorKind'],
   ) {
     simulation.note(actor, 'subject', () => ({ name }));
     this.states = new StateNotes(simulation, actor);
   }
 
-  call(what: () => string, more?: () => Omit<NoteData['call'], 'what'>): void {
-    this.simulation.note(this.actor, 'call', () => ({ what: what(), ...more?.() }));
+  call(what: () => string, more?: () => Omit<CallNote, 'what'>): void {
+    this.simulation.note(this.actor, 'call', () => ({ what: what(), actorKind: this.actorKind, ...more?.() }));
   }
 
-  result(what: () => string): void {
-    this.simulation.note(this.actor, 'result', () => ({ what: what() }));
+  result(describe: () => string | ResultNote): void {
+    this.simulation.note(this.actor, 'result', () => asNote(describe()));
   }
 
   /** Records the fields of the state that have changed since the last call. */
-  show(describe: () => StoreStatus): void {
+  show(describe: () => StateNote): void {
     this.states.show(describe);
   }
 
@@ -39,12 +41,13 @@ export class SubjectNotes {
   traced<Target extends object>(
     target: Target,
     texts: MethodTexts<Target>,
-    describe: () => StoreStatus = () => ({}),
+    describe: () => StateNote = () => ({}),
   ): Target {
     this.show(describe);
     return tracedCalls(target, texts, {
       simulation: this.simulation,
       actor: this.actor,
+      actorKind: this.actorKind,
       afterCall: () => this.show(describe),
     });
   }

@@ -40,7 +40,8 @@ function traced(keepEvents: boolean): { counter: Counter; trace: Trace } {
   return { counter: tracedCalls(new Counter(), texts, { simulation, actor: 'counter' }), trace };
 }
 
-const told = (trace: Trace): unknown[] => trace.events().map(({ kind, data }) => `${kind}: ${String(data['what'])}`);
+const told = (trace: Trace): unknown[] =>
+  trace.events().map(({ kind, data }) => `${kind}: ${kind === 'call' || kind === 'result' ? data.what : ''}`);
 
 test('calls are recorded with results, exceptions and completions', async () => {
   const { counter, trace } = traced(true);

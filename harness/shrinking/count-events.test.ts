@@ -2,12 +2,8 @@ import type { TraceEvent } from '#harness/trace/trace';
 
 import { countEvents } from './count-events';
 
-const event = (actor: string, kind: TraceEvent['kind'], data: TraceEvent['data'] = {}): TraceEvent => ({
-  at: 0,
-  actor,
-  kind,
-  data,
-});
+const event = (actor: string, kind: TraceEvent['kind'], data: object = {}): TraceEvent =>
+  ({ at: 0, actor, kind, data }) as TraceEvent;
 const count = (trace: readonly TraceEvent[]): number => countEvents({ faults: [], scriptedFaults: [], trace });
 
 let operations = 0;

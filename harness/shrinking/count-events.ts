@@ -31,8 +31,8 @@ function withoutApplied(trace: readonly TraceEvent[]): TraceEvent[] {
   return trace.filter(({ kind, actor, data }) => {
     if (kind !== 'status') return true;
     const { applied: _, ...status } = data;
-    const peer = `${actor} ${String(status['region'])}`;
-    const isNew = last.get(peer) !== JSON.stringify(status) || data['applied'] === undefined;
+    const peer = `${actor} ${status.region}`;
+    const isNew = last.get(peer) !== JSON.stringify(status) || data.applied === undefined;
     last.set(peer, JSON.stringify(status));
     return isNew;
   });
@@ -43,7 +43,12 @@ function withoutApplied(trace: readonly TraceEvent[]): TraceEvent[] {
  * other event in between.
  */
 function isRepeated({ kind, actor, data }: TraceEvent, before: TraceEvent | undefined): boolean {
-  if (before === undefined || kind !== before.kind || actor !== before.actor) return false;
-  if (kind === 'invoke') return data['to'] === before.data['to'] && data['what'] === before.data['what'];
-  return kind === 'return' && data['outcome'] === before.data['outcome'] && data['result'] === before.data['result'];
+  if (actor !== before?.actor) return false;
+  if (kind === 'invoke' && before.kind === kind) return data.to === before.data.to && data.what === before.data.what;
+  return (
+    kind === 'return' &&
+    before.kind === kind &&
+    data.outcome === before.data.outcome &&
+    data.result === before.data.result
+  );
 }

@@ -139,7 +139,7 @@ function isTooLong({ run, scenario, maxEvents }: ShrinkOptions): boolean {
 function suspectedTactics({ playedTactics, failure, trace }: RunResult): Fault[] {
   const isIllegal = ({ kind, actor, data }: TraceEvent): boolean =>
     kind === 'invoke' &&
-    (failure?.operations ?? []).some((each) => each.actor === actor && each.operation === data['operation']);
+    (failure?.operations ?? []).some((each) => each.actor === actor && each.operation === data.operation);
   const beforeMs = (trace.findLast(isIllegal)?.at ?? Infinity) / MICROSECONDS_PER_MILLISECOND;
   return playedTactics
     .filter(({ atMs }) => atMs <= beforeMs)

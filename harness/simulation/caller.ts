@@ -21,12 +21,17 @@ export function currentStack(): PrintedFrame[] {
  * (apply.ts:33), called by applyCommitted (apply.ts:20)`. Empty if the stack has no such frame.
  */
 export function callerOfInterface(frames: readonly PrintedFrame[] = currentStack()): string {
+  return callerFields(frames).by;
+}
+
+/** That description, and its first function alone. */
+export function callerFields(frames: readonly PrintedFrame[] = currentStack()): { by: string; innermost?: string } {
   // The first frame is in this file, so it shows where TypeKV is.
   const root = frames[0]?.file.replace(/harness\/simulation\/caller\.ts$/, '');
   const named = frames
     .filter(({ file }) => file.endsWith('.ts') && !OURS.some((folder) => file.startsWith(`${root}${folder}/`)))
     .map(({ name, file, line }) => `${name || 'a function'} (${file.split('/').at(-1)}:${line})`);
-  return named.slice(0, NAMED_MAX).join(', called by ');
+  return { by: named.slice(0, NAMED_MAX).join(', called by '), innermost: named[0] };
 }
 
 /**

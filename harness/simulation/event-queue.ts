@@ -1,4 +1,5 @@
 import type { Address } from '#harness/simulation/address';
+import type { MessageNote } from '#harness/trace/facts';
 
 /**
  * Describes an event for the debugger, where the user chooses the next event. The test's own steps have no subject and
@@ -24,7 +25,7 @@ export interface MessagesInFlight {
     readonly number?: number;
     readonly type: string;
     readonly body: unknown;
-    readonly summary?: (body: unknown) => string;
+    readonly summary?: (body: unknown) => string | MessageNote;
   }[];
 }
 

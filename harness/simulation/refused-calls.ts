@@ -1,5 +1,5 @@
 import { errorName, describeThrown } from '#harness/simulation/failure-from';
-import type { Trace } from '#harness/trace/trace';
+import { type Trace, ofKind } from '#harness/trace/trace';
 import { TypeKVError, errorText } from '#kit/errors';
 
 /** A solution's call of a simulated interface (such as the engine) that failed with a `TypeKVError`. */
@@ -75,10 +75,9 @@ export class RecentCalls {
    */
   private isAnswered(error: string, eventsBefore: number): boolean {
     const code = error.slice(0, error.indexOf(': ') + 1);
-    const later = this.trace.since(eventsBefore);
-    return later.some(({ data }) =>
-      [data['what'], data['result'], data['summary']].some((text) => String(text).includes(code)),
-    );
+    return ofKind(this.trace.since(eventsBefore), 'send', 'return', 'result')
+      .flatMap(({ kind, data }) => [...(data.values ?? []), kind === 'result' && data.error])
+      .some((value) => typeof value === 'string' && value.includes(code));
   }
 }
 

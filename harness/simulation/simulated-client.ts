@@ -12,11 +12,15 @@ import { requestMessage } from './network/request-message';
 import type { SimulatedNetwork } from './network/simulated-network';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
+import type { AnswerFacts, RequestFacts } from '#harness/trace/facts';
 
-/** The texts with which reports describe an operation and its result. They are not part of the trace hash. */
+/** The texts and the facts with which reports describe an operation and its result. They are not hashed. */
 export interface ToldOperation {
   readonly what?: () => string;
+  readonly request?: () => RequestFacts | undefined;
   readonly result?: () => string;
+  /** Default: the facts of the response. */
+  readonly answer?: () => AnswerFacts;
   /** The method that the operation calls, if it is a single call. The meaning of an answer can depend on it. */
   readonly method?: string;
 }
@@ -59,7 +63,9 @@ export class SimulatedClient {
     request: RequestOf<Service, Method>,
     timeoutMs = Infinity,
   ): Promise<CallResult<ResponseOf<Service, Method>>> {
-    const told = { what: () => this.simulation.printers.request({ name, method, request }), method };
+    const { printers } = this.simulation;
+    const call = { name, method, request };
+    const told = { what: () => printers.request(call), request: () => printers.requestFacts(call), method };
     return this.operation(name, () => this.ask(node, name, method, request, timeoutMs), node.actor, told);
   }
 
@@ -76,16 +82,20 @@ export class SimulatedClient {
   ): Promise<CallResult<Response>> {
     const operation = ++this.operations;
     const what = (): string => told.what?.() ?? name;
-    this.simulation.record(this.actor, 'invoke', { operation, to: at, what: name }, () => ({ what: what() }));
+    this.simulation.record(this.actor, 'invoke', { operation, to: at, what: name }, () => ({
+      what: what(),
+      request: told.request?.(),
+    }));
     const where = (): string => (at === undefined ? '' : ` on ${this.simulation.names.get(at) ?? at}`);
     const arrived = this.simulation.await(() => `${this.actor}: ${what()}${where()}`);
     const outcome = await run();
     arrived();
-    this.simulation.record(this.actor, 'return', { operation, outcome: outcome.kind }, () => ({
-      result:
-        told.result?.() ??
-        (outcome.kind === 'answered' ? this.simulation.printers.answer(outcome.response, told.method) : ''),
-    }));
+    this.simulation.record(this.actor, 'return', { operation, outcome: outcome.kind }, () => {
+      if (outcome.kind !== 'answered') return { result: told.result?.() ?? '' };
+      const { printers } = this.simulation;
+      const result = told.result?.() ?? printers.answer(outcome.response, told.method);
+      return { result, ...(told.answer?.() ?? printers.answerFacts(outcome.response, told.method)) };
+    });
     return outcome;
   }
 

@@ -1,4 +1,5 @@
-import type { TraceValue } from '#harness/trace/vocabulary';
+import type { EntryPosition, LogFacts } from '#harness/trace/facts';
+import type { StateNote } from '#harness/trace/vocabulary';
 import { describeConfState } from '#kit/raft/conf-state';
 import { printBytes } from '#kit/bytes';
 import type { Reads } from '#kit/raft/reads';
@@ -7,6 +8,9 @@ import { describeIndexes } from '#harness/trace/describe-ready';
 
 /** The maximum number of entries of a log that are listed. */
 const ENTRIES_SHOWN = 6;
+
+/** The maximum number of entries in the facts of a log. */
+const ENTRIES_KEPT = 12;
 
 /**
  * Describes a Raft node's internal state as the fields of a `state` event. They cover the log, the stable index, votes
@@ -19,7 +23,7 @@ const ENTRIES_SHOWN = 6;
 export function describeState(
   state: Readonly<RaftState>,
   nameOf: (id: number) => string = (id) => `node ${id}`,
-): Record<string, TraceValue> {
+): StateNote {
   try {
     const {
       role,
@@ -40,6 +44,7 @@ export function describeState(
     return {
       vote: vote === 0 ? '' : vote,
       log: describeLog(log),
+      logFacts: logFacts(log.entries, log),
       stable: log.stable,
       votes:
         role === 'candidate'
@@ -91,7 +96,7 @@ function describeLease({ role, reads }: Readonly<RaftState>): string {
   if (role !== 'leader') return `promised ${at(reads.promisedAt)}`;
   if (reads.hasTransferred) return 'given up for a transfer';
   return reads.leaseEndsAt === -Infinity
-    ? 'none'
+    ? ''
     : `latest round began ${at(reads.roundBeganAt)}, lease ends ${at(reads.leaseEndsAt)}`;
 }
 
@@ -100,6 +105,21 @@ export function describeLog({ entries, snapshotIndex, snapshotTerm }: LogState):
   const hidden = entries.length - ENTRIES_SHOWN;
   const shown = `${hidden > 0 ? '… ' : ''}${describeIndexes(hidden > 0 ? entries.slice(hidden) : entries)}`;
   return snapshotIndex === 0 ? shown : `${shown}, after ${snapshotIndex}@${snapshotTerm}`;
+}
+
+export function logFacts(
+  entries: readonly { readonly index: number; readonly term: number }[],
+  { snapshotIndex, snapshotTerm } = { snapshotIndex: 0, snapshotTerm: 0 },
+): LogFacts {
+  return {
+    entries: entries.slice(-ENTRIES_KEPT).map(entryPosition),
+    ...(snapshotIndex !== 0 && { snapshot: entryPosition({ index: snapshotIndex, term: snapshotTerm }) }),
+  };
+}
+
+/** A solution may have stored values of any type, and facts must be plain JSON. */
+export function entryPosition({ index, term }: { readonly index: number; readonly term: number }): EntryPosition {
+  return [Number(index), Number(term)];
 }
 
 /** Describes a member's replication progress: `match 3, next 5, in flight 4`. */

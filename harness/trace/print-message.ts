@@ -1,6 +1,8 @@
 /** Prints messages of a solution's own design. Nothing is known about their shape, except that they are plain data. */
 import { printBytes } from '#kit/bytes';
 
+import type { MessageNote, PlainValue } from './facts';
+
 /** The maximum length of a whole message, and of one text in it, in characters. */
 const MESSAGE_MAX = 200;
 const TEXT_MAX = 32;
@@ -30,6 +32,35 @@ export function printMessage(message: object): string {
   return `${text.slice(0, MESSAGE_MAX - 1)}…`;
 }
 
+export function ownMessageNote(message: object): MessageNote {
+  return { summary: printMessage(message), values: valuesIn({ ...message, type: undefined }) };
+}
+
+/** The limits of `valuesIn`: the number of values and objects that it visits, and the length of a text. */
+const VISITS_MAX = 96;
+const VALUE_MAX = 200;
+
+/** The first texts, numbers, booleans and printed bytes in any data, depth first. Empty ones are left out. */
+export function valuesIn(data: unknown): PlainValue[] {
+  const values: PlainValue[] = [];
+  let visits = 0;
+  const visit = (value: unknown): void => {
+    if (typeof value === 'number' || typeof value === 'boolean') values.push(value);
+    else if (typeof value === 'string' || typeof value === 'bigint') values.push(shorten(String(value), VALUE_MAX));
+    else if (value instanceof Uint8Array) values.push(value.length === 0 ? '' : printBytes(value));
+    else if (typeof value === 'object' && value !== null) {
+      for (const item of Array.isArray(value) || value instanceof Set || value instanceof Map
+        ? value
+        : Object.values(value)) {
+        if (++visits > VISITS_MAX) return;
+        visit(item);
+      }
+    }
+  };
+  visit(data);
+  return values.filter((value) => value !== '');
+}
+
 function printFields(fields: readonly (readonly [string, unknown])[], detail: Detail): string[] {
   return fields.flatMap(([name, value]) => (value === undefined ? [] : [`${shorten(name)} ${print(value, detail)}`]));
 }
@@ -55,6 +86,6 @@ function firstOf<Item>(all: readonly Item[], count: number, printItem: (item: It
 }
 
 /** Keeps both ends of a long text, because values that grow by appending differ only at the end. */
-function shorten(text: string): string {
-  return text.length <= TEXT_MAX ? text : `${text.slice(0, TEXT_MAX / 4)}…${text.slice((-TEXT_MAX * 3) / 4 + 1)}`;
+function shorten(text: string, length = TEXT_MAX): string {
+  return text.length <= length ? text : `${text.slice(0, length / 4)}…${text.slice((-length * 3) / 4 + 1)}`;
 }

@@ -1,6 +1,9 @@
 import { printBytes } from '#kit/bytes';
 import { printTimestamp } from '#kit/timestamp';
 
+import type { AnswerFacts } from './facts';
+import { valuesIn } from './print-message';
+
 const MAX_LENGTH = 80;
 
 /** Prints the messages that a protocol knows; returns `undefined` for any other. */
@@ -14,6 +17,15 @@ type PrintKnown = (message: object) => string | undefined;
 export function printPlainAnswer(answer: unknown, maxLength = MAX_LENGTH, printKnown?: PrintKnown): string {
   const text = answer === null ? 'nothing' : print(answer, printKnown) || printDenials(answer) || 'ok';
   return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
+}
+
+/** An answer is a refusal if it has an `error`. The answer to a get is bytes, or has them as its `value`. */
+export function plainAnswerFacts(answer: unknown): AnswerFacts {
+  const values = valuesIn(answer);
+  const { error, notFound, value = answer } = Object(answer) as Record<string, unknown>;
+  if (error) return { values, is: 'refusal' };
+  if (value instanceof Uint8Array && !notFound) return { values, value: printBytes(value) };
+  return values.length === 0 && answer !== null && !Array.isArray(answer) ? { is: 'ok' } : { values };
 }
 
 /** Prints the fields that are false. If a message says nothing else, as `{ accepted: false }`, they are its answer. */

@@ -1,10 +1,68 @@
+import { printBytes } from '#kit/bytes';
+import type { WriteBatch } from '#kit/engine';
 import { describeRequest, isDescribed } from '#kit/mvcc/describe-requests';
 import { describeResponse } from '#kit/mvcc/describe-responses';
 import { composeTimestamp, printTimestamp } from '#kit/timestamp';
+import { type Mutation, Op } from '#kit/wire/kvrpc';
 import type { TsoResponse } from '#kit/wire/scheduler';
 
+import type { RequestFacts } from './facts';
 import { printAnswer, printResult } from './print-answer';
-import type { Call } from './printers';
+import { type Call, keyValueFacts } from './printers';
+import { batchFacts, joinData, tryTo } from './record-facts';
+
+/** A request of the raw API. The `key` of a scan is its first key. */
+export interface RawRequest {
+  readonly verb: NonNullable<RequestFacts['verb']>;
+  readonly key: Uint8Array;
+  readonly cf?: string;
+  readonly value?: Uint8Array;
+  readonly limit?: number;
+}
+
+/** `put lock/"moon"="Io"`. This text names the operations of clients, so it is a part of trace hashes. */
+export function printRawRequest({ verb, key, cf = '', value, limit }: RawRequest): string {
+  const place = `${cf && `${cf}/`}${printBytes(key)}`;
+  if (verb === 'scan') return `scan from ${place}, limit ${limit}`;
+  return `${verb} ${place}${value === undefined ? '' : `=${printBytes(value)}`}`;
+}
+
+export function rawRequestFacts({ verb, key, cf = '', value }: RawRequest): RequestFacts {
+  return { verb, family: cf, ...keyValueFacts(key, value), isRead: verb === 'get' || verb === 'scan' };
+}
+
+const RAW_VERBS = new Map<string, RawRequest['verb']>([
+  ['rawGet', 'get'],
+  ['rawScan', 'scan'],
+  ['rawPut', 'put'],
+  ['rawDelete', 'delete'],
+]);
+
+/** The fields in which the requests to a store have keys. */
+interface KeyFields extends Partial<Record<'key' | 'startKey' | 'primaryKey' | 'primaryLock', Uint8Array>> {
+  readonly keys?: readonly Uint8Array[];
+  readonly mutations?: readonly Mutation[];
+}
+
+/** @param method a method of the raw API */
+export function rawRequestIn({ method, request }: Omit<Call, 'name'>): RawRequest {
+  const { key, startKey } = request as KeyFields;
+  return { ...(request as object), verb: RAW_VERBS.get(method)!, key: (key ?? startKey)! };
+}
+
+export function requestFacts({ method, request }: Omit<Call, 'name'>): RequestFacts | undefined {
+  return tryTo(() => {
+    if (RAW_VERBS.has(method)) return rawRequestFacts(rawRequestIn({ method, request }));
+    if (method === 'writeBatch') return joinData(batchFacts(request as WriteBatch));
+    if (!isDescribed(method)) return undefined;
+    const { key, startKey, primaryKey, primaryLock, keys = [], mutations = [] } = request as KeyFields;
+    const named = [key, startKey, primaryKey, primaryLock, ...keys].flatMap((each) =>
+      each ? keyValueFacts(each) : [],
+    );
+    const changed = mutations.map((each) => keyValueFacts(each.key, each.op === Op.Put ? each.value : undefined));
+    return { ...joinData([...named, ...changed]), isRead: method === 'kvGet' || method === 'kvScan' };
+  });
+}
 
 /** Prints a request as one line. Transactional requests are described by their content. */
 export function printRequest({ name, method, request }: Call): string {
@@ -27,13 +85,4 @@ export function printResponse({ method }: Pick<Call, 'method'>, response: unknow
 /** Prints the last of the timestamps that the scheduler has allocated. */
 function printAllocated({ timestamp }: TsoResponse): string | undefined {
   return timestamp && printTimestamp(composeTimestamp({ physicalMs: timestamp.physical, logical: timestamp.logical }));
-}
-
-/** Calls `describe` and ignores its exceptions: a response may come from a solution, so any field may be missing. */
-function tryTo(describe: () => string | undefined): string | undefined {
-  try {
-    return describe();
-  } catch {
-    return undefined;
-  }
 }

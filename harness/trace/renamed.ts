@@ -4,15 +4,12 @@ import type { TraceEvent } from './trace';
 export type NodeNames = ReadonlyMap<string, string>;
 
 /** An event whose actor, sender and receiver have the names that a test has given them. */
-export function renamed(event: TraceEvent, names: NodeNames): TraceEvent {
-  const { from, to } = event.data;
+export function renamed<Event extends TraceEvent>(event: Event, names: NodeNames): Event {
+  const { kind, data }: TraceEvent = event;
   const nameOf = (actor: string): string => names.get(actor) ?? actor;
-  const data = {
-    ...event.data,
-    ...(typeof from === 'string' ? { from: nameOf(from) } : {}),
-    ...(typeof to === 'string' ? { to: nameOf(to) } : {}),
-  };
-  return { ...event, actor: nameOf(event.actor), data };
+  const to = kind === 'send' || kind === 'attempt' || kind === 'invoke' ? data.to : undefined;
+  const ends = kind === 'receive' ? { from: nameOf(data.from) } : to !== undefined && { to: nameOf(to) };
+  return { ...event, actor: nameOf(event.actor), data: { ...data, ...ends } };
 }
 
 /** Renames the nodes in a text of the simulation: `store 4 → store 1`. The text must contain no data of a user. */

@@ -31,9 +31,7 @@ function run(...stores: readonly ((printers: Printers) => void)[]): Promise<RunR
 }
 
 function printedLines({ trace }: RunResult): readonly unknown[] {
-  return trace.flatMap(({ kind, data }) =>
-    kind === 'output' ? [data['line']] : kind === 'log' ? [data['message']] : [],
-  );
+  return trace.flatMap(({ kind, data }) => (kind === 'output' ? [data.line] : kind === 'log' ? [data.message] : []));
 }
 
 const ALMOST_ALL = 'x'.repeat(OUTPUT_CHARACTERS_MAX - 2);

@@ -9,7 +9,7 @@ export function printBriefly({ at, kind, data }: TraceEvent): string {
 
 /** Describes an event in readable form, without digests: `sent heartbeat #7 to store 2 at 12.3 ms`. */
 export function tellBriefly(event: TraceEvent): string {
-  return `${tellWhat(event)}${tellAnswer(event)} at ${event.at / 1000} ms`;
+  return `${tellWhat(event)} at ${event.at / 1000} ms`;
 }
 
 const DISK_DEEDS: Readonly<Record<string, string>> = {
@@ -25,32 +25,23 @@ export function tellWithoutEngine(event: TraceEvent): string {
   return deed === undefined ? tellBriefly(event) : `${deed} at ${event.at / 1000} ms`;
 }
 
-function tellWhat({ kind, data }: TraceEvent): string {
-  const { digest: _, ...rest } = data as Readonly<Record<string, string | number>>;
-  if (kind === 'send')
-    return (
-      `sent ${rest['type']} #${rest['message']}${rest['with'] === undefined ? '' : ` with #${rest['with']}`} to ` +
-      `${rest['to']}`
-    );
-  if (kind === 'receive') return `got #${rest['message']} from ${rest['from']}`;
-  if (kind === 'drop') return `lost #${rest['message']} (${rest['why']})`;
-  return `${kind}${printData(rest)}`;
+function tellWhat(event: TraceEvent): string {
+  const { kind, data } = event;
+  if (kind === 'receive') return `got #${data.message} from ${data.from}`;
+  if (kind === 'drop') return `lost #${data.message} (${data.why})`;
+  if (kind !== 'send') return `${kind}${printData(data, 'digest')}`;
+  const answer = isVoteResponse(event) && data.content ? ` (${data.content})` : '';
+  const together = data.with === undefined ? '' : ` with #${data.with}`;
+  return `sent ${data.type} #${data.message}${together} to ${data.to}${answer}`;
 }
 
-/** Extracts the outcome from a message's summary: ` (rejected)` for `vote response 2→1 term 3: rejected`. */
-function tellAnswer(event: TraceEvent): string {
-  const answer = isVoteResponse(event) ? /term \d+: (.+)$/.exec(String(event.data['summary']))?.[1] : undefined;
-  return answer === undefined ? '' : ` (${answer})`;
-}
-
-function printData(data: TraceEvent['data']): string {
-  return Object.entries(data)
-    .map(([name, value]) => ` ${name}=${printValue(value)}`)
+/** Leaves out the facts that are objects, because the descriptions say the same. */
+function printData(data: TraceEvent['data'], except?: string): string {
+  const fields = Object.entries(data as Readonly<Record<string, TraceValue>>);
+  return fields
+    .map(([name, value]) => [name, value instanceof Uint8Array ? printBytes(value) : value] as const)
+    .flatMap(([name, value]) => (name === except || typeof value === 'object' ? [] : ` ${name}=${value}`))
     .join('');
-}
-
-function printValue(value: TraceValue): string {
-  return value instanceof Uint8Array ? printBytes(value) : String(value);
 }
 
 /** The first difference of two traces, in words; `undefined` if they are equal. */

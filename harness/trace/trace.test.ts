@@ -1,6 +1,6 @@
 import { combineHashes } from './hash';
 import { firstDifference, printBriefly, tellBriefly } from './text';
-import { Trace, type TraceEvent } from './trace';
+import { Trace, type TraceEvent, ofKind } from './trace';
 import type { EventData } from './vocabulary';
 
 type Kind = 'write' | 'log';
@@ -50,9 +50,9 @@ test('an event is printed on one line', () => {
     at: 1500,
     actor: 'store 1',
     kind: 'get',
-    data: { key: Uint8Array.of(0x61), found: true },
+    data: { cf: 'lock', key: Uint8Array.of(0x61), found: true },
   };
-  expect(printBriefly(event)).toBe('get key="a" found=true at 1.5 ms');
+  expect(printBriefly(event)).toBe('get cf=lock key="a" found=true at 1.5 ms');
 });
 
 test('an event for people contains no digest', () => {
@@ -62,7 +62,7 @@ test('an event for people contains no digest', () => {
     { kind: 'drop', data: { message: 9, why: 'receiver down' } },
     { kind: 'write', data: { number: 3, sync: true, digest: 5 } },
   ];
-  expect(events.map((event) => tellBriefly({ at: 1500, actor: 'store 1', ...event }))).toEqual([
+  expect(events.map((event) => tellBriefly({ at: 1500, actor: 'store 1', ...event } as TraceEvent))).toEqual([
     'sent heartbeat #7 to store 2 at 1.5 ms',
     'got #8 from store 2 at 1.5 ms',
     'lost #9 (receiver down) at 1.5 ms',
@@ -74,8 +74,8 @@ test.each([true, false])(
   'the last events say whether a pre-vote response is a yes or a no, with keepEvents %s',
   (keepEvents) => {
     const trace = new Trace({ keepEvents });
-    const summary = 'pre-vote response 1→2 term 3: no, the voter is in term 3';
-    trace.add(1500, 'store 1', 'send', { message: 7, to: 'store 2', type: 'pre-vote response' }, () => ({ summary }));
+    const content = 'no, the voter is in term 3';
+    trace.add(1500, 'store 1', 'send', { message: 7, to: 'store 2', type: 'pre-vote response' }, () => ({ content }));
     expect(trace.lastOf('store 1').map(tellBriefly)).toEqual([
       'sent pre-vote response #7 to store 2 (no, the voter is in term 3) at 1.5 ms',
     ]);
@@ -83,7 +83,7 @@ test.each([true, false])(
 );
 
 test('the first difference is named, also if one trace is longer', () => {
-  const one: TraceEvent[] = [{ at: 1, actor: 'store 1', kind: 'get', data: {} }];
+  const one: TraceEvent[] = [{ at: 1, actor: 'store 1', kind: 'timer', data: {} }];
   const two: TraceEvent[] = [...one, { at: 2000, actor: 'store 2', kind: 'crash', data: {} }];
   expect(firstDifference(one, one)).toBeUndefined();
   expect(firstDifference(one, two)).toBe(
@@ -106,10 +106,13 @@ test('of a very long run, the middle is not kept, and the hash is the same', () 
     for (const trace of [all, none]) trace.add(i, 'store 1', 'written', { number: i });
   const events = all.events();
   expect(events.length).toBeLessThanOrEqual(300_001);
-  const numbers = events.map(({ data }) => data['number']);
+  const numbers = events.map(({ kind, data }) => kind === 'written' && data.number);
   expect([numbers[0], numbers[99_999], numbers.at(-1)]).toEqual([0, 99_999, 999_999]);
-  const omitted = events.filter(({ kind }) => kind === 'omitted');
-  expect(omitted.map(({ data }) => data['events'])).toEqual([1_000_000 - (events.length - 1)]);
-  expect([all.recorded, all.since(999_998).map(({ data }) => data['number'])]).toEqual([1_000_000, [999_998, 999_999]]);
+  const omitted = ofKind(events, 'omitted');
+  expect(omitted.map(({ data }) => data.events)).toEqual([1_000_000 - (events.length - 1)]);
+  expect([all.recorded, ofKind(all.since(999_998), 'written').map(({ data }) => data.number)]).toEqual([
+    1_000_000,
+    [999_998, 999_999],
+  ]);
   expect(all.digest()).toBe(none.digest());
 });

@@ -1,22 +1,32 @@
 import { RunningHash, hashText } from '#harness/trace/hash';
 import {
+  type AnyKind,
   type EventData,
   type EventKind,
+  type KindData,
   type NoteData,
   type NoteKind,
   SIMULATION_ACTOR,
   type TraceValue,
 } from '#harness/trace/vocabulary';
 
-export type TraceData = Readonly<Record<string, TraceValue>>;
+/** An event. Its `kind` determines the type of its `data`. */
+export type TraceEvent<Kind extends AnyKind = AnyKind> = {
+  [Each in Kind]: {
+    /** Virtual time in microseconds since the start of the run. */
+    readonly at: number;
+    /** The participant at which the event happened: `store 1`, `client 2`, `world`. */
+    readonly actor: string;
+    readonly kind: Each;
+    readonly data: Readonly<KindData[Each]>;
+  };
+}[Kind];
 
-export interface TraceEvent {
-  /** Virtual time in microseconds since the start of the run. */
-  readonly at: number;
-  /** The participant at which the event happened: `store 1`, `client 2`, `world`. */
-  readonly actor: string;
-  readonly kind: EventKind | NoteKind;
-  readonly data: TraceData;
+export function ofKind<Event extends { readonly kind: AnyKind }, Kind extends AnyKind>(
+  events: readonly Event[],
+  ...kinds: readonly Kind[]
+): Extract<Event, { readonly kind: Kind }>[] {
+  return events.filter((event): event is Extract<Event, { readonly kind: Kind }> => kinds.includes(event.kind as Kind));
 }
 
 /**
@@ -63,9 +73,9 @@ export class Trace {
     this.hash.addInteger(at);
     this.hash.addInteger(this.nameHash(actor));
     this.hash.addInteger(this.nameHash(kind));
-    const fields: TraceData = data;
+    const fields = data as Readonly<Record<string, TraceValue>>;
     for (const name in fields) this.addValue(fields[name]);
-    const event: TraceEvent = { at, actor, kind, data: fields };
+    const event = { at, actor, kind, data } as TraceEvent;
     this.remember(isVoteResponse(event) ? withMore(event, more) : event);
     if (this.kept !== undefined) this.keep(this.kept, withMore(event, more));
   }
@@ -75,9 +85,7 @@ export class Trace {
    * @param data is called only if events are kept
    */
   note<Kind extends NoteKind>(at: number, actor: string, kind: Kind, data: () => NoteData[Kind]): void {
-    if (this.kept === undefined) return;
-    const fields: TraceData = data();
-    this.keep(this.kept, { at, actor, kind, data: fields });
+    if (this.kept !== undefined) this.keep(this.kept, { at, actor, kind, data: data() } as TraceEvent);
   }
 
   private keep(kept: TraceEvent[], event: TraceEvent): void {
@@ -153,17 +161,17 @@ export class Trace {
 }
 
 function withMore(event: TraceEvent, more: (() => object) | undefined): TraceEvent {
-  return more === undefined ? event : { ...event, data: { ...event.data, ...more() } };
+  return more === undefined ? event : ({ ...event, data: { ...event.data, ...more() } } as TraceEvent);
 }
 
-/** Whether the event sends a vote or pre-vote response. Only its summary says whether the vote was granted. */
-export function isVoteResponse({ kind, data: { type } }: TraceEvent): boolean {
-  return kind === 'send' && (type === 'vote response' || type === 'pre-vote response');
+/** Whether the event sends a vote or pre-vote response. Only its content says whether the vote was granted. */
+export function isVoteResponse({ kind, data }: TraceEvent): boolean {
+  return kind === 'send' && (data.type === 'vote response' || data.type === 'pre-vote response');
 }
 
 /** Counts events. An `omitted` event is a placeholder, and counts as the number of events that it replaces. */
-function countOmitted(events: readonly { readonly kind: string; readonly data: TraceData }[]): number {
-  return events.reduce((sum, { kind, data }) => sum + (kind === 'omitted' ? Number(data['events']) : 1), 0);
+function countOmitted(events: readonly TraceEvent[]): number {
+  return events.reduce((sum, { kind, data }) => sum + (kind === 'omitted' ? data.events : 1), 0);
 }
 
 /**

@@ -50,7 +50,7 @@ export function describeLastMessages(events: readonly TraceEvent[]): string {
   const start = events.findLastIndex(({ at }) => at < events.at(-1)!.at - FLOOD.micros) + 1;
   const sent = events
     .slice(start)
-    .flatMap(({ actor, kind, data }) => (kind === 'send' ? [{ from: actor, type: String(data['type']) }] : []));
+    .flatMap(({ actor, kind, data }) => (kind === 'send' ? [{ from: actor, type: data.type }] : []));
   return `\n  in the last ${FLOOD.micros / 1000} ms of virtual time: ${describeTraffic(sent)}`;
 }
 

@@ -7,8 +7,11 @@ import type { Diagnosis } from './cause';
 export interface CheckSubject {
   /** Named as in the report: `store 1`, `node 2`, `client 3`. */
   readonly actors?: readonly string[] | undefined;
-  /** What a test of `typekv/lab` checks, in its own words: `the outcome of transaction 7`. */
-  readonly what?: string | undefined;
+  /**
+   * The values in a check of `typekv/lab`; see `valuesIn`. `asked` is the argument with which the test has inspected a
+   * node. `yours` is missing if the check has found no answer.
+   */
+  readonly values?: Readonly<{ asked: readonly string[]; expected: readonly string[]; yours?: readonly string[] }>;
   /** The virtual time at which a check of `typekv/lab` has last passed. */
   readonly acceptedAtMicros?: number | undefined;
   readonly region?: number | undefined;
@@ -41,7 +44,7 @@ export interface ComparedValues {
 export type DescribeSubject = () => CheckSubject & Diagnosis;
 
 /** The maximum length of a list in a subject, and of a text. A solution can return values of any size. */
-const SUBJECT_LIMITS = { items: 8, characters: 1_000 } as const;
+export const SUBJECT_LIMITS = { items: 8, characters: 1_000 } as const;
 
 /** The descriptions of the running calls of `withSubject`, the outermost first. */
 const enclosing: DescribeSubject[] = [];
@@ -101,7 +104,7 @@ function optional(test: Test): Test {
 
 const FIELDS: Readonly<Record<keyof CheckSubject, Test>> = {
   actors: optional(listOf(isText)),
-  what: optional(isText),
+  values: optional(objectWith({ asked: listOf(isText), expected: listOf(isText), yours: optional(listOf(isText)) })),
   acceptedAtMicros: optional(Number.isFinite),
   region: optional(Number.isSafeInteger),
   key: optional(isText),

@@ -75,43 +75,40 @@ export type DescribeData = (data: Uint8Array) => string;
  * their data.
  */
 export function describeMessage(message: Message, describeData?: DescribeData): string {
-  return (
-    `${messageName(message.msgType)} ${message.from}→${message.to} term ` +
-    `${message.term}${details(message, describeData)}`
-  );
+  const { msgType, from, to, term } = message;
+  const content = describeContent(message, describeData);
+  return `${messageName(msgType)} ${from}→${to} term ${term}${content && `: ${content}`}`;
 }
 
-function details(message: Message, describeData?: DescribeData): string {
+/** The part of that line after the term: `entries 5..7 after 4@2, commit 4`. It may be empty. */
+export function describeContent(message: Message, describeData?: DescribeData): string {
   const { msgType, term, index, logTerm, entries, commit, reject, context } = message;
   const round = context === undefined ? '' : `round ${printBytes(context)}`;
   const read = context === undefined ? '' : `read ${printBytes(context)}`;
   switch (msgType) {
     case MessageType.MsgAppend:
-      return `: ${describeEntries(entries, describeData)} after ${index}@${logTerm}, commit ${commit}`;
+      return `${describeEntries(entries, describeData)} after ${index}@${logTerm}, commit ${commit}`;
     case MessageType.MsgAppendResponse:
-      return reject ? `: rejected, try ${index}@${logTerm}` : `: matches to ${index}`;
+      return reject ? `rejected, try ${index}@${logTerm}` : `matches to ${index}`;
     case MessageType.MsgRequestVote:
-      return (
-        ': log ends at ' +
-        `${index}@${logTerm}${hasContext(message, TRANSFER_CONTEXT) ? ', for a leader transfer' : ''}`
-      );
+      return `log ends at ${index}@${logTerm}${hasContext(message, TRANSFER_CONTEXT) ? ', for a leader transfer' : ''}`;
     case MessageType.MsgRequestVoteResponse:
-      return reject ? ': rejected' : ': granted';
+      return reject ? 'rejected' : 'granted';
     case MessageType.MsgPreVote:
-      return `: asks for an election in term ${term}, log ends at ${index}@${logTerm}${round && `, ${round}`}`;
+      return `asks for an election in term ${term}, log ends at ${index}@${logTerm}${round && `, ${round}`}`;
     case MessageType.MsgPreVoteResp:
       return (
-        (reject ? `: no, the voter is in term ${term}` : `: yes to an election in term ${term}`) +
+        (reject ? `no, the voter is in term ${term}` : `yes to an election in term ${term}`) +
         `${round && `, ${round}`}`
       );
     case MessageType.MsgHeartbeat:
-      return `: commit ${commit}${round && `, ${round}`}`;
+      return `commit ${commit}${round && `, ${round}`}`;
     case MessageType.MsgHeartbeatResponse:
-      return round && `: ${round}`;
+      return round;
     case MessageType.MsgReadIndex:
-      return read && `: ${read}`;
+      return read;
     case MessageType.MsgReadIndexResp:
-      return `: index ${index}${read && ` for ${read}`}`;
+      return `index ${index}${read && ` for ${read}`}`;
     default:
       return '';
   }

@@ -21,13 +21,13 @@ export function describeCommand(data: Uint8Array): string {
 
 function describe({ requests, adminRequest }: RaftCmdRequest): string {
   const parts = [
-    ...requests.map(describeRequest),
+    ...requests.map(describeOperation),
     ...(adminRequest === undefined ? [] : [describeAdmin(adminRequest)]),
   ];
   return parts.join(', ') || 'nothing';
 }
 
-function describeRequest({ put, delete: remove, snap }: Request): string {
+function describeOperation({ put, delete: remove, snap }: Request): string {
   if (put !== undefined)
     return describeMvccOperation({ type: 'put', ...put }) ?? `put ${place(put)}=${printBytes(put.value)}`;
   if (remove !== undefined) return describeMvccOperation({ type: 'delete', ...remove }) ?? `delete ${place(remove)}`;

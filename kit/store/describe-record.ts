@@ -12,13 +12,25 @@ import { decodeApplyState, decodeEntry, decodeRaftState, decodeRegion } from './
  * Consecutive entries that are deleted are one item.
  */
 export function describeBatch(batch: WriteBatch): string {
-  const items: string[] = [];
+  return (
+    batchItems(batch)
+      .map(({ text }) => text)
+      .join('; ') || 'nothing (an empty batch)'
+  );
+}
+
+/** The items of `describeBatch`, each with its first operation. */
+export function batchItems(batch: WriteBatch): { operation: WriteOperation; text: string }[] {
+  const items = [];
   for (let i = 0; i < batch.length; i++) {
-    const end = lastOfDeletedEntries(batch, i);
-    items.push(end === i ? describeOperation(batch[i]!) : describeDeletedEntries(batch[i]!, batch[end]!));
+    const [operation, end] = [batch[i]!, lastOfDeletedEntries(batch, i)];
+    items.push({
+      operation,
+      text: end === i ? describeOperation(operation) : describeDeletedEntries(operation, batch[end]!),
+    });
     i = end;
   }
-  return items.join('; ') || 'nothing (an empty batch)';
+  return items;
 }
 
 /**

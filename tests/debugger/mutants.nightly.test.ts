@@ -19,6 +19,7 @@ import { injectMutant } from '#grader/zoo/inject-mutant';
 import { findMutants } from '#grader/zoo/mutants';
 import { lengthenStacks } from '#harness/workers/lockdown';
 import { PART_FOLDERS } from '#kit/parts';
+import { isHeartbeat } from '#harness/trace/vocabulary';
 
 const folder = mkdtempSync(join(tmpdir(), 'typekv-debugged-'));
 
@@ -63,7 +64,7 @@ async function openingEvents(solution: string, file: string): Promise<readonly S
 
 function isIdle({ actor, kind, data }: StepEvent): boolean {
   if (actor === 'world') return kind !== 'fault';
-  return ['timer', 'state', 'receive'].includes(kind) || /heartbeat/.test(String(data['type']));
+  return ['timer', 'state', 'receive'].includes(kind) || (kind === 'send' && isHeartbeat(data.type));
 }
 
 test.each([

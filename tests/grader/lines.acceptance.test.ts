@@ -14,10 +14,11 @@ import { referenceFiles } from '#grader/zoo/inject-mutant';
 import type { CodeSource } from '#harness/simulation/code-source';
 import { runScenario } from '#harness/scenario/run-scenario';
 import { traceWithLines } from '#harness/scenario/trace-with-lines';
-import type { TraceData, TraceEvent } from '#harness/trace/trace';
+import { type TraceEvent, ofKind } from '#harness/trace/trace';
 import { lengthenStacks } from '#harness/workers/lockdown';
 import { PART_FOLDERS } from '#kit/parts';
 import { writeFiles } from '#server/system/files';
+import type { MessageLines } from '#harness/trace/vocabulary';
 
 const home = mkdtempSync(join(tmpdir(), 'typekv-lines-'));
 beforeAll(lengthenStacks);
@@ -51,9 +52,15 @@ async function watchedTrace(id: string, code: CodeSource = REFERENCE): Promise<r
   return trace;
 }
 
-function first(trace: readonly TraceEvent[], kind: string, fields: TraceData = {}): TraceData | undefined {
-  const matches = ({ data }: TraceEvent): boolean => Object.keys(fields).every((name) => data[name] === fields[name]);
-  return trace.find((event) => event.kind === kind && matches(event))?.data;
+/** The lines of the first event of a kind that has these fields. */
+function first(
+  trace: readonly TraceEvent[],
+  kind: 'write' | 'get' | 'send' | 'output',
+  fields = {},
+): MessageLines | undefined {
+  const matches = (data: object): boolean =>
+    Object.entries(fields).every(([name, value]) => Reflect.get(data, name) === value);
+  return ofKind(trace, kind).find(({ data }) => matches(data))?.data;
 }
 
 // The other tests run labs 1, 2aa, 2b, 4a and 4b.
@@ -96,8 +103,9 @@ function sendingThrough(body: string): CodeSource {
 
 test('a helper file is named, and a part of the reference that the solution only assumes is not', async () => {
   const trace = await watchedTrace('lab2b/follower-refuses', sendingThrough('if (message) messages.push(message);'));
-  expect(first(trace, 'send', { by: 'send' })?.['line']).toMatch(/\/helper\.ts:2$/);
-  expect(trace.filter(({ data }) => String(data['line']).startsWith('reference/'))).toEqual([]);
+  expect(first(trace, 'send', { by: 'send' })?.line).toMatch(/\/helper\.ts:2$/);
+  const lines = trace.map(({ data }) => (data as MessageLines).line);
+  expect(lines.filter((line) => line?.startsWith('reference/'))).toEqual([]);
 });
 
 test('the caller of a helper that decides nothing is named instead of the helper', async () => {
@@ -110,7 +118,7 @@ test('a solution that prints, clones and spreads its state sees the same when it
     console.log(state, { ...state.log }, structuredClone([state.log, state.progress]), Object.keys(state.messages));
     console.log('%o %j', [state.progress, state.votes], state.log);`;
   const trace = await watchedTrace('lab2aa/one-vote', changedElection('  state.votes.clear();', `${printing}$&`));
-  expect(first(trace, 'output')?.['line']).toContain('term: 0');
+  expect(first(trace, 'output')?.line).toContain('term: 0');
 });
 
 test('a solution that notices the watchers keeps the trace of its unwatched run', async () => {

@@ -2,7 +2,6 @@ import type { LinkState, Offer, PendingEvent, StoreState } from '#cli/debug/mess
 import { button, element } from '#browser/report/element';
 import type { Decision } from '#harness/simulation/decisions/decision';
 
-import { eventSummary } from './family';
 import type { PageSession } from './session';
 
 /** The keyboard shortcuts for decisions about the selected event or store. */
@@ -76,7 +75,7 @@ export class ChoiceBar {
     // Next and Play run any event, so only a message, which can have several fates, needs buttons.
     const offers = kind === 'message' ? event.offers.map((offer) => this.offer(offer)) : [];
     return [
-      element('span', { class: 'about' }, element('strong', {}, route), ` ${eventSummary(event)}`),
+      element('span', { class: 'about' }, element('strong', {}, route), ` ${event.summary}`),
       ...(offers.length === 0 ? [] : [group('', offers)]),
     ];
   }

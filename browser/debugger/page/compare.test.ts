@@ -2,7 +2,7 @@ import type { StepEvent } from '#cli/debug/messages';
 
 import { differencesOf } from './compare';
 
-function status(step: number, actor: string, data: StepEvent['data']): StepEvent {
+function status(step: number, actor: string, data: StepEvent<'description'>['data']): StepEvent<'status'> {
   return { step, at: step * 10, actor, kind: 'status', data };
 }
 
@@ -21,9 +21,10 @@ test('what happened after the compared step does not count', () => {
 });
 
 test('the descriptions of nodes are compared, and a field that a later description lacks is gone', () => {
-  const described = (step: number, data: StepEvent['data']): StepEvent => ({
+  const described = (step: number, data: StepEvent<'description'>['data']): StepEvent => ({
     ...status(step, 'coordinator', data),
     kind: 'description',
+    data,
   });
   const first = described(1, { waiting: 2 });
   const here = [first, described(2, { outcome: 'abort' })];

@@ -1,4 +1,5 @@
 import type { StepEvent } from '#cli/debug/messages';
+import { shownFields } from '#harness/trace/vocabulary';
 
 /** A field of a store's state that differs between two branches. */
 export interface Difference {
@@ -39,7 +40,7 @@ export function differencesOf(here: Side, there: Side): readonly Difference[] {
 /** Reconstructs the states of all stores from a trace. The values have names such as `store 2: term`. */
 class Replay {
   readonly values = new Map<string, string>();
-  private readonly descriptions = new Map<string, StepEvent['data']>();
+  private readonly descriptions = new Map<string, StepEvent<'description'>['data']>();
   private next = 0;
 
   constructor(private readonly side: Side) {}
@@ -57,7 +58,7 @@ class Replay {
       if (kind === 'crash' || kind === 'start') set(`${actor}: condition`, kind === 'crash' ? 'down' : 'up');
       if (kind === 'description' || kind === 'crash') this.describe(actor, kind === 'crash' ? {} : data, set);
       if (kind !== 'status' && kind !== 'state') continue;
-      const { region, ...fields } = data;
+      const { region, ...fields } = shownFields(data);
       const owner = region === undefined ? actor : `${actor}, region ${region}`;
       for (const [field, value] of Object.entries(fields)) set(`${owner}: ${field}`, String(value));
     }
@@ -65,7 +66,11 @@ class Replay {
   }
 
   /** A description replaces the previous one, which may have had other fields. */
-  private describe(actor: string, fields: StepEvent['data'], set: (name: string, value: string) => void): void {
+  private describe(
+    actor: string,
+    fields: StepEvent<'description'>['data'],
+    set: (name: string, value: string) => void,
+  ): void {
     for (const field of Object.keys({ ...this.descriptions.get(actor), ...fields })) {
       const name = `${actor}: ${field}`;
       set(name, String(fields[field]));

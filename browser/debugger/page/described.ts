@@ -1,4 +1,4 @@
-import type { StepEvent, StoreState } from '#cli/debug/messages';
+import type { PeerState, StepEvent, StoreState } from '#cli/debug/messages';
 import { describedStatus } from '#harness/report/model/actor-timelines';
 
 /**
@@ -11,7 +11,7 @@ export function withDescriptions(
   trace: readonly StepEvent[],
   step: number,
 ): readonly StoreState[] {
-  const latest = new Map<string, StepEvent>();
+  const latest = new Map<string, StepEvent<'description'>>();
   for (const event of trace) {
     if (event.step > step) break;
     if (event.kind === 'description') latest.set(event.actor, event);
@@ -20,7 +20,7 @@ export function withDescriptions(
   return stores.map((store) => {
     const description = latest.get(store.actor);
     if (description === undefined) return store;
-    const fields = describedStatus(description) as StepEvent['data'];
+    const fields = describedStatus(description) as PeerState['fields'];
     return { ...store, peers: [{ region: 0, fields, log: [] }] };
   });
 }

@@ -11,11 +11,6 @@ export function classOfMessage(from: string, to: string, family: string): string
 }
 
 /** The CSS class of a pending event. Only messages have a colour. */
-export function familyOf({ kind, from = '', actor, summary }: PendingEvent): string {
-  return kind === 'message' ? classOfMessage(from, actor, messageFamily(summary.split(/[:,#]/)[0]!.trim())) : '';
-}
-
-/** The text of a pending event. For a message, it omits the type, sender and receiver, which the page already shows. */
-export function eventSummary({ kind, summary }: Pick<PendingEvent, 'kind' | 'summary'>): string {
-  return kind === 'message' ? summary.replace(/(^|; )([^:;]+): \2 (?:\d+→\d+ )?/g, '$1$2: ') : summary;
+export function familyOf({ kind, from = '', actor, type = '' }: PendingEvent): string {
+  return kind === 'message' ? classOfMessage(from, actor, messageFamily(type)) : '';
 }

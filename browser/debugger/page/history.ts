@@ -5,7 +5,7 @@ import { type ActorTimeline, type TimelineSpan, peerExists } from '#harness/repo
 import { shortLabel, type Transmission } from '#harness/report/model/messages';
 import { describeOperation, type ObservedOperation } from '#harness/report/model/operations';
 import { STEP_LENGTH } from '#harness/report/model/step-axis';
-import { END_KINDS, SIMULATION_ACTOR } from '#harness/trace/vocabulary';
+import { isEndOfRun } from '#harness/report/model/event-data';
 
 import { classOfMessage, familyOf } from './family';
 import type { Geometry, Lane } from './lanes';
@@ -120,7 +120,7 @@ class HistoryPicture {
   }
 
   private message({
-    message: { from, to, family, sentAt, type, summary },
+    message: { from, to, family, sentAt, type, summary, content },
     end,
     endAt,
     endActor,
@@ -132,7 +132,7 @@ class HistoryPicture {
     const [y1, y2] = [edge(start, isDown), edge(goal, !isDown)];
     const isLost = end === 'dropped';
     const reach = isLost ? (endActor === from ? y1 + (y2 - y1) * 0.25 : y1 + (y2 - y1) * 0.8) : y2;
-    const title = `<title>${escapeMarkup(`${from} → ${to}: ${shortLabel({ type, summary })}`)}</title>`;
+    const title = `<title>${escapeMarkup(`${from} → ${to}: ${shortLabel({ type, summary, content })}`)}</title>`;
     const head = isLost
       ? `<path class="lost" d="M${x2 - 4} ${reach - 4}l8 8m0-8l-8 8"/>`
       : `<path class="message ${classOfMessage(from, to, family)}" d="M${x2 - 3} ` +
@@ -182,10 +182,10 @@ class HistoryPicture {
   /** Draws the mark for the end of the run. */
   private marks(): readonly string[] {
     const { events } = this.recent.run.report;
-    const end = events.findLast(({ actor, kind }) => actor === SIMULATION_ACTOR && END_KINDS.has(kind));
+    const end = events.findLast(isEndOfRun);
     if (end === undefined) return [];
     const left = this.geometry.now + 18;
-    const text = fit(`The run ends here: ${String(end.data['property'] ?? end.kind)}`, this.geometry.width - left);
+    const text = fit(`The run ends here: ${end.data.property ?? end.kind}`, this.geometry.width - left);
     return [`<text class="end" x="${left}" y="15">${escapeMarkup(text)}</text>`];
   }
 }

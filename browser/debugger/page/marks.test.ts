@@ -2,8 +2,8 @@ import type { StepEvent } from '#cli/debug/messages';
 
 import { Marks, storyMarks } from './marks';
 
-function event(step: number, actor: string, kind: string, data: StepEvent['data'] = {}): StepEvent {
-  return { step, at: step, actor, kind, data };
+function event(step: number, actor: string, kind: string, data: object = {}): StepEvent {
+  return { step, at: step, actor, kind, data } as StepEvent;
 }
 
 test('a client that gets the same answer again and again has one mark', () => {

@@ -1,6 +1,6 @@
 import type { Explained, StepEvent } from '#cli/debug/messages';
 import { describeOperation } from '#harness/report/model/operations';
-import { END_KINDS, SIMULATION_ACTOR } from '#harness/trace/vocabulary';
+import { isEndOfRun, stateFieldsIn } from '#harness/report/model/event-data';
 
 /** A notable point of a run, to which the user can jump. */
 export interface Mark {
@@ -44,13 +44,14 @@ export class Marks {
   private add(event: StepEvent): void {
     const { step, actor, kind, data } = event;
     const hasRole = kind === 'status' || kind === 'description';
-    const found = hasRole ? this.leader(event) : kind === 'return' ? this.answer(event) : otherMark(event);
-    if (kind === 'invoke') this.calls.set(`${actor} ${data['operation']}`, String(data['what']));
+    const found = hasRole ? this.leader(event) : event.kind === 'return' ? this.answer(event) : otherMark(event);
+    if (kind === 'invoke') this.calls.set(`${actor} ${data.operation}`, data.what);
     if (found !== undefined) this.all.push({ step, actor, ...found });
   }
 
-  private leader({ actor, data: { region, role, term } }: StepEvent): Found | undefined {
-    const peer = `${actor} ${region ?? ''}`;
+  private leader(event: StepEvent): Found | undefined {
+    const { region, role, term } = stateFieldsIn(event)!;
+    const peer = `${event.actor} ${region ?? ''}`;
     const text =
       role === 'leader'
         ? `leader${term === undefined ? '' : `, term ${term}`}${region === undefined ? '' : `, region ${region}`}`
@@ -63,10 +64,9 @@ export class Marks {
   /**
    * Marks an answer to a client. If a retrying client gets the same answer many times, only the first one is marked.
    */
-  private answer({ actor, data }: StepEvent): Found | undefined {
-    const what = this.calls.get(`${actor} ${data['operation']}`) ?? '';
-    const outcome = data['outcome'] === 'refused' || data['outcome'] === 'unknown' ? data['outcome'] : 'answered';
-    const text = describeOperation({ what, outcome, result: String(data['result'] ?? '') });
+  private answer({ actor, data }: StepEvent<'return'>): Found | undefined {
+    const what = this.calls.get(`${actor} ${data.operation}`) ?? '';
+    const text = describeOperation({ what, outcome: data.outcome, result: data.result ?? '' });
     const isNew = this.answers.get(actor) !== text;
     this.answers.set(actor, text);
     return isNew ? { kind: 'answer', text } : undefined;
@@ -82,15 +82,11 @@ const FAULTS: Readonly<Record<string, string>> = {
   heal: 'all faults end',
 };
 
-function isEnd({ actor, kind }: StepEvent): boolean {
-  return actor === SIMULATION_ACTOR && END_KINDS.has(kind);
-}
-
 function otherMark(event: StepEvent): Found | undefined {
   const { kind, data } = event;
-  if (isEnd(event)) return { kind: 'end', text: `${kind}: ${String(data['property'] ?? '')}` };
-  if (kind === 'start' && Number(data['incarnation'] ?? 1) > 1) return { kind: 'fault', text: 'starts again' };
-  if (kind === 'fault') return { kind: 'fault', text: String(data['what']) };
+  if (isEndOfRun(event)) return { kind: 'end', text: `${kind}: ${event.data.property}` };
+  if (kind === 'start' && (data.incarnation ?? 1) > 1) return { kind: 'fault', text: 'starts again' };
+  if (kind === 'fault') return { kind: 'fault', text: data.what };
   const text = FAULTS[kind];
   return text === undefined ? undefined : { kind: 'fault', text };
 }

@@ -1,4 +1,5 @@
 import type { Explained, Opened, StepEvent } from '#cli/debug/messages';
+import { isHeartbeat } from '#harness/trace/vocabulary';
 
 /**
  * The position at which the debugger opens a failing run: the step of the story in which the marked line ran, or else
@@ -16,5 +17,5 @@ export function openingPosition(
 }
 
 function isIdle({ kind, data }: StepEvent): boolean {
-  return ['timer', 'receive', 'state'].includes(kind) || /heartbeat/.test(String(data['type']));
+  return ['timer', 'receive', 'state'].includes(kind) || (kind === 'send' && isHeartbeat(data.type));
 }

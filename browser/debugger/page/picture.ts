@@ -4,7 +4,7 @@ import { isClientActor } from '#harness/report/model/event-data';
 import { actorsOf } from '#harness/report/report-events';
 import { SIMULATION_ACTOR } from '#harness/trace/vocabulary';
 
-import { familyOf, eventSummary } from './family';
+import { familyOf } from './family';
 import { drawHistory } from './history';
 import { type Geometry, type Lane, Lanes, type Place, TEST_LANE } from './lanes';
 import type { PageSession } from './session';
@@ -119,7 +119,7 @@ export class DebuggerPicture {
     for (const { actor } of moment.stores) this.seen.add(actor);
     for (const { kind, actor, from = actor } of moment.pending) if (kind !== 'test') this.seen.add(actor).add(from);
     this.seen.delete(SIMULATION_ACTOR);
-    const actors = actorsOf([...this.seen].map((actor) => ({ at: 0, actor, kind: 'start', data: {} })));
+    const actors = actorsOf([...this.seen].map((actor) => ({ at: 0, actor, kind: 'start' as const, data: {} })));
     const clients = actors.filter(isClientActor);
     return clients.length <= CLIENTS_ABOVE_MAX
       ? actors
@@ -150,7 +150,7 @@ export class DebuggerPicture {
     const isChosen = session.chosen?.kind === 'event' && session.chosen.id === id;
     const isFirst = session.moment.pending[0] === event;
     const later = Math.max(0, at - session.moment.at) / 1000;
-    const text = `${where}${eventSummary(event)}${behind > 0 ? ` (+${behind})` : ''}`;
+    const text = `${where}${event.summary}${behind > 0 ? ` (+${behind})` : ''}`;
     const happen = button('', { class: 'happen', title: text }, () => session.take(event.offers[0]!));
     happen.append(
       element('span', { class: 'what-text' }, isSmall ? 'timer' : text),

@@ -66,8 +66,8 @@ test('a vote that is not persisted: the page shows the forbidden message, its li
     session.switchTo(session.branches[0]!);
     await session.settled;
     const { branch, moment } = session;
-    const { actor, step, data } = branch.trace.find(({ kind }) => kind === 'attempt')!;
-    expect([step, data['type']]).toEqual([moment.step, expect.stringMatching(/^vote/)]);
+    const { actor, step, data } = branch.trace.find((event) => event.kind === 'attempt')!;
+    expect([step, data.type]).toEqual([moment.step, expect.stringMatching(/^vote/)]);
     expect(moment.lines).toContainEqual({ actor, line: expect.stringMatching(/^reference\/lab2b\/[\w-]+\.ts:\d+$/) });
     expect(moment.stores.find((store) => store.actor === actor)!.onlyInMemory).toEqual([
       expect.stringContaining('is only in memory'),

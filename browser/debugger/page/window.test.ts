@@ -2,8 +2,8 @@ import type { StepEvent } from '#cli/debug/messages';
 
 import { recentSteps } from './window';
 
-function event(step: number, actor: string, kind: string, data: StepEvent['data'] = {}): StepEvent {
-  return { step, at: step, actor, kind, data };
+function event(step: number, actor: string, kind: string, data: object = {}): StepEvent {
+  return { step, at: step, actor, kind, data } as StepEvent;
 }
 
 const ACTORS = ['store 1', 'store 2'];
@@ -29,9 +29,8 @@ test('a role and a message from before the window are continued in it', () => {
 });
 
 test('a description from before the first column still labels its lane', () => {
-  const start = { step: 0, at: 0, actor: 'store 1', kind: 'start', data: {} };
-  const lines = [1, 2, 3].map((step) => ({ ...start, step, kind: 'log', data: { message: 'tick' } }));
-  const trace = [start, { ...start, kind: 'description', data: { role: 'primary' } }, ...lines];
+  const lines = [1, 2, 3].map((step) => event(step, 'store 1', 'log', { message: 'tick' }));
+  const trace = [event(0, 'store 1', 'start'), event(0, 'store 1', 'description', { role: 'primary' }), ...lines];
   const { run } = recentSteps(trace, 3, { columns: 2, actors: ['store 1'] });
   expect(run.timelines.get('store 1')![0]!.spans.at(-1)!.status.role).toBe('primary');
 });

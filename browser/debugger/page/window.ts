@@ -2,6 +2,7 @@ import type { StepEvent } from '#cli/debug/messages';
 import { type RunModel, runModelOf } from '#harness/report/model/run-model';
 import type { FailureReport } from '#harness/report/report-data';
 import { STEP_LENGTH } from '#harness/report/model/step-axis';
+import { subjectOf } from '#harness/report/decisive-part';
 
 /** Routine kinds of events. A step that has only such events, as most steps do, gets no column in the diagram. */
 const ROUTINE: ReadonlySet<string> = new Set(['timer', 'get', 'next', 'written', 'state', 'reader', 'log']);
@@ -124,15 +125,3 @@ const STANDING: ReadonlySet<string> = new Set(['status', 'description', 'start',
 const PASSING: ReadonlySet<string> = new Set(['send', 'receive', 'drop', 'invoke', 'return', 'file', 'file done']);
 /** The kinds of events that end a message or a call. */
 const ENDS: ReadonlySet<string> = new Set(['receive', 'drop', 'return', 'file done']);
-
-/**
- * A key for what an event is about: a peer's status, whether a store is running, a client operation, or a message. A
- * later event with the same key supersedes an earlier one.
- */
-function subjectOf({ actor, kind, data }: StepEvent): string {
-  if (kind === 'status') return `${actor} status ${data['region'] ?? ''}`;
-  if (kind === 'description') return `${actor} description`;
-  if (kind === 'file' || kind === 'file done') return `${actor} file ${data['number']}`;
-  if (STANDING.has(kind)) return `${actor} condition`;
-  return data['message'] === undefined ? `${actor} operation ${data['operation']}` : `message ${data['message']}`;
-}

@@ -56,7 +56,7 @@ export class ByHand {
   static async open(testId: string, solution: string): Promise<ByHand> {
     const byHand = new ByHand(testId, solution);
     const { session } = byHand;
-    const isLeader = ({ kind, data }: StepEvent): boolean => kind === 'status' && data['role'] === 'leader';
+    const isLeader = ({ kind, data }: StepEvent): boolean => kind === 'status' && data.role === 'leader';
     await session.open({ testId } as DebuggedRun, ({ trace }) => trace.find(isLeader)?.step ?? 0);
     return byHand;
   }

@@ -61,5 +61,5 @@ function refusesElections(actor: string, { nodes }: ScenarioContext): boolean {
 
 function isElected({ actor, kind, data }: TraceEvent, elected: string, role: ElectedRole): boolean {
   if (actor !== elected || kind !== 'status') return false;
-  return data['role'] === 'leader' || (role === 'candidate' && data['role'] === 'candidate');
+  return data.role === 'leader' || (role === 'candidate' && data.role === 'candidate');
 }

@@ -2,18 +2,12 @@
  * The simulation calls every node a store, and so do decisions, because replay files contain them. The page shows the
  * names that a test has given to its nodes with `typekv/lab`.
  */
-import type { Moment, Offer, StoreState } from '#cli/debug/messages';
-import { type NodeNames, withNames } from '#harness/trace/renamed';
-import type { ReportEvent } from '#harness/report/report-data';
+import type { Moment, Offer, StepEvent, StoreState } from '#cli/debug/messages';
+import { type NodeNames, renamed, withNames } from '#harness/trace/renamed';
 
-/** The fields in which the simulation names actors, if not `from` and `to`. The solution chooses a description's. */
-const NAMING_FIELDS: Readonly<Record<string, readonly string[]>> = { fault: ['what'], description: [] };
-
-export function namedEvent<Event extends ReportEvent>(event: Event, names: NodeNames): Event {
-  const fields = NAMING_FIELDS[event.kind] ?? ['from', 'to'];
-  const data = { ...event.data };
-  for (const field of fields) if (typeof data[field] === 'string') data[field] = withNames(data[field], names);
-  return { ...event, actor: names.get(event.actor) ?? event.actor, data };
+export function namedEvent(event: StepEvent, names: NodeNames): StepEvent {
+  if (event.kind !== 'fault') return renamed(event, names);
+  return renamed({ ...event, data: { ...event.data, what: withNames(event.data.what, names) } }, names);
 }
 
 export function namedMoment(moment: Moment): Moment {

@@ -4,6 +4,7 @@ import { actorName, isClient } from '#harness/simulation/address';
 import type { Channel, DecidedEvents } from '#harness/simulation/decisions/decided-events';
 import type { LocalEvent, MessagesInFlight, ScheduledEvent } from '#harness/simulation/event-queue';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
+import { asMessageNote, messageDetail } from '#harness/trace/facts';
 
 /** The extra delay of a message that the user delays, in milliseconds. */
 const DELAY_MS = 20;
@@ -41,13 +42,16 @@ function pendingEvent({ name, subject, events }: Channel): PendingEvent {
 function aboutMessages({
   link,
   messages,
-}: MessagesInFlight): Pick<PendingEvent, 'kind' | 'actor' | 'from' | 'messages' | 'summary'> {
-  const texts = messages.map(({ type, body, summary }) => [type, summary?.(body)].filter(Boolean).join(': '));
+}: MessagesInFlight): Pick<PendingEvent, 'kind' | 'actor' | 'from' | 'messages' | 'type' | 'summary'> {
+  const texts = messages.map(({ type, body, summary }) =>
+    [type, messageDetail(asMessageNote(summary?.(body)))].filter(Boolean).join(': '),
+  );
   return {
     kind: 'message',
     actor: actorName(link.to),
     from: actorName(link.from),
     messages: messages.map(({ number }) => number!),
+    type: messages[0]!.type,
     summary: texts.join('; '),
   };
 }

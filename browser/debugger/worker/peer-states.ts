@@ -8,7 +8,7 @@ import { describePeer, storeOf } from '#harness/scenario/store/describe-peer';
 import type { KvStoreService } from '#harness/scenario/store/store-group';
 import { actorName } from '#harness/simulation/address';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
-import type { TraceValue } from '#harness/trace/vocabulary';
+import { type StateNote, type TraceValue, shownFields } from '#harness/trace/vocabulary';
 import { printBytes } from '#kit/bytes';
 import type { RaftState } from '#kit/raft/state';
 import { describeCommand } from '#kit/store/describe-command';
@@ -72,11 +72,8 @@ function rangeOf(region: Region): Pick<PeerState, 'range'> {
 }
 
 /** The fields of a peer, without its log, which the picture shows. */
-function fieldsOf(
-  state: Readonly<RaftState>,
-  leader: number,
-  { log: _, vote: _vote, ...more }: Readonly<Record<string, TraceValue>>,
-): PeerState['fields'] {
+function fieldsOf(state: Readonly<RaftState>, leader: number, described: StateNote): PeerState['fields'] {
+  const { log: _, vote: _vote, ...more } = shownFields(described);
   const { role, term, vote, log, members } = state;
   const all: Readonly<Record<string, TraceValue>> = {
     role,

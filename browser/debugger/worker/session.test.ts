@@ -65,7 +65,7 @@ test('a message can be dropped, duplicated and delayed', async () => {
   const kindsOf = async (decision: DecisionAt): Promise<readonly string[]> => {
     const { trace } = await show(session, Infinity, [decision]);
     return trace
-      .filter(({ kind, data }) => (kind === 'receive' || kind === 'drop') && data['message'] === message)
+      .filter(({ kind, data }) => (kind === 'receive' || kind === 'drop') && data.message === message)
       .map(({ kind }) => kind);
   };
   expect(await kindsOf({ step: 41, do: 'drop', event: event.id })).toEqual(['drop']);

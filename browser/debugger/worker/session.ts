@@ -25,7 +25,7 @@ import { drawSettings } from '#harness/scenario/settings';
 import type { RunResult } from '#harness/scenario/run-scenario';
 import type { DecisionAt } from '#harness/simulation/decisions/decision';
 import { combineHashes } from '#harness/trace/hash';
-import type { TraceEvent } from '#harness/trace/trace';
+import { type TraceEvent, ofKind } from '#harness/trace/trace';
 import { describeDecisions } from './describe-decisions';
 import { elect } from './elect';
 import { type DebuggedTest, endOf } from './end-of';
@@ -284,15 +284,15 @@ function requestsIn({ decided }: SteppedRun): readonly string[] {
 }
 
 function linesOf(events: readonly TraceEvent[]): readonly ActingLine[] {
-  return events.flatMap(({ actor, kind, data }): ActingLine[] => {
-    const recorded = String((kind === 'reader' ? data['by'] : data['line']) ?? '');
+  return ofKind(events, 'send', 'attempt', 'write', 'reader').flatMap(({ actor, kind, data }): ActingLine[] => {
+    const recorded = (kind === 'reader' ? data.by : data.line) ?? '';
     // The page names a file from its solution's folder on, wherever that folder is.
     const line = recorded.replace(/^.*\/(?=(labs|reference)\/lab)/, '');
     if (line === '') return [];
-    if (kind === 'send') return [{ actor, message: Number(data['message']), line }];
+    if (kind === 'send') return [{ actor, message: data.message, line }];
     if (kind === 'attempt') return [{ actor, line }];
-    if (kind === 'write') return [{ actor, write: Number(data['number']), line }];
-    return kind === 'reader' ? [{ actor, reader: Number(data['reader']), line }] : [];
+    if (kind === 'write') return [{ actor, write: data.number, line }];
+    return [{ actor, reader: data.reader, line }];
   });
 }
 
@@ -319,11 +319,9 @@ function hasHappened(goal: Goal, events: readonly TraceEvent[]): boolean {
     case 'actor':
       return events.some(({ actor, kind }) => actor === goal.actor && !QUIET.has(kind));
     case 'leader':
-      return events.some(({ kind, data }) => kind === 'status' && data['role'] === 'leader');
+      return events.some(({ kind, data }) => kind === 'status' && data.role === 'leader');
     case 'message':
-      return events.some(
-        ({ kind, data }) => (kind === 'receive' || kind === 'drop') && data['message'] === goal.message,
-      );
+      return events.some(({ kind, data }) => (kind === 'receive' || kind === 'drop') && data.message === goal.message);
     case 'answer':
       return events.some(({ kind }) => kind === 'return');
     case 'request':

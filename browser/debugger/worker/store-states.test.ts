@@ -36,10 +36,10 @@ test('a replicated store has its log and its disk; a store that is down has what
 
 test('the last step names the line of the solution that made a write', async () => {
   const { trace } = await show('lab2b/free-run-3-2', 400);
-  const { step, actor, data } = trace.findLast(({ kind }) => kind === 'write')!;
+  const { step, actor, data } = trace.findLast((event) => event.kind === 'write')!;
   const { lines } = await show('lab2b/free-run-3-2', step);
   const line = expect.stringMatching(/^reference\/lab2b\/[\w-]+\.ts:\d+$/) as string;
-  expect(lines).toContainEqual({ actor, write: data['number'], line });
+  expect(lines).toContainEqual({ actor, write: data.number, line });
 });
 
 test('a plain Raft node that is down has its log, too', async () => {

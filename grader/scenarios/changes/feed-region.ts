@@ -14,6 +14,7 @@ import type { Engine, WriteBatch } from '#kit/engine';
 import type { Runtime } from '#kit/runtime';
 import { describeBatch } from '#kit/store/describe-record';
 import { printTimestamp } from '#kit/timestamp';
+import { returns } from '#harness/trace/facts';
 
 import { compareChanges, describeChangeAt } from './compare-changes';
 import { CountedReader } from './counted-reader';
@@ -212,7 +213,7 @@ export class CheckedFeed {
   }
 
   private call(): Promise<RegionChanges> {
-    const texts = { call: () => 'next()', result: (found: RegionChanges) => `returns ${describeFound(found)}` };
+    const texts = { call: () => 'next()', result: (found: RegionChanges) => returns(describeFound(found)) };
     return tracedCall<Promise<RegionChanges>>(this.notes, texts as never, () => this.feed.next());
   }
 

@@ -9,6 +9,7 @@ import { AFTER_STAGE, type FileEffect } from '#harness/simulation/faults/kinds/f
 import { SimulatedDirectory } from '#harness/simulation/files/directory';
 import { type About, type FilesHost, SimulatedFiles } from '#harness/simulation/files/simulated-files';
 import type { SimulatedNode, Unsynced } from '#harness/simulation/simulated-node';
+import type { ResultNote } from '#harness/trace/facts';
 
 const FATE = purpose('files: what a power failure leaves');
 const HARM = purpose('files: what a failed call leaves');
@@ -205,16 +206,17 @@ export class EngineStore {
 
   /** Shows a call of the engine and its end in reports. */
   private async noted(what: string, call: () => Promise<void>): Promise<void> {
-    const note = (kind: 'call' | 'result', text: string): void =>
-      this.context.simulation.note(this.node.actor, kind, () => ({ what: text }));
-    note('call', what);
+    const { simulation } = this.context;
+    const note = (deed: ResultNote['deed'], error = ''): void =>
+      simulation.note(this.node.actor, 'result', () => ({ what: `${what} ${deed}${error}`, deed }));
+    simulation.note(this.node.actor, 'call', () => ({ what }));
     try {
       await call();
     } catch (error) {
-      note('result', `${what} throws${isDiskError(error) ? ' DiskError' : ''}`);
+      note('throws', isDiskError(error) ? ' DiskError' : '');
       throw error;
     }
-    note('result', `${what} returns`);
+    note('returns');
   }
 
   note(what: string): void {

@@ -28,7 +28,7 @@ test.each([
 ])('%s: the clients do what the part adds, and a correct solution passes', async (id, what) => {
   const { failure, trace } = await runScenario(testById(id) as SimulatedTest, { seed: 1, code, keepEvents: true });
   expect(failure).toBeUndefined();
-  expect(trace.filter(({ kind }) => kind === 'invoke').map(({ data }) => data['what'])).toContain(what);
+  expect(trace.filter((event) => event.kind === 'invoke').map(({ data }) => data.what)).toContain(what);
 });
 
 test('in lab5a, a node that was cut off returns and the leader stays', async () => {
@@ -44,7 +44,7 @@ test('in lab5a, a node that was cut off returns and the leader stays', async () 
       keepEvents: true,
       variation: { decisions: decisions as never },
     });
-    return Math.max(...trace.filter(({ kind }) => kind === 'status').map(({ data }) => Number(data['term'])));
+    return Math.max(...trace.filter((event) => event.kind === 'status').map(({ data }) => Number(data.term)));
   };
   expect(await terms('lab2ac')).toBeGreaterThan(1);
   expect(await terms('lab5a')).toBe(1);

@@ -1,7 +1,7 @@
 import { NO_RESPONSE, printAnswer } from '#harness/trace/print-answer';
 import type { ModuleName, Modules } from '#harness/simulation/modules';
 import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
-import { type PrintTimestamp, describeRequest as describe } from '#kit/mvcc/describe-requests';
+import { describeRequest } from '#kit/mvcc/describe-requests';
 import { describeResponse as describeKnown } from '#kit/mvcc/describe-responses';
 import type {
   BatchRollbackRequest,
@@ -19,6 +19,8 @@ import type {
   ScanRequest,
   ScanResponse,
 } from '#kit/wire/kvrpc';
+import { type CallNote, type ResultNote, returns } from '#harness/trace/facts';
+import { requestFacts } from '#harness/trace/print-request';
 
 /** The requests of transactions, as a client of one region sends them. */
 export interface TransactionRequests {
@@ -57,13 +59,18 @@ export function loadHandler(code: Code, name: RequestName): Handler {
   return HANDLERS[name](code);
 }
 
-/** Describes a request for messages and reports. */
-export function describeRequest<Name extends RequestName>(
-  name: Name,
-  request: Parameters<TransactionRequests[Name]>[0],
-  print?: PrintTimestamp,
-): string {
-  return describe(name, request as never, print);
+export { describeRequest };
+
+/** The texts of `tracedCall` for a direct call of a handler. */
+export function handlerTexts(
+  method: RequestName,
+  request: unknown,
+): { call(): CallNote; result(response: unknown): ResultNote } {
+  const what = (): string => `${method}: ${describeRequest(method, request as never)}`;
+  return {
+    call: () => ({ what: what(), method, request: requestFacts({ method, request }) }),
+    result: (response) => returns(describeResponse(method, response)),
+  };
 }
 
 /** Builds a `TransactionRequests` whose methods all call `send`. */

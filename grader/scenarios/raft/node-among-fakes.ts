@@ -7,11 +7,12 @@ import { printDistinctly } from '#grader/scenarios/awkward-data';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
-import { describeInput } from '#harness/trace/describe-ready';
+import { fakeMessageCall } from '#harness/trace/describe-ready';
 import { messageName } from '#kit/raft/message';
 import type { RaftState } from '#kit/raft/state';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 import { type Message, MessageType } from '#kit/wire/raft';
+import type { CallNote } from '#harness/trace/facts';
 
 import { ScriptedGroup } from './scripted-group';
 import { type MemberConfig, ScriptedMember } from './scripted-member';
@@ -61,7 +62,7 @@ export class NodeAmongFakes extends ScriptedGroup {
    * Gives the node one input, and checks that its queued messages do not change.
    * @returns the newly queued messages
    */
-  handle(what: string, property: Property, action: (node: RaftNode) => unknown): readonly Message[] {
+  handle(what: string | (() => CallNote), property: Property, action: (node: RaftNode) => unknown): readonly Message[] {
     const { length } = this.state.messages;
     const before = this.state.messages.filter(mustStay).map(describeEnvelope);
     this.call(this.id, what, action);
@@ -72,8 +73,8 @@ export class NodeAmongFakes extends ScriptedGroup {
         found === expected,
         property,
         () =>
-          `Node ${this.id} handled an input (${what}) while a message waited to be sent. Expected it unchanged: ` +
-          `${expected}; found: ${found}.`,
+          `Node ${this.id} handled an input (${typeof what === 'string' ? what : what().what}) while a message ` +
+          `waited to be sent. Expected it unchanged: ${expected}; found: ${found}.`,
       );
     }
     return this.state.messages.slice(length);
@@ -84,9 +85,11 @@ export class NodeAmongFakes extends ScriptedGroup {
    * @returns the newly queued messages
    */
   receive(message: Message, property: Property): readonly Message[] {
-    const input = `${describeInput(message)}, ${describeContext(message)}`;
-    const what = `step with a fake message of node ${message.from}: ${input}`;
-    return this.handle(what, property, (node) => node.step(message));
+    const describe = (): CallNote => {
+      const call = fakeMessageCall(message);
+      return { ...call, what: `${call.what}, ${describeContext(message)}` };
+    };
+    return this.handle(describe, property, (node) => node.step(message));
   }
 
   /** Takes the node's queued messages and drops them. */

@@ -3,7 +3,7 @@ import { ELECTION_TIMEOUT, HEARTBEAT_INTERVAL, raftSettings } from '#grader/scen
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { RaftDriver } from '#harness/scenario/raft/raft-driver';
-import { describeInput } from '#harness/trace/describe-ready';
+import { fakeMessageCall, raftMessageFacts } from '#harness/trace/describe-ready';
 import { describeState, describeTimer } from '#harness/trace/describe-state';
 import { aboutStatus, compareStatus, describeStatus } from '#harness/scenario/raft/describe-status';
 import { ManualRaftGroup } from '#harness/scenario/raft/manual-raft-group';
@@ -13,13 +13,14 @@ import { StateNotes } from '#harness/scenario/state-notes';
 import { tracedCall } from '#harness/scenario/traced-calls';
 import { violation } from '#harness/verdict/verdict';
 import { describeTraffic } from '#harness/trace/traffic';
-import type { EventData, EventKind, MessageLines } from '#harness/trace/vocabulary';
+import type { EventData, EventKind } from '#harness/trace/vocabulary';
 import { printBytes } from '#kit/bytes';
 import { describeConfState } from '#kit/raft/conf-state';
 import { describeMessage, messageName } from '#kit/raft/message';
 import type { RaftStatus } from '#kit/raft/state';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 import { ConfState, type Entry, type Message, MessageType, type Snapshot } from '#kit/wire/raft';
+import { type CallNote, type ResultNote, returns } from '#harness/trace/facts';
 
 import { type MemberConfig, ScriptedMember } from './scripted-member';
 
@@ -111,14 +112,14 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
     for (const sent of this.busy.has(id) ? [] : this.takeMessages(driver)) {
       const { number, message } = this.addInFlight(sent);
       const [type, summary] = [messageName(message.msgType), describeMessage(message)];
-      const lines = (): MessageLines => simulation.messageLines(this.actor(id), message);
-      simulation.record(this.actor(id), 'send', { message: number, to: this.actor(message.to), type, summary }, lines);
+      const more = () => ({ ...raftMessageFacts(message), ...simulation.messageLines(this.actor(id), message) });
+      simulation.record(this.actor(id), 'send', { message: number, to: this.actor(message.to), type, summary }, more);
     }
     this.show(id);
   }
 
   tick(id: number, times = 1): void {
-    for (let i = 0; i < times; i++) this.call(id, 'tick', (node) => node.tick());
+    for (let i = 0; i < times; i++) this.call(id, tickCall, (node) => node.tick());
   }
 
   campaign(id: number): void {
@@ -131,7 +132,11 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
 
   /** Delivers a copy of `message` to a node. The message may be fake. */
   step(id: number, message: Message): void {
-    this.call(id, `step with a fake message: ${describeInput(message)}`, (node) => node.step(copyOf(message)));
+    this.call(
+      id,
+      () => fakeMessageCall(message),
+      (node) => node.step(copyOf(message)),
+    );
   }
 
   /**
@@ -141,12 +146,13 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
    */
   protected call<Result>(
     id: number,
-    what: string,
+    what: string | (() => CallNote),
     action: (node: RaftNode) => Result,
-    returned?: (result: Result) => string,
+    returned?: (result: Result) => string | ResultNote,
   ): Result {
-    const notes = { simulation: this.context.simulation, actor: this.actor(id) };
-    return this.act(id, (node) => tracedCall(notes, { call: () => what, result: returned }, () => action(node)));
+    const notes = { simulation: this.context.simulation, actor: this.actor(id), actorKind: 'node' } as const;
+    const call = typeof what === 'string' ? () => what : what;
+    return this.act(id, (node) => tracedCall(notes, { call, result: returned }, () => action(node)));
   }
 
   /** Delivers `message` to a node and returns its responses, without sending them. */
@@ -344,8 +350,12 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
 }
 
 /** The result of a proposal in a report: `returns 7@2`. */
-export function returnsEntry({ index, term }: { readonly index: number; readonly term: number }): string {
-  return `returns ${index}@${term}`;
+export function returnsEntry({ index, term }: { readonly index: number; readonly term: number }): ResultNote {
+  return returns(`${index}@${term}`);
+}
+
+export function tickCall(): CallNote {
+  return { what: 'tick', method: 'tick' };
 }
 
 /** Copies a message, because the receiving node may keep references to its content. */

@@ -4,7 +4,7 @@ import type { RaftNode } from '#cluster/raft-node';
 import { check } from '#harness/scenario/check';
 import type { NodeCode } from '#harness/scenario/node-code';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { describeHardState, describeInput, describeReady } from '#harness/trace/describe-ready';
+import { describeHardState, describeReady, fakeMessageCall, returnsReady } from '#harness/trace/describe-ready';
 import { describeState, describeTimer } from '#harness/trace/describe-state';
 import { aboutStatus, compareStatus } from '#harness/scenario/raft/describe-status';
 import { RaftDisk } from '#harness/scenario/raft/raft-disk';
@@ -12,7 +12,7 @@ import { RaftDriver } from '#harness/scenario/raft/raft-driver';
 import { SubjectNotes } from '#harness/scenario/subject-notes';
 import type { MethodTexts } from '#harness/scenario/traced-calls';
 import type { Simulation } from '#harness/simulation/simulation';
-import type { StoreStatus } from '#harness/trace/vocabulary';
+import type { StateNote } from '#harness/trace/vocabulary';
 import type { ModuleName, Modules } from '#harness/simulation/modules';
 import { bytesOf, printBytes } from '#kit/bytes';
 import { describeConfChange, makeMessage } from '#kit/raft/message';
@@ -21,6 +21,7 @@ import type { Ready } from '#kit/raft/ready';
 import type { RaftStatus, Role } from '#kit/raft/state';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 import { type Entry, type Message, MessageType } from '#kit/wire/raft';
+import { type CallNote, returns } from '#harness/trace/facts';
 
 import { ELECTION_TICKS } from './scripted-group';
 
@@ -53,8 +54,8 @@ export class ScriptedCode implements NodeCode {
    * Returns a recorder that adds the calls and state of an object that the test creates to the failure report. `name`
    * identifies the object in messages.
    */
-  subject(name: string): SubjectNotes {
-    return new SubjectNotes(this.simulation, `${this.store.actor}, subject ${++this.store.subjects}`, name);
+  subject(name: string, kind?: CallNote['actorKind']): SubjectNotes {
+    return new SubjectNotes(this.simulation, `${this.store.actor}, subject ${++this.store.subjects}`, name, kind);
   }
 }
 
@@ -103,7 +104,7 @@ export class ScriptedNode extends RaftDriver {
       random: () => 0,
       ...more,
     };
-    const notes = code.subject('node 1');
+    const notes = code.subject('node 1', 'node');
     super(Node, config, new RaftDisk(storage), property, (node) =>
       notes.traced(node, NODE_CALLS, () => describeNode(node)),
     );
@@ -199,21 +200,21 @@ export class ScriptedNode extends RaftDriver {
 const NODE_CALLS: MethodTexts<RaftNode> = {
   tick: { call: () => 'tick' },
   campaign: { call: () => 'campaign' },
-  step: { call: (message) => `step with a fake message: ${describeInput(message)}` },
-  propose: { call: (data) => `propose ${printBytes(data)}`, result: ({ index, term }) => `returns ${index}@${term}` },
+  step: { call: fakeMessageCall },
+  propose: { call: (data) => `propose ${printBytes(data)}`, result: ({ index, term }) => returns(`${index}@${term}`) },
   proposeConfChange: {
     call: (change) => `proposeConfChange: ${describeConfChange(change)}`,
-    result: ({ index, term }) => `returns ${index}@${term}`,
+    result: ({ index, term }) => returns(`${index}@${term}`),
   },
   applyConfChange: { call: (change) => `applyConfChange: ${describeConfChange(change)}` },
   transferLeader: { call: (target) => `transferLeader to node ${target}` },
-  hasReady: { call: () => 'hasReady', result: (has) => `returns ${has}` },
-  ready: { call: () => 'ready', result: (ready) => `returns ${describeReady(ready)}` },
+  hasReady: { call: () => 'hasReady', result: returns },
+  ready: { call: () => 'ready', result: returnsReady },
   advance: { call: () => 'advance' },
   compact: { call: (index) => `compact ${index}` },
 };
 
-function describeNode(node: RaftNode): StoreStatus {
+function describeNode(node: RaftNode): StateNote {
   const { role, term, commit, applied, leader } = node.status();
   const state = node.inspect();
   const persisted = describeHardState(state.persisted);

@@ -4,9 +4,10 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import type { ReplicatorGroup } from '#harness/scenario/replicator/replicator-group';
 import type { ExecuteRequest } from '#harness/scenario/replicator/replicator-store';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
-import { equalBytes, printBytes } from '#kit/bytes';
+import { equalBytes } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { CmdType, type Request } from '#kit/wire/raft-command';
+import { type RawRequest, printRawRequest, rawRequestFacts } from '#harness/trace/print-request';
 
 /** The client's timeout for one store, and its backoff when no leader is known, in virtual milliseconds. */
 const TRY_MS = 1_000;
@@ -34,7 +35,7 @@ export class ReplicatorClient implements WorkloadClient {
   }
 
   async get(key: Uint8Array): Promise<CallResult<Uint8Array | null>> {
-    const result = await this.execute(`get ${printBytes(key)}`, READ, { startKey: key, limit: 1 });
+    const result = await this.execute({ verb: 'get', key }, READ, { startKey: key, limit: 1 });
     if (result.kind !== 'answered') return result;
     const [found] = result.response;
     return { kind: 'answered', response: found !== undefined && equalBytes(found.key, key) ? found.value : null };
@@ -42,29 +43,30 @@ export class ReplicatorClient implements WorkloadClient {
 
   put(key: Uint8Array, value: Uint8Array): Promise<CallResult<undefined>> {
     const request = { cmdType: CmdType.Put, put: { cf: 'default', key, value } };
-    return this.write(`put ${printBytes(key)}=${printBytes(value)}`, request);
+    return this.write({ verb: 'put', key, value }, request);
   }
 
   delete(key: Uint8Array): Promise<CallResult<undefined>> {
-    return this.write(`delete ${printBytes(key)}`, { cmdType: CmdType.Delete, delete: { cf: 'default', key } });
+    return this.write({ verb: 'delete', key }, { cmdType: CmdType.Delete, delete: { cf: 'default', key } });
   }
 
   async scan(startKey: Uint8Array, limit: number): Promise<CallResult<KeyValue[]>> {
-    const result = await this.execute(`scan from ${printBytes(startKey)}, limit ${limit}`, READ, { startKey, limit });
+    const result = await this.execute({ verb: 'scan', key: startKey, limit }, READ, { startKey, limit });
     return result.kind === 'answered' ? { kind: 'answered', response: [...result.response] } : result;
   }
 
-  private async write(name: string, request: Request): Promise<CallResult<undefined>> {
-    const result = await this.execute(name, request, { startKey: new Uint8Array(0), limit: 0 });
+  private async write(raw: RawRequest, request: Request): Promise<CallResult<undefined>> {
+    const result = await this.execute(raw, request, { startKey: new Uint8Array(0), limit: 0 });
     return result.kind === 'answered' ? { kind: 'answered', response: undefined } : result;
   }
 
   private execute(
-    name: string,
+    raw: RawRequest,
     request: Request,
     reading: ExecuteRequest['reading'],
   ): Promise<CallResult<readonly KeyValue[]>> {
-    return this.client.operation(name, async () => {
+    const name = printRawRequest(raw);
+    const run = async (): Promise<CallResult<readonly KeyValue[]>> => {
       for (;;) {
         const result = await this.client.ask(
           this.group.stores[this.next]!,
@@ -80,6 +82,7 @@ export class ReplicatorClient implements WorkloadClient {
         if (result.kind === 'unknown') return result;
         if (leader === 0) await this.context.simulation.sleep(RETRY_MS);
       }
-    });
+    };
+    return this.client.operation(name, run, undefined, { request: () => rawRequestFacts(raw) });
   }
 }

@@ -14,7 +14,7 @@ export const ONE_ANSWER = 'one answer each';
 
 type Answer = RegionError | 'done' | 'unknown';
 
-type AnswerData = Pick<NoteData['result'], 'answer' | 'error'>;
+type AnswerData = Pick<NoteData['result'], 'answer' | 'error' | 'is'>;
 
 /** Records the answers to a command. */
 export class FakeCallback implements Callback {
@@ -144,7 +144,7 @@ function describeAnswer(answer: Answer): string {
 function answerData(answer: Answer): AnswerData {
   if (answer === 'done' || answer === 'unknown') return { answer };
   const field = nameOf(answer);
-  return { answer: 'error', error: field === undefined ? answer.message : errorName(field) };
+  return { answer: 'error', is: 'refusal', error: field === undefined ? answer.message : errorName(field) };
 }
 
 /** The field of a `RegionError` that says which error it is. */

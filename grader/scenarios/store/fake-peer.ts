@@ -10,6 +10,7 @@ import type { RegionError } from '#kit/wire/error';
 import type { Peer, Region } from '#kit/wire/meta';
 import type { Entry, Message, Snapshot } from '#kit/wire/raft';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
+import { callsFake, returns } from '#harness/trace/facts';
 
 import { FakeRaft } from './fake-raft';
 
@@ -56,18 +57,22 @@ export class FakePeer implements Omit<StorePeer, 'applyAdmin' | 'checkApply'> {
 
   send(message: Message): void {
     this.sent.push(message);
-    this.raft.onCall(`sends ${describeInput(message)}`);
+    const content = describeInput(message);
+    this.raft.onCall({ what: `sends ${content}`, deed: 'sends', content, is: message.reject ? 'refusal' : undefined });
     this.onSend(message);
   }
 
   checkApply(command: RaftCmdRequest): RegionError | undefined {
     const refused = this.onCheck(command);
-    if (refused !== undefined) this.raft.onCall(`checkApply returns the error "${refused.message}"`);
+    if (refused !== undefined)
+      this.raft.onCall(
+        callsFake('checkApply', { gave: { ...returns(`the error "${refused.message}"`), is: 'refusal' } }),
+      );
     return refused;
   }
 
   applyAdmin(entry: Entry, command: RaftCmdRequest, batch: WriteOperation[]): AppliedAdmin {
-    this.raft.onCall('applyAdmin is called');
+    this.raft.onCall({ ...callsFake('applyAdmin'), what: 'applyAdmin is called' });
     return this.onAdmin(entry, command, batch);
   }
 

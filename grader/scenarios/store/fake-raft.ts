@@ -1,4 +1,4 @@
-import { describeReady } from '#harness/trace/describe-ready';
+import { returnsReady } from '#harness/trace/describe-ready';
 import { frozen, share } from '#harness/simulation/own-data';
 import { TypeKVError } from '#kit/errors';
 import { makeEntry } from '#kit/raft/message';
@@ -6,6 +6,7 @@ import type { Ready } from '#kit/raft/ready';
 import type { RaftStatus, Role } from '#kit/raft/state';
 import type { PeerRaft } from '#kit/store/store-peer';
 import type { Entry, EntryType, HardState, Message, Snapshot } from '#kit/wire/raft';
+import { type ResultNote, callsFake, returns, throws } from '#harness/trace/facts';
 
 /**
  * A Raft node without elections: the test calls the methods that change its log. Its readies equal those of a real
@@ -22,8 +23,8 @@ export class FakeRaft implements PeerRaft {
   proposed = 0;
   /** All messages that were queued, in order. */
   readonly queued: Message[] = [];
-  /** Receives a description of each call of the solution that has an effect, for reports. */
-  onCall: (what: string) => void = () => undefined;
+  /** Receives a note of each call of the solution that has an effect, for reports. */
+  onCall: (note: string | ResultNote) => void = () => undefined;
   /** Is called at each call of `advance`. */
   onAdvance: (done: Ready) => void = () => undefined;
   private log: Entry[] = [];
@@ -56,12 +57,12 @@ export class FakeRaft implements PeerRaft {
   propose(data: Uint8Array): { index: number; term: number } {
     if (this.role !== 'leader' || this.isTransferring) {
       const why = this.isTransferring ? 'this leader transfers its leadership' : 'this node is not the leader';
-      this.onCall(`raft.propose throws NotLeader: ${why}`);
+      this.onCall(callsFake('raft.propose', { gave: throws(`NotLeader: ${why}`) }));
       throw new TypeKVError('NotLeader', why);
     }
     this.proposed++;
     const entry = this.append(data);
-    this.onCall(`raft.propose returns ${entry.index}@${entry.term}`);
+    this.onCall(callsFake('raft.propose', { gave: returns(`${entry.index}@${entry.term}`) }));
     return entry;
   }
 
@@ -151,7 +152,7 @@ export class FakeRaft implements PeerRaft {
     this.handedOut = this.lastIndex;
     this.messages = [];
     this.snapshot = undefined;
-    this.onCall(`raft.ready returns ${describeReady(ready)}`);
+    this.onCall(callsFake('raft.ready', { gave: returnsReady(ready) }));
     return ready;
   }
 
@@ -165,7 +166,7 @@ export class FakeRaft implements PeerRaft {
   }
 
   advance(done: Ready): void {
-    this.onCall('raft.advance');
+    this.onCall(callsFake('raft.advance'));
     this.applied = done.committedEntries.at(-1)?.index ?? this.applied;
     this.onAdvance(done);
   }

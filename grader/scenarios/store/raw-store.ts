@@ -6,6 +6,7 @@ import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { printResult } from '#harness/trace/print-answer';
 import { printBytes } from '#kit/bytes';
 import type { Engine, WriteBatch } from '#kit/engine';
+import { returns } from '#harness/trace/facts';
 
 /** The service that clients of a store call: the raw requests, and the storage itself. */
 export interface RawService extends RawNode {
@@ -63,19 +64,19 @@ export function tracedNode({ simulation }: ScenarioContext, store: RawStore): Ra
 const RAW_CALLS: MethodTexts<RawNode> = {
   rawGet: {
     call: ({ key, cf }) => `rawGet ${cf}/${printBytes(key)}`,
-    result: (response) => `returns ${printResult(response, 'rawGet')}`,
+    result: (response) => returns(printResult(response, 'rawGet')),
   },
   rawPut: {
     call: ({ key, cf }) => `rawPut ${cf}/${printBytes(key)}`,
-    result: (response) => `returns ${printResult(response, 'rawPut')}`,
+    result: (response) => returns(printResult(response, 'rawPut')),
   },
   rawDelete: {
     call: ({ key, cf }) => `rawDelete ${cf}/${printBytes(key)}`,
-    result: (response) => `returns ${printResult(response, 'rawDelete')}`,
+    result: (response) => returns(printResult(response, 'rawDelete')),
   },
   rawScan: {
     call: ({ startKey, limit, cf }) => `rawScan ${cf}/${printBytes(startKey)}, limit ${limit}`,
-    result: (response) => `returns ${printResult(response, 'rawScan')}`,
+    result: (response) => returns(printResult(response, 'rawScan')),
   },
   stop: { call: () => 'stop', result: () => 'stop completes' },
   start: { call: () => 'start', result: () => 'start completes' },

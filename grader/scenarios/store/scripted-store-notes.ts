@@ -2,10 +2,13 @@ import { describeIndexes, summarizeReady } from '#harness/trace/describe-ready';
 import { describeProposals } from '#harness/scenario/store/describe-peer';
 import { SubjectNotes } from '#harness/scenario/subject-notes';
 import type { Simulation } from '#harness/simulation/simulation';
-import type { StoreStatus } from '#harness/trace/vocabulary';
+import type { StateNote } from '#harness/trace/vocabulary';
 import { encodeCommand } from '#kit/store/command';
 import { describeCommand } from '#kit/store/describe-command';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
+import type { ResultNote } from '#harness/trace/facts';
+import { logFacts } from '#harness/trace/describe-state';
+import { commandFacts } from '#harness/trace/record-facts';
 
 import type { FakeCallback } from './fake-callback';
 import type { FakePeer } from './fake-peer';
@@ -16,7 +19,7 @@ import type { FakePeer } from './fake-peer';
  */
 export class ScriptedStoreNotes {
   private readonly lanes = new Map<FakePeer, SubjectNotes>();
-  private readonly moreState = new Map<FakePeer, () => StoreStatus>();
+  private readonly moreState = new Map<FakePeer, () => StateNote>();
 
   constructor(
     private readonly simulation: Simulation,
@@ -31,6 +34,8 @@ export class ScriptedStoreNotes {
     callback.onRecorded = (answer, data) =>
       this.simulation.note(lane.actor, 'result', () => ({
         what: `answers "${callback.what}": ${answer}`,
+        deed: 'answers',
+        content: answer,
         name: callback.what,
         ...data,
       }));
@@ -38,31 +43,32 @@ export class ScriptedStoreNotes {
     const { term = 0 } = command.header ?? {};
     lane.call(
       () => `${name} ${describeCommand(encodeCommand(command))}${term === 0 ? '' : `, for term ${term}`}`,
-      () => ({ name: callback.what }),
+      () => ({ name: callback.what, method: name, request: commandFacts(command) }),
     );
   }
 
   /** Records that another function is about to be called for a peer. */
-  calls(peer: FakePeer, what: () => string): void {
+  calls(peer: FakePeer, what: () => string, more?: Parameters<SubjectNotes['call']>[1]): void {
     const lane = this.laneOf(peer);
     this.showAll();
-    lane.call(what);
+    lane.call(what, more);
   }
 
   /** Records that `handleReadies` is about to be called. */
   handles(peers: readonly FakePeer[]): void {
     for (const peer of peers) this.laneOf(peer);
     this.showAll();
-    for (const peer of peers)
+    for (const [i, peer] of peers.entries())
       this.laneOf(peer).call(
         () => 'handleReadies',
-        () => ({ input: summarizeReady(peer.raft.pending()) }),
+        () => ({ input: summarizeReady(peer.raft.pending()), method: 'handleReadies', continues: i > 0 }),
       );
   }
 
-  /** Records that a call has returned. */
-  returned(peers: readonly FakePeer[], what: string): void {
-    for (const peer of peers) this.laneOf(peer).result(() => `${what} returns`);
+  /** Records that a call has returned. @param what the name of the function, or else its result */
+  returned(peers: readonly FakePeer[], what: string | (() => ResultNote)): void {
+    const describe = typeof what === 'string' ? (): ResultNote => ({ what: `${what} returns`, deed: 'returns' }) : what;
+    for (const peer of peers) this.laneOf(peer).result(describe);
     this.showAll();
   }
 
@@ -72,7 +78,7 @@ export class ScriptedStoreNotes {
   }
 
   /** Adds fields to the recorded state of a peer. */
-  alsoShow(peer: FakePeer, describe: () => StoreStatus): void {
+  alsoShow(peer: FakePeer, describe: () => StateNote): void {
     this.moreState.set(peer, describe);
   }
 
@@ -83,6 +89,7 @@ export class ScriptedStoreNotes {
       this.simulation,
       `${this.actor}, peer ${this.lanes.size + 1}`,
       `region ${peer.regionId}`,
+      'fake peer',
     );
     this.lanes.set(peer, lane);
     peer.raft.onCall = (what) => lane.result(() => what);
@@ -95,7 +102,8 @@ export class ScriptedStoreNotes {
   }
 }
 
-function describePeer(peer: FakePeer): StoreStatus {
+function describePeer(peer: FakePeer): StateNote {
   const { role, term, commit, applied, leader } = peer.raft.status();
-  return { role, term, commit, applied, leader, log: describeIndexes(peer.raft.entries), ...describeProposals(peer) };
+  const log = { log: describeIndexes(peer.raft.entries), logFacts: logFacts(peer.raft.entries) };
+  return { role, term, commit, applied, leader, ...log, ...describeProposals(peer) };
 }

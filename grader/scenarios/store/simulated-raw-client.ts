@@ -5,10 +5,11 @@ import { printObject } from '#harness/scenario/print-object';
 import type { Property } from '#harness/verdict/property';
 import { type CallResult, mapResult } from '#cluster/client/store-connection';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
-import { bytesOf, printBytes } from '#kit/bytes';
+import { bytesOf } from '#kit/bytes';
 import type { KeyValue, WriteBatch } from '#kit/engine';
 import { quantity } from '#kit/quantity';
 import type { RawGetResponse, RawScanResponse } from '#kit/wire/kvrpc';
+import { printRawRequest } from '#harness/trace/print-request';
 
 import type { RawStore } from './raw-store';
 
@@ -37,18 +38,19 @@ export class SimulatedRawClient {
 
   /** The value, `null` if the key does not exist. */
   async get(key: Data, cf = ''): Promise<CallResult<Uint8Array | null>> {
-    const what = `get ${name(key, cf)}`;
+    const what = printRawRequest({ verb: 'get', key: dataBytes(key), cf });
     const outcome = await this.call(what, 'rawGet', { key: dataBytes(key), cf });
     return mapResult(outcome, (response) => valueIn(response, what) ?? null);
   }
 
   put(key: Data, value: Data, cf = ''): Promise<CallResult<unknown>> {
-    const what = `put ${name(key, cf)}=${printBytes(dataBytes(value))}`;
-    return this.call(what, 'rawPut', { key: dataBytes(key), value: dataBytes(value), cf });
+    const request = { key: dataBytes(key), value: dataBytes(value), cf };
+    return this.call(printRawRequest({ verb: 'put', ...request }), 'rawPut', request);
   }
 
   delete(key: Data, cf = ''): Promise<CallResult<unknown>> {
-    return this.call(`delete ${name(key, cf)}`, 'rawDelete', { key: dataBytes(key), cf });
+    const request = { key: dataBytes(key), cf };
+    return this.call(printRawRequest({ verb: 'delete', ...request }), 'rawDelete', request);
   }
 
   /** Writes a batch to the storage itself. @param what names the batch in the trace */
@@ -57,7 +59,7 @@ export class SimulatedRawClient {
   }
 
   async scan(start: Data, limit: number, cf = ''): Promise<CallResult<readonly KeyValue[]>> {
-    const what = `scan from ${name(start, cf)}, limit ${limit}`;
+    const what = printRawRequest({ verb: 'scan', key: dataBytes(start), limit, cf });
     const outcome = await this.call(what, 'rawScan', { startKey: dataBytes(start), limit, cf });
     return mapResult(outcome, (response) => {
       const entries = entriesIn(response, what);
@@ -144,8 +146,4 @@ function malformed(name: string): Diagnosis {
 function isEntry(entry: unknown): boolean {
   const { key, value } = (entry ?? {}) as Partial<KeyValue>;
   return key instanceof Uint8Array && value instanceof Uint8Array;
-}
-
-function name(key: Data, cf: string): string {
-  return `${cf === '' ? '' : `${cf}/`}${printBytes(dataBytes(key))}`;
 }

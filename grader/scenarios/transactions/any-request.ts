@@ -3,7 +3,7 @@ import type { RequestName, TransactionRequests } from '#grader/scenarios/mvcc/tr
 import { type RegionModel, commit, lockOf, valueAt, withLocks } from '#grader/scenarios/mvcc/region-model';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { locked } from '#kit/mvcc/key-errors';
-import { describeCommit, describeGet, describePrewrite } from '#kit/mvcc/describe-requests';
+import { describeRequest as describe } from '#kit/mvcc/describe-requests';
 import {
   type CommitRequest,
   type GetRequest,
@@ -25,8 +25,7 @@ export type AnyRequest =
 export const HANDLER_OF = { get: 'kvGet', prewrite: 'kvPrewrite', commit: 'kvCommit' } as const;
 
 export function describeRequest({ kind, request }: AnyRequest): string {
-  if (kind === 'get') return describeGet(request);
-  return kind === 'prewrite' ? describePrewrite(request) : describeCommit(request);
+  return describe(HANDLER_OF[kind], request);
 }
 
 /** The user keys that the request names. */

@@ -34,7 +34,7 @@ export function proposeEntry(group: ScriptedGroup, id: number, { data, entryType
   const proposeWithType = (state: RaftState): Position => {
     const { actor, code } = group.member(id);
     const texts = { call: () => `propose ${printBytes(data)} as ${EntryType[entryType]}`, result: returnsEntry };
-    const result = tracedCall({ simulation: group.context.simulation, actor }, texts, () =>
+    const result = tracedCall({ simulation: group.context.simulation, actor, actorKind: 'node' }, texts, () =>
       code.load('#labs/lab2a/replication').propose(state, data, entryType),
     );
     for (const message of state.messages) Object.assign(message, { from: id, term: state.term });

@@ -16,6 +16,7 @@ import { type AppendFields, appendMessage, entriesOf } from '#grader/scenarios/r
 import type { LogModule } from './log-model';
 import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 import { type ScriptedCode, loadCode } from '#grader/scenarios/raft/scripted-node';
+import { returns } from '#harness/trace/facts';
 
 const PROPERTY = 'log window';
 
@@ -44,19 +45,19 @@ const LOG_CALLS: MethodTexts<LogModule> = {
   append: { call: (log, entries) => `append ${describeIndexes(entries)} (${describeLog(log)})` },
   findConflictByTerm: {
     call: (log, index, term) => `findConflictByTerm ${index}@${term} (${describeLog(log)})`,
-    result: ({ index }) => `returns ${index}`,
+    result: ({ index }) => returns(index),
   },
   isUpToDate: {
     call: (_, index, term) => `isUpToDate ${index}@${term}`,
-    result: (isUpToDate) => `returns ${isUpToDate}`,
+    result: returns,
   },
   entriesFrom: {
     call: (_, index) => `entriesFrom ${index}`,
-    result: (entries) => `returns ${describeIndexes(entries)}`,
+    result: (entries) => returns(describeIndexes(entries)),
   },
-  lastIndex: { call: () => 'lastIndex', result: (index) => `returns ${index}` },
-  lastTerm: { call: () => 'lastTerm', result: (term) => `returns ${term}` },
-  termAt: { call: (_, index) => `termAt ${index}`, result: (term) => `returns ${term}` },
+  lastIndex: { call: () => 'lastIndex', result: returns },
+  lastTerm: { call: () => 'lastTerm', result: returns },
+  termAt: { call: (_, index) => `termAt ${index}`, result: returns },
 };
 
 function compacts(log: LogModule): void {

@@ -4,10 +4,10 @@ import { APPEND_LIMITS, appendLimits } from '#grader/scenarios/raft/election-set
 import { ALL_FIELDS, MANY_ITEMS, VALUE_PREFIX, withPrefix } from '#grader/scenarios/settings';
 import { check, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { describeInput, describeReady } from '#harness/trace/describe-ready';
-import { describeLog } from '#harness/trace/describe-state';
+import { describeInput, returnsReady } from '#harness/trace/describe-ready';
+import { describeLog, logFacts } from '#harness/trace/describe-state';
 import type { MethodTexts } from '#harness/scenario/traced-calls';
-import type { StoreStatus } from '#harness/trace/vocabulary';
+import type { StateNote } from '#harness/trace/vocabulary';
 import { bytesOf } from '#kit/bytes';
 import type { RaftConfig } from '#kit/raft/config';
 import { makeMessage } from '#kit/raft/message';
@@ -27,6 +27,7 @@ import { ALL_ENTRY_TYPES, ID_OFFSET, INDEX_OFFSET, TERM_OFFSET, drawnEntry, logO
 import { printPosition } from './read-log';
 import { READY, READY_TEST, entries, expectEntries as expectEntriesOf } from './ready-expectations';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
+import { returns } from '#harness/trace/facts';
 
 /**
  * The index of the snapshot. These tests start as if the code of lab2c had just received it: the snapshot is pending,
@@ -70,16 +71,17 @@ export const snapshotInReady = gradedTest('lab2ac', 'ready-with-snapshot', {
 });
 
 const CALLS: MethodTexts<ReadyFunctions> = {
-  hasReady: { call: () => 'hasReady', result: (has) => `returns ${has}` },
-  ready: { call: () => 'ready', result: (ready) => `returns ${describeReady(ready)}` },
+  hasReady: { call: () => 'hasReady', result: returns },
+  ready: { call: () => 'ready', result: returnsReady },
   advance: { call: () => 'advance' },
 };
 
-function describeLogState({ log, pendingSnapshot }: RaftState): StoreStatus {
+function describeLogState({ log, pendingSnapshot }: RaftState): StateNote {
   const { committed, applied, stable } = log;
   const index = pendingSnapshot?.metadata?.index;
   return {
     log: describeLog(log),
+    logFacts: logFacts(log.entries, log),
     committed,
     applied,
     stable,

@@ -11,6 +11,7 @@ import { bytesOf, printBytes } from '#kit/bytes';
 import type { RegionError } from '#kit/wire/error';
 
 import { HEALED_WITHIN_MS, waitUntil } from '#grader/scenarios/store/simulate-cluster';
+import { printRawRequest, rawRequestIn, requestFacts } from '#harness/trace/print-request';
 
 const PROPERTY = 'requests';
 const RETRY_MS = 20;
@@ -40,7 +41,8 @@ export class LeaderClient {
     const whole = { ...request, context: { regionId: region.id, regionEpoch: region.regionEpoch, peer, term: 0 } };
     const send = (): Promise<CallResult<unknown>> => this.client.ask(store, method, method, whole as never, Infinity);
     const outcome = await this.client.operation(method, send, store.actor, {
-      what: () => describeRequest(method, request),
+      what: () => printRawRequest(rawRequestIn({ method, request })),
+      request: () => requestFacts({ method, request }),
       method,
     });
     return outcome.kind === 'answered' && outcome.response !== 'unknown'
@@ -117,12 +119,4 @@ export class LeaderClient {
       await this.context.simulation.sleep(RETRY_MS);
     }
   }
-}
-
-/** Describes a request for reports: `put lock/"moon"="Io"`. */
-function describeRequest(method: keyof RawMethods, request: RawMethods[keyof RawMethods]['request']): string {
-  const place = (key: Uint8Array): string => `${request.cf && `${request.cf}/`}${printBytes(key)}`;
-  if ('startKey' in request) return `scan from ${place(request.startKey)}, limit ${request.limit}`;
-  if ('value' in request) return `put ${place(request.key)}=${printBytes(request.value)}`;
-  return `${method === 'rawGet' ? 'get' : 'delete'} ${place(request.key)}`;
 }

@@ -13,7 +13,6 @@ import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import type { WriteOperation } from '#kit/engine';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { quantity } from '#kit/quantity';
-import { describeBatch } from '#kit/store/describe-record';
 import type { DurableApplyState } from '#kit/store/records';
 import { putApplyState } from '#kit/store/records';
 import { AdminCmdType } from '#kit/wire/raft-command';
@@ -25,6 +24,7 @@ import { engineWith, loadPeer } from './load-peer';
 import { type PeerRecords, checkRecords, printPositions, readRecords } from './peer-records';
 import type { RecordedEngine } from '#grader/scenarios/store/recorded-engine';
 import { readEngine, readRegion } from '#grader/scenarios/store/read-disk';
+import { addsToBatch } from '#harness/trace/record-facts';
 import { storeDisk } from './store-disk';
 import { SNAPSHOT_DEFAULTS } from './snapshot-defaults';
 
@@ -150,9 +150,12 @@ class CompactedLog {
     const { applyCompactLog } = this.code.load('#labs/lab2c/compact-log');
     const batch: WriteOperation[] = [];
     this.notes.show(() => describePeer(this.peer));
-    this.notes.call(() => `applyCompactLog to ${compactIndex}`);
+    this.notes.call(
+      () => `applyCompactLog to ${compactIndex}`,
+      () => ({ method: 'applyCompactLog' }),
+    );
     const response = applyCompactLog(this.peer, { compactIndex, compactTerm: TERMS[compactIndex - 1]! }, batch);
-    this.notes.result(() => `adds to the batch: ${describeBatch(batch)}`);
+    this.notes.result(() => addsToBatch(batch));
     this.notes.show(() => describePeer(this.peer));
     batch.push(putApplyState(this.peer.regionId, this.peer.applyState));
     await this.engine.write(batch, { sync: false });

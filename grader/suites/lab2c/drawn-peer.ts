@@ -18,10 +18,10 @@ import { bytesOf, concatBytes } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { WriteOperation } from '#kit/engine';
 import { makeEntry } from '#kit/raft/message';
-import { describeBatch } from '#kit/store/describe-record';
 import { putApplyState, putEntry, putRaftState, putRegion } from '#kit/store/records';
 import { type SnapshotEntry, encodeSnapshotEntries, encodeSnapshotRegion } from '#kit/store/snapshot-data';
 import { PeerRole, type Region } from '#kit/wire/meta';
+import { addsToBatch } from '#harness/trace/record-facts';
 
 import { snapshotAt } from './compacted-log';
 import { engineWith, loadPeer } from './load-peer';
@@ -111,7 +111,7 @@ async function fillBatch(
   notes.show(() => describePeer(peer));
   notes.call(() => call);
   await fill(batch);
-  notes.result(() => `adds to the batch: ${describeBatch(batch)}`);
+  notes.result(() => addsToBatch(batch));
   notes.show(() => describePeer(peer));
   return batch;
 }

@@ -77,7 +77,7 @@ function newState(context: ScenarioContext, appliedIndex = APPLIED): RaftState {
 /** Loads the solution's functions for one node. The report shows their calls, and the node's state. */
 function load({ simulation }: ScenarioContext, code: NodeCode, state: RaftState): Modules['#labs/lab2c/raft-snapshot'] {
   const name = `node ${state.config.id}`;
-  return new SubjectNotes(simulation, name, name).traced(
+  return new SubjectNotes(simulation, name, name, 'node').traced(
     code.fresh().load('#labs/lab2c/raft-snapshot'),
     {
       sendSnapshots: { call: () => 'sendSnapshots' },

@@ -5,7 +5,6 @@ import { ALL_FIELDS } from '#grader/scenarios/settings';
 import { check, checkBytes, checkSame } from '#harness/scenario/check';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import { describePeer } from '#harness/scenario/store/describe-peer';
-import { describeBatch } from '#kit/store/describe-record';
 import type { ModuleScope } from '#harness/simulation/code-source';
 import type { EngineSnapshot, WriteOperation } from '#kit/engine';
 import { bytesOf, printBytes } from '#kit/bytes';
@@ -23,6 +22,7 @@ import {
 import { PendingProposals } from './pending-proposals';
 import type { RecordedEngine } from '#grader/scenarios/store/recorded-engine';
 import { readEngine } from '#grader/scenarios/store/read-disk';
+import { addsToBatch } from '#harness/trace/record-facts';
 import type { SnapshotFields } from './compacted-log';
 import { NEW_DATA, NEW_REGION, installedData } from './store-disk';
 import { SNAPSHOT_DEFAULTS } from './snapshot-defaults';
@@ -84,9 +84,12 @@ async function install(
   const batch: WriteOperation[] = [];
   const onDisk = peer.raftState.lastIndex - peer.applyState.truncatedIndex;
   notes.show(() => describePeer(peer));
-  notes.call(() => `installSnapshot as of ${fields.index}@${fields.term}`);
+  notes.call(
+    () => `installSnapshot as of ${fields.index}@${fields.term}`,
+    () => ({ method: 'installSnapshot' }),
+  );
   await peer.installSnapshot(ready.snapshot!, batch);
-  notes.result(() => `adds to the batch: ${describeBatch(batch)}`);
+  notes.result(() => addsToBatch(batch));
   notes.show(() => describePeer(peer));
   expectNoOldHistory(batch, onDisk);
   await engine.write(batch, { sync: true });

@@ -5,6 +5,7 @@ import { peerOnStore } from '#kit/store/region';
 import type { RegionPeer } from '#kit/store/region-peer';
 import type { Region } from '#kit/wire/meta';
 import type { HardState } from '#kit/wire/raft';
+import { callsFake } from '#harness/trace/facts';
 
 import { FakeRegionRaft } from './fake-region-raft';
 import { copyRegion } from './regions';
@@ -42,13 +43,13 @@ export class FakeRegionPeer extends FakePeer {
   }
 
   private startPeer(initial: InitialPeer): void {
-    this.raft.onCall(`startPeer of region ${initial.region.id}`);
+    this.raft.onCall(callsFake('startPeer', { given: `of region ${initial.region.id}` }));
     this.started.push({ ...initial, region: frozen(initial.region) });
     this.onHostCall('startPeer', initial.region.id);
   }
 
   private discard(region: Region): void {
-    this.raft.onCall(`discard of region ${region.id}`);
+    this.raft.onCall(callsFake('discard', { given: `of region ${region.id}` }));
     this.discarded.push(frozen(region));
     this.onHostCall('discard', region.id);
   }

@@ -11,7 +11,6 @@ import { MemTree } from '#kit/engines/mem-tree';
 import type { Callback } from '#kit/store/callback';
 import { encodeCommand, refusal } from '#kit/store/command';
 import { describeCommand } from '#kit/store/describe-command';
-import { describeBatch } from '#kit/store/describe-record';
 import { putApplyState, putRegion } from '#kit/store/records';
 import type { RegionPeer } from '#kit/store/region-peer';
 import type { AppliedAdmin } from '#kit/store/store-peer';
@@ -19,6 +18,7 @@ import type { RegionError } from '#kit/wire/error';
 import type { Region } from '#kit/wire/meta';
 import type { Entry } from '#kit/wire/raft';
 import { AdminCmdType, type AdminRequest, type AdminResponse, type RaftCmdRequest } from '#kit/wire/raft-command';
+import { addsToBatch, commandFacts } from '#harness/trace/record-facts';
 
 import { expectAnswerOf, expectResponseTo } from './answer-fields';
 import { FakeRegionPeer } from './fake-region-peer';
@@ -158,13 +158,21 @@ export class RegionStore {
     const command = adminFor(peer.region, request);
     const { notes, engine } = this.scripted;
     const batch: WriteOperation[] = [];
-    notes.calls(peer, () => `applyAdmin ${describeCommand(encodeCommand(command))}`);
+    notes.calls(
+      peer,
+      () => `applyAdmin ${describeCommand(encodeCommand(command))}`,
+      () => ({ method: 'applyAdmin', request: commandFacts(command) }),
+    );
     const entry = makeEntry(peer.raft.term, peer.applyState.appliedIndex + 1, encodeCommand(command));
     const { response, afterWrite } = this.applyAdmin(peer, entry, command, batch);
-    notes.returned([peer], `the function adds to the batch: ${describeBatch(batch)}. It`);
+    notes.returned([peer], () => addsToBatch(batch));
     const finish = async (): Promise<void> => {
       await engine.write(batch, { sync: false });
-      notes.calls(peer, () => 'afterWrite');
+      notes.calls(
+        peer,
+        () => 'afterWrite',
+        () => ({ method: 'afterWrite' }),
+      );
       afterWrite?.();
       notes.returned([peer], 'afterWrite');
     };

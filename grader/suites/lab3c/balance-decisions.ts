@@ -12,6 +12,7 @@ import { type SampleOptions, sampleInfo } from '#kit/scheduler/testing/sample-in
 import { whyForbidden } from './balance-model';
 import { describeInput, describeMove, indented } from '#grader/scenarios/describe';
 import { share } from '#harness/simulation/own-data';
+import { returns } from '#harness/trace/facts';
 
 /** Calls the solution's balancer with test inputs, and checks its decisions. */
 export class BalanceDecisions {
@@ -33,10 +34,13 @@ export class BalanceDecisions {
 
   /** Like `decide`, but for a later state of the same cluster, so the modules keep their variables. */
   decideNext(input: BalanceInput): RegionMove | undefined {
-    this.notes.call(() => `balanceRegion of ${describeInput(input)}`);
+    this.notes.call(
+      () => `balanceRegion of ${describeInput(input)}`,
+      () => ({ method: 'balanceRegion' }),
+    );
     const checkBytes = share({ input });
     const move = this.code.load('#labs/lab3c/balance-region').balanceRegion(input) ?? undefined;
-    this.notes.result(() => `returns ${describeMove(move)}`);
+    this.notes.result(() => returns(describeMove(move)));
     checkBytes('balanceRegion');
     return move && moveOf(move.regionId, move.fromStore, move.toStore);
   }

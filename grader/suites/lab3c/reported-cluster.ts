@@ -25,6 +25,7 @@ import {
 } from '#grader/scenarios/describe';
 import type { Modules } from '#harness/simulation/modules';
 import { frozen, share } from '#harness/simulation/own-data';
+import { returns } from '#harness/trace/facts';
 
 type HeartbeatModule = Modules['#labs/lab3c/region-heartbeat'];
 
@@ -92,10 +93,13 @@ export class ReportedCluster {
 
   /** @returns whether the heartbeat was accepted */
   report(info: RegionInfo): boolean {
-    this.notes.call(() => `handleRegionHeartbeat of ${describeInfo(info)}`);
+    this.notes.call(
+      () => `handleRegionHeartbeat of ${describeInfo(info)}`,
+      () => ({ method: 'handleRegionHeartbeat' }),
+    );
     const checkBytes = share({ heartbeat: info });
     const result: unknown = this.solution.handleRegionHeartbeat(this.cluster, info);
-    this.notes.result(() => `returns ${String(result)}`);
+    this.notes.result(() => returns(String(result)));
     this.notes.show(() => this.describe());
     checkBytes('handleRegionHeartbeat');
     check(

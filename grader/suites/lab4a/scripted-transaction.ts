@@ -16,6 +16,7 @@ import { printTimestamp } from '#kit/timestamp';
 
 import type { MvccRegion } from '#grader/scenarios/mvcc/mvcc-region';
 import type { Modules } from '#harness/simulation/modules';
+import { type CallNote, returns } from '#harness/trace/facts';
 
 /** The functions of lab4a, with the transaction as their first argument. */
 export type MvccFunctions = Modules['#labs/lab4a/mvcc'];
@@ -32,7 +33,7 @@ export class ScriptedTransaction {
     startTimestamp: bigint,
   ) {
     this.transaction = region.transaction(startTimestamp);
-    const notes = region.subject(`transaction ${printTimestamp(startTimestamp)}`);
+    const notes = region.subject(`transaction ${printTimestamp(startTimestamp)}`, 'transaction');
     const state = (): { batch: string } => ({
       batch: this.transaction.batch.length === 0 ? '' : describeBatch(this.transaction.batch),
     });
@@ -143,23 +144,31 @@ function printFound<Found>(found: Found | undefined, describe: (found: Found) =>
   }
 }
 
+function reads(method: string, key: Uint8Array): CallNote {
+  return { what: `${method} ${printBytes(key)}`, request: { keys: [printBytes(key)], isRead: true } };
+}
+
+function changes(method: string, key: Uint8Array, ...more: string[]): CallNote {
+  return { what: `${method} ${[printBytes(key), ...more].join(', ')}`, request: { keys: [printBytes(key)] } };
+}
+
 const CALLS: MethodTexts<MvccFunctions> = {
-  getLock: { call: (_, key) => `getLock ${printBytes(key)}`, result: (lock) => `returns ${printLock(lock)}` },
-  putLock: { call: (_, key, lock) => `putLock ${printBytes(key)}, ${printLock(lock)}` },
-  deleteLock: { call: (_, key) => `deleteLock ${printBytes(key)}` },
-  getValue: { call: (_, key) => `getValue ${printBytes(key)}`, result: (value) => `returns ${printFoundValue(value)}` },
-  putValue: { call: (_, key, value) => `putValue ${printBytes(key)}, ${printBytes(value)}` },
-  deleteValue: { call: (_, key) => `deleteValue ${printBytes(key)}` },
+  getLock: { call: (_, key) => reads('getLock', key), result: (lock) => returns(printLock(lock)) },
+  putLock: { call: (_, key, lock) => changes('putLock', key, printLock(lock)) },
+  deleteLock: { call: (_, key) => changes('deleteLock', key) },
+  getValue: { call: (_, key) => reads('getValue', key), result: (value) => returns(printFoundValue(value)) },
+  putValue: { call: (_, key, value) => changes('putValue', key, printBytes(value)) },
+  deleteValue: { call: (_, key) => changes('deleteValue', key) },
   putWrite: {
     call: (_, key, commitTimestamp, write) =>
-      `putWrite ${printBytes(key)}, at ${printTimestamp(commitTimestamp)}, ${describeWrite(write)}`,
+      changes('putWrite', key, `at ${printTimestamp(commitTimestamp)}`, describeWrite(write)),
   },
   currentWrite: {
-    call: (_, key) => `currentWrite ${printBytes(key)}`,
-    result: (write) => `returns ${printWrite(write)}`,
+    call: (_, key) => reads('currentWrite', key),
+    result: (write) => returns(printWrite(write)),
   },
   mostRecentWrite: {
-    call: (_, key) => `mostRecentWrite ${printBytes(key)}`,
-    result: (write) => `returns ${printWrite(write)}`,
+    call: (_, key) => reads('mostRecentWrite', key),
+    result: (write) => returns(printWrite(write)),
   },
 };

@@ -3,7 +3,7 @@
  * Method: run a second request after the resolve request has read the locks, and before it acquires the latches.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
-import { describeRequest, describeResponse } from '#grader/scenarios/mvcc/transaction-requests';
+import { handlerTexts } from '#grader/scenarios/mvcc/transaction-requests';
 import {
   committed,
   committedPut,
@@ -115,12 +115,7 @@ function resolveAfter(
     },
   };
   const { kvResolveLock } = region.load('#labs/lab4c/resolve-lock');
-  return tracedCall(
-    { simulation, actor: region.store.actor },
-    {
-      call: () => `kvResolveLock: ${describeRequest('kvResolveLock', request)}`,
-      result: (response) => `returns ${describeResponse('kvResolveLock', response)}`,
-    },
-    () => kvResolveLock(store, request),
+  return tracedCall({ simulation, actor: region.store.actor }, handlerTexts('kvResolveLock', request), () =>
+    kvResolveLock(store, request),
   );
 }

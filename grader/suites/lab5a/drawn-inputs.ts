@@ -26,6 +26,7 @@ import { ascending } from '#kit/raft/conf-state';
 import { TRANSFER_CONTEXT, contextOf, hasContext } from '#kit/raft/context';
 import { describeConfChange, makeMessage, messageName } from '#kit/raft/message';
 import { type ConfChange, EntryType, type Message, MessageType } from '#kit/wire/raft';
+import { tickCall } from '#grader/scenarios/raft/scripted-group';
 
 import { PRE_VOTE_CONFIG, noTo, ofType, preVote, receivers, yesTo } from './pre-vote-group';
 
@@ -135,7 +136,7 @@ class DrawnInputs {
         config.preVote === 'asks' && role !== 'leader' && this.mayCampaign() && electionElapsed + 1 >= electionTimeout;
       const context = contextOf(node.state.preVoteRound + 1);
       const what = `${this.describe()}. One more tick has passed`;
-      const sent = node.handle('tick', this.property, (raft) => raft.tick());
+      const sent = node.handle(tickCall, this.property, (raft) => raft.tick());
       this.expectUnmarked(sent, what);
       const requests = ofType(sent, MessageType.MsgPreVote);
       check(

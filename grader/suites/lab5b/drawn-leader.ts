@@ -20,6 +20,7 @@ import { hasContext } from '#kit/raft/context';
 import { describeConfChange, makeMessage } from '#kit/raft/message';
 import type { ReadRequest } from '#kit/raft/reads';
 import { type Message, MessageType } from '#kit/wire/raft';
+import { tickCall } from '#grader/scenarios/raft/scripted-group';
 
 import { DrawnClock, readContexts } from './drawn-clock';
 import { READ_CONFIG } from './read-group';
@@ -202,7 +203,7 @@ class DrawnLeader {
     const { electionElapsed, config, term } = node.state;
     if (electionElapsed + 1 >= config.electionTicks)
       for (const from of node.peers) this.receive(heartbeatResponse({ from, to: node.id, term }));
-    this.call('tick', (raft) => raft.tick());
+    this.compare('tick', () => node.handle(tickCall, this.property, (raft) => raft.tick()));
   }
 
   private write(): void {

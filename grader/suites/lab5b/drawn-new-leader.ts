@@ -22,6 +22,7 @@ import { purpose } from '#harness/simulation/choices/choices';
 import { bytesOf } from '#kit/bytes';
 import { makeMessage } from '#kit/raft/message';
 import { type Message, MessageType } from '#kit/wire/raft';
+import { tickCall } from '#grader/scenarios/raft/scripted-group';
 
 import { DrawnClock } from './drawn-clock';
 import { READ_CONFIG } from './read-group';
@@ -128,7 +129,7 @@ class NewLeader {
   /** Ticks the leader, and answers all its heartbeats. */
   private answerHeartbeats(): void {
     const { node } = this;
-    this.call('tick', (raft) => raft.tick());
+    this.expectSafeIndexes(() => this.node.handle(tickCall, PROPERTY, (raft) => raft.tick()));
     for (const { to: from, term, context } of this.heartbeats.splice(0))
       this.receive({ ...heartbeatResponse({ from, to: node.id, term }), context });
   }

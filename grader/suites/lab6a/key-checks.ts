@@ -6,6 +6,7 @@ import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import { compareBytes, concatBytes, equalBytes } from '#kit/bytes';
 import type { ColumnType } from '#kit/sql/column-type';
 import type { Value } from '#kit/sql/value';
+import { returns } from '#harness/trace/facts';
 
 import { withCheckedResults } from './check-results';
 import { copyOfValue } from './copy-values';
@@ -42,7 +43,7 @@ export class KeyChecks {
   encode(value: Value, type: ColumnType): Uint8Array {
     this.notes.call(() => `encodeKeyValue(${printValue(value)}, ${printType(type)})`);
     const key = this.codec.encodeKeyValue(copyOfValue(value), type);
-    this.notes.result(() => `returns ${printKey(key)}`);
+    this.notes.result(() => returns(printKey(key)));
     return key;
   }
 
@@ -67,7 +68,7 @@ export class KeyChecks {
     const bytes = concatBytes(BEFORE, given, BEFORE).subarray(BEFORE.length, -BEFORE.length);
     this.notes.call(() => `decodeKeyValue(${printKey(given)}, ${printType(type)})`);
     const found = this.codec.decodeKeyValue(bytes, type);
-    this.notes.result(() => `returns ${printValue(found.value)} and the rest ${printKey(found.rest)}`);
+    this.notes.result(() => returns(`${printValue(found.value)} and the rest ${printKey(found.rest)}`));
     const what = (): string =>
       `The key of ${printValue(value)} in a column ${printType(type)}, with ` +
       `${rest.length > 0 ? printKey(rest) : 'nothing'} behind it, was decoded.`;

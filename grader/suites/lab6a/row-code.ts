@@ -10,6 +10,7 @@ import type { MethodTexts } from '#harness/scenario/traced-calls';
 import type { RowConflict, StoredRow } from '#kit/sql/row-change';
 import type { Table } from '#kit/sql/table';
 import type { Value } from '#kit/sql/value';
+import { returns } from '#harness/trace/facts';
 
 import { withCheckedResults } from './check-results';
 import { printKey, printRow } from './print-values';
@@ -28,19 +29,19 @@ export interface RowCode {
 }
 
 const TEXTS: MethodTexts<RowCode> = {
-  encodeRow: { call: (row) => `encodeRow(${printRow(row)})`, result: (bytes) => `returns ${printKey(bytes)}` },
-  decodeRow: { call: (bytes) => `decodeRow(${printKey(bytes)})`, result: (row) => `returns ${printRow(row)}` },
+  encodeRow: { call: (row) => `encodeRow(${printRow(row)})`, result: (bytes) => returns(printKey(bytes)) },
+  decodeRow: { call: (bytes) => `decodeRow(${printKey(bytes)})`, result: (row) => returns(printRow(row)) },
   entryOf: {
     call: (_, index, { row }) => `entryOf(${index.name}, ${printRow(row)})`,
-    result: ({ key, value }) => `returns the key ${printKey(key)} with the value ${printKey(value)}`,
+    result: ({ key, value }) => returns(`the key ${printKey(key)} with the value ${printKey(value)}`),
   },
   insertRow: {
     call: (_, __, next) => `insertRow(${printRow(next.row)})`,
-    result: (conflict) => `returns ${printConflict(conflict)}`,
+    result: (conflict) => returns(printConflict(conflict)),
   },
   updateRow: {
     call: (_, __, old, next) => `updateRow(from ${printRow(old.row)} to ${printRow(next.row)})`,
-    result: (conflict) => `returns ${printConflict(conflict)}`,
+    result: (conflict) => returns(printConflict(conflict)),
   },
   deleteRow: { call: (_, __, old) => `deleteRow(${printRow(old.row)})` },
 };

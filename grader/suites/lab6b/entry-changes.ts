@@ -18,6 +18,7 @@ import type { StoredRow } from '#kit/sql/row-change';
 import type { Column, Index, IndexState, Table } from '#kit/sql/table';
 import type { Value } from '#kit/sql/value';
 import type { EntryChange } from '#labs/lab6b/index-states';
+import { returns } from '#harness/trace/facts';
 
 /** A row, as its id and `v`. */
 type Version = readonly [id: number, v: number | null] | undefined;
@@ -65,7 +66,7 @@ export const entryChanges = gradedTest('lab6b', 'entry-changes', {
           const given = `The index is ${state}${isUnique ? ' and unique' : ''}. A node ${what}.`;
           notes.call(() => `entryChange: the index is ${state}${isUnique ? ' and unique' : ''}, a node ${what}`);
           const change = entryChange(table, index, { ...(old && { old }), ...(next && { next }) });
-          notes.result(() => `returns ${describeChange(change)}`);
+          notes.result(() => returns(describeChange(change)));
           const entries = { old: old && entryOf(table, index, old), next: next && entryOf(table, index, next) };
           for (const hasEntry of old === undefined ? [false] : [true, false])
             checkResult(given, { state, isUnique, hasEntry, ...entries }, change);

@@ -3,6 +3,7 @@ import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { f1 } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { IndexState } from '#kit/sql/table';
+import { returns } from '#harness/trace/facts';
 
 type Step = readonly [from: IndexState | 'absent', to: IndexState | 'absent' | undefined];
 
@@ -38,7 +39,7 @@ export const orderOfStates = gradedTest('lab6b', 'order-of-states', {
       for (const [from, to] of steps) {
         notes.call(() => `${name}('${from}')`);
         const found = next(from as never);
-        notes.result(() => `returns ${String(found)}`);
+        notes.result(() => returns(String(found)));
         check(
           found === to,
           'states of an index',

@@ -7,6 +7,7 @@ import { check, checkEqual } from '#harness/scenario/check';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { Modules } from '#harness/simulation/modules';
 import type { SchemaLease } from '#kit/sql/schema-lease';
+import { returns } from '#harness/trace/facts';
 
 /** Table 7 was last changed in schema version 5. In these cases, each node's lease expires at 1,000 ms. */
 const TABLE = { id: 7, version: 5 };
@@ -71,7 +72,7 @@ export const waitingForNodes = gradedTest('lab6b', 'waiting-for-nodes', {
       const found = nodesBehind(TABLE, leases, { nowMs, commitMs: COMMIT_MS })
         .map(({ node }) => node)
         .sort();
-      notes.result(() => `returns ${found.join() || 'no node'}`);
+      notes.result(() => returns(found.join() || 'no node'));
       return found.join() || 'no node';
     };
     for (const [what, changed, nowMs, isBehind] of CASES) {

@@ -18,9 +18,10 @@ import { StoreClient } from '#harness/scenario/store/store-client';
 import { CrashingClient } from '#harness/scenario/transactions/crashing-client';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
-import { EMPTY_BYTES, concatBytes, printBytes } from '#kit/bytes';
+import { EMPTY_BYTES, concatBytes } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { Unavailable } from '#kit/unavailable';
+import { type RawRequest, printRawRequest, rawRequestFacts } from '#harness/trace/print-request';
 
 import { LARGE_COMMAND_BYTES, type ProductionCluster } from './production-cluster';
 
@@ -114,33 +115,31 @@ class OneKeyTransactions implements WorkloadClient {
 
   /** Reads a key. The calls alternate between a transaction and `getNewest`, which needs no timestamp. */
   get(key: Uint8Array): Promise<CallResult<Uint8Array | null>> {
-    const name = `get ${printBytes(key)}`;
-    if (++this.reads % 2 === 0) return this.run(name, async (transaction) => (await transaction.get(key)) ?? null);
-    return this.operation(name, async () => ({
+    const raw = { verb: 'get', key } as const;
+    if (++this.reads % 2 === 0) return this.run(raw, async (transaction) => (await transaction.get(key)) ?? null);
+    return this.operation(raw, async () => ({
       kind: 'answered',
       response: (await this.transactions.getNewest(key)) ?? null,
     }));
   }
 
   put(key: Uint8Array, value: Uint8Array): Promise<CallResult<undefined>> {
-    return this.run(`put ${printBytes(key)}=${printBytes(value)}`, (transaction) => void transaction.put(key, value));
+    return this.run({ verb: 'put', key, value }, (transaction) => void transaction.put(key, value));
   }
 
   delete(key: Uint8Array): Promise<CallResult<undefined>> {
-    return this.run(`delete ${printBytes(key)}`, (transaction) => void transaction.delete(key));
+    return this.run({ verb: 'delete', key }, (transaction) => void transaction.delete(key));
   }
 
   scan(start: Uint8Array, limit: number): Promise<CallResult<KeyValue[]>> {
-    return this.run(`scan from ${printBytes(start)}, limit ${limit}`, (transaction) =>
-      transaction.scan({ start, limit }),
-    );
+    return this.run({ verb: 'scan', key: start, limit }, (transaction) => transaction.scan({ start, limit }));
   }
 
   private run<Result>(
-    name: string,
+    raw: RawRequest,
     work: (transaction: ClientTransaction) => Promise<Result> | Result,
   ): Promise<CallResult<Result>> {
-    return this.operation<Result>(name, async () => {
+    return this.operation<Result>(raw, async () => {
       const transaction = await this.transactions.begin();
       const response = await work(transaction);
       const { kind } = await transaction.commit();
@@ -152,12 +151,14 @@ class OneKeyTransactions implements WorkloadClient {
    * Runs a client operation, and reports an `Unavailable` error as a refusal. That is safe because only reads throw
    * this error, so nothing was written.
    */
-  private operation<Result>(name: string, run: () => Promise<CallResult<Result>>): Promise<CallResult<Result>> {
-    return this.client.operation(`transaction: ${name}`, () =>
+  private operation<Result>(raw: RawRequest, run: () => Promise<CallResult<Result>>): Promise<CallResult<Result>> {
+    const attempt = (): Promise<CallResult<Result>> =>
       run().catch((error: unknown) => {
         if (error instanceof Unavailable) return { kind: 'refused' };
         throw error;
-      }),
-    );
+      });
+    // Without a verb, a story does not tell the transaction as a raw request.
+    const request = () => ({ ...rawRequestFacts(raw), verb: undefined });
+    return this.client.operation(`transaction: ${printRawRequest(raw)}`, attempt, undefined, { request });
   }
 }

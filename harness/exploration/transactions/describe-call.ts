@@ -19,7 +19,7 @@ export function printTimestamp(timestamp: bigint): string {
 }
 
 /** Describes a request: `prewrite "x" (primary)`. */
-export function describeRequest({ method, request, region }: StoreCall, ownerOf: OwnerOf): string {
+export function describeStoreCall({ method, request, region }: StoreCall, ownerOf: OwnerOf): string {
   switch (method) {
     case 'kvGet':
       return `get ${printBytes(request.key)}`;

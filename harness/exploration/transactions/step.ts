@@ -1,7 +1,7 @@
 import type { MemTree } from '#kit/engines/mem-tree';
 
 import type { Call } from './client-run';
-import { type OwnerOf, describeRequest, describeResponse, printTimestamp } from './describe-call';
+import { type OwnerOf, describeStoreCall, describeResponse, printTimestamp } from './describe-call';
 
 /** A step of an exploration. */
 export type Step =
@@ -42,7 +42,7 @@ export function textsOf(path: readonly Step[]): StepText[] {
     const { call, response, copy } = step;
     if (call.method === 'timestamp') return { what: 'get a timestamp', result: printTimestamp(response as bigint) };
     return {
-      what: `${describeRequest(call, ownerOf)}${copy ? COPIES[copy] : ''}`,
+      what: `${describeStoreCall(call, ownerOf)}${copy ? COPIES[copy] : ''}`,
       result: describeResponse(call, response, ownerOf),
     };
   });

@@ -1,6 +1,5 @@
-import { dataOf } from '#harness/report/model/event-data';
 import type { ReportEvent } from '#harness/report/report-data';
-import type { StoreStatus } from '#harness/trace/vocabulary';
+import { type StoreStatus, shownFields } from '#harness/trace/vocabulary';
 
 export type Condition = 'not started' | 'up' | 'paused' | 'down';
 
@@ -30,7 +29,7 @@ export interface TimelineSpan {
   readonly to: number;
 }
 
-/** The beginning of the name of a field that stands for a reader; see `readerOf`. */
+/** The beginning of the name of a field that stands for a snapshot or an iterator, until it is closed. */
 const OPEN_READER = 'open reader';
 
 /** The timelines of one actor, in the order of the regions; at least one. */
@@ -96,7 +95,7 @@ function statusAfter(event: ReportEvent, region: number | undefined, before: Sto
 }
 
 /** A solution chooses the fields of its description freely, so `role` and `region` may mean anything. */
-export function describedStatus({ data: { role, region, ...rest } }: Pick<ReportEvent, 'data'>): StoreStatus {
+export function describedStatus({ data: { role, region, ...rest } }: ReportEvent<'description'>): StoreStatus {
   return {
     ...(role !== undefined && { role: String(role) }),
     ...(region !== undefined && { 'its region': region }),
@@ -107,17 +106,10 @@ export function describedStatus({ data: { role, region, ...rest } }: Pick<Report
 /**
  * Extracts what an event says about the state of its actor: the public status, the internal state, or an open reader.
  */
-function statusOf(event: ReportEvent): StoreStatus | undefined {
-  return dataOf(event, 'status') ?? dataOf(event, 'state') ?? readerOf(event);
-}
-
-/** Represents an open snapshot or iterator as a field of the actor's state, until it is closed. */
-function readerOf(event: ReportEvent): StoreStatus | undefined {
-  const data = dataOf(event, 'reader');
-  if (data?.reader === undefined) return undefined;
-  return {
-    [`${OPEN_READER} ${data.reader}`]: data.opened === true ? `by ${data.by === '' ? 'unknown code' : data.by}` : '',
-  };
+function statusOf({ kind, data }: ReportEvent): StoreStatus | undefined {
+  if (kind === 'reader')
+    return { [`${OPEN_READER} ${data.reader}`]: data.opened ? `by ${data.by || 'unknown code'}` : '' };
+  return kind === 'status' || kind === 'state' ? shownFields(data) : undefined;
 }
 
 /** Whether the peer exists: after its first status, and before it is removed. */

@@ -1,4 +1,3 @@
-import { dataOf } from '#harness/report/model/event-data';
 import type { RunModel } from '#harness/report/model/run-model';
 
 /**
@@ -15,7 +14,7 @@ export function causalPast({ report, messages }: RunModel, index: number): Uint8
     const event = events[i]!;
     if (i > (reach.get(event.actor) ?? -1)) continue;
     past[i] = 1;
-    const sent = messages.get(dataOf(event, 'receive')?.message ?? NaN);
+    const sent = event.kind === 'receive' ? messages.get(event.data.message) : undefined;
     if (sent !== undefined) reach.set(sent.from, Math.max(reach.get(sent.from) ?? -1, sent.sentIndex));
   }
   return past;

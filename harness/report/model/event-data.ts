@@ -1,21 +1,14 @@
 import type { ReportEvent } from '#harness/report/report-data';
-import {
-  type EventData,
-  type EventKind,
-  type NoteData,
-  type NoteKind,
-  SIMULATION_ACTOR,
-} from '#harness/trace/vocabulary';
+import { END_KINDS, SIMULATION_ACTOR, type StoreStatus, shownFields } from '#harness/trace/vocabulary';
 
-/**
- * The data of `event` if it is of this kind; undefined otherwise. The events come from a trace of the simulation, so
- * the data has the type `EventData`. Fields may be missing, as in a trace of an older version.
- */
-export function dataOf<Kind extends EventKind | NoteKind>(
-  event: ReportEvent,
-  kind: Kind,
-): Partial<(EventData & NoteData)[Kind]> | undefined {
-  return event.kind === kind ? (event.data as Partial<(EventData & NoteData)[Kind]>) : undefined;
+/** The fields that an event reports about the state of its actor; `undefined` for an event of another kind. */
+export function stateFieldsIn({ kind, data }: ReportEvent): StoreStatus | undefined {
+  return kind === 'status' || kind === 'state' || kind === 'description' ? shownFields(data) : undefined;
+}
+
+/** The number of the message that an event sends, receives or drops; `NaN` for an event of another kind. */
+export function messageNumberIn({ kind, data }: ReportEvent): number {
+  return kind === 'send' || kind === 'receive' || kind === 'drop' ? data.message : NaN;
 }
 
 export function isClientActor(actor: string): boolean {
@@ -25,6 +18,11 @@ export function isClientActor(actor: string): boolean {
 /** Whether an event of this actor concerns the whole run. */
 export function isSimulation(actor: string): boolean {
   return actor === SIMULATION_ACTOR;
+}
+
+/** Whether an event records why the run has failed. */
+export function isEndOfRun(event: ReportEvent): event is ReportEvent<'violation' | 'stuck' | 'unknown'> {
+  return isSimulation(event.actor) && END_KINDS.has(event.kind);
 }
 
 /**

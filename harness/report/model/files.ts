@@ -1,5 +1,5 @@
 /** The calls of `Files` in a run, and what each power failure has left of the files. */
-import { dataOf, isSimulation } from '#harness/report/model/event-data';
+import { isSimulation } from '#harness/report/model/event-data';
 import type { ReportEvent } from '#harness/report/report-data';
 import { describeFileCall } from '#harness/trace/print-file-call';
 import { type EventData, type NoteData, SectorFate } from '#harness/trace/vocabulary';
@@ -38,11 +38,15 @@ export function fileCallsOf(events: readonly ReportEvent[]): ReadonlyMap<number,
   const calls = new Map<number, FileCall>();
   events.forEach((event, index) => {
     if (event.kind !== 'file' && event.kind !== 'file done') return;
-    const key = `${event.actor} ${event.data['number']}`;
-    if (event.kind === 'file') begun.set(key, dataOf(event, 'file')!);
+    const key = `${event.actor} ${event.data.number}`;
+    if (event.kind === 'file') begun.set(key, event.data);
     if (begun.has(key)) calls.set(index, begun.get(key)!);
   });
   return calls;
+}
+
+export function syncsFiles({ call }: FileCall): boolean {
+  return call === 'sync' || call === 'syncDirectory';
 }
 
 export function changesFiles({ call }: FileCall): boolean {
@@ -55,11 +59,11 @@ export function powerFailuresOf(events: readonly ReportEvent[]): PowerFailure[] 
   const open = new Map<string, Map<unknown, FileCall>>();
   events.forEach((event, index) => {
     const { at, actor, kind, data } = event;
-    if (kind === 'file') open.set(actor, (open.get(actor) ?? new Map()).set(data['number'], data));
-    else if (kind === 'file done') open.get(actor)?.delete(data['number']);
+    if (kind === 'file') open.set(actor, (open.get(actor) ?? new Map()).set(data.number, data));
+    else if (kind === 'file done') open.get(actor)?.delete(data.number);
     else if (kind === 'omitted') open.clear();
-    else if (kind === 'crashed file') failures.at(-1)?.files.push(data as unknown as CrashedFile);
-    else if (kind === 'crashed name') failures.at(-1)?.names.push(data as unknown as CrashedName);
+    else if (kind === 'crashed file') failures.at(-1)?.files.push(data);
+    else if (kind === 'crashed name') failures.at(-1)?.names.push(data);
     else if (kind === 'crash' && !isSimulation(actor)) {
       const inFlight = [...(open.get(actor)?.values() ?? [])].filter(changesFiles);
       open.delete(actor);

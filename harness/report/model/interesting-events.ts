@@ -1,9 +1,9 @@
-import { dataOf } from '#harness/report/model/event-data';
-import { type CrashedFile, isUntouched } from '#harness/report/model/files';
+import { messageNumberIn } from '#harness/report/model/event-data';
+import { isUntouched } from '#harness/report/model/files';
 import { periodicMessages } from '#harness/report/model/periodic-messages';
 import type { RunModel } from '#harness/report/model/run-model';
 import type { ReportEvent } from '#harness/report/report-data';
-import { DISK_KINDS } from '#harness/trace/vocabulary';
+import { DISK_KINDS, isHeartbeat } from '#harness/trace/vocabulary';
 
 /**
  * A run with at most this many events shows disk events and internal state by default, because they often explain the
@@ -35,14 +35,16 @@ export function routineEvents(run: RunModel): (Routine | undefined)[] {
   const periodic = run.hasOwnProtocol ? periodicMessages(run) : undefined;
   return events.map((event, index) => {
     if (refused.has(index)) return 'refused';
-    if (DISK_KINDS.has(event.kind)) return event.data['error'] === undefined ? 'disk' : undefined;
-    if (event.kind === 'crashed file') return isUntouched(event.data as unknown as CrashedFile) ? 'state' : undefined;
+    if (DISK_KINDS.has(event.kind))
+      return event.kind === 'file done' && event.data.error !== undefined ? undefined : 'disk';
+    if (event.kind === 'crashed file') return isUntouched(event.data) ? 'state' : undefined;
     if (event.kind === 'description') return changesOnlyNumbers(run, index) ? 'state' : undefined;
     if (event.kind === 'timer') return 'timer';
     if (event.kind === 'state') return Object.keys(event.data).every((field) => field === 'timer') ? 'timer' : 'state';
     if (event.kind === 'reader' && !showsReaders) return 'state';
-    if (periodic !== undefined) return periodic.has(messageNumberOf(event) ?? NaN) ? 'periodic' : undefined;
-    return isHeartbeat(run, event) && !changesStatus.has(index) ? 'heartbeat' : undefined;
+    if (periodic !== undefined) return periodic.has(messageNumberIn(event)) ? 'periodic' : undefined;
+    const type = run.messages.get(messageNumberIn(event))?.type ?? '';
+    return isHeartbeat(type) && !changesStatus.has(index) ? 'heartbeat' : undefined;
   });
 }
 
@@ -54,15 +56,12 @@ function eventsOfRefused({ operations, report: { events } }: RunModel): Readonly
     if (outcome !== 'refused' || result !== '' || illegal || returnedIndex === undefined) continue;
     indexes.add(invokedIndex).add(returnedIndex);
     // The request leaves directly after the invocation, and the response arrives directly before the return.
-    for (const neighbour of [
-      dataOf(events[invokedIndex + 1]!, 'send'),
-      dataOf(events[returnedIndex - 1]!, 'receive'),
-    ]) {
-      if (neighbour?.message !== undefined) messages.add(neighbour.message);
-    }
+    const [request, response] = [events[invokedIndex + 1]!, events[returnedIndex - 1]!];
+    if (request.kind === 'send') messages.add(request.data.message);
+    if (response.kind === 'receive') messages.add(response.data.message);
   }
   events.forEach((event, index) => {
-    if (messages.has(messageNumberOf(event) ?? NaN)) indexes.add(index);
+    if (messages.has(messageNumberIn(event))) indexes.add(index);
   });
   return indexes;
 }
@@ -71,15 +70,6 @@ function eventsOfRefused({ operations, report: { events } }: RunModel): Readonly
 function changesOnlyNumbers({ statusChanges }: RunModel, index: number): boolean {
   const changes = Object.entries(statusChanges.get(index) ?? {});
   return changes.every(([name, value]) => typeof value === 'number' && name !== 'term' && name !== 'leader');
-}
-
-function messageNumberOf(event: ReportEvent): number | undefined {
-  return (dataOf(event, 'send') ?? dataOf(event, 'receive') ?? dataOf(event, 'drop'))?.message;
-}
-
-function isHeartbeat({ messages }: RunModel, event: ReportEvent): boolean {
-  const number = messageNumberOf(event);
-  return number !== undefined && /heartbeat/i.test(messages.get(number)?.family ?? '');
 }
 
 /** The indexes of the `receive` events after which their actor reported a changed status at the same time. */

@@ -1,10 +1,11 @@
-import { dataOf, isClientActor } from '#harness/report/model/event-data';
+import { isClientActor } from '#harness/report/model/event-data';
 
 import type { ReportEvent } from '#harness/report/report-data';
 import { isAnswer, messageFamily } from '#harness/trace/vocabulary';
+import { type MessageFacts, messageDetail } from '#harness/trace/facts';
 
 /** A message that was sent. */
-export interface SentMessage {
+export interface SentMessage extends Readonly<Pick<MessageFacts, 'content' | 'values'>> {
   readonly number: number;
   readonly from: string;
   readonly to: string;
@@ -12,6 +13,7 @@ export interface SentMessage {
   /** See `messageFamily`. */
   readonly family: string;
   readonly answer: boolean;
+  /** See `messageDetail`. */
   readonly summary: string;
   /** The number of the first message in the same batch, or the message's own number if it was sent individually. */
   readonly batch: number;
@@ -61,24 +63,11 @@ export function transmissionsOf(events: readonly ReportEvent[]): {
   return { messages: [...sent.values()], transmissions };
 }
 
-function sentBy(event: ReportEvent, sentIndex: number): SentMessage | undefined {
-  const data = dataOf(event, 'send');
-  if (data?.message === undefined) return undefined;
-  const { message: number, to = '', type = 'message', with: batch = number } = data;
-  const summary = withoutType(type, data.summary ?? '');
-  const family = messageFamily(type);
-  return {
-    number,
-    from: event.actor,
-    to,
-    type,
-    family,
-    answer: isAnswer(type),
-    summary,
-    batch,
-    sentIndex,
-    sentAt: event.at,
-  };
+function sentBy({ at: sentAt, actor: from, kind, data }: ReportEvent, sentIndex: number): SentMessage | undefined {
+  if (kind !== 'send') return undefined;
+  const { message: number, to, type, content, values, with: batch = number } = data;
+  const [family, answer, summary] = [messageFamily(type), isAnswer(type), messageDetail(data)];
+  return { number, from, to, type, family, answer, summary, content, values, batch, sentIndex, sentAt };
 }
 
 /** The other messages that were sent in the same batch as this one. */
@@ -89,24 +78,14 @@ export function sentTogether(
   return [...messages.values()].filter((other) => other.batch === batch && other.number !== number);
 }
 
-/**
- * Removes the message's type, sender and receiver from the start of a summary, because the report already shows them.
- */
-export function withoutType(type: string, summary: string): string {
-  return summary.startsWith(`${type} `) ? summary.slice(type.length + 1).replace(/^\d+→\d+ /, '') : summary;
-}
-
 function endedBy(
-  event: ReportEvent,
+  { at: endAt, actor: endActor, kind, data }: ReportEvent,
   endIndex: number,
   sent: ReadonlyMap<number, SentMessage>,
 ): Transmission | undefined {
-  const received = dataOf(event, 'receive');
-  const dropped = dataOf(event, 'drop');
-  const message = sent.get((received ?? dropped)?.message ?? NaN);
-  if (message === undefined) return undefined;
-  const why = dropped?.why ?? '';
-  return { message, end: received ? 'received' : 'dropped', endIndex, endAt: event.at, endActor: event.actor, why };
+  const message = kind === 'receive' || kind === 'drop' ? sent.get(data.message) : undefined;
+  const why = kind === 'drop' ? data.why : '';
+  return message && { message, end: kind === 'drop' ? 'dropped' : 'received', endIndex, endAt, endActor, why };
 }
 
 function inFlight(message: SentMessage, endAt: number): Transmission {
@@ -130,13 +109,16 @@ export function messageGroup({ from, to, family }: SentMessage): string {
 /** The maximum length of a message's label, in characters. */
 const LABEL_MAX = 36;
 
-/** Matches the name of a request before its response: `put "x"="1": `, or `put({key: "x"}): ` of `typekv/lab`. */
-const REQUEST_PREFIX = /^(?:\w+\(\{(?:[^"]|"[^"]*")*?\}\)|(?:[^",:]|"[^"]*")*): /;
-
 /** A short label for a message. All calls have the same type, so calls and answers are labelled by their content. */
-export function shortLabel({ type, summary }: Pick<SentMessage, 'type' | 'summary'>): string {
-  if (summary === '' || (type !== 'request' && type !== 'response')) return type;
-  // The summary of a response begins with the name of its request. Remove that prefix.
-  const said = type === 'request' ? summary : summary.replace(REQUEST_PREFIX, '');
+export function shortLabel({
+  type,
+  summary = '',
+  content: said = summary,
+}: {
+  type: string;
+  summary?: string;
+  content?: string;
+}): string {
+  if (said === '' || (type !== 'request' && type !== 'response')) return type;
   return said.length <= LABEL_MAX ? said : `${said.slice(0, LABEL_MAX - 1)}…`;
 }

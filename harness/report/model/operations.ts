@@ -1,4 +1,3 @@
-import { dataOf } from '#harness/report/model/event-data';
 import type { FailureReport } from '#harness/report/report-data';
 import type { CallEnd } from '#harness/trace/vocabulary';
 
@@ -26,30 +25,27 @@ export function operationsOf({
   const operations = new Map<string, ObservedOperation>();
   const illegal = new Set(illegalOperations.map(({ actor, operation }) => operationKey(actor, operation)));
   const endOfRun = events.at(-1)?.at ?? 0;
-  events.forEach((event, index) => {
-    const invoked = dataOf(event, 'invoke');
-    if (invoked?.operation !== undefined) {
-      const name = operationKey(event.actor, invoked.operation);
+  events.forEach(({ at, actor, kind, data }, index) => {
+    if (kind !== 'invoke' && kind !== 'return') return;
+    const name = operationKey(actor, data.operation);
+    const open = operations.get(name);
+    if (kind === 'invoke') {
       operations.set(name, {
-        actor: event.actor,
-        number: invoked.operation,
-        what: invoked.what ?? '',
+        actor,
+        number: data.operation,
+        what: data.what,
         invokedIndex: index,
-        invokedAt: event.at,
+        invokedAt: at,
         returnedIndex: undefined,
         returnedAt: endOfRun,
         outcome: 'open',
         result: '',
         illegal: illegal.has(name),
       });
+    } else if (open !== undefined) {
+      const { outcome, result = '' } = data;
+      operations.set(name, { ...open, returnedIndex: index, returnedAt: at, outcome, result });
     }
-    const returned = dataOf(event, 'return');
-    if (returned?.operation === undefined) return;
-    const name = operationKey(event.actor, returned.operation);
-    const open = operations.get(name);
-    if (open === undefined) return;
-    const { outcome = 'answered', result = '' } = returned;
-    operations.set(name, { ...open, returnedIndex: index, returnedAt: event.at, outcome, result });
   });
   return [...operations.values()];
 }

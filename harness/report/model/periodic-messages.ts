@@ -13,8 +13,6 @@ const JITTER = { equal: 2, counted: 1.25 };
 
 type Traffic = Pick<RunModel, 'steps' | 'transmissions' | 'messages'> & { report: Pick<RunModel['report'], 'events'> };
 
-const NUMBER = /\d+(?:\.\d+)?/g;
-
 /**
  * The numbers of the messages that repeat the previous message of their type and link in a steady rhythm, and of the
  * unchanged answers to them. The first message of a series is not among them, nor is one that accompanies a write.
@@ -57,20 +55,18 @@ function placesInSeries(messages: Iterable<SentMessage>): Map<SentMessage, { ser
  * before, such as a round or a time.
  */
 function repetitionAt(series: readonly SentMessage[], index: number): keyof typeof JITTER | undefined {
-  const [first, second, third] = [index - 2, index - 1, index].map((i) => series[i]?.summary);
-  if (second === third) return 'equal';
+  const [first, second, third] = [index - 2, index - 1, index].map((i) => series[i]);
+  if (second?.summary === third!.summary) return 'equal';
   if (first === undefined) return undefined;
   const changed = changedNumbers(second!, third!);
-  return changed !== undefined && changed === changedNumbers(first, second!) ? 'counted' : undefined;
+  return changed !== '' && changed === changedNumbers(first, second!) ? 'counted' : undefined;
 }
 
-/** The positions of the numbers in which two texts differ; `undefined` if they differ in anything else. */
-function changedNumbers(before: string, after: string): string | undefined {
-  // A number in a quoted text is a part of a key or a value, and not a counter.
-  const shapeOf = (text: string): string => text.replace(/("(?:[^"\\]|\\.)*")|\d+(?:\.\d+)?/g, '$1#');
-  if (shapeOf(before) !== shapeOf(after)) return undefined;
-  const old = before.match(NUMBER) ?? [];
-  return (after.match(NUMBER) ?? []).flatMap((number, i) => (number === old[i] ? [] : [i])).join();
+/** The positions of the numbers in which the values of two messages differ. Empty if they differ in anything else. */
+function changedNumbers({ values: before = [] }: SentMessage, { values: after = [] }: SentMessage): string {
+  const changed = [...after.keys()].filter((i) => after[i] !== before[i]);
+  const areNumbers = changed.every((i) => typeof before[i] === 'number' && typeof after[i] === 'number');
+  return areNumbers && before.length === after.length ? changed.join() : '';
 }
 
 /** Whether the interval before a message is about as long as the previous or the next one. */

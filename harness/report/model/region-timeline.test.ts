@@ -2,8 +2,8 @@ import type { ReportEvent } from '#harness/report/report-data';
 
 import { describeMoment, regionTimeline } from './region-timeline';
 
-function event(at: number, actor: string, kind: string, data: ReportEvent['data']): ReportEvent {
-  return { at, actor, kind, data };
+function event(at: number, actor: string, kind: string, data: object): ReportEvent {
+  return { at, actor, kind, data } as ReportEvent;
 }
 
 const EVENTS: readonly ReportEvent[] = [

@@ -5,15 +5,11 @@ import { sentTogether } from '#harness/report/model/messages';
 import { onStepAxis } from '#harness/report/model/step-axis';
 import { runModelOf } from '#harness/report/model/run-model';
 import { statesAt } from '#harness/report/model/state-at';
-import type { ReportEvent, ReportEventData } from '#harness/report/report-data';
+import type { ReportEvent } from '#harness/report/report-data';
 import { tinyReport } from '#harness/report/testing/tiny-report';
 
-const event = (at: number, actor: string, kind: string, data: ReportEventData = {}): ReportEvent => ({
-  at,
-  actor,
-  kind,
-  data,
-});
+const event = (at: number, actor: string, kind: string, data: object = {}): ReportEvent =>
+  ({ at, actor, kind, data }) as ReportEvent;
 const send = (at: number, message: number, from: string, to: string): ReportEvent =>
   event(at, from, 'send', { message, to, type: 'append', summary: '' });
 
@@ -41,7 +37,7 @@ describe('messages', () => {
 
   it('name the message whose network message they share', () => {
     const data = { to: 'store 2', type: 'append', summary: '' };
-    const sent: ReportEventData[] = [{ message: 1 }, { message: 2, with: 1 }, { message: 3, with: 1 }, { message: 4 }];
+    const sent = [{ message: 1 }, { message: 2, with: 1 }, { message: 3, with: 1 }, { message: 4 }];
     const run = runModelOf(tinyReport(sent.map((more) => event(1, 'store 1', 'send', { ...data, ...more }))));
     expect(sentTogether(run.messages, run.messages.get(2)!).map(({ number }) => number)).toEqual([1, 3]);
     expect(sentTogether(run.messages, run.messages.get(4)!)).toEqual([]);

@@ -1,8 +1,8 @@
-import type { ReportEvent, ReportEventData } from '#harness/report/report-data';
+import type { ReportEvent } from '#harness/report/report-data';
 
 import { unsyncedCalls } from './unsynced-calls';
 
-const event = (kind: string, data: ReportEventData): ReportEvent => ({ at: 0, actor: 'store 1', kind, data });
+const event = (kind: string, data: object): ReportEvent => ({ at: 0, actor: 'store 1', kind, data }) as ReportEvent;
 const begin = (number: number, call: string, names = {}): ReportEvent => event('file', { number, call, ...names });
 const end = (number: number): ReportEvent => event('file done', { number });
 const whole = (number: number, call: string, names = {}): ReportEvent[] => [begin(number, call, names), end(number)];

@@ -1,4 +1,3 @@
-import { dataOf } from '#harness/report/model/event-data';
 import { type FileCall, changesFiles } from '#harness/report/model/files';
 import type { ReportEvent } from '#harness/report/report-data';
 
@@ -16,21 +15,19 @@ export function unsyncedCalls(events: readonly ReportEvent[]): { unsynced: FileC
   let changes: Change[] = [];
   /** Each call in flight, with the changes that it makes durable. A sync covers only what had completed before it. */
   const open = new Map<unknown, { call: FileCall; covered: ReadonlySet<Change> }>();
-  for (const event of events) {
-    const call = dataOf(event, 'file');
-    const done = dataOf(event, 'file done');
-    if (call !== undefined && changesFiles(call)) {
-      open.set(call.number, { call, covered: new Set(changes.filter((change) => covers(call, change))) });
-    } else if (done !== undefined) {
-      const ended = open.get(done.number);
-      open.delete(done.number);
+  for (const { kind, data } of events) {
+    if (kind === 'file' && changesFiles(data)) {
+      open.set(data.number, { call: data, covered: new Set(changes.filter((change) => covers(data, change))) });
+    } else if (kind === 'file done') {
+      const ended = open.get(data.number);
+      open.delete(data.number);
       // A write that fails may have written a part of its bytes.
-      if (ended === undefined || (done.error !== undefined && ended.call.call !== 'write')) continue;
+      if (ended === undefined || (data.error !== undefined && ended.call.call !== 'write')) continue;
       changes = changes.filter((change) => !ended.covered.has(change));
       add(changes, ended.call);
-    } else if (event.kind === 'crash') {
+    } else if (kind === 'crash') {
       open.clear();
-      if (event.data['keepsPower'] !== true) changes = [];
+      if (data.keepsPower !== true) changes = [];
     }
   }
   return { unsynced: changes.map(({ call }) => call), inFlight: [...open.values()].map(({ call }) => call) };

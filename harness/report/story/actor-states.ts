@@ -1,11 +1,11 @@
-import { isClientActor } from '#harness/report/model/event-data';
+import { isClientActor, stateFieldsIn } from '#harness/report/model/event-data';
 import type { ReportEvent } from '#harness/report/report-data';
 import type { ActorState, Cell } from '#harness/story/story';
+import type { EntryPosition, LogFacts } from '#harness/trace/facts';
 
-import { STATE_KINDS } from './episodes';
 import { KeyRecords } from './key-records';
 import { plainPut } from './plain-keys';
-import { clipped, withoutValueLabel } from './sentences';
+import { answerText, clipped } from './sentences';
 import { type Subject, isField } from './subject';
 
 const ROWS_MAX = 3;
@@ -19,52 +19,49 @@ const STANDING = ['role', 'term'];
 export class ActorStates {
   private condition = '';
   private fields = new Map<string, string>();
+  private log: LogFacts | undefined;
   private readonly records: KeyRecords | undefined;
   private call: Cell | undefined;
   /** What the client's last request puts. */
   private put: string | undefined;
 
   /**
-   * @param place see `KeyRecords`
+   * @param options.family see `KeyRecords`
    * @param options.region the only region to follow, on a store that has several
    */
   constructor(
     private readonly actor: string,
     private readonly subject: Subject,
     private readonly options: {
-      readonly place: string | undefined;
+      readonly family: string | undefined;
       readonly showsSync: boolean;
       readonly region: unknown;
     },
   ) {
-    if (subject.key !== undefined) this.records = new KeyRecords(subject.key, options.place ?? subject.key);
+    if (subject.key !== undefined) this.records = new KeyRecords(subject.key, options.family);
   }
 
   add(event: ReportEvent): void {
     const { kind, data } = event;
     this.records?.add(event);
     if (kind === 'invoke')
-      [this.call, this.put] = [{ text: 'waits', is: 'pending' }, plainPut(String(data['what']), this.subject)];
+      [this.call, this.put] = [{ text: 'waits', is: 'pending' }, plainPut(data.request, this.subject)];
     if (kind === 'return')
-      this.call = {
-        text:
-          data['outcome'] === 'unknown'
-            ? 'no answer'
-            : `got ${clipped(withoutValueLabel(String(data['result'] || data['outcome'])), TEXT_MAX / 2)}`,
-      };
-    if (kind === 'return' && data['result'] === 'ok' && this.put !== undefined)
+      this.call = { text: data.outcome === 'unknown' ? 'no answer' : `got ${clipped(answerText(data), TEXT_MAX / 2)}` };
+    if (kind === 'return' && data.is === 'ok' && this.put !== undefined)
       this.call = { text: clipped(`believes ${this.put}`, TEXT_MAX) };
     if (kind === 'crash') this.condition = 'down';
     if (kind === 'pause') this.condition = 'paused';
     if (kind === 'resume') this.condition = '';
     if (kind === 'start')
       [this.condition, this.fields] = [
-        Number(data['incarnation']) > 1 ? 'restarted' : '',
+        (data.incarnation ?? 1) > 1 ? 'restarted' : '',
         new Map([...this.fields].filter(([name]) => !STANDING.includes(name))),
       ];
-    const { region, ...fields } = data;
-    if (STATE_KINDS.has(kind) && (region === undefined || region === this.options.region))
-      for (const [name, value] of Object.entries(fields)) this.fields.set(name, String(value));
+    const { region, ...fields } = stateFieldsIn(event) ?? {};
+    if (region !== undefined && region !== this.options.region) return;
+    for (const [name, value] of Object.entries(fields)) this.fields.set(name, String(value));
+    if (kind === 'state' && 'log' in data) this.log = data.logFacts;
   }
 
   describe(): ActorState {
@@ -96,16 +93,17 @@ export class ActorStates {
 
   private cells(name: string): readonly Cell[] {
     const value = this.fields.get(name)!;
-    if (value === '' || value === 'none') return [];
-    if (name !== 'log') return [{ text: clipped(value, TEXT_MAX) }];
-    const [entries = '', snapshot] = value.split(', after ');
+    if (name !== 'log' || this.log === undefined) return value === '' ? [] : [{ text: clipped(value, TEXT_MAX) }];
+    const { entries, snapshot } = this.log;
     const commit = Number(this.fields.get('commit') ?? 0);
-    const all = entries.match(/\d+@\d+|…/g) ?? [];
-    const last = all.slice(-ENTRIES_MAX).filter((text) => text !== '…');
+    const cell = ([index, term]: EntryPosition): Cell => ({
+      text: `${index}@${term}`,
+      is: index <= commit ? 'safe' : 'pending',
+    });
     return [
-      ...(snapshot === undefined ? [] : [{ text: snapshot, note: 'snapshot', is: 'safe' as const }]),
-      ...(last.length < all.length ? [{ text: '…' }] : []),
-      ...last.map((text): Cell => ({ text, is: parseInt(text) <= commit ? 'safe' : 'pending' })),
+      ...(snapshot === undefined ? [] : [{ ...cell(snapshot), note: 'snapshot', is: 'safe' as const }]),
+      ...(entries.length > ENTRIES_MAX ? [{ text: '…' }] : []),
+      ...entries.slice(-ENTRIES_MAX).map(cell),
     ];
   }
 }

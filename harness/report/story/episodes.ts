@@ -1,5 +1,8 @@
-import { isClientActor, isSimulation } from '#harness/report/model/event-data';
+import { isClientActor, isSimulation, stateFieldsIn } from '#harness/report/model/event-data';
 import type { ReportEvent } from '#harness/report/report-data';
+import type { CallNote, DataFacts, RequestFacts } from '#harness/trace/facts';
+import { ofKind } from '#harness/trace/trace';
+import type { AnyKind, StoreStatus } from '#harness/trace/vocabulary';
 
 /**
  * What begins an episode.
@@ -23,20 +26,16 @@ export interface Episode {
   readonly origin?: Origin | undefined;
 }
 
-export interface IndexedEvent extends ReportEvent {
-  /** The position in the run. */
-  readonly index: number;
-}
+/** `index` is the position in the run. */
+export type IndexedEvent<Kind extends AnyKind = AnyKind> = ReportEvent<Kind> & { readonly index: number };
 
 interface Origin {
   readonly episode: Episode;
-  readonly send: IndexedEvent;
+  readonly send: IndexedEvent<'send'>;
 }
 
 /** Events that tell nothing about the solution's behaviour. */
 const IGNORED: ReadonlySet<string> = new Set(['log', 'output', 'reader', 'crashed file', 'crashed name']);
-
-export const STATE_KINDS: ReadonlySet<string> = new Set(['status', 'state', 'description']);
 
 /** After these events an actor waits for its disk, so its next event continues the same episode. */
 const WAITS: ReadonlySet<string> = new Set(['get', 'next', 'write', 'file', 'start']);
@@ -51,14 +50,36 @@ export function episodesIn(events: readonly ReportEvent[]): readonly Episode[] {
   return grouping.episodes;
 }
 
-export function eventsOfKind({ events }: Episode, ...kinds: readonly string[]): IndexedEvent[] {
-  return events.filter(({ kind }) => kinds.includes(kind));
+export function eventsOfKind<Kind extends AnyKind>(
+  { events }: { readonly events: readonly IndexedEvent[] },
+  ...kinds: readonly Kind[]
+) {
+  return ofKind(events, ...kinds);
 }
 
-/** The description of the request, call or message that causes an episode. Empty for other causes. */
+/** The description of the request, call, message or fault that causes an episode. Empty for other causes. */
 export function inputText({ origin, events }: Episode): string {
-  const { data } = origin?.send ?? events[0]!;
-  return String(data['summary'] ?? data['what'] ?? '');
+  const { kind, data } = events[0]!;
+  return origin?.send.data.summary ?? (kind === 'invoke' || kind === 'call' || kind === 'fault' ? data.what : '');
+}
+
+/** The call of the test that causes an episode. */
+export function callIn({ events: [first] }: Episode): CallNote | undefined {
+  return first?.kind === 'call' ? first.data : undefined;
+}
+
+/** The facts of the request or call that causes an episode. */
+export function requestIn({ events: [first] }: Episode): RequestFacts {
+  return (first?.kind === 'invoke' || first?.kind === 'call' ? first.data.request : undefined) ?? {};
+}
+
+export function answerIn(request: Episode): IndexedEvent<'return'>['data'] | undefined {
+  return eventsOfKind(request, 'return')[0]?.data;
+}
+
+/** Whether a request, or an operation of a batch, has this key. */
+export function namesKey(named: DataFacts | readonly DataFacts[] = [], key: string | undefined): boolean {
+  return [named].flat().some(({ keys = [] }) => key !== undefined && keys.includes(key));
 }
 
 /** The position of the last event of an episode. */
@@ -83,16 +104,18 @@ class Grouping {
   add(event: IndexedEvent): void {
     const episode = this.episodeFor(event);
     episode.events.push(event);
-    if (STATE_KINDS.has(event.kind)) this.noteChanges(event, episode);
-    if (event.kind === 'send') this.sent.set(event.data['message'], { episode, send: event });
-    if (['invoke', 'write', 'file'].includes(event.kind)) this.open.set(operationName(event), episode);
+    const fields = stateFieldsIn(event);
+    if (fields !== undefined) this.noteChanges(event, fields, episode);
+    if (event.kind === 'send') this.sent.set(event.data.message, { episode, send: event });
+    if (event.kind === 'invoke' || event.kind === 'write' || event.kind === 'file')
+      this.open.set(operationName(event), episode);
     if (event.kind === 'call') this.calls.set(event.actor, (this.lastCall = episode));
     if (episode.cause === 'loss' || episode.cause === 'fault') return;
     this.current.set(event.actor, episode);
     this.lastEvents.set(event.actor, event);
   }
 
-  private noteChanges({ actor, kind, data: { region, ...fields } }: IndexedEvent, episode: Episode): void {
+  private noteChanges({ actor, kind }: IndexedEvent, { region, ...fields }: StoreStatus, episode: Episode): void {
     // An actor's first note describes its initial state. After that, a field without a note is empty.
     const isFirst = !this.described.has(`${actor} ${kind}`);
     this.described.add(`${actor} ${kind}`);
@@ -110,7 +133,7 @@ class Grouping {
         return this.begin('request', event);
       case 'call':
         this.current.clear();
-        return this.isSameCall(event) ? this.lastCall! : this.begin('call', event);
+        return event.data.continues && this.lastCall ? this.lastCall : this.begin('call', event);
       case 'receive':
       case 'drop':
         return this.episodeOfArrival(event);
@@ -119,7 +142,7 @@ class Grouping {
       case 'file done':
         return this.open.get(operationName(event)) ?? this.begin('unprompted', event);
       case 'start':
-        return this.begin(Number(event.data['incarnation']) > 1 ? 'restart' : 'unprompted', event);
+        return this.begin((event.data.incarnation ?? 1) > 1 ? 'restart' : 'unprompted', event);
       case 'crash':
       case 'pause':
       case 'fault':
@@ -131,27 +154,15 @@ class Grouping {
     }
   }
 
-  /** One call for several peers, such as `handleReadies`, has a note for each of them. */
-  private isSameCall({ actor, data, index }: IndexedEvent): boolean {
-    const last = this.lastCall?.events.at(-1);
-    return (
-      last?.kind === 'call' &&
-      last.index === index - 1 &&
-      last.actor !== actor &&
-      last.data['what'] === data['what'] &&
-      data['what'] !== 'tick'
-    );
-  }
-
-  private episodeOfArrival(event: IndexedEvent): Episode {
-    const origin = this.sent.get(event.data['message']);
-    const isOfClient = origin !== undefined && [origin.send.actor, String(origin.send.data['to'])].some(isClientActor);
+  private episodeOfArrival(event: IndexedEvent<'receive' | 'drop'>): Episode {
+    const origin = this.sent.get(event.data.message);
+    const isOfClient = origin !== undefined && [origin.send.actor, origin.send.data.to].some(isClientActor);
     if (isOfClient && origin.episode.cause === 'request') return origin.episode;
     return this.begin(event.kind === 'drop' ? 'loss' : 'delivery', event, origin);
   }
 
   private continued(event: IndexedEvent): Episode {
-    const receiver = event.kind === 'send' ? String(event.data['to']) : '';
+    const receiver = event.kind === 'send' ? event.data.to : '';
     // A store may answer a client while it handles something else.
     const request = isClientActor(receiver) ? this.current.get(receiver) : undefined;
     if (request?.cause === 'request') return request;
@@ -176,10 +187,15 @@ class Grouping {
 }
 
 function isEndOfCall({ kind, data }: IndexedEvent): boolean {
-  return kind === 'result' && /^(returns |throws |\w+ (returns|completes)$)/.test(String(data['what']));
+  return kind === 'result' && (data.deed === 'returns' || data.deed === 'throws');
 }
 
 /** The name that the beginning and the end of a request, a write or a file call have in common. */
-function operationName({ actor, kind, data }: IndexedEvent): string {
-  return `${actor} ${kind.startsWith('file')} ${data['operation'] ?? `#${data['number']}`}`;
+function operationName({
+  actor,
+  kind,
+  data,
+}: IndexedEvent<'invoke' | 'return' | 'write' | 'written' | 'file' | 'file done'>): string {
+  if (kind === 'invoke' || kind === 'return') return `${actor} request ${data.operation}`;
+  return `${actor} ${kind === 'write' || kind === 'written' ? 'write' : 'file'} ${data.number}`;
 }

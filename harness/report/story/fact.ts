@@ -3,17 +3,19 @@
  * check names a write or a message, and if the run shows that the line behind it is the mistake.
  */
 import type { Clue, Place } from '#harness/story/clue';
+import type { LineFields } from '#harness/trace/vocabulary';
+import { ofKind } from '#harness/trace/trace';
 
-import { type Episode, type IndexedEvent, eventsOfKind } from './episodes';
+import { type Episode, type IndexedEvent, answerIn, eventsOfKind } from './episodes';
 import type { FailedRun } from './failed-run';
-import { namesEntry, ownWrite } from './sentences';
+import { ownWrite } from './sentences';
 import type { Subject } from './subject';
 
 /** What a line did. */
 interface Deed {
-  readonly event: IndexedEvent;
+  readonly event: IndexedEvent<'write' | 'attempt'>;
   /** The line to show, if it is not the event's own. */
-  readonly lines?: IndexedEvent['data'];
+  readonly lines?: LineFields;
   readonly claim: string;
 }
 
@@ -48,44 +50,45 @@ function findDeed(run: FailedRun, subject: Subject, told: readonly Episode[]): D
 }
 
 /** @param line `labs/lab1/raw-api.ts:41` */
-export function placeAt(line: unknown, name: unknown): Place {
-  const colon = String(line).lastIndexOf(':');
-  return {
-    file: String(line).slice(0, colon),
-    line: Number(String(line).slice(colon + 1)),
-    function: typeof name === 'string' ? name : '',
-  };
+export function placeAt(line: string, name = ''): Place {
+  const colon = line.lastIndexOf(':');
+  return { file: line.slice(0, colon), line: Number(line.slice(colon + 1)), function: name };
 }
 
 /** The write of a request that was acknowledged without a sync, before a crash that has lost writes. */
 function lostWrite(subject: Subject, told: readonly Episode[]): Deed | undefined {
-  const crash = told.findLastIndex(({ cause, events }) => cause === 'crash' && Number(events[0]!.data['lost']) > 0);
+  const crash = told.findLastIndex(({ events: [first] }) => first?.kind === 'crash' && (first.data.lost ?? 0) > 0);
   const request = told.slice(0, Math.max(0, crash)).findLast((episode) => ownWrite(episode, subject) !== undefined);
-  if (request === undefined || eventsOfKind(request, 'return')[0]?.data['outcome'] !== 'answered') return undefined;
-  const isSynced = eventsOfKind(request, 'write').some(({ data }) => data['sync'] === true);
+  if (request === undefined || answerIn(request)?.outcome !== 'answered') return undefined;
+  const isSynced = eventsOfKind(request, 'write').some(({ data }) => data.sync === true);
   return isSynced ? undefined : { event: ownWrite(request, subject)!, claim: WITHOUT_SYNC };
 }
 
 /** A batch that lacks an entry, if the next write has it. Otherwise the code that fills the batch may be wrong. */
 function splitBatch({ write, index }: Subject, events: readonly IndexedEvent[]): Deed | undefined {
-  const [event, next] = events.filter((each) => each.kind === 'write' && each.index >= write!);
-  if (next === undefined || !namesEntry(String(next.data['operations']), index)) return undefined;
+  const [event, next] = ofKind(events, 'write').filter((each) => each.index >= write!);
+  const hasEntry = next?.data.batch?.some(
+    (each) => each.verb === 'put' && each.record === 'entry' && each.index === index,
+  );
+  if (hasEntry !== true) return undefined;
   return { event: event!, claim: `This line wrote only a part of the batch. Entry ${index} is in the next write.` };
 }
 
 /** The first write of Raft's state, if the solution has not synced any of its writes. */
 function neverSynced(events: readonly IndexedEvent[]): Deed | undefined {
-  const writes = events.filter(({ kind, data }) => kind === 'write' && data['line'] !== undefined);
-  const event = writes.find(({ data }) => String(data['operations']).includes('hard state'));
-  return event && writes.every(({ data }) => data['sync'] === false) ? { event, claim: WITHOUT_SYNC } : undefined;
+  const writes = ofKind(events, 'write').filter(({ data }) => data.line !== undefined);
+  const event = writes.find(({ data }) =>
+    data.batch?.some(({ verb, record }) => verb === 'put' && record === 'raft state'),
+  );
+  return event && writes.every(({ data }) => data.sync === false) ? { event, claim: WITHOUT_SYNC } : undefined;
 }
 
 /** A message that a function sends while its own synced write is in flight. */
 function earlyMessage(events: readonly IndexedEvent[]): Deed | undefined {
-  const event = events.findLast(({ kind }) => kind === 'attempt');
+  const event = ofKind(events, 'attempt').at(-1);
   if (event === undefined) return undefined;
   const last = events.findLast(({ kind, index }) => (kind === 'write' || kind === 'written') && index < event.index);
   const { sentLine: line, sentBy: by = '', type } = event.data;
-  if (line === undefined || last?.data['sync'] !== true || last.data['by'] !== by) return undefined;
+  if (line === undefined || last?.kind !== 'write' || !last.data.sync || last.data.by !== by) return undefined;
   return { event, lines: { line, by }, claim: `This line sent the ${type} before the write was complete.` };
 }

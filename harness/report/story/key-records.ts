@@ -1,5 +1,6 @@
 import type { ReportEvent } from '#harness/report/report-data';
 import type { Cell } from '#harness/story/story';
+import type { OperationFacts, RecordFacts } from '#harness/trace/facts';
 
 import { plainKey } from './plain-keys';
 import { clipped } from './sentences';
@@ -9,7 +10,7 @@ const VERSIONS_MAX = 3;
 
 type Rows = Readonly<Record<string, readonly Cell[]>>;
 
-/** Follows one key on one store through the descriptions of its writes. See `describeBatch`. */
+/** Follows one key on one store through its writes and reads. */
 export class KeyRecords {
   /** The raw value that a read returns, and the one that survives a power failure. `undefined`: never written. */
   private visible: string | undefined;
@@ -22,22 +23,21 @@ export class KeyRecords {
   private lock: Cell | undefined;
   private readonly versions: Cell[] = [];
   private isTransactional = false;
-  private readonly begun = new Map<unknown, ReportEvent>();
+  private readonly begun = new Map<number, ReportEvent<'write'>['data']>();
 
-  /** @param place the key as batches name it, with its column family if it is known: `default/"x"` or `"x"` */
+  /** @param family the column family of a raw key */
   constructor(
     private readonly key: string,
-    private readonly place: string,
+    private readonly family: string | undefined,
   ) {}
 
-  add(event: ReportEvent): void {
-    const { kind, data } = event;
-    if (kind === 'write') this.begun.set(data['number'], event);
-    if (kind === 'written') this.complete(this.begun.get(data['number']));
-    if (kind === 'crash') this.crash(Number(data['survived'] ?? 0));
+  add({ kind, data }: ReportEvent): void {
+    if (kind === 'write') this.begun.set(data.number, data);
+    if (kind === 'written') this.complete(this.begun.get(data.number));
+    if (kind === 'crash') this.crash(data.survived ?? 0);
     if (kind === 'start') this.lost = undefined;
     // A write that was in flight at a crash may have survived. A read shows whether it has.
-    if (kind === 'get' && this.unsynced.length === 0) this.read(String(data['record']));
+    if (kind === 'get' && this.unsynced.length === 0) this.read(data.stored);
   }
 
   /** @param showsSync whether to tell the memory from the disk */
@@ -59,38 +59,34 @@ export class KeyRecords {
     return { memory: [memory], disk: [{ ...cell(this.durable), ...(isLucky && { note: 'survived by chance' }) }] };
   }
 
-  private complete(write: ReportEvent | undefined): void {
+  private complete(write: ReportEvent<'write'>['data'] | undefined): void {
     if (write === undefined) return;
-    const operations = String(write.data['operations']).split('; ');
-    for (const operation of operations) this.applyTransactional(operation);
-    const value = operations.map((operation) => this.rawValueAfter(operation)).findLast((each) => each !== undefined);
+    const { batch = [], sync } = write;
+    for (const operation of batch) if (operation.keys?.[0] === this.key) this.applyTransactional(operation);
+    const last = batch.findLast((operation) => this.isRaw(operation));
+    const value = last && (last.value ?? 'nothing');
     this.visible = value ?? this.visible;
     this.unsynced.push(value);
-    if (write.data['sync'] === true && value !== undefined) this.lucky = undefined;
-    if (write.data['sync'] === true) [this.durable, this.unsynced] = [this.visible, []];
+    if (sync && value !== undefined) this.lucky = undefined;
+    if (sync) [this.durable, this.unsynced] = [this.visible, []];
   }
 
-  private rawValueAfter(operation: string): string | undefined {
-    if (operation === `delete ${this.place}`) return 'nothing';
-    return operation.startsWith(`put ${this.place}=`) ? operation.slice(`put ${this.place}=`.length) : undefined;
+  private isRaw({ record, family, keys }: RecordFacts): boolean {
+    return record === 'data' && family === this.family && keys?.[0] === this.key;
   }
 
-  private read(record: string): void {
-    if (record.startsWith(`${this.place}=`)) this.visible = this.durable = record.slice(this.place.length + 1);
-    if (record === `${this.place}: nothing` && this.visible !== undefined) this.visible = this.durable = 'nothing';
+  private read(stored: RecordFacts | undefined): void {
+    if (stored !== undefined && this.isRaw(stored) && (stored.value ?? this.visible) !== undefined)
+      this.visible = this.durable = stored.value ?? 'nothing';
   }
 
-  private applyTransactional(operation: string): void {
-    const [verb = '', rest] = operation.split(` ${this.key}`);
-    if (rest === undefined || !['lock', 'unlock', 'commit', 'roll back'].includes(verb)) return;
+  private applyTransactional({ verb, record, transaction, at, change }: OperationFacts): void {
+    if (record === 'lock')
+      this.lock = verb === 'put' ? { text: `transaction ${transaction}`, is: 'pending' } : undefined;
+    else if (record !== 'write' || verb !== 'put') return;
+    else
+      this.versions.push({ text: `${change} at ${at}`, ...(change !== 'rollback' && { note: `by ${transaction}` }) });
     this.isTransactional = true;
-    const [, transaction] = /transaction ([\d.]+)/.exec(rest) ?? [];
-    const [, at, kind] = /^ at ([\d.]+) by .*: (.*)$/.exec(rest) ?? [];
-    if (verb === 'lock') this.lock = { text: `transaction ${transaction}`, is: 'pending' };
-    if (verb === 'unlock') this.lock = undefined;
-    if (verb === 'commit')
-      this.versions.push({ text: `${kind?.replace(/ \(.*/, '')} at ${at}`, note: `by ${transaction}` });
-    if (verb === 'roll back') this.versions.push({ text: `rollback at ${transaction}` });
   }
 
   private crash(survived: number): void {

@@ -6,10 +6,11 @@ import { failingPart } from '#harness/report/failing-part';
 import { reportEvents, withoutIdle } from '#harness/report/report-events';
 import type { Story } from '#harness/story/story';
 import type { TraceEvent } from '#harness/trace/trace';
+import type { PlainValue } from '#harness/trace/facts';
 
-import { type Episode, endIndex, episodesIn, eventsOfKind, inputText } from './episodes';
+import { type Episode, answerIn, endIndex, episodesIn, eventsOfKind, requestIn } from './episodes';
 import type { FailedRun } from './failed-run';
-import { literalsIn, subjectIn } from './subject';
+import { subjectIn } from './subject';
 import { tellStory } from './tell-story';
 import { findWitness } from './witness';
 
@@ -28,7 +29,7 @@ export function passedStory(trace: readonly TraceEvent[]): Story | undefined {
     ...(moment.changes.has('role')
       ? { property: 'election safety', topic: 'election' }
       : { property: 'durability', topic: 'written' }),
-    subject: { actors: [moment.actor], key: literalsIn(inputText(moment))[0] },
+    subject: { actors: [moment.actor], key: requestIn(moment).keys?.[0] },
     message: '',
     events: events.slice(0, endIndex(moment) + 1),
     faults: [],
@@ -46,14 +47,14 @@ export function passedStory(trace: readonly TraceEvent[]): Story | undefined {
 
 /** A write and a later read of its value. It prefers a pair with a crash in between, which it then includes. */
 function chooseRead(episodes: readonly Episode[]): readonly Episode[] | undefined {
-  const writers = new Map<string, Episode>();
+  const writers = new Map<PlainValue | undefined, Episode>();
   let first: readonly Episode[] | undefined;
   let crash: Episode | undefined;
   for (const episode of episodes) {
     if (episode.cause === 'crash') crash = episode;
-    const [answer] = eventsOfKind(episode, 'return');
-    if (answer?.data['outcome'] !== 'answered') continue;
-    const writer = writers.get(literalsIn(String(answer.data['result']))[0] ?? '');
+    const answer = answerIn(episode);
+    if (answer?.outcome !== 'answered') continue;
+    const writer = writers.get(answer.value);
     for (const value of writtenValues(episode)) writers.set(value, episode);
     if (writer === undefined || endIndex(writer) > episode.events[0]!.index) continue;
     if (crash !== undefined && crash.events[0]!.index > endIndex(writer)) return [writer, crash, episode];
@@ -62,8 +63,8 @@ function chooseRead(episodes: readonly Episode[]): readonly Episode[] | undefine
   return first;
 }
 
-/** The values that a request names, or writes to a disk. They follow an `=`. */
-function writtenValues(request: Episode): readonly string[] {
-  const texts = [inputText(request), ...eventsOfKind(request, 'write').map(({ data }) => String(data['operations']))];
-  return texts.flatMap((text) => literalsIn(text).filter((literal) => text.includes(`=${literal}`)));
+/** The values that a request names, or writes to a disk. */
+function writtenValues(request: Episode): readonly PlainValue[] {
+  const operations = eventsOfKind(request, 'write').flatMap(({ data }) => data.batch ?? []);
+  return [requestIn(request), ...operations].flatMap(({ values = [] }) => values);
 }

@@ -1,10 +1,23 @@
 /** Tells an episode in one sentence: its cause, and the one or two effects that matter for the violation. */
-import { dropReason, shortLabel, withoutType } from '#harness/report/model/messages';
+import { dropReason, shortLabel } from '#harness/report/model/messages';
 import { quantity } from '#kit/quantity';
+import { type MessageNote, type OperationFacts, messageDetail } from '#harness/trace/facts';
+import { printBatch } from '#harness/trace/printers';
+import { type EventData, isAnswer } from '#harness/trace/vocabulary';
+import { DEFAULT_COLUMN_FAMILY } from '#kit/column-family';
 
-import { type Episode, type IndexedEvent, eventsOfKind, inputText } from './episodes';
+import {
+  type Episode,
+  type IndexedEvent,
+  answerIn,
+  callIn,
+  eventsOfKind,
+  inputText,
+  namesKey,
+  requestIn,
+} from './episodes';
 import { plainPut, plainRequest } from './plain-keys';
-import { type Subject, capitalized, isField, namesKey } from './subject';
+import { type Subject, capitalized, isField } from './subject';
 
 /** The maximum numbers of characters of a list that is quoted from the trace, and of a single item. */
 const QUOTED_MAX = 56;
@@ -14,26 +27,27 @@ const EFFECTS_MAX = 2;
 /** @param ticks the number of ticks that the actor has had since the previous step */
 export function sentenceFor(episode: Episode, subject: Subject, ticks: number): string {
   const effects = effectsIn(episode, subject).slice(0, EFFECTS_MAX);
-  const { cause, actor, origin, events } = episode;
-  const { data } = events[0]!;
+  const { cause, actor, origin } = episode;
   switch (cause) {
     case 'request':
       return tellRequest(episode, subject);
     case 'call':
       return tellCall(episode, subject, effects, ticks);
     case 'delivery': {
-      const message = origin && `${quotedMessage(origin.send, subject)} from ${origin.send.actor}`;
+      const message = origin && `${quotedMessage(origin.send.data, subject)} from ${origin.send.actor}`;
       return joined(`${actor} receives ${message ?? 'a message'}`, effects);
     }
     case 'unprompted': {
       const write = ownWrite(episode, subject);
       const isOnlyWrite = episode.changes.size + eventsOfKind(episode, 'send', 'attempt').length === 0;
       if (write !== undefined && isOnlyWrite)
-        return joined(`${actor} has ${quotedBatch(write, subject)} on its disk`, []);
+        return joined(`${actor} has ${quotedBatch(write.data.batch, subject)} on its disk`, []);
       return joined(actor, effects.length === 0 ? ['writes to its disk'] : effects, ' ');
     }
-    case 'loss':
-      return `A message from ${origin?.send.actor} is lost (${dropReason(String(data['why']))}).`;
+    case 'loss': {
+      const { why } = eventsOfKind(episode, 'drop')[0]!.data;
+      return `A message from ${origin?.send.actor} is lost (${dropReason(why)}).`;
+    }
     case 'crash':
       return tellCrash(episode);
     case 'restart':
@@ -41,7 +55,7 @@ export function sentenceFor(episode: Episode, subject: Subject, ticks: number): 
     case 'pause':
       return joined(`${actor} is paused`, []);
     case 'fault':
-      return joined(String(data['what']), []);
+      return joined(inputText(episode), []);
   }
 }
 
@@ -54,62 +68,51 @@ function joined(cause: string, effects: readonly string[], before = ', and '): s
 }
 
 function tellRequest(episode: Episode, subject: Subject): string {
-  const [answer] = eventsOfKind(episode, 'return');
-  const { outcome, result } = answer?.data ?? {};
+  const answer = answerIn(episode);
   const call = `${episode.actor} calls ${quotedRequest(episode, subject)}`;
-  const response = eventsOfKind(episode, 'send').findLast(({ data }) => data['to'] === episode.actor);
-  const proposal = episode.changes.get('proposals')?.match(/\d+@\d+$/)?.[0];
+  const response = eventsOfKind(episode, 'send').findLast(({ data }) => data.to === episode.actor);
+  const proposal = eventsOfKind(episode, 'state').findLast(({ data }) => 'proposals' in data)?.data.lastProposal;
   if (answer === undefined && response === undefined)
-    return joined(call, [proposal === undefined ? 'waits' : `waits as proposal ${proposal}`]);
+    return joined(call, [proposal === undefined ? 'waits' : `waits as proposal ${proposal.join('@')}`]);
   if (answer === undefined) return joined(call, [`${response!.actor} answers ${quoted(labelFor(response!))}`]);
-  if (outcome === 'unknown') return joined(call, ['gets no answer']);
-  const got = `gets ${quoted(withoutValueLabel(String(result || outcome)), subject.key)}`;
+  if (answer.outcome === 'unknown') return joined(call, ['gets no answer']);
+  const got = `gets ${quoted(answerText(answer))}`;
   const write = ownWrite(episode, subject);
-  const isUnsynced = write?.data['sync'] === false && subject.fields.length === 0;
-  const put = plainPut(inputText(episode), subject);
-  const isAsRequested = String(write?.data['operations']).replace(' default/', ' ') === inputText(episode);
-  if (isUnsynced && isAsRequested && result === 'ok' && put !== undefined)
+  const isUnsynced = write?.data.sync === false && subject.fields.length === 0;
+  const put = plainPut(requestIn(episode), subject);
+  if (isUnsynced && answer.is === 'ok' && put !== undefined && isAsRequested(write.data.batch, episode))
     return joined(`${write.actor} writes ${quoted(put)} without sync`, []);
   return joined(call, [isUnsynced ? `${got} without sync` : got]);
 }
 
-export function quotedRequest(request: Episode, subject: Subject): string {
-  return quoted(plainRequest(inputText(request), subject));
+/** Whether a batch has only the put that the request asks for. */
+function isAsRequested([operation, ...others]: readonly OperationFacts[] = [], request: Episode): boolean {
+  const { family, keys, value } = requestIn(request);
+  const isSamePlace = operation?.family === (family || DEFAULT_COLUMN_FAMILY) && namesKey(operation, keys?.[0]);
+  return others.length === 0 && isSamePlace && operation.value === value;
 }
 
-/** The trace describes the answer to a get as `value "1"`. */
-export function withoutValueLabel(result: string): string {
-  return result.replace(/^value /, '');
+export function quotedRequest(request: Episode, subject: Subject): string {
+  return quoted(plainRequest(requestIn(request), subject) ?? inputText(request));
+}
+
+export function answerText({ value, result, outcome }: EventData['return']): string {
+  return value ?? (result || outcome);
 }
 
 /** The write of an episode that the check rejects, or else the last one of the key, or else the last one. */
-export function ownWrite(episode: Episode, { key, write, fields }: Subject): IndexedEvent | undefined {
+export function ownWrite(episode: Episode, { key, write, fields }: Subject): IndexedEvent<'write'> | undefined {
   const writes = eventsOfKind(episode, 'write');
-  const ofKey = writes.filter(({ data }) => key === undefined || namesKey(String(data['operations']), key));
+  const ofKey = writes.filter(({ data }) => key === undefined || namesKey(data.batch, key));
   // A store writes Raft's state before it applies entries.
   return writes.find(({ index }) => index === write) ?? ofKey.at(fields[0] === 'raftState' ? 0 : -1);
 }
 
-/** Whether a description of operations has the entry at this index. */
-export function namesEntry(text: string, index: number | undefined): boolean {
-  return text.includes(`entry ${index}@`);
-}
-
-/** The test's description of a message that it gives to a node. */
-const FAKE_MESSAGE = /^step with a fake message: (.*?) (\d+)→\d+ (.*)$/;
-
-export function fakeMessageIn({ cause, events }: Episode): { type: string; from: string; content: string } | undefined {
-  const [, type, from, content] = (cause === 'call' && FAKE_MESSAGE.exec(String(events[0]!.data['what']))) || [];
-  return type === undefined ? undefined : { type, from: `node ${from}`, content: content! };
-}
-
 function tellCall(episode: Episode, subject: Subject, effects: readonly string[], ticks: number): string {
-  const { actor, events } = episode;
-  const what = events[0]!.data['what'];
-  const fake = fakeMessageIn(episode);
-  if (fake !== undefined)
-    return joined(`${actor} receives ${quotedContent(fake.type, fake.content, subject)} from ${fake.from}`, effects);
-  if (what === 'tick')
+  const { actor } = episode;
+  const { what, method, fake, actorKind } = callIn(episode)!;
+  if (fake !== undefined) return joined(`${actor} receives ${quotedMessage(fake, subject)} from ${fake.from}`, effects);
+  if (method === 'tick')
     return joined(
       `${ticks > 1 ? `after ${ticks} more ticks` : 'at a tick'}, ${actor}`,
       effects.length === 0 ? ['does nothing'] : effects,
@@ -117,17 +120,17 @@ function tellCall(episode: Episode, subject: Subject, effects: readonly string[]
     );
   const calls = eventsOfKind(episode, 'call');
   const { input } = (calls.find((call) => subject.actors.includes(call.actor)) ?? calls[0]!).data;
-  if (input !== undefined)
-    return joined(`${quoted(what)} gets ${quoted(input, undefined, 2 * QUOTED_MAX)}`, effects.slice(0, 1));
-  const called = quoted(what, undefined, effects.length > 1 ? QUOTED_MAX : 2 * QUOTED_MAX);
-  return joined(`the test calls ${called}${actor.startsWith('node') ? ` of ${actor}` : ''}`, effects, ', which ');
+  if (input !== undefined) return joined(`${quoted(what)} gets ${quoted(input, 2 * QUOTED_MAX)}`, effects.slice(0, 1));
+  const called = quoted(what, effects.length > 1 ? QUOTED_MAX : 2 * QUOTED_MAX);
+  return joined(`the test calls ${called}${actorKind === 'node' ? ` of ${actor}` : ''}`, effects, ', which ');
 }
 
-function tellCrash({ actor, events }: Episode): string {
-  const { lost = 0, survived = 0, keepsPower } = events[0]!.data;
+function tellCrash(episode: Episode): string {
+  const { actor, data } = eventsOfKind(episode, 'crash')[0]!;
+  const { lost = 0, survived = 0, keepsPower } = data;
   if (keepsPower === true) return joined(`the process of ${actor} ends`, []);
   if (lost === 0) return joined(`${actor} loses power`, []);
-  const all = quantity(Number(lost) + Number(survived), 'unsynced write');
+  const all = quantity(lost + survived, 'unsynced write');
   return joined(`${actor} loses power and ${survived === 0 ? '' : `${lost} of `}${all}`, []);
 }
 
@@ -146,14 +149,15 @@ function effectsIn(episode: Episode, subject: Subject): readonly string[] {
 function tellChanges(episode: Episode, { fields }: Subject): readonly string[] {
   const { changes } = episode;
   // A peer with a fake Raft node reports what the solution has done. Its other changes are those of the test.
-  if (episode.cause === 'call' && /^region/.test(episode.actor)) return [];
+  if (callIn(episode)?.actorKind === 'fake peer') return [];
   const term = changes.has('term') ? ` in term ${changes.get('term')}` : '';
   const standing = changes.has('role') ? [`becomes ${changes.get('role')}${term}`] : [];
   const others = fields
     .filter((field) => !['role', 'timer'].includes(field))
     .flatMap((field) => [...changes].filter(([name]) => isField(name, field)))
     .map(
-      ([name, value]) => `sets ${/\d$/.test(name) ? `the progress of ${name}` : name} to ${quoted(value || 'none')}`,
+      ([name, value]) =>
+        `sets ${isField(name, 'progress') ? `the progress of ${name}` : name} to ${quoted(value || 'none')}`,
     );
   return fields.slice(0, 2).includes('role') ? [...standing, ...others] : [...others, ...standing];
 }
@@ -161,85 +165,70 @@ function tellChanges(episode: Episode, { fields }: Subject): readonly string[] {
 function tellMessage(episode: Episode, subject: Subject): readonly string[] {
   const send = chosenMessage(episode, subject);
   if (send === undefined) return [];
-  const isReply =
-    send.data['to'] === (fakeMessageIn(episode)?.from ?? episode.origin?.send.actor) &&
-    / response$/.test(String(send.data['type']));
+  const { to, type } = send.data;
+  const isReply = isAnswer(type) && to === (callIn(episode)?.fake?.from ?? episode.origin?.send.actor);
   return [
     isReply
-      ? `answers ${quotedMessage(send, subject).replace(/^`[a-z -]+ response[,:] /, '`')}`
-      : `sends ${quotedMessage(send, subject)} to ${send.data['to']}`,
+      ? `answers ${quoted(messageText(send.data, subject) || type)}`
+      : `sends ${quotedMessage(send.data, subject)} to ${to}`,
   ];
 }
 
 /** The last message of an episode that goes to an actor that the violation is about, or else its last message. */
-export function chosenMessage(episode: Episode, { actors }: Subject): IndexedEvent | undefined {
+export function chosenMessage(episode: Episode, { actors }: Subject): IndexedEvent<'send' | 'attempt'> | undefined {
   const sends = eventsOfKind(episode, 'send', 'attempt');
-  return sends.findLast(({ kind, data }) => kind === 'attempt' || actors.includes(String(data['to']))) ?? sends.at(-1);
+  return sends.findLast(({ kind, data }) => kind === 'attempt' || actors.includes(data.to)) ?? sends.at(-1);
 }
 
 function tellWrite(episode: Episode, subject: Subject): readonly string[] {
   const write = ownWrite(episode, subject);
   if (write === undefined) return [];
-  return [`writes ${quotedBatch(write, subject)}${write.data['sync'] === true ? '' : ' without sync'}`];
+  return [`writes ${quotedBatch(write.data.batch, subject)}${write.data.sync === true ? '' : ' without sync'}`];
 }
 
-/**
- * A `result` note that begins with a verb is a predicate already: `returns 3@2`, `answers "The put": done`. A
- * `RunFailed` is the verdict, and no result of the solution.
- */
-const PREDICATE = /^(returns|throws(?! RunFailed)|answers|sends|adds to the batch):? (.+)$/s;
-
-function tellResults(episode: Episode, { key, call }: Subject): readonly string[] {
+function tellResults(episode: Episode, subject: Subject): readonly string[] {
   return eventsOfKind(episode, 'result')
-    .filter(({ data: { name = call } }) => call === undefined || name === call)
-    .flatMap(({ data }) => {
-      const [, verb, object] = PREDICATE.exec(String(data['what'])) ?? [];
-      return verb === undefined
+    .filter(({ data: { name = subject.call } }) => subject.call === undefined || name === subject.call)
+    .flatMap(({ data: { deed, content, batch } }) =>
+      content === undefined || deed === 'calls'
         ? []
-        : [`${verb} ${quoted(withoutEmptyItems(object!).replace(/^".*?": /, verb === 'answers' ? '' : '$&'), key)}`];
-    })
+        : `${deed} ${batch ? quotedBatch(batch, subject) : quoted(content)}`,
+    )
     .reverse();
 }
 
-/** Shortens a list such as `hard state: none; entries to apply: 3@1`. */
-export function withoutEmptyItems(list: string): string {
-  return (
-    list
-      .split('; ')
-      .filter((item) => !item.endsWith(': none'))
-      .join('; ') || 'nothing'
-  );
+function quotedMessage(message: Partial<MessageNote> & { type: string }, subject: Subject): string {
+  const rest = messageText(message, subject);
+  return quoted(rest === '' ? message.type : `${message.type}${needsTerm(subject) ? ',' : ':'} ${rest}`);
 }
 
-function quotedMessage({ data: { type, summary = '' } }: IndexedEvent, subject: Subject): string {
-  return quotedContent(String(type), withoutType(String(type), String(summary)), subject);
+function messageText(message: Partial<MessageNote>, subject: Subject): string {
+  return message.term === undefined || needsTerm(subject) ? messageDetail(message) : (message.content ?? '');
 }
 
 /** The term of a message is left out unless the violation is about terms. */
-function quotedContent(type: string, content: string, { fields, rejects }: Subject): string {
-  const needsTerm = fields.includes('term') || rejects === 'message';
-  const rest = needsTerm ? content : content.replace(/^term \d+(: | |$)/, '');
-  return quoted(rest === '' ? type : `${type}${needsTerm ? ',' : ':'} ${rest}`);
+function needsTerm({ fields, rejects }: Subject): boolean {
+  return fields.includes('term') || rejects === 'message';
 }
 
 /** The label of a message's arrow. */
-export function labelFor({ data: { type, summary = '' } }: IndexedEvent): string {
-  return shortLabel({ type: String(type), summary: String(summary) });
+export function labelFor({ data }: IndexedEvent<'send' | 'attempt'>): string {
+  return data.value ?? shortLabel(data);
 }
 
-function quotedBatch({ data }: IndexedEvent, { key, index }: Subject): string {
-  const operations = String(data['operations'] || 'nothing');
-  const ofEntry = operations.split('; ').filter((operation) => namesEntry(operation, index));
-  return quoted(operations.length > QUOTED_MAX && ofEntry.length > 0 ? ofEntry.join('; ') : operations, key);
+/** A long batch keeps the operations that have the entry or the key that the violation is about. */
+function quotedBatch(batch: readonly OperationFacts[] = [], { key, index }: Subject): string {
+  const narrowed = (all: typeof batch, isWanted: (operation: OperationFacts) => boolean): typeof batch =>
+    printBatch(all).length > QUOTED_MAX && all.some(isWanted) ? all.filter(isWanted) : all;
+  const ofEntry = narrowed(batch, (each) => index !== undefined && each.verb === 'put' && each.index === index);
+  return quoted(printBatch(narrowed(ofEntry, (each) => namesKey(each, key))));
 }
 
-/** Quotes a text of the trace. A long list keeps the items that name `key`, and is cut after a whole item. */
-export function quoted(value: unknown, key?: string, length = QUOTED_MAX): string {
-  const text = String(value).replaceAll('`', "'");
-  const ofKey = text.split('; ').filter((item) => key !== undefined && namesKey(item, key));
-  const shown = text.length > length && ofKey.length > 0 ? ofKey.join('; ') : text;
-  const end = shown.length > length ? Math.max(shown.lastIndexOf('; ', length), shown.indexOf('; ')) : -1;
-  return `\`${clipped(end > 0 ? `${shown.slice(0, end)}; …` : shown, Math.max(length + '; …'.length, ITEM_MAX))}\``;
+/** Quotes a text of the trace. A long text is cut, if possible at a semicolon. */
+export function quoted(value: string, length = QUOTED_MAX): string {
+  const text = value.replaceAll('`', "'");
+  const end = text.length > length ? Math.max(text.lastIndexOf('; ', length), text.indexOf('; ')) : -1;
+  return `\`${clipped(end > 0 ? `${text.slice(0, end)}; …` : text, Math.max(length + '; …'.length, ITEM_MAX))}\``;
 }
 
 export function clipped(text: string, length: number): string {

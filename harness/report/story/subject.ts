@@ -1,4 +1,5 @@
 import type { CheckSubject } from '#harness/verdict/subject';
+import { ofKind } from '#harness/trace/trace';
 
 import type { FailedRun } from './failed-run';
 import { TOPICS, type Topic } from './topics';
@@ -9,31 +10,27 @@ export interface Subject extends Topic, Omit<CheckSubject, 'fields'> {
   readonly actors: readonly string[];
   /** The position in the run of the write that the check rejects. */
   readonly write: number | undefined;
-  /** The prefix of the keys of all requests in the story, which it leaves out: `write/`, or empty for the default. */
+  /** The column family of all requests in the story, which it leaves out. Empty if they name none. */
   readonly family?: string | undefined;
 }
-
-/** A key or value, as `printBytes` prints it. */
-export const LITERAL = /(?:"(?:[^"\\]|\\.)*"|0x[\da-f]*)(?:… \(\d+ bytes\))?/g;
 
 export function subjectIn({ topic: name, subject = {}, events, illegalOperations: [illegal] }: FailedRun): Subject {
   const topic: Topic = TOPICS[name ?? 'general'];
   const { region, rejects, call, fields = [] } = subject;
   const present = new Set(events.map(({ actor }) => actor));
-  const called = events.findLast(({ data }) => call !== undefined && data['name'] === call);
+  const called = ofKind(events, 'call', 'result').findLast(({ data }) => call !== undefined && data.name === call);
   // A fake peer is an actor that is named after its region.
   const named = [...(subject.actors ?? []), `region ${region}`, called?.actor ?? ''];
   const actors = named.filter((actor) => present.has(actor));
-  const request = events.findLast(({ kind, actor, data }) =>
-    rejects === 'answer'
-      ? kind === 'invoke' || kind === 'call'
-      : kind === 'invoke' && actor === illegal?.actor && data['operation'] === illegal.operation,
+  const request = ofKind(events, 'invoke', 'call').findLast(
+    ({ kind, actor, data }) =>
+      rejects === 'answer' || (kind === 'invoke' && actor === illegal?.actor && data.operation === illegal.operation),
   );
   return {
     ...topic,
     ...subject,
     actors,
-    key: subject.key ?? literalsIn(String(request?.data['what'] ?? ''))[0],
+    key: subject.key ?? request?.data.request?.keys?.[0],
     write: rejects === 'write' ? lastCompletedWrite(events, actors) : undefined,
     fields: [...new Set([...fields, ...topic.fields])],
     ...(call !== undefined && { deeds: ['answer'] }),
@@ -42,20 +39,10 @@ export function subjectIn({ topic: name, subject = {}, events, illegalOperations
 }
 
 function lastCompletedWrite(events: FailedRun['events'], actors: readonly string[]): number {
-  const end = events.findLast(({ kind, actor }) => kind === 'written' && actors.includes(actor));
+  const end = ofKind(events, 'written').findLast(({ actor }) => actors.includes(actor));
   return events.findLastIndex(
-    ({ kind, actor, data }) => kind === 'write' && actor === end?.actor && data['number'] === end.data['number'],
+    ({ kind, actor, data }) => kind === 'write' && actor === end?.actor && data.number === end.data.number,
   );
-}
-
-export function literalsIn(text: string): readonly string[] {
-  return text.match(LITERAL) ?? [];
-}
-
-/** Whether a description of requests or records has this key. A literal after `=` or `: ` is a value. */
-export function namesKey(text: string, key: string): boolean {
-  if (!text.includes(key)) return false;
-  return [...text.matchAll(LITERAL)].some(({ 0: literal, index }) => literal === key && text[index - 1] !== '=');
 }
 
 /** Whether a field of a `state` or `status` event is `field`. */

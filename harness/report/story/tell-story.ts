@@ -1,4 +1,4 @@
-import { isClientActor } from '#harness/report/model/event-data';
+import { isClientActor, stateFieldsIn } from '#harness/report/model/event-data';
 import type { ReportFault } from '#harness/report/report-data';
 import {
   ACTORS_MAX,
@@ -9,12 +9,13 @@ import {
   type Story,
   type StoryMessage,
 } from '#harness/story/story';
+import type { RecordFacts } from '#harness/trace/facts';
 
 import { ActorStates } from './actor-states';
-import { type Episode, type IndexedEvent, endIndex, eventsOfKind, inputText } from './episodes';
+import { type Episode, type IndexedEvent, callIn, endIndex, eventsOfKind, namesKey } from './episodes';
 import type { FailedRun } from './failed-run';
 import { onlyFamily, plainRequest } from './plain-keys';
-import { chosenMessage, clipped, fakeMessageIn, labelFor, sentenceFor, withoutValueLabel } from './sentences';
+import { chosenMessage, clipped, labelFor, sentenceFor } from './sentences';
 import { type Subject, capitalized } from './subject';
 import { type Witness, isPartition } from './witness';
 import { type WrongAnswer, wrongAnswerIn } from './wrong-answer';
@@ -117,44 +118,32 @@ function draft(episode: Episode, subject: Subject, ticks: number): Draft {
 /** The number of ticks that the actor of `episode` has had after `previous`, up to and including `episode`. */
 function ticksBetween(previous: Episode | undefined, episode: Episode, all: readonly Episode[]): number {
   const between = previous === undefined ? [] : all.slice(all.indexOf(previous) + 1, all.indexOf(episode) + 1);
-  return between.filter((each) => each.actor === episode.actor && inputText(each) === 'tick').length;
+  return between.filter((each) => each.actor === episode.actor && callIn(each)?.method === 'tick').length;
 }
 
 /** The message that causes an episode, and one that it sends. */
 function messagesIn(episode: Episode, subject: Subject): StoryMessage[] {
-  const { cause, actor, origin, events } = episode;
-  const label = (text: unknown): string => clipped(String(text), LABEL_MAX);
-  const arrow = (send: IndexedEvent): StoryMessage => ({
+  const { cause, actor, origin } = episode;
+  const arrow = (send: IndexedEvent<'send' | 'attempt'>): StoryMessage => ({
     from: send.actor,
-    to: String(send.data['to']),
-    label: label(withoutValueLabel(plainRequest(labelFor(send), subject))),
-    ...(labelFor(send) === 'ok' && { is: 'ok' }),
-    ...(/\b(rejected|refused)\b/.test(String(send.data['summary'])) && { is: 'refused' }),
+    to: send.data.to,
+    label: clipped(plainRequest(send.data.request, subject) ?? labelFor(send), LABEL_MAX),
+    ...(send.data.is !== undefined && { is: send.data.is === 'ok' ? 'ok' : 'refused' }),
   });
   if (cause === 'request') {
     const sends = eventsOfKind(episode, 'send');
-    const both = [sends.findLast((send) => send.actor === actor), sends.findLast(({ data }) => data['to'] === actor)];
+    const both = [sends.findLast((send) => send.actor === actor), sends.findLast(({ data }) => data.to === actor)];
     return both.flatMap((send) => (send === undefined ? [] : [arrow(send)]));
   }
-  const fake = fakeMessageIn(episode);
+  const { what, method = what, fake } = callIn(episode) ?? {};
   const called =
-    cause === 'call'
-      ? [
-          {
-            from: fake?.from ?? TEST,
-            to: actor,
-            label: label(fake?.type ?? /^[^ :(]*/.exec(String(events[0]!.data['what']))![0]),
-          },
-        ]
-      : [];
+    method === undefined || method === 'tick'
+      ? []
+      : [{ from: fake?.from ?? TEST, to: actor, label: clipped(fake?.type ?? method, LABEL_MAX) }];
   const received =
     origin === undefined ? [] : [{ ...arrow(origin.send), ...(cause === 'loss' && { is: 'lost' as const }) }];
   const sent = chosenMessage(episode, subject);
-  return [
-    ...called.filter((message) => message.label !== 'tick'),
-    ...received,
-    ...(sent === undefined ? [] : [arrow(sent)]),
-  ];
+  return [...called, ...received, ...(sent === undefined ? [] : [arrow(sent)])];
 }
 
 /** The last partition that holds during the witness, and its healing. The trace has no events for them. */
@@ -162,10 +151,13 @@ function partitionSteps({ faults, events }: FailedRun, subject: Subject, { episo
   const [first] = episodes;
   // A partition lists every client on its side. Those that the story does not mention would bury the stores.
   const mentioned = new Set([...subject.actors, ...episodes.map(({ actor }) => actor)]);
-  const shortened = (label: string): string =>
-    label
-      .replace(/, (client \d+)/g, (item, name: string) => (mentioned.has(name) ? item : ''))
-      .replace(/^(.*\d) (?=partitioned )/, (_, side: string) => `${side} ${side.includes(',') ? 'are' : 'is'} `);
+  const listed = (side: readonly string[]): string[] =>
+    side.filter((name, i) => i === 0 || !isClientActor(name) || mentioned.has(name));
+  const tell = ({ label, actors, others }: ReportFault): string => {
+    if (others === undefined) return label;
+    const [side, rest] = [listed(actors), listed(others).join(', ') || 'all others'];
+    return `${side.join(', ')} ${side.length > 1 ? 'are' : 'is'} partitioned from ${rest}`;
+  };
   if (first === undefined) return [];
   const [start, end] = [first.events[0]!.at, events[endIndex(episodes.at(-1)!)]?.at ?? Infinity];
   const healsAt = ({ fromMicros, toMicros }: ReportFault): number =>
@@ -177,7 +169,7 @@ function partitionSteps({ faults, events }: FailedRun, subject: Subject, { episo
   };
   if (partition === undefined) return [];
   return [
-    ...stepAt(partition.fromMicros, `${capitalized(shortened(partition.label))}.`, 'partition'),
+    ...stepAt(partition.fromMicros, `${capitalized(tell(partition))}.`, 'partition'),
     ...stepAt(healsAt(partition), 'The partition heals.', 'partition heals'),
   ];
 }
@@ -211,13 +203,9 @@ function statesAt(
   { episodes, culprit }: Witness,
 ): States[] {
   const options = {
-    place: placeInBatches(subject.key, episodes),
+    family: familyOnDisk(subject.key, episodes),
     showsSync: property === 'durability' || episodes.some(({ cause }) => cause === 'crash'),
-    region:
-      subject.region ??
-      (culprit?.events ?? []).concat(events as IndexedEvent[]).find(({ data }) => data['region'] !== undefined)?.data[
-        'region'
-      ],
+    region: subject.region ?? regionIn(culprit?.events ?? []) ?? regionIn(events),
   };
   const actors = new Map(names.map((name) => [name, new ActorStates(name, subject, options)]));
   let next = 0;
@@ -227,13 +215,21 @@ function statesAt(
   });
 }
 
-/** The key with its column family, as the last write or read of the witness names it. */
-function placeInBatches(key: string | undefined, episodes: readonly Episode[]): string | undefined {
-  const texts = episodes
-    .flatMap(({ events }) => events)
-    .map(({ data }) => String(data['operations'] ?? data['record'] ?? ''));
-  const text = texts.findLast((each) => each.includes(`/${key}`));
-  return text === undefined ? undefined : `${/\w*$/.exec(text.slice(0, text.lastIndexOf(`/${key}`)))![0]}/${key}`;
+function regionIn(events: FailedRun['events']): number | undefined {
+  const regions = events.map((event) =>
+    event.kind === 'attempt' || event.kind === 'region' ? event.data.region : stateFieldsIn(event)?.region,
+  );
+  return regions.find((region) => region !== undefined);
+}
+
+/** The column family in which the witness has last written or read a raw key. */
+function familyOnDisk(key: string | undefined, episodes: readonly Episode[]): string | undefined {
+  return episodes
+    .flatMap((episode) => eventsOfKind(episode, 'write', 'get', 'next'))
+    .flatMap(
+      ({ kind, data }): readonly RecordFacts[] | RecordFacts => (kind === 'write' ? data.batch : data.stored) ?? [],
+    )
+    .findLast((each) => each.record === 'data' && namesKey(each, key))?.family;
 }
 
 /** If the violation is the result of a request, marks that result in its client's box. */

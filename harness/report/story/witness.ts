@@ -5,10 +5,12 @@
 import { isClientActor } from '#harness/report/model/event-data';
 import type { OperationName, ReportFault } from '#harness/report/report-data';
 import { STEPS_MAX } from '#harness/story/story';
+import { isHeartbeat } from '#harness/trace/vocabulary';
+import type { PlainValue } from '#harness/trace/facts';
 
-import { type Episode, endIndex, eventsOfKind, inputText } from './episodes';
+import { type Episode, answerIn, callIn, endIndex, eventsOfKind, namesKey, requestIn } from './episodes';
 import type { FailedRun } from './failed-run';
-import { type Subject, isField, literalsIn, namesKey } from './subject';
+import { type Subject, isField } from './subject';
 
 /** The maximum number of episodes that prove the violation. */
 const EVIDENCE_MAX = 4;
@@ -22,7 +24,7 @@ function episodesMax({ faults }: FailedRun): number {
 }
 
 export function isPartition({ kind }: ReportFault): boolean {
-  return kind.includes('partition');
+  return kind === 'partition' || kind === 'asymmetric partition';
 }
 
 /** A test may make a few calls at once, and then check their results. */
@@ -82,7 +84,7 @@ function isWorthTelling(episode: Episode): boolean {
   const { cause, events } = episode;
   if (cause === 'unprompted') return events.some(({ kind }) => ['send', 'attempt', 'write'].includes(kind));
   if (cause === 'request')
-    return !eventsOfKind(episode, 'return').some(({ data }) => data['outcome'] === 'refused' && data['result'] === '');
+    return !eventsOfKind(episode, 'return').some(({ data }) => data.outcome === 'refused' && data.result === '');
   return true;
 }
 
@@ -110,32 +112,29 @@ function findCulprit(
   return withKey ?? lastCall ?? ofSubject.findLast(isTelling) ?? acts.at(-1);
 }
 
-function hasKey({ events }: Episode, key: string): boolean {
-  return events.some(({ data }) => namesKey(String(data['what'] ?? data['operations'] ?? ''), key));
+function hasKey(episode: Episode, key: string): boolean {
+  const hasBatch = eventsOfKind(episode, 'write', 'result').some(({ data }) => namesKey(data.batch, key));
+  return hasBatch || namesKey(requestIn(episode), key);
 }
 
 /** Whether an episode only keeps a node going, and has no part in the violation. */
 function isRoutine(episode: Episode, { fields, isAboutHeartbeats }: Subject): boolean {
-  const what = inputText(episode);
-  // Every tick advances the timer of the election, and that of a transfer.
+  const { method } = callIn(episode) ?? {};
+  // Every tick advances the timer of the election, and that of a transfer until it ends.
   const isTimer = (field: string): boolean =>
-    field === 'timer' || (what === 'tick' && episode.changes.get(field)?.endsWith(' ticks') === true);
+    field === 'timer' || (method === 'tick' && field === 'transfer' && episode.changes.get(field) !== '');
   const others = fields.filter((field) => !isTimer(field));
   if (changesFields(episode, others)) return false;
-  if (READY_CALL.test(what)) return !fields.includes('stable');
-  const isHeartbeat = (text: string): boolean => text.startsWith('heartbeat') && isAboutHeartbeats !== true;
-  const sends = eventsOfKind(episode, 'send', 'attempt').map(({ data }) => String(data['type']));
-  return (what === 'tick' || isHeartbeat(what)) && sends.every(isHeartbeat);
+  if (method === 'hasReady' || method === 'ready' || method === 'advance') return !fields.includes('stable');
+  const isIdle = (type = ''): boolean => isHeartbeat(type) && isAboutHeartbeats !== true;
+  const sends = eventsOfKind(episode, 'send', 'attempt');
+  return (method === 'tick' || isIdle(episode.origin?.send.data.type)) && sends.every(({ data }) => isIdle(data.type));
 }
 
-const READY_CALL = /^(hasReady|ready|advance)$/;
-
-function takesPart({ actor, origin, events }: Episode, actors: readonly string[]): boolean {
-  return (
-    actors.includes(actor) ||
-    events.some((event) => actors.includes(event.actor) || actors.includes(String(event.data['to']))) ||
-    actors.includes(origin?.send.actor ?? '')
-  );
+function takesPart(episode: Episode, actors: readonly string[]): boolean {
+  const receivers = eventsOfKind(episode, 'send', 'attempt', 'invoke').map(({ data }) => data.to);
+  const involved = [...episode.events.map(({ actor }) => actor), ...receivers, episode.origin?.send.actor];
+  return actors.some((actor) => involved.includes(actor));
 }
 
 function isFault({ cause }: Episode): boolean {
@@ -151,25 +150,27 @@ const namedRequests: Rule = ({ past, subject: { requests = [] } }) =>
   requests.map((request) => past.find((each) => isRequest(each, request)));
 
 function isRequest({ actor, events: [first] }: Episode, request: OperationName | undefined): boolean {
-  return actor === request?.actor && first!.data['operation'] === request.operation;
+  return actor === request?.actor && first?.kind === 'invoke' && first.data.operation === request.operation;
 }
 
 /** The call that the check names, and the episodes that have answered it. */
 const namedCall: Rule = ({ past, subject: { call } }) => {
-  const named = past.filter(({ events }) => events.some(({ data }) => data['name'] === call));
+  const named = past.filter((each) => eventsOfKind(each, 'call', 'result').some(({ data }) => data.name === call));
   // An earlier part of the test may have a call of the same name.
-  return named.slice(0, named.findIndex(({ events }) => events[0]!.data['name'] === call) + 1);
+  return named.slice(0, named.findIndex((each) => callIn(each)?.name === call) + 1);
 };
 
 /** The last two episodes that have put an entry at the index into the log, such as a proposal and its replacement. */
 const changesOfEntry: Rule = ({ past, culprit, subject: { index, actors, region } }) => {
   const actor = actors[0] ?? culprit.actor;
-  const firsts = new Map<string, Episode>();
+  const firsts = new Map<number, Episode>();
   for (const episode of [culprit, ...past].reverse()) {
-    const notes = episode.events.filter((note) => note.actor === actor && (note.data['region'] ?? region) === region);
-    const entries = notes.flatMap(({ data }) => String(data['log']).match(/\d+@\d+/g) ?? []);
-    const entry = entries.findLast((each) => parseInt(each) === index);
-    if (entry !== undefined && !firsts.has(entry)) firsts.set(entry, episode);
+    const notes = eventsOfKind(episode, 'state').filter(
+      (note) => note.actor === actor && (note.data.region ?? region) === region,
+    );
+    const [, term] =
+      notes.flatMap(({ data }) => data.logFacts?.entries ?? []).findLast(([each]) => each === index) ?? [];
+    if (term !== undefined && !firsts.has(term)) firsts.set(term, episode);
   }
   return [...firsts.values()].slice(-2);
 };
@@ -182,24 +183,17 @@ const newLeader: Rule = ({ past }) => {
 
 /** The requests that wrote the values which the culprit has read, and the last request that changed its key. */
 const writersOfRead: Rule = ({ past, culprit, subject: { key } }) => {
-  const values = literalsIn(String(eventsOfKind(culprit, 'return')[0]?.data['result'])).slice(0, 4);
-  const changes = past.filter((each) => each.cause === 'request' && !isRead(each));
-  return [
-    ...values.map((value) => changes.find((each) => inputText(each).includes(`=${value}`))),
-    changes.find((each) => key !== undefined && namesKey(inputText(each), key)),
-  ];
+  const changes = past.filter((each) => each.cause === 'request' && !requestIn(each).isRead);
+  const writerOf = (value: PlainValue): Episode | undefined =>
+    changes.find((each) => requestIn(each).values?.includes(value));
+  const writers = (answerIn(culprit)?.values ?? []).flatMap((value) => writerOf(value) ?? []);
+  return [...writers.slice(0, 2), changes.find((each) => namesKey(requestIn(each), key))];
 };
-
-function isRead(episode: Episode): boolean {
-  return /^(raw|kv)?(get|scan)/i.test(inputText(episode));
-}
 
 /** The last writes of the key: of clients if there are any, and of the disk otherwise. */
 const lastWrites: Rule = ({ past, subject: { key } }) => {
-  const writes = past.filter((each) =>
-    eventsOfKind(each, 'write').some(({ data }) => namesKey(String(data['operations']), key!)),
-  );
-  const requests = past.filter((each) => each.origin === undefined && namesKey(inputText(each), key!) && !isRead(each));
+  const writes = past.filter((each) => eventsOfKind(each, 'write').some(({ data }) => namesKey(data.batch, key)));
+  const requests = past.filter((each) => namesKey(requestIn(each), key) && !requestIn(each).isRead);
   const isReplicated = writes.some(({ cause }) => cause === 'delivery') && requests.length > 0;
   return isReplicated
     ? requests.slice(0, 2)
@@ -212,7 +206,7 @@ const concurrentRequests: Rule = ({ past, culprit, subject: { key } }) => [
     (each) =>
       each.cause === 'request' &&
       endIndex(each) > culprit.events[0]!.index &&
-      (key === undefined || namesKey(inputText(each), key)),
+      (key === undefined || namesKey(requestIn(each), key)),
   ),
 ];
 
@@ -227,18 +221,13 @@ const lastChanges: Rule = ({ past, culprit, subject }) => {
   return subject.fields.slice(0, 2).flatMap((field) => actors.slice(0, 2).map((actor) => changesAt(actor, field)[0]));
 };
 
-/** What the test gave to the solution before the culprit. Of inputs that differ only in numbers, the last two. */
-const lastInputs: Rule = ({ past, culprit, subject }) => {
-  const seen = new Map<string, number>();
-  return past.filter((each) => {
+/** What the test gave to the solution before the culprit. */
+const lastInputs: Rule = ({ past, culprit, subject }) =>
+  past.filter((each) => {
     const isInput = each.cause === 'call' || (each.cause !== 'unprompted' && each.actor === culprit.actor);
     if (!isInput || isFault(each) || isRoutine(each, subject)) return false;
-    if (subject.call !== undefined && !takesPart(each, subject.actors)) return false;
-    const shape = inputText(each).replace(/\d+/g, '');
-    seen.set(shape, (seen.get(shape) ?? 0) + 1);
-    return seen.get(shape)! <= 2;
+    return subject.call === undefined || takesPart(each, subject.actors);
   });
-};
 
 /** A failed call of files or a flipped bit often shows only much later, after a crash or two. */
 const faultsOfFiles: Rule = ({ past }) =>
@@ -250,7 +239,7 @@ const faultsOfFiles: Rule = ({ past }) =>
 function lastFaults(past: readonly Episode[]): readonly (Episode | undefined)[] {
   return [
     past.find(({ cause }) => cause === 'crash') ??
-      past.find(({ events }) => events[0]!.data['heldMs'] !== undefined) ??
+      past.find(({ events: [first] }) => first?.kind === 'fault' && first.data.heldMs !== undefined) ??
       past.find(({ cause }) => cause === 'pause' || cause === 'fault'),
   ];
 }

@@ -1,7 +1,13 @@
 /** Tells a violation that is the answer to one request. The request and the violation are then one step. */
-import { type Episode, endIndex, eventsOfKind, inputText } from './episodes';
+import { printValue } from '#harness/checkers/compare';
+import type { RequestFacts } from '#harness/trace/facts';
+
+import { type Episode, answerIn, endIndex, namesKey, requestIn } from './episodes';
 import { quoted, quotedRequest } from './sentences';
-import { LITERAL, type Subject } from './subject';
+import type { Subject } from './subject';
+
+/** A key or value, as `printBytes` prints it. A sentence shows it as code. */
+export const LITERAL = /(?:"(?:[^"\\]|\\.)*"|0x[\da-f]*)(?:… \(\d+ bytes\))?/g;
 
 export interface WrongAnswer {
   readonly say: string;
@@ -32,10 +38,14 @@ export function wrongAnswerIn(subject: Subject, told: readonly Episode[]): Wrong
 /** Contrasts the answer with the acknowledged write that it should have shown, if the story has that write. */
 function summaryOf(told: readonly Episode[], subject: Subject, expected: string, returned: string): string | undefined {
   const read = told.at(-1)!;
-  const place = inputText(read).replace(/^get /, '');
-  const wanted = expected === 'nothing' ? `delete ${place}` : `put ${place}=${expected}`;
-  const write = told.findLast((each) => inputText(each) === wanted && endIndex(each) < read.events[0]!.index);
-  if (write === undefined || eventsOfKind(write, 'return')[0]?.data['outcome'] !== 'answered') return undefined;
+  const asked = requestIn(read);
+  const isExpected = ({ verb, family, keys, value = printValue(undefined) }: RequestFacts): boolean =>
+    (verb === 'put' || verb === 'delete') &&
+    family === asked.family &&
+    namesKey(asked, keys?.[0]) &&
+    value === expected;
+  const write = told.findLast((each) => isExpected(requestIn(each)) && endIndex(each) < read.events[0]!.index);
+  if (asked.verb !== 'get' || write === undefined || answerIn(write)?.outcome !== 'answered') return undefined;
   const hasCrashed = told.slice(told.indexOf(write)).some(({ cause }) => cause === 'crash');
   const when = hasCrashed ? 'After a crash' : 'Later';
   return `Your code acknowledged ${quotedRequest(write, subject)}. ${when}, ${returned}.`;

@@ -1,3 +1,5 @@
+import type { CallEnd } from '#harness/trace/vocabulary';
+
 import type { SampleSimulation } from './sample-simulation';
 import type { SampleStore } from './sample-store';
 
@@ -31,7 +33,7 @@ export class SampleClient {
   ): number {
     const operation = ++this.operations;
     let done = false;
-    const end = (outcome: string, result: string): void => {
+    const end = (outcome: CallEnd, result: string): void => {
       if (!done) this.simulation.record(this.actor, 'return', { operation, outcome, result });
       done = true;
     };

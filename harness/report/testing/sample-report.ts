@@ -142,10 +142,10 @@ function historyOf(simulation: SampleSimulation): string {
     if (event.kind !== 'invoke') return;
     const { operation, what } = event.data;
     const end = simulation.events.findIndex(
-      (other) => other.kind === 'return' && other.actor === event.actor && other.data['operation'] === operation,
+      (other) => other.kind === 'return' && other.actor === event.actor && other.data.operation === operation,
     );
     const returned = simulation.events[end];
-    const result = returned === undefined ? '?' : String(returned.data['result']);
+    const result = returned?.kind === 'return' ? returned.data.result : '?';
     lines.push(
       `[${String(index).padStart(5)} to ${(end === -1 ? '?' : String(end)).padStart(5)}] ${event.actor}: ` +
         `${what} → ${result}`,

@@ -1,6 +1,7 @@
-import type { ReportEvent, ReportEventData } from '#harness/report/report-data';
+import type { ReportEvent } from '#harness/report/report-data';
 import { chooseBetween, purpose } from '#harness/simulation/choices/choices';
 import { SeededChoices } from '#harness/simulation/choices/seeded';
+import type { AnyKind, KindData } from '#harness/trace/vocabulary';
 
 const LATENCY = purpose('sample: latency');
 const LOSS = purpose('sample: loss');
@@ -38,8 +39,8 @@ export class SampleSimulation {
     this.choices = new SeededChoices(seed, 'sample');
   }
 
-  record(actor: string, kind: string, data: ReportEventData = {}): void {
-    this.events.push({ at: this.now, actor, kind, data });
+  record<Kind extends AnyKind>(actor: string, kind: Kind, data: KindData[Kind]): void {
+    this.events.push({ at: this.now, actor, kind, data } as ReportEvent);
   }
 
   at(at: number, run: () => void): void {

@@ -1,4 +1,4 @@
-import type { Cell, Row } from './row';
+import type { Row } from './row';
 
 /** The maximum length, in rows, of a repeated sequence that is detected. */
 const PERIOD_MAX = 24;
@@ -8,7 +8,7 @@ const COPIES_MIN = 3;
 
 /** Keeps the first of several equal sequences of rows, and replaces the others by one row that counts them. */
 export function foldRepetitions(rows: readonly Row[]): Row[] {
-  const keys = rows.map(keyOf);
+  const keys = rows.map((row) => keyOf(row, true));
   const result: Row[] = [];
   for (let i = 0; i < rows.length;) {
     const { period, copies } = repetitionAt(keys, i);
@@ -44,37 +44,18 @@ function copiesOf(keys: readonly string[], start: number, period: number): numbe
  */
 function repeated(rows: readonly Row[], times: number): Row {
   const period = rows.length / 2;
-  const isEqual = rows.slice(0, period).every((row, i) => withoutNumbers(row) === withoutNumbers(rows[i + period]!));
+  const isEqual = rows.slice(0, period).every((row, i) => keyOf(row, false) === keyOf(rows[i + period]!, false));
   const what = `${isEqual ? 'the same' : 'similar'}${period === 1 ? '' : ` ${period} rows`}`;
   const next = rows[period]!;
   const actors = [...new Set(next.cells.map(({ actor }) => actor))];
   return { ...next, folded: true, cells: actors.map((actor) => ({ actor, text: `… ${what}, ${times} more times` })) };
 }
 
-/**
- * The key by which rows are compared. It ignores the results of iterators, so that the steps of a scan count as
- * repetitions.
- */
-function keyOf(row: Row): string {
-  return withoutNumbers(row).replace(
-    /^(.*) (?:iterates:|disk\.entries\(\) finds) (?!.*no more$|the end).*/gm,
-    '$1 iterates',
-  );
-}
-
-/**
- * The text of a row without the numbers that differ between repetitions: message numbers, write numbers, and the counts
- * of folded events and ticks.
- */
-function withoutNumbers({ cells }: Row): string {
-  return cells.map(cellKey).join('\n');
-}
-
-function cellKey({ actor, text }: Cell): string {
-  const without = text
-    .replace(/#\d+/g, '#')
-    .replace(/\b(write|reader) \d+/g, '$1')
-    .replace(/^… .*/, '…')
-    .replace(/\btimer: \d+ of/, 'timer: of');
-  return `${actor} ${without}`;
+/** The key by which rows are compared. If it ignores the results of iterators, the steps of a scan are repetitions. */
+function keyOf({ cells, folded }: Row, ignoresResults: boolean): string {
+  return cells
+    .map(({ actor, text, essence = text, iterates }) =>
+      folded || (iterates && ignoresResults) ? `${actor} ${folded}` : `${actor} ${essence}`,
+    )
+    .join('\n');
 }

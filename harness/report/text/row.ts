@@ -11,4 +11,8 @@ export interface Row {
 export interface Cell {
   readonly actor: string;
   readonly text: string;
+  /** What the cell says, without the numbers that differ between repetitions. Default: its text. */
+  readonly essence?: string;
+  /** Whether the cell is a step of an iterator, and not its end. */
+  readonly iterates?: boolean;
 }

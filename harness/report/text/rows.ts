@@ -1,9 +1,10 @@
 import { quantity } from '#kit/quantity';
 import { describeEvent } from '#harness/report/model/describe-event';
-import { changesFiles, powerFailuresOf } from '#harness/report/model/files';
+import { changesFiles, powerFailuresOf, syncsFiles } from '#harness/report/model/files';
 import { FEW_EVENTS, type Routine, routineEvents } from '#harness/report/model/interesting-events';
 import type { RunModel } from '#harness/report/model/run-model';
 import type { ReportEvent, ReportFault } from '#harness/report/report-data';
+import { END_OF_RANGE } from '#harness/trace/vocabulary';
 
 import { foldRepetitions } from './fold-repetitions';
 import type { Cell, Row } from './row';
@@ -44,7 +45,7 @@ export function rowsOf(run: RunModel): Row[] {
       return;
     }
     unfold();
-    const cell = { actor: event.actor, text: describeEvent(run, index) };
+    const cell = { actor: event.actor, text: describeEvent(run, index), ...forComparison(run, index) };
     // Skip a status event that changes nothing.
     if (cell.text === '') return;
     const last = rows.at(-1);
@@ -55,6 +56,22 @@ export function rowsOf(run: RunModel): Row[] {
   });
   unfold();
   return foldRepetitions(rows);
+}
+
+/** Repetitions differ in the numbers of messages, writes and readers, and in the ticks of a timer. */
+function forComparison({ report, messages, statusChanges }: RunModel, index: number): Partial<Cell> {
+  const { kind, data } = report.events[index]!;
+  const changes = statusChanges.get(index);
+  const of = (...parts: unknown[]): Partial<Cell> => ({ essence: JSON.stringify([kind, ...parts]) });
+  if (kind === 'send' || kind === 'receive' || kind === 'drop') {
+    const { from, to, type, summary } = messages.get(data.message) ?? {};
+    return of(from, to, type, summary, kind === 'drop' && data.why, kind === 'receive' && data.isGhost);
+  }
+  if (kind === 'write') return of(data.sync, data.operations);
+  if (kind === 'reader') return of(data.opened, data.innermost);
+  if (kind === 'next') return { iterates: data.key !== END_OF_RANGE };
+  if (kind === 'state' && changes?.timer !== undefined) return of({ ...changes, timer: '' });
+  return kind === 'written' ? of() : {};
 }
 
 /**
@@ -79,7 +96,7 @@ function shownRoutine(run: RunModel): (Routine | undefined)[] {
     // The section about the files lists those that a power failure did not change.
     if (kind === 'crashed file') return false;
     // It matters when a sync completes, because only then is anything durable.
-    if (kind === 'file done' && call?.call?.startsWith('sync') !== true) return false;
+    if (kind === 'file done' && !syncsFiles(call ?? {})) return false;
     const isBeforeFailure = index < powerFailure && index >= powerFailure - BEFORE_POWER_FAILURE;
     if (call !== undefined && changesFiles(call) && isBeforeFailure) return true;
     if (isOfTransactions && what !== 'heartbeat') return isAboutTransactions(run.report.events[index]!);
@@ -99,11 +116,9 @@ function shownRoutine(run: RunModel): (Routine | undefined)[] {
  * because they repeat the same data.
  */
 function isAboutTransactions({ kind, data }: ReportEvent): boolean {
-  if (kind === 'write')
-    return (
-      data['sync'] !== true && /(^|; )(lock|unlock|commit|roll back|put value of) "/.test(String(data['operations']))
-    );
-  return /^(lock|write|value) of "/.test(String(data['record']));
+  const written = kind === 'write' && !data.sync ? (data.batch ?? []) : [];
+  const records = kind === 'get' || kind === 'next' ? [data.stored] : written;
+  return records.some((each) => each?.record === 'lock' || each?.record === 'write' || each?.record === 'value');
 }
 
 /** Whether only the commit index or the applied index of a peer has changed. */

@@ -1,7 +1,8 @@
 import type { Reporting } from '#harness/simulation/simulation';
-import { printResult } from '#harness/trace/print-answer';
-import { nameRequest, printRequest, printResponse } from '#harness/trace/print-request';
-import { describeBatch, describeKey, describeRecord } from '#kit/store/describe-record';
+import { answerFacts, printResult } from '#harness/trace/print-answer';
+import { nameRequest, printRequest, printResponse, requestFacts } from '#harness/trace/print-request';
+import { batchFacts, recordFacts } from '#harness/trace/record-facts';
+import { describeKey, describeRecord } from '#kit/store/describe-record';
 
 import { DatabaseChangeNotes } from './database-change-notes';
 
@@ -14,7 +15,10 @@ export const DATABASE_REPORTING: Reporting = {
     answer: printResult,
     key: describeKey,
     record: describeRecord,
-    batch: describeBatch,
+    batch: batchFacts,
+    requestFacts,
+    answerFacts,
+    recordFacts,
   },
   ChangeNotes: DatabaseChangeNotes,
 };

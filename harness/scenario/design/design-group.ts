@@ -9,7 +9,7 @@ import { COLUMN_FAMILIES } from '#kit/column-family';
 import type { Operation, Result } from '#kit/design/replicated-store';
 
 import { type Costs, DesignNode } from './design-node';
-import { type Output, describeCall, describeResult, storeModel } from './model';
+import { type Output, callFacts, describeCall, describeResult, resultFacts, storeModel } from './model';
 
 export interface DesignClient {
   readonly id: number;
@@ -72,7 +72,11 @@ export class DesignGroup {
         if (server !== undefined) context.tactics.observe({ kind: 'answer', actor: server, other: node.id, isUpdate });
         return { kind: 'answered', response: result };
       };
-      const told = { result: () => describeResult(operation, result!) };
+      const told = {
+        request: () => callFacts(operation),
+        result: () => describeResult(operation, result!),
+        answer: () => resultFacts(result!),
+      };
       const call = () => client.operation(describeCall(operation), run, undefined, told);
       await this.history.record(client.id, operation, call, (response) => ({ result: response }));
       return result;

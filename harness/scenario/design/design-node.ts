@@ -4,7 +4,7 @@ import { NodeDescription } from '#harness/scenario/node-description';
 import { printObject } from '#harness/scenario/print-object';
 import { type Address, actorName, isClient } from '#harness/simulation/address';
 import type { NodeInterfaces } from '#harness/simulation/simulated-node';
-import { printMessage } from '#harness/trace/print-message';
+import { ownMessageNote } from '#harness/trace/print-message';
 import type { Node, TypedMessage } from '#kit/design/replicated-store';
 import type { Engine } from '#kit/engine';
 
@@ -72,7 +72,7 @@ export class DesignNode {
     const type: unknown = (message as TypedMessage | undefined)?.type;
     check(typeof type === 'string', 'messages', () => `${sender} sends ${printObject(message)}, which has no type.`);
     this.costs.messages++;
-    messages.send(to, type, message, { summary: printMessage });
+    messages.send(to, type, message, { summary: ownMessageNote });
     if (!isClient(address)) this.context.tactics.observe({ kind: 'send', actor: address, other: to, type });
   }
 }

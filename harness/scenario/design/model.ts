@@ -1,5 +1,6 @@
 import { type Effect, ILLEGAL, type SequentialModel } from '#harness/checkers/linearizability/model';
 import type { Operation, Result } from '#kit/design/replicated-store';
+import type { AnswerFacts, RequestFacts } from '#harness/trace/facts';
 
 export interface Output {
   readonly result: Result;
@@ -20,6 +21,14 @@ export function describeCall(input: Operation): string {
 
 export function describeResult({ kind }: Operation, result: Result): string {
   return kind === 'put' || kind === 'append' ? 'ok' : quote(result);
+}
+
+export function callFacts(input: Operation): RequestFacts {
+  return { keys: [quote(input.key)], ...(input.kind === 'get' ? { isRead: true } : { values: [quote(input.value)] }) };
+}
+
+export function resultFacts(result: Result): AnswerFacts {
+  return typeof result === 'string' ? { value: quote(result), values: [quote(result)] } : {};
 }
 
 /** Independent keys with get, put, append and compare-and-set. */

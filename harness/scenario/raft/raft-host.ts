@@ -12,9 +12,10 @@ import type { NodeInterfaces } from '#harness/simulation/simulated-node';
 import type { Simulation } from '#harness/simulation/simulation';
 import { bytesOf, equalBytes } from '#kit/bytes';
 import type { RaftConfig } from '#kit/raft/config';
-import { describeMessage, messageName } from '#kit/raft/message';
+import { messageName } from '#kit/raft/message';
 import type { Ready } from '#kit/raft/ready';
 import { ConfChange, type ConfChangeV2, type Message } from '#kit/wire/raft';
+import { raftMessageNote } from '#harness/trace/describe-ready';
 
 /** How the host takes the node's output. `messages` is for parts 2aa and 2ab, which have no `ready` yet. */
 export type HostMode = 'messages' | 'ready';
@@ -206,7 +207,7 @@ export class RaftHost {
     messages.forEach((message, i) => {
       if (!this.interfaces.isAlive()) return;
       this.interfaces.messages.send(message.to, messageName(message.msgType), message, {
-        summary: () => describeMessage(message),
+        summary: () => raftMessageNote(message),
         sending: () => checkPersisted(message, bases[i]!, this.home.disk),
       });
     });

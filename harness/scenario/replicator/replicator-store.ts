@@ -13,13 +13,14 @@ import { StateNotes } from '#harness/scenario/state-notes';
 import { actorName } from '#harness/simulation/address';
 import type { NodeInterfaces } from '#harness/simulation/simulated-node';
 import type { Simulation } from '#harness/simulation/simulation';
-import { describeMessage, messageName } from '#kit/raft/message';
+import { messageName } from '#kit/raft/message';
 import type { Ready } from '#kit/raft/ready';
 import { encodeCommand } from '#kit/store/command';
 import { describeCommand } from '#kit/store/describe-command';
 import type { ReplicatorHost } from '#kit/store/replicator-host';
 import type { Entry, Message } from '#kit/wire/raft';
 import type { Request } from '#kit/wire/raft-command';
+import { raftMessageNote } from '#harness/trace/describe-ready';
 
 /** The interval at which a write polls whether its disk is still stalled. */
 const STALL_POLL_MS = 20;
@@ -246,7 +247,7 @@ export class ReplicatorStore {
 
   private send(message: Message): void {
     if (!this.interfaces.isAlive()) return;
-    const summary = (copy: Message): string => describeMessage(copy, describeCommand);
+    const summary = (copy: Message) => raftMessageNote(copy, [], describeCommand);
     const sending = (): void => this.checkSending(message);
     this.interfaces.messages.send(message.to, messageName(message.msgType), message, { summary, sending });
   }

@@ -1,7 +1,7 @@
 import type { ObservedPeer as Peer } from '#cluster/store/store-observer';
-import { describeState } from '#harness/trace/describe-state';
+import { describeState, entryPosition } from '#harness/trace/describe-state';
 import { actorName } from '#harness/simulation/address';
-import type { TraceValue } from '#harness/trace/vocabulary';
+import type { StateNote } from '#harness/trace/vocabulary';
 import type { StorePeer } from '#kit/store/store-peer';
 
 /** The maximum number of proposals that are listed. */
@@ -11,7 +11,7 @@ const SHOWN_MAX = 8;
  * Describes a peer's unanswered proposals, its Raft state and its apply state, as fields of a `state` event. Never
  * throws, although the solution may have left invalid values there.
  */
-export function describeProposals({ proposals, raftState, applyState }: StorePeer): Record<string, TraceValue> {
+export function describeProposals({ proposals, raftState, applyState }: StorePeer): StateNote {
   try {
     const { hardState, lastIndex, lastTerm } = raftState;
     const { appliedIndex, truncatedIndex } = applyState;
@@ -19,6 +19,7 @@ export function describeProposals({ proposals, raftState, applyState }: StorePee
     const more = proposals.length - shown.length;
     return {
       proposals: [...shown, ...(more > 0 ? [`and ${more} more`] : [])].join(' '),
+      lastProposal: proposals.slice(-1).map(entryPosition)[0],
       raftState:
         `term ${hardState.term} vote ${hardState.vote} commit ${hardState.commit}, last entry ` +
         `${lastIndex}@${lastTerm}`,
@@ -32,7 +33,7 @@ export function describeProposals({ proposals, raftState, applyState }: StorePee
 /**
  * Describes the internal state of a peer: its Raft node, its Raft state and apply state, and its unanswered proposals.
  */
-export function describePeer(peer: Peer): Record<string, TraceValue> {
+export function describePeer(peer: Peer): StateNote {
   return { ...describeState(peer.inspect(), (id) => actorName(storeOf(peer, id))), ...describeProposals(peer) };
 }
 

@@ -1,7 +1,7 @@
 import { assert } from '#kit/assert';
 import { concatBytes } from '#kit/bytes';
 import { TypeKVError } from '#kit/errors';
-import { describeMessage, messageName } from '#kit/raft/message';
+import { messageName } from '#kit/raft/message';
 import type { Runtime } from '#kit/runtime';
 import { MAX_SNAPSHOT_CHUNK_BYTES, type Transport } from '#kit/transport';
 import { Unavailable } from '#kit/unavailable';
@@ -13,6 +13,8 @@ import { copyMessage } from '#harness/simulation/network/copy-message';
 import { ownBytes } from '#harness/simulation/own-data';
 import type { StoreMessages } from '#harness/simulation/network/store-messages';
 import type { Address } from '#harness/simulation/address';
+import { raftMessageNote } from '#harness/trace/describe-ready';
+import type { MessageNote } from '#harness/trace/facts';
 
 /** One piece of a snapshot. */
 interface SnapshotPiece {
@@ -74,7 +76,7 @@ export class SimulatedTransport implements Transport {
     const { sending, namesRegions = false } = this.host;
     const to = storeOf(message);
     assert(message.message?.msgType !== MessageType.MsgSnapshot, 'a snapshot was sent without its data');
-    const summary = namesRegions ? describeWithRegion : describe;
+    const summary = (copy: RaftMessage): string | MessageNote => describe(copy, namesRegions);
     this.messages.send(to, nameOf(message), message, { summary, sending, region: message.regionId });
   }
 
@@ -157,18 +159,14 @@ function nameOf({ message, isTombstone, committed, regionId }: RaftMessage): str
   return regionId === 0 ? 'alive' : 'wake up';
 }
 
-function describe({ message, regionId, toPeer, isTombstone, committed, hibernates }: RaftMessage): string {
-  if (message !== undefined) return describeMessage(message, describeCommand) + (hibernates ? ', hibernate' : '');
+/** The description of an envelope without a Raft message always names its region. */
+function describe(envelope: RaftMessage, namesRegion: boolean): string | MessageNote {
+  const { message, regionId, toPeer, isTombstone, committed, hibernates } = envelope;
+  const remarks = [...(hibernates ? ['hibernate'] : []), ...(namesRegion ? [`region ${regionId}`] : [])];
+  if (message !== undefined) return raftMessageNote(message, remarks, describeCommand);
   if (isTombstone) return `peer ${toPeer?.id} of region ${regionId} was removed`;
   if (committed !== undefined) return `entry ${committed.index}@${committed.term} of region ${regionId} is committed`;
   return regionId === 0 ? 'regions hibernate, and their leaders are alive' : `peer ${toPeer?.id} of region ${regionId}`;
-}
-
-/**
- * Describes a message with its region. If it carries no Raft message, the plain description already names the region.
- */
-function describeWithRegion(message: RaftMessage): string {
-  return message.message === undefined ? describe(message) : `${describe(message)}, region ${message.regionId}`;
 }
 
 function storeOf({ toPeer }: RaftMessage): Address {

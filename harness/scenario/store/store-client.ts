@@ -4,8 +4,8 @@ import type { StoreGroup } from '#harness/scenario/store/store-group';
 import type { CallResult } from '#cluster/client/store-connection';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
 import type { Simulation } from '#harness/simulation/simulation';
-import { printBytes } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
+import { type RawRequest, printRawRequest, rawRequestFacts } from '#harness/trace/print-request';
 
 import { clientClasses } from './client-classes';
 import { clientRuntime } from './client-runtime';
@@ -58,23 +58,28 @@ export class StoreClient {
 
   /** The value, `null` if the key does not exist. */
   async get(key: Uint8Array): Promise<CallResult<Uint8Array | null>> {
-    return this.client.operation(`get ${printBytes(key)}`, async () => {
+    return this.operation({ verb: 'get', key }, async () => {
       const result = await this.kv.get({ key });
       return result.kind === 'answered' ? { kind: 'answered', response: result.response ?? null } : result;
     });
   }
 
   put(key: Uint8Array, value: Uint8Array): Promise<CallResult<undefined>> {
-    return this.client.operation(`put ${printBytes(key)}=${printBytes(value)}`, () => this.kv.put({ key, value }));
+    return this.operation({ verb: 'put', key, value }, () => this.kv.put({ key, value }));
   }
 
   delete(key: Uint8Array): Promise<CallResult<undefined>> {
-    return this.client.operation(`delete ${printBytes(key)}`, () => this.kv.delete({ key }));
+    return this.operation({ verb: 'delete', key }, () => this.kv.delete({ key }));
   }
 
   scan(startKey: Uint8Array, limit: number): Promise<CallResult<KeyValue[]>> {
-    return this.client.operation(`scan from ${printBytes(startKey)}, limit ${limit}`, () =>
-      this.kv.scan({ startKey, limit }),
-    );
+    return this.operation({ verb: 'scan', key: startKey, limit }, () => this.kv.scan({ startKey, limit }));
+  }
+
+  private operation<Response>(
+    request: RawRequest,
+    run: () => Promise<CallResult<Response>>,
+  ): Promise<CallResult<Response>> {
+    return this.client.operation(printRawRequest(request), run, undefined, { request: () => rawRequestFacts(request) });
   }
 }

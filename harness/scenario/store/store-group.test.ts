@@ -114,6 +114,6 @@ test.each(Object.keys(BUGS))('a store with the matching bug violates "%s"', asyn
 test('the reference violates no invariant, and the trace shows the roles of its peers', async () => {
   const { failure, trace } = await run();
   expect(failure).toBeUndefined();
-  const roles = new Set(trace.filter(({ kind }) => kind === 'status').map(({ data }) => data.role));
+  const roles = new Set(trace.filter((event) => event.kind === 'status').map(({ data }) => data.role));
   expect(roles).toContain('leader');
 });

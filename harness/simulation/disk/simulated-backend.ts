@@ -4,8 +4,8 @@ import type { IteratorRange, KeyValue, WriteBatch } from '#kit/engine';
 import type { BackendCursor, BackendView, EngineBackend } from '#kit/engines/engine-backend';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { RunningHash } from '#harness/trace/hash';
-import type { Printers } from '#harness/trace/printers';
-import type { EventData, EventKind } from '#harness/trace/vocabulary';
+import { type Printers, printBatch } from '#harness/trace/printers';
+import { END_OF_RANGE, type EventData, type EventKind } from '#harness/trace/vocabulary';
 import type { SimulatedDisk } from './disk';
 import type { DiskTiming } from './disk-timing';
 import type { Incarnation } from '#harness/simulation/incarnation';
@@ -36,10 +36,11 @@ export class SimulatedBackend implements EngineBackend {
     const begun = this.disk.begin(own);
     const { number } = begun;
     const { simulation } = this.incarnation;
-    this.record('write', { number, sync, digest: digestBatch(begun.batch) }, () => ({
-      operations: this.printers.batch(begun.batch),
-      ...(simulation.changes?.batchLines(batch) ?? simulation.runningLine()),
-    }));
+    this.record('write', { number, sync, digest: digestBatch(begun.batch) }, () => {
+      const facts = this.printers.batch(begun.batch);
+      const lines = simulation.changes?.batchLines(batch) ?? simulation.runningLine();
+      return { operations: printBatch(facts), batch: facts, ...lines };
+    });
     const completed = simulation.earlyAnswers?.write(this.incarnation.actor);
     const complete = (): void => {
       completed?.();
@@ -47,7 +48,7 @@ export class SimulatedBackend implements EngineBackend {
       this.record('written', { number });
     };
     const subject = this.incarnation.operation(
-      () => `write ${number} is complete: ${this.printers.batch(begun.batch)}`,
+      () => `write ${number} is complete: ${printBatch(this.printers.batch(begun.batch))}`,
     );
     const wait = { kind: 'disk write', name: sync ? 'synced' : 'unsynced' } as const;
     const latency = this.timing.latency(sync ? 'sync' : 'write');
@@ -68,6 +69,7 @@ export class SimulatedBackend implements EngineBackend {
     const value = tree.get(cf, key);
     this.record('get', { cf, key: copyBytes(key), found: value !== undefined }, () => ({
       record: value === undefined ? `${this.printers.key(cf, key)}: nothing` : this.printers.record(cf, key, value),
+      stored: this.printers.recordFacts(cf, key, value),
       ...this.incarnation.simulation.runningLine(),
     }));
     return this.read(cf, value);
@@ -77,8 +79,9 @@ export class SimulatedBackend implements EngineBackend {
     const cursor = tree.cursor(cf, range);
     const next = (): Promise<KeyValue | undefined> => {
       const entry = cursor.next();
-      this.record('next', { cf, key: entry === undefined ? '(end)' : copyBytes(entry.key) }, () => ({
+      this.record('next', { cf, key: entry === undefined ? END_OF_RANGE : copyBytes(entry.key) }, () => ({
         record: entry === undefined ? `${cf}: no more` : this.printers.record(cf, entry.key, entry.value),
+        stored: entry && this.printers.recordFacts(cf, entry.key, entry.value),
         ...this.incarnation.simulation.runningLine(),
       }));
       return this.read(cf, entry);

@@ -86,7 +86,7 @@ export class SimulatedEngine implements Engine {
 
   private note(reader: number, opened: boolean): void {
     const { simulation, actor } = this.incarnation;
-    simulation.note(actor, 'reader', () => ({ reader, opened, by: simulation.callerOfInterface() }));
+    simulation.note(actor, 'reader', () => ({ reader, opened, ...simulation.callerOfInterface() }));
   }
 
   /** The snapshots and iterators that are still open. An idle store must have none. */

@@ -4,5 +4,6 @@ import type { Printers } from '#harness/trace/printers';
 
 /** The message that carries a call. */
 export function requestMessage(call: NodeCall, printers: Printers): Message {
-  return { type: 'request', body: { call: call.number }, call, summary: () => printers.request(call) };
+  const summary = () => ({ summary: printers.request(call), request: printers.requestFacts(call) });
+  return { type: 'request', body: { call: call.number }, call, summary };
 }

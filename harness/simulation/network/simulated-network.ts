@@ -9,6 +9,7 @@ import { SentMessages } from './flood';
 import { PastMessages } from './past-messages';
 import type { NodeCall } from '#harness/simulation/node-call';
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
+import { type MessageNote, asMessageNote } from '#harness/trace/facts';
 
 const LATENCY = latencyPurpose('network: latency');
 const LOSS = purpose('network: is it lost');
@@ -42,7 +43,7 @@ export interface Message {
   readonly type: string;
   readonly body: unknown;
   /** Describes the copied body in one line. Called only if the run keeps its events. */
-  readonly summary?: (body: unknown) => string;
+  readonly summary?: (body: unknown) => string | MessageNote;
   /**
    * A request to a node. The receiver gets a copy, as with `body`. The request is not added to the trace hash, because
    * the seed already determines what clients request.
@@ -160,7 +161,7 @@ export class SimulatedNetwork {
     const data = { message: number, to: actorName(to), type, digest };
     const shown = begun === undefined ? data : { ...data, with: begun.messages[0]!.number! };
     this.simulation.record(actorName(from), 'send', shown, () => ({
-      summary: summary?.(body) ?? '',
+      ...asMessageNote(summary?.(body)),
       ...(Number.isFinite(heldMs) && { isDelayed: true }),
       ...this.simulation.messageLines(actorName(from), message.body),
     }));
@@ -233,7 +234,7 @@ export class SimulatedNetwork {
     this.simulation.note(actorName(from), 'attempt', () => ({
       to: actorName(to),
       type,
-      summary: summary?.(body) ?? '',
+      ...asMessageNote(summary?.(body)),
       region,
       ...this.simulation.messageLines(actorName(from), original),
     }));

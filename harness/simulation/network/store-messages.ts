@@ -1,10 +1,11 @@
 import type { Address } from '#harness/simulation/address';
 import type { Incarnation } from '#harness/simulation/incarnation';
+import type { MessageNote } from '#harness/trace/facts';
 import type { Message, Receive, SimulatedNetwork } from './simulated-network';
 
 export interface SendOptions<Body> {
   /** Describes the copied body in one line, for reports. */
-  readonly summary?: (copy: Body) => string;
+  readonly summary?: (copy: Body) => string | MessageNote;
   /** Is called with the copy before it is sent. */
   readonly sending?: (copy: Body) => void;
   /**
@@ -47,7 +48,7 @@ export class SimulatedMessages implements StoreMessages {
     { summary, sending, region, heldMs }: SendOptions<Body> = {},
   ): void {
     if (!this.incarnation.alive) return;
-    const message = { type, body, region, heldMs, summary: summary as ((copy: unknown) => string) | undefined };
+    const message = { type, body, region, heldMs, summary: summary as Message['summary'] };
     this.network.send(this.address, to, message, sending as ((copy: unknown) => void) | undefined);
     this.incarnation.countCall();
   }

@@ -2,8 +2,7 @@ import type { ActingLine, End, PeerState, StepEvent, StoreState } from '#cli/deb
 import { element } from '#browser/report/element';
 import { colorOfRole } from '#browser/report/palette';
 import { describeEvent } from '#harness/report/model/describe-event';
-import { actorLabel, isSimulation } from '#harness/report/model/event-data';
-import { END_KINDS } from '#harness/trace/vocabulary';
+import { actorLabel, isEndOfRun } from '#harness/report/model/event-data';
 
 import type { Mark } from '../marks';
 import type { PageSession } from '../session';
@@ -66,8 +65,7 @@ function happened({ run, lastStep }: Recent, end: End | undefined, actingLines: 
   const lines = shown.map((index) => {
     const event = run.report.events[index] as StepEvent;
     // Keep the item for the end of the run short: the full failure message is already at the top of the page.
-    if (isSimulation(event.actor) && END_KINDS.has(event.kind))
-      return element('li', {}, `The run ends here: ${event.kind}, ${event.data['property']}.`);
+    if (isEndOfRun(event)) return element('li', {}, `The run ends here: ${event.kind}, ${event.data.property}.`);
     const line = lineOf(event, actingLines);
     return element('li', {}, element('strong', {}, actorLabel(event.actor)), ` ${describeEvent(run, index)}`, line);
   });
@@ -77,12 +75,10 @@ function happened({ run, lastStep }: Recent, end: End | undefined, actingLines: 
 
 function lineOf({ actor, kind, data }: StepEvent, lines: readonly ActingLine[]): HTMLElement | undefined {
   const found = lines.find(({ actor: acting, message, write, reader }) => {
-    if (kind === 'send') return message === data['message'];
+    if (kind === 'send') return message === data.message;
     if (acting !== actor) return false;
     if (kind === 'attempt') return (message ?? write ?? reader) === undefined;
-    return kind === 'write'
-      ? write === data['number']
-      : kind === 'reader' && data['by'] === '' && reader === data['reader'];
+    return kind === 'write' ? write === data.number : kind === 'reader' && data.by === '' && reader === data.reader;
   });
   return found && element('code', {}, ` ${found.line}`);
 }

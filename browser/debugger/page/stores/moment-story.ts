@@ -15,9 +15,10 @@ import {
   type StoryMessage,
 } from '#harness/story/story';
 import { describeFileCall } from '#harness/trace/print-file-call';
+import { messageDetail } from '#harness/trace/facts';
+import { ofKind } from '#harness/trace/trace';
 
 import { withDescriptions } from '../described';
-import { eventSummary } from '../family';
 import { CELLS_MAX, type LogWindow, dataBox, head, raftBox } from './store-boxes';
 import { firstAfter } from '../window';
 
@@ -118,14 +119,14 @@ function isPending({ is }: Cell): boolean {
 /** The first messages that arrive, leave or are lost in a step. The panel "State" lists all of them. */
 function messagesAt(trace: readonly StepEvent[], step: number): StoryMessage[] {
   const past = trace.slice(0, firstAfter(trace, step));
-  const events = past.slice(firstAfter(trace, step - 1)).filter(({ kind }) => /^(?:send|receive|drop)$/.test(kind));
-  const messages = [...new Set(events.map(({ data }) => data['message']))].flatMap((number): StoryMessage[] => {
-    const sent = past.findLast(({ kind, data }) => kind === 'send' && data['message'] === number);
+  const events = ofKind(past.slice(firstAfter(trace, step - 1)), 'send', 'receive', 'drop');
+  const sends = ofKind(past, 'send');
+  const messages = [...new Set(events.map(({ data }) => data.message))].flatMap((number): StoryMessage[] => {
+    const sent = sends.findLast(({ data }) => data.message === number);
     if (sent === undefined) return [];
-    const { to, type, summary } = sent.data;
-    const label = eventSummary({ kind: 'message', summary: [type, summary].filter(Boolean).join(': ') });
-    const isLost = events.some(({ kind, data }) => kind === 'drop' && data['message'] === number);
-    return [{ from: sent.actor, to: String(to), label, is: isLost ? 'lost' : undefined }];
+    const label = [sent.data.type, messageDetail(sent.data)].filter(Boolean).join(': ');
+    const isLost = events.some(({ kind, data }) => kind === 'drop' && data.message === number);
+    return [{ from: sent.actor, to: sent.data.to, label, is: isLost ? 'lost' : undefined }];
   });
   const excess = messages.findIndex((_, i) => bundleMessages(messages.slice(0, i + 1)).length > MESSAGES_MAX);
   return excess === -1 ? messages : messages.slice(0, excess);

@@ -17,7 +17,7 @@ import { type Reaction, earlySend, reactionsIn } from './reactions';
 import { arrowFor, tellReaction } from './tell-reaction';
 
 export function hasLabNodes({ events }: FailedRun): boolean {
-  return events.some(({ data, kind }) => kind === 'start' && data['isLabNode'] === true);
+  return events.some(({ data, kind }) => kind === 'start' && data.isLabNode === true);
 }
 
 export function causalStory(run: FailedRun): Required<Pick<FailureReport, 'story' | 'clues'>> {

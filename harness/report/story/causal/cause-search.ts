@@ -1,7 +1,9 @@
 /** Questions about the past of a failure. Each finds one kind of evidence. */
+import { eventsOfKind } from '#harness/report/story/episodes';
+
 import type { Remark } from './deliveries';
 import { type Focus, valuesOf } from './focus';
-import { type Call, type Reaction, type Sent, changesState, contentOf, earlySend, eventsIn } from './reactions';
+import { type Call, type Reaction, type Sent, changesState, contentOf, earlySend } from './reactions';
 
 export type Found = readonly (Reaction | undefined)[];
 
@@ -29,7 +31,7 @@ export class CauseSearch {
     if (cause === 'start') return false;
     if (cause === 'timer') return changesState(reaction);
     if (cause === 'request')
-      return changesState(reaction) || eventsIn(reaction, 'send').every(({ data }) => data['type'] !== 'response');
+      return changesState(reaction) || eventsOfKind(reaction, 'send').every(({ data }) => data.type !== 'response');
     return this.remarks.get(reaction) !== 'routine';
   }
 
@@ -61,7 +63,7 @@ export class CauseSearch {
 
   /** The last message that the test has delayed, and that has arrived after a newer one. */
   lastDelayed(): Reaction | undefined {
-    return this.onTopic.find((each) => each.input?.send.data['isDelayed'] && this.remarks.get(each) === 'overtaken');
+    return this.onTopic.find((each) => each.input?.send.data.isDelayed && this.remarks.get(each) === 'overtaken');
   }
 
   /** If a message was overtaken, the arrival of the first newer message on its link. */
@@ -121,7 +123,7 @@ export class CauseSearch {
   dissent({ cause, node, index, input }: Reaction): Found {
     if (cause !== 'delivery' || input === undefined) return [];
     const differs = ({ send }: Sent): boolean =>
-      send.data['type'] === input.send.data['type'] && contentOf(send) !== contentOf(input.send);
+      send.data.type === input.send.data.type && contentOf(send) !== contentOf(input.send);
     return [this.actsOf(node).find((each) => each.index < index && each.input !== undefined && differs(each.input))];
   }
 

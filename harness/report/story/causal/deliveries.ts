@@ -1,7 +1,7 @@
 /** Compares each message with the others on its link, to tell news from repetitions. */
-import type { IndexedEvent } from '#harness/report/story/episodes';
+import { type IndexedEvent, eventsOfKind } from '#harness/report/story/episodes';
 
-import { type Reaction, changesState, contentOf, eventsIn } from './reactions';
+import { type Reaction, changesState, contentOf } from './reactions';
 
 /**
  * - `routine`: a periodic message that brings nothing new, or the loss of a message whose content arrives anyway.
@@ -18,7 +18,7 @@ const LATE_FACTOR = 4;
 export function remarksOn(reactions: readonly Reaction[]): ReadonlyMap<Reaction, Remark> {
   const remarks = new Map<Reaction, Remark>();
   const uses = new Map<string, number>();
-  for (const send of reactions.flatMap((each) => eventsIn(each, 'send')))
+  for (const send of reactions.flatMap((each) => eventsOfKind(each, 'send')))
     uses.set(textOnLink(send), (uses.get(textOnLink(send)) ?? 0) + 1);
   const arrivals = reactions.filter(({ cause, input }) => cause === 'delivery' && input !== undefined);
   const median = arrivals.map(latencyOf).sort((left, right) => left - right)[arrivals.length >> 1]!;
@@ -49,27 +49,27 @@ export function latencyOf({ at, input }: Reaction): number {
   return at - input!.send.at;
 }
 
-export function textOnLink(send: IndexedEvent): string {
-  return `${send.actor}\n${send.data['to']}\n${contentOf(send)}`;
+export function textOnLink(send: IndexedEvent<'send'>): string {
+  return `${send.actor}\n${send.data.to}\n${contentOf(send)}`;
 }
 
 /** The messages that one incarnation of a node has received. */
 class ReceivedMessages {
   /** By sender and type, the content of the message that has arrived last. */
   private readonly contents = new Map<string, string>();
-  private readonly received = new Set<IndexedEvent>();
+  private readonly received = new Set<IndexedEvent<'send'>>();
   /** By sender, the message that was sent last. */
-  private readonly newest = new Map<string, IndexedEvent>();
+  private readonly newest = new Map<string, IndexedEvent<'send'>>();
 
-  repeats(send: IndexedEvent): boolean {
-    return this.contents.get(`${send.actor}\n${send.data['type']}`) === contentOf(send);
+  repeats(send: IndexedEvent<'send'>): boolean {
+    return this.contents.get(`${send.actor}\n${send.data.type}`) === contentOf(send);
   }
 
-  add(send: IndexedEvent): Remark | undefined {
+  add(send: IndexedEvent<'send'>): Remark | undefined {
     const newest = this.newest.get(send.actor) ?? send;
     const isDuplicate = this.received.has(send);
     this.received.add(send);
-    this.contents.set(`${send.actor}\n${send.data['type']}`, contentOf(send));
+    this.contents.set(`${send.actor}\n${send.data.type}`, contentOf(send));
     if (newest.index <= send.index) this.newest.set(send.actor, send);
     else if (contentOf(newest) !== contentOf(send)) return 'overtaken';
     return isDuplicate ? 'duplicate' : undefined;

@@ -1,6 +1,8 @@
 /** Follows a call forward: its request, the messages that the request causes, and where these chains end. */
+import { eventsOfKind } from '#harness/report/story/episodes';
+
 import { type Remark, textOnLink } from './deliveries';
-import { type Call, type Reaction, eventsIn } from './reactions';
+import type { Call, Reaction } from './reactions';
 
 export class CallEffects {
   /** In the order of the run. A message that a timer sends again is an effect, too. */
@@ -18,7 +20,7 @@ export class CallEffects {
       const isRetry = by?.cause === 'timer' && texts.has(textOnLink(each.input!.send));
       if (each !== call.request && !isRetry && !effects.has(by!)) continue;
       effects.add(each);
-      for (const send of eventsIn(each, 'send')) texts.add(textOnLink(send));
+      for (const send of eventsOfKind(each, 'send')) texts.add(textOnLink(send));
     }
     this.reactions = [...effects];
   }
@@ -42,7 +44,7 @@ export class CallEffects {
   deadEnd(): Reaction | undefined {
     const arrivals = this.reactions.filter(({ cause }) => cause === 'delivery');
     const nodes = [...new Set(arrivals.map(({ node }) => node))];
-    const silent = arrivals.filter((each) => eventsIn(each, 'send').length === 0);
+    const silent = arrivals.filter((each) => eventsOfKind(each, 'send').length === 0);
     return silent.sort((left, right) => nodes.indexOf(left.node) - nodes.indexOf(right.node)).at(-1);
   }
 

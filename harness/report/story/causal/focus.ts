@@ -1,7 +1,10 @@
 /** Finds where the search for causes begins, and the values by which it recognizes the messages that matter. */
 import type { FailedRun } from '#harness/report/story/failed-run';
+import { eventsOfKind } from '#harness/report/story/episodes';
+import type { DataFacts } from '#harness/trace/facts';
+import { SUBJECT_LIMITS } from '#harness/verdict/subject';
 
-import { type Call, type Reaction, type Reactions, contentOf, eventsIn } from './reactions';
+import type { Call, Reaction, Reactions } from './reactions';
 
 export interface Focus {
   /** The nodes whose state is wrong. */
@@ -18,48 +21,38 @@ export interface Focus {
   readonly found: readonly string[];
 }
 
-const VALUE = /"(?:[^"\\]|\\.)*"|\b(?:\d+(?:\.\d+)?|true|false)\b/g;
-
-/** The texts, numbers and booleans in a printed value. Texts lose their quotes, because keys of the disk are texts. */
-function valuesIn(text: string): string[] {
-  return (text.match(VALUE) ?? []).map((value) => value.replace(/^"|"$/g, ''));
-}
-
 /** The values that a reaction receives, writes, sends or shows in the description of its node. */
 export function valuesOf(reaction: Reaction): ReadonlySet<string> {
   const { input, changes } = reaction;
-  const texts = [
-    ...[...(input === undefined ? [] : [input.send]), ...eventsIn(reaction, 'send')].map(contentOf),
-    ...eventsIn(reaction, 'write').map(({ data }) => String(data['operations'])),
-    ...[...changes].flat(),
-  ];
-  return new Set([...texts.flatMap(valuesIn), ...changes.values()]);
+  const messages = [...(input === undefined ? [] : [input.send]), ...eventsOfKind(reaction, 'send')];
+  const written = eventsOfKind(reaction, 'write').flatMap(({ data }) => data.batch ?? []);
+  return new Set(
+    [...messages.map(({ data }) => data.request ?? data), ...written].flatMap(textsIn).concat(...changes.values()),
+  );
+}
+
+/** Values are compared as texts, because the keys of a disk are texts. */
+function textsIn({ values = [] }: DataFacts = {}): string[] {
+  return values.map(String);
 }
 
 export function focusOf(run: FailedRun, { reactions, calls }: Reactions): Focus {
-  const { actors = [], what = '', comparison: [compared] = [] } = run.subject ?? {};
-  const all = [...new Set(reactions.filter(({ cause }) => cause !== 'loss').map(({ node }) => node))];
-  const given = actors.filter((actor) => all.includes(actor));
-  const named = given.length > 0 ? given : all.filter((node) => namePattern(node).test(what));
+  const { actors = [], values } = run.subject ?? {};
+  const named = actors.filter((actor) => reactions.some(({ cause, node }) => cause !== 'loss' && node === actor));
   const call = wrongCall(run, calls, named);
   const last = lastAct(reactions);
   const culprit = call === undefined ? (endsRun(last, run, named) ? last : undefined) : call.answer?.by;
-  const fallback = call?.invoke.data['to'] ?? last?.node;
-  const expected = valuesIn(compared?.expected ?? '');
-  const found = valuesIn(compared?.yours ?? String(call?.end?.data['result'] ?? ''));
-  const checked = all.reduce((text, node) => text.replace(namePattern(node), ''), what);
-  const asked = call?.invoke.data['what'] ?? '';
-  const delivered = reactions.flatMap(({ cause, input }) => (cause === 'delivery' && input ? [input.send] : []));
-  const carried = new Set(delivered.map(contentOf).flatMap(valuesIn));
-  // A check may name a key without quotes: `the value of x`.
-  const candidates = [...valuesIn(String(asked)), ...valuesIn(checked), ...checked.split(/\s+/)];
+  const fallback = call?.invoke.data.to ?? last?.node;
+  const asked = call === undefined ? (values?.asked ?? []) : textsIn(call.invoke.data.request);
+  const delivered = reactions.flatMap(({ cause, input }) => (cause === 'delivery' && input ? [input.send.data] : []));
+  const carried = new Set(delivered.flatMap(textsIn));
   return {
-    nodes: named.length > 0 || fallback === undefined ? named : [String(fallback)],
+    nodes: named.length > 0 || fallback === undefined ? named : [fallback],
     call,
     culprit,
     end: call?.answer?.send.index ?? run.events.length,
-    topic: candidates.filter((value) => value !== '' && carried.has(value)),
-    found: found.filter((value) => !expected.includes(value)),
+    topic: asked.filter((value) => carried.has(value)),
+    found: (values?.yours ?? textsIn(call?.end?.data)).filter((value) => !values?.expected.includes(value)),
   };
 }
 
@@ -76,23 +69,24 @@ function endsRun(last: Reaction | undefined, { verdict, events }: FailedRun, nod
   return last.events.at(-1)!.at === events.at(-1)!.at && (nodes.length === 0 || nodes.includes(last.node));
 }
 
-function namePattern(node: string): RegExp {
-  return new RegExp(`(?<!\\w)${node.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}(?!\\w)`, 'gi');
-}
-
 /** The call that is not linearizable, or else the last call to the nodes whose result is the value that was found. */
 function wrongCall(run: FailedRun, calls: readonly Call[], nodes: readonly string[]): Call | undefined {
   const [illegal] = run.illegalOperations;
   if (illegal !== undefined) return calls.find((call) => isCall(call, illegal));
-  const found = run.subject?.comparison?.[0]?.yours;
+  if (run.subject?.values === undefined) return undefined;
+  const { yours } = run.subject.values;
   const ended = calls.filter(
-    ({ invoke, end }) => end !== undefined && (nodes.length === 0 || nodes.includes(String(invoke.data['to']))),
+    ({ invoke, end }) => end !== undefined && (nodes.length === 0 || nodes.includes(invoke.data.to ?? '')),
   );
   // An older answer may be equal to the value by chance, if the check has inspected the node.
   const recent = ended.filter(({ end }) => nodes.length === 0 || end!.at === run.events.at(-1)!.at);
-  return recent.findLast(({ end, answer }) => (answer === undefined ? 'no answer' : end!.data['result']) === found);
+  const isFound = (found: readonly string[]): boolean =>
+    found.slice(0, SUBJECT_LIMITS.items).join('\n') === yours?.join('\n');
+  return recent.findLast(({ end, answer }) =>
+    answer === undefined ? yours === undefined : isFound(textsIn(end!.data)),
+  );
 }
 
 export function isCall({ invoke }: Call, { actor, operation }: FailedRun['illegalOperations'][number]): boolean {
-  return invoke.actor === actor && invoke.data['operation'] === operation;
+  return invoke.actor === actor && invoke.data.operation === operation;
 }

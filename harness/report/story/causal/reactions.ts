@@ -1,10 +1,10 @@
 /** Groups the events of a run into reactions, and links each reaction to the one that caused it. */
-import { isClientActor, isSimulation } from '#harness/report/model/event-data';
+import { isClientActor, isSimulation, messageNumberIn } from '#harness/report/model/event-data';
 import { transmissionsOf } from '#harness/report/model/messages';
 import { periodicMessages } from '#harness/report/model/periodic-messages';
 import { stepsOf } from '#harness/report/model/steps';
 import type { ReportEvent } from '#harness/report/report-data';
-import type { IndexedEvent } from '#harness/report/story/episodes';
+import { type IndexedEvent, eventsOfKind } from '#harness/report/story/episodes';
 
 /** One input of a node, with everything that the node does until it waits for something other than its disk. */
 export interface Reaction {
@@ -22,13 +22,13 @@ export interface Reaction {
   /** For a crash, the reactions whose writes were in flight. */
   readonly interrupted: readonly Reaction[];
   /** For a crash, the node's last description and its next start. */
-  recovery?: { readonly before: ReportEvent['data']; readonly start: Reaction };
+  recovery?: { readonly before: ReportEvent<'description'>['data']; readonly start: Reaction };
   /** For a pause, and for a message that arrives during one, the time at which the pause ends. */
   resumedAt?: number;
 }
 
 export interface Sent {
-  readonly send: IndexedEvent;
+  readonly send: IndexedEvent<'send'>;
   /** `undefined` for the request of a client. */
   readonly by: Reaction | undefined;
   /** See `periodicMessages`. */
@@ -37,11 +37,11 @@ export interface Sent {
 
 /** An operation of a client. */
 export interface Call {
-  readonly invoke: IndexedEvent;
+  readonly invoke: IndexedEvent<'invoke'>;
   /** The arrival or the loss of the request. */
   request?: Reaction | undefined;
   answer?: Sent | undefined;
-  end?: IndexedEvent;
+  end?: IndexedEvent<'return'>;
 }
 
 export interface Reactions {
@@ -56,30 +56,27 @@ export function reactionsIn(events: readonly ReportEvent[]): Reactions {
   return grouping;
 }
 
-export function eventsIn({ events }: Reaction, kind: string): IndexedEvent[] {
-  return events.filter((event) => event.kind === kind);
-}
-
 /** A message without its sender and receiver: `vote: id 4, yes false`. */
-export function contentOf({ data: { type, summary = '' } }: IndexedEvent): string {
-  if (type === 'request' && String(summary).endsWith(')')) return String(summary);
-  return summary === '' ? String(type) : `${type}: ${summary}`;
+export function contentOf({ data: { type, summary = '', request } }: IndexedEvent<'send'>): string {
+  if (request !== undefined) return summary;
+  return summary === '' ? type : `${type}: ${summary}`;
 }
 
 /** Whether a reaction has changed the disk or the description of its node. */
 export function changesState(reaction: Reaction): boolean {
-  return reaction.changes.size > 0 || eventsIn(reaction, 'write').length > 0;
+  return reaction.changes.size > 0 || eventsOfKind(reaction, 'write').length > 0;
 }
 
 /** Whether a reaction sends this message while one of its writes is in flight. */
 export function isEarly(reaction: Reaction, send: IndexedEvent): boolean {
-  const count = (kind: string): number => eventsIn(reaction, kind).filter(({ index }) => index < send.index).length;
+  const count = (kind: 'write' | 'written'): number =>
+    eventsOfKind(reaction, kind).filter(({ index }) => index < send.index).length;
   return count('written') < count('write');
 }
 
-export function earlySend(reaction: Reaction): IndexedEvent | undefined {
-  if (eventsIn(reaction, 'write').length === 0) return undefined;
-  return eventsIn(reaction, 'send').find((send) => isEarly(reaction, send));
+export function earlySend(reaction: Reaction): IndexedEvent<'send'> | undefined {
+  if (eventsOfKind(reaction, 'write').length === 0) return undefined;
+  return eventsOfKind(reaction, 'send').find((send) => isEarly(reaction, send));
 }
 
 /** What is known about one incarnation of a node. */
@@ -89,7 +86,7 @@ interface Incarnation {
   waiting?: Reaction | undefined;
   /** The reactions whose writes are in flight, by the number of the write. */
   readonly writing: Map<unknown, Reaction>;
-  description: ReportEvent['data'];
+  description: ReportEvent<'description'>['data'];
   /** The pause that has not ended, and the messages that have arrived since it began. */
   held?: Reaction[] | undefined;
 }
@@ -112,7 +109,7 @@ class ReactionGrouping {
 
   add(event: IndexedEvent): void {
     const { actor, kind, data } = event;
-    if (kind === 'drop') return this.addLoss(event);
+    if (event.kind === 'drop') return this.addLoss(event);
     if (isClientActor(actor)) return this.addOfClient(event);
     if (kind === 'start') {
       const current = this.begin('start', event);
@@ -128,8 +125,7 @@ class ReactionGrouping {
     };
     this.nodes.set(actor, node);
     if (kind === 'crash' || kind === 'pause') node.current = this.begin(kind, event, [...node.writing.values()]);
-    else if (kind === 'receive')
-      node.current = this.begin(isClientActor(String(data['from'])) ? 'request' : 'delivery', event);
+    else if (kind === 'receive') node.current = this.begin(isClientActor(data.from) ? 'request' : 'delivery', event);
     else if (kind !== 'resume' && kind !== 'fault') this.addEffect(event, node);
     this.followPause(event, node);
   }
@@ -146,26 +142,26 @@ class ReactionGrouping {
     }
   }
 
-  private addLoss(event: IndexedEvent): void {
+  private addLoss(event: IndexedEvent<'drop'>): void {
     // The trace also records an arrival if the receiver is down.
     const arrival = this.reactions.at(-1);
-    if (event.data['why'] === 'receiver down' && arrival?.index === event.index - 1 && arrival.cause === 'delivery')
+    if (event.data.why === 'receiver down' && arrival?.index === event.index - 1 && arrival.cause === 'delivery')
       this.reactions.pop();
     this.begin('loss', event);
   }
 
   private addEffect(event: IndexedEvent, node: Incarnation): void {
     const { kind, data, at } = event;
-    if (kind === 'written') node.current = node.writing.get(data['number']) ?? node.current;
+    if (kind === 'written') node.current = node.writing.get(data.number) ?? node.current;
     else if (node.current.events.at(-1)!.at !== at)
       [node.current, node.waiting] = [node.waiting ?? this.begin('timer', event), undefined];
     const reaction = node.current;
     if (reaction.events.at(-1) !== event) reaction.events.push(event);
     if (kind === 'get' || kind === 'next') node.waiting = reaction;
     else if (kind !== 'reader' && kind !== 'description' && node.waiting === reaction) node.waiting = undefined;
-    if (kind === 'write') node.writing.set(data['number'], reaction);
-    if (kind === 'written') node.writing.delete(data['number']);
-    if (kind === 'send') this.addSend(event, reaction);
+    if (kind === 'write') node.writing.set(data.number, reaction);
+    if (kind === 'written') node.writing.delete(data.number);
+    if (event.kind === 'send') this.addSend(event, reaction);
     if (kind !== 'description') return;
     for (const name of Object.keys({ ...node.description, ...data }))
       if (data[name] !== node.description[name]) reaction.changes.set(name, String(data[name] ?? ''));
@@ -174,32 +170,30 @@ class ReactionGrouping {
 
   private addOfClient(event: IndexedEvent): void {
     const { actor, kind, data } = event;
-    if (kind === 'invoke') this.calls.push({ invoke: event });
-    if (kind === 'receive') this.lastAnswer = this.sent.get(data['message']);
-    if (kind === 'send') {
+    if (event.kind === 'invoke') this.calls.push({ invoke: event });
+    if (kind === 'receive') this.lastAnswer = this.sent.get(data.message);
+    if (event.kind === 'send') {
       this.addSend(event, undefined);
       const call = this.calls.findLast(({ invoke }) => invoke.actor === actor);
-      if (call !== undefined) this.requests.set(data['message'], call);
+      if (call !== undefined) this.requests.set(event.data.message, call);
     }
-    if (kind !== 'return') return;
-    const call = this.calls.findLast(
-      ({ invoke }) => invoke.actor === actor && invoke.data['operation'] === data['operation'],
-    );
-    if (call !== undefined)
-      [call.end, call.answer] = [event, data['outcome'] === 'answered' ? this.lastAnswer : undefined];
+    if (event.kind !== 'return') return;
+    const { operation, outcome } = event.data;
+    const call = this.calls.findLast(({ invoke }) => invoke.actor === actor && invoke.data.operation === operation);
+    if (call !== undefined) [call.end, call.answer] = [event, outcome === 'answered' ? this.lastAnswer : undefined];
   }
 
-  private addSend(send: IndexedEvent, by: Reaction | undefined): void {
-    this.sent.set(send.data['message'], { send, by, isPeriodic: this.periodic.has(Number(send.data['message'])) });
+  private addSend(send: IndexedEvent<'send'>, by: Reaction | undefined): void {
+    this.sent.set(send.data.message, { send, by, isPeriodic: this.periodic.has(send.data.message) });
   }
 
   private begin(cause: Reaction['cause'], event: IndexedEvent, interrupted: readonly Reaction[] = []): Reaction {
-    const { actor, index, at, data } = event;
-    const input = cause === 'timer' ? undefined : this.sent.get(data['message']);
-    const node = String(input?.send.data['to'] ?? actor);
+    const { actor, index, at } = event;
+    const input = cause === 'timer' ? undefined : this.sent.get(messageNumberIn(event));
+    const node = input?.send.data.to ?? actor;
     const reaction = { cause, node, index, at, input, events: [event], changes: new Map(), interrupted };
     this.reactions.push(reaction);
-    const call = this.requests.get(data['message']);
+    const call = this.requests.get(messageNumberIn(event));
     if (call !== undefined) call.request = reaction;
     return reaction;
   }

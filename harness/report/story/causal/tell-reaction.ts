@@ -1,13 +1,15 @@
 /** Tells a reaction in one sentence, with the arrows of the message that it gets and of one that it sends. */
 import { isClientActor } from '#harness/report/model/event-data';
-import type { IndexedEvent } from '#harness/report/story/episodes';
+import { type IndexedEvent, eventsOfKind } from '#harness/report/story/episodes';
 import { clipped, quoted } from '#harness/report/story/sentences';
 import { capitalized } from '#harness/report/story/subject';
 import { SENTENCE_MAX, type Step, type StoryMessage } from '#harness/story/story';
 import { quantity } from '#kit/quantity';
 
 import { type Remark, latencyOf, textOnLink } from './deliveries';
-import { type Reaction, contentOf, earlySend, eventsIn, isEarly } from './reactions';
+import { type Reaction, contentOf, earlySend, isEarly } from './reactions';
+
+type Send = IndexedEvent<'send'>;
 
 const LABEL_MAX = 28;
 
@@ -41,15 +43,14 @@ export function tellReaction(reaction: Reaction, context: Context): Step {
   };
 }
 
-export function arrowFor(send: IndexedEvent): StoryMessage {
+export function arrowFor(send: Send): StoryMessage {
   const { type, to } = send.data;
-  const label = isClientActor(String(to)) ? answerIn(send) : contentOf(send);
-  return { from: send.actor, to: String(to), label: clipped(label || String(type), LABEL_MAX) };
+  const label = isClientActor(to) ? answerIn(send) : contentOf(send);
+  return { from: send.actor, to, label: clipped(label || type, LABEL_MAX) };
 }
 
-/** The summary of an answer begins with the request, which ends with a parenthesis. */
-function answerIn({ data: { summary = '' } }: IndexedEvent): string {
-  return String(summary).replace(/^(?:"(?:[^"\\]|\\.)*"|[^"])*?\): /, '');
+function answerIn({ data: { summary = '', content = summary } }: Send): string {
+  return content;
 }
 
 function tellTime({ cause, index, at }: Reaction, { told }: Context): string {
@@ -69,12 +70,13 @@ function sentenceFor(reaction: Reaction, context: Context): string {
   const then = deeds.length === 0 ? '' : `,${deeds.length === 1 ? ' and' : ''} ${effects}`;
   const message = input === undefined ? 'a message' : quoted(contentOf(input.send));
   const sender = input?.send.actor ?? 'another node';
+  const [start, drop] = [eventsOfKind(reaction, 'start')[0]?.data, eventsOfKind(reaction, 'drop')[0]?.data];
   switch (cause) {
     case 'request':
       return `${sender} calls ${message} on ${node}${effects && `, which ${effects}`}`;
     case 'delivery': {
       const remark = tellRemark(reaction, context.remarks.get(reaction));
-      const delay = input?.send.data['isDelayed'] === true ? ' (the test has delayed it)' : '';
+      const delay = input?.send.data.isDelayed === true ? ' (the test has delayed it)' : '';
       const arrival = `${node} receives ${message} from ${sender}`;
       if (reaction !== context.deadEnd || deeds.length > 0) return `${arrival}${remark}${delay}${then}`;
       return `${arrival}${remark || tellRepetition(reaction, context)}${delay}, and sends nothing`;
@@ -82,10 +84,10 @@ function sentenceFor(reaction: Reaction, context: Context): string {
     case 'timer':
       return `${node} ${effects || 'runs'}`;
     case 'start':
-      return `${node} starts${Number(reaction.events[0]!.data['incarnation']) > 1 ? ' again' : ''}${then}`;
+      return `${node} starts${(start?.incarnation ?? 1) > 1 ? ' again' : ''}${then}`;
     case 'loss':
-      if (reaction.events[0]!.data['byTest'] === true) return `the test drops ${message} from ${sender} to ${node}`;
-      return `${message} from ${sender} to ${node} is lost${LOSSES[String(reaction.events[0]!.data['why'])] ?? ''}`;
+      if (drop?.byTest === true) return `the test drops ${message} from ${sender} to ${node}`;
+      return `${message} from ${sender} to ${node} is lost${LOSSES[drop!.why] ?? ''}`;
     case 'crash':
       return `${node} loses power${tellLostWrites(reaction)}${tellRecovery(reaction)}`;
     case 'pause':
@@ -111,8 +113,8 @@ const LOSSES: Readonly<Record<string, string>> = {
   'receiver down': ', because that node is down',
 };
 
-function tellLostWrites({ interrupted, events }: Reaction): string {
-  const lost = interrupted.length - Number(events[0]!.data['inFlightSurvived'] ?? 0);
+function tellLostWrites(crash: Reaction): string {
+  const lost = crash.interrupted.length - (eventsOfKind(crash, 'crash')[0]!.data.inFlightSurvived ?? 0);
   return lost > 0 ? `, and with it ${quantity(lost, 'unfinished write')}` : '';
 }
 
@@ -121,16 +123,16 @@ function tellRecovery({ recovery }: Reaction): string {
   if (recovery === undefined) return '';
   const { before, start } = recovery;
   const changed = [...start.changes].filter(([name, value]) => name in before && value !== String(before[name]));
-  const fields = changed.map(([name, value]) => `${name} ${quoted(value)} (was ${quoted(before[name])})`);
+  const fields = changed.map(([name, value]) => `${name} ${quoted(value)} (was ${quoted(String(before[name]))})`);
   return `. It starts again at ${inMs(start.at)}${fields.length === 0 ? '' : ` with ${listed(fields)}`}`;
 }
 
 /** The last write (or else a change of the description), a message and an answer, in the order of the run. */
 function effectsOf(reaction: Reaction, context: Context): string[] {
-  const write = eventsIn(reaction, 'write').at(-1);
+  const write = eventsOfKind(reaction, 'write').at(-1);
   const [change] = write === undefined ? reaction.changes : [];
   const sends = chosenSends(reaction, context);
-  const answer = eventsIn(reaction, 'send').find(({ data }) => isClientActor(String(data['to'])));
+  const answer = eventsOfKind(reaction, 'send').find(({ data }) => isClientActor(data.to));
   const effects = reaction.events.flatMap((event) => {
     if (event === write) return [tellWrite(write, context)];
     if (event !== answer && event !== sends[0]) return [];
@@ -140,36 +142,33 @@ function effectsOf(reaction: Reaction, context: Context): string[] {
   return change === undefined ? effects : [`sets ${change[0]} to ${quoted(change[1] || 'none')}`, ...effects];
 }
 
-function tellWrite({ data: { operations } }: IndexedEvent, { isBrief = false }: Context): string {
-  const [verb, ...words] = String(operations).split(' ');
-  const record = words.join(' ');
-  const [key = record] = /^"(?:[^"\\]|\\.)*"/.exec(record) ?? [];
-  return `${verb === 'delete' ? 'deletes' : 'writes'} ${quoted(isBrief ? key : record)}`;
+function tellWrite({ data: { batch = [] } }: IndexedEvent<'write'>, { isBrief = false }: Context): string {
+  const records = batch.map(({ keys, value }) =>
+    isBrief || value === undefined ? keys?.[0] : `${keys?.[0]}=${value}`,
+  );
+  return `${batch[0]?.verb === 'delete' ? 'deletes' : 'writes'} ${quoted(records.join('; '))}`;
 }
 
-function tellAnswer({ cause }: Reaction, send: IndexedEvent): string {
-  return `answers ${cause === 'request' ? '' : `${send.data['to']} with `}${quoted(answerIn(send))}`;
+function tellAnswer({ cause }: Reaction, send: Send): string {
+  return `answers ${cause === 'request' ? '' : `${send.data.to} with `}${quoted(answerIn(send))}`;
 }
 
-function tellSends({ input }: Reaction, sends: readonly IndexedEvent[]): string {
+function tellSends({ input }: Reaction, sends: readonly Send[]): string {
   const content = contentOf(sends[0]!);
-  const receivers = new Set(sends.map(({ data }) => data['to']));
-  const to = receivers.size > 1 ? quantity(receivers.size, 'node') : sends[0]!.data['to'];
+  const receivers = new Set(sends.map(({ data }) => data.to));
+  const to = receivers.size > 1 ? quantity(receivers.size, 'node') : sends[0]!.data.to;
   return input !== undefined && content === contentOf(input.send)
     ? `forwards it to ${to}`
     : `sends ${quoted(content)} to ${to}`;
 }
 
 /** The message of a reaction that the story follows, or else its first one, and then those with the same content. */
-function chosenSends(reaction: Reaction, { told }: Context): IndexedEvent[] {
-  const sends = eventsIn(reaction, 'send');
+function chosenSends(reaction: Reaction, { told }: Context): Send[] {
+  const sends = eventsOfKind(reaction, 'send');
   const followed = told.findLast(({ input }) => input?.by === reaction)?.input?.send;
   const first = followed ?? earlySend(reaction) ?? sends[0];
   if (first === undefined) return [];
-  return [
-    first,
-    ...sends.filter((send) => send.data['to'] !== first.data['to'] && contentOf(send) === contentOf(first)),
-  ];
+  return [first, ...sends.filter((send) => send.data.to !== first.data.to && contentOf(send) === contentOf(first))];
 }
 
 function listed(items: readonly string[]): string {

@@ -24,7 +24,7 @@ export const scene: Scene = {
       after: 1,
     });
 
-    stage.message(alice.name, 'Store', describeRequest(1));
+    stage.message(alice.name, 'Store', appendLabel(1));
     stage.step('The client cannot tell a lost answer from a lost request, so it sends request 1 again.');
     const verify = stage.ask('What should the store do with this request?', [
       { text: 'Append, and answer', reply: 'A second append would give Alice two teas for one order.' },
@@ -73,7 +73,7 @@ function startStore(stage: Stage, alice: Client): Store {
   return {
     orders,
     order(sequence, lost) {
-      stage.message(alice.name, 'Store', describeRequest(sequence), lost === 'request' ? 'lost' : undefined);
+      stage.message(alice.name, 'Store', appendLabel(sequence), lost === 'request' ? 'lost' : undefined);
       alice.knows = lost === undefined ? { text: 'has her answer', is: 'safe' } : 'has no answer';
       if (lost === 'request') return;
       const session = machine.apply({ client: 1, sequence, operation: TEA });
@@ -82,6 +82,6 @@ function startStore(stage: Stage, alice: Client): Store {
   };
 }
 
-function describeRequest(sequence: number): string {
+function appendLabel(sequence: number): string {
   return `request ${sequence}: append ${TEA.value}`;
 }
