@@ -10,7 +10,7 @@ import type { Change, ChangedTransaction, ResolvedChanges } from '#kit/changes/c
 import type { KeyRange } from '#kit/engine';
 import { printTimestamp } from '#kit/timestamp';
 
-import { describeTransaction } from './committed-changes';
+import { describeTransaction, isSameTransaction } from './committed-changes';
 import { describeChangeAt } from './compare-changes';
 import { loadCode } from './source-history';
 
@@ -62,9 +62,11 @@ export class CheckedMerger {
   }
 
   expectTake(transactions: readonly ChangedTransaction[], resolved: bigint, property: Property, why: string): void {
-    const [expected, found] = [linesOf({ transactions, resolved }), linesOf(this.merger.take())];
-    const different = [...expected, undefined].findIndex((line, i) => line !== found[i]);
-    check(different < 0, property, () => {
+    const taken = this.merger.take();
+    const wrong = [...transactions, undefined].findIndex((each, i) => !isSameTransaction(each, taken.transactions[i]));
+    check(wrong < 0 && taken.resolved === resolved, property, () => {
+      const [expected, found] = [linesOf({ transactions, resolved }), linesOf(taken)];
+      const different = wrong < 0 ? transactions.length : wrong;
       // A long sequence is shown from just before the first difference.
       const skipped = expected.length > LINES_MAX ? Math.max(0, different - 1) : 0;
       const print = (lines: readonly string[]): string =>

@@ -1,4 +1,5 @@
 import { printDistinctly } from '#grader/scenarios/awkward-data';
+import { equalValues } from '#harness/checkers/difference';
 import type { StoreGroup } from '#harness/scenario/store/store-group';
 import { compareBytes, toHex } from '#kit/bytes';
 import type { Change, ChangedTransaction } from '#kit/changes/change';
@@ -36,6 +37,15 @@ export function transactionsOf(changes: readonly Change[]): readonly ChangedTran
     commitTimestamp,
     changes: own.sort((left, right) => compareBytes(left.key, right.key)),
   }));
+}
+
+export function isSameTransaction(left?: ChangedTransaction, right?: ChangedTransaction): boolean {
+  const fields = ({ startTimestamp, commitTimestamp, changes }: ChangedTransaction): object => ({
+    startTimestamp,
+    commitTimestamp,
+    changes: changes.map(({ key, value }) => ({ key, value })),
+  });
+  return equalValues(left && fields(left), right && fields(right));
 }
 
 /** Formats a transaction for messages: `transaction 5, committed at 8: "a"="1", "b" deleted`. */

@@ -1,32 +1,78 @@
 import { indentedSome } from '#grader/scenarios/transactions/shorten';
+import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
+import { bytesOf, keyId } from '#kit/bytes';
 import type { Change } from '#kit/changes/change';
 import { printTimestamp } from '#kit/timestamp';
 
 import { describeChange } from './committed-changes';
 
+/** A change whose start timestamp may be unknown. Then it equals a change with any start timestamp. */
+export type ExpectedChange = Omit<Change, 'startTimestamp'> & Partial<Change>;
+
+/** @param value `undefined`: the key is deleted */
+export function changeAt(key: string, value: string | undefined, commitTimestamp: bigint): ExpectedChange {
+  return { key: bytesOf(key), value: value === undefined ? undefined : bytesOf(value), commitTimestamp };
+}
+
 /** Formats a change with its commit timestamp: `"a"="1" at 8`. */
-export function describeChangeAt(change: Change): string {
+export function describeChangeAt(change: ExpectedChange): string {
   return `${describeChange(change)} at ${printTimestamp(change.commitTimestamp)}`;
+}
+
+export function isSameChange(expected: ExpectedChange, found: Change): boolean {
+  const { key, value, commitTimestamp, startTimestamp = found.startTimestamp } = expected;
+  const isSameTime = commitTimestamp === found.commitTimestamp && startTimestamp === found.startTimestamp;
+  return isSameTime && equalValues(key, found.key) && equalValues(value, found.value);
 }
 
 /**
  * Compares two sets of changes, ignoring their order.
+ * @param expected each key and commit timestamp at most once
  * @param why a sentence for the failure message that explains the expected result
  */
+export function checkChanges<Expected extends ExpectedChange>(
+  expected: readonly Expected[],
+  found: readonly Change[],
+  property: Property,
+  why: string,
+  print: (change: Expected | Change) => string = describeChangeAt,
+): void {
+  const byVersion = new Map(expected.map((change) => [versionOf(change), change]));
+  const missing = new Set(expected);
+  const unexpected: Change[] = [];
+  for (const change of found) {
+    const wanted = byVersion.get(versionOf(change));
+    if (wanted !== undefined && isSameChange(wanted, change)) missing.delete(wanted);
+    else unexpected.push(change);
+  }
+  check(missing.size + unexpected.length === 0, property, () =>
+    describeDifferences(why, [...missing].map(print), unexpected.map(print)),
+  );
+}
+
+/** The same for all changes of one key at one commit timestamp, and for no others. */
+export function versionOf({ key, commitTimestamp }: ExpectedChange): string {
+  return `${commitTimestamp} ${keyId(key)}`;
+}
+
+/** Like `checkChanges`, for instructors' tests that compare descriptions. */
 export function compareChanges(
   expected: readonly string[],
   found: readonly string[],
   property: Property,
   why: string,
 ): void {
-  const missing = expected
-    .filter((change) => !found.includes(change))
-    .map((change) => `expected, and missing: ${change}`);
-  const unexpected = found
-    .filter((change) => !expected.includes(change))
-    .map((change) => `found, and not expected: ${change}`);
-  const differences = [...missing, ...unexpected];
-  check(differences.length === 0, property, () => `${why}\n${indentedSome(differences)}`);
+  const missing = expected.filter((change) => !found.includes(change));
+  const unexpected = found.filter((change) => !expected.includes(change));
+  check(missing.length + unexpected.length === 0, property, () => describeDifferences(why, missing, unexpected));
+}
+
+function describeDifferences(why: string, missing: readonly string[], unexpected: readonly string[]): string {
+  const lines = [
+    ...missing.map((change) => `expected, and missing: ${change}`),
+    ...unexpected.map((change) => `found, and not expected: ${change}`),
+  ];
+  return `${why}\n${indentedSome(lines)}`;
 }

@@ -3,7 +3,7 @@ import { equalBytes } from '#kit/bytes';
 import type { Change, ChangedTransaction, ResolvedChanges } from '#kit/changes/change';
 import { printTimestamp } from '#kit/timestamp';
 
-import { describeChange, describeTransaction } from './committed-changes';
+import { describeChange, describeTransaction, isSameTransaction } from './committed-changes';
 import type { RegionAnswers } from './region-answers';
 
 const PROPERTY = 'whole feed';
@@ -45,7 +45,7 @@ export class DeliveredChanges {
         const expected = at < next ? committed[at] : undefined;
         const found = at < count ? this.transactions[at] : undefined;
         check(
-          describeNext(expected) === describeNext(found),
+          isSameTransaction(expected, found),
           PROPERTY,
           () =>
             `The feed said that it was complete up to ${printTimestamp(resolved)}. ` +

@@ -1,3 +1,4 @@
+import { equalValues } from '#harness/checkers/difference';
 import type { RegionFeed } from '#labs/lab6c/region-feed';
 import { check, checkRefused } from '#harness/scenario/check';
 import type { ModuleScope } from '#harness/simulation/code-source';
@@ -8,6 +9,7 @@ import { tracedCall } from '#harness/scenario/traced-calls';
 import { expectedRefusal } from '#harness/simulation/refused-calls';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import type { ModuleName, Modules } from '#harness/simulation/modules';
+import { copyBytes } from '#kit/bytes';
 import type { Change } from '#kit/changes/change';
 import type { RegionChanges, RegionFeedHost, RegionFeedOptions } from '#kit/changes/region-feed-host';
 import type { Engine, WriteBatch } from '#kit/engine';
@@ -16,7 +18,7 @@ import { describeBatch } from '#kit/store/describe-record';
 import { printTimestamp } from '#kit/timestamp';
 import { returns } from '#harness/trace/facts';
 
-import { compareChanges, describeChangeAt } from './compare-changes';
+import { type ExpectedChange, checkChanges, compareChanges, describeChangeAt, versionOf } from './compare-changes';
 import { CountedReader } from './counted-reader';
 
 interface RegionService {
@@ -26,8 +28,8 @@ interface RegionService {
 }
 
 export interface Expected {
-  /** The expected changes, formatted by `describeChangeAt`, in any order. */
-  readonly changes: readonly string[];
+  /** In any order. An instructor's test may also pass the texts of `describeChangeAt`. */
+  readonly changes: readonly ExpectedChange[] | readonly string[];
   readonly property?: Property;
   /** A sentence for the failure message that explains the expected result. */
   readonly why: string;
@@ -173,7 +175,8 @@ export class FeedRegion {
 
 /** Wraps the solution's feed, and checks the invariants that hold for every call. */
 export class CheckedFeed {
-  private readonly known = new Set<string>();
+  /** Copies of the values that earlier calls have returned, by `versionOf`. */
+  private readonly known = new Map<string, readonly Change['value'][]>();
   private resolved = 0n;
 
   constructor(
@@ -190,7 +193,8 @@ export class CheckedFeed {
     const before = this.resolved;
     const found = await this.call();
     this.checkClosed('The call next() has ended.');
-    const changes = found.changes.filter((change) => !this.known.has(describeChangeAt(change)));
+    const valuesOf = (change: Change): readonly Change['value'][] => this.known.get(versionOf(change)) ?? [];
+    const changes = found.changes.filter((change) => !valuesOf(change).some((each) => equalValues(each, change.value)));
     const late = changes.find(({ commitTimestamp }) => commitTimestamp <= before);
     check(
       late === undefined,
@@ -207,7 +211,8 @@ export class CheckedFeed {
         `The resolved timestamp was ${printTimestamp(before)}. ` +
         `Expected that it never decreases, found ${printTimestamp(found.resolved)}.`,
     );
-    for (const change of changes) this.known.add(describeChangeAt(change));
+    for (const change of changes)
+      this.known.set(versionOf(change), [...valuesOf(change), change.value && copyBytes(change.value)]);
     this.resolved = found.resolved;
     return { changes, resolved: found.resolved };
   }
@@ -259,7 +264,8 @@ export class CheckedFeed {
 
   async expectNext({ changes, property = 'changes of a region', why }: Expected): Promise<bigint> {
     const found = await this.next(why);
-    compareChanges(changes, found.changes.map(describeChangeAt), property, why);
+    if (changes.every((change) => typeof change === 'object')) checkChanges(changes, found.changes, property, why);
+    else compareChanges(changes as readonly string[], found.changes.map(describeChangeAt), property, why);
     return found.resolved;
   }
 

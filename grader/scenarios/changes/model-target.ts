@@ -1,7 +1,9 @@
 import { printDistinctly } from '#grader/scenarios/awkward-data';
 import { indentedSome } from '#grader/scenarios/transactions/shorten';
+import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
-import type { ChangedTransaction } from '#kit/changes/change';
+import { copyBytes, keyId } from '#kit/bytes';
+import type { Change, ChangedTransaction } from '#kit/changes/change';
 import type { CopyTarget, CopyTransaction } from '#kit/changes/copy-target';
 import { TypeKVError } from '#kit/errors';
 import { Unavailable } from '#kit/unavailable';
@@ -32,8 +34,8 @@ export class ModelTarget implements CopyTarget {
   commits = 0;
   /** The last position that another copier has written. */
   copiedByOthers = 0n;
-  private data = new Map<string, string>();
-  private readonly history: readonly PrintedTransaction[];
+  private data = new Map<string, Version>();
+  private readonly history: readonly ChangedTransaction[];
 
   /**
    * @param history the transactions of the source
@@ -43,7 +45,7 @@ export class ModelTarget implements CopyTarget {
     history: readonly ChangedTransaction[],
     private readonly faultOf: (transaction: number) => TargetFault = () => undefined,
   ) {
-    this.history = history.map(printed);
+    this.history = history.map((each) => ({ ...each, changes: each.changes.map(copied) }));
   }
 
   async run(work: (transaction: CopyTransaction) => Promise<void>): Promise<void> {
@@ -77,12 +79,12 @@ export class ModelTarget implements CopyTarget {
     work: (transaction: CopyTransaction) => Promise<void>,
     failsToRead = false,
   ): Promise<() => void> {
-    let data: Map<string, string> | undefined;
-    const written = (): Map<string, string> => (data ??= new Map(this.data));
+    let data: Map<string, Version> | undefined;
+    const written = (): Map<string, Version> => (data ??= new Map(this.data));
     let { position } = this;
     await work({
-      put: (key, value) => void written().set(printDistinctly(key), printDistinctly(value)),
-      delete: (key) => void written().delete(printDistinctly(key)),
+      put: (key, value) => void written().set(keyId(key), copied({ key, value })),
+      delete: (key) => void written().delete(keyId(key)),
       position: async () => (failsToRead ? this.fail('the position cannot be read') : this.position),
       setPosition: (next) => (position = next),
     });
@@ -119,36 +121,30 @@ export class ModelTarget implements CopyTarget {
   }
 }
 
-/** A transaction formatted for comparison. The texts are cached, because values can be large. */
-interface PrintedTransaction {
-  readonly commitTimestamp: bigint;
-  readonly changes: readonly { readonly key: string; readonly value: string | undefined }[];
+type Version = Pick<Change, 'key' | 'value'>;
+
+/** The solution may change the bytes that it has received or passed. */
+function copied<Each extends Version>(each: Each): Each {
+  return { ...each, key: copyBytes(each.key), value: each.value && copyBytes(each.value) };
 }
 
-function printed({ commitTimestamp, changes }: ChangedTransaction): PrintedTransaction {
-  return {
-    commitTimestamp,
-    changes: changes.map(({ key, value }) => ({ key: printDistinctly(key), value: value && printDistinctly(value) })),
-  };
-}
-
-function dataAt(history: readonly PrintedTransaction[], timestamp: bigint): Map<string, string> {
-  const data = new Map<string, string>();
+function dataAt(history: readonly ChangedTransaction[], timestamp: bigint): Map<string, Version> {
+  const data = new Map<string, Version>();
   for (const { commitTimestamp, changes } of history) {
     if (commitTimestamp > timestamp) break;
     for (const { key, value } of changes) {
-      if (value === undefined) data.delete(key);
-      else data.set(key, value);
+      if (value === undefined) data.delete(keyId(key));
+      else data.set(keyId(key), { key, value });
     }
   }
   return data;
 }
 
-function differencesOf(expected: ReadonlyMap<string, string>, found: ReadonlyMap<string, string>): readonly string[] {
-  const keys = [...new Set([...expected.keys(), ...found.keys()])].filter(
-    (key) => expected.get(key) !== found.get(key),
-  );
-  return keys
-    .sort()
-    .map((key) => `${key}: expected ${expected.get(key) ?? 'no value'}, found ${found.get(key) ?? 'no value'}`);
+function differencesOf(expected: ReadonlyMap<string, Version>, found: ReadonlyMap<string, Version>): readonly string[] {
+  const print = (value: Uint8Array | undefined): string => (value === undefined ? 'no value' : printDistinctly(value));
+  return [...new Map([...expected, ...found])]
+    .map(([id, { key }]) => ({ key, wanted: expected.get(id)?.value, actual: found.get(id)?.value }))
+    .filter(({ wanted, actual }) => !equalValues(wanted, actual))
+    .map(({ key, wanted, actual }) => `${print(key)}: expected ${print(wanted)}, found ${print(actual)}`)
+    .sort();
 }

@@ -15,7 +15,7 @@ import { type Lock, encodeLock } from '#kit/mvcc/lock';
 import { WriteKind, encodeWrite } from '#kit/mvcc/write';
 import { composeTimestamp, printTimestamp } from '#kit/timestamp';
 
-import { compareChanges, describeChangeAt } from './compare-changes';
+import { checkChanges, describeChangeAt } from './compare-changes';
 import { type CheckedFeed, FeedRegion } from './feed-region';
 
 const STEPS = purpose('changes: transactions of a region');
@@ -217,7 +217,7 @@ class RandomRegion {
       .filter((change) => !this.collected.has(change))
       .filter(({ commitTimestamp, isCopy }) => commitTimestamp > from && !(isCopy && skipsCopies));
     const property = this.subjects.copies === true ? 'copies' : 'changes of a region';
-    compareChanges(expected.map(describeWithStart), changes.map(describeWithStart), property, what);
+    checkChanges(expected, changes, property, what, describeWithStart);
     if (this.subjects.resolved === true) this.checkResolved(follower, resolved, present, what);
     follower.seen = this.committed.length;
     follower.resolved = resolved;

@@ -38,7 +38,7 @@ export class CommitLedger {
     if (at === undefined) return;
     const states = entry.mutations.map(({ key }) => this.stateOf(key, entry));
     check(
-      states.every((state) => state === 'locked' || state === `committed at ${printTimestamp(at)}`),
+      states.every((state) => state === 'locked' || state === at),
       'atomicity',
       () => `Once a key is committed, all others must be locked, or committed at that timestamp. ${this.tell(entry)}`,
     );
@@ -89,13 +89,17 @@ export class CommitLedger {
 
   /** Says what the stores have of a transaction. */
   tell(entry: LedgerEntry): string {
-    const keys = entry.mutations.map(({ key }) => `${printBytes(key)} is ${this.stateOf(key, entry)}`);
+    const keys = entry.mutations.map(({ key }) => {
+      const state = this.stateOf(key, entry);
+      return `${printBytes(key)} is ${typeof state === 'bigint' ? `committed at ${printTimestamp(state)}` : state}`;
+    });
     return `Transaction ${printTimestamp(entry.startTimestamp)} of ${entry.name}: ${keys.join(', ')}.`;
   }
 
-  private stateOf(key: Uint8Array, { startTimestamp }: LedgerEntry): string {
+  /** @returns the commit timestamp, if the key is committed */
+  private stateOf(key: Uint8Array, { startTimestamp }: LedgerEntry): bigint | 'rolled back' | 'locked' | 'not locked' {
     const at = this.store.commitOf(key, startTimestamp);
-    if (at > 0n) return `committed at ${printTimestamp(at)}`;
+    if (at > 0n) return at;
     if (writeOf(this.store.data, key, startTimestamp) !== undefined) return 'rolled back';
     return lockOf(this.store.data, key)?.startTimestamp === startTimestamp ? 'locked' : 'not locked';
   }

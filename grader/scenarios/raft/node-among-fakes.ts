@@ -4,10 +4,11 @@
  */
 import type { RaftNode } from '#cluster/raft-node';
 import { printDistinctly } from '#grader/scenarios/awkward-data';
-import { check } from '#harness/scenario/check';
+import { checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
 import { fakeMessageCall } from '#harness/trace/describe-ready';
+import { copyBytes, toHex } from '#kit/bytes';
 import { messageName } from '#kit/raft/message';
 import type { RaftState } from '#kit/raft/state';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
@@ -64,19 +65,16 @@ export class NodeAmongFakes extends ScriptedGroup {
    */
   handle(what: string | (() => CallNote), property: Property, action: (node: RaftNode) => unknown): readonly Message[] {
     const { length } = this.state.messages;
-    const before = this.state.messages.filter(mustStay).map(describeEnvelope);
+    const before = this.state.messages.filter(mustStay).map(envelopeOf);
     this.call(this.id, what, action);
     const messages = this.state.messages.filter(mustStay);
-    for (const [i, expected] of before.entries()) {
-      const found = messages[i] === undefined ? 'no message' : describeEnvelope(messages[i]);
-      check(
-        found === expected,
-        property,
-        () =>
+    for (const [i, expected] of before.entries())
+      checkSame(messages[i] && envelopeOf(messages[i]), expected, property, {
+        print: describeEnvelope,
+        message: (wanted, found) =>
           `Node ${this.id} handled an input (${typeof what === 'string' ? what : what().what}) while a message ` +
-          `waited to be sent. Expected it unchanged: ${expected}; found: ${found}.`,
-      );
-    }
+          `waited to be sent. Expected it unchanged: ${wanted}; found: ${found}.`,
+      });
     return this.state.messages.slice(length);
   }
 
@@ -113,6 +111,15 @@ export function describeContext({ context }: Pick<Message, 'context'>): string {
   return context === undefined ? 'no context' : `context ${printDistinctly(context)}`;
 }
 
+/** The same for equal reads, and for no others. */
+export function readId({ from, context }: Pick<Message, 'from' | 'context'>): string {
+  return context === undefined ? `${from}` : `${from} ${toHex(context)}`;
+}
+
+export function describeRead(read: Pick<Message, 'from' | 'context'>): string {
+  return `the read of node ${read.from} with ${describeContext(read)}`;
+}
+
 /**
  * Whether a queued message must stay unchanged. A queued heartbeat may get the context of a newer heartbeat round,
  * because it is sent after that round began. The context of an append is never read.
@@ -121,7 +128,13 @@ function mustStay({ msgType }: Message): boolean {
   return msgType !== MessageType.MsgHeartbeat && msgType !== MessageType.MsgAppend;
 }
 
-function describeEnvelope(message: Message): string {
+/** Copies the context, because the node may change its bytes later. */
+function envelopeOf({ msgType, to, term, context }: Message): Pick<Message, 'msgType' | 'to' | 'term' | 'context'> {
+  return { msgType, to, term, context: context && copyBytes(context) };
+}
+
+function describeEnvelope(message: ReturnType<typeof envelopeOf> | undefined): string {
+  if (message === undefined) return 'no message';
   return (
     `${messageName(message.msgType)} to node ${message.to} in term ${message.term} with ` +
     `${describeContext(message)}`

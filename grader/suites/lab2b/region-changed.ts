@@ -1,4 +1,4 @@
-import { check, checkBytes } from '#harness/scenario/check';
+import { check, checkBytes, checkSame } from '#harness/scenario/check';
 import { bytesOf, equalBytes } from '#kit/bytes';
 import { makeEntry } from '#kit/raft/message';
 import { adminCommand, encodeCommand } from '#kit/store/command';
@@ -155,28 +155,26 @@ export async function afterWriteOnFollower(store: ScriptedStore): Promise<void> 
 export async function afterWriteInOrder(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(1);
   peer.raft.lead(3);
+  const [putAnswer, adminAnswer] = ['the answer to entry 2', 'the answer to entry 3'];
+  const onDisk = 'afterWrite of entry 3 with its batch on disk';
   const steps: string[] = [];
   const put = store.propose(peer, writeRequest(putOperation('moon', 'Io')), 'A put before the admin command');
-  put.onAnswer = () => steps.push('the answer to entry 2');
+  put.onAnswer = () => steps.push(putAnswer);
   const admin = store.propose(peer, adminCommand(header(), COMPACT), 'The admin command');
-  admin.onAnswer = () => steps.push('the answer to entry 3');
+  admin.onAnswer = () => steps.push(adminAnswer);
   const isOnDisk = (): boolean => store.disk.tree.get('write', bytesOf('admin')) !== undefined;
   peer.onAdmin = (_, __, batch) => {
     batch.push(putOperation('admin', 'was here', 'write'));
     const afterWrite = (): void =>
-      void steps.push(`afterWrite of entry 3 ${isOnDisk() ? 'with its batch on disk' : 'before its batch is on disk'}`);
+      void steps.push(isOnDisk() ? onDisk : 'afterWrite of entry 3 before its batch is on disk');
     return { response: { cmdType: AdminCmdType.CompactLog, compactLog: {} }, afterWrite };
   };
   await store.handle(peer);
   peer.raft.commit();
   await store.handle(peer);
-  const expected = 'the answer to entry 2; afterWrite of entry 3 with its batch on disk; the answer to entry 3';
-  const found = steps.join('; ');
-  check(
-    found === expected,
-    APPLIED_STATE,
-    () =>
-      `The result of applyAdmin for entry 3 had an afterWrite. Expected in this order: ${expected}. Found: ` +
-      `${found || 'nothing'}.`,
-  );
+  checkSame(steps, [putAnswer, onDisk, adminAnswer], APPLIED_STATE, {
+    print: (all) => all.join('; ') || 'nothing',
+    message: (expected, found) =>
+      `The result of applyAdmin for entry 3 had an afterWrite. Expected in this order: ${expected}. Found: ${found}.`,
+  });
 }

@@ -17,7 +17,7 @@ import {
   voteRequest,
 } from '#grader/scenarios/raft/fake-messages';
 import { NODE_IDS, NodeAmongFakes, STRANGER, describeContext } from '#grader/scenarios/raft/node-among-fakes';
-import { check, checkEqual } from '#harness/scenario/check';
+import { check, checkData, checkEqual, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
 import { purpose } from '#harness/simulation/choices/choices';
@@ -167,14 +167,17 @@ class DrawnInputs {
   }
 
   private expectQuestion(request: Message, context: Uint8Array, what: string): void {
-    const describe = (question: Pick<Message, 'term' | 'index' | 'logTerm' | 'context'>): string =>
-      `term ${question.term}, the last entry ${question.index}@${question.logTerm} and ${describeContext(question)}`;
-    const expected = describe({ term: this.node.state.term + 1, ...this.lastEntry(), context });
-    const found = describe(request);
-    check(
-      found === expected,
+    const { term, index, logTerm } = request;
+    const last = this.lastEntry();
+    const expected = { term: this.node.state.term + 1, index: last.index, logTerm: last.logTerm, context };
+    checkSame<Partial<Message>>(
+      { term, index, logTerm, context: request.context },
+      expected,
       'asking before an election',
-      () => `${what}. Expected a MsgPreVote with ${expected}, found one with ${found}.`,
+      {
+        print: (each) => `term ${each.term}, the last entry ${each.index}@${each.logTerm} and ${describeContext(each)}`,
+        message: (wanted, found) => `${what}. Expected a MsgPreVote with ${wanted}, found one with ${found}.`,
+      },
     );
   }
 
@@ -340,9 +343,15 @@ class DrawnInputs {
     const what =
       `${this.describeArrival(request)}. The log of the sender ends at ${log.index}@${log.logTerm}, its own at ` +
       `${own.index}@${own.logTerm}`;
-    const expected = describeAnswer(agrees ? yesTo(request) : { ...noTo(request), term });
-    const found = this.withoutChange(request, what).map(describeAnswer).join('; ') || 'no response';
-    checkEqual(found, expected, this.property, `${what}. Expected:`, '; found:');
+    const expected = [agrees ? yesTo(request) : { ...noTo(request), term }].map(answerOf);
+    const found = this.withoutChange(request, what).map(answerOf);
+    checkData(
+      found,
+      expected,
+      this.property,
+      `${what}. Expected:`,
+      (all) => all.map(describeAnswer).join('; ') || 'no response',
+    );
   }
 
   private withoutChange(request: Message, what: string): readonly Message[] {
@@ -520,7 +529,13 @@ class DrawnInputs {
   }
 }
 
-function describeAnswer(answer: Message): string {
+type Answer = Pick<Message, 'msgType' | 'reject' | 'to' | 'term' | 'context'>;
+
+function answerOf({ msgType, reject, to, term, context }: Message): Answer {
+  return { msgType, reject: Boolean(reject), to, term, context };
+}
+
+function describeAnswer(answer: Answer): string {
   const { msgType, reject, to, term } = answer;
   const kind = msgType === MessageType.MsgPreVoteResp ? `answer ${reject ? 'no' : 'yes'}` : messageName(msgType);
   return `${kind} to node ${to} in term ${term} with ${describeContext(answer)}`;

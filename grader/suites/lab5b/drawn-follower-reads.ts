@@ -5,14 +5,14 @@
 import { printDistinctly } from '#grader/scenarios/awkward-data';
 import { type Draws, drawnRuns } from '#grader/scenarios/draws';
 import { type NodeAmongFakes, describeContext } from '#grader/scenarios/raft/node-among-fakes';
-import { checkEqual } from '#harness/scenario/check';
+import { checkData } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
 import { purpose } from '#harness/simulation/choices/choices';
 import { equalBytes } from '#kit/bytes';
 import { makeMessage } from '#kit/raft/message';
 import type { ReadState } from '#kit/raft/reads';
-import { type Message, MessageType } from '#kit/wire/raft';
+import { MessageType } from '#kit/wire/raft';
 
 import { DrawnClock, readContexts } from './drawn-clock';
 import { DrawnFollower } from './drawn-follower';
@@ -75,12 +75,13 @@ class FollowerReads {
     const isRepeated = asked.some((other) => equalBytes(other, context));
     if (isRepeated) node.flush();
     const sent = node.handle(`readIndex ${printDistinctly(context)}`, property, (raft) => raft.readIndex(context));
-    const describe = (message: Message): string =>
-      `${MessageType[message.msgType]} to node ${message.to} with ${describeContext(message)}`;
-    const expected = leader === 0 ? 'no message' : describe(makeMessage(MessageType.MsgReadIndex, leader, { context }));
-    const found = sent.map(describe).join('; ') || 'no message';
+    const expected = leader === 0 ? [] : [{ msgType: MessageType.MsgReadIndex, to: leader, context }];
+    const found = sent.map((each) => ({ msgType: each.msgType, to: each.to, context: each.context }));
+    const print = (all: typeof found): string =>
+      all.map((each) => `${MessageType[each.msgType]} to node ${each.to} with ${describeContext(each)}`).join('; ') ||
+      'no message';
     const what = `Node ${node.id}, a ${role} ${leader === 0 ? 'without a leader' : `of node ${leader}`}, wants to read`;
-    checkEqual(found, expected, property, `${what}. Expected:`, '; found:');
+    checkData(found, expected, property, `${what}. Expected:`, print);
     if (leader !== 0 && !isRepeated) asked.push(context);
   }
 
@@ -116,12 +117,12 @@ class FollowerReads {
     let contexts: readonly Uint8Array[] = [];
     node.handle('takeReadable', this.property, (raft) => (contexts = raft.takeReadable()));
     const readable = confirmed.filter(isReadable).map(({ context }) => context);
-    const [expected, found] = [readable, contexts].map((each) => each.map(printDistinctly).join(', ') || 'none');
+    const print = (all: typeof contexts): string => all.map(printDistinctly).join(', ') || 'none';
     const known = confirmed.map(({ index, context }) => `${printDistinctly(context)} at ${index}`).join(', ') || 'none';
     const what =
       `Node ${node.id} has ${isInstalling ? 'not yet installed its snapshot of' : 'applied'} entry ${applied}. ` +
       `Its reads with an index, in the order of their arrival: ${known}`;
-    checkEqual(found, expected, this.property, `${what}. Expected from takeReadable:`, '; found:');
+    checkData(contexts, readable, this.property, `${what}. Expected from takeReadable:`, print);
     this.confirmed = confirmed.filter((read) => !isReadable(read));
   }
 }

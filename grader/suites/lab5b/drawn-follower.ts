@@ -13,7 +13,7 @@ import {
   voteRequest,
 } from '#grader/scenarios/raft/fake-messages';
 import { NODE_IDS, NodeAmongFakes, STRANGER, describeContext } from '#grader/scenarios/raft/node-among-fakes';
-import { check } from '#harness/scenario/check';
+import { checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
 import { EMPTY_BYTES } from '#kit/bytes';
@@ -148,11 +148,18 @@ export class DrawnFollower {
     const responses = node
       .receive(message, property)
       .filter(({ msgType }) => msgType === MessageType.MsgHeartbeatResponse);
-    const [expected, found] = [describeContext(message), responses.map(describeContext).join(', ') || 'no response'];
     const what =
       `Node ${node.id}, a ${role} in term ${term}, receives a heartbeat of term ${envelope.term} from node ` +
       `${envelope.from}`;
-    check(found === expected, property, () => `${what}. Expected one response with ${expected}, found: ${found}.`);
+    checkSame(
+      responses.map(({ context }) => context),
+      [message.context],
+      property,
+      {
+        print: (contexts) => contexts.map((context) => describeContext({ context })).join(', ') || 'no response',
+        message: (expected, found) => `${what}. Expected one response with ${expected}, found: ${found}.`,
+      },
+    );
     node.expect(node.id, { role: 'follower', leader: envelope.from, term: envelope.term }, property, what);
   }
 

@@ -10,7 +10,15 @@ import { type Draws, drawnRuns } from '#grader/scenarios/draws';
 import { addNode, removeNode } from '#grader/scenarios/raft/changes';
 import { drawStorage } from '#grader/scenarios/raft/drawn-storage';
 import { appendResponse, heartbeatResponse, vote } from '#grader/scenarios/raft/fake-messages';
-import { NODE_IDS, NodeAmongFakes, STRANGER, describeContext } from '#grader/scenarios/raft/node-among-fakes';
+import {
+  NODE_IDS,
+  NodeAmongFakes,
+  STRANGER,
+  describeContext,
+  describeRead,
+  readId,
+} from '#grader/scenarios/raft/node-among-fakes';
+import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
@@ -329,15 +337,15 @@ class DrawnLeader {
     given: readonly (Reader & { readonly index: number })[],
     situation: () => string,
   ): void {
-    const [expected, found] = [due, given].map((reads) => reads.map(describeRead).sort().join('; ') || 'no read');
+    const print = (reads: readonly Reader[]): string => reads.map(describeRead).sort().join('; ') || 'no read';
     check(
-      found === expected,
+      equalValues(due.map(readId).sort(), given.map(readId).sort()),
       this.property,
-      () => `${situation()}. Expected an index now for: ${expected}. Found one for: ${found}.`,
+      () => `${situation()}. Expected an index now for: ${print(due)}. Found one for: ${print(given)}.`,
     );
     const { committed } = this.node.state.log;
     for (const read of due) {
-      const { index } = given.find((other) => describeRead(other) === describeRead(read))!;
+      const { index } = given.find((other) => readId(other) === readId(read))!;
       const range =
         read.indexMin === committed
           ? `the commit index ${committed}`
@@ -414,7 +422,3 @@ class DrawnLeader {
 }
 
 type Reader = Pick<Message, 'from' | 'context'>;
-
-function describeRead(read: Reader): string {
-  return `the read of node ${read.from} with ${describeContext(read)}`;
-}

@@ -14,7 +14,13 @@ import {
   repeated,
   vote,
 } from '#grader/scenarios/raft/fake-messages';
-import { NODE_IDS, NodeAmongFakes, describeContext } from '#grader/scenarios/raft/node-among-fakes';
+import {
+  NODE_IDS,
+  NodeAmongFakes,
+  describeContext,
+  describeRead,
+  readId,
+} from '#grader/scenarios/raft/node-among-fakes';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
@@ -57,7 +63,7 @@ class NewLeader {
   private firstIndex = 0;
   private readCount = 0;
   /** The descriptions of the reads of this term that have no index yet. */
-  private readonly waiting = new Set<string>();
+  private readonly waiting = new Map<string, Pick<Message, 'from' | 'context'>>();
   private heartbeats: Message[] = [];
 
   constructor(
@@ -100,7 +106,7 @@ class NewLeader {
       PROPERTY,
       () =>
         `${this.describe()}. All members have answered all its heartbeats. Expected an index for every read, found ` +
-        `none for: ${[...waiting].join('; ')}.`,
+        `none for: ${[...waiting.values()].map(describeRead).join('; ')}.`,
     );
   }
 
@@ -120,7 +126,7 @@ class NewLeader {
     const { node } = this;
     const from = this.draws.oneOf([node.id, ...node.state.members]);
     const context = bytesOf(`read ${++this.readCount}`);
-    this.waiting.add(describeRead({ from, context }));
+    this.waiting.set(readId({ from, context }), { from, context });
     if (from === node.id)
       this.call(`readIndex with ${describeContext({ context })}`, (raft) => raft.readIndex(context));
     else this.receive(makeMessage(MessageType.MsgReadIndex, node.id, { from, term: node.state.term, context }));
@@ -171,7 +177,7 @@ class NewLeader {
         PROPERTY,
         () => `${this.describe()}. Expected ${expected} for ${describeRead(read)}, found ${read.index}.`,
       );
-      this.waiting.delete(describeRead(read));
+      this.waiting.delete(readId(read));
     }
     node.flush();
   }
@@ -184,8 +190,4 @@ class NewLeader {
       `Its commit index is ${log.committed}${compacted}`
     );
   }
-}
-
-function describeRead(read: Pick<Message, 'from' | 'context'>): string {
-  return `the read of node ${read.from} with ${describeContext(read)}`;
 }

@@ -6,7 +6,7 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
 import { type ScriptedCode, loadCode } from '#grader/scenarios/raft/scripted-node';
 import { paper } from '#grader/suites/references';
-import { checkAccepted, checkEqual, checkRefused } from '#harness/scenario/check';
+import { checkAccepted, checkData, checkRefused } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { Modules } from '#harness/simulation/modules';
@@ -17,7 +17,7 @@ import { ConfChangeTransition, ConfChangeV2, type ConfStateV2 } from '#kit/wire/
 
 import { configurationAfter, drawChange, drawConfiguration } from './drawn-configurations';
 import { LEAVE, add, changeOf, learn, remove } from './joint-changes';
-import { confStateOf } from './joint-group';
+import { confFields, confStateOf } from './joint-group';
 
 const PROPERTY = 'changes of configurations';
 const CHANGES = purpose('joint: drawn changes of configurations');
@@ -181,8 +181,7 @@ async function expectChange(
   if (next === undefined) await checkRefused('ConfChangeRefused', PROPERTY, what, call);
   else {
     changed = checkAccepted(PROPERTY, what, call);
-    const [expected, found] = [next, changed].map(describeConfState);
-    checkEqual(found, expected, PROPERTY, `${what}. Expected:`, '; found:');
+    checkData(confFields(changed), confFields(next), PROPERTY, `${what}. Expected:`, describeConfState);
   }
   return changed;
 }

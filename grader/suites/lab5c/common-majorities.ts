@@ -14,6 +14,7 @@ import { ConfChangeTransition, type ConfChangeV2, type ConfStateV2 } from '#kit/
 
 import { type ConfigurationCode, configurationOf } from './changing-configurations';
 import { LEAVE, add, changeOf, learn, remove } from './joint-changes';
+import { confFields } from './joint-group';
 import { subsetsOf } from './subsets';
 
 const NODES = [1, 2, 3, 4] as const;
@@ -42,10 +43,11 @@ export const commonMajorities = gradedTest('lab5c', 'common-majorities', {
   async run(context) {
     const code = configurationOf(await loadCode(context));
     const states = new Map<string, ConfStateV2>();
-    const found = (confState: ConfStateV2): void => void states.set(describeConfState(confState), confState);
+    const found = (confState: ConfStateV2): void => void states.set(JSON.stringify(confFields(confState)), confState);
     for (const voters of SIDES.slice(1)) found(newConfState(voters));
     // This loop also visits the states that are added to the map while it runs.
-    for (const [name, before] of states) {
+    for (const before of states.values()) {
+      const name = describeConfState(before);
       for (const change of CHANGES) {
         const after = afterChange(code, before, change);
         if (after === undefined) continue;

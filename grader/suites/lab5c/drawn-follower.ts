@@ -7,7 +7,7 @@ import { type Draws, drawnRuns } from '#grader/scenarios/draws';
 import { START } from '#grader/scenarios/raft/changes';
 import { type Envelope, appendMessage, entriesOf, heartbeat, voteRequest } from '#grader/scenarios/raft/fake-messages';
 import { NODE_IDS, NodeAmongFakes, STRANGER } from '#grader/scenarios/raft/node-among-fakes';
-import { check, checkEqual } from '#harness/scenario/check';
+import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
 import { purpose } from '#harness/simulation/choices/choices';
@@ -17,7 +17,7 @@ import { makeEntry, makeMessage } from '#kit/raft/message';
 import { ConfChangeV2, ConfStateV2, EntryType, MessageType } from '#kit/wire/raft';
 
 import { configurationAfter, drawChange, drawConfiguration, votersOf } from './drawn-configurations';
-import { JOINT_CONFIG, describeWithMembers, nodesOf, storageWithConfiguration } from './joint-group';
+import { JOINT_CONFIG, checkWithMembers, nodesOf, storageWithConfiguration } from './joint-group';
 
 const INPUTS = purpose('joint: drawn inputs of a follower');
 const RUNS = 12;
@@ -110,10 +110,8 @@ class JointFollower {
       `Node ${node.id} is a follower. It has committed entry ${committed}, and applied entry ${applied}. ` +
       (isInstalling ? 'Its snapshot is not installed yet. ' : '') +
       `These entries are changes: ${changes.join(', ') || 'none'}`;
-    const expected = describeWithMembers(confState, nodesOf(confState));
-    const found = describeWithMembers(node.state.confState, node.state.members);
     const property = isInstalling ? 'restored configurations' : PROPERTY;
-    checkEqual(found, expected, property, `${what}. Expected:`, '; found:');
+    checkWithMembers(node.state, confState, property, `${what}. Expected:`);
     const may =
       votersOf(confState).includes(node.id) && !changes.some((index) => applied < index && index <= committed);
     // The lab page does not say whether a voter waits for its snapshot to be installed. In etcd it does.

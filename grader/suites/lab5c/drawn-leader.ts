@@ -8,7 +8,7 @@ import { type Draws, drawnRuns } from '#grader/scenarios/draws';
 import { START } from '#grader/scenarios/raft/changes';
 import { appendResponse, entriesOf, heartbeatResponse, vote } from '#grader/scenarios/raft/fake-messages';
 import { NodeAmongFakes, STRANGER } from '#grader/scenarios/raft/node-among-fakes';
-import { check, checkAccepted, checkEqual, checkRefused } from '#harness/scenario/check';
+import { check, checkAccepted, checkData, checkEqual, checkRefused } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
 import { purpose } from '#harness/simulation/choices/choices';
@@ -20,7 +20,7 @@ import { ConfChangeV2, ConfStateV2, EntryType, type Message, MessageType } from 
 
 import { configurationAfter, drawChange, drawConfiguration, isJointMajority, votersOf } from './drawn-configurations';
 import { LEAVE } from './joint-changes';
-import { JOINT_CONFIG, describeWithMembers, nodesOf, storageWithConfiguration } from './joint-group';
+import { JOINT_CONFIG, checkWithMembers, storageWithConfiguration } from './joint-group';
 
 const DECISIONS = purpose('joint: drawn decisions');
 const CHANGES = purpose('joint: drawn changes');
@@ -208,27 +208,23 @@ class JointLeader {
       await checkRefused('ConfChangeRefused', JOINT_CHANGES, what, propose);
     else {
       checkAccepted(JOINT_CHANGES, what, propose);
-      this.expectChange(
-        change,
-        what,
-        (each) => `${describeConfChangeV2(each)}, context ${printDistinctly(each.context)}`,
-      );
+      this.expectChange(change, what, change.context);
       const [expected, found] = [`${this.lastIndex}@${term}`, `${entry.index}@${entry.term}`];
       checkEqual(found, expected, JOINT_CHANGES, `${what}. Expected the index and term of its entry,`);
     }
     this.compare(`handled ${call}`);
   }
 
-  /** Checks that the next entry of the log is this change. */
-  private expectChange(change: ConfChangeV2, what: string, describe = describeConfChangeV2): void {
+  /** Checks that the next entry of the log is this change. Without `context`, the entry may have any context. */
+  private expectChange(change: ConfChangeV2, what: string, context?: Uint8Array): void {
     const index = ++this.lastIndex;
     const entry = this.node.state.log.entries.find((each) => each.index === index);
-    const isChange = entry?.entryType === EntryType.EntryConfChangeV2;
-    const [expected, found] = [
-      describe(change),
-      isChange ? describe(ConfChangeV2.decode(entry.data)) : 'no entry of type EntryConfChangeV2',
-    ];
-    checkEqual(found, expected, JOINT_CHANGES, `${what}. Expected in entry ${index}:`, '; found:');
+    const found = entry?.entryType === EntryType.EntryConfChangeV2 ? ConfChangeV2.decode(entry.data) : undefined;
+    const expected = ConfChangeV2.fromPartial({ ...change, context: context ?? found?.context });
+    checkData(found, expected, JOINT_CHANGES, `${what}. Expected in entry ${index}:`, (each) => {
+      if (each === undefined) return 'no entry of type EntryConfChangeV2';
+      return describeConfChangeV2(each) + (context === undefined ? '' : `, context ${printDistinctly(each.context)}`);
+    });
     this.pending = { index, change };
   }
 
@@ -245,14 +241,8 @@ class JointLeader {
     this.confState = configurationAfter(this.confState, change)!;
     const event = `has just applied entry ${pending.index}: ${describeConfChangeV2(change)}`;
     const what = `${this.describe()} ${event}`;
-    const expected = describeWithMembers(this.confState, nodesOf(this.confState));
-    const found = describeWithMembers(node.state.confState, node.state.members);
-    check(
-      found === expected,
-      JOINT_CHANGES,
-      () =>
-        `Node ${node.id} applied a change: ${describeConfChangeV2(change)}. Expected: ${expected}; found: ${found}.`,
-    );
+    const lead = `Node ${node.id} applied a change: ${describeConfChangeV2(change)}. Expected:`;
+    checkWithMembers(node.state, this.confState, JOINT_CHANGES, lead);
     const voters = votersOf(this.confState);
     if (!voters.includes(node.id)) return this.expectLeft(sent, term, what);
     node.expect(node.id, { role: 'leader', term }, LEAVING, `${what}. It still votes`);
@@ -275,17 +265,22 @@ class JointLeader {
       if (!isMember) matches.delete(id);
       const kept = before.get(id);
       // An append changes `next` and `inflight`, and the leader may already have sent one after the change.
-      const describe = (each: Progress): string =>
-        describeProgress(each) +
-        (kept === undefined || sent.some(({ to }) => to === id)
-          ? ''
-          : `, next ${each.next}, ${each.inflight.length} appends in flight`);
+      const mayHaveSent = kept === undefined || sent.some(({ to }) => to === id);
+      const fields = ({ match, probing, active, next, inflight }: Progress) => ({
+        ...{ match, probing, active },
+        window: mayHaveSent ? undefined : { next, appends: inflight.length },
+      });
+      const print = (each: ReturnType<typeof fields> | undefined): string =>
+        each === undefined
+          ? 'none'
+          : describeProgress(each) +
+            (each.window ? `, next ${each.window.next}, ${each.window.appends} appends in flight` : '');
       const fresh = { match: 0, next: 0, probing: true, inflight: [], active: true };
-      const expected = isMember ? describe(kept ?? fresh) : 'none';
+      const expected = isMember ? fields(kept ?? fresh) : undefined;
       const progress = node.state.progress.get(id);
-      const found = progress === undefined ? 'none' : describe(progress);
       const who = !isMember ? 'is no member any more' : before.has(id) ? 'was a member before' : 'is a new member';
-      checkEqual(found, expected, JOINT_CHANGES, `${what}. Node ${id} ${who}. Expected its progress:`, '; found:');
+      const lead = `${what}. Node ${id} ${who}. Expected its progress:`;
+      checkData(progress && fields(progress), expected, JOINT_CHANGES, lead, print);
     }
   }
 

@@ -1,7 +1,7 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { ELECTION_TICKS, HEARTBEAT_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { paper } from '#grader/suites/references';
-import { check, checkEqual } from '#harness/scenario/check';
+import { check, checkData, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import { describeConfChangeV2 } from '#kit/raft/message';
@@ -252,19 +252,20 @@ async function keepsProgress(context: ScenarioContext): Promise<void> {
     [3, [remove(3), add(3)]],
   ] as const) {
     const group = await JointGroup.ledBy(1, context, { confState: confStateOf({ voters: [1, 2, 3], learners: [4] }) });
-    const describeProgress = (): string => {
+    const copyProgress = (): { match: number; active: boolean } | undefined => {
       const progress = group.driver(1).node.inspect().progress.get(id);
-      return progress === undefined ? 'none' : `match ${progress.match}, ${progress.active ? 'active' : 'not active'}`;
+      return progress && { match: progress.match, active: progress.active };
     };
     group.isolate(id);
     await group.run(ELECTION_TICKS, [1]);
-    const expected = describeProgress();
+    const expected = copyProgress();
     group.change(1, ...changes);
     await group.settle();
-    const found = describeProgress();
     const what =
       `Node ${id} has not answered since the last quorum check. The leader applied a change, after which node ${id} ` +
       `is still a member: ${describeConfChangeV2(changeOf(changes))}`;
-    checkEqual(found, expected, PROPERTY, `${what}. Expected its progress unchanged:`, '; found:');
+    checkData(copyProgress(), expected, PROPERTY, `${what}. Expected its progress unchanged:`, (each) =>
+      each === undefined ? 'none' : `match ${each.match}, ${each.active ? 'active' : 'not active'}`,
+    );
   }
 }

@@ -2,7 +2,7 @@ import { foundersStorage } from '#grader/scenarios/raft/changes';
 import { MemberGroup } from '#grader/scenarios/raft/member-group';
 import { ELECTION_TICKS, HEARTBEAT_TICKS, returnsEntry } from '#grader/scenarios/raft/scripted-group';
 import { type MemberConfig, ScriptedMember } from '#grader/scenarios/raft/scripted-member';
-import { check, checkAccepted, checkEqual, checkRefused } from '#harness/scenario/check';
+import { check, checkAccepted, checkData, checkRefused } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
 import type { RaftDriver } from '#harness/scenario/raft/raft-driver';
@@ -57,6 +57,23 @@ export function nodesOf({ voters, votersOutgoing, learners }: ConfStateV2): numb
 /** Formats a configuration and the members: `voters 1 2, learners 3; members 1 2 3`. */
 export function describeWithMembers(confState: ConfStateV2, members: readonly number[]): string {
   return `${describeConfState(confState)}; members ${members.join(' ') || 'none'}`;
+}
+
+/** The fields of a configuration. A solution's object may have more. */
+export function confFields({ voters, learners, votersOutgoing, learnersNext, autoLeave }: ConfStateV2): ConfStateV2 {
+  return { voters, learners, votersOutgoing, learnersNext, autoLeave: Boolean(autoLeave) };
+}
+
+/** Checks a configuration, and that `members` are all of its nodes. See `checkData`. */
+export function checkWithMembers(
+  found: Pick<RaftState, 'confState' | 'members'>,
+  expected: ConfStateV2,
+  property: Property,
+  lead: string,
+): void {
+  const actual = { confState: confFields(found.confState), members: found.members };
+  const wanted = { confState: confFields(expected), members: nodesOf(expected) };
+  checkData(actual, wanted, property, lead, (each) => describeWithMembers(each.confState, each.members));
 }
 
 /** The initial storage of a node that has applied a configuration. */
@@ -160,8 +177,8 @@ export class JointGroup extends MemberGroup {
 
   expectConfiguration(ids: readonly number[], expected: ConfStateV2, property: Property, when: string): void {
     for (const id of ids) {
-      const [wanted, found] = [expected, this.confState(id)].map(describeConfState);
-      checkEqual(found, wanted, property, `${when}. Expected the configuration of node ${id}:`, '; found:');
+      const lead = `${when}. Expected the configuration of node ${id}:`;
+      checkData(confFields(this.confState(id)), confFields(expected), property, lead, describeConfState);
       this.expectMembers(id, nodesOf(expected), property, when);
     }
   }
@@ -192,19 +209,13 @@ export class JointGroup extends MemberGroup {
  * cause.
  */
 function checkSnapshots({ config: { id }, confState, messages, pendingSnapshot }: Readonly<RaftState>): void {
-  const own = describeConfState(confState);
+  const own = confFields(confState);
   for (const { snapshot, to } of messages) {
-    const sent = snapshot && configurationIn(snapshot);
-    const what = `Node ${id} sends a snapshot to node ${to}. Expected its configuration in it`;
-    check(sent === undefined || sent === own, SNAPSHOTS, () => `${what}: ${own}; found: ${sent}.`);
+    const lead = `Node ${id} sends a snapshot to node ${to}. Expected its configuration in it:`;
+    checkData(configurationIn(snapshot) ?? own, own, SNAPSHOTS, lead, describeConfState);
   }
-  const received = pendingSnapshot && configurationIn(pendingSnapshot);
-  const what = `Node ${id} has received a snapshot, which replaces its configuration`;
-  check(
-    received === undefined || received === own,
-    SNAPSHOTS,
-    () => `${what}. Expected that of the snapshot: ${received}; found: ${own}.`,
-  );
+  const lead = `Node ${id} has received a snapshot, which replaces its configuration. Expected that of the snapshot:`;
+  checkData(own, configurationIn(pendingSnapshot) ?? own, SNAPSHOTS, lead, describeConfState);
 }
 
 /**
@@ -227,7 +238,8 @@ function checkOneChange({ config: { id }, role, term, log }: Readonly<RaftState>
 }
 
 /** Describes the configuration in a snapshot. If the snapshot has no `v2` field, all its nodes are voters. */
-function configurationIn({ metadata }: Snapshot): string {
-  const { nodes, v2 } = metadata!.confState!;
-  return describeConfState(v2 ?? newConfState(nodes));
+function configurationIn(snapshot: Snapshot | undefined): ConfStateV2 | undefined {
+  if (snapshot === undefined) return undefined;
+  const { nodes, v2 } = snapshot.metadata!.confState!;
+  return confFields(v2 ?? newConfState(nodes));
 }

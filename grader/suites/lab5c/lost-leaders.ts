@@ -7,6 +7,7 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { START, addNode } from '#grader/scenarios/raft/changes';
 import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { paper } from '#grader/suites/references';
+import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
@@ -15,7 +16,7 @@ import { makeEntry } from '#kit/raft/message';
 import { ConfChange, ConfChangeV2, EntryType } from '#kit/wire/raft';
 
 import { add, changeOf, learn } from './joint-changes';
-import { JointGroup, confStateOf } from './joint-group';
+import { JointGroup, confFields, confStateOf } from './joint-group';
 
 const PROPERTY = 'lost leaders';
 const BEFORE = confStateOf({ voters: [1, 2, 3], learners: [4] });
@@ -50,12 +51,14 @@ async function loseLeaderAfter(context: ScenarioContext, messages: number): Prom
   const what = `Node 1 proposed to replace itself by node 4, and was lost after ${messages} messages`;
   const leader = await group.expectElection([2, 3, 4], PROPERTY, what);
   await group.run(2 * ELECTION_TICKS, others);
-  const found = describeConfState(group.confState(leader));
-  const isDone = found === describeConfState(AFTER);
+  const found = confFields(group.confState(leader));
+  const isDone = equalValues(found, AFTER);
   check(
-    isDone || found === describeConfState(BEFORE),
+    isDone || equalValues(found, BEFORE),
     PROPERTY,
-    () => `${what}. Expected the old or the new configuration on node ${leader}, the next leader; found: ${found}.`,
+    () =>
+      `${what}. Expected the old or the new configuration on node ${leader}, the next leader; found: ` +
+      `${describeConfState(found)}.`,
   );
   group.expectConfiguration(others, isDone ? AFTER : BEFORE, PROPERTY, what);
   // Node 1 returns, and learns what has happened.

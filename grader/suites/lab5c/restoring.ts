@@ -4,7 +4,7 @@ import { NodeAmongFakes } from '#grader/scenarios/raft/node-among-fakes';
 import { ELECTION_TICKS, HEARTBEAT_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { paper } from '#grader/suites/references';
-import { check, checkEqual } from '#harness/scenario/check';
+import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
 import { bytesOf } from '#kit/bytes';
@@ -14,7 +14,7 @@ import { ConfChangeTransition, ConfState, type ConfStateV2, MessageType } from '
 
 import { drawConfiguration } from './drawn-configurations';
 import { add, changeOf, learn } from './joint-changes';
-import { JOINT_CONFIG, JointGroup, confStateOf, describeWithMembers, nodesOf } from './joint-group';
+import { JOINT_CONFIG, JointGroup, checkWithMembers, confStateOf, nodesOf } from './joint-group';
 
 const PROPERTY = 'restored configurations';
 const SNAPSHOTS = purpose('joint: drawn snapshots');
@@ -113,7 +113,7 @@ async function drawnSnapshots(context: ScenarioContext, draws: Draws): Promise<v
     const some = drawConfiguration(draws);
     const drawn = nodesOf(some).includes(3) ? some : { ...some, learners: ascending([...some.learners, 3]) };
     const confState = { nodes: draws.shuffled(nodesOf(drawn)), v2: draws.oneIn(3) ? undefined : drawn };
-    const expected = describeWithMembers(confState.v2 ?? newConfState(confState.nodes), nodesOf(drawn));
+    const expected = confState.v2 ?? newConfState(confState.nodes);
     const what =
       `Node 3 received a snapshot with the nodes ${confState.nodes.join(', ') || 'none'}, ` +
       `${confState.v2 === undefined ? 'without' : 'and with'} v2`;
@@ -122,11 +122,10 @@ async function drawnSnapshots(context: ScenarioContext, draws: Draws): Promise<v
       3,
       makeMessage(MessageType.MsgSnapshot, 3, { from: 1, term: 1, snapshot: { data: bytesOf(''), metadata } }),
     );
-    const restored = describeWithMembers(node.state.confState, node.state.members);
-    checkEqual(restored, expected, PROPERTY, `${what}. Expected:`, '; found:');
+    checkWithMembers(node.state, expected, PROPERTY, `${what}. Expected:`);
     node.processReady();
     const { nodes, v2 } = node.member(node.id).code.load('#labs/lab5c/joint-consensus').saveConfState(node.state);
-    const saved = describeWithMembers(v2 ?? newConfState(nodes), ascending(nodes));
-    checkEqual(saved, expected, PROPERTY, `${what}. Expected from saveConfState:`, '; found:');
+    const saved = { confState: v2 ?? newConfState(nodes), members: ascending(nodes) };
+    checkWithMembers(saved, expected, PROPERTY, `${what}. Expected from saveConfState:`);
   }
 }

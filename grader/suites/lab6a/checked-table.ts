@@ -1,5 +1,6 @@
 import { neighbouringTables } from '#grader/scenarios/sql/neighbouring-tables';
 import { indented } from '#grader/scenarios/describe';
+import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { equalBytes, toHex } from '#kit/bytes';
@@ -13,7 +14,7 @@ import type { Value } from '#kit/sql/value';
 import { copyOfValue, viewOf } from './copy-values';
 import { MemoryTransaction } from './memory-transaction';
 import { isSameValue, printKey, printRow } from './print-values';
-import { type RowCode, loadRowCode, printConflict, storedRow } from './row-code';
+import { type RowCode, conflictFields, loadRowCode, printConflict, storedRow } from './row-code';
 import { TableModel } from './table-model';
 
 /** Changes rows with the solution. After each change, it compares the keys with those that the rows must have. */
@@ -68,13 +69,13 @@ export class CheckedTable {
     this.transaction.forget();
     const found = (await applyChange(this.code, this.transaction, this.table, copyOfChange(change))) ?? undefined;
     const what = describeChange(change);
-    const isLater = conflicts.slice(1).some((conflict) => printConflict(conflict) === printConflict(found));
+    const isLater = conflicts.slice(1).some((conflict) => equalValues(conflictFields(conflict), conflictFields(found)));
     const order = isLater
       ? ' Both rows are in the way. The first one must be returned, also if its read is answered last: ' +
         'the primary key comes before the indexes, and these have the order of the table.'
       : '';
     check(
-      printConflict(expected) === printConflict(found),
+      equalValues(conflictFields(expected), conflictFields(found)),
       'unique keys',
       () =>
         `${what} was called. Expected ${printConflict(expected)}, found ${printConflict(found)}.${order}\n` +

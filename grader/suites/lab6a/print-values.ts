@@ -49,8 +49,7 @@ export function printKey(bytes: unknown): string {
 
 /** Whether two values are the same, also in their kind. Unlike in SQL, NULL is the same as NULL. */
 export function isSameValue(left: Value | undefined, right: Value | undefined): boolean {
-  // Compare strings directly, because formatting long values is slow.
-  if (typeof left === 'string' && typeof right === 'string') return left === right;
   if (left instanceof Uint8Array && right instanceof Uint8Array) return equalBytes(left, right);
-  return printValue(left) === printValue(right);
+  if (left instanceof Decimal && right instanceof Decimal) return left.toString() === right.toString();
+  return Object.is(left, right);
 }

@@ -62,6 +62,11 @@ export async function loadRowCode(context: ScenarioContext): Promise<RowCode> {
   return rowCodeOf(code, code.subject('rows'));
 }
 
+/** What identifies a conflict. A solution may return a copy of the index. */
+export function conflictFields(conflict: RowConflict | undefined): object | undefined {
+  return conflict && { handle: conflict.handle, index: conflict.index && { name: conflict.index.name } };
+}
+
 export function printConflict(conflict: RowConflict | undefined): string {
   if (conflict === undefined) return 'no conflict';
   const { handle, index } = conflict;

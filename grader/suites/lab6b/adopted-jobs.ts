@@ -1,5 +1,6 @@
+import { printPlain } from '#harness/checkers/compare';
 import { frozen } from '#harness/simulation/own-data';
-import { check } from '#harness/scenario/check';
+import { check, checkSame } from '#harness/scenario/check';
 import { type NodeCode, loadPerSubject } from '#harness/scenario/node-code';
 import type { Modules } from '#harness/simulation/modules';
 import { numbersTable, valueIndex } from '#harness/scenario/sql/numbers-table';
@@ -80,22 +81,24 @@ class Adoption {
   }
 
   expectSchema(expected: Schema, what: string): void {
-    const [wanted, found] = [expected, this.schema].map(printSchema);
-    check(
-      wanted === found,
-      'adopted jobs',
-      () => `${what} Afterwards, the schema is wrong.\nExpected ${wanted}.\nFound    ${found}.`,
-    );
+    checkSame(summaryOf(this.schema), summaryOf(expected), 'adopted jobs', {
+      print: printSummary,
+      message: (wanted, found) => `${what} Afterwards, the schema is wrong.\nExpected ${wanted}.\nFound    ${found}.`,
+    });
   }
 }
 
 /** Formats a schema for comparison, ignoring the order of its jobs. */
-function printSchema({ databases, tables, jobs }: Schema): string {
+type Summary = Readonly<Record<'databases' | 'states' | 'jobs', readonly string[]>>;
+
+function summaryOf({ databases, tables, jobs }: Schema): Summary {
   const states = tables.flatMap(({ indexes }) => indexes.map(({ state }) => state));
-  return (
-    `the databases ${databases.join(', ') || 'none'}; indexes in the states ${states.join(', ') || 'none'}; ` +
-    `the jobs ${jobs.map(printJob).sort().join(', ') || 'none'}`
-  );
+  return { databases, states, jobs: jobs.map(printJob).sort() };
+}
+
+function printSummary({ databases, states, jobs }: Summary): string {
+  const indexes = `indexes in the states ${printPlain(states)}`;
+  return `the databases ${printPlain(databases)}; ${indexes}; the jobs ${printPlain(jobs)}`;
 }
 
 function printJob(job: SchemaJob | undefined): string {

@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { changeAt } from '#grader/scenarios/changes/compare-changes';
 import { FeedRegion } from '#grader/scenarios/changes/feed-region';
 import { ModelTarget, type TargetFault } from '#grader/scenarios/changes/model-target';
 import { followRandomRegion } from '#grader/scenarios/changes/random-region';
@@ -174,7 +175,7 @@ async function leftOut(context: ScenarioContext): Promise<void> {
   const feed = region.feed({ skipsCopies: true });
   const property = 'copies';
   await feed.expectNext({
-    changes: ['"c"="1" at 9'],
+    changes: [changeAt('c', '1', 9n)],
     property,
     why: 'The feed skips copies. The records of "a" and "b" have an origin.',
   });
@@ -185,7 +186,7 @@ async function leftOut(context: ScenarioContext): Promise<void> {
     ...committedPut('b', '2', 112n, 113n),
   );
   await feed.expectNext({
-    changes: ['"b"="2" at 113'],
+    changes: [changeAt('b', '2', 113n)],
     property,
     why: 'The feed skips copies. Since the last call, a copier has written "a", and a program has written "b".',
   });
@@ -193,7 +194,7 @@ async function leftOut(context: ScenarioContext): Promise<void> {
 
 async function included(context: ScenarioContext): Promise<void> {
   const region = await FeedRegion.start(context, COPIED);
-  const changes = ['"a"="1" at 5', '"b" deleted at 7'];
+  const changes = [changeAt('a', '1', 5n), changeAt('b', undefined, 7n)];
   await region
     .feed()
     .expectNext({ changes, property: 'copies', why: 'The feed does not skip copies. All records have an origin.' });

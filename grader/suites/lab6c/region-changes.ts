@@ -1,6 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/scenarios/awkward-data';
-import { compareChanges, describeChangeAt } from '#grader/scenarios/changes/compare-changes';
+import { type ExpectedChange, changeAt, checkChanges, isSameChange } from '#grader/scenarios/changes/compare-changes';
 import { FeedRegion } from '#grader/scenarios/changes/feed-region';
 import { followRandomRegion } from '#grader/scenarios/changes/random-region';
 import {
@@ -61,7 +61,13 @@ export const firstChanges = gradedTest('lab6c', 'first-changes', {
 async function history(context: ScenarioContext): Promise<void> {
   const region = await FeedRegion.start(context, HISTORY);
   await region.feed({ from: 20n }).expectNext({
-    changes: ['"a"="a2" at 22', '"a"="a3" at 24', '"b"="b1" at 25', '"c" deleted at 27', '"g"="" at 32'],
+    changes: [
+      changeAt('a', 'a2', 22n),
+      changeAt('a', 'a3', 24n),
+      changeAt('b', 'b1', 25n),
+      changeAt('c', undefined, 27n),
+      changeAt('g', '', 32n),
+    ],
     why:
       'The first call of a feed from 20. The region has versions of "a", "b", "c" and "g" after 20; ' +
       '"d" was rolled back, "e" only locked, and "f" is not committed.',
@@ -76,7 +82,7 @@ async function manyKeys(context: ScenarioContext): Promise<void> {
     context,
     MANY_KEYS.flatMap((key) => committedPut(key, 'x', 5n, 6n)),
   );
-  const changes = MANY_KEYS.map((key) => `"${key}"="x" at 6`);
+  const changes = MANY_KEYS.map((key) => changeAt(key, 'x', 6n));
   await region
     .feed()
     .expectNext({ changes, why: `The first call of a feed from 0. ${quantity(MANY, 'key')} were written at 6.` });
@@ -91,7 +97,7 @@ async function largeTimestamps(context: ScenarioContext): Promise<void> {
   ]);
   region.lastTimestamp = at(6n);
   await region.feed({ from: at(3n) }).expectNext({
-    changes: ['"a"="a3" at 1700000000000.5'],
+    changes: [changeAt('a', 'a3', at(5n))],
     why: 'The first call of a feed from 1700000000000.3. Only the last version of "a" is later.',
   });
 }
@@ -100,12 +106,12 @@ async function largeTimestamps(context: ScenarioContext): Promise<void> {
 function awkwardTransaction(
   start: bigint,
   commit: bigint,
-): { readonly batch: WriteBatch; readonly changes: readonly string[] } {
+): { readonly batch: WriteBatch; readonly changes: readonly ExpectedChange[] } {
   // The empty key must not be the one with the empty value, so that each of them is tested alone.
   const written = awkwardEntries().map(({ key }, i, all) => ({ key, value: all.at(-1 - i)!.value }));
   return {
     batch: written.flatMap(({ key, value }) => committedPut(key, value, start, commit)),
-    changes: written.map((entry) => describeChangeAt({ ...entry, startTimestamp: start, commitTimestamp: commit })),
+    changes: written.map((entry) => ({ ...entry, commitTimestamp: commit })),
   };
 }
 
@@ -143,7 +149,7 @@ async function twoPhases(context: ScenarioContext): Promise<void> {
   await region.apply(committed('a', WriteKind.Put, 110n, 120n), unlocked('a'));
   await region.apply(committed('b', WriteKind.Delete, 110n, 120n), unlocked('b'));
   await feed.expectNext({
-    changes: ['"a"="1" at 120', '"b" deleted at 120'],
+    changes: [changeAt('a', '1', 120n), changeAt('b', undefined, 120n)],
     why: 'Transaction 110 has committed at 120. Its prewrite has stored the value of "a" earlier.',
   });
   await feed.expectNext({ changes: [], why: 'Nothing has happened since the last call.' });
@@ -157,7 +163,7 @@ async function onePhase(context: ScenarioContext): Promise<void> {
   await region.apply(...committedPut('a', '1', 110n, 111n));
   await region.apply(...committedPut('a', '2', 112n, 113n), committed('b', WriteKind.Delete, 112n, 113n));
   await feed.expectNext({
-    changes: ['"a"="1" at 111', '"a"="2" at 113', '"b" deleted at 113'],
+    changes: [changeAt('a', '1', 111n), changeAt('a', '2', 113n), changeAt('b', undefined, 113n)],
     why: 'Two transactions have committed in one phase each, without locks. Both have written "a".',
   });
 }
@@ -169,7 +175,7 @@ async function oldValue(context: ScenarioContext): Promise<void> {
   region.lastTimestamp = 120n;
   await region.apply(committed('a', WriteKind.Put, 90n, 120n), unlocked('a'));
   await feed.expectNext({
-    changes: ['"a"="1" at 120'],
+    changes: [changeAt('a', '1', 120n)],
     why: 'The value of "a" was stored before the feed began, and committed at 120.',
   });
 }
@@ -205,11 +211,11 @@ async function garbage(context: ScenarioContext): Promise<void> {
   await region.apply({ type: 'delete', cf: 'write', key: versionKey(bytesOf('a'), 111n) }, removedValue('a', 110n));
   const { changes } = await feed.next();
   // The collected version is optional: a feed that saw its value in the applied batches may return it.
-  const found = changes.map(describeChangeAt).filter((change) => change !== '"a"="1" at 111');
+  const found = changes.filter((change) => !isSameChange(changeAt('a', '1', 111n), change));
   const why =
     'Since the last call, "a" was written at 111 and at 113. ' +
     'Then garbage collection has deleted the version of 111, with its value. That is no delete of the key.';
-  compareChanges(['"a"="2" at 113'], found, 'changes of a region', why);
+  checkChanges([changeAt('a', '2', 113n)], found, 'changes of a region', why);
 }
 
 async function anyBytesLater(context: ScenarioContext): Promise<void> {
@@ -228,7 +234,7 @@ async function manyChanges(context: ScenarioContext): Promise<void> {
   await feed.next();
   region.lastTimestamp = 120n;
   await region.apply(...MANY_KEYS.flatMap((key) => committedPut(key, 'x', 110n, 111n)));
-  const changes = MANY_KEYS.map((key) => `"${key}"="x" at 111`);
+  const changes = MANY_KEYS.map((key) => changeAt(key, 'x', 111n));
   await feed.expectNext({ changes, why: `Since the last call, ${quantity(MANY, 'key')} were written at 111.` });
 }
 

@@ -1,5 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { printDistinctly, similarKeysUpTo } from '#grader/scenarios/awkward-data';
+import { changeAt } from '#grader/scenarios/changes/compare-changes';
 import { FeedRegion, type Moment } from '#grader/scenarios/changes/feed-region';
 import { followRandomRegion } from '#grader/scenarios/changes/random-region';
 import {
@@ -273,7 +274,7 @@ async function commitDuring(
   const why =
     `A transaction has committed "a" during the ${call} call of next(): ${moment}. ` +
     'This call did not return the change, so the next one must.';
-  if (changes.length === 0) await feed.expectNext({ changes: [`"a"="1" at ${commit}`], why });
+  if (changes.length === 0) await feed.expectNext({ changes: [changeAt('a', '1', commit)], why });
   await feed.expectResolved(
     region.lastTimestamp + 1n,
     `A transaction has committed "a" during the ${call} call of next(): ${moment}. No lock is left.`,

@@ -4,7 +4,7 @@
  */
 import { CheckedMerger } from '#grader/scenarios/changes/checked-merger';
 import { transactionsOf } from '#grader/scenarios/changes/committed-changes';
-import { describeChangeAt } from '#grader/scenarios/changes/compare-changes';
+import { changeAt } from '#grader/scenarios/changes/compare-changes';
 import { FeedRegion } from '#grader/scenarios/changes/feed-region';
 import { ModelTarget } from '#grader/scenarios/changes/model-target';
 import { change, loadCode } from '#grader/scenarios/changes/source-history';
@@ -27,14 +27,14 @@ export async function twoRegions(context: ScenarioContext): Promise<void> {
   const right = await FeedRegion.start(context, committedPut('x', '2', 5n, 6n));
   const [first, second] = [left.feed(), right.feed({}, left)];
   const why = 'A store has feeds of two regions. Each transaction writes "a" in one region, and "x" in the other one.';
-  await first.expectNext({ changes: ['"a"="1" at 6'], why });
-  await second.expectNext({ changes: ['"x"="2" at 6'], why });
+  await first.expectNext({ changes: [changeAt('a', '1', 6n)], why });
+  await second.expectNext({ changes: [changeAt('x', '2', 6n)], why });
   const large = largeChange('x', 110n, 111n);
   left.lastTimestamp = right.lastTimestamp = 120n;
   await left.apply(...committedPut('a', '3', 110n, 111n));
   await right.apply(...committedPut('x', large.value!, 110n, 111n));
-  await first.expectNext({ changes: ['"a"="3" at 111'], why });
-  const changes = [describeChangeAt(large)];
+  await first.expectNext({ changes: [changeAt('a', '3', 111n)], why });
+  const changes = [large];
   await second.expectNext({ changes, why });
   await right.feed({ from: 6n }, left).expectNext({ changes, why: `${why} Another reader begins at 6.` });
 }

@@ -8,6 +8,7 @@ import type { CoveragePoint } from '#cluster/coverage';
 import { COPIER_PREFIX, RAW_KEYS_END } from '#cluster/keys/key-ranges';
 import { FAST_COMMITS } from '#cluster/profiles';
 import { Draws } from '#grader/scenarios/draws';
+import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { clientClasses } from '#harness/scenario/store/client-classes';
@@ -251,7 +252,7 @@ class FailoverSteps {
       await between();
       const second = await transaction.get(key);
       check(
-        printValue(first) === printValue(second),
+        equalValues(first, second),
         'snapshot isolation',
         () => `A transaction read ${printBytes(key)} twice: ${printValue(first)}, then ${printValue(second)}.`,
       );

@@ -1,7 +1,7 @@
 import type { ChangeReader, PositionTooOld } from '#cluster/changes/change-reader';
 import type { TransactionOptions } from '#cluster/client/transactions/transaction-options';
 import { TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
-import { describeTransaction, transactionsOf } from '#grader/scenarios/changes/committed-changes';
+import { describeTransaction, isSameTransaction, transactionsOf } from '#grader/scenarios/changes/committed-changes';
 import { Draws } from '#grader/scenarios/draws';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -10,7 +10,7 @@ import type { SimulatedDisk } from '#harness/simulation/disk/disk';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 import { toHex } from '#kit/bytes';
-import type { Change, ResolvedChanges } from '#kit/changes/change';
+import type { Change, ChangedTransaction, ResolvedChanges } from '#kit/changes/change';
 import type { WriteBatch } from '#kit/engine';
 import { decodeVersionKey, versionKey } from '#kit/mvcc/keys';
 import { WriteKind, decodeWrite } from '#kit/mvcc/write';
@@ -171,17 +171,15 @@ export class FeedWorkload {
     for (const { from, resolved, transactions } of this.deliveries) {
       const step = `The feed went from ${printTimestamp(from)} to ${printTimestamp(resolved)}.`;
       check(resolved >= from, 'whole feed', () => `${step} Expected that its resolved timestamp never decreases.`);
-      const expected = committed
-        .filter(({ commitTimestamp }) => commitTimestamp > from && commitTimestamp <= resolved)
-        .map(describeTransaction);
-      const found = transactions.map(describeTransaction);
-      for (let i = 0; i < Math.max(expected.length, found.length); i++)
+      const expected = committed.filter(({ commitTimestamp }) => commitTimestamp > from && commitTimestamp <= resolved);
+      const print = (each?: ChangedTransaction): string => (each === undefined ? 'none' : describeTransaction(each));
+      for (let i = 0; i < Math.max(expected.length, transactions.length); i++)
         check(
-          expected[i] === found[i],
+          isSameTransaction(expected[i], transactions[i]),
           'whole feed',
           () =>
-            `${step} Transaction ${i + 1} of this step is wrong.\n  expected ${expected[i] ?? 'none'}\n` +
-            `  found    ${found[i] ?? 'none'}`,
+            `${step} Transaction ${i + 1} of this step is wrong.\n  expected ${print(expected[i])}\n` +
+            `  found    ${print(transactions[i])}`,
         );
     }
   }

@@ -12,6 +12,7 @@ import type { ClientOperation } from '#harness/verdict/verdict';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import type { SchemaTimes } from '#sql/catalogue/schema-times';
+import { outcomeUnknown } from '#sql/session/error-for-client';
 
 import { type ProductionCluster, covered } from './production-cluster';
 
@@ -26,8 +27,6 @@ export function addSqlServer(context: ScenarioContext, cluster: ProductionCluste
 
 /** MySQL's codes for a lock wait timeout, a conflict and a changed table. The transaction had no effect. */
 const RETRYABLE_CODES = [1205, 1213, 1412];
-
-const UNKNOWN_OUTCOME = 'No answer to the commit';
 
 const TIMEOUT_MS = 3_000;
 
@@ -87,7 +86,8 @@ function outcomeOf(
   refusals: readonly number[],
 ): CallResult<readonly TextRows[]> {
   if (error === undefined) return { kind: 'answered', response: results };
-  if (error.message.startsWith(UNKNOWN_OUTCOME)) return { kind: 'unknown' };
+  // As in MySQL's protocol, an error has only a code and a message, and internal errors have the same code.
+  if (error.message === outcomeUnknown().message) return { kind: 'unknown' };
   check(
     RETRYABLE_CODES.includes(error.code) || refusals.includes(error.code),
     'answers',

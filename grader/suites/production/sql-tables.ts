@@ -1,5 +1,6 @@
 /** The tables of the SQL workload. Each has its own statements, and its own invariants. */
 import type { Draws } from '#grader/scenarios/draws';
+import { equalValues } from '#harness/checkers/difference';
 import type { Operation } from '#harness/checkers/linearizability/history';
 import {
   type KeyValueInput,
@@ -255,11 +256,11 @@ export class Users implements SqlTable {
 
 /** @param entries the first two columns of the rows, read from an index in the same transaction */
 function checkIndex(table: string, rows: TextRows, entries: TextRows): void {
-  const expected = printRows(rows.map((row) => row.slice(0, 2)));
+  const expected = rows.map((row) => row.slice(0, 2));
   check(
-    printRows(entries) === expected,
+    equalValues(entries.toSorted(), expected.toSorted()),
     entries.length > rows.length ? 'entries without rows' : 'rows without entries',
-    () => `Expected the rows of ${table} in its index: ${expected}. Found ${printRows(entries)}.`,
+    () => `Expected the rows of ${table} in its index: ${printRows(expected)}. Found ${printRows(entries)}.`,
   );
 }
 

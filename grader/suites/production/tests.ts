@@ -1,5 +1,5 @@
 /** The tests of the store as it ships: the production profile. They have no points. */
-import { COVERAGE_POINTS, LARGE_REQUEST_POINTS, LOAD_POINTS } from '#cluster/coverage';
+import { COVERAGE_POINTS, FEED_POINTS, LARGE_REQUEST_POINTS, LOAD_POINTS, SQL_POINTS } from '#cluster/coverage';
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { ALL_FAULTS, withFurtherFaults } from '#grader/scenarios/store/faults';
@@ -53,8 +53,7 @@ const SCRIPTED_COVERAGE = [
 ];
 const RANDOM_COVERAGE = COVERAGE_POINTS.filter((point) => !SCRIPTED_COVERAGE.includes(point));
 
-const NEEDS_SQL = [...SQL_COVERAGE, ...COVERAGE_POINTS.filter((point) => /statement|query|coprocessor/.test(point))];
-const NEEDS_FEED = COVERAGE_POINTS.filter((point) => point.includes('feed'));
+const NEEDS_SQL = [...SQL_COVERAGE, ...SQL_POINTS];
 
 export const tests: readonly GradedTest[] = [
   gradedTest('production', 'everything', {
@@ -180,7 +179,7 @@ export const tests: readonly GradedTest[] = [
     docsAnchor: 'the-production-suite',
     settings: LOAD_SETTINGS,
     coveragePoints: LOAD_POINTS,
-    coverageOfParts: { lab6c: NEEDS_FEED },
+    coverageOfParts: { lab6c: FEED_POINTS },
     run: runLoad,
   }),
   gradedTest('production', 'large-requests', {
@@ -192,7 +191,7 @@ export const tests: readonly GradedTest[] = [
     docsAnchor: 'the-production-suite',
     maxMilliseconds: 300_000,
     coveragePoints: LARGE_REQUEST_POINTS,
-    coverageOfParts: { lab6a: NEEDS_SQL, lab6b: NEEDS_SQL, lab6c: NEEDS_FEED },
+    coverageOfParts: { lab6a: NEEDS_SQL, lab6b: NEEDS_SQL, lab6c: FEED_POINTS },
     run: runLargeRequests,
   }),
 ];
