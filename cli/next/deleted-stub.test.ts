@@ -17,10 +17,11 @@ const home = mkdtempSync(join(tmpdir(), 'typekv-deleted-'));
 const file = join(home, 'lab1', 'a.ts');
 afterAll(() => rmSync(home, { recursive: true }));
 
+const NO_FILE: Cause = { kind: 'missing file', folder: 'lab1', name: 'a.ts' };
+
 function deletedIn(
   own: string | Buffer | undefined,
-  cause?: Cause,
-  message = 'lab1/a.ts is missing.',
+  cause = own === undefined ? NO_FILE : undefined,
 ): DeletedStub | undefined {
   rmSync(join(home, 'lab1'), { recursive: true, force: true });
   if (own !== undefined) mkdirSync(join(home, 'lab1'));
@@ -29,7 +30,7 @@ function deletedIn(
     ['labs/lab1/a.ts', STUB],
     ['labs/lab2a/b.ts', STUB],
   ]);
-  return findDeletedStub(stubs, { lab1: join(home, 'lab1'), lab2a: join(home, 'lab2a') }, { message, cause });
+  return findDeletedStub(stubs, { lab1: join(home, 'lab1'), lab2a: join(home, 'lab2a') }, cause);
 }
 
 test.each<[string, string | undefined, Cause | undefined, string]>([
@@ -59,7 +60,7 @@ test.each<[string, string | undefined, Cause | undefined, string]>([
     NO_GET,
     `${IMPORTS}\r\nlet a;\r\nlet b;${GET}\n`,
   ],
-  ['a class', IMPORTS, { kind: 'programming error', error: 'TypeError: Store is not a constructor' }, IMPORTS + STORE],
+  ['a class', IMPORTS, { kind: 'programming error', name: 'Store' }, IMPORTS + STORE],
 ])("the stub of %s is restored, and the student's text stays", (_, own, cause, restored) => {
   deletedIn(own, cause)!.restore();
   expect(readFileSync(file, 'utf8')).toBe(restored);
@@ -71,7 +72,7 @@ test('nothing is offered for a function that exists, that no test has missed, or
 });
 
 test('a missing file is offered only if the failure names it, and other parts stay missing', () => {
-  expect(deletedIn(undefined, undefined, 'lab1/mine.ts does not compile')).toBeUndefined();
+  expect(deletedIn(undefined, { ...NO_FILE, name: 'mine.ts' })).toBeUndefined();
   deletedIn(undefined)!.restore();
   expect([existsSync(file), existsSync(join(home, 'lab2a'))]).toEqual([true, false]);
 });
@@ -84,7 +85,7 @@ test('the old text is never overwritten, so a full disk cannot destroy it', () =
 });
 
 test.each([undefined, ''])('work that is saved after the offer stays as it is (before: %j)', (own) => {
-  const deleted = deletedIn(own, NO_GET)!;
+  const deleted = deletedIn(own, own === undefined ? NO_FILE : NO_GET)!;
   mkdirSync(join(home, 'lab1'), { recursive: true });
   writeFileSync(file, 'export function get() {}');
   deleted.restore();

@@ -1,10 +1,9 @@
 /** Finds a file or a function of the assignment that the student has deleted, and writes its stub again. */
 import { existsSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 import * as ts from 'typescript';
 
-import type { TestFailure } from '#grader/run/results';
 import { readUserText } from '#grader/user-text';
 import type { PartFolders } from '#grader/worker/task';
 import type { Cause } from '#harness/verdict/cause';
@@ -29,19 +28,17 @@ export interface DeletedStub {
  * Code counts as deleted only if the failing test has missed it: a solution may lack files that nothing imports.
  * @param folders the student's folders that the failing test loads
  */
-export function findDeletedStub(
-  stubs: Stubs,
-  folders: PartFolders,
-  { message, cause }: Pick<TestFailure, 'message' | 'cause'>,
-): DeletedStub | undefined {
+export function findDeletedStub(stubs: Stubs, folders: PartFolders, cause: Cause | undefined): DeletedStub | undefined {
   const files = [...stubs].flatMap(([path, stub]) => {
     const [, part = '', ...name] = path.split('/');
-    return Object.hasOwn(folders, part) ? { file: join(folders[part]!, ...name), folder: folders[part]!, stub } : [];
+    return Object.hasOwn(folders, part)
+      ? { path, file: join(folders[part]!, ...name), folder: folders[part]!, stub }
+      : [];
   });
   const absent = files.filter(({ folder, file }) => findFile(folder, file) === undefined);
-  // Several parts may have a file of the same name, so prefer the one whose folder is named, too.
-  const named = absent.filter(({ file }) => message.includes(`${basename(file)} is missing`));
-  const missed = named.find(({ folder }) => message.includes(basename(folder))) ?? named[0];
+  const missed = absent.find(
+    ({ path }) => cause?.kind === 'missing file' && path === `labs/${cause.folder}/${cause.name}`,
+  );
   if (missed !== undefined) {
     const deleted = absent.filter(({ folder }) => folder === missed.folder);
     const others = deleted.length === 1 ? 'is' : `and ${deleted.length - 1} more are`;
@@ -59,10 +56,8 @@ export function findDeletedStub(
 }
 
 function isMissed({ name }: Piece, cause: Cause | undefined): boolean {
-  if (cause?.kind === 'missing export') return name === cause.name;
   if (cause?.kind === 'missing function') return name.split('.').at(-1) === cause.name;
-  // This is the message of V8 for a class that does not exist.
-  return cause?.error?.endsWith(`${name} is not a constructor`) === true;
+  return (cause?.kind === 'missing export' || cause?.kind === 'programming error') && name === cause.name;
 }
 
 function createFile(file: string, text: string): void {

@@ -242,7 +242,7 @@ async function deletedStubOf(
   // Loaded lazily, because it imports the compiler.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const { findDeletedStub } = require('./deleted-stub') as typeof DeletedStubFile;
-  return findDeletedStub(stubs, own, next!.test.failure!);
+  return findDeletedStub(stubs, own, next!.test.failure!.cause);
 }
 
 /** Grades with the code of `grade` and `next`. */

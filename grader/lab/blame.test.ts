@@ -140,9 +140,8 @@ describe.each(["await client.call(n, 'get')", "n.inspect('get')"])('with %s', (f
 test('an unhandled rejection of any error of the test has no verdict', () => {
   const file = `${PROJECT_ROOT}/grader/extra-tests/tiny/tests.ts`;
   const stack = [{ name: '', method: '', file, line: 1 }];
-  const message = 'A promise was rejected.\nError: oops';
-  const failure = { verdict: 'crash', property: 'unhandled rejection', message, stack } as const;
-  expect(mistakeInTest(testWith(''), failure, [])?.message).toContain('(Error: oops)');
+  const failure = { verdict: 'crash', property: 'unhandled rejection', message: '', stack } as const;
+  expect(mistakeInTest(testWith(''), { ...failure, error: 'Error: oops' }, [])?.message).toContain('(Error: oops)');
 });
 
 test.each([

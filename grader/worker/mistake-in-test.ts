@@ -17,7 +17,7 @@ const PROGRAMMING_ERRORS: readonly CauseKind[] = ['programming error', 'missing 
  */
 export function mistakeInTest(
   { origin, usesLabApi = false }: Pick<SimulatedTest, 'origin' | 'usesLabApi'>,
-  { verdict, property, message, cause, stack = [] }: Failure,
+  { verdict, property, message, cause, error, stack = [] }: Failure,
   solution: readonly string[],
 ): Failure | undefined {
   if (origin === undefined) return undefined;
@@ -29,18 +29,13 @@ export function mistakeInTest(
   const isProgrammingError = verdict === 'crash' && cause !== undefined && PROGRAMMING_ERRORS.includes(cause.kind);
   const isThrown = usesLabApi && verdict === 'crash' && ['exception', 'unhandled rejection'].includes(property);
   if (!isOfFrozenData && !isProgrammingError && !isThrown) return undefined;
-  const error = isOfFrozenData ? 'it has changed frozen data' : (cause?.error ?? errorIn(property, message));
+  const what = isOfFrozenData ? 'it has changed frozen data' : (cause?.error ?? error ?? message);
   for (const frame of stack) {
     const place = origin.placeOf(frame);
-    if (place !== undefined) return { verdict: 'unknown', property: MISTAKE_IN_TEST, message: advice(place, error) };
+    if (place !== undefined) return { verdict: 'unknown', property: MISTAKE_IN_TEST, message: advice(place, what) };
     if (isGivenFile(frame.file) || solution.some((path) => isBelow(path, frame.file))) break;
   }
   return undefined;
-}
-
-/** The message of an unhandled rejection has the error in its second line. */
-function errorIn(property: string, message: string): string {
-  return message.split('\n')[property === 'unhandled rejection' ? 1 : 0] ?? message;
 }
 
 function advice(place: string, error: string): string {

@@ -12,11 +12,11 @@ const frame = (path: string): string => `    at work (${join(root, path)}:3:1)`;
 const own = `    at work (${join('project', 'labs/lab1/raw-api.ts')}:3:1)`;
 
 const ANY = { verdict: 'violation', property: 'any', message: 'any' } as const;
-const view = (message: string, options: StudentViewOptions): string =>
-  studentView({ ...ANY, message }, options).message;
+const view = (message: string, options: StudentViewOptions, error?: string): string =>
+  studentView({ ...ANY, message, error }, options).message;
 
 test('a failed call becomes the cause and the stack of a failure, unless the failure has another cause', () => {
-  const refused = [{ error: 'ReaderClosed: x', stack: frame('labs/lab1/raw-api.ts'), isHidden: true }];
+  const refused = [{ error: 'ReaderClosed: x', message: 'x', stack: frame('labs/lab1/raw-api.ts'), isHidden: true }];
   expect(studentView(ANY, { root, solution, refused })).toMatchObject({
     cause: { kind: 'unexpected error', name: 'ReaderClosed' },
     stack: [{ name: 'work', file: 'project/labs/lab1/raw-api.ts', line: 3 }],
@@ -43,17 +43,26 @@ test('of a stack, only the frames of the solution are shown', () => {
 
 test('an engine error that arrives as text, or without the stack of its caller, names the call of the solution', () => {
   const stack = [frame('harness/simulation/disk/simulated-engine.ts'), frame('labs/lab1/raw-api.ts')].join('\n');
-  const refused = [{ error: 'UnknownColumnFamily: there is no column family ""', stack, isHidden: false }];
-  const answer = `put "a": found the error ${JSON.stringify(refused[0]!.error)}.`;
-  expect(view(answer, { root, solution, refused })).toBe(`${answer}\nThe call that failed:\n${own}`);
-  const thrown = 'TypeKVError: there is no column family ""';
-  expect(view(`${thrown}\n${frame('kit/engine.ts')}`, { root, solution, refused })).toBe(
-    `${thrown}\nThe call that failed:\n${own}`,
+  const message = 'there is no column family ""';
+  const refused = [{ error: `UnknownColumnFamily: ${message}`, message, stack, isHidden: false }];
+  const options = { root, solution, refused };
+  expect(view('any', options, refused[0]!.error)).toBe(`any\nThe call that failed:\n${own}`);
+  expect(view(`any\n${frame('kit/engine.ts')}`, options, `TypeKVError: ${message}`)).toBe(
+    `any\nThe call that failed:\n${own}`,
   );
+  // A message may mention an error that the failure is not about.
+  expect(view(refused[0]!.error, options)).toBe(refused[0]!.error);
 });
 
 test('a wrong result directly after a failed call names this call, if the solution hid its error', () => {
-  const refused = [{ error: 'ReaderClosed: open a new one', stack: frame('labs/lab1/raw-api.ts'), isHidden: true }];
+  const refused = [
+    {
+      error: 'ReaderClosed: open a new one',
+      message: 'open a new one',
+      stack: frame('labs/lab1/raw-api.ts'),
+      isHidden: true,
+    },
+  ];
   const expected = `found nothing\nThe last call to the engine failed: ReaderClosed: open a new one\n${own}`;
   expect(view('found nothing', { root, solution, refused })).toBe(expected);
   expect(view('found nothing', { root, solution, refused: [{ ...refused[0]!, isHidden: false }] })).toBe(

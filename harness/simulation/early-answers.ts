@@ -6,11 +6,13 @@ import { stackFramesIn } from '#harness/trace/stack-frame';
 export interface EarlyAnswer {
   /** The description of the request, or the name of a function that a test has called: `put "a"="1"`. */
   readonly request: string;
-  /** The stack of the write, with one frame per line, innermost first. */
+  /** Whether a test has called a function directly, without a client. */
+  readonly isFunction?: boolean;
+  /** The stack of the write, as V8 prints it. */
   readonly stack: string;
 }
 
-type Request = Pick<NodeCall, 'name' | 'method'>;
+type Request = Pick<NodeCall, 'name' | 'method'> & Pick<EarlyAnswer, 'isFunction'>;
 
 interface WriteInProgress {
   readonly request: Request;
@@ -52,12 +54,9 @@ export class EarlyAnswers {
 
   /** The last early answer of the run, if there was one. */
   found(): EarlyAnswer | undefined {
-    return (
-      this.last && {
-        request: this.last.request.name,
-        stack: describeThrown(this.last.site).split('\n').slice(1).join('\n'),
-      }
-    );
+    if (this.last === undefined) return undefined;
+    const { request, site } = this.last;
+    return { request: request.name, isFunction: request.isFunction, stack: describeThrown(site) };
   }
 }
 

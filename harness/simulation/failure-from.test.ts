@@ -1,3 +1,4 @@
+import { SolutionError } from '#harness/workers/loader/solution-error';
 import { NotImplemented, TypeKVError } from '#kit/errors';
 
 import { failureFrom } from './failure-from';
@@ -15,6 +16,8 @@ test.each(['_rawapi', 'raw_api_1'])(
 test.each([
   [new NotImplemented('lab1: Storage.write'), { kind: 'stub', folder: 'lab1', name: 'Storage.write' }],
   [new TypeError('(0 , _rawapi.rawScan) is not a function'), { kind: 'missing export', name: 'rawScan' }],
+  [new TypeError('_storage.Store is not a constructor'), { kind: 'programming error', name: 'Store' }],
+  [new SolutionError('any', { folder: 'lab1', name: 'a.ts' }), { kind: 'missing file', folder: 'lab1', name: 'a.ts' }],
   [new TypeError('this.storage.start is not a function'), { kind: 'missing function', name: 'start' }],
   [new RangeError('x'.repeat(5_000_000)), { kind: 'programming error' }],
   [new TypeKVError('Stopped', 'any'), { kind: 'uncaught error', name: 'Stopped', error: 'Stopped: any' }],

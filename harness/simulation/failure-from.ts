@@ -24,6 +24,7 @@ const NOT_EXPORTED = /\(0 , (?:_\w+|\w+_\d+)\.(\w+)\) is not a function/g;
 
 /** The length of the name is limited, because matching a huge word would overflow the stack. */
 const NOT_A_FUNCTION = /\b(\w{1,200}) is not a function/;
+const NOT_A_CLASS = /\b(\w{1,200}) is not a constructor/;
 
 /** The errors that JavaScript throws by itself. */
 const PROGRAMMING_ERRORS = ['TypeError', 'ReferenceError', 'RangeError', 'SyntaxError'];
@@ -33,7 +34,8 @@ export function failureFrom(error: unknown): RunFailed {
   if (!isError(error)) return crash('exception', `A value that is not an Error was thrown: ${describeThrown(error)}`);
   const { name, message, stack } = fieldsOf(error);
   const cause = causeOf(error);
-  const crashWith = (kind: string, text: string): RunFailed => crash(kind, text, { cause, stack: stackFramesIn(text) });
+  const crashWith = (kind: string, text: string): RunFailed =>
+    crash(kind, text, { cause, error: headingOf(error), stack: stackFramesIn(text) });
   const known = KNOWN[name];
   if (known !== undefined) return crashWith(known, message);
   if (cause?.kind === 'uncaught error') {
@@ -51,7 +53,12 @@ export function failureFrom(error: unknown): RunFailed {
 
 /** What a thrown value shows about the mistake. Never throws. */
 export function diagnose(thrown: unknown): Diagnosis {
-  return { cause: causeOf(thrown), stack: stackOf(thrown) };
+  return { cause: causeOf(thrown), error: isError(thrown) ? headingOf(thrown) : undefined, stack: stackOf(thrown) };
+}
+
+/** The name of an error, and the first line of its message. */
+function headingOf(error: Error): string {
+  return `${errorName(error)!}: ${(fieldOf(error, 'message') ?? '').split('\n', 1)[0]!}`;
 }
 
 function causeOf(thrown: unknown): Cause | undefined {
@@ -62,18 +69,25 @@ function causeOf(thrown: unknown): Cause | undefined {
     const [, folder, stub] = /^([\w-]+): ([\w.]+)/.exec(what) ?? [];
     return stub === undefined ? { kind: 'stub' } : { kind: 'stub', name: stub, folder: folder! };
   }
+  if (name === 'SolutionError')
+    return attempt(() => {
+      const { missing } = thrown as Error & { readonly missing?: Pick<Cause, 'folder' | 'name'> };
+      return (
+        missing && { kind: 'missing file', folder: shorten(`${missing.folder}`), name: shorten(`${missing.name}`) }
+      );
+    });
   if (name === 'TypeKVError') {
     const code = attempt(() => shorten(String((thrown as Partial<TypeKVError>).code))) ?? '';
     return { kind: 'uncaught error', name: code, error: `${code}: ${message}` };
   }
   if (!PROGRAMMING_ERRORS.includes(name)) return undefined;
-  const error = `${name}: ${message.split('\n', 1)[0]!}`;
+  const error = headingOf(thrown);
   const [, imported] = attempt(() => [...shorten(thrown.message).matchAll(NOT_EXPORTED)][0]) ?? [];
   if (imported !== undefined) return { kind: 'missing export', name: imported, error };
   const [, called] = NOT_A_FUNCTION.exec(message) ?? [];
-  return called === undefined
-    ? { kind: 'programming error', error }
-    : { kind: 'missing function', name: called, error };
+  if (called !== undefined) return { kind: 'missing function', name: called, error };
+  const [, created] = NOT_A_CLASS.exec(message) ?? [];
+  return { kind: 'programming error', ...(created !== undefined && { name: created }), error };
 }
 
 /** The failure of a solution that has changed data which it shares with other code; see `own-data.ts`. */

@@ -6,7 +6,9 @@ import { TypeKVError, errorText } from '#kit/errors';
 export interface RefusedCall {
   /** The error as text: `UnknownColumnFamily: there is no column family "x"`. */
   readonly error: string;
-  /** The stack of the call, with one frame per line, innermost first. */
+  /** The error's message. A solution that passes the error on may put anything before it. */
+  readonly message: string;
+  /** The stack of the call, as V8 prints it. */
   readonly stack: string;
   /**
    * Whether the solution may have swallowed the error: this was the last call, and its error did not reach the test.
@@ -53,9 +55,12 @@ export class RecentCalls {
     if (this.calls.length > CALLS_MAX) this.calls.shift();
   }
 
-  /** The stacks of the last calls, the last one first, each with one frame per line, innermost first. */
+  /** The stacks of the last calls, the last one first, as V8 prints them. */
   last(count: number): readonly string[] {
-    return this.calls.slice(-count).reverse().map(stackOf);
+    return this.calls
+      .slice(-count)
+      .reverse()
+      .map(({ site }) => describeThrown(site));
   }
 
   /** The calls that failed, most recent first. Call this only after the run. */
@@ -64,8 +69,8 @@ export class RecentCalls {
     const calls = await Promise.all([...this.calls].reverse().map(refusedCall));
     return calls.flatMap((call, i) => {
       if (call === undefined) return [];
-      const { error, stack, isExpected } = call;
-      return { error, stack, isHidden: i === 0 && !isExpected && !this.isAnswered(error, last!.eventsBefore) };
+      const { isExpected, ...refused } = call;
+      return { ...refused, isHidden: i === 0 && !isExpected && !this.isAnswered(call.error, last!.eventsBefore) };
     });
   }
 
@@ -89,11 +94,8 @@ async function refusedCall({
   const error = answer === undefined ? thrown : await rejectionOf(answer);
   // Check the name as well as the class, because a solution may have modified the error object.
   if (!(error instanceof TypeKVError) || errorName(error) !== 'TypeKVError') return undefined;
-  return { error: String(errorText(error)), stack: stackOf({ site }), isExpected: expected.has(error) };
-}
-
-function stackOf({ site }: Pick<Call, 'site'>): string {
-  return describeThrown(site).split('\n').slice(1).join('\n');
+  const [text, message] = [String(errorText(error)), String(error.message)];
+  return { error: text, message, stack: describeThrown(site), isExpected: expected.has(error) };
 }
 
 /** The reason for which `answer` was rejected; `undefined` if it was fulfilled or is still pending. */

@@ -16,6 +16,7 @@ import type { PrintedFrame } from '#harness/trace/stack-frame';
  */
 export type CauseKind =
   | 'stub'
+  | 'missing file'
   | 'missing export'
   | 'misspelled name'
   | 'missing function'
@@ -37,11 +38,11 @@ export interface Cause {
   /** The kind of mistake. Later versions may add kinds. */
   readonly kind: CauseKind;
   /**
-   * What the mistake is about: the name of a function, the code of an error, the wrong part of a response, the
-   * `file:line` of a loop, or what an endless run waits for.
+   * What the mistake is about: the name of a function, class or file, the code of an error, the wrong part of a
+   * response, the `file:line` of a loop, or what an endless run waits for.
    */
   readonly name?: string;
-  /** The folder of a stub's part, for example `lab1`. */
+  /** The folder of the part with the stub or the missing file, for example `lab1`. */
   readonly folder?: string;
   /** The error as text, if the mistake is an error: `Stopped: the engine is closed`. */
   readonly error?: string;
@@ -50,6 +51,8 @@ export interface Cause {
 /** What the code that creates a failure knows about its origin. It is never part of a trace hash. */
 export interface Diagnosis {
   readonly cause?: Cause | undefined;
+  /** The error that was thrown, or the `error` field of a response, if the failure is about it: `TypeError: …`. */
+  readonly error?: string | undefined;
   /** Where the error was thrown, or where the reader was opened, innermost first. */
   readonly stack?: readonly PrintedFrame[] | undefined;
 }

@@ -66,10 +66,11 @@ export function withSubject<Result>(describe: DescribeSubject, run: () => Result
 export function currentSubject(own: DescribeSubject | undefined): Diagnosis & { readonly subject?: CheckSubject } {
   try {
     const described = [...enclosing, own].map((describe) => describe?.());
-    const { cause, stack, ...fields }: ReturnType<DescribeSubject> = Object.assign({}, ...described);
+    const { cause, error, stack, ...fields }: ReturnType<DescribeSubject> = Object.assign({}, ...described);
     const subject: unknown = JSON.parse(JSON.stringify(fields, withinLimits));
     const isKnown = isSubject(subject) && Object.keys(subject).length > 0;
-    return { ...(isKnown && { subject }), ...(cause && { cause }), ...(stack && { stack }) };
+    const diagnosis = { ...(cause && { cause }), ...(typeof error === 'string' && { error }), ...(stack && { stack }) };
+    return { ...(isKnown && { subject }), ...diagnosis };
   } catch {
     // The solution has returned a value that cannot be printed.
     return {};

@@ -104,7 +104,7 @@ export function checkDone(
     error === '',
     refused,
     () => `${what}: expected a response whose error is the empty string, found the error ${JSON.stringify(error)}.`,
-    () => ({ cause: unexpectedError(error) }),
+    () => ({ cause: unexpectedError(error), error }),
   );
 }
 

@@ -29,6 +29,7 @@ export function expectError(response: { error: string } | undefined, code: strin
     `${what}: expected a response whose error begins with "${code}: ", found ${JSON.stringify(error)}.`;
   check(typeof error === 'string' && error.startsWith(`${code}: `), PROPERTY, message, () => ({
     comparison: compareValues(`${code}: …`, error, 'error'),
+    error,
   }));
 }
 
@@ -47,7 +48,10 @@ export async function expectErrorResponse(
       false,
       PROPERTY,
       () => message(found),
-      () => (found.error instanceof TypeKVError ? { cause: { kind: 'error not returned' } } : diagnose(found.error)),
+      () =>
+        found.error instanceof TypeKVError
+          ? { cause: { kind: 'error not returned' }, error: errorText(found.error) }
+          : diagnose(found.error),
     );
   expectError(found, code, what);
 }

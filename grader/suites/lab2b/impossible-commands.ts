@@ -147,6 +147,7 @@ async function sendToGroup(context: ScenarioContext): Promise<void> {
       () =>
         `${what}, sent to the leader: expected a response whose error begins with "${code}: ` +
         `", found ${error === '' ? 'one without an error' : JSON.stringify(error)}.`,
+      () => ({ error }),
     );
   };
   await client.put('moon', 'Europa');

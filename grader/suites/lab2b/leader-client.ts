@@ -113,7 +113,7 @@ export class LeaderClient {
         error === '',
         PROPERTY,
         () => `${what}: expected a response without an error, found the error ${JSON.stringify(error)}.`,
-        () => ({ cause: unexpectedError(error) }),
+        () => ({ cause: unexpectedError(error), error }),
       );
       if (regionError === undefined) return response;
       await this.context.simulation.sleep(RETRY_MS);

@@ -223,6 +223,10 @@ export class ImportResolver {
   }
 
   private missing(path: string, name: string, importer: string | undefined): SolutionError {
-    return new SolutionError(describeMissing(path, importedBy(name, importer), [...this.options.parts.values()]));
+    const { parts } = this.options;
+    const [folder, home] = [...parts].find(([, each]) => each === this.partOf(path)) ?? [];
+    const file = `${path.replace(/\.js$/, '')}.ts`;
+    const missing = folder === undefined ? undefined : { folder, name: relative(home!, file).replaceAll(sep, '/') };
+    return new SolutionError(describeMissing(path, importedBy(name, importer), [...parts.values()]), missing);
   }
 }

@@ -4,6 +4,14 @@
  */
 export class SolutionError extends Error {
   override readonly name = 'SolutionError';
+
+  /** @param missing the file of a part that does not exist: `{ folder: 'lab1', name: 'raw-api.ts' }` */
+  constructor(
+    message: string,
+    readonly missing?: { readonly folder: string; readonly name: string },
+  ) {
+    super(message);
+  }
 }
 
 /** Thrown if a solution uses something that makes a run irreproducible, or that leaves the simulation. */
