@@ -1,6 +1,6 @@
 import type { PositionTooOld } from '#cluster/changes/change-reader';
 import { COPY_ORIGIN, ClusterTarget, clusterName } from '#cluster/changes/cluster-target';
-import { RequestRefused } from '#cluster/client/request-refused';
+import { NotOffered, RequestRefused } from '#cluster/client/request-refused';
 import { NoTransactions } from '#cluster/client/transactions/transaction-errors';
 import { ClusterClient, type ReachableCluster } from '#server/connect/cluster-client';
 import { ClusterError } from '#server/system/cluster-error';
@@ -76,7 +76,7 @@ export async function changefeed(flags: ChangefeedFlags): Promise<ExitCode> {
     const { safePoint } = error as Partial<PositionTooOld>;
     if (safePoint !== undefined)
       printError(flags.copyTo === undefined ? `To leave them out, begin with --from ${safePoint}.` : COPY_AGAIN);
-    if (message.includes('not implemented yet'))
+    if (error instanceof NotOffered)
       printError(
         'The stores run a solution without lab6c. Start the cluster again ' +
           `${hasReferenceOf(['lab6c']) ? 'with --assume lab6c, or ' : ''}when you have written it.`,

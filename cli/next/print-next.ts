@@ -8,7 +8,7 @@ import { type NextStep, nextStep } from '#grader/next/next-step';
 import { pagePaths } from '#grader/output/page-path';
 import { printFindings } from '#grader/output/print-results';
 import type { TextStyle } from '#grader/output/terminal';
-import { type GradedCode, commandForPart } from '#grader/run/explain/replay-command';
+import { type GradedCode, commandForPart, replayCommand } from '#grader/run/explain/replay-command';
 import type { TestTexts } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import type { TestFailure, TestResult } from '#grader/run/results';
@@ -37,8 +37,7 @@ export function describeTest(test: TestResult, { course, solution, assumed }: Gr
     test,
     ...step,
     toOpen: { page: pagePaths(step.page, course), docs: pagePaths(step.docs, course) },
-    // Remove the seed from the replay command, so that it runs all seeds of this test.
-    command: test.failure!.replay.replace(/ --seed \d+/, ''),
+    command: replayCommand({ kind: 'test', testId: test.id }, { course, solution, assumed }),
     columns,
   };
 }

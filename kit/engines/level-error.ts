@@ -5,7 +5,11 @@ import { TypeKVError } from '#kit/errors';
  * @param what the operation that failed: `cannot write`
  */
 export function levelError(what: string, error: unknown): TypeKVError {
-  return error instanceof TypeKVError ? error : new TypeKVError('DiskError', `${what}: ${reason(error as LevelError)}`);
+  if (error instanceof TypeKVError) return error;
+  const original = (error as LevelError).cause ?? (error as LevelError);
+  if (!isLocked(error)) return new TypeKVError('DiskError', `${what}: ${original.message}`);
+  const locked = new TypeKVError('DiskError', `${what}: another process or engine has it open; stop that one first`);
+  return Object.assign(locked, { cause: original });
 }
 
 /**
@@ -19,13 +23,7 @@ interface LevelError {
   readonly cause?: LevelError;
 }
 
-function reason(error: LevelError): string {
-  return isLocked(error)
-    ? 'another process or engine has it open; stop that one first'
-    : (error.cause ?? error).message;
-}
-
-/** Whether LevelDB refused to open a database because it is open already. */
+/** Whether LevelDB refused to open a database because it is open already. It also accepts a `levelError`. */
 export function isLocked(error: unknown): boolean {
   const { cause, code } = error as LevelError;
   return (cause?.code ?? code) === 'LEVEL_LOCKED';

@@ -1,5 +1,6 @@
 /** The messages between the process of a store and the process that started it. */
 import type { RaftFeatures } from '#cluster/profiles';
+import { isLocked } from '#kit/engines/level-error';
 import type { LogOptions } from './log/store-log';
 import type { SecurityFiles } from '#server/directory/security-files';
 import type { PeerInspection, StoreInspection } from './store-inspection';
@@ -83,10 +84,12 @@ export interface StoreFailure {
   readonly code: string | undefined;
   readonly message: string;
   readonly stack: string | undefined;
+  /** Whether another process has the store's data open. */
+  readonly isLocked?: boolean;
 }
 
 export function failureOf(error: unknown): StoreFailure {
   // Read the fields instead of using instanceof, which fails for an Error from another JavaScript realm.
   const { name = 'Error', message = String(error), stack, code } = (error ?? {}) as Partial<Error> & { code?: string };
-  return { name, message, stack, code };
+  return { name, message, stack, code, isLocked: isLocked(error ?? {}) };
 }

@@ -37,7 +37,7 @@ export function explainStart(
   directory: string,
   { failure, code, signal }: StoreEnd,
 ): ClusterError | StartFailed {
-  if (failure?.message.includes('has it open') === true) {
+  if (failure?.isLocked === true) {
     return new ClusterError(
       `${directory} is in use: another process has the data of store ${storeId} open. ` +
         'Stop that process, or use another directory with --directory.',

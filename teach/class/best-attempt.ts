@@ -38,11 +38,14 @@ export function needsInstructor({ problem, timing }: Submission): boolean {
 }
 
 /** The attempt that stands for all before they are graded. */
-export function standIn(attempts: readonly Submission[]): Submission {
+export function standIn(attempts: readonly Submission[], works: readonly CountingWork[]): Submission {
   const shown =
     attempts.findLast(needsInstructor) ?? attempts.findLast(({ files }) => files.size > 0) ?? attempts.at(-1)!;
   const note = `The best of ${attempts.length} attempts counts. This is ${attemptName(shown)}.`;
-  return { ...shown, notes: [note, ...shown.notes.filter((each) => !each.endsWith('(attempt: best).'))] };
+  return {
+    ...shown,
+    notes: [note, ...shown.notes.filter((each) => works.every(({ choiceNote }) => each !== choiceNote))],
+  };
 }
 
 /** @param outcomes in the order of the attempts */

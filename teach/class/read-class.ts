@@ -102,10 +102,11 @@ export async function submissionOf(
   const { assignment } = options;
   if (assignment === undefined) return readAttempt(student, key, options);
   const attempts: Submission[] = [];
-  for (const work of countingWorks(assignment, student.attempts, settings))
+  const works = countingWorks(assignment, student.attempts, settings);
+  for (const work of works)
     attempts.push(...(await readCommits(assignment, work, (each) => readAttempt(student, key, options, each))));
   if (attempts.length === 1) return attempts[0]!;
-  return { ...standIn(attempts), rivals: { assignment, attempts } };
+  return { ...standIn(attempts, works), rivals: { assignment, attempts } };
 }
 
 async function readAttempt(

@@ -30,6 +30,8 @@ export interface CountingWork {
   readonly settings: RowSettings;
   /** Why this attempt counts, if there are several. */
   readonly notes: readonly string[];
+  /** The note that says which of several attempts counts. */
+  readonly choiceNote?: string;
 }
 
 /**
@@ -72,7 +74,9 @@ export function countingWorks(
   const number = (each: Attempt): number => attempts.indexOf(each) + 1;
   return (rivals.length > 1 ? rivals : [named(usual) ?? usual]).map((attempt) => {
     const why = attempt === usual || rivals.length > 1 ? rule : `use: ${row.use}`;
-    const notes = attempts.length > 1 ? [`Attempt ${number(attempt)} of ${attempts.length} counts (${why}).`] : [];
+    const choiceNote =
+      attempts.length > 1 ? `Attempt ${number(attempt)} of ${attempts.length} counts (${why}).` : undefined;
+    const notes = choiceNote === undefined ? [] : [choiceNote];
     if (stated !== undefined && stated !== attempt)
       notes.push(`'submitted' is the time of attempt ${number(stated)}, unless 'use' names a file of another one.`);
     return {
@@ -83,6 +87,7 @@ export function countingWorks(
       competesFrom,
       settings: attempt === stated ? row : { ...row, submitted: undefined },
       notes,
+      choiceNote,
     };
   });
 }
@@ -191,6 +196,7 @@ function unknown(reason: string, alternative = ''): Timeliness {
   const remedy = `In the course file, add 'submitted: TIME' for this student${alternative}.`;
   return {
     daysLate: null,
+    whyUnknown: `${reason} ${remedy}`,
     penaltyPercent: 0,
     notes: [`No score: ${reason[0]!.toLowerCase()}${reason.slice(1)} ${remedy}`],
   };

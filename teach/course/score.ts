@@ -17,6 +17,8 @@ export interface TestPoints {
 export interface Timeliness {
   /** The started days after the student's deadline; `null` if the time is unknown. Then there is no score. */
   readonly daysLate: number | null;
+  /** Why the time is unknown, and how to state it. */
+  readonly whyUnknown?: string;
   /** The share of the score that is deducted. */
   readonly penaltyPercent: number;
   /** The start of the note of late work: when it was handed in, and how late that is. */

@@ -113,9 +113,14 @@ export function withHandPoints(
 }
 
 /** `By hand: score 18. Reason: …` */
-export function handNote({ score, add, reason }: HandPoints): string {
+export function handNote(points: HandPoints): string {
+  return `By hand: ${describeHandPoints(points)}`;
+}
+
+/** `score 18. Reason: …` */
+export function describeHandPoints({ score, add, reason }: HandPoints): string {
   const words = [score === undefined ? [] : `score ${score}`, add === undefined ? [] : `${add < 0 ? '' : '+'}${add}`];
-  return `By hand: ${words.flat().join(', ')}. ${reasonSentence(reason)}`;
+  return `${words.flat().join(', ')}. ${reasonSentence(reason)}`;
 }
 
 export function excuseNote({ reason }: Excuse): string {

@@ -5,7 +5,7 @@ import type { Student } from '#teach/class/downloads/student';
 
 import { groupKey, membersOf } from './groups';
 import type { Person, Roster } from './roster';
-import { AS_GROUP, type Found, RosterMatcher, isCalled, label } from './roster-matcher';
+import { type Found, RosterMatcher, isCalled, label } from './roster-matcher';
 
 export { PLATFORM_OF_IDS } from './roster-matcher';
 
@@ -43,7 +43,7 @@ export function matchRoster(roster: Roster, students: readonly Student[]): Roste
   checkAssigned(roster, students);
   const matcher = new RosterMatcher(roster, students);
   const authors = students.map((student) => matcher.find(student));
-  const inGroups = new Set(authors.flat().flatMap(({ people, note }) => (note === AS_GROUP ? people : [])));
+  const inGroups = new Set(authors.flat().flatMap(({ people, isGroup }) => (isGroup ? people : [])));
   const open = roster.people.filter((each) => each.isStudent && each.handIn === undefined && !inGroups.has(each));
   const partners = students.map((student, i) => partnersOf(student, authors[i]!, open));
   const found = authors.map((each, i) => [...each, ...partners[i]!]);

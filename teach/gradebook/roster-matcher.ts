@@ -15,6 +15,7 @@ export const PLATFORM_OF_IDS: Partial<Record<RosterFormat, Platform>> = {
 /** The result for one author of a hand-in. With a `doubt`, the people are only candidates. */
 export interface Found {
   readonly people: readonly Person[];
+  readonly isGroup?: boolean;
   readonly note?: string;
   readonly doubt?: string;
   readonly absent?: string;
@@ -22,7 +23,7 @@ export interface Found {
 
 type Author = Identity & Pick<Student, 'platform'>;
 
-export const AS_GROUP = 'Matched to the roster as a group.';
+const AS_GROUP = { isGroup: true, note: 'Matched to the roster as a group.' };
 
 export class RosterMatcher {
   private readonly authors: readonly Author[];
@@ -75,7 +76,7 @@ export class RosterMatcher {
     const members = membersOf(student.name, this.roster.people);
     if (student.platform === undefined && (members.length === 0 || this.byAccount(student, student).length > 0))
       return this.findByRepositoryName(student);
-    return members.length > 0 ? [{ people: members, note: AS_GROUP }] : undefined;
+    return members.length > 0 ? [{ people: members, ...AS_GROUP }] : undefined;
   }
 
   private findByRepositoryName(student: Student): Found[] | undefined {
@@ -88,7 +89,7 @@ export class RosterMatcher {
     if (reading === undefined || (isLogin && !readings.some(({ isGroup, prefix }) => isGroup && prefix === '')))
       return undefined;
     if (other !== undefined || people.length > reading.people.length) return [oneOf(student, people)];
-    if (!isUnusual || accounts.length > 0) return [{ people, note: reading.isGroup ? AS_GROUP : undefined }];
+    if (!isUnusual || accounts.length > 0) return [{ people, ...(reading.isGroup && AS_GROUP) }];
     const doubt =
       `${student.name} can belong to ${people.map(label).join(' and ')}, or to somebody who is not on the roster, ` +
       'because the names of the other hand-ins begin differently.';

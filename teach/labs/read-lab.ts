@@ -49,7 +49,7 @@ function stubOf(lab: string, file: string): string {
     return checkedStub(lab, readLabFile(file));
   } catch (error) {
     if (!(error instanceof UnstubbableReference)) throw error;
-    throw new UsageError(`${shown(file)}:${error.message.replace(/^line /, '')}.`);
+    throw new UsageError(`${shown(file)}:${error.line}: ${error.reason}.`);
   }
 }
 

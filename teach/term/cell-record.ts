@@ -58,11 +58,8 @@ export function readingOf(handIn: OwnedRow): Reading {
   return { ...handIn, readAt, grading: { tests: tests.sort().join(), options: optionWords(results), typekv } };
 }
 
-/** The `options` of a grade that the students get with `npx typekv grade`. */
-const DEFAULT_OPTIONS = 'the default seeds';
-
 function optionWords({ options: { seeds, seedBase, assumed } }: ClassResults): string {
-  const count = seeds === null ? DEFAULT_OPTIONS : quantity(seeds, 'seed');
+  const count = seeds === null ? 'the default seeds' : quantity(seeds, 'seed');
   const reference = assumed.length === 0 ? '' : ` and --assume ${assumed.toSorted().join()}`;
   return `${count}${seedBase === 1 ? '' : ` from ${seedBase}`}${reference}`;
 }
@@ -75,7 +72,9 @@ export function testedWork({ state, reading, byHand }: CellRecord): Reading | un
 /** Says that a score may come from a trial. It counts, because an instructor may choose other seeds on purpose. */
 export function trialWarning(cell: CellRecord): string | undefined {
   const reading = testedWork(cell);
-  if (reading === undefined || reading.grading.options === DEFAULT_OPTIONS) return undefined;
+  if (reading === undefined) return undefined;
+  const { seeds, seedBase, assumed } = reading.folder.results.options;
+  if (seeds === null && seedBase === 1 && assumed.length === 0) return undefined;
   return `${reading.folder.path} was graded with ${reading.grading.options}. Students may see other points.`;
 }
 

@@ -37,7 +37,7 @@ export function rowScore(reading: Reading, settings: RowSettings): RowScore {
   });
   if (scores.length === 0) return again('The attempts that count now cannot be read.');
   const work = bestOf(scores);
-  if (work.score === undefined) return { gap: work.timing.notes.join(' ').replace(/^No score: (.)/, upperCase) };
+  if (work.score === undefined) return { gap: work.timing.whyUnknown ?? work.timing.notes.join(' ') };
   if (isBeyondBudget(assignment, row, work) && (settings.use ?? settings.revision) === undefined)
     return { gap: BEYOND_BUDGET };
   const count = row.attempt?.count ?? 1;
@@ -73,10 +73,6 @@ function isExtended({ row }: Reading, { commitRule, settings }: CountingWork): b
 const BEYOND_BUDGET =
   'The late budget does not cover the last work, which scores 0. If earlier work should count, name it with ' +
   "'revision' or 'use', and grade again. Otherwise enter the score by hand.";
-
-function upperCase(_: string, letter: string): string {
-  return letter.toUpperCase();
-}
 
 /** The work that counts now; `undefined` if the folder has too few facts to say. */
 function worksOf(

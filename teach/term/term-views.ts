@@ -6,7 +6,7 @@ import { nameWithId } from '#teach/class/describe';
 import { frame, linkTo, nameMarkup } from '#teach/class/overview/frame';
 import type { ProblemGroup } from '#teach/class/problems';
 import { timeText } from '#teach/course/times';
-import { handNote } from '#teach/course/work-score';
+import { describeHandPoints } from '#teach/course/work-score';
 
 import { type CellRecord, type Reading, isGap, trialWarning } from './cell-record';
 import type { TermRow, TermTable } from './term-table';
@@ -54,7 +54,7 @@ export function termPage(table: TermTable, groups: readonly ProblemGroup[]): str
   ]);
   const regrades = rows.flatMap((row) =>
     row.cells.flatMap(({ byHand }, i) =>
-      byHand.map((points) => ({ row, column: i, note: handNote(points).replace('By hand: ', '') })),
+      byHand.map((points) => ({ row, column: i, note: describeHandPoints(points) })),
     ),
   );
   const byHand = regrades

@@ -39,10 +39,9 @@ export const optionRules: OptionRules<StubsFlags> = {
  */
 export async function stubs(options: StubOptions): Promise<ExitCode> {
   try {
-    const { files, differences } = await generateStubs(options);
+    const { files, changed, differences } = await generateStubs(options);
     if (options.check && differences.length > 0) return reportDifferences(differences);
-    for (const difference of differences)
-      console.log(`written: ${difference.replace(/ (?:is missing|differs from).*$/, '')}`);
+    for (const name of changed) console.log(`${files.has(name) ? 'written' : 'removed'}: ${name}`);
     console.log(`labs/ is up to date: ${quantity(files.size, 'stub')}.`);
     return EXIT.pass;
   } catch (error) {

@@ -30,7 +30,9 @@ export interface StubResult {
   readonly files: Map<string, string>;
   /** The same files with the hints of their doc comments. */
   readonly guided: Map<string, string>;
-  /** How labs/ differed from the generated files, one line per file. Without `check`, these files were updated. */
+  /** The files of labs/ that differed from the generated ones. Without `check`, they were updated or removed. */
+  readonly changed: string[];
+  /** How they differed, one line per file. */
   readonly differences: string[];
 }
 
@@ -51,7 +53,12 @@ export async function generateStubs(options: StubOptions): Promise<StubResult> {
     if (!options.force) refuseToLose(unsavedWork(options.root).filter((name) => !isTest(name)));
     for (const name of changed) replace(path.join(options.root, name), files.get(name));
   }
-  return { files, guided, differences: changed.map((name) => difference(name, files.get(name), present.get(name))) };
+  return {
+    files,
+    guided,
+    changed,
+    differences: changed.map((name) => difference(name, files.get(name), present.get(name))),
+  };
 }
 
 /** The stubs with their hints. It reads only reference/, because labs/ may have any files of a student. */

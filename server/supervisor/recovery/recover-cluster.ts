@@ -8,7 +8,7 @@ import { GROUP_REGION_ID, groupRegion } from '#cluster/scheduler-group/group-reg
 import { EMPTY_BYTES } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { Engine, KeyRange, WriteOperation } from '#kit/engine';
-import { diskRemedy, withRemedy } from '#kit/engines/level-error';
+import { diskRemedy, isLocked, withRemedy } from '#kit/engines/level-error';
 import { MemEngine } from '#kit/engines/mem-engine';
 import { contains } from '#kit/store/key-range';
 import { RAFT_COLUMN_FAMILY, storeIdentKey } from '#kit/store/layout';
@@ -122,7 +122,7 @@ async function openDisks(folders: Folders, kind: 'store' | 'scheduler', known: C
     } catch (error) {
       await engine.close();
       const { message } = error as Error;
-      if (message.includes('has it open'))
+      if (isLocked(error))
         throw new ClusterError(`${directory} is in use. Stop the cluster first: npx typekv cluster stop`);
       // A recovery without an intact store would lose writes needlessly.
       if (diskRemedy(message) !== undefined) throw new ClusterError(withRemedy(message));
