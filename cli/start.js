@@ -39,7 +39,9 @@ function start(words) {
       require('./main.ts').main(words);
     }
   } catch (error) {
-    console.error(describeInstallationError(error) || error);
+    const cure = describeInstallationError(error);
+    if (cure === undefined) console.error('Internal error: TypeKV itself failed.', error);
+    else console.error(cure);
     process.exitCode = INTERNAL_ERROR;
   }
 }

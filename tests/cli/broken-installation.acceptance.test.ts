@@ -3,7 +3,7 @@
  * Method: run a copy of the checkout, and take files away from its packages.
  */
 import { execFileSync, spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -101,6 +101,14 @@ test('a compiler whose binary does not load is named', async () => {
 test('on Windows on Arm, the cure for LevelDB is another Node', async () => {
   const preload = "Object.assign(process.env, { npm_config_platform: 'win32', npm_config_arch: 'arm64' });";
   expectSentence(await run('cluster --help', preload), 'LevelDB', 'the x64 build of Node');
+});
+
+test('a damaged file of the edition is reported as a failure of TypeKV', async () => {
+  const folder = join(copy, 'grader', 'extra-tests');
+  mkdirSync(folder);
+  writeFileSync(join(folder, 'tests.json'), '{');
+  const { status, stderr } = await run('parts').finally(() => rmSync(folder, { recursive: true }));
+  expect([status, stderr]).toEqual([EXIT.internalError, expect.stringMatching(/^Internal error: TypeKV itself/)]);
 });
 
 test('a grade needs no binary of LevelDB', async () =>
