@@ -1,4 +1,3 @@
-import { pagePaths } from '#grader/output/page-path';
 import { hintCommand } from '#harness/report/hint-command';
 import { wrap } from '#harness/report/text/wrap';
 
@@ -19,6 +18,6 @@ export function printHint({ test, page, toOpen, section, hints, command, columns
 
 /** @param number the 1-based number of the hint */
 export function hintLines(hints: readonly string[], number: number, columns: number): string[] {
-  const lines = pagePaths(hints[number - 1]!).split('\n');
+  const lines = hints[number - 1]!.split('\n');
   return [`Hint ${number} of ${hints.length}:`, ...lines.flatMap((line) => wrap(`  ${line}`, columns))];
 }

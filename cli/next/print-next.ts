@@ -36,6 +36,7 @@ export function describeTest(test: TestResult, { course, solution, assumed }: Gr
   return {
     test,
     ...step,
+    hints: step.hints.map((hint) => pagePaths(hint, course)),
     toOpen: { page: pagePaths(step.page, course), docs: pagePaths(step.docs, course) },
     command: replayCommand({ kind: 'test', testId: test.id }, { course, solution, assumed }),
     columns,

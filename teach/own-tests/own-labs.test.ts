@@ -3,6 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { printHint } from '#cli/next/print-hint';
+import { describeTest } from '#cli/next/print-next';
 import { printOwnLabs } from '#cli/parts/print-own-labs';
 import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
@@ -11,6 +13,7 @@ import { replayCommand } from '#grader/run/explain/replay-command';
 import { hasFilesOf } from '#grader/run/plan/parts-home';
 import { select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
+import type { TestResult } from '#grader/run/results';
 import { courseOfTask } from '#grader/worker/run-task';
 import { hintCommand } from '#harness/report/hint-command';
 import { PARTS } from '#kit/parts';
@@ -59,6 +62,20 @@ test('the commands that an author reads name the course file', () => {
   const replay = replayCommand({ kind: 'seed', testId: 'add-one/adds', seed: 1 }, code);
   expect(hintCommand('add-one/adds', replay)).toMatch(/--more --course .*course\.yml/);
   expect(printOwnLabs('next', code)).toMatch(/npx typekv next add-one --course .*course\.yml/);
+});
+
+test("a hint that names the page of an own lab leads its author to the author's file", () => {
+  const labs = course.files!.labs!.map((lab) => ({
+    ...lab,
+    page: '# Sums\n\n<details><summary>Hint</summary>\n\nRead docs/add-one.md again.\n\n</details>\n',
+  }));
+  const failure = { docs: 'docs/add-one.md#sums', rule: 'sums', replay: '' };
+  const next = describeTest(
+    { id: 'add-one/adds', verdict: 'violation', failure } as TestResult,
+    { ...code, course: course.with({ files: { ...course.files!, labs } }), solution: { name: 'reference', folder } },
+    1_000,
+  );
+  expect(printHint(next, 1)).toMatch(/Read \S*add-one\/lab\.md again/);
 });
 
 test('a test of an own lab that is not named leads to that lab', () => {
