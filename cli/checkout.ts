@@ -54,7 +54,6 @@ const FILES: Readonly<Record<keyof Functions, string>> = {
   queuedRounds: '#teach/queued-rounds',
   renderLabPages: '#teach/labs/page/lab-pages',
   renderSite: '#tools/site/render-site',
-
   withLaterStubs: '#tools/stubs/later-stubs',
 };
 

@@ -28,7 +28,6 @@ export function main(words: string[], load = loadCommand): void {
 
 async function run(words: readonly string[], load: typeof loadCommand): Promise<ExitCode> {
   let code: ExitCode = EXIT.pass;
-
   const name = Object.keys(COMMANDS).find((candidate) => candidate === words[0]);
   const refusal = name === undefined ? whyNotInProject(words[0] ?? '') : undefined;
   if (refusal !== undefined) throw new UsageError(refusal);

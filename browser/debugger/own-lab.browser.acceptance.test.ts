@@ -76,7 +76,6 @@ describeInBrowser('the debugger in an own lab', () => {
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'typekv-debugger-'));
     writeRelaySolution(folder);
-
     browser = await chromium.launch(CHROMIUM);
     page = await browser.newPage();
     await page.addInitScript(KEEP_MOMENT);

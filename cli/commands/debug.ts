@@ -74,7 +74,6 @@ export const optionRules: OptionRules<DebugFlags> = {
 /** Writes the debugger page, in which the user chooses the next event of a run. */
 async function debug(part: string | undefined, flags: DebugFlags): Promise<ExitCode> {
   const { solution, output, open } = flags;
-
   const run = debuggedRun(await selectRun(part, flags), solution);
   const file = output ?? join('reports', `debug-${run.testId.replace('/', '-')}-${run.seed}.html`);
   showProgress('Building the debugger');

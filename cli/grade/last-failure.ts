@@ -44,10 +44,7 @@ export class LastFailure {
    * @param file the value of `--file`
    */
   save(results: readonly TestResult[], assumed: ReadonlySet<string>, course?: string, file?: string): void {
-    const first = reasonsOf(
-      results.filter(({ failure }) => failure !== undefined),
-      this.course,
-    )[0]?.[0];
+    const first = reasonsOf(results, this.course)[0]?.[0];
     if (first === undefined) return;
     const { seed, report } = first.failure!;
     const run: FailingRun = {

@@ -53,25 +53,19 @@ export function printWhatNext(results: GradeResults, options: WhatNextOptions): 
   return `\n${lines.map(visibleText).join('\n')}\n`;
 }
 
+/** The code for a command that names another solution, and assumes no part. */
+function withSolution(name: string, { course, solution }: GradedCode): GradedCode {
+  return { course, solution: { ...solution, name }, assumed: new Set() };
+}
+
 /** The author of a lab has no stubs to work on: only a project that is made from an edition has them. */
-function afterReference({ name, source }: CoursePart, { course, solution }: GradedCode): string {
-  if (source === undefined) {
-    const code = { course, solution: { ...solution, name: 'labs' }, assumed: new Set<string>() };
-    return `To write it yourself: ${commandForPart('next', name, code)}`;
-  }
+function afterReference({ name, source }: CoursePart, code: GradedCode): string {
+  if (source === undefined) return `To write it yourself: ${commandForPart('next', name, withSolution('labs', code))}`;
+  const { course } = code;
   const [, file] = course.commandOptions;
   const only = file !== undefined && fromTeach('assignsOnlyOwnLabs')(file) ? ['--only-own-labs'] : [];
-  const words = [
-    'npx',
-    'typekv',
-    'pack',
-    ...course.commandOptions,
-    ...only,
-    '--without-solutions',
-    '--out',
-    '../typekv.tgz',
-  ];
-  return `To make the file for your students:\n  ${shellCommand(words)}`;
+  const options = [...course.commandOptions, ...only, '--without-solutions', '--out', '../typekv.tgz'];
+  return `To make the file for your students:\n  ${shellCommand(['npx', 'typekv', 'pack', ...options])}`;
 }
 
 function writeStub(part: Part, { failure }: TestResult, options: WhatNextOptions): string[] {
@@ -81,15 +75,7 @@ function writeStub(part: Part, { failure }: TestResult, options: WhatNextOptions
       ? failure!.message
       : `Write ${stub.name} in ${withSlashes(relative(process.cwd(), stub.file))}:${stub.line}.`;
   const { course, folders } = options;
-  const passing = shellCommand([
-    'npx',
-    'typekv',
-    'grade',
-    part.name,
-    ...course.commandOptions,
-    '--solution',
-    'reference',
-  ]);
+  const passing = commandForPart('grade', part.name, withSolution('reference', options));
   const showsPassing = isUntouched(part, options) && hasReferenceOf(Object.keys(folders), thisEdition(course));
   return [
     ...wrap(stateSentence(part, options), options.columns),

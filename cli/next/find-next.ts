@@ -37,11 +37,8 @@ export async function findNext(
   parts: readonly CoursePart[],
   options: FindNextOptions,
 ): Promise<TestResult | undefined> {
-  const remembered = new RememberedResults(
-    solution,
-    foldersFor(solution, parts, options.assumed ?? new Set()),
-    options.course,
-  );
+  const folders = foldersFor(solution, parts, options.assumed ?? new Set());
+  const remembered = new RememberedResults(solution, folders, options.course);
   for (const part of parts) {
     const grading = new PartGrading(solution, part, remembered, options);
     const close = (): void => grading.close();
@@ -56,13 +53,8 @@ export async function findNext(
 /** The tests of a part in the groups in which they run: those of each task, and then those on real sockets. */
 export function stepsOf(tests: readonly PlannedTest[], course: Course): readonly (readonly PlannedTest[])[] {
   const real = tests.filter(({ test }) => test.kind === 'real');
-  return [
-    ...tasksOf(
-      tests.filter(({ test }) => test.kind === 'simulated'),
-      course,
-    ),
-    ...(real.length === 0 ? [] : [real]),
-  ];
+  const simulated = tests.filter(({ test }) => test.kind === 'simulated');
+  return [...tasksOf(simulated, course), ...(real.length === 0 ? [] : [real])];
 }
 
 /** Groups the tests of a part by the task of the lab's instructions that they check, in the order of these tasks. */
@@ -87,8 +79,8 @@ class PartGrading {
   async firstFailure(): Promise<TestResult | undefined> {
     const tests = this.options.tests.filter(({ test }) => test.part === this.part.name);
     for (const task of stepsOf(tests, this.options.course)) {
-      const failed = (await this.resultsOf(task)).filter(({ failure }) => failure !== undefined);
-      if (failed.length > 0) return reasonsOf(failed, this.options.course)[0]![0];
+      const [first] = reasonsOf(await this.resultsOf(task), this.options.course);
+      if (first !== undefined) return first[0];
     }
     return undefined;
   }

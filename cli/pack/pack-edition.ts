@@ -51,7 +51,6 @@ async function pack(file: string, options: PackOptions): Promise<void> {
   const pages = extraTests?.labs && fromTeach('renderLabPages')(course);
   showProgress('Making the stubs');
   const edition: Edition = { kind: 'students', reference };
-
   const stubs = await stubTexts(course);
   const folder = makeTemporaryFolder('typekv-pack-');
   try {
@@ -99,7 +98,6 @@ function writeExtraTests(folder: string, files: ExtraTestFiles): void {
 function writeOwnLab(edition: string, part: CoursePart, hasSolution: boolean): void {
   write(join(edition, pageFile(part)), part.readPage());
   if (!hasSolution) return;
-
   for (const [path, text] of Object.entries(sourcesIn(part.reference, decodeExactly)))
     write(join(edition, 'reference', part.folder, path), text);
 }

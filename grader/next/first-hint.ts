@@ -17,7 +17,7 @@ function hasHints(testId: string, course: Course): boolean {
 }
 
 /** Whether `typekv next --more` may say something about a failure. The author of a lab need not write any hints. */
-export function offersHints(result: FailedResult, course = EDITION): boolean {
+export function offersHints(result: FailedResult, course: Course): boolean {
   if (!hasHints(result.id, course)) return false;
   const part = course.part(partOf(result.id));
   return part?.isOwnLab !== true || nextStep(result, [], hintsOfPart(part), course).hints.length > 0;

@@ -7,10 +7,10 @@ export function failedTests({ parts }: GradeResults): readonly TestResult[] {
   return parts.flatMap(({ tests }) => tests).filter(({ failure }) => failure !== undefined);
 }
 
-/** The failed tests, grouped by their reason. The first test of the first group is the one to work on now. */
-export function reasonsOf(failed: readonly TestResult[], course: Course): readonly (readonly TestResult[])[] {
+/** The failed ones of `tests`, grouped by their reason. The first test of the first group is the one to work on. */
+export function reasonsOf(tests: readonly TestResult[], course: Course): readonly (readonly TestResult[])[] {
   return groupByReason(
-    failed,
+    tests.filter(({ failure }) => failure !== undefined),
     (test) => ({ ...test.failure!, ...kindOf(test), clause: test.failure!.clause?.text }),
     course,
   );

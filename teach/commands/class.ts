@@ -144,16 +144,8 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
   const assignment = readAssignment(flags);
   const course = courseToGrade({ ...flags, assignment: assignment?.name });
   const named = parts.split(',').filter((name) => name !== '');
-  const selection = select(
-    {
-      parts: partsToGrade(assignment, { parts: named, assume, test }),
-      assume,
-      test,
-      seeds,
-      seedBase,
-    },
-    course,
-  );
+  const graded = partsToGrade(assignment, { parts: named, assume, test });
+  const selection = select({ parts: graded, assume, test, seeds, seedBase }, course);
   const earlier = flags.since === undefined ? undefined : readClassResults('--since', flags.since);
   const roster = flags.roster === undefined ? undefined : readRoster(flags.roster);
   roster?.notes.forEach((note) => print(note));

@@ -62,7 +62,6 @@ function assignmentsOf(root: Setting, file: string): readonly Assignment[] {
   const withdrawn = students.filter(({ isWithdrawn }) => isWithdrawn).map(({ id, place }) => ({ id, place }));
   const folder = dirname(resolve(file));
   const labs = labsOf(fields.labs, folder);
-
   const course = { zone, hasGuesses, lateBudget, withdrawn, labs, folder };
   const all = entries.map((entry) => assignmentOf(entry, course));
   if (all.every(({ late }) => late.budget === undefined))

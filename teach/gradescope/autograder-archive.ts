@@ -32,14 +32,8 @@ export interface Autograder {
 const PACKAGE = { name: 'autograder', private: true, dependencies: { typekv: 'file:typekv.tgz' } };
 
 /** The archive that an instructor uploads: `setup.sh`, `run_autograder`, and TypeKV as a package. */
-export async function autograderArchive({
-  course,
-  parts,
-  words,
-  seconds,
-  reference,
-  policy,
-}: Autograder): Promise<Uint8Array> {
+export async function autograderArchive(autograder: Autograder): Promise<Uint8Array> {
+  const { course, parts, words, seconds, reference, policy } = autograder;
   const values = {
     NODE_VERSION: process.versions.node,
     ARGUMENTS: shellCommand(words, 'linux'),

@@ -70,7 +70,6 @@ function problemOfAnchor(test: GradedTest, part: CoursePart, course: Course): st
   if (isGiven && findPageWith(docsAnchor, part) !== undefined) return undefined;
   if (test.kind === 'simulated' && test.usesLabApi === true)
     return `names the section '${docsAnchor}', but ${pagePaths(pageFile(part), course)} has no such heading.`;
-
   const usual = [...new Set(testsOf(part).map((each) => each.docsAnchor))];
   return (
     `${isGiven ? `has the unknown docsAnchor '${docsAnchor}'` : 'has no docsAnchor'}. ` +

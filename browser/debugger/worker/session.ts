@@ -57,14 +57,8 @@ function nothingToDecide(id: string, end: End, course: Course): string {
   if (id.includes('/free-run-') || end.verdict === 'crash' || end.verdict === 'unknown')
     return `The run failed before its first event: ${end.message}`;
   const [part, name] = id.split('/');
-  const command = [
-    'npx typekv grade',
-    part,
-    '--test',
-    name,
-    ...(optionsToFind(id, course) ?? []),
-    '--seed 1 --in-process',
-  ];
+  const options = optionsToFind(id, course) ?? [];
+  const command = ['npx typekv grade', part, '--test', name, ...options, '--seed 1 --in-process'];
   return (
     'This test only calls functions of the solution, so there is nothing to decide. ' +
     'If it fails, its report shows each call. ' +

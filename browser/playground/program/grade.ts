@@ -105,10 +105,7 @@ function describeFailures(
   runs: readonly TestRun[],
   code: GradedCode,
 ): GradeOutcome['failures'] {
-  const reasons = reasonsOf(
-    tests.filter(({ failure }) => failure !== undefined),
-    code.course,
-  );
+  const reasons = reasonsOf(tests, code.course);
   const details = reasons.flatMap((group) =>
     group.map((failed): readonly [string, FailureDetails] => {
       const run = runs.find(({ test }) => test.id === failed.id)!;

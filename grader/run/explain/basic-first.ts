@@ -27,7 +27,6 @@ function nameOfLevel({ verdict, property }: FailureKind, test: GradedTest): Leve
   const { level, levelInSimulation = 'invariant' } = recordOf(property);
   if (level !== undefined) return level;
   if (verdict === 'crash') return 'crash';
-
   const byMethod = test.kind === 'simulated' ? LEVEL_OF_METHOD[test.method] : 'scripted test';
   return byMethod ?? levelInSimulation;
 }

@@ -92,12 +92,8 @@ function selectOwn(
     throw new UsageError(`--file ${options.file}: its tests belong to parts that are assumed, or not selected.`);
   for (const { part } of own) course.requireUsed(part, course.partsNamed(part) ?? []);
   const tests = planTests(own, options, replayed, course);
-  return {
-    course,
-    parts: available.filter(({ name }) => tests.some(({ test }) => test.part === name)),
-    assumed,
-    tests,
-  };
+  const parts = available.filter(({ name }) => tests.some(({ test }) => test.part === name));
+  return { course, parts, assumed, tests };
 }
 
 function planTests(

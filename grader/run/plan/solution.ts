@@ -159,7 +159,6 @@ function folderIn({ name, folder }: Solution, record: CoursePart): string {
   const similar = found === undefined ? similarFolder(folder, part) : undefined;
   if (similar !== undefined)
     throw new UsageError(`--solution ${name}: there is no ${part}/. ${renameFolder(similar, part)}`);
-
   if (source !== undefined && found === undefined)
     throw new UsageError(`There is no ${part}/ in ${name}. ${WHOSE_CODE}`);
   if (source !== undefined && realpathSync(found!) === realpathSync(source.folder))

@@ -76,16 +76,8 @@ async function examine(job: JobSettings, examOptions: ExamOptions): Promise<Exam
 function selectTests({ options, only, courseOptions: findOptions }: JobSettings): Selection {
   const { parts, assumed, seeds, seedBase, test, guesses: hasGuesses } = options;
   const course = new Course({ files: readExtraTests(EXTRA_TESTS_FILE), findOptions, hasGuesses });
-  const selection = select(
-    {
-      parts,
-      assume: assumed.join(','),
-      test: only?.test ?? test,
-      seeds: seeds ?? undefined,
-      seedBase,
-    },
-    course,
-  );
+  const assume = assumed.join(',');
+  const selection = select({ parts, assume, test: only?.test ?? test, seeds: seeds ?? undefined, seedBase }, course);
   return only === undefined
     ? selection
     : { ...selection, tests: selection.tests.map((plan) => ({ ...plan, ...only, test: plan.test })) };

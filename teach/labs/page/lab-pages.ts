@@ -57,12 +57,8 @@ export function renderLabPages(course: Course, hasAnswers = false): readonly Lab
 
 function linkedLab(name: string, course: Course): LinkedLab {
   const { labs = [] } = course.files!;
-  return {
-    source: course.part(name)!.source!,
-    lab: labs.find((lab) => lab.name === name)!,
-    labs,
-    sources: course.sources!,
-  };
+  const lab = labs.find((each) => each.name === name)!;
+  return { source: course.part(name)!.source!, lab, labs, sources: course.sources! };
 }
 
 /** The pages for `docs --course`. */
