@@ -107,12 +107,13 @@ export function describeLog({ entries, snapshotIndex, snapshotTerm }: LogState):
   return snapshotIndex === 0 ? shown : `${shown}, after ${snapshotIndex}@${snapshotTerm}`;
 }
 
+/** Leaves out the holes that a solution may have made in the array. */
 export function logFacts(
   entries: readonly { readonly index: number; readonly term: number }[],
   { snapshotIndex, snapshotTerm } = { snapshotIndex: 0, snapshotTerm: 0 },
 ): LogFacts {
   return {
-    entries: entries.slice(-ENTRIES_KEPT).map(entryPosition),
+    entries: entries.slice(-ENTRIES_KEPT).filter(Boolean).map(entryPosition),
     ...(snapshotIndex !== 0 && { snapshot: entryPosition({ index: snapshotIndex, term: snapshotTerm }) }),
   };
 }

@@ -1,4 +1,4 @@
-import { printMessage } from './print-message';
+import { printMessage, valuesIn } from './print-message';
 
 test('a message is printed without its type, whatever plain data it has', () => {
   const message = { type: 'accept', ballot: [3, 1], ok: false, value: null, none: undefined, seen: new Set([2]) };
@@ -16,4 +16,8 @@ test('the fields after a large collection are still shown', () => {
 
 test('a long text keeps its end, where an append changes it', () => {
   expect(printMessage({ value: `${'a;'.repeat(500)}last;` })).toMatch(/^value "a;a;a;a;….{18}last;"$/);
+});
+
+test('the values of a message are plain JSON', () => {
+  expect(valuesIn({ until: Infinity, sum: NaN, at: 5n, count: 2 })).toEqual(['Infinity', 'NaN', '5', 2]);
 });

@@ -45,7 +45,9 @@ export function valuesIn(data: unknown): PlainValue[] {
   const values: PlainValue[] = [];
   let visits = 0;
   const visit = (value: unknown): void => {
-    if (typeof value === 'number' || typeof value === 'boolean') values.push(value);
+    if (typeof value === 'boolean') values.push(value);
+    // JSON has no Infinity and no NaN.
+    else if (typeof value === 'number') values.push(Number.isFinite(value) ? value : String(value));
     else if (typeof value === 'string' || typeof value === 'bigint') values.push(shorten(String(value), VALUE_MAX));
     else if (value instanceof Uint8Array) values.push(value.length === 0 ? '' : printBytes(value));
     else if (typeof value === 'object' && value !== null) {
