@@ -18,7 +18,7 @@ import {
   requireWait,
 } from './arguments';
 import { LabClient } from './client';
-import { checkExpectation, isAsExpected, requireExpectation, setClockOfRun } from './expectation';
+import { checkExpectation, isAsExpected, noteInspection, requireExpectation, setClockOfRun } from './expectation';
 import { CallLog } from './linearizability';
 import { LabNode, type Methods, type Neighbours, nodeFor } from './node';
 import type * as ReadyMadeFile from './ready-made-group';
@@ -283,6 +283,8 @@ export class LabWorld {
     requireFunction('the argument of invariant', checks);
     this.simulation.invariant(() => {
       const result: unknown = checks();
+      // What an invariant has inspected is not the topic of the test's next check.
+      noteInspection(undefined);
       // A test that returns a condition, or awaits something, would check nothing.
       requireThat(result === undefined, 'the result of an invariant, which calls check,', 'undefined', result);
     });

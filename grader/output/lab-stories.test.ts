@@ -278,3 +278,44 @@ test('a timer after a read of the disk is not told as a part of the start', asyn
   });
   expect(steps[0]).toBe('At 100 ms, keeper writes `"x"=1`.');
 });
+
+/** A keeper that gets the ids 6, 7 and 8, and gives up on each after a while. It writes nothing. */
+async function givesUp(world: World) {
+  const keeper = world.node('keeper', (node: Node<Copy>) => {
+    const states = new Map<number, string>();
+    node.onMessage((_, { value }) => void node.runtime.setTimer(50, () => void states.set(value, 'abort')));
+    node.onDescribe(() => Object.fromEntries(Array.from(states, ([id, state]) => [`transaction ${id}`, state])));
+    return { state: (id: number) => states.get(id) };
+  });
+  const sender = world.node('sender', (node: Node<Copy>) => ({
+    send: (value: number) => node.send('keeper', { type: 'copy', value }),
+  }));
+  for (const id of [6, 7, 8]) {
+    await world.client().call(sender, 'send', id);
+    await world.sleep(100);
+  }
+  return keeper;
+}
+
+test('a story has the change of a field whose name has the inspected id', async () => {
+  const { steps } = await failureOf(async (world) => {
+    const at = await givesUp(world);
+    check('Rule', { what: 'it', expected: 'commit', found: at.inspect('state', 7), at });
+  });
+  expect(steps.join('\n')).toContain('sets transaction 7 to `abort`');
+  expect(steps.join('\n')).not.toContain('transaction 8');
+});
+
+test('what an invariant inspects is not the topic of another check', async () => {
+  const storyWith = async (inspectedId?: number): Promise<string[]> => {
+    const { steps } = await failureOf(async (world) => {
+      const at = await givesUp(world);
+      if (inspectedId !== undefined) world.invariant(() => void at.inspect('state', inspectedId));
+      // The invariant runs between these two events, at the moment of the check.
+      await Promise.all([world.sleep(1), world.sleep(1)]);
+      check('Rule', { what: 'it', expected: 1, found: 2, at });
+    });
+    return steps;
+  };
+  expect(await storyWith(7)).toEqual(await storyWith());
+});

@@ -26,9 +26,10 @@ export function valuesOf(reaction: Reaction): ReadonlySet<string> {
   const { input, changes } = reaction;
   const messages = [...(input === undefined ? [] : [input.send]), ...eventsOfKind(reaction, 'send')];
   const written = eventsOfKind(reaction, 'write').flatMap(({ data }) => data.batch ?? []);
-  return new Set(
-    [...messages.map(({ data }) => data.request ?? data), ...written].flatMap(textsIn).concat(...changes.values()),
-  );
+  // A solution can describe itself only with texts and numbers, so an id is often a word in one: `transaction 7`.
+  const described = [...changes].flat().flatMap((text) => [text, ...text.split(/\W+/)]);
+  const facts = [...messages.map(({ data }) => data.request ?? data), ...written];
+  return new Set([...facts.flatMap(textsIn), ...described]);
 }
 
 /** Values are compared as texts, because the keys of a disk are texts. */
