@@ -126,7 +126,8 @@ function summaryOf(gap: readonly TraceEvent[], next: readonly TraceEvent[]): Tra
 const CONDITIONS: ReadonlySet<string> = new Set(['start', 'crash', 'pause', 'resume']);
 const STATES: ReadonlySet<string> = new Set(['status', 'region', 'description']);
 const BEGINNINGS: ReadonlySet<string> = new Set(['send', 'invoke', 'file']);
-const ENDS: ReadonlySet<string> = new Set(['receive', 'drop', 'return', 'file done']);
+/** The kinds of events that end a message or a call. */
+export const ENDS: ReadonlySet<string> = new Set(['receive', 'drop', 'return', 'file done']);
 
 /**
  * A key for what an event describes: a message, an operation, or the status of an actor. A later event with the same

@@ -62,8 +62,8 @@ export function describeReady(ready: Ready): string {
 
 /** The content of this note has only the fields that are not empty. */
 export function returnsReady(ready: Ready): ResultNote {
-  const content = printFields(readyFields(ready).filter(([, text]) => text !== '')) || 'nothing';
-  return { ...returns(describeReady(ready)), content };
+  const fields = readyFields(ready);
+  return { ...returns(printFields(fields)), content: printFields(fields.filter(([, text]) => text)) || 'nothing' };
 }
 
 function readyFields({ hardState, entries, committedEntries, messages, snapshot }: Ready): [string, string][] {

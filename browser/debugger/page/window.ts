@@ -2,7 +2,7 @@ import type { StepEvent } from '#cli/debug/messages';
 import { type RunModel, runModelOf } from '#harness/report/model/run-model';
 import type { FailureReport } from '#harness/report/report-data';
 import { STEP_LENGTH } from '#harness/report/model/step-axis';
-import { subjectOf } from '#harness/report/decisive-part';
+import { ENDS, subjectOf } from '#harness/report/decisive-part';
 
 /** Routine kinds of events. A step that has only such events, as most steps do, gets no column in the diagram. */
 const ROUTINE: ReadonlySet<string> = new Set(['timer', 'get', 'next', 'written', 'state', 'reader', 'log']);
@@ -123,5 +123,3 @@ function stillTrue(trace: readonly StepEvent[], end: number): StepEvent[] {
 
 const STANDING: ReadonlySet<string> = new Set(['status', 'description', 'start', 'crash', 'pause', 'resume']);
 const PASSING: ReadonlySet<string> = new Set(['send', 'receive', 'drop', 'invoke', 'return', 'file', 'file done']);
-/** The kinds of events that end a message or a call. */
-const ENDS: ReadonlySet<string> = new Set(['receive', 'drop', 'return', 'file done']);

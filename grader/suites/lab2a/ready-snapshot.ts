@@ -85,7 +85,7 @@ function describeLogState({ log, pendingSnapshot }: RaftState): StateNote {
     committed,
     applied,
     stable,
-    pendingSnapshot: index === undefined ? 'none' : `as of ${index}`,
+    pendingSnapshot: index === undefined ? '' : `as of ${index}`,
   };
 }
 
