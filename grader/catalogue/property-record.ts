@@ -19,10 +19,10 @@ export interface PropertyRecord {
    */
   readonly concern?: 'chore' | 'sharing' | 'speed';
   /**
-   * The harm that a violation does in a real system. An exam's key has it, because a test's message states only a
-   * symptom. If the property can be violated in opposite ways, it has one text for each way.
+   * The harm that a violation does in a real system. An exam's key has it if no clause states the harm. Omit it if the
+   * property can be violated in opposite ways.
    */
-  readonly harm?: string | Readonly<Partial<Record<Conduct, string>>>;
+  readonly harm?: string;
 }
 
 /** Records by the name of the property. A failure shows this name, so it uses the terms of the lab's page. */
@@ -59,9 +59,6 @@ export function ofRaft(anchor: Anchor): AnchorsByPage {
     lab5d: 'lab5d#persisting',
   };
 }
-
-/** What one version of the code does that the other does not: an action, a refusal, or nothing. */
-export type Conduct = 'acts' | 'refuses' | 'omits';
 
 /**
  * The levels of failures, the most basic first. A failure often causes failures of later levels. An earlier level is

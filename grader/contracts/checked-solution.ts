@@ -57,7 +57,7 @@ export class CheckedSolution {
     const used = (this.used = new Set());
     const afterEvent = (): boolean => monitor.isDone;
     const { traceHash } = await runScenario(test, { ...options, code: this.code, keepEvents: false, afterEvent });
-    return { clues: monitor.clues, used: [...used], errors: monitor.errors, traceHash };
+    return { clues: monitor.clues, examNote: monitor.examNote, used: [...used], errors: monitor.errors, traceHash };
   }
 
   private compile(options: CompileOptions): CompiledModule {

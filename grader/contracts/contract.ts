@@ -7,6 +7,20 @@ export interface Clause {
   readonly broken: string;
   /** A question about this clause that does not give the solution away. */
   readonly hint: string;
+  /** Exams prefer the clauses that have a note. Omit it for a chore, or for a detail that teaches nothing. */
+  readonly exam?: ExamNote;
+}
+
+/** What an exam says about a clause. Each text must fit every way in which the clause can be broken. */
+export interface ExamNote {
+  readonly rule: string;
+  /** What goes wrong in a real system if the clause is broken. */
+  readonly harm: string;
+  /**
+   * Asks for the expected values. Omit it unless `Call.given` and the values from before the call decide them without
+   * revealing them. Opposite clauses have the same question.
+   */
+  readonly question?: string;
 }
 
 /** Values by their labels, each as `[expected, yours]` or as `[expected, yours, before]`. See `showValue`. */

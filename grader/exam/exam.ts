@@ -39,8 +39,8 @@ interface BaseQuestion {
   /** What the student is asked to do, in one or two sentences. */
   readonly ask: string;
   /**
-   * Lines of plain text that the student needs beside the story: the state before the decisive step, or the test's
-   * message. Backticks mean nothing here, and a line may be indented. At most `DETAILS_MAX`.
+   * Lines of plain text that the student needs beside the story: the state before the decisive step.
+   * Backticks mean nothing here, and a line may be indented. At most `DETAILS_MAX`.
    */
   readonly details?: Details;
   readonly key: Key;
@@ -49,7 +49,7 @@ interface BaseQuestion {
 export const DETAILS_MAX = 9;
 
 export interface Details {
-  /** `Before the last step`, `The test says` */
+  /** `Given for step 3` */
   readonly title: string;
   readonly lines: readonly string[];
 }
@@ -57,14 +57,14 @@ export interface Details {
 /** "What happens next?" */
 export interface NextStepQuestion extends BaseQuestion {
   readonly kind: 'next';
-  /** A run of the unchanged code. It stops before the decisive step. */
+  /** A call of a function, or a run of the unchanged code. It stops before the effects of the decisive step. */
   readonly story: Story;
 }
 
 /** "Find the bug." */
 export interface FindBugQuestion extends BaseQuestion {
   readonly kind: 'bug';
-  /** The run up to the first wrong step. If a sheet cannot show that step alone, the run up to the violation. */
+  /** The call or the run up to the first wrong step. If no single step shows it, the run up to the violation. */
   readonly story: Story;
   /** The state before the step in which the change first matters, and the results of fakes and the faults in it. */
   readonly givens?: Details;
@@ -107,11 +107,11 @@ export interface Key {
   readonly place: KeyPlace;
   /** The property that `run` violates: `election safety`. */
   readonly property: string;
-  /** The title of the test of `run`. It states the rule that the line serves. */
+  /** The title of the test of `run`. */
   readonly rule: string;
-  /** The message of that test in `run`, unless it is too long. */
+  /** The message of that test in `run`, unless the question is about a clause. */
   readonly report?: string;
-  /** The story of `run`, if the sheet has no story. */
+  /** The call or the story of `run`, if the sheet has no story. */
   readonly story?: Story;
   /** The givens of the decisive step of `story`. */
   readonly givens?: Details;

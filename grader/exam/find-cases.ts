@@ -1,11 +1,11 @@
 /** Searches a part for **cases**: a mutation, and a run that passes without it and violates a property with it. */
-import { anchorOf } from '#grader/catalogue/properties';
+import type { ExamNote } from '#grader/contracts/contract';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { ExplainedFailure } from '#grader/worker/task';
-import type { TraceEvent } from '#harness/trace/trace';
-import { PARTS } from '#kit/parts';
 
 import type { Mutation } from './mutations';
+import { type Scene, callScene } from './scene';
+import { traceScene } from './trace-scene';
 import type { PassedRun, Run, Trials } from './trials';
 
 export interface Case {
@@ -14,8 +14,9 @@ export interface Case {
   readonly run: PassedRun;
   /** The failure of the shrunk run. */
   readonly failure: ExplainedFailure;
-  /** The events of the shrunk run, with the unchanged and with the changed code. */
-  readonly traces: { readonly passed: readonly TraceEvent[]; readonly failed: readonly TraceEvent[] };
+  /** The note of the first clause that this run breaks, if the unchanged code keeps all clauses in it. */
+  readonly note: ExamNote | undefined;
+  readonly scene: Scene;
   /** The number of tests that failed, up to `FAILURES_MAX`. If it is 1, the line serves the rule of that test. */
   readonly failures: number;
 }
@@ -29,8 +30,10 @@ const MUTATION_COST_MAX = 550_000;
 const SHRINK_EVENTS_MAX = { scripted: 3_000, simulation: 12_000 };
 /** A mutation that fails this many tests breaks the main path of the code. */
 export const FAILURES_MAX = 4;
-/** A mutation that passes this many runs leaves the main path intact, so one fitting failure is enough. */
+/** A mutation that passes this many runs leaves the main path intact, so one case is enough. */
 const PASSES_ENOUGH = 5;
+/** The limit of the cases of one mutation. */
+const CASES_MAX = 2;
 
 /**
  * Runs the first seeds of each test on the unchanged code. Returns the short runs of the tests that pass, in the order
@@ -73,7 +76,7 @@ export async function casesOf(trials: Trials, mutation: Mutation, runs: readonly
   let left = mutation.kind === 'value' ? Infinity : MUTATION_COST_MAX;
   for (const run of runsThatReach(mutation, runs)) {
     if (failures === FAILURES_MAX || (failures > 0 && isRandom(run))) break;
-    if (passes >= PASSES_ENOUGH && cases.some(isAboutProperty)) break;
+    if (passes >= PASSES_ENOUGH && cases.length > 0) break;
     if (run.cost > left) continue;
     const { outcome, cost } = await trials.run(run, 2 * run.cost + 20_000, mutation);
     left -= cost;
@@ -83,7 +86,7 @@ export async function casesOf(trials: Trials, mutation: Mutation, runs: readonly
     }
     if (outcome !== 'violation' && outcome !== 'stuck') return [];
     failures++;
-    const confirmed = cases.filter(isAboutProperty).length < 2 ? await confirm(trials, mutation, run) : undefined;
+    const confirmed = cases.length < CASES_MAX ? await confirm(trials, mutation, run) : undefined;
     if (confirmed !== undefined) cases.push({ part: trials.part.name, mutation, run, ...confirmed });
   }
   return cases.map((found) => ({ ...found, failures }));
@@ -94,35 +97,30 @@ export function isRandom({ test }: Run): boolean {
   return test.method !== 'scripted' || test.seeds >= 15;
 }
 
-/** Whether the violated property is the subject of the test. Most tests also check others in passing. */
-export function isAboutProperty({ part, run: { test }, failure: { property } }: Omit<Case, 'failures'>): boolean {
-  const { page } = PARTS.find(({ name }) => name === part)!;
-  const about = `${test.id} ${test.title} ${test.docsAnchor}`.toLowerCase();
-  const isNamed = property.split(' ').some((word) => word.length > 3 && about.includes(word.slice(0, 5)));
-  return isNamed || anchorOf(property, page) === `${page}#${test.docsAnchor}`;
-}
-
-/** Shrinks the failure. Then it runs the shrunk run without probes, both with and without the mutation. */
+/** Shrinks the failure, and repeats the shrunk run with the unchanged code. These runs have no probes. */
 async function confirm(
   trials: Trials,
   mutation: Mutation,
   run: PassedRun,
-): Promise<Pick<Case, 'failure' | 'traces'> | undefined> {
-  const shrunk = (await trials.explain(run, { maxEvents: SHRINK_EVENTS_MAX[methodOf(run)] }, mutation))?.explained;
-  // A sheet states no settings, so a question must hold for the defaults.
-  if (shrunk === undefined || Object.keys(shrunk.variation.settings ?? {}).length > 0) return undefined;
-  const replay = { variation: shrunk.variation, compares: true, maxEvents: 0 };
-  const failed = await trials.explain({ ...run, seed: shrunk.seed }, replay, mutation);
-  const failure = failed?.explained;
+): Promise<Pick<Case, 'failure' | 'note' | 'scene'> | undefined> {
+  const failure = (await trials.explain(run, { maxEvents: SHRINK_EVENTS_MAX[methodOf(run)] }, mutation))?.explained;
   if (failure?.verdict !== 'violation' && failure?.verdict !== 'stuck') return undefined;
-  // A test that expects an error reports a crash of the solution as a wrong error.
-  if (/\b(?:Type|Reference)Error\b/.test(failure.message)) return undefined;
-  const passed = await trials.explain({ ...run, seed: shrunk.seed }, replay);
+  const { seed, variation, checked } = failure;
+  // A sheet states no settings, so a question must hold for the defaults.
+  if (Object.keys(variation.settings ?? {}).length > 0) return undefined;
+  const [shrunk, replay] = [
+    { ...run, seed },
+    { variation, compares: true, maxEvents: 0 },
+  ];
+  const [[clause], note] = [checked.clues, checked.examNote];
+  const passed = await trials.explain(shrunk, { ...replay, checksPassing: note !== undefined });
   if (passed === undefined || passed.explained !== undefined) return undefined;
-  return {
-    failure: { ...failure, variation: shrunk.variation },
-    traces: { passed: passed.original, failed: failed!.original },
-  };
+  // If the unchanged code breaks a clause too, the mutation may not be the cause.
+  if (clause?.kind === 'clause' && note !== undefined && passed.keepsClauses === true)
+    return { failure, note, scene: callScene(clause, note) };
+  const failed = await trials.explain(shrunk, replay, mutation);
+  if (failed?.explained?.property !== failure.property) return undefined;
+  return { failure, note: undefined, scene: traceScene(mutation, failure, passed.original, failed.original) };
 }
 
 function methodOf({ test }: Run): 'scripted' | 'simulation' {

@@ -122,12 +122,14 @@ function replacementsOf(node: ts.Node, inside: ts.Node): readonly Replacement[] 
     const opposite = OPPOSITE_METHODS.get(node.name.text);
     return opposite === undefined ? [] : [['operator', node.getText().slice(0, -node.name.text.length) + opposite]];
   }
-  if (ts.isCallExpression(node) && /^Math\.(?:min|max)$/.test(node.expression.getText()) && node.arguments.length === 2)
+  if (ts.isCallExpression(node) && LIMITS.includes(node.expression.getText()) && node.arguments.length === 2)
     return node.arguments.filter(isOperand).map((argument) => ['condition', argument.getText()]);
   if (ts.isBreakStatement(node) && ts.isIfStatement(node.parent) && isInLoop(node)) return [['operator', 'continue;']];
   if (ts.isContinueStatement(node) && node.label === undefined) return [...removals, ['operator', 'break;']];
   return removals;
 }
+
+const LIMITS = ['Math.min', 'Math.max'];
 
 const OPPOSITE_METHODS: ReadonlyMap<string, string> = new Map(
   Object.entries({ min: 'max', max: 'min', some: 'every', every: 'some', floor: 'ceil', ceil: 'floor' }),
@@ -174,8 +176,8 @@ function ofBinary(node: ts.BinaryExpression): Replacement[] {
     // With three operands, another operator would also change how they are grouped.
     if (found.length < 2 || /&&|\|\|/.test(first + second)) return found;
   } else if (narrowsType(node)) return [];
-  if (['+', '-'].includes(operator) && /^1n?$/.test(second)) found.push(['boundary', first]);
-  if (operator === '=' && /^(?:true|false)$/.test(second)) found.push(['value', `${first} = ${second !== 'true'}`]);
+  if (['+', '-'].includes(operator) && ['1', '1n'].includes(second)) found.push(['boundary', first]);
+  if (operator === '=' && ['true', 'false'].includes(second)) found.push(['value', `${first} = ${second !== 'true'}`]);
   if (operator in BOUNDARIES) found.push(['boundary', `${first} ${BOUNDARIES[operator]} ${second}`]);
   const isComparator = operator === '-' && ts.isArrowFunction(node.parent);
   if (operator in OPPOSITES && !isComparator) found.push(['operator', `${first} ${OPPOSITES[operator]} ${second}`]);

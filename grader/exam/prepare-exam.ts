@@ -7,14 +7,10 @@ import type { PartFolders } from '#grader/worker/task';
 
 import { type Draw, chooseQuestions, hasThreeGoodQuestions, hasThreeQuestions } from './choose';
 import type { Exam, ExamOptions, KeyPlace } from './exam';
-import { casesOf, passedRuns, runsThatReach } from './find-cases';
+import { type Case, casesOf, passedRuns, runsThatReach } from './find-cases';
 import { type Mutation, isRemoval, mutationsOf, nameOf, weakensGuard } from './mutations';
-import { nextStep } from './next-step';
-import type { ToldCase } from './questions';
 import { sourcesOf } from './source';
-import { tellFailure } from './tell-failure';
 import { type PassedRun, Trials } from './trials';
-import { findTurningPoint } from './turning-point';
 
 /** The limits of the search in one part: normally, and while there are no three good questions. See `costSince`. */
 const [COST_USUAL, COST_MAX] = [12_000_000, 48_000_000];
@@ -36,7 +32,7 @@ export async function prepareExam(
 ): Promise<Exam> {
   const draw: Draw = (name) => createHash('sha256').update(`${seed} ${name}`).digest().readUInt32BE() / 2 ** 32;
   const parts = selection.parts.filter(({ name }) => !selection.assumed.has(name));
-  const cases: ToldCase[] = [];
+  const cases: Case[] = [];
   const passing: string[] = [];
   for (const part of sortedBy(parts, ({ name }) => draw(name))) {
     if (passing.length >= PARTS_MAX && hasThreeQuestions(cases)) break;
@@ -51,11 +47,7 @@ export async function prepareExam(
       const cost = trials.cost - start;
       if (cost > COST_MAX || (cost > COST_USUAL && hasThreeGoodQuestions(cases))) break;
       if (isBlunt(mutation) && hasThreeQuestions(cases)) break;
-      for (const found of await casesOf(trials, mutation, runs)) {
-        const point = findTurningPoint(found);
-        const traces = { passed: [], failed: [] };
-        cases.push({ ...found, traces, ...tellFailure(found, point), point, next: point && nextStep(point, mutation) });
-      }
+      cases.push(...(await casesOf(trials, mutation, runs)));
     }
   }
   const questions = chooseQuestions(cases, draw);

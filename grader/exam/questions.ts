@@ -1,133 +1,65 @@
 /** Words the three questions about a case, and their keys. */
-import type { Story } from '#harness/story/story';
+import { anchorOf, recordOf } from '#grader/catalogue/properties';
+import { withoutDetails } from '#harness/report/story/tell-story';
+import { type Comparison, differs } from '#harness/story/comparison';
+import { PARTS } from '#kit/parts';
 
-import {
-  DETAILS_MAX,
-  type Details,
-  type FindBugQuestion,
-  type Key,
-  type NextStepQuestion,
-  type WhyLineQuestion,
-} from './exam';
-import { RECORDS, withoutPlaces } from './failed-run';
-import type { Case } from './find-cases';
-import { harmOf } from './harms';
+import type { Details, FindBugQuestion, Key, NextStepQuestion, WhyLineQuestion } from './exam';
+import { type Case, FAILURES_MAX } from './find-cases';
 import type { Excerpt } from './listing';
 import { type Mutation, isRemoval } from './mutations';
-import type { NextStep } from './next-step';
-import type { ToldFailure } from './tell-failure';
-import { FIELDS, type TurningPoint, code, describeDeeds, isFakePeer } from './turning-point';
+import { type Scene, code } from './scene';
 
-/** A case with what its questions tell. */
-export interface ToldCase extends Case, ToldFailure {
-  readonly point: TurningPoint | undefined;
-  readonly next: NextStep | undefined;
-}
+const WITHOUT_AWAIT =
+  'The code continues before the call has ended, and does not learn of its error. So what follows relies on an ' +
+  'effect that has not happened yet, and may never happen.';
 
-/** The maximum number of characters of a quotation from the run. A key leaves out a longer one. */
-const QUOTED_MAX = 450;
-
-export function nextStepQuestion(found: ToldCase, point: TurningPoint, next: NextStep): NextStepQuestion {
-  const { mutation, part } = found;
-  const step = `step ${next.story.steps.length}`;
-  const otherwise = `${ifChanged(mutation)}, it ${describeDeeds(point, point.changed, point.real)}.`;
+export function nextStepQuestion(found: Case): NextStepQuestion {
+  const { mutation, part, scene } = found;
   return {
     kind: 'next',
     part,
-    ask:
-      `This is a run of your own code. ${askFor(point, step)} ` +
-      'Which rule does your code follow here, and what would go wrong without that rule?',
-    story: next.story,
-    details: shownRun(found).givens,
+    ask: `This is about your own code. ${scene.question} Which rule decides that, and what would go wrong without it?`,
+    story: scene.story,
+    details: givensOf(scene),
     key: {
       ...keyOf(found),
-      answer: `In ${step}, it ${describeDeeds(point, point.real, [])}.`,
-      mentions: [`The rule of the deciding line (below). ${otherwise}`, harmFor(found)],
+      answer: `In ${lastStep(scene)}, ${describeEffects(scene.effects, 'expected')}.`,
+      mentions: [ruleFor(found), `${harmFor(found)} ${ifChanged(mutation)}, ${wrongEffects(scene)}.`],
     },
   };
 }
 
-function askFor({ aspect, passed: { episode } }: TurningPoint, step: string): string {
-  if (aspect === 'answer')
-    return isFakePeer(episode)
-      ? `What does it answer or call in ${step}, if anything?`
-      : `What is the result of ${step}?`;
-  if (aspect === 'write') return `What does it write in ${step}, if anything?`;
-  if (aspect === 'messages') return `What does it send in ${step}, if anything?`;
-  return `What happens to the ${FIELDS.get(aspect)} of ${episode.actor} in ${step}, if anything?`;
-}
-
-/** The run that a question prints: the decisive step alone if a sheet can show it, and otherwise the whole failure. */
-export function shownRun(found: ToldCase): { story: Story; step: number | undefined; givens: Details | undefined } {
-  const { next, turningStep } = found;
-  const [story, step, lines] =
-    next === undefined
-      ? [messageLines(found).length > 0 ? withShortVerdict(found) : found.story, turningStep, found.givens]
-      : [next.story, next.story.steps.length, next.state];
-  const isShown = lines.length > 0 && lines.length <= DETAILS_MAX;
-  return { story, step, givens: isShown ? { title: `Given for step ${step}`, lines } : undefined };
-}
-
-export function findBugQuestion(found: ToldCase, { listing, number }: Excerpt): FindBugQuestion {
-  const { mutation, part, point, next } = found;
-  const { story, step, givens } = shownRun(found);
-  // The test's message explains the right result, so a sheet has it only if it cannot show the wrong step instead.
-  const lines = next === undefined ? messageLines(found) : [];
-  const symptom =
-    next === undefined
-      ? 'Now this run fails.'
-      : `In step ${step}, the changed code ${describeDeeds(point!, point!.changed, point!.real)}. That is wrong.`;
-  const isRemoved = isRemoval(mutation);
-  const task = isRemoved
-    ? `One statement of your code below was removed. ${symptom} What is missing?`
-    : `One line of your code below was changed. ${symptom} Which line is it?`;
+export function findBugQuestion(found: Case, { listing, number }: Excerpt): FindBugQuestion {
+  const { mutation, part, scene } = found;
+  const hasStep = scene.effects.length > 0;
+  const symptom = hasStep ? `Now in ${lastStep(scene)}, ${wrongEffects(scene)}. That is wrong.` : 'Now this run fails.';
+  const [task, answer] = isRemoval(mutation)
+    ? [
+        `One statement of your code below was removed. ${symptom} What is missing?`,
+        `After line ${number} of the sheet, ${code(mutation.from)} is missing.`,
+      ]
+    : [
+        `One line of your code below was changed. ${symptom} Which line is it?`,
+        `Line ${number} of the sheet ${describeChange(mutation)}. Any repair that means the same is right.`,
+      ];
   return {
     kind: 'bug',
     part,
-    ask: `${task} What should happen instead, and what harm would the bug do in a real system?`,
-    story,
-    givens,
-    ...(lines.length > 0 && { details: { title: 'The test says', lines } }),
+    ask: `${task} Which rule does the code break now, and what harm would that do in a real system?`,
+    story: scene.story,
+    givens: givensOf(scene),
     code: listing,
     key: {
       ...keyOf(found),
-      answer: isRemoved
-        ? `After line ${number} of the sheet, ${quotedCode(mutation.from)} is missing.`
-        : `Line ${number} of the sheet ${describeChange(mutation)}. Any repair that means the same is right.`,
-      mentions: [`What should happen. ${contrast(found, 'of the sheet') ?? ''}`, harmFor(found)],
+      answer: hasStep ? `${answer} With the student's own code, ${rightEffects(scene)}.` : answer,
+      mentions: [ruleFor(found), harmFor(found)],
     },
   };
 }
 
-/** The story, whose last step does not repeat the message. */
-function withShortVerdict({ story, failure }: ToldCase): Story {
-  const last = story.steps.at(-1)!;
-  const say = `The test fails, because the property ${code(failure.property)} is violated.`;
-  return (last.messages ?? []).length > 0 ? story : { ...story, steps: story.steps.with(-1, { ...last, say }) };
-}
-
-/** The lines of the failure's message; none if the story already says all of it. */
-export function messageLines({ failure, story }: ToldCase): string[] {
-  const message = withoutPlaces(failure.message).trim();
-  const said = story.steps.map(({ say }) => say).join(' ');
-  return said.includes(message) ? [] : message.split('\n');
-}
-
-/** The test's message for a key, without its list of records, which the givens have. */
-function reportOf({ failure }: ToldCase): string | undefined {
-  const message = withoutPlaces(failure.message);
-  const [, records] = RECORDS.exec(message) ?? [];
-  const text = (records === undefined ? message : message.slice(0, message.indexOf(records))).trim();
-  const line = text
-    .replace(/(?<=[.:])\s*\n\s*/g, ' ')
-    .replace(/\s*\n\s*/g, '; ')
-    .replaceAll('`', "'");
-  return line.length > QUOTED_MAX ? undefined : line;
-}
-
-export function whyLineQuestion(found: ToldCase, { listing }: Excerpt): WhyLineQuestion {
-  const { mutation, part } = found;
-  const { story, givens } = shownRun(found);
+export function whyLineQuestion(found: Case, { listing }: Excerpt): WhyLineQuestion {
+  const { mutation, part, scene } = found;
   return {
     kind: 'why',
     part,
@@ -135,77 +67,88 @@ export function whyLineQuestion(found: ToldCase, { listing }: Excerpt): WhyLineQ
     code: listing,
     key: {
       ...keyOf(found),
-      answer: contrast(found, 'of the run below') ?? 'With the change, the run below fails.',
-      mentions: [`A situation like that of the run below; another one can be right too.`, harmFor(found)],
-      story,
-      givens,
+      answer:
+        scene.effects.length === 0
+          ? 'With the change, the run below fails.'
+          : `In ${lastStep(scene)} of the run below, ${rightEffects(scene)}. With the change, ${wrongEffects(scene)}.`,
+      mentions: [
+        'A situation like that of the run below; another one can be right too.',
+        ruleFor(found),
+        harmFor(found),
+      ],
+      story: scene.story,
+      givens: givensOf(scene),
     },
   };
+}
+
+/** The harm of a change. It is `undefined` unless the run shows that a text is about this change. */
+export function harmOf({ note, part, mutation, run, failure: { property }, failures }: Case): string | undefined {
+  if (note !== undefined) return note.harm;
+  // Without a wait, or without a line of the main path, a run violates whichever property the test checks first.
+  if (mutation.kind === 'await' || failures >= FAILURES_MAX - 1) return undefined;
+  // Most tests also check other properties in passing.
+  const { page } = PARTS.find(({ name }) => name === part)!;
+  return anchorOf(property, page) === `${page}#${run.test.docsAnchor}` ? recordOf(property).harm : undefined;
+}
+
+function harmFor(found: Case): string {
+  const general = found.mutation.kind === 'await' ? WITHOUT_AWAIT : 'Accept any harm that follows from this run.';
+  return `The harm. ${harmOf(found) ?? general}`;
+}
+
+function ruleFor({ note, run }: Case): string {
+  return `The rule. ${note?.rule ?? `The line serves this claim of the test: “${run.test.title}”.`}`;
+}
+
+function keyOf({ mutation, run, failure, note }: Case): Omit<Key, 'answer' | 'mentions'> {
+  const { change, function: inside } = mutation;
+  const { seed, variation, property, message } = failure;
+  return {
+    place: { file: change.file, line: change.line, function: inside.name, text: change.before.split('\n')[0]!.trim() },
+    property,
+    rule: run.test.title,
+    // The test may fail in another step than the one that breaks the clause.
+    ...(note === undefined && { report: withoutDetails(message) }),
+    run: { testId: run.test.id, seed, ...(Object.keys(variation).length > 0 && { variation }), change },
+  };
+}
+
+function lastStep({ story }: Scene): string {
+  return `step ${story.steps.length}`;
+}
+
+function givensOf(scene: Scene): Details | undefined {
+  return scene.givens.length === 0 ? undefined : { title: `Given for ${lastStep(scene)}`, lines: scene.givens };
+}
+
+function rightEffects({ effects }: Scene): string {
+  return describeEffects(effects.filter(differs), 'expected');
+}
+
+function wrongEffects({ effects }: Scene): string {
+  return describeEffects(effects.filter(differs), 'yours');
+}
+
+function describeEffects(effects: Comparison, side: 'expected' | 'yours'): string {
+  return effects.map((effect) => `${code(effect.label)} is ${code(effect[side])}`).join(', and ');
 }
 
 function supposition(mutation: Mutation): string {
   const { kind, from } = mutation;
   if (isRemoval(mutation)) return `the marked ${from.includes('\n') ? 'statement' : 'line'} is deleted`;
-  if (kind === 'always') return `the marked line does not check ${quotedCode(from)}, and so acts in every case`;
+  if (kind === 'always') return `the marked line does not check ${code(from)}, and so acts in every case`;
   return `the marked line ${describeChange(mutation)}`;
-}
-
-/** What a student who understands the line says, beyond the symptom that the test sees. */
-function harmFor(found: ToldCase): string {
-  const general = found.mutation.kind === 'await' ? WITHOUT_AWAIT : 'Accept any harm that follows from this run.';
-  return `The harm. ${harmOf(found, found.point) ?? general}`;
-}
-
-const WITHOUT_AWAIT =
-  'The code continues before the call has ended, and does not learn of its error. So what follows relies on an ' +
-  'effect that has not happened yet, and may never happen.';
-
-function keyOf(found: ToldCase): Omit<Key, 'answer' | 'mentions'> {
-  const { mutation, run, failure } = found;
-  const { change, function: inside } = mutation;
-  const { seed, variation, property } = failure;
-  return {
-    place: { file: change.file, line: change.line, function: inside.name, text: change.before.split('\n')[0]!.trim() },
-    property,
-    rule: run.test.title,
-    report: reportOf(found),
-    run: { testId: run.test.id, seed, ...(Object.keys(variation).length > 0 && { variation }), change },
-  };
-}
-
-/**
- * The step in which the two versions of the code first differ, if the story shows one.
- * @param where names the story
- */
-function contrast(found: ToldCase, where: string): string | undefined {
-  const { point, mutation } = found;
-  const turningStep = shownRun(found).step;
-  if (point === undefined || turningStep === undefined) return undefined;
-  const [real, changed] = [
-    describeDeeds(point, point.real, point.changed),
-    describeDeeds(point, point.changed, point.real),
-  ];
-  const step = `step ${turningStep} ${where}`;
-  if (real.length + changed.length > QUOTED_MAX) return `The change first shows in ${step}.`;
-  const otherwise = isRemoval(mutation) ? 'Without the line' : 'With the change';
-  return `In ${step}, the student's own code ${real}. ${otherwise}, it ${changed}.`;
 }
 
 function describeChange({ kind, from, to }: Mutation): string {
   if (kind === 'await') return 'lacks its `await`';
   const dropped = from.startsWith(to) ? from.slice(to.length) : from.endsWith(to) ? from.slice(0, -to.length) : '';
-  return kind === 'condition' && /&&|\|\|/.test(dropped)
-    ? `lacks ${quotedCode(dropped.trim())}`
-    : `has ${quotedCode(to)} instead of ${quotedCode(from)}`;
+  return kind === 'condition' && dropped !== ''
+    ? `lacks ${code(dropped.trim())}`
+    : `has ${code(to)} instead of ${code(from)}`;
 }
 
 function ifChanged(mutation: Mutation): string {
-  const { kind, from, to } = mutation;
-  if (kind === 'await') return 'Without its `await`';
-  if (kind === 'always') return `Without the check ${quotedCode(from)}`;
-  return isRemoval(mutation) ? 'Without that line' : `With ${quotedCode(to)} instead of ${quotedCode(from)}`;
-}
-
-function quotedCode(text: string): string {
-  return code(text.replace(/\s+/g, ' '));
+  return isRemoval(mutation) ? 'Without the line below' : 'With the changed line below';
 }

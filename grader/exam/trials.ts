@@ -52,7 +52,7 @@ export class Trials {
   /** Runs without probes, as a grade does. Returns `undefined` if the worker has ended. */
   async explain(
     { test, seed, cost }: PassedRun,
-    options: Pick<ExplainTask, 'variation' | 'compares' | 'maxEvents'>,
+    options: Pick<ExplainTask, 'variation' | 'compares' | 'checksPassing' | 'maxEvents'>,
     mutation?: Mutation,
   ): Promise<ExplainResult | undefined> {
     const task = { ...this.taskFor(test, mutation), seed, ...options };

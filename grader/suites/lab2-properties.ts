@@ -14,19 +14,9 @@ const NEEDLESS_ELECTIONS =
 const SENT_EARLY =
   'A message is a promise about the sender’s disk. If it leaves before term, vote and entries are durable, a crash ' +
   'lets the node vote twice, or lose an entry that the leader has counted as committed.';
-const NO_VOTE =
-  'The candidate lacks a vote that it should get, so the election can fail, and clients wait for a leader.';
 
 export const LAB2 = {
-  commit: explainedAt(ofRaft('lab2ab#commit'), {
-    topic: 'commit',
-    harm: {
-      acts:
-        'An entry counts as committed although a later leader can still overwrite it. It is applied and ' +
-        'acknowledged, and then lost.',
-      omits: 'Entries that could be committed are not, so their clients wait.',
-    },
-  }),
+  commit: explainedAt(ofRaft('lab2ab#commit'), { topic: 'commit' }),
   'elected by a majority': explainedAt(ofRaft('lab2aa#votes'), {
     topic: 'election',
     headline: 'A leader needs the votes of a majority.',
@@ -101,16 +91,7 @@ export const LAB2 = {
     topic: 'vote',
     harm: `A candidate that lacks entries overwrites them as leader. ${LOST_ENTRY}`,
   }),
-  appends: explainedAt('lab2ab#appends', {
-    topic: 'log',
-    harm: {
-      acts:
-        'The follower keeps or commits entries that are not known to match the leader’s log. It can apply an entry ' +
-        'that is later overwritten, so the stores diverge.',
-      refuses: 'The follower refuses entries that match, so it lags and does not count for a majority.',
-      omits: 'The follower does not take over the leader’s entries or commit index, so it lags behind.',
-    },
-  }),
+  appends: explainedAt('lab2ab#appends', { topic: 'log' }),
   backtracking: explainedAt('lab2ab#backtracking', {
     topic: 'flow',
     concern: 'speed',
@@ -120,23 +101,8 @@ export const LAB2 = {
   }),
   'election timeout': explainedAt('lab2aa#timeouts', { topic: 'timer', harm: NEEDLESS_ELECTIONS }),
   'elected leader': explainedAt('lab2aa#votes', { topic: 'election', level: 'liveness', harm: NEEDLESS_ELECTIONS }),
-  elections: explainedAt('lab2aa#votes', {
-    topic: 'election',
-    harm: {
-      acts:
-        'A node campaigns, votes or leads when it must not. A needless campaign deposes a working leader, and a ' +
-        'second vote or a false majority allows two leaders in one term.',
-      refuses: 'A node gives up an election that it can win, so the group is without a leader for longer.',
-      omits: 'A node misses its change of role, so the election does not end, and clients wait for a leader.',
-    },
-  }),
-  heartbeats: explainedAt('lab2aa#heartbeats', {
-    topic: 'heartbeats',
-    harm: {
-      acts: 'The leader sends needless heartbeats, which take the network away from the messages that commit entries.',
-      omits: 'A heartbeat is late or missing, so a follower can time out and depose a healthy leader.',
-    },
-  }),
+  elections: explainedAt('lab2aa#votes', { topic: 'election' }),
+  heartbeats: explainedAt('lab2aa#heartbeats', { topic: 'heartbeats' }),
   log: explainedAt('lab2ab#log', {
     topic: 'log',
     harm: 'Votes, appends and commits rely on these indexes and terms. A wrong one loses entries or lets logs diverge.',
@@ -159,62 +125,20 @@ export const LAB2 = {
       'The host must install each snapshot once, before later entries. Otherwise it applies entries to data that ' +
       'lack earlier writes, and its store diverges.',
   }),
-  pipelining: explainedAt('lab2ab#pipelining', {
-    topic: 'flow',
-    concern: 'speed',
-    harm: {
-      acts: 'The leader sends more than the follower needs or may have in flight, so it floods a slow follower.',
-      omits: 'The leader holds back entries that the follower needs, so the follower stalls and commits wait for it.',
-    },
-  }),
-  proposals: explainedAt('lab2ab#proposals', {
-    topic: 'log',
-    harm: {
-      acts:
-        'A node appends although it must refuse. If it is no leader, one index and term can name two commands. If it ' +
-        'is handing over, the target may never catch up.',
-      refuses: 'A working leader refuses a proposal, so its clients cannot write.',
-    },
-  }),
+  pipelining: explainedAt('lab2ab#pipelining', { topic: 'flow', concern: 'speed' }),
+  proposals: explainedAt('lab2ab#proposals', { topic: 'log' }),
   quorum: explainedAt('lab2ab#commit', {
     topic: 'commit',
     harm: `An entry is safe exactly when more than half of the members have it. ${LOST_ENTRY}`,
   }),
-  'quorum check': explainedAt('lab2aa#quorum-check', {
-    topic: 'election',
-    harm: {
-      refuses: 'A leader steps down although it should stay, so clients wait for a needless election.',
-      omits:
-        'A leader without a majority stays. It can commit nothing, so its clients wait and do not look for the new ' +
-        'leader.',
-    },
-  }),
+  'quorum check': explainedAt('lab2aa#quorum-check', { topic: 'election' }),
   replication: explainedAt('lab2ab#pipelining', {
     topic: 'flow',
     harm: 'A follower that does not get its entries cannot count for a majority, so commits stall.',
   }),
   'stable leader': explainedAt('lab2aa#timeouts', { topic: 'election', harm: NEEDLESS_ELECTIONS }),
-  terms: explainedAt('lab2aa#terms', {
-    topic: 'election',
-    harm: {
-      acts:
-        'A message of another term counts as current, so a deposed leader or an old election can still change the ' +
-        'node.',
-      refuses:
-        'A node gives up its role or refuses a message without a newer term, so the group loses a working leader.',
-      omits: 'A node keeps something of an old term, so it follows a deposed leader or blocks the new one.',
-    },
-  }),
-  votes: explainedAt('lab2aa#votes', {
-    topic: 'vote',
-    harm: {
-      acts:
-        'A candidate can get a vote that it must not get. A second vote in a term allows two leaders, and a vote for ' +
-        'an outdated log allows a leader that lacks committed entries.',
-      refuses: NO_VOTE,
-      omits: NO_VOTE,
-    },
-  }),
+  terms: explainedAt('lab2aa#terms', { topic: 'election' }),
+  votes: explainedAt('lab2aa#votes', { topic: 'vote' }),
   'partitioned leader': explainedAt('lab2b#partitioned-leaders', { topic: 'election' }),
   requests: explainedAt('lab2b#requests'),
   'acknowledged before committed': explainedAt('lab2b#callbacks', {
@@ -247,14 +171,7 @@ export const LAB2 = {
     concern: 'speed',
     harm: 'A sync is the slowest step of a write. Each needless one delays all commands of the store.',
   }),
-  'impossible commands': explainedAt('lab2b#command-validation', {
-    topic: 'answers',
-    concern: 'chore',
-    harm: {
-      acts: 'Once such a command is committed, every store fails to apply it, even after a restart.',
-      refuses: 'A valid command is refused, so the client cannot store its data.',
-    },
-  }),
+  'impossible commands': explainedAt('lab2b#command-validation', { topic: 'answers', concern: 'chore' }),
   'log on disk': explainedAt(
     {
       lab2b: 'lab2b#disk-layout',
@@ -262,45 +179,15 @@ export const LAB2 = {
       lab3b: 'lab3b#applying-a-split',
       lab5d: 'lab5d#persisting',
     },
-    {
-      topic: 'persisted',
-      harm: {
-        omits:
-          'After a restart, a node knows only its disk. It then forgets a vote or an entry that it has promised, or ' +
-          'revives an entry that was overwritten.',
-      },
-    },
+    { topic: 'persisted' },
   ),
-  'not leader': explainedAt('lab2b#not-leader', {
-    topic: 'answers',
-    harm: {
-      acts:
-        'A command is proposed by a peer that is not the leader of the command’s term. The client gets no refusal, ' +
-        'and its outdated command can take effect after it has retried elsewhere.',
-      refuses: 'The client is sent away from a leader that could serve it.',
-    },
-  }),
+  'not leader': explainedAt('lab2b#not-leader', { topic: 'answers' }),
   'number of writes': explainedAt('lab2b#group-commit', {
     topic: 'persisted',
     concern: 'speed',
     harm: 'Each needless write occupies the disk, and delays all commands of the store.',
   }),
-  'one answer each': explainedAt(
-    { lab2b: 'lab2b#callbacks', lab2c: 'lab2c#installing' },
-    {
-      topic: 'answers',
-      harm: {
-        acts:
-          'The client is told that its command took effect although that is not certain, so an acknowledged write ' +
-          'can be lost.',
-        refuses:
-          'The client is told that its command failed although it can take effect. It retries, and the write is ' +
-          'applied twice.',
-        omits:
-          'The client gets no answer although the outcome is decided, so it hangs instead of continuing or retrying.',
-      },
-    },
-  ),
+  'one answer each': explainedAt({ lab2b: 'lab2b#callbacks', lab2c: 'lab2c#installing' }, { topic: 'answers' }),
   'one entry each': explainedAt('lab2b#callbacks', {
     topic: 'answers',
     harm: 'Two equal commands are two writes. If they share an entry, one is acknowledged and never applied.',

@@ -82,23 +82,8 @@ export const LAB3 = {
       'A key outside the range belongs to another Raft group. A command with such a key writes data that no reader ' +
       'finds, or creates a region that overlaps another one.',
   }),
-  'leader of two peers': explainedAt('lab3b#the-leader-of-two-peers', {
-    topic: 'answers',
-    harm: {
-      acts:
-        'The leader of two peers proposes its own removal. If that is committed and its last message is lost, the ' +
-        'other peer needs a vote that never comes. If Raft refuses it, only a transfer can lead to the removal.',
-    },
-  }),
-  'proposing a change of peers': explainedAt('lab3b#proposing-a-change-of-peers', {
-    topic: 'answers',
-    harm: {
-      acts:
-        'An invalid change enters the log, and a committed change cannot be refused. The region gets peers that it ' +
-        'must not have, such as two on one store, which one failure takes together.',
-      refuses: 'A valid change is never proposed, so the scheduler cannot repair or move the region.',
-    },
-  }),
+  'leader of two peers': explainedAt('lab3b#the-leader-of-two-peers', { topic: 'answers' }),
+  'proposing a change of peers': explainedAt('lab3b#proposing-a-change-of-peers', { topic: 'answers' }),
   'proposing a split': explainedAt('lab3b#proposing-a-split', {
     topic: 'answers',
     concern: 'chore',
@@ -107,22 +92,8 @@ export const LAB3 = {
       'so it must be refused before it enters the log.',
   }),
   'region changes': explainedAt('lab3b#region-changes'),
-  'region epoch': explainedAt('lab3b#epochs', {
-    harm: {
-      acts:
-        'A command from a sender with an outdated range or outdated peers is accepted, so it can touch keys that ' +
-        'have moved, or undo a change.',
-      refuses: 'A valid command is refused, so its client retries without need.',
-    },
-  }),
-  'removed peer': explainedAt('lab3b#removing-this-peer', {
-    harm: {
-      acts: 'A peer that is still a member destroys itself, so the region loses a live replica.',
-      omits:
-        'The removed peer leaves no tombstone or keeps running. It holds data that it no longer owns, and a late ' +
-        'message or a restart can revive it.',
-    },
-  }),
+  'region epoch': explainedAt('lab3b#epochs'),
+  'removed peer': explainedAt('lab3b#removing-this-peer'),
   'removed right half': explainedAt('lab3b#a-right-half-that-was-removed', {
     topic: 'written',
     harm: 'A removed peer that is created again has forgotten its votes, and keeps data that nobody owns.',
@@ -133,24 +104,8 @@ export const LAB3 = {
       'The halves must cover the old range exactly, with a new version, and be on disk before the new peer starts. ' +
       'Otherwise keys have two owners or none, or a crash loses a half.',
   }),
-  'stale commands': explainedAt('lab3b#checked-twice', {
-    topic: 'answers',
-    harm: {
-      acts:
-        'The region has changed between the proposal and its application, and the command still takes effect. It can ' +
-        'write keys that now belong to another region, and that acknowledged write is lost.',
-    },
-  }),
-  'transfer command': explainedAt('lab3b#the-transfer-command', {
-    topic: 'answers',
-    concern: 'chore',
-    harm: {
-      acts:
-        'A transfer that cannot happen is reported as started, so the leadership is not where the scheduler ' +
-        'believes.',
-      refuses: 'A valid transfer is refused, so the scheduler cannot move the leadership.',
-    },
-  }),
+  'stale commands': explainedAt('lab3b#checked-twice', { topic: 'answers' }),
+  'transfer command': explainedAt('lab3b#the-transfer-command', { topic: 'answers', concern: 'chore' }),
   'back and forth': explainedAt('lab3c#tolerance', {
     harm: 'Each move copies a whole region. Moves that undo each other load the cluster forever.',
   }),

@@ -2,13 +2,6 @@ import { type PropertyRecords, explainedAt } from '#grader/catalogue/property-re
 
 import { LEAK } from './lab1-properties';
 
-const PASSED_LOCK =
-  'The reader ignores a write that is still undecided. If such a write commits with a timestamp up to the ' +
-  'reader’s, the reader has missed a part of its snapshot, and a second read gives another result.';
-const LATER_LOCK =
-  'A transaction that started after the read’s timestamp cannot commit into its snapshot. So the reader waits for a ' +
-  'lock that cannot affect it.';
-
 export const LAB4 = {
   'remaining locks': explainedAt('lab4c#whole-transactions'),
   'snapshot isolation': explainedAt('lab4c#whole-transactions', {
@@ -47,23 +40,8 @@ export const LAB4 = {
       'A transaction must read the last put or delete that was committed up to its start. Otherwise it sees the ' +
       'future, a deleted value, or nothing behind a rollback, and its snapshot is inconsistent.',
   }),
-  'all or nothing': explainedAt('lab4b#all-or-nothing', {
-    topic: 'written',
-    harm: {
-      acts:
-        'A request takes effect although one of its keys fails. So only a part of the transaction is locked or ' +
-        'committed, and the client’s answer does not say so.',
-    },
-  }),
-  'commit of a transaction': explainedAt('lab4b#commit', {
-    topic: 'written',
-    harm: {
-      acts:
-        'The commit succeeds without this transaction’s own lock. The client believes in a write that was rolled ' +
-        'back or never prewritten.',
-      refuses: 'A transaction that holds its locks cannot commit, so it aborts without need.',
-    },
-  }),
+  'all or nothing': explainedAt('lab4b#all-or-nothing', { topic: 'written' }),
+  'commit of a transaction': explainedAt('lab4b#commit', { topic: 'written' }),
   latches: explainedAt('lab4b#latches', {
     harm: 'Two requests both check a key before either writes, so both succeed, and one update is lost.',
   }),
@@ -84,50 +62,17 @@ export const LAB4 = {
       'A read must return what was committed up to its timestamp, whatever happens later. Otherwise a transaction ' +
       'sees an inconsistent snapshot, or waits for a write that it cannot see.',
   }),
-  'reads of locked keys': explainedAt('lab4b#reads-of-locked-keys', {
-    topic: 'read',
-    harm: { acts: PASSED_LOCK, refuses: LATER_LOCK },
-  }),
-  'repeated requests': explainedAt('lab4b#repeated-requests', {
-    harm: {
-      refuses:
-        'A client repeats a request whose answer was lost, and gets an error for its own earlier success. It aborts ' +
-        'without need, or runs a committed transaction twice.',
-    },
-  }),
-  'write conflicts': explainedAt('lab4b#write-conflicts', {
-    topic: 'read',
-    harm: {
-      acts:
-        'A transaction locks a key that another one has locked or written since its start. Both can commit, and one ' +
-        'update is lost.',
-      refuses: 'A transaction that overlaps with no other writer of the key is aborted without need.',
-    },
-  }),
+  'reads of locked keys': explainedAt('lab4b#reads-of-locked-keys', { topic: 'read' }),
+  'repeated requests': explainedAt('lab4b#repeated-requests'),
+  'write conflicts': explainedAt('lab4b#write-conflicts', { topic: 'read' }),
   'committed transactions': explainedAt('lab4c#committed-transactions', {
     harm: 'A commit is final. If a rollback succeeds after it, half of the transaction disappears.',
   }),
   'concurrent requests': explainedAt('lab4c#any-sequence-of-requests'),
-  'expired locks': explainedAt('lab4c#expired-locks', {
-    topic: 'written',
-    harm: {
-      acts: 'A transaction whose TTL has not passed is rolled back, so a live client loses its transaction.',
-      refuses:
-        'An expired lock is not rolled back, so a dead client’s lock still blocks all readers and writers of the key.',
-    },
-  }),
+  'expired locks': explainedAt('lab4c#expired-locks', { topic: 'written' }),
   'keys of a scan': explainedAt('lab4c#keys-of-a-scan', { topic: 'read' }),
-  'locks in a scan': explainedAt('lab4c#locks-in-a-scan', {
-    topic: 'read',
-    harm: { acts: PASSED_LOCK, refuses: LATER_LOCK },
-  }),
-  'reading and latching': explainedAt('lab4c#between-reading-and-latching', {
-    harm: {
-      acts:
-        'A lock that was read before the latch may be gone. Acting on it ends a key twice, or removes the lock of ' +
-        'another transaction.',
-    },
-  }),
+  'locks in a scan': explainedAt('lab4c#locks-in-a-scan', { topic: 'read' }),
+  'reading and latching': explainedAt('lab4c#between-reading-and-latching'),
   'resolving locks': explainedAt('lab4c#resolving-locks', {
     topic: 'written',
     harm:

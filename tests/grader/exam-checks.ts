@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
-import type { ConfirmingRun, Exam, ExamWithQuestions, KeyPlace, NextStepQuestion } from '#grader/exam/exam';
+import type { ConfirmingRun, Exam, ExamQuestion, ExamWithQuestions, Key, KeyPlace } from '#grader/exam/exam';
 import { DETAILS_MAX, LISTING_LINES_MAX } from '#grader/exam/exam';
 import { prepareExam } from '#grader/exam/prepare-exam';
 import type { GradePool } from '#grader/run/make-pool';
@@ -14,6 +14,8 @@ import { type SelectOptions, select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import { runTests } from '#grader/run/run-tests';
 import type { PartFolders } from '#grader/worker/task';
+import type { BrokenClause } from '#harness/story/clue';
+import { differs } from '#harness/story/comparison';
 import type { Failure } from '#harness/verdict/verdict';
 import { decodeText } from '#kit/decode-text';
 
@@ -33,12 +35,13 @@ export function examOf(
 export async function expectConfirmed(pool: GradePool, folder: string, exam: Exam): Promise<void> {
   expect(exam).toMatchObject({ kind: 'questions', questions: [{ kind: 'next' }, { kind: 'bug' }, { kind: 'why' }] });
   const { questions } = exam as ExamWithQuestions;
-  for (const { key } of questions) {
+  for (const question of questions) {
+    const { key } = question;
     expect(await failureOf(pool, folder, key.run)).toBeUndefined();
     const failure = await withChange(folder, key.run, (changed) => failureOf(pool, changed, key.run));
     expect(failure).toMatchObject({ verdict: expect.stringMatching(/^(?:violation|stuck)$/), property: key.property });
+    if (key.report === undefined) await withChange(folder, key.run, (changed) => expectClause(pool, changed, question));
   }
-  await expectRealStep(pool, folder, questions[0]);
   expectFair(questions);
 }
 
@@ -69,34 +72,23 @@ async function withChange<Result>(
   }
 }
 
-/** The unchanged code does what the key quotes, and the changed code does what the key quotes for it. */
-async function expectRealStep(pool: GradePool, folder: string, { key }: NextStepQuestion): Promise<void> {
+/** If a key is about a clause, the changed code breaks that clause, with the values that the key quotes. */
+async function expectClause(pool: GradePool, folder: string, { key }: ExamQuestion): Promise<void> {
   const { testId, seed, variation } = key.run;
-  const traceOf = async (code: string): Promise<string> => {
-    const task = { testId, seed, variation, folders: foldersOf(code, key.run), compares: true, maxEvents: 0 };
-    const end = await pool.submit({ kind: 'explain', ...task }).end;
-    const events = end?.kind === 'done' && end.result.kind === 'explain' ? end.result.original : [];
-    return events
-      .flatMap(({ data }) => Object.values(data))
-      .join('\n')
-      .replaceAll('`', "'");
-  };
-  const [, real] = /^In step \d, it (.*)\.$/s.exec(key.answer)!;
-  const [, changed] = /\. With.*(?:`|line), it (.*)\.$/s.exec(key.mentions[0]!)!;
-  expect(real).not.toBe(changed);
-  const traces = [await traceOf(folder), await withChange(folder, key.run, traceOf)];
-  for (const [i, deeds] of [real!, changed!].entries()) {
-    const quotes = deeds.startsWith('does not') ? [] : [...deeds.matchAll(/`([^`]*)`/g)].map(([, quote]) => quote!);
-    const items = quotes.flatMap((quote) => quote.split('; ')).filter((item) => item !== 'nothing');
-    expect(items.filter((item) => !traces[i]!.includes(item))).toEqual([]);
-  }
+  const task = { testId, seed, variation, folders: foldersOf(folder, key.run), maxEvents: 0 };
+  const end = await pool.submit({ kind: 'explain', ...task }).end;
+  const checked = end?.kind === 'done' && end.result.kind === 'explain' ? end.result.explained?.checked : undefined;
+  expect(key.mentions).toContain(`The rule. ${checked?.examNote?.rule}`);
+  for (const { expected } of (checked!.clues[0] as BrokenClause).comparison.filter(differs))
+    expect(key.answer).toContain(expected.replaceAll('`', "'"));
 }
 
 /** The sheet has what a student needs, and gives no answer away. */
 function expectFair(questions: ExamWithQuestions['questions']): void {
   const [next, bug, why] = questions;
   expect(new Set(questions.map(({ key: { place } }) => `${place.file} ${place.function}`)).size).toBe(3);
-  expect(new Set(questions.map(({ key }) => `${key.run.testId} ${key.property}`)).size).toBe(3);
+  const ideaOf = (key: Key): unknown => (key.report === undefined ? key.mentions.at(-2) : key.property);
+  expect(new Set(questions.map(({ key }) => JSON.stringify([key.run.testId, ideaOf(key)]))).size).toBe(3);
   expect(next.story.steps.some(({ isBroken }) => isBroken)).toBe(false);
   expect(next.key.answer).toContain(`In step ${next.story.steps.length},`);
   for (const { key } of questions) expect(key.mentions.at(-1)).toMatch(/^The harm\. \w/);

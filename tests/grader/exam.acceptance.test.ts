@@ -1,10 +1,12 @@
 /** Goal: an exam's keys are true, and it asks only about tests that pass. See also `exam.nightly.test.ts`. */
 import { join } from 'node:path';
 
-import type { ExamWithQuestions, KeyPlace } from '#grader/exam/exam';
+import type { Exam, ExamWithQuestions, KeyPlace } from '#grader/exam/exam';
 import { PROJECT_ROOT } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { breakReference } from '#grader/run/testing/broken-solution';
+import type { ExplainResult } from '#grader/worker/task';
+import { restored, reworded, rewordedText } from '#harness/report/testing/reword';
 
 import { examOf, expectConfirmed } from './exam-checks';
 
@@ -33,6 +35,49 @@ test('a second attempt asks about other lines, even with the same seed', async (
   const first = await linesOf([]);
   const lines = [...first, ...(await linesOf(first))].map(({ file, line }) => `${file}:${line}`);
   expect(new Set(lines).size).toBe(6);
+});
+
+/** Rewords the events, the message, and all texts of the broken clause and its note. */
+function rewordedResult({ original, explained: failure, ...rest }: ExplainResult): ExplainResult {
+  const inOtherWords = <Value>(value: Value): Value =>
+    JSON.parse(JSON.stringify(value), (name, part: unknown) =>
+      typeof part === 'string' && name !== 'kind' ? rewordedText(part) : part,
+    ) as Value;
+  const explained = failure && {
+    ...failure,
+    message: rewordedText(failure.message),
+    part: { ...failure.part, events: failure.part.events.map(reworded) },
+    checked: inOtherWords(failure.checked),
+  };
+  return { ...rest, original: original.map(reworded), explained };
+}
+
+test.each([
+  ['with contracts', 'lab4b', ['get-locked', 'prewrite-conflicts', 'commit-repeated']],
+  ['without contracts', 'lab5a', ['ask-first', 'ignore-requests', 'nodes-in-other-terms']],
+])('in a part %s, the same questions are asked if all descriptions are reworded', async (_, part, test) => {
+  // Each task runs only once, so the second exam costs little.
+  const submitted = new Map<string, ReturnType<GradePool['submit']>>();
+  const examWith = (convert: (result: ExplainResult) => ExplainResult): Promise<Exam> => {
+    const submit: GradePool['submit'] = (task, options) => {
+      const name = JSON.stringify(task);
+      if (!submitted.has(name)) submitted.set(name, pool.submit(task, options));
+      const end = submitted
+        .get(name)!
+        .end.then((ended) =>
+          ended?.kind === 'done' && ended.result.kind === 'explain'
+            ? { ...ended, result: convert(ended.result) }
+            : ended,
+        );
+      return { ...submitted.get(name)!, end };
+    };
+    const converting = Object.assign(Object.create(pool) as GradePool, { submit });
+    return examOf(converting, join(PROJECT_ROOT, 'reference'), { parts: [part], test }, 1);
+  };
+  const [plain, other] = [await examWith((result) => result), await examWith(rewordedResult)];
+  expect(plain.kind).toBe('questions');
+  expect(other).not.toEqual(plain);
+  expect(restored(other)).toEqual(restored(plain));
 });
 
 test('stubs get no questions, and neither does an assumed part', async () => {

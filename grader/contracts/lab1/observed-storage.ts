@@ -10,6 +10,10 @@ import { type Slot, isFamily, showError } from './operations';
 const READS_FAMILY: Clause = {
   broken: 'read from another column family than the requested one',
   hint: 'Which column family does the request mean? What does an empty `cf` stand for?',
+  exam: {
+    rule: 'Each column family is a key space of its own, and an empty name means the default family.',
+    harm: 'A read reveals unrelated data, or misses a value that was written.',
+  },
 };
 
 const CLOSES_READER: Clause = {

@@ -13,14 +13,37 @@ const KEEPS_COMMITTED: Clause = {
 const KEEPS_ENTRIES: Clause = {
   broken: 'changed the log, although the append brought nothing to store',
   hint: 'An append can be rejected, late or a duplicate. Which entries may a follower delete?',
+  exam: {
+    rule:
+      'A follower changes its log only for an append that fits, and only from the first new or conflicting ' +
+      'entry on.',
+    harm:
+      'A late or repeated append can delete entries that the follower has acknowledged, so a committed entry is ' +
+      'lost.',
+    question: 'Which entries does the log have afterwards?',
+  },
 };
 const STORES_ENTRIES: Clause = {
   broken: 'left the wrong entries in the log',
   hint: 'Which entries of the append does the log have already, and what happens from the first one that it lacks?',
+  exam: {
+    rule: 'A follower keeps the entries that match, and replaces everything from the first conflict on.',
+    harm:
+      'If a stale entry stays or a new one is missing, the follower acknowledges a log that it lacks, and the stores ' +
+      'diverge.',
+    question: 'Which entries does the log have afterwards?',
+  },
 };
 const MOVES_STABLE: Clause = {
   broken: 'left a wrong `stable` index',
   hint: 'Up to which index are the entries of the log, as it is now, on the disk?',
+  exam: {
+    rule: '`stable` falls to just before the first replaced entry, and an append never raises it.',
+    harm:
+      'If it is too high, new entries are acknowledged but never written, and a crash loses them. If too low, ' +
+      'entries are written again.',
+    question: 'What is `stable` afterwards?',
+  },
 };
 
 export interface AppendOutcome extends AppendMatch {

@@ -1,5 +1,6 @@
 /** The contracts of the functions in `election.ts` that send and handle heartbeats. */
 import type { Call, Clause, Contracts } from '#grader/contracts/contract';
+import * as notes from '#grader/contracts/exam-notes';
 import { showList } from '#grader/contracts/values';
 import type { RaftState } from '#kit/raft/state';
 import { type Message, MessageType } from '#kit/wire/raft';
@@ -12,6 +13,13 @@ import { ROLE_CHANGE, expectFollower, watchTimer } from './roles';
 const CHECKS_QUORUM: Clause = {
   broken: 'stepped down at the wrong moment, or failed to',
   hint: 'When is a quorum check due, who counts in it, and how many must that be?',
+  exam: {
+    rule: 'At a quorum check, and only then, a leader steps down unless it and its active followers are a majority.',
+    harm:
+      'If a cut-off leader stays, its clients wait in vain. If a healthy one steps down, they wait for a needless ' +
+      'election.',
+    question: 'Which role does the node have afterwards?',
+  },
 };
 const COUNTS_TO_CHECK: Clause = {
   broken: 'miscounted the ticks since the last quorum check',
@@ -20,6 +28,10 @@ const COUNTS_TO_CHECK: Clause = {
 const CLEARS_ACTIVE: Clause = {
   broken: 'did not clear the `active` marks at a quorum check',
   hint: 'Which responses may count for the next check?',
+  exam: {
+    rule: 'Each quorum check counts only the responses since the previous one.',
+    harm: 'A leader that is cut off stays forever, and its clients wait in vain.',
+  },
 };
 const SENDS_HEARTBEATS: Clause = {
   broken: 'did not send one heartbeat to each other member',
@@ -32,6 +44,14 @@ const COUNTS_TO_HEARTBEAT: Clause = {
 const SAFE_COMMIT: Clause = {
   broken: 'put the wrong commit index into a heartbeat',
   hint: "The follower cannot check this number. Which committed entries are known to be the same as the leader's?",
+  exam: {
+    rule:
+      'A heartbeat proves no match, so it carries the smaller of the leader’s commit index and the follower’s ' +
+      '`match`.',
+    harm:
+      'With more than `match`, a follower commits a stale entry of its own. With more than the commit index, it ' +
+      'applies an entry that can still be lost.',
+  },
 };
 const LEADS: Clause = {
   broken: 'called `broadcastHeartbeat` without a record in `progress` for each follower',
@@ -40,6 +60,7 @@ const LEADS: Clause = {
 const FOLLOWS_COMMIT: Clause = {
   broken: 'left the wrong commit index',
   hint: "What does a heartbeat's `commit` allow, and what if the heartbeat is an old one?",
+  exam: notes.COMMIT_BOUNDS,
 };
 const ANSWERS_HEARTBEAT: Clause = {
   broken: 'did not send one heartbeat response to the leader',

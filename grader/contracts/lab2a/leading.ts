@@ -19,10 +19,22 @@ import {
 const COMMITS_SAFELY: Clause = {
   broken: 'committed an entry that is not safe yet',
   hint: 'On how many of the current members is this entry, and of which term must it be?',
+  exam: {
+    rule:
+      'A leader commits an entry only if a majority has it and it is of the leader’s own term. Earlier entries ' +
+      'commit with it.',
+    harm: 'A later leader can still overwrite the entry, so a write is applied and acknowledged, and then lost.',
+    question: 'What is the commit index afterwards?',
+  },
 };
 const COMMITS_AT_ONCE: Clause = {
   broken: 'left the commit index too low',
   hint: 'Which entry of this term does a majority have now, the leader included? Another response may never come.',
+  exam: {
+    rule: 'A leader commits an entry of its term as soon as a majority of the current members has it.',
+    harm: 'No further response may come, so the clients of these entries wait.',
+    question: 'What is the commit index afterwards?',
+  },
 };
 const SENDS_TO_FOLLOWERS: Clause = {
   broken: 'sent an append to a node that is not a follower',
@@ -55,6 +67,10 @@ const TRACKS_INFLIGHT: Clause = {
 const KEEPS_LIMIT: Clause = {
   broken: 'left too many appends in flight',
   hint: 'How many appends may wait for a response while the leader probes, and how many while it pipelines?',
+  exam: {
+    rule: 'A leader has one append in flight while it probes, and a limited number otherwise.',
+    harm: 'It floods a follower that is slow or that will reject all of these appends.',
+  },
 };
 const SENDS_WAITING: Clause = {
   broken: 'did not send entries that were waiting',
@@ -67,6 +83,15 @@ const KEEPS_MODE: Clause = {
 const KEEPS_MATCH: Clause = {
   broken: 'left a wrong `match`',
   hint: 'What is the highest index that this member has acknowledged? Responses can arrive in any order.',
+  exam: {
+    rule:
+      '`match` is the highest index that the follower has accepted. A late or rejecting response does not ' +
+      'change it.',
+    harm:
+      'If it is too high, entries commit without a majority. If it falls, commits are delayed and entries are sent ' +
+      'again.',
+    question: 'What is the `match` of this follower afterwards?',
+  },
 };
 
 /** A leader may commit and send appends at any event, as long as both follow the rules. */

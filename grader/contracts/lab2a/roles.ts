@@ -20,10 +20,25 @@ const DRAWS_TIMEOUT: Clause = {
 const TAKES_ROLE: Clause = {
   broken: 'left the wrong role, term or leader',
   hint: 'What is this node after the event, in which term, and which leader can it know?',
+  exam: {
+    rule:
+      'A node follows in any later term, and knows a leader only from that leader’s messages. It leads only with a ' +
+      'majority, and while it is a member.',
+    harm:
+      'Otherwise a node acts in a role or term that is over, names a wrong leader to clients, or gives up its role ' +
+      'without need.',
+  },
 };
 const ONE_VOTE_PER_TERM: Clause = {
   broken: 'left the wrong vote',
   hint: 'A vote belongs to one term. For whom has this node voted in the term that it is in now?',
+  exam: {
+    rule: 'A vote lasts exactly as long as its term, whatever happens to the role. A candidate votes for itself.',
+    harm:
+      'If it is forgotten within the term, the term can have two leaders. If it is kept in a new term, it blocks ' +
+      'that election.',
+    question: 'What is the node’s `vote` afterwards?',
+  },
 };
 const FORGETS_ROLE: Clause = {
   broken: 'kept state of the previous role',

@@ -1,5 +1,6 @@
 /** The clauses of `applyCommitted`: first those about its batch, then those about its answers. */
 import type { Clause } from '#grader/contracts/contract';
+import * as notes from '#grader/contracts/exam-notes';
 
 export const ASKS_FIRST: Clause = {
   broken: 'did not ask `checkApply` about a command at its turn',
@@ -24,6 +25,10 @@ export const DOES_NOT_SYNC: Clause = {
 export const STORES_INDEX: Clause = {
   broken: 'did not put the new apply state into its batch',
   hint: 'After a restart, where does each peer continue? Does that count every entry, even one without an effect?',
+  exam: {
+    rule: 'The applied index is written in the same batch as the effects of its entries.',
+    harm: 'After a crash, the store repeats or skips commands, and differs from the others.',
+  },
 };
 export const SKIPS_IDLE_PEER: Clause = {
   broken: 'wrote the apply state of a peer without entries',
@@ -40,10 +45,17 @@ export const HAS_EFFECTS: Clause = {
 export const SKIPS_REFUSED: Clause = {
   broken: 'let a command take effect that `checkApply` had refused',
   hint: 'What does a refusal promise to the client, and what do the other peers do with this entry?',
+  exam: {
+    rule:
+      'A committed command that `checkApply` refuses has no effect, because the region has changed since its ' +
+      'proposal.',
+    harm: 'It writes keys that may belong to another region now, although its client is told that it failed.',
+  },
 };
 export const WAITS_FOR_WRITE: Clause = {
   broken: 'completed before its write did',
   hint: 'What does your caller assume about the disk when your promise resolves?',
+  exam: notes.ANSWERS_AFTER_WRITE,
 };
 export const RUNS_AFTER_WRITE: Clause = {
   broken: 'did not run `afterWrite` once, between the write and the answer',
@@ -52,18 +64,44 @@ export const RUNS_AFTER_WRITE: Clause = {
 export const ANSWERS_AFTER_WRITE: Clause = {
   broken: 'answered before its write had succeeded',
   hint: 'What would a client read right after this answer? And what if the write fails?',
+  exam: notes.ANSWERS_AFTER_WRITE,
 };
 export const ANSWERS_DECIDED: Clause = {
   broken: 'did not answer a proposal that its entries decide',
   hint: 'Any entry can decide a proposal, even a no-op or one at another index. Can this one still take effect?',
+  exam: {
+    rule:
+      'A proposal is answered once its index is applied, or an entry of a later term, after which it can never ' +
+      'commit.',
+    harm: 'The client hangs although the outcome is decided, instead of continuing or retrying.',
+    question: 'Which answer does the proposal get now, if any?',
+  },
 };
 export const ANSWERS_ONLY_DECIDED: Clause = {
   broken: 'answered a proposal that its entries do not decide',
   hint: 'Can another store still have the entry of this proposal, and commit it?',
+  exam: {
+    rule:
+      'A proposal waits until its index or an entry of a later term is applied. Until then it can still commit, or ' +
+      'be lost.',
+    harm:
+      'After a false failure, the client retries, and its write is applied twice. After a false success, its write ' +
+      'can be lost.',
+    question: 'Which answer does the proposal get now, if any?',
+  },
 };
 export const ANSWERS_TRULY: Clause = {
   broken: 'gave a proposal the wrong answer',
   hint: 'What identifies the entry of a proposal, and what do these entries prove about its command?',
+  exam: {
+    rule:
+      'A proposal gets the result of the entry with its index and term, which can be a refusal. It is stale if ' +
+      'another term took its place, and unknown if a snapshot skipped it.',
+    harm:
+      'After a false success, the client’s write is lost. After a false failure, it retries, and the write is ' +
+      'applied twice.',
+    question: 'Which answer does the proposal get now, if any?',
+  },
 };
 export const ANSWERS_IN_ORDER: Clause = {
   broken: 'did not answer in the order of the entries',

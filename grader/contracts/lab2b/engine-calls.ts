@@ -1,5 +1,6 @@
 /** Follows the readers that a call opens, and the errors that it gets from the disk. */
 import type { Call, Clause, Effect, Ending } from '#grader/contracts/contract';
+import * as notes from '#grader/contracts/exam-notes';
 import type { Engine, EngineSnapshot } from '#kit/engine';
 
 const LEAVES_NO_READER: Clause = {
@@ -9,10 +10,12 @@ const LEAVES_NO_READER: Clause = {
 const STOPS_AT_FAILURE: Clause = {
   broken: 'continued after the disk had failed',
   hint: 'After a failed write, nobody knows what the disk contains. What may the store still do?',
+  exam: notes.PASSES_DISK_ERROR,
 };
 const PASSES_FAILURE: Clause = {
   broken: 'did not pass on the error of the disk',
   hint: 'Who has to stop the store when the disk fails, and how does that code find out?',
+  exam: notes.PASSES_DISK_ERROR,
 };
 
 export class WatchedReaders {

@@ -8,6 +8,12 @@ export const TAKES_ONE_READY: Clause = {
 export const INSTALLS_FIRST: Clause = {
   broken: 'did not install the snapshot of a ready before the rest',
   hint: 'A snapshot replaces the whole log, and installing it takes time. What has to wait until it is in the batch?',
+  exam: {
+    rule: 'A snapshot is installed completely before the rest of its ready, whose entries continue it.',
+    harm:
+      'The batch lacks the snapshot, or the snapshot wipes out later entries, so the store differs from ' +
+      'the others.',
+  },
 };
 export const PERSISTS_ALL: Clause = {
   broken: 'left a part of a ready out of the synced batch',
@@ -16,6 +22,15 @@ export const PERSISTS_ALL: Clause = {
 export const SYNCS: Clause = {
   broken: 'wrote entries, a term, a vote or a snapshot without a sync',
   hint: 'What can a crash do to this write, and what have your messages promised by then?',
+  exam: {
+    rule:
+      'Entries, a term, a vote and a snapshot are synced, because the messages of the ready promise that they are ' +
+      'durable.',
+    harm:
+      'After a power failure, the node can vote twice in a term, or lack an entry that the leader has counted as ' +
+      'committed.',
+    question: 'Is the write of this ready synced?',
+  },
 };
 export const SYNCS_ONCE: Clause = {
   broken: 'made a synced write that the round does not need',
@@ -24,6 +39,12 @@ export const SYNCS_ONCE: Clause = {
 export const SENDS_WHEN_DURABLE: Clause = {
   broken: 'sent a message before the readies were durable',
   hint: 'If the power fails right after this message has left, what does the restarted store still know?',
+  exam: {
+    rule: 'A message is a promise about the sender’s disk, so it leaves only when term, vote and entries are durable.',
+    harm:
+      'A crash in between lets the node vote twice in a term, or lose an entry that the leader has counted as ' +
+      'committed.',
+  },
 };
 export const SENDS_ALL: Clause = {
   broken: 'did not send exactly the messages of a ready, in their order',
@@ -36,6 +57,10 @@ export const APPLIES_COMMITTED: Clause = {
 export const APPLIES_WHEN_STORED: Clause = {
   broken: 'applied an entry before it was in the stored log',
   hint: 'An entry can be new and committed in the same ready. What does a crash between your two writes leave?',
+  exam: {
+    rule: 'An entry is applied only when it is durable in the stored log.',
+    harm: 'After a crash, the applied index can be beyond the end of the log, and the peer cannot restart.',
+  },
 };
 export const LEAVES_WAITING: Clause = {
   broken: 'answered a proposal that no applied entry decides',
@@ -44,6 +69,12 @@ export const LEAVES_WAITING: Clause = {
 export const ADVANCES_LAST: Clause = {
   broken: 'called `advance` before the work of the ready was done',
   hint: 'What does `advance` tell Raft? Has each of these steps run, and have you waited for it?',
+  exam: {
+    rule: '`advance` tells Raft that the ready is persisted and applied, so it comes after both have completed.',
+    harm:
+      'Raft relies on work that can still fail, and the next round or a snapshot uses data that lack these ' +
+      'entries.',
+  },
 };
 export const ADVANCES_ONCE: Clause = {
   broken: 'did not call `advance` exactly once with the ready that it took',

@@ -22,6 +22,12 @@ const WRITES_ONLY_CHANGES: Clause = {
 export const FAILS_WITHOUT_WRITES: Clause = {
   broken: 'wrote something although it failed',
   hint: 'What does the batch contain at the moment when a key fails, and what happens to it afterwards?',
+  exam: {
+    rule: 'If one key of a request fails, the request writes nothing for any key.',
+    harm:
+      'A part of the transaction is locked, committed or rolled back, although the client is told that the request ' +
+      'failed.',
+  },
 };
 
 const KEEPS_BATCH: Clause = {

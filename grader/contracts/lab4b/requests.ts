@@ -1,6 +1,7 @@
 /** What all requests of transactions promise about their use of the `MvccStore`. */
 import { type Breach, blame } from '#grader/contracts/breach';
 import type { Call, Clause, Effect } from '#grader/contracts/contract';
+import * as notes from '#grader/contracts/exam-notes';
 import { ObservedReads } from '#grader/contracts/lab4a/observed-reads';
 import { showList } from '#grader/contracts/values';
 import { equalValues } from '#harness/checkers/difference';
@@ -14,11 +15,16 @@ import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 const HOLDS_LATCHES: Clause = {
   broken: 'wrote a key without its latch',
   hint: 'Which method of the store acquires latches, and which keys does it need to know?',
+  exam: {
+    rule: 'A request holds the latch of each key that it writes, from its read until its write.',
+    harm: 'Two requests both check a key before either writes, so both succeed, and one update is lost.',
+  },
 };
 
 const AWAITS_STORE: Clause = {
   broken: 'answered before its update was done',
   hint: 'From which moment on may a client rely on the response?',
+  exam: notes.ANSWERS_AFTER_WRITE,
 };
 
 const PASSES_ERRORS: Clause = {

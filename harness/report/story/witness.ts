@@ -137,7 +137,7 @@ function takesPart(episode: Episode, actors: readonly string[]): boolean {
   return actors.some((actor) => involved.includes(actor));
 }
 
-function isFault({ cause }: Episode): boolean {
+export function isFault({ cause }: Episode): boolean {
   return cause === 'loss' || cause === 'crash' || cause === 'pause' || cause === 'fault';
 }
 

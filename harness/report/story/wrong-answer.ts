@@ -7,7 +7,7 @@ import { quoted, quotedRequest } from './sentences';
 import type { Subject } from './subject';
 
 /** A key or value, as `printBytes` prints it. A sentence shows it as code. */
-export const LITERAL = /(?:"(?:[^"\\]|\\.)*"|0x[\da-f]*)(?:… \(\d+ bytes\))?/g;
+const LITERAL = /(?:"(?:[^"\\]|\\.)*"|0x[\da-f]*)(?:… \(\d+ bytes\))?/g;
 
 export interface WrongAnswer {
   readonly say: string;
