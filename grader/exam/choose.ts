@@ -12,8 +12,8 @@ export type Draw = (name: string) => number;
 
 /** What each flaw costs. The three questions with the lowest sum are chosen. */
 const COSTS = {
-  /** The seed adds up to this much for the function, and again for the mutation. */
-  chance: 2,
+  /** The seed adds up to this much for the function, and again for the mutation: together, at most `noClause`. */
+  chance: 3,
   /** A question is good if its flaws cost at most this much. */
   goodMax: 5,
 
