@@ -3,7 +3,7 @@ import type { ExamNote } from './contract';
 
 export const ANSWERS_AFTER_WRITE: ExamNote = {
   rule: 'A success may be reported only when the write has completed.',
-  harm: 'The client trusts a write that may still fail or be lost in a crash, and its next read can miss it.',
+  harm: 'The client trusts a write that may still fail, and its next read can miss it.',
 };
 
 export const PASSES_DISK_ERROR: ExamNote = {

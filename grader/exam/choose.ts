@@ -33,6 +33,8 @@ const COSTS = {
   /** "Find the bug" is no search in a function of a few lines, and has no line to point at after a removal. */
   shortFunction: 1,
   missingLine: 1.5,
+  /** A missing `await` or a `<=` is found without any knowledge of the protocol. */
+  slip: 2,
   /** "Why is this line there?" is a smaller question if it is about `<` and `<=`, or if an error's text answers it. */
   strictness: 2,
   errorText: 3,
@@ -131,7 +133,10 @@ function bugCost({ mutation }: Case): number {
   // Nobody overlooks `if (true)`.
   if (mutation.from.includes('\n') || mutation.kind === 'always') return Infinity;
   const isShort = mutation.function.last - mutation.function.first < SHORT_FUNCTION_LINES;
-  return (isShort ? COSTS.shortFunction : 0) + (isRemoval(mutation) ? COSTS.missingLine : 0);
+  const isSlip = mutation.kind === 'await' || mutation.kind === 'boundary';
+  return (
+    (isShort ? COSTS.shortFunction : 0) + (isRemoval(mutation) ? COSTS.missingLine : 0) + (isSlip ? COSTS.slip : 0)
+  );
 }
 
 /** The line must be a guard, a part of one, a flag or a wait. The name of a function says why its action is there. */

@@ -24,9 +24,11 @@ function examine(out: string, ...words: string[]): Promise<Ended> {
 }
 
 beforeAll(async () => {
+  // lab1 has only six decisive lines, so two of its sheets can be equal. docs/exam.md states this limit.
   for (const name of ['student-a', 'student-b'])
-    cpSync(join(PROJECT_ROOT, 'reference', 'lab1'), join(folder, 'class', name, 'lab1'), { recursive: true });
-  await runTypekv('class', join(folder, 'class'), '--parts', 'lab1', '--seeds', '2', '--out', join(folder, 'grades'));
+    for (const part of ['lab1', 'lab2a'])
+      cpSync(join(PROJECT_ROOT, 'reference', part), join(folder, 'class', name, part), { recursive: true });
+  await runTypekv('class', join(folder, 'class'), '--parts', 'lab2aa', '--seeds', '2', '--out', join(folder, 'grades'));
   expect(await examine('here')).toMatchObject({ status: EXIT.pass });
 });
 afterAll(() => removeFolder(folder));

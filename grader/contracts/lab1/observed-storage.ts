@@ -24,6 +24,10 @@ const CLOSES_READER: Clause = {
 const READS_BEFORE_CLOSING: Clause = {
   broken: 'closed its reader before it had finished reading',
   hint: 'When does a `finally` block run if the function returns a promise without awaiting it?',
+  exam: {
+    rule: 'A reader stays open until the request’s last read has completed.',
+    harm: 'The read fails or loses its snapshot, so a valid request gets an error.',
+  },
 };
 
 const REPORTS_ERRORS: Clause = {
@@ -34,6 +38,12 @@ const REPORTS_ERRORS: Clause = {
 const PASSES_BUGS: Clause = {
   broken: 'did not pass on an exception that is no `TypeKVError`',
   hint: 'Which exceptions can a client act on? What should happen to the others?',
+  exam: {
+    rule: 'Only a `TypeKVError` becomes the `error` of a response. Any other exception is a bug, and is thrown on.',
+    harm:
+      'A bug passes for an ordinary refusal: the client retries, and the store goes on with data that may ' +
+      'be wrong.',
+  },
 };
 
 const REFUSES_INVALID: Clause = {
