@@ -1,5 +1,5 @@
 import { raftSettings } from '#grader/scenarios/settings';
-import { type GroupOptions, ScriptedGroup, returnsEntry } from '#grader/scenarios/raft/scripted-group';
+import { type GroupOptions, ScriptedGroup, entryResult } from '#grader/scenarios/raft/scripted-group';
 import { ScriptedMember } from '#grader/scenarios/raft/scripted-member';
 import { aboutStatus } from '#harness/scenario/raft/describe-status';
 import { equalValues } from '#harness/checkers/difference';
@@ -102,7 +102,7 @@ export class MemberGroup extends ScriptedGroup {
       id,
       what,
       (node) => node.proposeConfChange(change, data ?? ConfChange.encode(change).finish()),
-      returnsEntry,
+      entryResult,
     );
   }
 

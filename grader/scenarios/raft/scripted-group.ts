@@ -127,7 +127,7 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
   }
 
   propose(id: number, data: Uint8Array): { index: number; term: number } {
-    return this.call(id, `propose ${printBytes(data)}`, (node) => node.propose(data), returnsEntry);
+    return this.call(id, `propose ${printBytes(data)}`, (node) => node.propose(data), entryResult);
   }
 
   /** Delivers a copy of `message` to a node. The message may be fake. */
@@ -350,8 +350,13 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
 }
 
 /** The result of a proposal in a report: `returns 7@2`. */
-export function returnsEntry({ index, term }: { readonly index: number; readonly term: number }): ResultNote {
+export function entryResult({ index, term }: { readonly index: number; readonly term: number }): ResultNote {
   return returns(`${index}@${term}`);
+}
+
+/** Only the description of `entryResult`. Instructors' tests import it. */
+export function returnsEntry(entry: Parameters<typeof entryResult>[0]): string {
+  return entryResult(entry).what;
 }
 
 export function tickCall(): CallNote {

@@ -1,5 +1,5 @@
 /** A scripted group whose ids and entries follow the settings of `log-settings.ts`. */
-import { ScriptedGroup, returnsEntry } from '#grader/scenarios/raft/scripted-group';
+import { ScriptedGroup, entryResult } from '#grader/scenarios/raft/scripted-group';
 import { type MemberConfig, ScriptedMember } from '#grader/scenarios/raft/scripted-member';
 import { raftSettings } from '#grader/scenarios/settings';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -33,7 +33,7 @@ export async function startDrawnGroup(
 export function proposeEntry(group: ScriptedGroup, id: number, { data, entryType }: Entry): Position {
   const proposeWithType = (state: RaftState): Position => {
     const { actor, code } = group.member(id);
-    const texts = { call: () => `propose ${printBytes(data)} as ${EntryType[entryType]}`, result: returnsEntry };
+    const texts = { call: () => `propose ${printBytes(data)} as ${EntryType[entryType]}`, result: entryResult };
     const result = tracedCall({ simulation: group.context.simulation, actor, actorKind: 'node' }, texts, () =>
       code.load('#labs/lab2a/replication').propose(state, data, entryType),
     );

@@ -1,6 +1,6 @@
 import { foundersStorage } from '#grader/scenarios/raft/changes';
 import { MemberGroup } from '#grader/scenarios/raft/member-group';
-import { ELECTION_TICKS, HEARTBEAT_TICKS, returnsEntry } from '#grader/scenarios/raft/scripted-group';
+import { ELECTION_TICKS, HEARTBEAT_TICKS, entryResult } from '#grader/scenarios/raft/scripted-group';
 import { type MemberConfig, ScriptedMember } from '#grader/scenarios/raft/scripted-member';
 import { check, checkAccepted, checkData, checkRefused } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -131,7 +131,7 @@ export class JointGroup extends MemberGroup {
 
   proposeV2(leader: number, change: ConfChangeV2): { index: number; term: number } {
     const what = `proposeConfChangeV2: ${describeConfChangeV2(change)}`;
-    return this.call(leader, what, (node) => node.proposeConfChangeV2(change), returnsEntry);
+    return this.call(leader, what, (node) => node.proposeConfChangeV2(change), entryResult);
   }
 
   change(leader: number, ...changes: readonly ConfChangeSingle[]): { index: number; term: number } {
