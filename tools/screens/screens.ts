@@ -81,10 +81,11 @@ async function examText(part: string, folder: string): Promise<string> {
   return ['sheet', 'key'].map((page) => textOf(read(join(folder, 'reports', 'exam', `${page}.html`)))).join('\n');
 }
 
-/** The text of one of our pages, with a line for each block, and with backticks around code. */
+/** The text of one of our pages, with a line for each block, backticks around code, and `>` at a marked line. */
 function textOf(page: string): string {
   const text = page
     .slice(page.indexOf('<article'), page.lastIndexOf('</article>'))
+    .replaceAll(/<div class="[^"]*marked">/g, '> ')
     .replaceAll(/<\/?code\b[^>]*>/g, '`')
     .replaceAll(/<\/(?:h\d|p|div|li|dt|dd|tr|pre)>/g, '\n')
     .replaceAll(/<\/t[dh]>/g, ' ')
