@@ -14,6 +14,9 @@ import { TRACES_FILE, type Traces, sampleTraces } from '#tools/release/sample-ru
 /** The tests whose runs a later release has corrected. docs/upgrading.md names them. */
 const CORRECTED: Readonly<Record<string, readonly string[]>> = { '0.4.0': ['lab2ab/figure-8'] };
 
+// A grade of the four labs, on a machine that other tests share.
+jest.setTimeout(900_000);
+
 const folder = makeTemporaryFolder('typekv-traces-');
 afterAll(() => discardFiles(folder));
 

@@ -41,7 +41,7 @@ const PASSES_BUGS: Clause = {
   exam: {
     rule: 'Only a `TypeKVError` becomes the `error` of a response. Any other exception is a bug, and is thrown on.',
     harm:
-      'A bug passes for an ordinary refusal: the client retries, and the store goes on with data that may ' +
+      'A bug passes for an ordinary refusal: the client retries, and the store continues with data that may ' +
       'be wrong.',
   },
 };
