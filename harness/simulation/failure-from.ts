@@ -1,3 +1,4 @@
+import { attempt } from '#harness/trace/attempt';
 import { type PrintedFrame, stackFramesIn, standardStack } from '#harness/trace/stack-frame';
 import type { Cause, Diagnosis } from '#harness/verdict/cause';
 import { RunFailed, crash, shorten } from '#harness/verdict/verdict';
@@ -144,12 +145,4 @@ function fieldOf(
 /** Removes compiler artifacts from a message. */
 function withoutCompiledNames(text: string): string {
   return text.replace(NOT_EXPORTED, '$1 is not a function: the file from which it is imported does not export it');
-}
-
-function attempt<Value>(compute: () => Value): Value | undefined {
-  try {
-    return compute();
-  } catch {
-    return undefined;
-  }
 }

@@ -6,10 +6,11 @@ import { composeTimestamp, printTimestamp } from '#kit/timestamp';
 import { type Mutation, Op } from '#kit/wire/kvrpc';
 import type { TsoResponse } from '#kit/wire/scheduler';
 
+import { attempt } from './attempt';
 import type { RequestFacts } from './facts';
 import { printAnswer, printResult } from './print-answer';
 import { type Call, keyValueFacts } from './printers';
-import { batchFacts, joinData, tryTo } from './record-facts';
+import { batchFacts, joinData } from './record-facts';
 
 /** A request of the raw API. The `key` of a scan is its first key. */
 export interface RawRequest {
@@ -51,7 +52,7 @@ export function rawRequestIn({ method, request }: Omit<Call, 'name'>): RawReques
 }
 
 export function requestFacts({ method, request }: Omit<Call, 'name'>): RequestFacts | undefined {
-  return tryTo(() => {
+  return attempt(() => {
     if (RAW_VERBS.has(method)) return rawRequestFacts(rawRequestIn({ method, request }));
     if (method === 'writeBatch') return joinData(batchFacts(request as WriteBatch));
     if (!isDescribed(method)) return undefined;
@@ -67,7 +68,7 @@ export function requestFacts({ method, request }: Omit<Call, 'name'>): RequestFa
 /** Prints a request as one line. Transactional requests are described by their content. */
 export function printRequest({ name, method, request }: Call): string {
   if (method === 'readPlaces' && Array.isArray(request)) return `read ${request.length} keys at once`;
-  return isDescribed(method) ? (tryTo(() => describeRequest(method, request as never)) ?? name) : name;
+  return isDescribed(method) ? (attempt(() => describeRequest(method, request as never)) ?? name) : name;
 }
 
 /** A short name for a request, to print beside its response: `prewrite of transaction 1267.0`, `get "a" at 1267.0`. */
@@ -77,8 +78,8 @@ export function nameRequest(call: Call): string {
 
 /** Describes the response to a request in one short line. */
 export function printResponse({ method }: Pick<Call, 'method'>, response: unknown): string {
-  if (method === 'tso') return tryTo(() => printAllocated(response as TsoResponse)) ?? printAnswer(response);
-  const described = isDescribed(method) ? tryTo(() => describeResponse(method, response as never)) : undefined;
+  if (method === 'tso') return attempt(() => printAllocated(response as TsoResponse)) ?? printAnswer(response);
+  const described = isDescribed(method) ? attempt(() => describeResponse(method, response as never)) : undefined;
   return described ?? printResult(response, method);
 }
 

@@ -12,12 +12,13 @@ import { decodeEntry, decodeRaftState } from '#kit/store/records';
 import { printTimestamp } from '#kit/timestamp';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
+import { attempt } from './attempt';
 import type { DataFacts, OperationFacts, RecordFacts, ResultNote } from './facts';
 import { PLAIN_PRINTERS, keyValueFacts, printBatch, putValue } from './printers';
 
 export function recordFacts(family: string, key: Uint8Array, value: Uint8Array | undefined): RecordFacts {
   const decode = family === RAFT_COLUMN_FAMILY ? ofRaft : ofTransaction;
-  return tryTo(() => decode(family, key, value)) ?? PLAIN_PRINTERS.recordFacts(family, key, value);
+  return attempt(() => decode(family, key, value)) ?? PLAIN_PRINTERS.recordFacts(family, key, value);
 }
 
 export function batchFacts(batch: WriteBatch): OperationFacts[] {
@@ -50,7 +51,7 @@ export function joinData(all: readonly DataFacts[]): DataFacts {
 function ofRaft(family: string, key: Uint8Array, value: Uint8Array | undefined): RecordFacts | undefined {
   const { kind: record, index } = parseRecordKey(key) ?? {};
   if (record === 'raft state' && value) return { record, family, index: decodeRaftState(value).lastIndex };
-  const data = record === 'entry' && value && tryTo(() => commandFacts(decodeCommand(decodeEntry(value).data)));
+  const data = record === 'entry' && value && attempt(() => commandFacts(decodeCommand(decodeEntry(value).data)));
   return record && { record, family, index, ...data };
 }
 
@@ -72,13 +73,4 @@ function ofTransaction(family: string, key: Uint8Array, value: Uint8Array | unde
   const write = value && decodeWrite(value);
   const content = write && { transaction: printTimestamp(write.startTimestamp), change: CHANGES[write.kind] };
   return { record: 'write', family, keys: [printBytes(userKey)], at: printTimestamp(timestamp), ...content };
-}
-
-/** Calls `read` and ignores its exceptions: a value may come from a solution, so any field may be missing. */
-export function tryTo<Value>(read: () => Value): Value | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }

@@ -1,6 +1,7 @@
 import type { LatchedStore } from '#cluster/transactions/latched-store';
-import { ChangeNotes, attempt } from '#harness/simulation/changes/change-notes';
+import { ChangeNotes } from '#harness/simulation/changes/change-notes';
 import { watchMethods, watchedCopy } from '#harness/simulation/changes/watch';
+import { attempt } from '#harness/trace/attempt';
 import type { LineFields, MessageLines } from '#harness/trace/vocabulary';
 import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 import type { newRaftState } from '#kit/raft/new-state';
