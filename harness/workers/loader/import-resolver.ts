@@ -84,8 +84,7 @@ export class ImportResolver {
   }
 
   private isPart(folder: string): boolean {
-    const { parts, courseFolders = PART_FOLDERS } = this.options;
-    return parts.has(folder) || courseFolders.includes(folder);
+    return (this.options.courseFolders ?? PART_FOLDERS).includes(folder);
   }
 
   /** The source files of the parts, without the student's tests, and the helpers that they import. */
