@@ -187,8 +187,11 @@ function tellWrite(episode: Episode, subject: Subject): readonly string[] {
 }
 
 function tellResults(episode: Episode, subject: Subject): readonly string[] {
+  // If the batch is written in the same step, the write tells its operations.
+  const isWritten = ownWrite(episode, subject) !== undefined;
   return eventsOfKind(episode, 'result')
     .filter(({ data: { name = subject.call } }) => subject.call === undefined || name === subject.call)
+    .filter(({ data }) => !isWritten || data.batch === undefined)
     .flatMap(({ data: { deed, content, batch } }) =>
       content === undefined || deed === 'calls'
         ? []
