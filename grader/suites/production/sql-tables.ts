@@ -257,8 +257,9 @@ export class Users implements SqlTable {
 /** @param entries the first two columns of the rows, read from an index in the same transaction */
 function checkIndex(table: string, rows: TextRows, entries: TextRows): void {
   const expected = rows.map((row) => row.slice(0, 2));
+  const sorted = (all: TextRows): string[] => all.map((row) => JSON.stringify(row)).sort();
   check(
-    equalValues(entries.toSorted(), expected.toSorted()),
+    equalValues(sorted(entries), sorted(expected)),
     entries.length > rows.length ? 'entries without rows' : 'rows without entries',
     () => `Expected the rows of ${table} in its index: ${printRows(expected)}. Found ${printRows(entries)}.`,
   );
