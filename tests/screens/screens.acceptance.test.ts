@@ -6,10 +6,8 @@ import { makeScreens, recordedNames, recordedScreen } from '#tools/screens/scree
 
 jest.setTimeout(1_800_000);
 
-let screens: ReadonlyMap<string, string>;
-beforeAll(async () => {
-  screens = await makeScreens(recordedNames());
-});
+const screens = new Map<string, string>();
+beforeAll(() => makeScreens(recordedNames(), (name, text) => screens.set(name, text)));
 
 test.each(recordedNames())('%s is printed as it was recorded', (name) => {
   expect(screens.get(name)).toBe(recordedScreen(name));

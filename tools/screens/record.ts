@@ -12,8 +12,7 @@ async function main(beginnings: readonly string[]): Promise<void> {
     const known = recordedNames().filter((name) => name.startsWith(beginning));
     return known.length > 0 ? known : [beginning];
   });
-  const screens = await makeScreens(names);
-  writeFiles(SCREENS_FOLDER, new Map([...screens].map(([name, text]) => [`${name}.txt`, text])));
+  await makeScreens(names, (name, text) => writeFiles(SCREENS_FOLDER, new Map([[`${name}.txt`, text]])));
 }
 
 const named = process.argv.slice(2);

@@ -15,7 +15,7 @@ import { decodeEntities } from '#grader/next/markdown';
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import { injectMutant } from '#grader/zoo/inject-mutant';
-import { findMutants } from '#grader/zoo/mutants';
+import { type Mutant, findMutants } from '#grader/zoo/mutants';
 import { decodeText } from '#kit/decode-text';
 import { copyFiles, discardFiles, makeTemporaryFolder, writeFiles } from '#server/system/files';
 import { treeFiles } from '#server/system/list-files';
@@ -35,30 +35,29 @@ export function recordedScreen(name: string): string {
   return read(join(SCREENS_FOLDER, `${name}.txt`));
 }
 
-/** Runs one command per core. */
-export async function makeScreens(names: readonly string[]): Promise<ReadonlyMap<string, string>> {
-  const screens = new Map<string, string>();
+/** Runs one command per core, and passes each screen to `take` as soon as it is made. */
+export async function makeScreens(names: readonly string[], take: (name: string, text: string) => void): Promise<void> {
+  const mutants = findMutants();
   const left = names.values();
   const work = async (): Promise<void> => {
-    for (const name of left) screens.set(name, await makeScreen(name));
+    for (const name of left) take(name, await makeScreen(name, mutants));
   };
   await Promise.all(Array.from({ length: availableParallelism() }, work));
-  return screens;
 }
 
-async function makeScreen(name: string): Promise<string> {
+async function makeScreen(name: string, mutants: readonly Mutant[]): Promise<string> {
   const [group, rest = ''] = name.split('/');
   const folder = makeTemporaryFolder('typekv-screen-');
   try {
     if (group === 'exam') return await examText(rest, folder);
-    return withoutTimes(await (group === 'commit' ? gradeExample(rest, folder) : gradeMutant(name, folder)));
+    return withoutTimes(await (group === 'commit' ? gradeExample(rest, folder) : gradeMutant(name, mutants, folder)));
   } finally {
     discardFiles(folder);
   }
 }
 
-function gradeMutant(id: string, folder: string): Promise<string> {
-  const mutant = findMutants().find((each) => each.id === id);
+function gradeMutant(id: string, mutants: readonly Mutant[], folder: string): Promise<string> {
+  const mutant = mutants.find((each) => each.id === id);
   if (mutant?.kill === undefined) throw new UsageError(`The zoo has no mutant ${id} with a recorded kill.`);
   const problem = injectMutant(mutant, folder);
   if (problem !== undefined) throw new UsageError(`${id}: ${problem}`);
