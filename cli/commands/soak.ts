@@ -110,7 +110,7 @@ async function soak(named: readonly string[], flags: SoakFlags): Promise<ExitCod
       `${flags.seedBase} on …`,
   );
   const end = await Promise.race([session.runRounds(), stopped]);
-  const code = await session.finish(end);
+  const code = await session.finish(end, solution);
   discard();
   return code;
 }
@@ -159,14 +159,15 @@ class SoakSession {
   }
 
   /** Shows and writes the results. @param end the exit code if no test failed */
-  async finish(end: ExitCode): Promise<ExitCode> {
+  async finish(end: ExitCode, solution: Solution): Promise<ExitCode> {
     // Collect the results first: closing the pool aborts the running tests.
     this.addRound();
     await this.rounds.close();
     const results = this.results(end === EXIT.interrupted);
+    const { course, assumed } = this.selection;
     for (const test of this.totals.values()) process.stdout.write(printCoverage(test));
     process.stdout.write(
-      printResults(results, { course: this.selection.course, typeErrors: [], ...styleFor(process.stdout) }),
+      printResults(results, { course, solution, assumed, typeErrors: [], ...styleFor(process.stdout) }),
     );
     const idle = this.selection.tests.filter(({ test }) => !this.totals.has(test.id)).map(({ test }) => test.id);
     if (idle.length > 0 && this.rounds.problems.length === 0)

@@ -133,7 +133,7 @@ To debug the smaller run, replace --seed by --replay and the .replay.json file t
 `;
 
 /** The results of a grade, with everything that explains them. */
-export interface Graded extends Omit<PrintOptions, keyof TextStyle | 'course'> {
+export interface Graded extends Omit<PrintOptions, keyof TextStyle | keyof GradedCode> {
   readonly results: GradeResults;
   readonly explanations: ReadonlyMap<string, Explanation>;
   /** Why reports are missing. */
@@ -299,8 +299,7 @@ export class Grading {
 
   /** Prints the results as `grade` does, and writes the files that its options ask for. */
   print({ results, problems: ofReports, ...options }: Graded): ExitCode {
-    const { course } = this.code;
-    process.stdout.write(printResults(results, { course, ...options, ...styleFor(process.stdout) }));
+    process.stdout.write(printResults(results, { ...this.code, ...options, ...styleFor(process.stdout) }));
     process.stdout.write(printSkippedGates(this.selection, results, styleFor(process.stdout).columns));
     if (this.flags.inProcess === true && this.flags.seed !== undefined && hasFailure(results))
       process.stdout.write(NOT_SHRUNK);
@@ -309,7 +308,7 @@ export class Grading {
     const { columns } = styleFor(process.stdout);
     if (this.flags.file === undefined)
       process.stdout.write(printWhatNext(results, { ...this.code, folders, isWhole, columns }));
-    if (this.flags.problems === true) process.stdout.write(printProblems(results, folders, options, course));
+    if (this.flags.problems === true) process.stdout.write(printProblems(results, folders, options, this.code.course));
     const problems = [...ofReports, ...writeResults(results, this.flags)];
     for (const problem of problems) printError(problem);
     return problems.length > 0 && !results.interrupted ? EXIT.internalError : exitCode(results);

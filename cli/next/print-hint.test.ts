@@ -19,6 +19,7 @@ const NEXT: NextTest = {
   stub: undefined,
   hints: HINTS,
   command: "npx typekv grade lab1 --test scan-bounds --solution '../my code'",
+  moreCommand: "npx typekv next lab1 --test scan-bounds --more --solution '../my code'",
   columns: 80,
 };
 

@@ -1,18 +1,19 @@
-import { hintCommand } from '#harness/report/hint-command';
 import { wrap } from '#harness/report/text/wrap';
 
 import type { NextTest } from './print-next';
 
 /** @param number the 1-based number of the hint; 0 if the page has no hint about this failure */
-export function printHint({ test, page, toOpen, section, hints, command, columns }: NextTest, number: number): string {
+export function printHint(
+  { test, page, toOpen, section, hints, moreCommand, columns }: NextTest,
+  number: number,
+): string {
   const read =
     section === undefined
       ? toOpen.page
       : `"${section.heading}", ${toOpen.page === page ? `${page}:${section.line}` : toOpen.docs}`;
   const title = wrap(`${test.name}  (${test.id})`, columns);
   if (number === 0) return [...title, '', `The page has no hint about this failure. Read: ${read}`, ''].join('\n');
-  const next =
-    number < hints.length ? `Next hint: ${hintCommand(test.id, command)}` : `This is the last hint. Read: ${read}`;
+  const next = number < hints.length ? `Next hint: ${moreCommand}` : `This is the last hint. Read: ${read}`;
   return [...title, '', ...hintLines(hints, number, columns), '', next, ''].join('\n');
 }
 

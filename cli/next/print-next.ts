@@ -8,12 +8,11 @@ import { type NextStep, nextStep } from '#grader/next/next-step';
 import { pagePaths } from '#grader/output/page-path';
 import { printFindings } from '#grader/output/print-results';
 import type { TextStyle } from '#grader/output/terminal';
-import { type GradedCode, commandForPart, replayCommand } from '#grader/run/explain/replay-command';
+import { type GradedCode, commandForPart, hintCommand, replayCommand } from '#grader/run/explain/replay-command';
 import type { TestTexts } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import type { TestFailure, TestResult } from '#grader/run/results';
 import { SlipCheck } from '#grader/slips/slip-check';
-import { hintCommand } from '#harness/report/hint-command';
 import { wrap } from '#harness/report/text/wrap';
 import type { Part } from '#kit/parts';
 import { visibleTexts } from '#kit/visible-text';
@@ -26,6 +25,8 @@ export interface NextTest extends NextStep {
   readonly toOpen: { readonly page: string; readonly docs: string };
   /** A command that runs only this test. */
   readonly command: string;
+  /** The command that shows the next hint. */
+  readonly moreCommand: string;
   /** The maximum length of a line. */
   readonly columns: number;
 }
@@ -39,6 +40,7 @@ export function describeTest(test: TestResult, { course, solution, assumed }: Gr
     hints: step.hints.map((hint) => pagePaths(hint, course)),
     toOpen: { page: pagePaths(step.page, course), docs: pagePaths(step.docs, course) },
     command: replayCommand({ kind: 'test', testId: test.id }, { course, solution, assumed }),
+    moreCommand: hintCommand(test.id, { course, solution, assumed }),
     columns,
   };
 }
@@ -60,11 +62,11 @@ export async function printSlips(
 const MESSAGE_LINES_MAX = 8;
 
 export function printNext(next: NextTest): string {
-  const { test, command, hints } = visibleTexts(next);
+  const { command, moreCommand, hints } = visibleTexts(next);
   return [
     ...printAssignment(next),
     `Run it: ${command}`,
-    ...(hints.length === 0 ? [] : [`Next hint: ${hintCommand(test.id, command)}`]),
+    ...(hints.length === 0 ? [] : [`Next hint: ${moreCommand}`]),
     '',
   ].join('\n');
 }

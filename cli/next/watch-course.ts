@@ -148,8 +148,8 @@ class CourseWatch {
     clearScreen();
     stdout.write(
       printScreen(this.screen, this.tasks, {
+        ...this.watched,
         ...styleFor(stdout),
-        course: this.watched.course,
         rows: stdout.rows || Infinity,
         withoutKeys,
       }),

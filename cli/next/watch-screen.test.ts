@@ -4,13 +4,15 @@ import type { TestFailure } from '#grader/run/results';
 import type { NextTest } from './print-next';
 import { type Screen, type ScreenStyle, printScreen } from './watch-screen';
 
+const CODE = { course: EDITION, solution: { name: 'labs', folder: '' }, assumed: new Set<string>() };
+
 function failing(failure: Partial<TestFailure>, next: Partial<NextTest> = {}): Screen {
   const test = { failure: { seed: 1, report: 'reports/a.html', rule: 'durability', ...failure } };
   return { next: { test, hints: ['Why?', 'Because.\x1b[2J'], ...next } as NextTest };
 }
 
 function print(screen: Screen, style: Partial<ScreenStyle> = {}): string {
-  return printScreen(screen, [], { course: EDITION, color: false, columns: 80, rows: 24, ...style }).trim();
+  return printScreen(screen, [], { ...CODE, color: false, columns: 80, rows: 24, ...style }).trim();
 }
 
 test.each([

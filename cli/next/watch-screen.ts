@@ -3,8 +3,8 @@ import { stripVTControlCharacters } from 'node:util';
 
 import { createColors } from 'picocolors';
 
-import type { Course } from '#grader/catalogue/course';
 import { failedTests } from '#grader/output/failure-reasons';
+import type { GradedCode } from '#grader/run/explain/replay-command';
 import type { FailureStyle } from '#grader/output/print-failure';
 import { printReasons } from '#grader/output/print-reasons';
 import { printFindings } from '#grader/output/print-results';
@@ -43,8 +43,7 @@ export interface Screen extends Partial<Position> {
   readonly note?: string | undefined;
 }
 
-export interface ScreenStyle extends TextStyle {
-  readonly course: Course;
+export interface ScreenStyle extends TextStyle, GradedCode {
   /** The height of the terminal; `Infinity` if the output does not scroll out of view. */
   readonly rows: number;
   /** The last line, if keys cannot be read. */
@@ -67,7 +66,7 @@ export function whyUnavailable(key: Key, { next, deleted }: Screen): string | un
 
 /** The progress and the keys come last, so that they stay in view below a long failure. */
 export function printScreen(screen: Screen, tasks: readonly Task[], style: ScreenStyle): string {
-  const { course, columns, rows, withoutKeys } = style;
+  const { columns, rows, withoutKeys } = style;
   const colors = createColors(style.color);
   const { completed, next, deleted, hint, note } = screen;
   const offer = `To restore the stub, ${withoutKeys === undefined ? '' : 'run this in a terminal, and '}press s.`;
@@ -80,7 +79,7 @@ export function printScreen(screen: Screen, tasks: readonly Task[], style: Scree
     ...printProgress(screen, tasks, columns),
     ...(withoutKeys === undefined ? printKeys(keys, style) : [withoutKeys]),
   ];
-  const above = printBody(screen, rows - 1 - below.length, { course, colors, columns });
+  const above = printBody(screen, rows - 1 - below.length, { ...style, colors });
   const height = stripVTControlCharacters([...above, ...below].join('\n')).split('\n').length;
   const scroll = height < rows ? [] : [colors.dim('Scroll up to see the beginning.')];
   return [...above, ...scroll, ...below, ''].join('\n');

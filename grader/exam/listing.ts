@@ -1,4 +1,6 @@
 /** The code that a question prints. Its lines are numbered from 1, because a gap would show where one was removed. */
+import { dedent } from '#harness/story/clue';
+
 import type { ListedLine, Listing } from './exam';
 import { type Mutation, applyChange } from './mutations';
 import { type SourceFunction, functionsIn, linesWithoutComments, parse } from './source';
@@ -72,12 +74,9 @@ function neighbours({ source, function: inside }: Mutation, hidden: readonly Sou
 
 /** The lines of a function that are not empty, without their common indentation. */
 function linesOf({ first, last }: SourceFunction, text: readonly string[]): Line[] {
-  const lines = text
-    .slice(first - 1, last)
-    .map((each, i) => ({ line: first + i, text: each.replaceAll('\t', '  ') }))
+  return dedent(text.slice(first - 1, last))
+    .map((each, i) => ({ line: first + i, text: each }))
     .filter((each) => each.text !== '');
-  const indentation = Math.min(...lines.map((each) => each.text.search(/\S/)));
-  return lines.map((each) => ({ ...each, text: each.text.slice(indentation) }));
 }
 
 /** The first line of a function, and the lines around `line`. */

@@ -1,13 +1,11 @@
 import type { createColors } from 'picocolors';
 
-import type { Course } from '#grader/catalogue/course';
 import { extraTestsOf } from '#grader/catalogue/extra-tests';
 import { firstHint, offersHints } from '#grader/next/first-hint';
+import { type GradedCode, hintCommand } from '#grader/run/explain/replay-command';
 import { partOf } from '#grader/run/gates';
 import type { TestResult } from '#grader/run/results';
 import { breakCommand } from '#grader/shell-command';
-import { entryNotation } from '#harness/report/entry-notation';
-import { hintCommand } from '#harness/report/hint-command';
 import { type FailureReport, NO_REPLAY } from '#harness/report/report-data';
 import { earlierTestNotice } from '#harness/report/earlier-test';
 import { settingsNotice } from '#harness/report/settings-notice';
@@ -20,16 +18,20 @@ import { quantity } from '#kit/quantity';
 import { aboutFailure } from './about-failure';
 import { pagePaths } from './page-path';
 
-export interface FailureStyle {
-  readonly course: Course;
+export interface PreviewStyle extends Pick<GradedCode, 'course'> {
   readonly colors: ReturnType<typeof createColors>;
   /** The maximum length of a line. */
   readonly columns: number;
 }
 
+/** The commands of a failure name the graded code. */
+export type FailureStyle = PreviewStyle & GradedCode;
+
 /** What the terminal shows of a report. */
 export type Explanation = Pick<FailureReport, 'story' | 'clues' | 'earlier' | 'hint' | 'debug' | 'settings'> & {
   readonly events: number;
+  /** See `entryNotation`. */
+  readonly notation?: readonly string[];
 };
 
 /** A failure fits on the screen of a standard terminal, unless its steps or a table of values need more. */
@@ -75,7 +77,7 @@ function layOut(test: TestResult, explanation: Explanation | undefined, extras: 
   const clues = printClues(explanation, extras, style);
   const earlier = earlierTestNotice(explanation ?? {}).flatMap((text) => wrap(text, columns).map(colors.yellow));
   const notation = extras.has('notation')
-    ? entryNotation(test.failure!.message).flatMap((note) => numbered(undefined, wrap(note, columns - NUMBER_WIDTH)))
+    ? (explanation?.notation ?? []).flatMap((note) => numbered(undefined, wrap(note, columns - NUMBER_WIDTH)))
     : [];
   const [first, later] = startsWithClause(explanation?.clues) ? [[...earlier, ...clues], []] : [earlier, clues];
   return {
@@ -90,7 +92,7 @@ function layOut(test: TestResult, explanation: Explanation | undefined, extras: 
 }
 
 /** Prints a failure in at most `room` lines, without the commands, because its report does not exist yet. */
-export function printPreview(test: TestResult, explanation: Explanation, room: number, style: FailureStyle): string[] {
+export function printPreview(test: TestResult, explanation: Explanation, room: number, style: PreviewStyle): string[] {
   const title = printTitle(test, explanation, style);
   const clues = printClues(explanation, new Set(), style);
   const story = printStory(test, explanation, room - title.length - clues.length, style, true);
@@ -103,7 +105,7 @@ export function printPreview(test: TestResult, explanation: Explanation, room: n
 function printTitle(
   test: TestResult,
   explanation: Explanation | undefined,
-  { course, colors, columns }: FailureStyle,
+  { course, colors, columns }: PreviewStyle,
 ): string[] {
   const { seed } = test.failure!;
   const about = [
@@ -125,7 +127,7 @@ function printStory(
   { verdict, failure }: TestResult,
   explanation: Explanation | undefined,
   room: number,
-  { colors, columns }: FailureStyle,
+  { colors, columns }: PreviewStyle,
   isPreview = false,
 ): string[] {
   // A story without actors only repeats the sentences of the message, and a stub needs no story.
@@ -158,7 +160,7 @@ function printStory(
 
 const NO_STEPS: StoryTable = { header: '', steps: [] };
 
-function printClues(explanation: Explanation | undefined, extras: Extras, { colors, columns }: FailureStyle): string[] {
+function printClues(explanation: Explanation | undefined, extras: Extras, { colors, columns }: PreviewStyle): string[] {
   return (explanation?.clues ?? []).flatMap((clue) => {
     const { place, code, claim } = clueLines(clue, columns, extras.has('code before') ? 1 : 0);
     return [...place.map(colors.cyan), ...code, ...claim.map(colors.yellow)];
@@ -169,8 +171,9 @@ function printCommands(
   test: TestResult,
   explanation: Explanation | undefined,
   extras: Extras,
-  { course, colors, columns }: FailureStyle,
+  style: FailureStyle,
 ): string[] {
+  const { course, colors, columns } = style;
   const { replay, report } = test.failure!;
   const { read } = aboutFailure(test);
   const room = columns - LABEL_WIDTH;
@@ -187,7 +190,7 @@ function printCommands(
     ...under(
       'Hint',
       offersHints(test, course) && explanation?.earlier?.isCause !== false
-        ? printHint(test, explanation, extras, room, course)
+        ? printHint(test, explanation, extras, room, style)
         : [],
     ),
     // Without a report, the terminal is the only place that says what to read. An own lab may have no other help.
@@ -207,10 +210,10 @@ function printHint(
   explanation: Explanation | undefined,
   extras: Extras,
   room: number,
-  course: Course,
+  code: GradedCode,
 ): string[] {
-  const hint = explanation === undefined ? firstHint(test, course) : explanation.hint;
-  const command = (more: boolean): string[] => breakCommand(hintCommand(test.id, test.failure!.replay, { more }), room);
+  const hint = explanation === undefined ? firstHint(test, code.course) : explanation.hint;
+  const command = (more: boolean): string[] => breakCommand(hintCommand(test.id, code, { more }), room);
   if (hint === undefined) return command(true);
   if (explanation === undefined || !extras.has('first hint')) return command(false);
   return [...wrap(hint.text, room), ...(hint.count > 1 ? command(true) : [])];

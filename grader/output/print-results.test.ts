@@ -9,6 +9,8 @@ import { printResults } from './print-results';
 
 const COLUMNS = 80;
 
+const CODE = { course: EDITION, solution: { name: '../mine', folder: '' }, assumed: new Set<string>() };
+
 function passed(id: string): TestResult {
   const { title, points } = CATALOGUE.find((test) => test.id === id)!;
   const counted = {
@@ -51,7 +53,7 @@ function print(
     parts: parts.filter((part) => part.tests.length > 0).map((part) => ({ ...part, ...sums })),
   };
   return printResults(results, {
-    course: EDITION,
+    ...CODE,
     typeErrors: [],
     slips,
     color: false,
@@ -168,11 +170,6 @@ test.each<[CauseKind, string]>([
   const text = print([failed('lab1/delete', { cause: { kind }, docs: 'docs/debugging.md#code-that-does-not-end' })]);
   expect(text.split('\n', 1)).toEqual([`FAILED  ${title}`]);
   expect(text).toContain('Read    docs/debugging.md#code-that-does-not-end\n');
-});
-
-test('a message that names a log entry is followed by the meaning of index@term', () => {
-  expect(print([failed('lab1/delete', { message: 'Expected 3@2.' })])).toContain('written as index@term');
-  expect(print([failed('lab1/delete')])).not.toContain('index@term');
 });
 
 test('the first three slips stand before the failure, with their lines, and say that they cost no points', () => {

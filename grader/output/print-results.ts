@@ -2,6 +2,7 @@ import pc from 'picocolors';
 
 import type { Course } from '#grader/catalogue/course';
 import type { TextStyle } from '#grader/output/terminal';
+import type { GradedCode } from '#grader/run/explain/replay-command';
 import { whyWithheld } from '#grader/run/gates';
 import type { GradeResults, PartResult, TestResult } from '#grader/run/results';
 import type { SlipFindings } from '#grader/slips/slip-check';
@@ -18,8 +19,7 @@ import { printReasons } from './print-reasons';
 import { printTable } from './print-table';
 import { type Findings, firstEncodings, firstSlips, firstTypeErrors } from './type-errors';
 
-export interface PrintOptions extends TextStyle, SlipFindings {
-  readonly course: Course;
+export interface PrintOptions extends TextStyle, SlipFindings, GradedCode {
   /** The compiler's errors, one line each: `labs/lab1/raw-api.ts(3,1): error TS…`. */
   readonly typeErrors: readonly string[];
   /** The files that were read with replaced characters, one sentence each. Default: none. */
@@ -32,9 +32,7 @@ export interface PrintOptions extends TextStyle, SlipFindings {
   readonly omitsReasons?: boolean;
 }
 
-interface Paint extends TextStyle {
-  readonly course: Course;
-  readonly colors: ReturnType<typeof pc.createColors>;
+interface Paint extends TextStyle, FailureStyle {
   readonly remembered: ReadonlySet<string>;
 }
 
@@ -74,7 +72,7 @@ export function printFindings(
     slipsSkipped,
     encodings = [],
   }: Pick<PrintOptions, 'typeErrors' | 'encodings'> & SlipFindings,
-  { colors, columns }: Omit<FailureStyle, 'course'>,
+  { colors, columns }: Omit<FailureStyle, keyof GradedCode>,
 ): string[] {
   const print = ({ title, lines }: Findings): string[] => [
     ...wrap(title, columns).map((line) => colors.yellow(line)),

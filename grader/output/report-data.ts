@@ -5,7 +5,7 @@ import { firstHint, offersHints } from '#grader/next/first-hint';
 import { withExcerpt } from '#grader/output/excerpt';
 import { pagePaths } from '#grader/output/page-path';
 import { failedClause } from '#grader/run/collect';
-import { type GradedCode, replayCommand } from '#grader/run/explain/replay-command';
+import { type GradedCode, hintCommand, replayCommand } from '#grader/run/explain/replay-command';
 import type { Clue } from '#harness/story/clue';
 import { docsOf } from '#grader/run/explain/docs-of';
 import type { TestRun } from '#grader/run/test-run';
@@ -70,7 +70,9 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
     events,
     story,
     earlier: earlierTest(run, code),
-    ...(!offersHints({ id: test.id, verdict, failure }, course) && { hasHints: false }),
+    hintCommands: offersHints({ id: test.id, verdict, failure }, course)
+      ? { first: hintCommand(test.id, code, { more: false }), next: hintCommand(test.id, code) }
+      : undefined,
     hint: firstHint({ id: test.id, verdict, failure }, course),
     clues: chooseClues(run, explained.clue === undefined ? clues : [explained.clue]).map((clue) =>
       withExcerpt(clue, code.solution.folder),

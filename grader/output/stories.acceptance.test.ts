@@ -80,7 +80,13 @@ async function explain(id: string, withClause: boolean): Promise<Explained> {
     code: { course: EDITION, solution, assumed: new Set() },
     reportOf: () => 'reports/a.html',
   });
-  const style = { course: EDITION, colors: pc.createColors(false), columns: 80 };
+  const style = {
+    course: EDITION,
+    solution: { ...solution, name: 'labs' },
+    assumed: new Set<string>(),
+    colors: pc.createColors(false),
+    columns: 80,
+  };
   return {
     report,
     subject: failure.subject,

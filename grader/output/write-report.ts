@@ -1,5 +1,6 @@
 import { setImmediate as hostTurn } from 'node:timers/promises';
 
+import { entryNotation } from '#harness/report/entry-notation';
 import { renderReport } from '#harness/report/html/page';
 import { printReport } from '#harness/report/text';
 import type { GradedCode } from '#grader/run/explain/replay-command';
@@ -50,7 +51,8 @@ export function writeReport(source: ReportSource): string | undefined {
 
 export function explanationOf({ report }: ReportSource): Explanation {
   const { story, clues, earlier, hint, debug, settings, events } = report;
-  return visibleTexts({ story, clues, earlier, hint, debug, settings, events: events.length });
+  const notation = entryNotation(report);
+  return visibleTexts({ story, clues, earlier, hint, debug, settings, events: events.length, notation });
 }
 
 /**

@@ -23,8 +23,10 @@ function grade(tests: readonly TestResult[]): GradeResults {
   return { schema: 1, version: '0.2.0', ...sums, ...times, interrupted: false, parts };
 }
 
+const CODE = { course: EDITION, solution: { name: 'labs', folder: '' }, assumed: new Set<string>() };
+
 const print = (results: GradeResults): string =>
-  printResults(results, { course: EDITION, typeErrors: [], color: false, columns: 80 });
+  printResults(results, { ...CODE, typeErrors: [], color: false, columns: 80 });
 
 test.each(['violation', 'stuck', 'crash'] as const)('a gate with the verdict %s closes only its part', (verdict) => {
   expect(points([gate(verdict), ...OTHERS, result('lab7b/plain', 'pass')])).toEqual([0, 0, 0, 10]);

@@ -39,8 +39,8 @@ export interface FailureReport {
   readonly replay: string;
   /** The command that opens the run in the debugger. Missing for a test that only calls functions. */
   readonly debug?: string | undefined;
-  /** Whether `typekv next` has hints for the test. Default: true. */
-  readonly hasHints?: boolean;
+  /** The commands that show the first hint and the next one. Missing if `typekv next` has no hints for the test. */
+  readonly hintCommands?: { readonly first: string; readonly next: string } | undefined;
   /** The initial axis of the diagram: virtual time or steps. The reader can switch on the page. */
   readonly axis: ReportAxis;
   /** The number of nodes and peers that are not shown, because they belong to parts of the test that passed. */

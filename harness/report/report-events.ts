@@ -41,11 +41,14 @@ export function withoutIdle(events: readonly ReportEvent[]): ReportEvent[] {
 const PASSIVE: ReadonlySet<string> = new Set(['start', 'status', 'state']);
 
 function laneRank(actor: string): number {
-  if (actor === SIMULATION_ACTOR) return -1;
+  return actor === SIMULATION_ACTOR ? -1 : LANE_ORDER.indexOf(laneKind(actor));
+}
+
+/** The item of `LANE_ORDER` for an actor. A test can give its nodes and peers any name, so it may be `other`. */
+export function laneKind(actor: string): string {
   const [kind = ''] = actor.split(' ');
-  const rank = LANE_ORDER.indexOf(kind.endsWith('.ts') ? 'file' : kind);
-  // A test can give its nodes and peers any name, so `LANE_ORDER` may not list this kind of actor.
-  return rank >= 0 ? rank : LANE_ORDER.indexOf('other');
+  if (kind.endsWith('.ts')) return 'file';
+  return LANE_ORDER.includes(kind) ? kind : 'other';
 }
 
 function numberOf(actor: string): number {

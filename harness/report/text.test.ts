@@ -192,9 +192,12 @@ test('the end of a fault after the end of the run is not an event', () => {
   expect(printReport(tinyReport(EVENTS, { faults }))).not.toContain('crash ends');
 });
 
-test('a report explains index@term only if it names a log entry', () => {
-  const explains = (message: string): boolean => printReport(tinyReport(EVENTS, { message })).includes('index@term');
-  expect(['Expected 3@2.', 'Expected "k1@5".', 'Expected 3.'].map(explains)).toEqual([true, false, false]);
+test('a report explains index@term only if a log of the run has an entry, whatever its message says', () => {
+  const explains = (entries: [number, number][]): boolean => {
+    const state = { at: 0, actor: 'store 1', kind: 'state', data: { log: '', logFacts: { entries } } } as const;
+    return printReport(tinyReport([state], { message: 'Expected "k" 3@2.' })).includes('index@term');
+  };
+  expect([explains([[3, 2]]), explains([])]).toEqual([true, false]);
 });
 
 test('text of a solution cannot control a terminal', () => {

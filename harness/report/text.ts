@@ -1,6 +1,5 @@
 import { shrunkRun } from '#harness/report/shrunk-run';
 import { omission } from '#harness/report/omission';
-import { hintCommand } from '#harness/report/hint-command';
 import { whatToRead } from '#harness/report/what-to-read';
 import { type RunModel, runModelOf } from '#harness/report/model/run-model';
 import { type FailureReport, type ReportFault, NO_REPLAY } from '#harness/report/report-data';
@@ -53,6 +52,7 @@ export function printReport(report: FailureReport, { width = DEFAULT_WIDTH }: { 
     ...settingsNotice(report),
     ...clues.slice(0, clauses),
     indent(message.join('\n')),
+    ...entryNotation(report),
     ...(report.story.comparison === undefined ? [] : [comparisonLines(report.story.comparison, width).join('\n')]),
     [...(header === '' ? [] : [header]), ...steps.flat()].join('\n'),
     ...clues.slice(clauses),
@@ -63,15 +63,13 @@ export function printReport(report: FailureReport, { width = DEFAULT_WIDTH }: { 
     `Events:${leftOut(report)}\n${table}`,
     ...printFinalStates(run),
   ];
-  sections.splice(sections.indexOf(indent(message.join('\n'))) + 1, 0, ...entryNotation(sections.join('\n')));
   const text = [`${title}\n${testId}, seed ${seed}: ${verdict}, ${property}`, ...sections].join('\n\n');
   return `${wrapText(visibleText(text), width)}\n\n${visibleText(nextSteps(report, width))}\n`;
 }
 
 /** The commands that repeat the run or show hints, and what to read. */
 function nextSteps(report: FailureReport, width: number): string {
-  const { testId, replay, debug, hint } = report;
-  const hints = hintCommand(testId, replay, { more: hint === undefined });
+  const { replay, debug, hint, hintCommands } = report;
   const labelled = (label: string, lines: readonly string[]): string[] =>
     lines.map((line, i) => `${(i === 0 ? `${label}:` : '').padEnd(LABEL_WIDTH)}${line}`);
   return [
@@ -80,7 +78,7 @@ function nextSteps(report: FailureReport, width: number): string {
     ...labelled('Repeat', [replay || NO_REPLAY]),
     ...(debug === undefined ? [] : labelled('Debug', [debug])),
     ...labelled('Read', wrap(whatToRead(report), width - LABEL_WIDTH)),
-    ...(report.hasHints === false ? [] : labelled('Hints', [hints])),
+    ...(hintCommands === undefined ? [] : labelled('Hints', [hintCommands[hint === undefined ? 'next' : 'first']])),
   ].join('\n');
 }
 

@@ -25,6 +25,7 @@ export class StateNotes {
     const note: StateNote = { ...(region === undefined ? {} : { region }), ...Object.fromEntries(changed) };
     if ('log' in note) note.logFacts = state.logFacts;
     if ('proposals' in note) note.lastProposal = state.lastProposal;
+    if (state.progressFields?.some((name) => name in note)) note.progressFields = state.progressFields;
     this.simulation.note(this.actor, 'state', () => note);
   }
 

@@ -49,6 +49,13 @@ export function startsWithClause(clues: readonly Clue[] = []): boolean {
   return clues[0]?.kind === 'clause';
 }
 
+/** Lines of code without their common indentation. A tab counts as two spaces. */
+export function dedent(code: readonly string[]): string[] {
+  const lines = code.map((line) => line.replaceAll('\t', '  '));
+  const indentation = Math.min(...lines.map((line) => line.search(/\S/)).filter((column) => column >= 0));
+  return lines.map((line) => line.slice(indentation));
+}
+
 export function isDocComment(line: string): boolean {
   return /^\s*(?:\/\*\*|\*(?:[ /]|$))/.test(line);
 }

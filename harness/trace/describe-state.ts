@@ -58,6 +58,7 @@ export function describeState(
       ...(config.lease !== null ? { lease: describeLease(state) } : {}),
       ...(config.jointConsensus ? { configuration: describeConfState(confState) } : {}),
       ...Object.fromEntries(ofMembers),
+      progressFields: ofMembers.map(([name]) => name),
     };
   } catch {
     return {};

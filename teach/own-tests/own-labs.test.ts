@@ -9,13 +9,12 @@ import { printOwnLabs } from '#cli/parts/print-own-labs';
 import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
 import { isStub } from '#grader/next/find-stub';
-import { replayCommand } from '#grader/run/explain/replay-command';
+import { hintCommand } from '#grader/run/explain/replay-command';
 import { hasFilesOf } from '#grader/run/plan/parts-home';
 import { select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import type { TestResult } from '#grader/run/results';
 import { courseOfTask } from '#grader/worker/run-task';
-import { hintCommand } from '#harness/report/hint-command';
 import { PARTS } from '#kit/parts';
 import { ownTestsHash } from '#teach/course/class-scores';
 import { partsToGrade } from '#teach/course/course-options';
@@ -59,8 +58,7 @@ test('pack lists what students get of a lab, and says whether the solution is am
 });
 
 test('the commands that an author reads name the course file', () => {
-  const replay = replayCommand({ kind: 'seed', testId: 'add-one/adds', seed: 1 }, code);
-  expect(hintCommand('add-one/adds', replay)).toMatch(/--more --course .*course\.yml/);
+  expect(hintCommand('add-one/adds', code)).toMatch(/--more --course .*course\.yml/);
   expect(printOwnLabs('next', code)).toMatch(/npx typekv next add-one --course .*course\.yml/);
 });
 

@@ -29,6 +29,15 @@ export function replayCommand(run: ReplayedRun, code: GradedCode, system: NodeJS
   return options === undefined ? '' : commandFor(['grade', ...wordsFor(run), ...options], code, system);
 }
 
+/**
+ * The command that shows the next hint for a test.
+ * @param more `false` for the first hint of the page, which `--more` skips
+ */
+export function hintCommand(testId: string, code: GradedCode, { more = true } = {}): string {
+  const options = [...(more ? ['--more'] : []), ...(optionsToFind(testId, code.course) ?? [])];
+  return commandFor(['next', ...wordsFor({ kind: 'test', testId }), ...options], code);
+}
+
 /** A command for a whole part, with the same code and the same course file. */
 export function commandForPart(command: 'grade' | 'next', part: string, code: GradedCode): string {
   return commandFor([command, part, ...code.course.commandOptions], code);

@@ -2,7 +2,6 @@ import { commandLine } from '#harness/look/copy-button';
 import { entryNotation } from '#harness/report/entry-notation';
 import { earlierTestNotice } from '#harness/report/earlier-test';
 import { settingsNotice } from '#harness/report/settings-notice';
-import { hintCommand } from '#harness/report/hint-command';
 import { jsonForScript, escapeMarkup as text } from '#harness/story/html/escape';
 import { renderPowerFailures } from '#harness/report/html/files-picture';
 import { powerFailuresOf } from '#harness/report/model/files';
@@ -64,7 +63,7 @@ function header(report: FailureReport): string {
   ${earlierTestNotice(report)
     .map((notice) => `<p class="subtitle"><strong>${text(notice)}</strong></p>`)
     .join('')}
-  ${notes(settingsNotice(report))}${notes(entryNotation(`${message}\n${JSON.stringify(story)}`))}
+  ${notes(settingsNotice(report))}${notes(entryNotation(report))}
 </header>`;
 }
 
@@ -82,10 +81,6 @@ function failureMessage(message: string): string {
 <pre>${text(lines.join('\n'))}</pre></details>`;
 }
 
-function eventTexts({ events }: FailureReport): string {
-  return events.flatMap(({ data }) => Object.values(data)).join('\n');
-}
-
 function notes(sentences: readonly string[]): string {
   return sentences.map((note) => `<p class="note">${text(note)}</p>`).join('');
 }
@@ -98,7 +93,7 @@ function nextActions(report: FailureReport, site: string | undefined): string {
     report.earlier?.command ? action('First', commandLine(text(report.earlier.command))) : '',
     action('Repeat', notes(shrunkRun(report)) + repeat),
     debug === undefined ? '' : action('Debug', commandLine(text(debug))),
-    report.hasHints === false ? '' : hintAction(report),
+    hintAction(report),
     action('Read', (docs ? docsLink(docs, site) : '') + notes(references ? [references] : [])),
     report.headline === undefined ? '' : action('Test', text(report.title)),
   ];
@@ -109,8 +104,9 @@ function action(name: string, markup: string): string {
   return `<div><dt>${name}</dt><dd>${markup}</dd></div>`;
 }
 
-function hintAction({ hint, testId, replay }: FailureReport): string {
-  const next = commandLine(text(hintCommand(testId, replay)));
+function hintAction({ hint, hintCommands }: FailureReport): string {
+  if (hintCommands === undefined) return '';
+  const next = commandLine(text(hintCommands.next));
   if (hint === undefined) return action('Hints', next);
   if (hint.count === 1) return action('Hint', inline(hint.text));
   const more = `<details class="more"><summary>Next hint</summary>${next}</details>`;
@@ -153,7 +149,7 @@ ${tab('faults', 'Faults')}${tab('keys', 'Keys')}
     ${regionsPanel(report)}
     <div id="faults-panel" role="tabpanel" aria-labelledby="faults-tab" tabindex="0">${faultList(report.faults)}</div>
     <div id="keys-panel" role="tabpanel" aria-labelledby="keys-tab" tabindex="0">${KEYS}</div>
-    ${notes(entryNotation(eventTexts(report)))}
+    ${notes(entryNotation(report))}
   </aside>
 </div>
 <p id="live" class="hidden" aria-live="polite"></p>`;

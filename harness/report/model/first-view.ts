@@ -4,6 +4,7 @@ import { changesFiles } from '#harness/report/model/files';
 import { FEW_EVENTS, type Routine } from '#harness/report/model/interesting-events';
 import type { RunModel } from '#harness/report/model/run-model';
 import type { ReportAxis } from '#harness/report/report-data';
+import { laneKind } from '#harness/report/report-events';
 
 export interface FirstView {
   /** The index of the first event in the view. The view ends with the run. */
@@ -57,7 +58,7 @@ export function changesDisk({ report, fileCalls }: RunModel, index: number): boo
 function decisiveActors({ report }: RunModel, notable: readonly number[]): readonly string[] {
   const { actors, events, story } = report;
   if (actors.length <= LANES.above) return actors;
-  const isKept = (actor: string): boolean => /^(store \d+|scheduler)$/.test(actor);
+  const isKept = (actor: string): boolean => ['store', 'scheduler'].includes(laneKind(actor));
   const ranked = new Set([
     ...story.actors.map(({ name }) => name),
     ...notable.map((index) => events[index]!.actor).reverse(),

@@ -79,14 +79,15 @@ export class ActorStates {
   }
 
   private rows(): (readonly [string, readonly Cell[]])[] {
-    const { fields, actors, region } = this.subject;
+    const { fields, actors, region, progressFields } = this.subject;
     const names = [...this.fields.keys()];
-    const isWanted = (name: string): boolean =>
-      !isField(name, 'progress') || actors.length < 2 || actors.includes(name);
+    const isWanted = (name: string): boolean => !progressFields.has(name) || actors.length < 2 || actors.includes(name);
     const shown = new Set([
       // The scheduler has a field for each region.
       ...names.filter((name) => name === `region ${region}`),
-      ...fields.flatMap((field) => names.filter((name) => isField(name, field) && isWanted(name)).slice(0, 2)),
+      ...fields.flatMap((field) =>
+        names.filter((name) => isField(name, field, this.subject) && isWanted(name)).slice(0, 2),
+      ),
     ]);
     return [...shown].filter((name) => !STANDING.includes(name)).map((name) => [name, this.cells(name)] as const);
   }

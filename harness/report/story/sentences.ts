@@ -146,18 +146,18 @@ function effectsIn(episode: Episode, subject: Subject): readonly string[] {
   return [...deeds].flatMap((deed) => byDeed[deed].slice(0, 1));
 }
 
-function tellChanges(episode: Episode, { fields }: Subject): readonly string[] {
-  const { changes } = episode;
+function tellChanges(episode: Episode, subject: Subject): readonly string[] {
+  const [{ changes }, { fields, progressFields }] = [episode, subject];
   // A peer with a fake Raft node reports what the solution has done. Its other changes are those of the test.
   if (callIn(episode)?.actorKind === 'fake peer') return [];
   const term = changes.has('term') ? ` in term ${changes.get('term')}` : '';
   const standing = changes.has('role') ? [`becomes ${changes.get('role')}${term}`] : [];
   const others = fields
     .filter((field) => !['role', 'timer'].includes(field))
-    .flatMap((field) => [...changes].filter(([name]) => isField(name, field)))
+    .flatMap((field) => [...changes].filter(([name]) => isField(name, field, subject)))
     .map(
       ([name, value]) =>
-        `sets ${isField(name, 'progress') ? `the progress of ${name}` : name} to ${quoted(value || 'none')}`,
+        `sets ${progressFields.has(name) ? `the progress of ${name}` : name} to ${quoted(value || 'none')}`,
     );
   return fields.slice(0, 2).includes('role') ? [...standing, ...others] : [...others, ...standing];
 }

@@ -12,6 +12,8 @@ export interface Subject extends Topic, Omit<CheckSubject, 'fields'> {
   readonly write: number | undefined;
   /** The column family of all requests in the story, which it leaves out. Empty if they name none. */
   readonly family?: string | undefined;
+  /** The fields of the run's states for which `progress` stands in `fields`. */
+  readonly progressFields: ReadonlySet<string>;
 }
 
 export function subjectIn({ topic: name, subject = {}, events, illegalOperations: [illegal] }: FailedRun): Subject {
@@ -33,6 +35,7 @@ export function subjectIn({ topic: name, subject = {}, events, illegalOperations
     key: subject.key ?? request?.data.request?.keys?.[0],
     write: rejects === 'write' ? lastCompletedWrite(events, actors) : undefined,
     fields: [...new Set([...fields, ...topic.fields])],
+    progressFields: new Set(ofKind(events, 'state').flatMap(({ data }) => data.progressFields ?? [])),
     ...(call !== undefined && { deeds: ['answer'] }),
     ...(rejects === 'write' && { deeds: ['write'] }),
   };
@@ -46,8 +49,8 @@ function lastCompletedWrite(events: FailedRun['events'], actors: readonly string
 }
 
 /** Whether a field of a `state` or `status` event is `field`. */
-export function isField(name: string, field: string): boolean {
-  return field === 'progress' ? /^(progress|node|store) \d/.test(name) : name === field;
+export function isField(name: string, field: string, { progressFields }: Subject): boolean {
+  return field === 'progress' ? progressFields.has(name) : name === field;
 }
 
 /** A first word that is code: `put(`, `max_term`, `log.length`, `commitIndex`. */

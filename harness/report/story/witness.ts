@@ -118,13 +118,14 @@ function hasKey(episode: Episode, key: string): boolean {
 }
 
 /** Whether an episode only keeps a node going, and has no part in the violation. */
-function isRoutine(episode: Episode, { fields, isAboutHeartbeats }: Subject): boolean {
+function isRoutine(episode: Episode, subject: Subject): boolean {
+  const { fields, isAboutHeartbeats } = subject;
   const { method } = callIn(episode) ?? {};
   // Every tick advances the timer of the election, and that of a transfer until it ends.
   const isTimer = (field: string): boolean =>
     field === 'timer' || (method === 'tick' && field === 'transfer' && episode.changes.get(field) !== '');
   const others = fields.filter((field) => !isTimer(field));
-  if (changesFields(episode, others)) return false;
+  if (changesFields(episode, others, subject)) return false;
   if (method === 'hasReady' || method === 'ready' || method === 'advance') return !fields.includes('stable');
   const isIdle = (type = ''): boolean => isHeartbeat(type) && isAboutHeartbeats !== true;
   const sends = eventsOfKind(episode, 'send', 'attempt');
@@ -141,8 +142,8 @@ export function isFault({ cause }: Episode): boolean {
   return cause === 'loss' || cause === 'crash' || cause === 'pause' || cause === 'fault';
 }
 
-function changesFields(episode: Episode, fields: readonly string[]): boolean {
-  return [...episode.changes.keys()].some((name) => fields.some((field) => isField(name, field)));
+function changesFields(episode: Episode, fields: readonly string[], subject: Subject): boolean {
+  return [...episode.changes.keys()].some((name) => fields.some((field) => isField(name, field, subject)));
 }
 
 /** The requests that the proof of the linearizability checker names. */
@@ -217,7 +218,7 @@ const senders: Rule = ({ culprit }) => [culprit.origin?.episode];
 const lastChanges: Rule = ({ past, culprit, subject }) => {
   const actors = subject.actors.length > 0 ? subject.actors : [culprit.actor];
   const changesAt = (actor: string, field: string): Episode[] =>
-    past.filter((each) => each.actor === actor && field !== 'timer' && changesFields(each, [field]));
+    past.filter((each) => each.actor === actor && field !== 'timer' && changesFields(each, [field], subject));
   return subject.fields.slice(0, 2).flatMap((field) => actors.slice(0, 2).map((actor) => changesAt(actor, field)[0]));
 };
 

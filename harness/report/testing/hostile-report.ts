@@ -41,6 +41,7 @@ export function hostileReport(): FailureReport {
     references: HOSTILE,
     docs: HOSTILE,
     replay: HOSTILE,
+    hintCommands: { first: HOSTILE, next: HOSTILE },
     axis: 'time',
     leftOut: 0,
     actors: ['client 1', 'store 1', `store ${HOSTILE}`],

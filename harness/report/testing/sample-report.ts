@@ -49,6 +49,10 @@ export function sampleReport(options: SampleOptions = SMALL): FailureReport {
     references: 'Ongaro, Consensus: Bridging Theory and Practice (2014), section 6.4',
     docs: 'docs/lab2b.md#reads',
     replay: 'npx typekv grade lab2b --test lone-leader-reads --seed 4171',
+    hintCommands: {
+      first: 'npx typekv next lab2b --test lone-leader-reads',
+      next: 'npx typekv next lab2b --test lone-leader-reads --more',
+    },
     axis: 'time',
     leftOut: 0,
     actors: [...clients, ...stores].map(({ actor }) => actor),

@@ -14,6 +14,10 @@ export function tinyReport(events: readonly ReportEvent[], more: Partial<Failure
     references: 'a paper, section 1',
     docs: 'docs/lab1.md#durability',
     replay: 'npx typekv grade lab1 --test put-is-found --seed 3',
+    hintCommands: {
+      first: 'npx typekv next lab1 --test put-is-found',
+      next: 'npx typekv next lab1 --test put-is-found --more',
+    },
     axis: 'time',
     leftOut: 0,
     actors: ['client 1', 'store 1', 'store 2'],

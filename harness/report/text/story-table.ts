@@ -1,6 +1,6 @@
 import { wrapCell } from '#harness/report/text/wrap';
 import { comparisonLines } from '#harness/report/text/comparison-table';
-import type { BrokenClause, Clue } from '#harness/story/clue';
+import { type BrokenClause, type Clue, dedent } from '#harness/story/clue';
 import { type ActorState, type Story, statesAfterSteps } from '#harness/story/story';
 
 /** The width of a step's number with its margins: `  3  `. */
@@ -88,15 +88,10 @@ export function clueLines(clue: Clue, width: number, before: number): ClueLines 
   const called = `${where}${caller?.function ? `, called by ${caller.function}` : ''}`;
   const said = `${claim}${step === undefined ? '' : ` (step ${step})`}`;
   const marked = place.line - (excerpt?.firstLine ?? 0);
-  const lines = (excerpt?.lines ?? [])
-    .slice(Math.max(0, marked - before), marked + 1)
-    .map((line) => line.replaceAll('\t', '  '));
-  const indentation = Math.min(...lines.filter((line) => line.trim() !== '').map((line) => line.search(/\S/)));
+  const lines = dedent((excerpt?.lines ?? []).slice(Math.max(0, marked - before), marked + 1));
   const gutter = (number: number | ''): string => `${String(number).padStart(NUMBER_WIDTH)} | `;
   const room = width - gutter('').length;
-  const shown = lines
-    .map((line) => line.slice(indentation))
-    .map((line) => (line.length > room ? `${line.slice(0, room - 1)}…` : line));
+  const shown = lines.map((line) => (line.length > room ? `${line.slice(0, room - 1)}…` : line));
   const start = Math.max(0, Math.min(shown.at(-1)?.search(/\S/) ?? 0, room - said.length - 4));
   const carets = Math.max(3, Math.min((shown.at(-1)?.length ?? 0) - start, room - start - said.length - 1));
   const mark = `${shown.length === 0 ? '' : `${'^'.repeat(carets)} `}${said}`;

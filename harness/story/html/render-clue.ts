@@ -1,5 +1,5 @@
 import { escapeMarkup } from '#harness/story/html/escape';
-import { type BrokenClause, type Clue, type Excerpt, type Place, isDocComment } from '#harness/story/clue';
+import { type BrokenClause, type Clue, type Excerpt, type Place, dedent, isDocComment } from '#harness/story/clue';
 
 import { classes, inline, spoken } from './markup';
 import { renderComparison } from './render-comparison';
@@ -40,14 +40,13 @@ function renderClaim({ claim, step }: Clue): string {
 }
 
 function renderExcerpt({ firstLine, lines }: Excerpt, markedLine: number, claim: string): string {
-  const indentation = Math.min(...lines.map((line) => line.search(/\S/)).filter((column) => column >= 0));
-  const rows = lines.map((line, i) => {
+  const rows = dedent(lines).map((line, i) => {
     const isMarked = firstLine + i === markedLine;
     // A doc comment is folded into one line.
     const isFolded = !isMarked && isDocComment(line);
     if (isFolded && isDocComment(lines[i - 1] ?? '')) return '';
     const shown = isFolded ? line.replace(/\S.*/, '/** … */') : line;
-    return renderCodeLine(firstLine + i, shown.slice(indentation), isMarked) + (isMarked ? claim : '');
+    return renderCodeLine(firstLine + i, shown, isMarked) + (isMarked ? claim : '');
   });
   return rows.join('');
 }
