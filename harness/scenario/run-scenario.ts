@@ -23,6 +23,8 @@ export interface RunOptions {
   readonly code: CodeSource;
   /** Keep the events of the run for a report. */
   readonly keepEvents: boolean;
+  /** See `TraceOptions.keptMax`. */
+  readonly keptMax?: number;
   /** See `SimulationOptions.linesFrom`, and `traceWithLines`. */
   readonly linesFrom?: number;
   /**
@@ -111,7 +113,7 @@ export function maxEventsOf({ maxEvents = 200_000 }: Pick<Scenario, 'maxEvents'>
 
 /** Runs a scenario once. The result is a function of the scenario, the code and the seed. */
 export async function runScenario(scenario: Scenario, options: RunOptions): Promise<RunResult> {
-  const trace = new Trace({ keepEvents: options.keepEvents });
+  const trace = new Trace(options);
   const seeded = options.choices ?? new SeededChoices(options.seed, scenario.id);
   const decided =
     options.watch === undefined && options.variation?.decisions === undefined

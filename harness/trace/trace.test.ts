@@ -116,3 +116,15 @@ test('of a very long run, the middle is not kept, and the hash is the same', () 
   ]);
   expect(all.digest()).toBe(none.digest());
 });
+
+test('a long run keeps all that the solution has printed, and counts the other events that it drops', () => {
+  const trace = new Trace({ keepEvents: true, keptMax: 30 });
+  for (let i = 0; i < 1_000; i++) {
+    if (i % 10 === 0) trace.add(i, 'store 1', 'log', { message: String(i) });
+    else trace.add(i, 'store 1', 'write', { number: i, sync: true });
+  }
+  const events = trace.events();
+  expect(ofKind(events, 'log').map(({ at }) => at)).toEqual(Array.from({ length: 100 }, (_, i) => 10 * i));
+  expect(ofKind(events, 'write').length).toBeLessThan(30);
+  expect(ofKind(events, 'omitted').map(({ data }) => data.events)).toEqual([1_000 - (events.length - 1)]);
+});

@@ -34,12 +34,19 @@ export function ofKind<Event extends { readonly kind: AnyKind }, Kind extends An
  */
 const REMEMBERED = 3;
 
-/**
- * The maximum number of events to keep. A longer run would need gigabytes, so its middle is dropped. The first events
- * stay, because they often show how a flood of events began.
- */
 const KEPT_MAX = 300_000;
-const FIRST_KEPT = 100_000;
+
+/** What the solution has printed stays in a long run, with the names of the actors. Its amount has its own limit. */
+const NEVER_DROPPED: ReadonlySet<AnyKind> = new Set(['output', 'log', 'subject']);
+
+export interface TraceOptions {
+  readonly keepEvents: boolean;
+  /**
+   * The maximum number of events to keep; default: 300,000. A longer run would need gigabytes, so its middle is dropped.
+   * The first third stays, because it often shows how a flood of events began.
+   */
+  readonly keptMax?: number | undefined;
+}
 
 /**
  * The one stream of events of a run. Its hash distinguishes two runs. The events themselves are kept only on request,
@@ -48,13 +55,17 @@ const FIRST_KEPT = 100_000;
 export class Trace {
   private readonly hash = new RunningHash();
   private kept: TraceEvent[] | undefined;
-  private keptMax = KEPT_MAX;
+  private keptMax: number;
+  /** The number of kept events before the dropped ones. */
+  private head: number;
   private keptSoFar = 0;
   private readonly names = new Map<string, number>();
   private readonly last = new Map<string, TraceEvent[]>();
 
-  constructor(options: { keepEvents: boolean }) {
-    this.kept = options.keepEvents ? [] : undefined;
+  constructor({ keepEvents, keptMax = KEPT_MAX }: TraceOptions) {
+    this.kept = keepEvents ? [] : undefined;
+    this.keptMax = keptMax;
+    this.head = Math.ceil(keptMax / 3);
   }
 
   /**
@@ -91,8 +102,11 @@ export class Trace {
   private keep(kept: TraceEvent[], event: TraceEvent): void {
     this.keptSoFar++;
     if (kept.push(event) <= this.keptMax) return;
-    const removed = kept.splice(FIRST_KEPT, (KEPT_MAX - FIRST_KEPT) / 2);
-    kept.splice(FIRST_KEPT, 0, omission(removed));
+    const middle = kept.splice(this.head, Math.ceil((this.keptMax - this.head) / 2));
+    const staying = middle.filter(({ kind }) => NEVER_DROPPED.has(kind));
+    this.kept = [...kept.slice(0, this.head), ...staying, omission(middle, staying.length), ...kept.slice(this.head)];
+    this.head += staying.length;
+    this.keptMax += staying.length;
   }
 
   private addValue(value: TraceValue): void {
