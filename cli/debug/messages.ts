@@ -4,8 +4,7 @@ import type { ReportEvent } from '#harness/report/report-data';
 import type { Verdict } from '#harness/verdict/verdict';
 import type { RunVariation } from '#harness/scenario/context';
 import type { Decision, DecisionAt } from '#harness/simulation/decisions/decision';
-import type { Clue } from '#harness/story/clue';
-import type { Story } from '#harness/story/story';
+import type { FailureView } from '#harness/report/failure-view';
 import type { NodeNames } from '#harness/trace/renamed';
 import type { AnyKind } from '#harness/trace/vocabulary';
 
@@ -281,9 +280,8 @@ export interface KeyState {
 
 export interface Explained {
   readonly kind: 'explained';
-  /** In this story, `event` is the position in the run to which `show` can go. */
-  readonly story: Story;
-  readonly clues: readonly Clue[];
+  /** In its story, `event` is the position in the run to which `show` can go. */
+  readonly view: FailureView;
 }
 
 export interface Searched {

@@ -17,7 +17,7 @@ import type { GradedCode } from '#grader/run/explain/replay-command';
 import { guesser } from '#grader/guess/guesser';
 import { OldReports } from '#grader/output/old-reports';
 import { printDifference } from '#grader/output/print-difference';
-import type { Explanation } from '#grader/output/print-failure';
+import type { Explanation } from '#grader/output/failure-facts';
 import { type PrintOptions, printResults } from '#grader/output/print-results';
 import { printRun } from '#grader/output/print-run';
 import { type GradeProgress, makeProgress } from '#grader/output/progress';

@@ -94,10 +94,12 @@ function writeEarlierPart(part: CoursePart, earlier: CoursePart, options: WhatNe
   const assumed = new Set([...options.assumed, ...unfinished.map(({ name }) => name)]);
   const skipping = commandForPart('grade', part.name, { ...options, assumed });
   const state = isUntouched(part, options) ? `${stateSentence(part, options)} ` : '';
+  // `next` begins at the first unfinished part, whichever stub a test has met first.
+  const { folder } = options.course.parts.find((each) => each === earlier || unfinished.includes(each))!;
   return [
-    ...wrap(`${state}The tests also need ${earlier.folder}, an earlier part. Write it first.`, options.columns),
-    ...(unfinished.includes(earlier) ? [`To skip it: ${skipping}`] : []),
-    `Next: ${commandForPart('next', earlier.folder, options)}`,
+    ...wrap(`${state}The tests also need ${folder}, an earlier part. Write it first.`, options.columns),
+    ...(unfinished.includes(earlier) ? [`To skip the earlier parts: ${skipping}`] : []),
+    `Next: ${commandForPart('next', folder, options)}`,
   ];
 }
 

@@ -4,13 +4,14 @@ import { basename, relative, resolve, sep } from 'node:path';
 
 import type { Course } from '#grader/catalogue/course';
 import { findStub } from '#grader/next/find-stub';
+import { type Explanation, resultFacts } from '#grader/output/failure-facts';
 import { failedTests, reasonsOf } from '#grader/output/failure-reasons';
-import type { Explanation } from '#grader/output/print-failure';
 import type { Solution } from '#grader/run/plan/solution';
 import type { GradeResults, TestResult } from '#grader/run/results';
 import type { Slip } from '#grader/slips/slip';
 import { UsageError } from '#grader/usage-error';
 import type { PartFolders } from '#grader/worker/task';
+import { failureView } from '#harness/report/failure-view';
 import { showPath } from '#harness/workers/loader/show-path';
 import { visibleText } from '#kit/visible-text';
 import { realPath } from '#server/system/files';
@@ -69,15 +70,17 @@ export function printProblems(
 }
 
 /** Returns the first place that a failure marks, or nothing if no place is known. */
-function problemOf({ id, failure }: TestResult, explanation: Explanation | undefined, folders: PartFolders): Problem[] {
+function problemOf(test: TestResult, explanation: Explanation | undefined, folders: PartFolders): Problem[] {
+  const { id, failure } = test;
   const stub = findStub(failure!.cause, Object.values(folders));
   if (stub !== undefined) return [{ ...stub, severity: 'error', message: `Write ${stub.name}: ${id} calls it.` }];
-  const fails = `${id} fails: ${failure!.message.split('\n', 1)[0]!}`;
-  const [clue] = explanation?.clues ?? [];
+  const { symptom, clause, line } = failureView(resultFacts(test, explanation));
+  const fails = symptom === undefined ? `${id} fails.` : `${id} fails: ${symptom.message}`;
+  const clue = clause ?? line;
   if (clue === undefined)
     return (failure!.stack ?? []).slice(0, 1).map((frame) => ({ ...frame, severity: 'error', message: fails }));
   const claim = clue.claim.replaceAll('`', '').replace(/(?<![.?])$/, '.');
   return clue.kind === 'guess'
     ? [{ ...clue.place, severity: 'warning', message: `A guess, which can be wrong: ${claim} ${fails}` }]
-    : [{ ...clue.place, severity: 'error', message: `${claim} ${fails}` }];
+    : [{ ...(line?.kind === 'fact' ? line : clue).place, severity: 'error', message: `${claim} ${fails}` }];
 }

@@ -5,14 +5,17 @@ import { createColors } from 'picocolors';
 
 import { hintsOfPart } from '#grader/next/hints-of-part';
 import { type NextStep, nextStep } from '#grader/next/next-step';
+import { resultFacts } from '#grader/output/failure-facts';
 import { pagePaths } from '#grader/output/page-path';
 import { printFindings } from '#grader/output/print-results';
 import type { TextStyle } from '#grader/output/terminal';
 import { type GradedCode, commandForPart, hintCommand, replayCommand } from '#grader/run/explain/replay-command';
 import type { TestTexts } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
-import type { TestFailure, TestResult } from '#grader/run/results';
+import type { TestResult } from '#grader/run/results';
 import { SlipCheck } from '#grader/slips/slip-check';
+import { failureView } from '#harness/report/failure-view';
+import { viewParagraphs } from '#harness/report/text/view-lines';
 import { wrap } from '#harness/report/text/wrap';
 import type { Part } from '#kit/parts';
 import { visibleTexts } from '#kit/visible-text';
@@ -59,8 +62,6 @@ export async function printSlips(
   return lines.map((line) => `${line}\n`).join('');
 }
 
-const MESSAGE_LINES_MAX = 8;
-
 export function printNext(next: NextTest): string {
   const { command, moreCommand, hints } = visibleTexts(next);
   return [
@@ -75,33 +76,19 @@ export function printNext(next: NextTest): string {
 export function printAssignment(next: NextTest): string[] {
   const shown = visibleTexts(next);
   const { test, stub, columns } = shown;
-  const { id, name, points, failure } = test;
-  const title = [name, `(${id}, ${quantity(points, 'point')})`];
+  const { id, points } = test;
+  const view = failureView(resultFacts(test));
+  const title = [view.title, `(${id}, ${quantity(points, 'point')})`];
   return [
     ...(stub === undefined
       ? []
       : [`Write ${stub.name} in ${withSlashes(relative(process.cwd(), stub.file))}:${stub.line}.`, '']),
     ...paragraph(stub === undefined ? 'Next test' : 'Test', title.join('  '), columns),
-    ...(stub === undefined ? message(failure!.rule, failure!.message, columns) : []),
-    ...cause(failure!, columns),
+    ...(stub === undefined ? viewParagraphs(view, { columns, rest: 'in the report of a grade' }) : []).flatMap(
+      (lines) => [...lines, ''],
+    ),
     ...about(shown),
   ];
-}
-
-function message(rule: string, text: string, columns: number): string[] {
-  const lines = text.split('\n');
-  const more =
-    lines.length > MESSAGE_LINES_MAX ? [`  … ${lines.length - MESSAGE_LINES_MAX} more lines: run the test`] : [];
-  return [
-    `It fails: ${rule}`,
-    ...lines.slice(0, MESSAGE_LINES_MAX).flatMap((line) => wrap(`  ${line}`, columns)),
-    ...more,
-    '',
-  ];
-}
-
-function cause({ clause }: TestFailure, columns: number): string[] {
-  return clause === undefined ? [] : paragraph('Cause', `${clause.text} (${clause.file}:${clause.line}).`, columns);
 }
 
 function about({ page, docs, toOpen, section, columns }: NextTest): string[] {

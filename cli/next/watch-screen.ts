@@ -85,14 +85,11 @@ export function printScreen(screen: Screen, tasks: readonly Task[], style: Scree
   return [...above, ...scroll, ...below, ''].join('\n');
 }
 
-/** The maximum number of lines for a failure and the list of further failures, as in a grade. */
-const REASON_LINES_MAX = 32;
-
 function printBody({ failing, next, text = '' }: Screen, room: number, style: FailureStyle): string[] {
   if (failing === undefined) return [visibleText(text).trimEnd(), ''];
   const { graded } = failing;
   const findings = printFindings(graded, style);
-  const lines = Math.min(room, REASON_LINES_MAX) - findings.length;
+  const lines = room - findings.length;
   return [
     ...findings,
     ...(next!.stub === undefined

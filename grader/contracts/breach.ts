@@ -9,6 +9,17 @@ export interface Breach {
   readonly effect?: Effect | undefined;
 }
 
+const RETURNS_RESPONSE: Clause = {
+  broken: 'returned no response',
+  hint: 'Does every path through the function, and through its callbacks, end with a `return` of the response?',
+};
+
+/** The breach of a function that must return a response. Check it first: the other clauses would read its fields. */
+export function findNoResponse(response: unknown, given: () => string): Breach | undefined {
+  if (response !== undefined && response !== null) return undefined;
+  return { clause: RETURNS_RESPONSE, given: given(), values: { result: ['a response', String(response)] } };
+}
+
 /** Does nothing if there is no breach. */
 export function blame(call: Call, breach: Breach | undefined): void {
   if (breach === undefined) return;

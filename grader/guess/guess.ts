@@ -52,9 +52,8 @@ const SWITCHES: Readonly<Partial<Record<ProbeKind, string>>> = {
 };
 
 function clue({ kind, file, line, by }: Probe, effect: SwitchEffect | undefined): Clue {
-  const claim =
-    effect === 'curesAll'
-      ? `The run passes ${SWITCHES[kind]}.`
-      : 'A comparison of failing and passing runs points to this function.';
-  return { kind: 'guess', claim, place: { file, line, function: by } };
+  const place = { file, line, function: by };
+  if (effect === 'curesAll') return { kind: 'guess', claim: `The run passes ${SWITCHES[kind]}.`, place };
+  const claim = 'A comparison of failing and passing runs points to this function.';
+  return { kind: 'guess', claim, place, isOfFunction: true };
 }

@@ -5,6 +5,7 @@ import type { Slip } from '#grader/slips/slip';
 import type { CauseKind } from '#harness/verdict/cause';
 import { PARTS } from '#kit/parts';
 
+import { describeOthers } from './print-reasons';
 import { printResults } from './print-results';
 
 const COLUMNS = 80;
@@ -65,31 +66,27 @@ function print(
 const reported = (id: string, eventsShrunk: number): TestResult =>
   failed(id, { eventsShrunk, report: `reports/${id.replace('/', '-')}-1.html` });
 
-test('of the tests that failed for one reason, the one of the earliest task is shown, and the others are named', () => {
+test('of the tests that failed for one reason, the one of the earliest task is shown, and the others are counted', () => {
   const text = print([
     reported('lab1/delete', 10),
     reported('lab1/binary-data', 26),
     reported('lab1/put-then-get', 300),
   ]);
-  expect(text.match(/^FAILED .*$/gm)).toEqual([expect.stringContaining('A get returns the value of the last put')]);
+  expect(text.match(/^FAILED +\S+/gm)).toEqual(['FAILED  lab1/put-then-get,']);
   expect(text).toContain('\nReport  reports/lab1-put-then-get-1.html\n');
-  expect(text).toContain('\nFor the same reason: delete, binary-data\n');
+  expect(text).toContain('\n2 more tests fail on the property "requests".\n');
 });
 
-test('a failure is called a consequence of the first one only if it happened in the same function', () => {
+test('further failures take one sentence, by function, or else by what is wrong', () => {
   const thrown = (id: string, name: string, line: number): TestResult =>
     failed(id, { rule: 'exception', message: `TypeError: ${id}`, stack: [{ name, method: name, file: 'a.ts', line }] });
-  const text = print(
-    [
-      thrown('lab1/put-then-get', 'rawGet', 3),
-      thrown('lab1/delete', 'rawGet', 5),
-      thrown('lab1/scan-bounds', 'rawScan', 9),
-    ],
-    120,
-  );
-  expect(text).toContain('Correct the reason above first. 2 more tests fail:\n');
-  expect(text).toContain('  delete (also in rawGet, perhaps because of it): TypeError: lab1/delete\n');
-  expect(text).toContain('  scan-bounds: TypeError: lab1/scan-bounds\n');
+  const tests = [
+    thrown('lab1/put-then-get', 'rawGet', 3),
+    thrown('lab1/delete', 'rawGet', 5),
+    thrown('lab1/scan-bounds', 'rawGet', 9),
+    failed('lab1/real-grpc', { rule: 'scan' }),
+  ];
+  expect(describeOthers(tests)).toBe('3 more tests fail in rawGet, and 1 on the property "scan".');
 });
 
 test.each([COLUMNS, 68])(
@@ -129,17 +126,15 @@ test('text of a solution sends no commands to the terminal', () => {
   expect(text).not.toMatch(/[^\P{Cc}\n]/u);
 });
 
-test('failures fit on one screen: the most basic in full, others in a line or two, passing tests as a count', () => {
+test('failures fit on one screen: the most basic in full, others in a sentence, passing tests as a count', () => {
   const ids = CATALOGUE.slice(0, 20).map(({ id }) => id);
-  const long = 'found another value than the one that was expected there, and the one before it. '.repeat(30);
+  const long = 'It is another value than the one that was expected there, and the one before it. '.repeat(30);
   const tests = ids.map((id) => failed(id, { rule: id, message: `get "${id}": ${long}\n    at get (${id}.ts:1:1)` }));
   for (const count of [2, 3, 6, 20]) {
     const lines = print([...tests.slice(0, count), passed('lab1/real-grpc')]).split('\n');
-    expect(lines.length).toBeLessThanOrEqual(36);
+    expect(lines.length).toBeLessThanOrEqual(32);
     expect(lines.filter((line) => line.startsWith('FAILED'))).toEqual([lines[0]]);
-    expect(lines.join(' ')).toMatch(new RegExp(`Correct the reason above first\\. ${count - 1} more tests? fails?:`));
-    expect(lines.at(-3)).toBe(`passed: 1 of ${count + 1} tests`);
-    expect(lines).toContain('To see one in full: npx typekv grade lab1 --test x --solution ../mine');
+    expect(lines.at(-2)).toBe(`1 of 100 points  (passed: 1 of ${count + 1} tests)`);
   }
 });
 
@@ -153,12 +148,12 @@ test('a reason is shown by a test whose title is about the violated property', (
     failed('lab1/buffers-are-copies', { ...answers, eventsShrunk: 2 }),
     failed('lab1/delete', { ...answers, eventsShrunk: 50 }),
   ]);
-  expect(text).toMatch(/^FAILED {2}A deleted key is missing/);
+  expect(text).toMatch(/^FAILED {2}lab1\/delete,/);
 });
 
 test('a function that no file exports has a title of its own, and nothing to read', () => {
   const text = print([failed('lab1/delete', { rule: 'exception', cause: { kind: 'missing export', name: 'rawGet' } })]);
-  expect(text).toMatch(/^FAILED {2}The solution does not export rawGet\n +lab1\/delete, seed 1, 0 of 3 points$/m);
+  expect(text).toMatch(/^FAILED {2}lab1\/delete, seed 1 +0 of 3 points\nThe solution does not export rawGet$/m);
   expect(text).not.toMatch(/^Read /m);
 });
 
@@ -168,7 +163,7 @@ test.each<[CauseKind, string]>([
   ['endless run', 'The run does not end'],
 ])('the cause "%s" has a title of its own, and no paper to read', (kind, title) => {
   const text = print([failed('lab1/delete', { cause: { kind }, docs: 'docs/debugging.md#code-that-does-not-end' })]);
-  expect(text.split('\n', 1)).toEqual([`FAILED  ${title}`]);
+  expect(text.split('\n')[1]).toBe(title);
   expect(text).toContain('Read    docs/debugging.md#code-that-does-not-end\n');
 });
 

@@ -11,9 +11,10 @@ import { MISTAKE_IN_TEST } from '#harness/verdict/verdict';
 import { quantity } from '#kit/quantity';
 import { visibleText, visibleTexts } from '#kit/visible-text';
 
+import type { Explanation } from './failure-facts';
 import { failedTests } from './failure-reasons';
 import { pagePaths } from './page-path';
-import type { Explanation, FailureStyle } from './print-failure';
+import { type FailureStyle, SCREEN_LINES } from './print-failure';
 import { printFigures } from './print-figures';
 import { printReasons } from './print-reasons';
 import { printTable } from './print-table';
@@ -36,9 +37,6 @@ interface Paint extends TextStyle, FailureStyle {
   readonly remembered: ReadonlySet<string>;
 }
 
-/** The line limit for type errors and failures. With the total and the next command, they fit into 40 lines. */
-const REASON_LINES_MAX = 32;
-
 /**
  * Formats the results for the terminal: the reasons of the failures, or a table of all tests if none failed. The total
  * follows.
@@ -50,14 +48,13 @@ export function printResults(graded: GradeResults, options: PrintOptions): strin
   const failed = failedTests(results);
   // Type errors and slips come first, because they give the exact line of a mistake.
   const findings = printFindings(options, paint);
+  const sum = printSum(results, failed, paint);
   const reasons =
-    options.omitsReasons === true
-      ? []
-      : printReasons(failed, options.explanations, REASON_LINES_MAX - findings.length, paint);
+    options.omitsReasons === true ? [] : printReasons(failed, options.explanations, SCREEN_LINES - sum.length, paint);
   return [
     ...findings,
     ...(failed.length === 0 ? [printTable(results, paint), '', ...printFigures(results, paint.columns)] : reasons),
-    ...printSum(results, failed, paint),
+    ...sum,
     '',
   ].join('\n');
 }
@@ -97,18 +94,19 @@ function printSum(results: GradeResults, failed: readonly TestResult[], paint: P
   const { sum, of, all } = graded.some(({ part }) => course.isWithoutPoints(part))
     ? passOrFail(results, course)
     : points(results);
-  const details = `(${of}) in ${results.wallSeconds} s${countRemembered(results, remembered)}`;
+  // Times would distract from a failure. The results of `--json` have them.
+  const about = failed.length === 0 ? `(${of}) in ${results.wallSeconds} s` : `(${countPassed(graded)})`;
+  const details = `${about}${countRemembered(results, remembered)}`;
   const fits = `${sum}  ${details}`.length <= columns;
   const dim = (text: string): string[] => wrap(text, columns).map((line) => colors.dim(line));
   return [
     `${all ? colors.green(sum) : colors.red(sum)}${fits ? `  ${colors.dim(details)}` : ''}`,
     ...(fits ? [] : dim(details)),
-    ...(failed.length === 0 ? [] : dim(countPassed(graded))),
     ...graded.flatMap((part) => printWithheld(part, columns)).map((line) => colors.yellow(line)),
     ...(results.interrupted ? [colors.yellow('interrupted: tests that had not finished are not shown')] : []),
     ...printUnknown(results, columns).map((line) => colors.yellow(line)),
     ...(remembered.size === 0 || failed.length > 0 ? [] : dim(REMEMBERED)),
-    colors.dim(printCpu(results)),
+    ...(failed.length === 0 ? [colors.dim(printCpu(results))] : []),
   ];
 }
 

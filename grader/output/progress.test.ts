@@ -7,16 +7,15 @@ import { testResult } from '#grader/run/collect';
 import { TestRun } from '#grader/run/test-run';
 import { CpuBudget } from '#harness/workers/pool/cpu-budget';
 
-import type { Explanation } from './print-failure';
 import { makeProgress } from './progress';
 
 const SEEDS = 30;
 
 beforeAll(() => void (process.env['TERM'] = 'xterm'));
 
-function failingRun(id: string, seed: number, message: string): TestRun {
+function failingRun(id: string, seed: number, message: string, property = 'requests'): TestRun {
   const run = new TestRun(testById(id), SEEDS, new CpuBudget('test', 1));
-  run.fail(seed, { verdict: 'violation', property: 'requests', message });
+  run.fail(seed, { verdict: 'violation', property, message });
   return run;
 }
 
@@ -77,19 +76,26 @@ test('a log says once that a test has failed, and leaves the names to the result
   expect(screen()).toEqual([expect.stringMatching(/^A test has failed\./)]);
 });
 
+test.each([true, false])('a call of a stub is not reported as a failure (in a terminal: %s)', (isTTY) => {
+  const { progress, screen } = start(true, isTTY);
+  progress.finished(failingRun('lab1/delete', 1, 'not implemented yet: lab1: rawDelete', 'not implemented'));
+  expect(screen().filter((line) => line.includes('failed'))).toEqual([]);
+  progress.stop();
+});
+
 function withPreview() {
   const started = start(true);
   const code = { course: EDITION, solution: { name: 'labs', folder: 'labs' }, assumed: new Set<string>() };
-  const test = testResult(failingRun('lab1/delete', 21, 'Wrong.\n'.repeat(30)), { code, reportOf: () => null });
+  const test = testResult(failingRun('lab1/delete', 21, 'Wrong.'), { code, reportOf: () => null });
   started.progress.update(runs[1]!);
-  started.progress.preview!(test, { story: { actors: [] }, clues: [] } as unknown as Explanation);
+  started.progress.preview!(test, { clues: [] });
   return started;
 }
 
 test('the story of a failure replaces its first line, fits the screen, and is erased before the results', () => {
   const { progress, screen } = withPreview();
   for (const run of runs) progress.finished(run);
-  expect(screen().join('\n')).toMatch(/^The first failure.*\nFAILED [^]*lab1\/delete, seed 21[^]*in the results\n\[/);
+  expect(screen().join('\n')).toMatch(/^The first failure.*\nFAILED +lab1\/delete, seed 21[^]*Wrong\.\n\[/);
   expect(screen().length).toBeLessThan(12);
   expect(screen().filter((line) => line.length >= 40)).toEqual([]);
   progress.stop();

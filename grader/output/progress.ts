@@ -11,7 +11,8 @@ import type { Selection } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
 import type { TestRun } from '#grader/run/test-run';
 
-import { type Explanation, FAILURE_LINES_MAX, printPreview } from './print-failure';
+import type { Explanation } from './failure-facts';
+import { SCREEN_LINES, printPreview } from './print-failure';
 import { canRedraw, styleFor } from './terminal';
 
 /**
@@ -45,6 +46,11 @@ export function makeProgress(plan: ProgressPlan, out: NodeJS.WriteStream): Grade
   return canRedraw(out) ? new TerminalProgress(plan, out) : new PlainProgress(plan, out);
 }
 
+/** A test that calls a stub has not found a mistake: the student has not written that function yet. */
+function hasMistake(run: TestRun): boolean {
+  return run.verdict() !== 'pass' && run.smallestFailure?.failure.property !== 'not implemented';
+}
+
 class PlainProgress implements GradeProgress {
   private hasFailed = false;
 
@@ -59,7 +65,7 @@ class PlainProgress implements GradeProgress {
 
   finished(run: TestRun): void {
     // The result of a single test follows at once.
-    if (run.verdict() === 'pass' || this.hasFailed || this.plan.tests.length === 1) return;
+    if (!hasMistake(run) || this.hasFailed || this.plan.tests.length === 1) return;
     this.hasFailed = true;
     this.out.write('A test has failed. The results follow when all tests have run.\n');
   }
@@ -137,7 +143,7 @@ class TerminalProgress implements GradeProgress {
   preview(test: TestResult, explanation: Explanation): void {
     const colors = createColors(styleFor(this.out).color);
     // Lines that have scrolled out of the screen could not be erased.
-    const room = Math.min((this.out.rows || ROWS_UNKNOWN) - 3, FAILURE_LINES_MAX);
+    const room = Math.min((this.out.rows || ROWS_UNKNOWN) - 3, SCREEN_LINES);
     const lines = printPreview(test, explanation, room, { course: this.plan.course, colors, columns: this.columns });
     this.failureLines = [colors.dim(ABOUT_PREVIEW), ...lines, ''].map((line) => this.cut(line));
     this.hasPreview = true;
@@ -163,7 +169,7 @@ class TerminalProgress implements GradeProgress {
   }
 
   private showFailure(run: TestRun): void {
-    if (run.verdict() === 'pass' || this.failed.has(run.test.id)) return;
+    if (!hasMistake(run) || this.failed.has(run.test.id)) return;
     this.failed.add(run.test.id);
     if (this.failed.size > 1 || this.hasPreview) return;
     const { red } = createColors(styleFor(this.out).color);

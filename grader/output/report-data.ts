@@ -33,9 +33,12 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
     testId: test.id,
     seed: smallestFailure!.seed,
     shownSeed,
+    isShrunk: explained.isShrunk,
     verdict,
     property,
     message,
+    cause: explained.cause,
+    stack: explained.stack,
     references: test.references,
     docs: pagePaths(docsOf(test, property, course), course),
     replay,
@@ -74,9 +77,7 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
       ? { first: hintCommand(test.id, code, { more: false }), next: hintCommand(test.id, code) }
       : undefined,
     hint: firstHint({ id: test.id, verdict, failure }, course),
-    clues: chooseClues(run, explained.clue === undefined ? clues : [explained.clue]).map((clue) =>
-      withExcerpt(clue, code.solution.folder),
-    ),
+    clues: allClues(run, explained.clue === undefined ? clues : [explained.clue], code.solution.folder),
   };
 }
 
@@ -88,26 +89,15 @@ function loadsInPage(test: GradedTest): boolean {
 }
 
 /**
- * A broken clause comes before everything that follows from it. If an earlier part fails, the lines that ran later are
- * probably correct.
- *
+ * The broken clause, the facts and the guess, each with its lines of the source.
  * @param facts the lines that the failure itself names
  */
-function chooseClues({ explanation, guess, earlierTest: earlier }: TestRun, facts: readonly Clue[]): readonly Clue[] {
-  const { clues } = explanation!.checked;
-  const [clause] = clues;
-  // If the failure names the same line as the clause, it says more about that line: "Nothing awaits this call."
-  const detailed = (clue: Clue): Clue => (clue === clause ? clue : (facts.find(isAtLineOf(clue)) ?? clue));
-  const known = clause !== undefined || earlier !== undefined ? clues.map(detailed) : facts;
-  if (guess === undefined || known.some(isAtLineOf(guess))) return known;
-  const { file, function: name } = guess.place;
-  return clause === undefined || (clause.place.file === file && clause.place.function === name)
-    ? [...known, guess]
-    : known;
-}
-
-function isAtLineOf({ place: { file, line } }: Clue): (clue: Clue) => boolean {
-  return ({ place }) => place.file === file && place.line === line;
+function allClues({ explanation, guess }: TestRun, facts: readonly Clue[], folder: string): readonly Clue[] {
+  const [clause, effect] = explanation!.checked.clues.map((clue) => withExcerpt(clue, folder));
+  return [
+    ...(clause?.kind === 'clause' ? [{ ...clause, ...(effect?.kind === 'fact' && { effect }) }] : []),
+    ...[...facts, ...(guess === undefined ? [] : [guess])].map((clue) => withExcerpt(clue, folder)),
+  ];
 }
 
 function earlierTest(run: TestRun, code: GradedCode): FailureReport['earlier'] {

@@ -23,6 +23,7 @@ import { injectMutant } from '#grader/zoo/inject-mutant';
 import { readKnownKills } from '#grader/zoo/known-kills';
 import { findMutants } from '#grader/zoo/mutants';
 import type { FailureReport, ReportEvent } from '#harness/report/report-data';
+import { failureView } from '#harness/report/failure-view';
 import { explainRun } from '#harness/report/story/explain-run';
 import { sampleAnomaly } from '#harness/report/testing/sample-anomaly';
 import { comparisonLines } from '#harness/report/text/comparison-table';
@@ -33,7 +34,7 @@ import { printRawRequest, rawRequestFacts } from '#harness/trace/print-request';
 import { bytesOf } from '#kit/bytes';
 
 import { withExcerpt } from './excerpt';
-import { FAILURE_LINES_MAX, printFailure } from './print-failure';
+import { SCREEN_LINES, printFailure } from './print-failure';
 import { reportData } from './report-data';
 
 const home = mkdtempSync(join(tmpdir(), 'typekv-stories-'));
@@ -90,7 +91,7 @@ async function explain(id: string, withClause: boolean): Promise<Explained> {
   return {
     report,
     subject: failure.subject,
-    lines: printFailure(result, { ...report, events: report.events.length }, style),
+    lines: printFailure(result, report, SCREEN_LINES, style),
   };
 }
 
@@ -120,22 +121,19 @@ test('a write without sync is shown in memory, then lost in the crash, then miss
   expect([excerpt!.lines[0], excerpt!.lines.at(-1)]).toEqual([expect.stringContaining('async write('), '  }']);
 });
 
-test('the command for hints skips the first hint only if the failure shows it', async () => {
-  const { report, lines } = await explained(LOST_WRITE);
-  const text = lines.join('\n').replace(/\s+/g, ' ');
-  expect(text).toContain('npx typekv next');
-  expect(text.includes(' --more')).toBe(text.includes(report.hint!.text));
+test('the clause of a lost write is a step of its story, and brings its own hint', async () => {
+  const { report } = await explain(LOST_WRITE, true);
+  const { symptom, clause, line, actions } = failureView(report);
+  expect(symptom!.steps).toEqual(report.story.steps.slice(1).map((_, i) => i + 1));
+  expect(symptom!.steps).toContain(clause!.step);
+  expect([line!.place.function, actions[0]!.text]).toEqual(['write', clause!.hint]);
 });
 
-test.each([LOST_WRITE, 'lab2b/conflicting-entries-not-deleted', 'lab4b/some-keys-locked'])(
-  '%s: a broken clause is followed by all steps of the story, and by its own hint',
+test.each(['lab2b/conflicting-entries-not-deleted', 'lab4b/some-keys-locked'])(
+  '%s: one wrong call has its clause and its own hint, and no story',
   async (id) => {
-    const { report, lines } = await explain(id, true);
-    const clause = lines.findIndex((line) => /\.ts:\d+/.test(line));
-    const steps = lines.slice(clause).flatMap((line) => /^ {1,2}(\d+) {2}\S/.exec(line)?.[1] ?? []);
-    expect([report.clues![0]!.kind, clause > 0]).toEqual(['clause', true]);
-    expect(steps.map(Number)).toEqual(report.story.steps.map((_, i) => i + 1));
-    expect(lines.join(' ').replace(/\s+/g, ' ')).toContain(report.hint!.text);
+    const { symptom, clause, actions } = failureView((await explain(id, true)).report);
+    expect([symptom, actions[0]!.text]).toEqual([undefined, clause!.hint]);
   },
 );
 
@@ -332,7 +330,7 @@ test.each(ALL)('the failure of %s has a short story, and fits on one screen besi
   expect(steps.filter(({ isBroken }) => isBroken)).toEqual([steps.at(-1)]);
   expect(steps.filter(({ messages = [] }) => messages.length > MESSAGES_MAX)).toEqual([]);
   const table = new Set(comparisonLines(report.story.comparison ?? [], 80));
-  expect(lines.filter((line) => !table.has(line)).length).toBeLessThanOrEqual(FAILURE_LINES_MAX);
+  expect(lines.filter((line) => !table.has(line)).length).toBeLessThanOrEqual(SCREEN_LINES);
   // The path of the temporary folder may be too long for a line.
   expect(lines.filter((line) => line.length > 80 && !line.includes('--solution'))).toEqual([]);
 });

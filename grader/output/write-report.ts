@@ -1,6 +1,5 @@
 import { setImmediate as hostTurn } from 'node:timers/promises';
 
-import { entryNotation } from '#harness/report/entry-notation';
 import { renderReport } from '#harness/report/html/page';
 import { printReport } from '#harness/report/text';
 import type { GradedCode } from '#grader/run/explain/replay-command';
@@ -9,8 +8,8 @@ import { isWriteError, reasonOf } from '#grader/file-error';
 import { visibleTexts } from '#kit/visible-text';
 import { writeFiles } from '#server/system/files';
 
+import type { Explanation } from './failure-facts';
 import { htmlBundle } from './html-bundle';
-import type { Explanation } from './print-failure';
 import { type ReportSource, reportSource } from './report-source';
 
 /** The file name suffixes of a report. */
@@ -50,9 +49,8 @@ export function writeReport(source: ReportSource): string | undefined {
 }
 
 export function explanationOf({ report }: ReportSource): Explanation {
-  const { story, clues, earlier, hint, debug, settings, events } = report;
-  const notation = entryNotation(report);
-  return visibleTexts({ story, clues, earlier, hint, debug, settings, events: events.length, notation });
+  const { headline, story, clues, earlier, hint, debug, settings, isShrunk } = report;
+  return visibleTexts({ headline, story, clues, earlier, hint, debug, settings, isShrunk });
 }
 
 /**

@@ -127,8 +127,9 @@ function isTrial({ outcome, cost, lines, failure, plan }: Record<string, unknown
 
 function isLineClue(clue: unknown, kind: string): boolean {
   if (!isRecord(clue)) return false;
-  const { kind: own, claim, place, caller = place, ...others } = clue;
-  return own === kind && isShortText(claim) && [place, caller].every(isPlace) && isEmpty(others);
+  const { kind: own, claim, place, caller = place, isOfFunction = false, ...others } = clue;
+  const isPlaced = [place, caller].every(isPlace) && typeof isOfFunction === 'boolean';
+  return own === kind && isShortText(claim) && isPlaced && isEmpty(others);
 }
 
 function areCheckedCalls(checked: unknown): boolean {

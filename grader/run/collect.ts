@@ -115,7 +115,13 @@ function failureOf(run: TestRun, { code, replayed, reportOf }: AboutRun): TestFa
 export function failedClause({ explanation }: TestRun): FailedClause | undefined {
   const [first] = explanation?.checked.clues ?? [];
   return first?.kind === 'clause'
-    ? { text: first.claim.replaceAll('`', ''), ...first.place, hint: first.hint }
+    ? {
+        text: first.claim.replaceAll('`', ''),
+        ...first.place,
+        hint: first.hint,
+        given: first.given,
+        values: first.comparison,
+      }
     : undefined;
 }
 

@@ -1,4 +1,5 @@
 import type { FigureValues } from '#harness/scenario/run-scenario';
+import type { ComparedValue } from '#harness/story/comparison';
 import type { PrintedFrame } from '#harness/trace/stack-frame';
 import type { Cause } from '#harness/verdict/cause';
 import type { Verdict } from '#harness/verdict/verdict';
@@ -130,4 +131,8 @@ export interface FailedClause {
   readonly line: number;
   /** A question about the promise that does not give the solution away. */
   readonly hint: string;
+  /** What the function got, in words. May be empty. */
+  readonly given?: string;
+  /** The expected values and those of the solution, as text. */
+  readonly values?: readonly ComparedValue[];
 }

@@ -1,5 +1,6 @@
 import type { ChangedSetting } from '#harness/scenario/settings';
 import type { Anomaly } from '#harness/verdict/anomaly';
+import type { Diagnosis } from '#harness/verdict/cause';
 import type { Verdict } from '#harness/verdict/verdict';
 import type { Clue } from '#harness/story/clue';
 import type { Story } from '#harness/story/story';
@@ -8,7 +9,7 @@ import type { AnyKind, KindData } from '#harness/trace/vocabulary';
 /**
  * The data of the report of a failing run. Plain JSON: the page contains it unchanged.
  */
-export interface FailureReport {
+export interface FailureReport extends Pick<Diagnosis, 'cause' | 'stack'> {
   /** The title of the failed test. */
   readonly title: string;
   /** The promise that the run has broken. If there is one, it heads the page in place of the title. */
@@ -18,6 +19,8 @@ export interface FailureReport {
   readonly seed: number;
   /** The seed of the run that the report shows: a shrunk run can have another seed. */
   readonly shownSeed: number;
+  /** Whether the report shows a smaller run than that of `seed`. */
+  readonly isShrunk?: boolean | undefined;
   readonly verdict: Verdict;
   /** The violated property: `linearizability`. */
   readonly property: string;
@@ -25,7 +28,7 @@ export interface FailureReport {
   readonly message: string;
   /** The steps that lead to the failure. */
   readonly story: Story;
-  /** The places in the solution that the failure points to: a broken clause, a fact, a guess; at most one of each. */
+  /** All places in the solution that the failure points to. `failureView` chooses among them. */
   readonly clues?: readonly Clue[];
   /** A failing test of an earlier part that this run uses, and the command that runs it. */
   readonly earlier?: { readonly testId: string; readonly command: string; readonly isCause: boolean } | undefined;
@@ -103,3 +106,6 @@ export const DATA_ID = 'report-data';
 
 /** The text in the place of an empty replay command. */
 export const NO_REPLAY = 'This test is hidden, so only your instructor can run it.';
+
+/** The heading of a violation that the head of a report leaves out, because it shows only the broken clause. */
+export const AFTER_CLAUSE = 'What the test found in this run, which may have another cause';

@@ -41,11 +41,10 @@ const FAULTS = [{ label: 'store 1 crashes', kind: 'crash', actors: ['store 1'], 
 test('the whole report of a small run', () => {
   const report = tinyReport(EVENTS, { faults: FAULTS, history: '[1 to ?] client 1: put x=1' });
   expect(printReport(report, { width: 90 })).toBe(`A get finds an acknowledged put
-lab1/put-is-found, seed 3: violation, durability
+lab1/put-is-found, seed 3
 
-  Expected x=1, which was acknowledged; found nothing.
-
-  1  A get finds nothing.
+violation: durability
+     Expected x=1, which was acknowledged; found nothing.
 
 Faults:
   2 ms to the end: store 1 crashes
@@ -86,7 +85,7 @@ Hints:  npx typekv next lab1 --test put-is-found --more
 
 test('a shrunk run of another seed is announced above its replay command; the heading has the failing seed', () => {
   const text = printReport(tinyReport(EVENTS, { seed: 18, shownSeed: 19 }));
-  expect(text).toContain('lab1/put-is-found, seed 18: violation, durability\n');
+  expect(text).toContain('lab1/put-is-found, seed 18\n');
   expect(text).toContain('This is a smaller run with the same failure (seed 19). To repeat it:\nRepeat: ');
   expect(printReport(tinyReport(EVENTS))).not.toContain('smaller');
 });

@@ -2,14 +2,13 @@ import { shrunkRun } from '#harness/report/shrunk-run';
 import { omission } from '#harness/report/omission';
 import { whatToRead } from '#harness/report/what-to-read';
 import { type RunModel, runModelOf } from '#harness/report/model/run-model';
-import { type FailureReport, type ReportFault, NO_REPLAY } from '#harness/report/report-data';
+import { type FailureReport, type ReportFault, AFTER_CLAUSE, NO_REPLAY } from '#harness/report/report-data';
 import { describeMoment, regionTimeline } from '#harness/report/model/region-timeline';
 import { historyTitle } from '#harness/report/model/event-data';
-import { earlierTestNotice } from '#harness/report/earlier-test';
-import { settingsNotice } from '#harness/report/settings-notice';
+import { type FailureView, failureView } from '#harness/report/failure-view';
 import { comparisonLines } from '#harness/report/text/comparison-table';
-import { startsWithClause } from '#harness/story/clue';
-import { clueLines, storyTable } from '#harness/report/text/story-table';
+import { storyTable } from '#harness/report/text/story-table';
+import { viewParagraphs } from '#harness/report/text/view-lines';
 import { describeField, describeStoreStatus } from '#harness/report/model/describe-event';
 import type { TimelineSpan } from '#harness/report/model/actor-timelines';
 import { splitState, statesAt } from '#harness/report/model/state-at';
@@ -23,9 +22,6 @@ import { visibleText } from '#kit/visible-text';
 /** The default width of the report, in characters: that of a standard terminal. */
 const DEFAULT_WIDTH = 80;
 
-/** The number of lines of the source before a marked line. */
-const LINES_BEFORE = 3;
-
 /** The width of the labels of the commands, such as `Repeat: `. */
 const LABEL_WIDTH = 8;
 
@@ -37,25 +33,13 @@ const LABEL_WIDTH = 8;
  */
 export function printReport(report: FailureReport, { width = DEFAULT_WIDTH }: { width?: number } = {}): string {
   const run = runModelOf(report);
-  const { title, testId, seed, verdict, property } = report;
+  const { testId, seed } = report;
   const table = printTable(run, width);
-  const message = report.message.split('\n').flatMap((line) => wrap(line, width - 2));
-  const clues = (report.clues ?? []).map((clue) =>
-    Object.values(clueLines(clue, width, LINES_BEFORE))
-      .flat()
-      .join('\n'),
-  );
-  const { header, steps } = storyTable(report.story, width);
-  const clauses = startsWithClause(report.clues) ? clues.length : 0;
+  const view = failureView(report);
   const sections = [
-    ...earlierTestNotice(report),
-    ...settingsNotice(report),
-    ...clues.slice(0, clauses),
-    indent(message.join('\n')),
+    ...viewParagraphs(view, { columns: width, rest: 'below' }).map((lines) => lines.join('\n')),
+    ...beyondView(report, view, width),
     ...entryNotation(report),
-    ...(report.story.comparison === undefined ? [] : [comparisonLines(report.story.comparison, width).join('\n')]),
-    [...(header === '' ? [] : [header]), ...steps.flat()].join('\n'),
-    ...clues.slice(clauses),
     ...printPowerFailures(powerFailuresOf(report.events)),
     `Faults:\n${inOrder(report.faults).map(printFault).join('\n') || '  none'}`,
     ...(report.history === '' ? [] : [`${historyTitle(report)}:\n${indent(report.history)}`]),
@@ -63,8 +47,23 @@ export function printReport(report: FailureReport, { width = DEFAULT_WIDTH }: { 
     `Events:${leftOut(report)}\n${table}`,
     ...printFinalStates(run),
   ];
-  const text = [`${title}\n${testId}, seed ${seed}: ${verdict}, ${property}`, ...sections].join('\n\n');
+  const text = [`${view.title}\n${testId}, seed ${seed}${view.isShrunk ? ' (shrunk)' : ''}`, ...sections].join('\n\n');
   return `${wrapText(visibleText(text), width)}\n\n${visibleText(nextSteps(report, width))}\n`;
+}
+
+/** What the head of the report has left out: the inputs of the call, the whole message, and all steps. */
+function beyondView(report: FailureReport, { symptom, clause }: FailureView, width: number): string[] {
+  const { verdict, property, message, story, clues } = report;
+  const given = clues?.find((clue) => clue.kind === 'clause')?.given;
+  const { header, steps } = storyTable(story, width);
+  const hasAllSteps = story.actors.length === 0 || symptom?.steps.length === story.steps.length - 1;
+  const title = symptom === undefined ? `${AFTER_CLAUSE} (${verdict}: ${property})` : 'The whole message';
+  const table = story.comparison === undefined ? [] : comparisonLines(story.comparison, width);
+  return [
+    ...(given === clause?.given ? [] : [`The call in step ${clause!.step}:\n${indent(given!)}`]),
+    ...(symptom?.message === message.trimEnd() ? [] : [[`${title}:`, indent(message), ...table].join('\n')]),
+    ...(hasAllSteps ? [] : [['All steps:', ...(header === '' ? [] : [header]), ...steps.flat()].join('\n')]),
+  ];
 }
 
 /** The commands that repeat the run or show hints, and what to read. */

@@ -4,7 +4,7 @@ import type { Comparison } from './comparison';
 export type Clue = LineClue | BrokenClause;
 
 /** A function did not do what its doc comment promises. See `grader/contracts/`. */
-export interface BrokenClause extends Omit<LineClue, 'kind' | 'claim'> {
+export interface BrokenClause extends Omit<LineClue, 'kind' | 'claim' | 'isOfFunction'> {
   readonly kind: 'clause';
   /** The function's name in backticks, and what it did. It has no values, so it also identifies the clause. */
   readonly claim: string;
@@ -13,6 +13,8 @@ export interface BrokenClause extends Omit<LineClue, 'kind' | 'claim'> {
   readonly comparison: Comparison;
   /** A question about the clause. */
   readonly hint: string;
+  /** The line of the write, the message or the other call that has broken the clause. */
+  readonly effect?: LineClue | undefined;
 }
 
 export interface LineClue {
@@ -21,7 +23,9 @@ export interface LineClue {
   /** One sentence: `This line made the write that was lost.` */
   readonly claim: string;
   /** The number of the story's step in which the line ran, from 1. */
-  readonly step?: number;
+  readonly step?: number | undefined;
+  /** Whether a guess knows only the function. Then the line of `place` may well be correct, and is never marked. */
+  readonly isOfFunction?: boolean;
   readonly place: Place;
   /** The line that called the function of `place`, if it belongs to the solution. */
   readonly caller?: Place;
@@ -44,9 +48,8 @@ export interface Excerpt {
   readonly lines: readonly string[];
 }
 
-/** The clues of a broken clause come before the story, and all others after it. */
-export function startsWithClause(clues: readonly Clue[] = []): boolean {
-  return clues[0]?.kind === 'clause';
+export function clauseSentence({ claim, step }: BrokenClause): string {
+  return step === undefined ? claim : `In step ${step}, ${claim}`;
 }
 
 /** Lines of code without their common indentation. A tab counts as two spaces. */

@@ -96,6 +96,8 @@ export interface Step {
   readonly fault?: string;
   /** Whether this step violates the property. */
   readonly isBroken?: boolean;
+  /** Whether a short screen should leave out this step first. */
+  readonly isMinor?: boolean;
   /** The index of the event in the report that this step tells of. */
   readonly event?: number;
   /** The number of the step that this one continues, from 1. Default: the previous step. */

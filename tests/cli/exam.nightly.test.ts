@@ -7,7 +7,9 @@ import { join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
 import { inSheetOrder } from '#grader/exam/sheets/sheet';
+import { failedTests } from '#grader/output/failure-reasons';
 import { PROJECT_ROOT } from '#grader/root';
+import type { GradeResults } from '#grader/run/results';
 import { makeTemporaryFolder, removeFolder } from '#server/system/files';
 import { RedisServer, withRedis } from '#teach/class/testing/redis-server';
 import type { PreparedSheet } from '#teach/exam/exam-folder';
@@ -43,8 +45,10 @@ test('each command of a key violates the property that the key names', async () 
   const questions = content.kind === 'questions' ? inSheetOrder(content) : [];
   expect(questions).toHaveLength(3);
   for (const [i, { key }] of questions.entries()) {
-    const { status, stdout } = await runTypekv(...commands[i]!.split(' ').slice(2), '--no-type-check');
-    expect([status, stdout]).toEqual([EXIT.pointsLost, expect.stringMatching(`: ${key.property}(?:\n|  )`)]);
+    const words = [...commands[i]!.split(' ').slice(2), '--no-type-check', '--json', join(folder, 'graded.json')];
+    const { status } = await runTypekv(...words);
+    const failures = failedTests(JSON.parse(read('graded.json')) as GradeResults).map(({ failure }) => failure!.rule);
+    expect([status, failures]).toEqual([EXIT.pointsLost, [key.property]]);
   }
 });
 

@@ -43,14 +43,14 @@ beforeAll(async () => {
   );
 });
 
-test('lost points have their exit code; the terminal shows the reason, the replay command and the references', () => {
+test('lost points have their exit code; the terminal shows the reason and the replay command', () => {
   expect(graded).toMatchObject({ status: EXIT.pointsLost, stderr: '' });
   const { title } = lab1.find((test) => test.id === 'lab1/delete')!;
-  expect(graded.stdout.replaceAll(/\n +/g, ' ')).toContain(`FAILED  ${title} lab1/delete, seed 1, 0 of 3 points\n`);
+  expect(graded.stdout).toMatch(/^FAILED {2}lab1\/delete, seed 1\b.* 0 of 3 points$/m);
+  expect(graded.stdout.replaceAll('\n', ' ')).toContain(title);
   expect(repeatCommand(graded.stdout).replaceAll(/\\\n +/g, '')).toBe(
     `npx typekv grade lab1 --test delete --seed 1 --solution ${solution.folder}`,
   );
-  expect(graded.stdout).toContain('docs/lab1.md#requests');
 });
 
 test('type errors are shown, and cost no points', () => {
@@ -58,7 +58,7 @@ test('type errors are shown, and cost no points', () => {
   expect(graded.stdout).toMatch(
     /raw-api\.ts\(\d+,\d+\): error TS2322: Type\s+'string' is not\s+assignable to type 'number'\./,
   );
-  expect(graded.stdout).toMatch(/^passed: \d+ of 21 tests$/m);
+  expect(graded.stdout).toMatch(/\(passed: \d+ of 21 tests\)$/m);
 });
 
 test('the JSON has the shape of schema 1, all tests, and sums that agree', () => {

@@ -114,13 +114,13 @@ test('with assumed parts, next names a function of the part itself, and its comm
 
 test('a grade of untouched stubs says that the part is not started, and ends with one command', async () => {
   const { status, stdout } = await runTypekv('grade', 'lab2b', '--no-type-check');
-  expect(stdout).toMatch(/^lab2b is not started\. [^]*--assume lab1,lab2a\nNext: npx typekv next lab2a\n$/m);
-  expect([status, stdout.includes('crash')]).toEqual([EXIT.pointsLost, false]);
+  expect(stdout).toMatch(/^lab2b is not started\. [^]*--assume lab1,lab2a\nNext: npx typekv next lab1\n$/m);
+  expect([status, /crash|failed/i.test(stdout)]).toEqual([EXIT.pointsLost, false]);
 });
 
 test('a grade that meets the stubs of an earlier part names --assume, and no other grade does', async () => {
   const words = ['grade', 'lab4b', '--test', 'get-versions', '--no-type-check'];
   expect((await runTypekv(...words)).stdout).not.toContain('The tests also need');
   const { stdout } = await runTypekv('grade', 'lab2b', '--test', 'everything', '--seeds', '1', '--no-type-check');
-  expect(stdout).toMatch(/The tests also need lab2a, an earlier part\.[^]*--assume/);
+  expect(stdout).toMatch(/The tests also need lab1, an earlier part\.[^]*--assume/);
 });

@@ -45,10 +45,9 @@ test('grade --course shows a failure of a hidden test with a report whose comman
   expect([status, test]).toMatchObject([EXIT.pointsLost, { hidden: true, failure: { rule: 'requests' } }]);
   expect(test!.failure!.eventsShrunk).not.toBeNull();
   const [, words] = /^Repeat: npx typekv (.*)$/m.exec(read('reports', 'lab1-overwrite-1.txt'))!;
-  expect(await runTypekv(...words!.split(' '), ...common)).toMatchObject({
-    status: EXIT.pointsLost,
-    stdout: expect.stringContaining('violation: requests') as string,
-  });
+  const replayed = await runTypekv(...words!.split(' '), ...common, '--json', join(folder, 'replayed.json'));
+  const [again] = (JSON.parse(read('replayed.json')) as GradeResults).parts[0]!.tests;
+  expect([replayed.status, again!.failure!.rule]).toEqual([EXIT.pointsLost, 'requests']);
 });
 
 test("a mistake in a test gives no verdict, but a failed check or the solution's error costs points", async () => {

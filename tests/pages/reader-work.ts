@@ -14,11 +14,7 @@ import type { PageReader } from './page-reader';
 /** Writes lab1, except that its storage does not sync. */
 export function writeUnsyncedLab1(project: string): void {
   cpSync(join(PROJECT_ROOT, 'reference', 'lab1'), join(project, 'labs', 'lab1'), { recursive: true });
-  forgetSync(join(project, 'labs', 'lab1', 'standalone-storage.ts'));
-}
-
-/** Removes the sync from the first synced write of a file. */
-export function forgetSync(file: string): void {
+  const file = join(project, 'labs', 'lab1', 'standalone-storage.ts');
   writeFileSync(file, decodeText(readFileSync(file)).replace('{ sync: true }', '{ sync: false }'));
 }
 

@@ -50,7 +50,7 @@ async function makeScreen(name: string, mutants: readonly Mutant[]): Promise<str
   const folder = makeTemporaryFolder('typekv-screen-');
   try {
     if (group === 'exam') return await examText(rest, folder);
-    return withoutTimes(await (group === 'commit' ? gradeExample(rest, folder) : gradeMutant(name, mutants, folder)));
+    return await (group === 'commit' ? gradeExample(rest, folder) : gradeMutant(name, mutants, folder));
   } finally {
     discardFiles(folder);
   }
@@ -90,10 +90,6 @@ function textOf(page: string): string {
     .replaceAll(/<\/t[dh]>/g, ' ')
     .replaceAll(/<[^>]*>/g, '');
   return decodeEntities(text).replaceAll(/\s*\n/g, '\n');
-}
-
-function withoutTimes(screen: string): string {
-  return screen.replace(/\) in [\d.]+ s$/m, ')').replace(/^CPU time .*\n/m, '');
 }
 
 /** What a command prints. It may end with any status. */

@@ -1,5 +1,7 @@
 import type { StepEvent } from '#cli/debug/messages';
 
+import { failureView } from '#harness/report/failure-view';
+
 import { Marks, storyMarks } from './marks';
 
 function event(step: number, actor: string, kind: string, data: object = {}): StepEvent {
@@ -19,7 +21,14 @@ test('a client that gets the same answer again and again has one mark', () => {
 
 test('each step of a story that tells of an event is a mark, with its number in the story', () => {
   const steps = [{ say: 'Nothing happens.' }, { say: 'A get returns `"x1"`.', event: 40 }];
-  expect(storyMarks({ kind: 'explained', story: { actors: [], steps }, clues: [] })).toEqual([
+  const view = failureView({
+    title: '',
+    verdict: 'violation',
+    property: '',
+    message: '',
+    story: { actors: [], steps },
+  });
+  expect(storyMarks({ kind: 'explained', view })).toEqual([
     { step: 40, actor: 'Step 2', text: 'A get returns "x1".', kind: 'story' },
   ]);
 });

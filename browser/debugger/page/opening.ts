@@ -6,11 +6,11 @@ import { isHeartbeat } from '#harness/trace/vocabulary';
  * its last step that is not idle. A run that is stuck ends with timers and heartbeats, and so may its story.
  */
 export function openingPosition(
-  { story, clues }: Explained,
+  { view: { symptom, line } }: Explained,
   { trace, steps }: Pick<Opened, 'trace' | 'steps'>,
 ): number {
-  const positions = story.steps.map(({ event }) => event);
-  const ofClue = positions[(clues[0]?.step ?? 0) - 1];
+  const positions = (symptom?.story?.steps ?? []).map(({ event }) => event);
+  const ofClue = positions[(line?.step ?? 0) - 1];
   const busy = new Set(trace.filter((event) => !isIdle(event)).map(({ step }) => step));
   const told = positions.filter((position) => position !== undefined);
   return ofClue ?? told.findLast((position) => busy.has(position)) ?? told.at(-1) ?? steps;

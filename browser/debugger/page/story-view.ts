@@ -1,7 +1,7 @@
 import { onStoryEvent } from '#browser/report/controls';
 import { byId } from '#browser/report/element';
 import type { Explained } from '#cli/debug/messages';
-import { renderStory } from '#harness/story/html/render-story';
+import { renderView } from '#harness/report/html/render-view';
 
 import type { PageSession } from './session';
 
@@ -31,6 +31,6 @@ export class StoryView {
     byId('to-story').hidden = explained === undefined;
     if (explained === undefined || explained === this.drawn) return;
     this.drawn = explained;
-    byId('story-steps').innerHTML = renderStory(explained.story, explained.clues);
+    byId('story-steps').innerHTML = renderView(explained.view);
   }
 }

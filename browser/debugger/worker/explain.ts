@@ -5,6 +5,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import { failureClue } from '#grader/worker/failure-clue';
 import { studentView } from '#grader/worker/student-view';
 import { reportedPart } from '#harness/report/decisive-part';
+import { failureView } from '#harness/report/failure-view';
 import type { ReportEvent } from '#harness/report/report-data';
 import { reportEvents } from '#harness/report/report-events';
 import { reportFault } from '#harness/report/report-fault';
@@ -43,5 +44,6 @@ export function explain(run: SteppedRun, end: End, solution: readonly string[] =
   });
   const known = failureClue(studentView(failure!, { root: PROJECT_ROOT, solution, ...run.result }));
   const withCode = (known === undefined ? clues : [known, ...clues]).map((clue) => solution.reduce(withExcerpt, clue));
-  return { kind: 'explained', story: { ...story, steps }, clues: withCode };
+  const view = failureView({ ...end, title: end.property, story: { ...story, steps }, clues: withCode });
+  return { kind: 'explained', view };
 }

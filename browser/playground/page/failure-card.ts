@@ -1,7 +1,9 @@
 import { onStoryEvent } from '#browser/report/controls';
 import { button, element } from '#browser/report/element';
-import { aboutFailure } from '#grader/output/about-failure';
+import { resultFacts } from '#grader/output/failure-facts';
 import type { TestResult } from '#grader/run/results';
+import { type FailureView, failureView } from '#harness/report/failure-view';
+import { renderView } from '#harness/report/html/render-view';
 import type { FailureReport } from '#harness/report/report-data';
 import { renderStory } from '#harness/story/html/render-story';
 import { quantity } from '#kit/quantity';
@@ -40,16 +42,15 @@ export function failureCard(
 ): HTMLElement {
   const { id, verdict, failure } = test;
   const { report, run } = details ?? {};
-  const evidence = [
-    // A function that is not written yet needs no story.
-    details?.help.stub === undefined ? report && story(report, actions) : undefined,
-    failure && message(failure.message, actions),
-  ];
+  const view = failure && failureView(resultFacts(test, report));
+  const symptom = view?.symptom;
+  const evidence = [view && picture(view, report, actions), symptom && message(symptom.message, actions)];
   return element(
     'section',
     { class: `card ${verdict === 'pass' ? 'passed' : 'failed'}`, 'aria-label': 'Test' },
-    element('h2', {}, titleOf(test)),
-    element('p', { class: 'verdict' }, failure === undefined ? verdict : `${verdict}: ${failure.rule}`),
+    element('h2', {}, view?.title ?? test.name),
+    element('p', { class: 'verdict' }, view === undefined ? verdict : describeVerdict(view)),
+    ...(view?.notices ?? []).map((notice) => element('p', {}, notice)),
     // The message of an exception says more than the steps that led to it.
     ...(verdict === 'crash' ? evidence.toReversed() : evidence),
     ...(details === undefined ? [] : [help(details.help, actions)]),
@@ -62,11 +63,16 @@ export function failureCard(
   );
 }
 
-/** The line of the first clue, or else the line that threw. A function that is not written yet is no mistake. */
-export function markedLine({ failure }: TestResult, details: FailureDetails | undefined): MarkedLine | undefined {
+function describeVerdict({ isStub, isShrunk, symptom }: FailureView): string {
+  return isStub ? 'not implemented yet' : `${symptom?.name ?? 'failed'}${isShrunk ? ' (in a shrunk run)' : ''}`;
+}
+
+/** The marked line, or the function of the clause, or the line that threw. A stub is no mistake. */
+export function markedLine(test: TestResult, details: FailureDetails | undefined): MarkedLine | undefined {
   if (details === undefined || details.help.stub !== undefined) return undefined;
-  const [clue] = details.report?.clues ?? [];
-  const place = clue?.place ?? failure?.stack?.[0];
+  const { line, clause } = failureView(resultFacts(test, details.report));
+  const clue = line ?? clause;
+  const place = clue?.place ?? test.failure?.stack?.[0];
   return place && { path: place.file.replace(/^labs\//, ''), line: place.line, isGuess: clue?.kind === 'guess' };
 }
 
@@ -83,12 +89,6 @@ export function passedCard({ title, story }: PassedRun): HTMLElement {
   );
 }
 
-/** The heading of a card. If the code failed to load, the test's own title would be misleading. */
-function titleOf(test: TestResult): string {
-  if (test.failure === undefined) return test.name;
-  return test.failure.rule === 'does not load' ? 'The code does not load' : aboutFailure(test).title;
-}
-
 /**
  * The card for a suspected endless loop. The grader waits a few more seconds before it gives a verdict.
  * @param place the location of the loop: `labs/lab1/raw-api.ts:33`
@@ -102,13 +102,13 @@ export function loopCard(place: string, { show }: FailureActions): HTMLElement {
   );
 }
 
-/** The story of a failure. A click on the place of a clue shows that line in the editor. */
-function story(report: FailureReport, actions: FailureActions): HTMLElement {
+/** The story and the clues of a failure. A click on the place of a clue shows that line in the editor. */
+function picture(view: FailureView, report: FailureReport | undefined, actions: FailureActions): HTMLElement {
   const made = element('div');
-  made.innerHTML = renderStory(report.story, report.clues);
+  made.innerHTML = renderView(view);
   for (const place of made.querySelectorAll('.story-place'))
     place.replaceChildren(...linkedText(place.textContent ?? '', actions.show));
-  onStoryEvent(made, (event) => actions.showTrace(report, event));
+  if (report !== undefined) onStoryEvent(made, (event) => actions.showTrace(report, event));
   return made;
 }
 

@@ -1,7 +1,7 @@
 import { button, element } from '#browser/report/element';
-import { isEndless } from '#grader/output/about-failure';
 import { describePass } from '#grader/output/describe-pass';
 import type { TestResult } from '#grader/run/results';
+import { isEndless } from '#harness/report/failure-view';
 import { PARTS, type Part } from '#kit/parts';
 import { quantity } from '#kit/quantity';
 import type { ElsewhereTest, GradeOutcome } from '../program/interface';

@@ -1,4 +1,5 @@
 /** Records how one raw request uses its `Storage`, and checks the rules that hold for all four requests. */
+import { blame, findNoResponse } from '#grader/contracts/breach';
 import type { Call, Clause, Effect } from '#grader/contracts/contract';
 import { copyBytes } from '#kit/bytes';
 import type { IteratorRange, KeyValue, WriteBatch } from '#kit/engine';
@@ -103,6 +104,7 @@ export class ObservedStorage<Response extends { error: string }> {
     call.replaceArgument(storage, standIn);
     call.given(request.given);
     call.onReturn((response) => {
+      blame(call, findNoResponse(response, request.given));
       this.checkError(response);
       this.checkReadersClosed();
     });

@@ -92,7 +92,9 @@ export class Applying {
 
   expectResponse(cmdType: AdminCmdType, applied: AppliedAdmin | undefined): void {
     const response = applied?.response;
-    this.call.expect(RESPONDS, { cmdType: [AdminCmdType[cmdType], response && AdminCmdType[response.cmdType]] });
+    this.call.expect(RESPONDS, {
+      cmdType: [AdminCmdType[cmdType], response ? AdminCmdType[response.cmdType] : 'no response'],
+    });
   }
 
   /** Checks that `afterWrite` makes this call and no other, or no call if `expected` is missing. */

@@ -2,7 +2,7 @@
 import type { Values } from '#grader/contracts/contract';
 import { showList } from '#grader/contracts/values';
 import { printFields } from '#grader/scenarios/transactions/compare-responses';
-import { equalValues } from '#harness/checkers/difference';
+import { equalValues, printBoth } from '#harness/checkers/difference';
 import { printObject } from '#harness/scenario/print-object';
 import type { PeekedReader } from '#harness/simulation/disk/peek';
 import { compareBytes, printBytes } from '#kit/bytes';
@@ -87,11 +87,12 @@ export function showItems<Item>(
   return printFields(expected, yours, select, (item) => showSafely(item, show)!);
 }
 
-/** Prints `[expected, yours]` or `[expected, yours, before]`, unless the texts would hide a difference. */
+/** Prints `[expected, yours]` or `[expected, yours, before]`. Equal texts also name the place of a difference. */
 export function showRow<Value>(
   row: readonly [Value | undefined, Value | undefined, (Value | undefined)?],
   show: (value: Value) => string,
 ): Values[string] {
   const texts = row.map((value) => showSafely(value, show));
-  return texts[0] === texts[1] && !equalValues(row[0], row[1]) ? row : (texts as [unknown, unknown]);
+  if (texts[0] !== texts[1] || equalValues(row[0], row[1])) return texts as [unknown, unknown];
+  return printBoth(row[0], row[1], () => texts[0] ?? 'nothing');
 }

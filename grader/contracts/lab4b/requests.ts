@@ -1,5 +1,5 @@
 /** What all requests of transactions promise about their use of the `MvccStore`. */
-import { type Breach, blame } from '#grader/contracts/breach';
+import { type Breach, blame, findNoResponse } from '#grader/contracts/breach';
 import type { Call, Clause, Effect } from '#grader/contracts/contract';
 import * as notes from '#grader/contracts/exam-notes';
 import { ObservedReads } from '#grader/contracts/lab4a/observed-reads';
@@ -97,7 +97,12 @@ export function checkRequest<Response>(
   });
   call.replaceArgument(store, standIn);
   call.onReturn((response) =>
-    blame(call, findMisuse(contract, accesses) ?? findWrongOutcome(contract, accesses, response)),
+    blame(
+      call,
+      findMisuse(contract, accesses) ??
+        findNoResponse(response, contract.given) ??
+        findWrongOutcome(contract, accesses, response),
+    ),
   );
   call.onThrow((error) => {
     for (const { reads } of accesses) reads?.checkThrown(error, contract.given);

@@ -3,50 +3,46 @@ import type { Cause } from '#harness/verdict/cause';
 
 import { type FailureOfTest, groupByReason } from './reasons';
 
-const failure = (
-  testId: string,
-  property: string,
-  message: string,
-  verdict: FailureOfTest['verdict'] = 'violation',
-): FailureOfTest => ({
+const failure = (testId: string, property: string, verdict: FailureOfTest['verdict'] = 'violation'): FailureOfTest => ({
   testId,
   verdict,
   property,
-  message,
 });
+
+const stub = (name: string): Cause => ({ kind: 'stub', name });
 
 const idsOf = (failures: readonly FailureOfTest[]): string[][] =>
   groupByReason(failures, (each) => each, EDITION).map((group) => group.map(({ testId }) => testId));
 
-test('failures that differ only in numbers and quoted texts have one reason, in the order of the catalogue', () => {
+test('failures of the same property have one reason, in the order of the catalogue', () => {
   const failures = [
-    failure('lab2b/crashes', 'applied state', 'store 2 at 12 ms: found "a", expected "b"\nmore'),
-    failure('lab2b/partitions', 'applied state', 'store 3 at 9 ms: found "c", expected ""'),
-    failure('lab2b/everything', 'log on disk', 'store 2 at 12 ms: found "a", expected "b"'),
+    failure('lab2b/crashes', 'applied state'),
+    failure('lab2b/partitions', 'applied state'),
+    failure('lab2b/everything', 'log on disk'),
   ];
   expect(idsOf(failures)).toEqual([['lab2b/partitions', 'lab2b/crashes'], ['lab2b/everything']]);
 });
 
 test('the reasons are ordered by part, then by task, and the most basic one of a task comes first', () => {
   const failures = [
-    failure('lab2aa/higher-term', 'terms', 'a'),
-    failure('lab1/concurrent-requests', 'liveness', 'No event is left.', 'stuck'),
-    failure('lab1/concurrent-requests', 'linearizability', 'no order explains it'),
-    failure('lab1/concurrent-requests-in-crashes', 'durability', 'a put is lost'),
-    failure('lab1/delete', 'delete', 'found it'),
-    failure('lab1/binary-data', 'exception', 'TypeError', 'crash'),
-    failure('lab1/missing-and-empty', 'does not load', 'raw-api.ts does not compile', 'crash'),
-    failure('lab1/buffers-are-copies', 'not implemented', 'not implemented yet: lab1: rawDelete', 'crash'),
-    failure('lab1/scan-bounds', 'not implemented', 'not implemented yet: lab1: rawScan', 'crash'),
-    failure('lab1/acknowledged-survives-crash', 'linearizability', 'x'),
-    failure('lab2aa/explored-elections', 'election safety', 'two leaders'),
-    failure('lab2aa/simulated-elections', 'leader append-only', 'an entry changed'),
-    failure('lab1/real-grpc', 'checker budget', 'no answer', 'unknown'),
+    failure('lab2aa/higher-term', 'terms'),
+    failure('lab1/concurrent-requests', 'liveness', 'stuck'),
+    failure('lab1/concurrent-requests', 'linearizability'),
+    failure('lab1/concurrent-requests-in-crashes', 'durability'),
+    failure('lab1/delete', 'delete'),
+    failure('lab1/binary-data', 'exception', 'crash'),
+    failure('lab1/missing-and-empty', 'does not load', 'crash'),
+    { ...failure('lab1/buffers-are-copies', 'not implemented', 'crash'), cause: stub('rawDelete') },
+    { ...failure('lab1/scan-bounds', 'not implemented', 'crash'), cause: stub('rawScan') },
+    failure('lab1/acknowledged-survives-crash', 'last put'),
+    failure('lab2aa/explored-elections', 'election safety'),
+    failure('lab2aa/simulated-elections', 'leader append-only'),
+    failure('lab1/real-grpc', 'checker budget', 'unknown'),
   ];
   expect(
     groupByReason(failures, (each) => each, EDITION).map(([first]) => `${first!.testId}: ${first!.property}`),
   ).toEqual([
-    'lab1/acknowledged-survives-crash: linearizability',
+    'lab1/acknowledged-survives-crash: last put',
     'lab1/scan-bounds: not implemented',
     'lab1/buffers-are-copies: not implemented',
     'lab1/missing-and-empty: does not load',
@@ -64,9 +60,9 @@ test('the reasons are ordered by part, then by task, and the most basic one of a
 
 test('if everything is implemented, the most basic failure of a part comes first, whatever its task is', () => {
   const failures = [
-    failure('lab1/column-families-apart', 'column families', 'found "in lock"'),
-    failure('lab1/acknowledged-survives-crash', 'durability', 'a put is lost'),
-    failure('lab1/delete', 'delete', 'found it'),
+    failure('lab1/column-families-apart', 'column families'),
+    failure('lab1/acknowledged-survives-crash', 'durability'),
+    failure('lab1/delete', 'delete'),
   ];
   expect(idsOf(failures)).toEqual([
     ['lab1/delete'],
@@ -77,9 +73,9 @@ test('if everything is implemented, the most basic failure of a part comes first
 
 test('a violated property that names the wrong state comes before a later failed assertion of the solution', () => {
   const failures = [
-    failure('lab2ab/backtracking', 'assertion', 'the entry at 5 was discarded', 'crash'),
-    failure('lab2ab/commit-bounds', 'commit', 'Expected commit index 3, found 5.'),
-    failure('lab2ab/simulated-replication', 'liveness', 'No event is left.', 'stuck'),
+    failure('lab2ab/backtracking', 'assertion', 'crash'),
+    failure('lab2ab/commit-bounds', 'commit'),
+    failure('lab2ab/simulated-replication', 'liveness', 'stuck'),
   ];
   expect(groupByReason(failures, (each) => each, EDITION).map(([first]) => first!.property)).toEqual([
     'commit',
@@ -88,9 +84,9 @@ test('a violated property that names the wrong state comes before a later failed
   ]);
 });
 
-/** A failure with a message and a property of its own, so that only its data can put it into a group. */
+/** A failure with a property of its own, so that only its data can put it into a group. */
 function caused(test: string, cause: Cause, name = 'get', line = 1): FailureOfTest {
-  return { ...failure(`lab1/${test}`, test, test), cause, stack: [{ name, method: name, file: 'a.ts', line }] };
+  return { ...failure(`lab1/${test}`, test), cause, stack: [{ name, method: name, file: 'a.ts', line }] };
 }
 
 test('a wrong response is one reason, whichever test asked for it', () => {
@@ -124,7 +120,7 @@ test('two endless loops are two reasons, and a loop that is not known is identif
 });
 
 test('each line that throws an error or lacks an await is a reason, and a leaked reader is only one', () => {
-  const alike = { property: 'any', message: 'any' };
+  const alike = { property: 'any' };
   const failures = [
     { ...caused('put-then-get', { kind: 'programming error' }, 'get', 3), ...alike },
     { ...caused('delete', { kind: 'programming error' }, 'get', 4), ...alike },
@@ -138,19 +134,19 @@ test('each line that throws an error or lacks an await is a reason, and a leaked
 
 test('a broken invariant comes before a measurement, and so does a run that does not end', () => {
   const failures = [
-    failure('lab5d/few-messages', 'messages per command', 'found 4024'),
-    failure('lab5d/few-syncs', 'syncs per command', 'found 1252'),
-    failure('lab5d/one-client', 'liveness', 'No event is left.', 'stuck'),
-    failure('lab5d/steady', 'committed before applied', 'store 2 applies entry 3'),
+    failure('lab5d/few-messages', 'messages per command'),
+    failure('lab5d/few-syncs', 'syncs per command'),
+    failure('lab5d/one-client', 'liveness', 'stuck'),
+    failure('lab5d/steady', 'committed before applied'),
   ];
   expect(idsOf(failures).flat()).toEqual(['lab5d/steady', 'lab5d/one-client', 'lab5d/few-messages', 'lab5d/few-syncs']);
 });
 
 test('a simple case comes before a special one, unless a failing test is about the property that it violates', () => {
-  const simple = failure('lab4c/resolve-locks', 'rollback', 'a record is missing');
-  const special = failure('lab4c/resolve-meanwhile', 'reading and latching', 'found an error');
+  const simple = failure('lab4c/resolve-locks', 'rollback');
+  const special = failure('lab4c/resolve-meanwhile', 'reading and latching');
   expect(idsOf([special, simple]).flat()).toEqual(['lab4c/resolve-locks', 'lab4c/resolve-meanwhile']);
-  const inPassing = failure('lab2ab/conflicts', 'backtracking', 'entries are missing');
-  const about = failure('lab2ab/backtracking', 'backtracking', 'the follower is behind');
+  const inPassing = failure('lab2ab/conflicts', 'backtracking');
+  const about = failure('lab2ab/backtracking', 'backtracking');
   expect(idsOf([inPassing, about]).flat()).toEqual(['lab2ab/backtracking', 'lab2ab/conflicts']);
 });

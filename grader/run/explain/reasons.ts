@@ -6,14 +6,13 @@ import type { FailureKind } from './basic-first';
 import { inOrderOfWork } from './order-of-work';
 
 export interface FailureOfTest extends FailureKind, Diagnosis {
-  readonly message: string;
   /** See `FailedClause.text`. */
   readonly clause?: string | undefined;
 }
 
 /**
- * Groups failures by their reason. Two failures have the same reason if they break the same clause, or if they happened
- * at the same place in the solution, and their messages differ only in values such as a node, an entry or a key. Groups
+ * Groups failures by their reason. Two failures have the same reason if they break the same clause, or if they violate
+ * the same property at the same place in the solution. Groups
  * and their members are sorted by `inOrderOfWork`, so the first failure of the first group is the one to fix first.
  */
 export function groupByReason<Failed>(
@@ -31,11 +30,11 @@ export function groupByReason<Failed>(
 
 /** Returns the grouping key that failures with the same reason share. */
 export function reasonOf(failure: Omit<FailureOfTest, 'testId' | 'verdict'>): string {
-  const { property, message, clause, cause, stack = [] } = failure;
+  const { property, clause, cause, stack = [] } = failure;
   if (clause !== undefined) return clause;
   const [frame] = stack;
   const place = frame === undefined ? '' : printFrame(frame);
-  // One mistake of these kinds shows in many ways, so its reason does not depend on the message.
+  // One mistake of these kinds shows in many ways, so its reason may not depend on the property.
   switch (cause?.kind) {
     case 'early answer':
     case 'missing await':
@@ -46,16 +45,14 @@ export function reasonOf(failure: Omit<FailureOfTest, 'testId' | 'verdict'>): st
     case 'endless loop':
       // If the loop is not known, only the function counts, because the line is arbitrary.
       return `${cause.kind}\n${cause.name ?? `${frame?.name} ${frame?.file}`}`;
+    case 'stub':
+    case 'missing file':
     case 'missing export':
     case 'misspelled name':
     case 'unexpected error':
     case 'malformed response':
       return `${cause.kind}\n${cause.name}`;
     default:
-      return `${property}\n${withoutValues(message.split('\n', 1)[0]!)}\n${place}`;
+      return `${property}\n${place}`;
   }
-}
-
-function withoutValues(text: string): string {
-  return text.replace(/"[^"]*"/g, '"…"').replace(/\d+/g, '#');
 }

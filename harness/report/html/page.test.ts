@@ -38,10 +38,11 @@ test('the story and the code come first, then the commands, and the trace is clo
   expect(reportBody(report)).toMatch(new RegExp(parts.join('.*'), 's'));
 });
 
-test('the first line of the message is the subtitle, and the others are folded', () => {
-  expect(reportBody({ ...sampleReport(), message: 'Error: no key\n  at get\n  at rawGet' })).toContain(
-    '<p class="subtitle">Error: no key</p><details class="more"><summary>2 more lines</summary><pre>  at get\n',
-  );
+test('the subtitle has the whole sentences that fit, and the whole message is folded', () => {
+  const message = `No order fits. The history:${'\n  get x'.repeat(20)}`;
+  const page = reportBody({ ...sampleReport(), message });
+  expect(page).toContain('<p class="subtitle">No order fits.</p>');
+  expect(page).toContain(`<summary>The whole message</summary><pre>${message}</pre>`);
 });
 
 test('a promise and a summary head the page, which still has the title and the message of the test', () => {

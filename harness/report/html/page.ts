@@ -1,7 +1,7 @@
 import { commandLine } from '#harness/look/copy-button';
 import { entryNotation } from '#harness/report/entry-notation';
-import { earlierTestNotice } from '#harness/report/earlier-test';
-import { settingsNotice } from '#harness/report/settings-notice';
+import { type FailureView, type Symptom, failureView } from '#harness/report/failure-view';
+import { renderView } from '#harness/report/html/render-view';
 import { jsonForScript, escapeMarkup as text } from '#harness/story/html/escape';
 import { renderPowerFailures } from '#harness/report/html/files-picture';
 import { powerFailuresOf } from '#harness/report/model/files';
@@ -11,7 +11,7 @@ import { omission } from '#harness/report/omission';
 import { shrunkRun } from '#harness/report/shrunk-run';
 import { standalonePage } from '#harness/report/html/standalone-page';
 import { STYLE } from '#harness/report/html/style';
-import { DATA_ID, type FailureReport, type ReportFault, NO_REPLAY } from '#harness/report/report-data';
+import { DATA_ID, type FailureReport, type ReportFault, AFTER_CLAUSE, NO_REPLAY } from '#harness/report/report-data';
 import { inline, sentence } from '#harness/story/html/markup';
 import { renderStory } from '#harness/story/html/render-story';
 import { quantity } from '#kit/quantity';
@@ -36,12 +36,14 @@ export function renderReport(report: FailureReport, bundle: string): string {
  * @param site the URL of the course's pages, if the report can link to them
  */
 export function reportBody(report: FailureReport, data = jsonForScript(report), site?: string): string {
+  const view = failureView(report);
   return `<main>
-${header(report)}
-${renderStory(report.story, report.clues)}
-${nextActions(report, site)}
+${header(report, view)}
+${renderView(view)}
+${nextActions(report, view, site)}
+${beyondView(report, view)}
 <details id="trace"><summary><b>Raw trace</b> <span>All ${quantity(report.events.length, 'event')}</span></summary>
-${notes([...(report.story.summary === undefined ? [] : [report.message]), ...omission(report)])}
+${notes(omission(report))}
 ${renderPowerFailures(powerFailuresOf(report.events))}
 ${trace(report)}
 </details>
@@ -52,33 +54,34 @@ ${trace(report)}
 /** A longer headline is set in smaller type. */
 const SHORT_HEADLINE_MAX = 50;
 
-function header(report: FailureReport): string {
-  const { testId, seed, verdict, property, message, story } = report;
-  const title = report.headline ?? report.title;
-  const about = `${testId}, seed ${seed}, ${verdict}: ${property}`;
+function header({ testId, seed }: FailureReport, { isStub, title, isShrunk, notices, symptom }: FailureView): string {
+  const about = `${testId}, seed ${seed}${isShrunk ? ' (shrunk)' : ''}${symptom && !isStub ? `, ${symptom.name}` : ''}`;
   return `<header>
-  <p class="verdict"><strong class="badge">Failed</strong> ${text(about)}</p>
+  <p class="verdict"><strong class="badge">${isStub ? 'To do' : 'Failed'}</strong> ${text(about)}</p>
   <h1${title.length > SHORT_HEADLINE_MAX ? ' class="long"' : ''}>${text(title)}</h1>
-  ${story.summary === undefined ? failureMessage(message) : `<p class="subtitle">${sentence(story.summary)}</p>`}
-  ${earlierTestNotice(report)
-    .map((notice) => `<p class="subtitle"><strong>${text(notice)}</strong></p>`)
-    .join('')}
-  ${notes(settingsNotice(report))}${notes(entryNotation(report))}
+  ${symptom === undefined ? '' : subtitle(symptom)}
+  ${notices.map((notice) => `<p class="subtitle"><strong>${text(notice)}</strong></p>`).join('')}
 </header>`;
 }
 
-const OPEN_LINES_MAX = 4;
+function subtitle({ story, message }: Symptom): string {
+  const summary = story?.summary;
+  return `<p class="subtitle">${summary === undefined ? text(message) : sentence(summary)}</p>`;
+}
 
-/** The first line of the message is the subtitle. The others are folded, so that the story stays in view. */
-function failureMessage(message: string): string {
-  const [first = '', ...lines] = message.trim().split('\n');
-  const subtitle = `<p class="subtitle">${text(first)}</p>`;
-  if (lines.length === 0) return subtitle;
-  // A line that ends with a colon says little alone.
-  const isOpen = first.endsWith(':') && lines.length <= OPEN_LINES_MAX;
-  return `${subtitle}<details class="more"${isOpen ? ' open' : ''}>\
-<summary>${quantity(lines.length, 'more line')}</summary>\
-<pre>${text(lines.join('\n'))}</pre></details>`;
+/** What the head of the page has left out: the inputs of the call, the whole message, and the story. */
+function beyondView(report: FailureReport, { symptom, clause }: FailureView): string {
+  const { verdict, property, message, story, clues } = report;
+  const given = clues?.find((clue) => clue.kind === 'clause')?.given;
+  const folded = (title: string, markup: string): string =>
+    `<details class="more"><summary>${text(title)}</summary>${markup}</details>`;
+  const whole = `<pre>${text(message)}</pre>${symptom?.story === undefined ? renderStory(story) : ''}`;
+  const isComplete = symptom?.story !== undefined && !symptom.isAbridged && story.summary === undefined;
+  return [
+    given === clause?.given ? '' : folded(`The call in step ${clause!.step}`, `<p>${inline(given!)}</p>`),
+    isComplete ? '' : folded(symptom ? 'The whole message' : `${AFTER_CLAUSE} (${verdict}: ${property})`, whole),
+    notes(entryNotation(report)),
+  ].join('');
 }
 
 function notes(sentences: readonly string[]): string {
@@ -86,16 +89,16 @@ function notes(sentences: readonly string[]): string {
 }
 
 /** What the reader can do next. */
-function nextActions(report: FailureReport, site: string | undefined): string {
+function nextActions(report: FailureReport, view: FailureView, site: string | undefined): string {
   const { replay, debug, references, docs } = report;
   const repeat = replay === '' ? text(NO_REPLAY) : commandLine(text(replay));
   const actions = [
     report.earlier?.command ? action('First', commandLine(text(report.earlier.command))) : '',
     action('Repeat', notes(shrunkRun(report)) + repeat),
     debug === undefined ? '' : action('Debug', commandLine(text(debug))),
-    hintAction(report),
+    view.actions.some(({ label }) => label === 'Hint') ? hintAction(report) : '',
     action('Read', (docs ? docsLink(docs, site) : '') + notes(references ? [references] : [])),
-    report.headline === undefined ? '' : action('Test', text(report.title)),
+    view.title === report.title ? '' : action('Test', text(report.title)),
   ];
   return `<dl class="actions">${actions.join('\n')}</dl>`;
 }

@@ -24,7 +24,7 @@ header { display: grid; grid-template-columns: minmax(0, 1fr); gap: 8px; overflo
   color: var(--on); }
 h1 { margin-top: 4px; font-size: 36px; text-wrap: pretty; }
 h1.long { font-size: 26px; }
-.subtitle { font-size: 19px; }
+.subtitle { font-size: 19px; white-space: pre-wrap; }
 .subtitle code { color: var(--ink); font-size: 0.9em; }
 .more summary, .actions a { width: fit-content; color: var(--blue); }
 .more pre { margin: 6px 0 0; white-space: pre-wrap; }

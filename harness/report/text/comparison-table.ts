@@ -1,11 +1,14 @@
 import { wrapCell } from '#harness/report/text/wrap';
-import { type ComparedValue, type Comparison, differs } from '#harness/story/comparison';
+import { type ComparedValue, type Comparison, differs, firstDifference } from '#harness/story/comparison';
 
 const ROWS = ['before', 'expected', 'yours'] as const;
 
 /** The width of the titles of the rows, with their margins. */
 const TITLE_WIDTH = 12;
 const GAP = '  ';
+
+/** A reader sees the difference between values of this length at once. */
+const OBVIOUS_MAX = 12;
 
 /** The maximum number of values that are printed below each other. */
 const STACKED_MAX = 2;
@@ -19,7 +22,7 @@ export function comparisonLines(comparison: Comparison, width: number): string[]
   const shown = [...comparison];
   const fits = (): boolean => shown.map(blank).join(GAP).length <= room;
   while (!fits() && shown.some(differs) && !shown.every(differs)) shown.splice(farthestEqual(shown), 1);
-  if (fits()) return sideBySide(shown);
+  if (fits() && shown.length > 1) return sideBySide(shown);
   return shown.slice(0, STACKED_MAX).flatMap((value) => stacked(value, room));
 }
 
@@ -45,24 +48,40 @@ function sideBySide(values: Comparison): string[] {
   ];
 }
 
-/** Marks the words of `yours` from the first to the last that differ. */
-function carets({ expected, yours }: ComparedValue): string {
+/** Whether two values are so short, or so different, that a mark would not help. */
+function isObvious({ expected, yours }: ComparedValue): boolean {
+  const isAlike = expected[0] === yours[0] || expected.at(-1) === yours.at(-1);
+  return yours !== '' && (yours.length <= OBVIOUS_MAX || !isAlike);
+}
+
+/** Marks the words of `yours` from the first to the last that differ. In a long word, it marks one character. */
+function carets(value: ComparedValue): string {
+  const { expected, yours } = value;
   const [wanted, found] = [expected.split(' '), yours.split(' ')];
   const first = found.findIndex((word, i) => word !== wanted[i]);
   if (first < 0) return '^'.padStart(yours.length);
+  if (found[first]!.length > OBVIOUS_MAX * 2) return '^'.padStart(firstDifference(value) + 1);
   const last = found.findLastIndex((word, i) => i === first || word !== wanted[i + wanted.length - found.length]);
   const start = found.slice(0, first).reduce((length, word) => length + word.length + 1, 0);
   return ' '.repeat(start) + '^'.repeat(Math.max(1, found.slice(first, Math.max(first, last) + 1).join(' ').length));
 }
 
+/** Prints one value. Its label stands before it, unless that costs a line. */
 function stacked(value: ComparedValue, room: number): string[] {
+  const { label, before = '', expected, yours } = value;
+  const isInline = label !== '' && label.length + 2 + Math.max(before.length, expected.length, yours.length) <= room;
+  const prefix = isInline ? `${label}: ` : '';
   const rows = (title: string, text: string): string[] =>
-    wrapCell(text, room, Infinity).map((line, i) => titled(i === 0 ? title : '', line));
+    (text.length <= room ? [text] : wrapCell(text, room, Infinity)).map((line, i) =>
+      titled(i === 0 ? title : '', line),
+    );
+  const isMarked = differs(value) && yours.length <= room && !isObvious(value);
   return [
-    ...(value.label === '' ? [] : rows('', value.label)),
-    ...rows('expected', value.expected),
-    ...rows('yours', value.yours),
-    ...(differs(value) && value.yours.length <= room ? [titled('', carets(value))] : []),
+    ...(label === '' || isInline ? [] : rows('', label)),
+    ...(before === '' || before.length > room ? [] : rows('before', prefix + before)),
+    ...rows('expected', prefix + expected),
+    ...rows('yours', prefix + yours),
+    ...(isMarked ? [titled('', ' '.repeat(prefix.length) + carets(value))] : []),
   ];
 }
 

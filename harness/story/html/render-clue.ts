@@ -1,5 +1,14 @@
+import type { Comparison } from '#harness/story/comparison';
 import { escapeMarkup } from '#harness/story/html/escape';
-import { type BrokenClause, type Clue, type Excerpt, type Place, dedent, isDocComment } from '#harness/story/clue';
+import {
+  type BrokenClause,
+  type Clue,
+  type Excerpt,
+  type Place,
+  clauseSentence,
+  dedent,
+  isDocComment,
+} from '#harness/story/clue';
 
 import { classes, inline, spoken } from './markup';
 import { renderComparison } from './render-comparison';
@@ -11,19 +20,34 @@ const KEYWORDS =
 /** A comment, a string or a keyword. Strings are matched so that the words in them are not taken for keywords. */
 const TOKEN = new RegExp(String.raw`(//.*|^\s*/?\*.*|'[^']*'|"[^"]*"|\x60[^\x60]*\x60|(?<![.\w$])(?:${KEYWORDS})\b)`);
 
+const GUESS = '<b>A guess</b> <span class="story-doubt">can be wrong</span>';
+
+export function renderDifference(comparison: Comparison): string {
+  return `<figure ${classes('clue')}><figcaption><b>What the test found</b></figcaption>\
+<div class="story-values">${renderComparison(comparison)}</div></figure>`;
+}
+
+/** A guess that knows only the function. */
+export function renderSuspect({ file, function: name }: Omit<Place, 'line'>): string {
+  const what = name === '' ? 'the code' : `<code>${escapeMarkup(name)}</code>`;
+  return `<figure ${classes('clue', 'guess')}><figcaption>${GUESS}</figcaption>\
+<div class="story-values"><p>Look at ${what} in ${escapeMarkup(file)}.</p></div></figure>`;
+}
+
 /** The lines of the solution around a clue, with its claim below the marked line. */
 export function renderClue(clue: Clue): string {
   if (clue.kind === 'clause') return renderClause(clue);
   const { kind, place, caller, excerpt } = clue;
-  const title = kind === 'fact' ? '<b>Your code</b>' : '<b>A guess</b> <span class="story-doubt">can be wrong</span>';
+  const title = kind === 'fact' ? '<b>Your code</b>' : GUESS;
   const code = excerpt === undefined ? renderClaim(clue) : renderExcerpt(excerpt, place.line, renderClaim(clue));
   return `<figure ${classes('clue', kind)}><figcaption>${title} ${renderPlace(place)}</figcaption>\
 <div class="story-lines">${code}</div>\
 ${caller === undefined ? '' : `<p class="story-caller">Called by ${renderPlace(caller)}</p>`}</figure>`;
 }
 
-function renderClause({ claim, place, given, comparison }: BrokenClause): string {
-  return `<figure ${classes('clue', 'clause')}><figcaption><b>${inline(claim)}</b> \
+function renderClause(clause: BrokenClause): string {
+  const { place, given, comparison } = clause;
+  return `<figure ${classes('clue', 'clause')}><figcaption><b>${inline(clauseSentence(clause))}</b> \
 ${renderPlace({ ...place, function: '' })}</figcaption><div class="story-values">\
 ${given === '' ? '' : `<p>${inline(given)}</p>`}\
 ${comparison.length === 0 ? '' : renderComparison(comparison)}</div></figure>`;

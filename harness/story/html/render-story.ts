@@ -1,11 +1,8 @@
 import { type SceneSize, boxesAt } from '#harness/story/boxes';
-import { type Clue, startsWithClause } from '#harness/story/clue';
 import { STEPS_MAX, type Story, statesAfterSteps } from '#harness/story/story';
 
 import { classes, sentence, spoken } from './markup';
 import { renderActors } from './render-actors';
-import { renderClue } from './render-clue';
-import { renderComparison } from './render-comparison';
 import { renderMessages } from './render-messages';
 import { LINE_WIDTH } from './style';
 
@@ -16,27 +13,20 @@ const PIXELS = {
 };
 
 /**
- * All steps of a story side by side, and the lines of the solution. The page needs `STORY_STYLE`.
+ * All steps of a story side by side, followed by `cards`, the markup of its clues. The page needs `STORY_STYLE`.
  *
  * If a step tells of an event, its number is a button with the event's index in `data-event`. The page handles it.
  */
-export function renderStory(story: Story, clues: readonly Clue[] = []): string {
+export function renderStory(story: Story | undefined, cards: readonly string[] = []): string {
+  const clues = cards.length === 0 ? '' : `<div ${classes('clues')}>${cards.join('')}</div>`;
+  return `<div class="story">${story === undefined ? '' : renderSteps(story)}${clues}</div>`;
+}
+
+function renderSteps(story: Story): string {
   const shape = story.actors.length === 0 ? 'list' : `columns-${columns(story)}`;
   const steps = story.steps.map((_, index) => renderStep(story, index));
   const label = story.steps.some(({ isBroken }) => isBroken) ? 'The steps that lead to the failure' : 'The steps';
-  const list = `<ol ${classes('steps', `count-${steps.length}`, shape)} aria-label="${label}">${steps.join('\n')}</ol>`;
-  const isFirst = startsWithClause(clues);
-  const cards = [...(isFirst ? [] : renderDifference(story)), ...clues.map(renderClue)];
-  const code = cards.length === 0 ? '' : `<div ${classes('clues', isFirst && 'first')}>${cards.join('')}</div>`;
-  return `<div class="story">${isFirst ? code + list : list + code}</div>`;
-}
-
-function renderDifference({ comparison }: Story): string[] {
-  if (comparison === undefined) return [];
-  return [
-    `<figure ${classes('clue')}><figcaption><b>What the test found</b></figcaption>\
-<div class="story-values">${renderComparison(comparison)}</div></figure>`,
-  ];
+  return `<ol ${classes('steps', `count-${steps.length}`, shape)} aria-label="${label}">${steps.join('\n')}</ol>`;
 }
 
 /**

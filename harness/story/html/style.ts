@@ -148,7 +148,6 @@ ${variable('at', upTo(LABEL_POSITIONS - 1))}
 .story-marked { background: var(--yellow-soft); box-shadow: inset 4px 0 var(--yellow); }
 .story-claim { display: flex; align-items: center; gap: 8px; padding: 5px 8px 7px 44px; font-size: 14px;
   font-weight: 700; }
-.story-clues.story-first { flex-basis: 100%; }
 .story-clause figcaption b { font-size: 17px; }
 .story-values { display: grid; gap: 10px; justify-items: start; padding: 12px 16px; }
 .story .story-comparison { display: table; width: auto; margin: 0; border-collapse: collapse;

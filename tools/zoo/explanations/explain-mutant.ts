@@ -10,6 +10,7 @@ import { EditRefused, applyEdits } from '#grader/zoo/edits';
 import type { Files } from '#grader/zoo/files';
 import type { KnownKills } from '#grader/zoo/known-kills';
 import type { Mutant } from '#grader/zoo/mutants';
+import { type FailureView, failureView } from '#harness/report/failure-view';
 import type { Clue } from '#harness/story/clue';
 import { COURSE_PARTS } from '#kit/parts';
 import { writeFiles } from '#server/system/files';
@@ -108,6 +109,7 @@ export async function explainMutant(mutant: Mutant | PatchMutant, options: Expla
       solution: { name: 'labs', folder: home },
       assumed: new Set(),
     });
+  const { clause, line, suspect } = report === undefined ? ({} as Partial<FailureView>) : failureView(report);
   return {
     ...nothing,
     mutatedFunctions: functions,
@@ -115,13 +117,9 @@ export async function explainMutant(mutant: Mutant | PatchMutant, options: Expla
     seed: seed ?? null,
     property: failure?.property ?? null,
     steps: report?.story.steps.length ?? null,
-    first: judge(report?.clues?.[0], functions, mutated),
+    first: judge(clause ?? line ?? (suspect && run!.guess), functions, mutated),
     hint: report?.hint?.text ?? null,
-    fact: judge(
-      report?.clues?.find(({ kind }) => kind === 'fact'),
-      functions,
-      mutated,
-    ),
+    fact: judge(line?.kind === 'fact' ? line : undefined, functions, mutated),
     guess: judge(run!.guess, functions, mutated),
     explainSeconds: run!.explainSeconds,
     guessSeconds: run!.guessSeconds,

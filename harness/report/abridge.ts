@@ -1,0 +1,36 @@
+import { wrapText } from './text/wrap';
+
+/** The room for a message beside the number of a step, in a standard terminal. */
+const COLUMNS = 75;
+
+/**
+ * Returns the beginning of a message that fits into `linesMax` lines of a standard terminal. It keeps whole sentences,
+ * and a list of indented lines stays with the sentence that introduces it. Only a list that belongs to the first
+ * sentence can lose items. So the result has at least that sentence and one item, even if they need more room.
+ */
+export function abridge(message: string, linesMax: number): string {
+  const whole = message.trimEnd();
+  const fits = (end: number): boolean => wrapText(whole.slice(0, end), COLUMNS).split('\n').length <= linesMax;
+  if (fits(whole.length)) return whole;
+  const { parts, items } = findEnds(whole, linesMax);
+  const ofFirstPart = [...items.filter((end) => end < (parts[0] ?? Infinity)), parts[0] ?? whole.length];
+  return whole.slice(0, parts.findLast(fits) ?? ofFirstPart.findLast(fits) ?? ofFirstPart[0]).trimEnd();
+}
+
+/** The positions in the first lines at which a sentence ends with its list, and those at which only an item ends. */
+function findEnds(message: string, linesMax: number): { parts: number[]; items: number[] } {
+  const [parts, items]: [number[], number[]] = [[], []];
+  const lines = message.split('\n');
+  const isItem = (line = ''): boolean => line.startsWith(' ');
+  const sentences = new Intl.Segmenter('en', { granularity: 'sentence' });
+  let start = 0;
+  for (const [i, line] of lines.slice(0, linesMax + 1).entries()) {
+    if (!isItem(line))
+      for (const { index } of sentences.segment(line.slice(0, (linesMax + 1) * COLUMNS * 2)))
+        if (index > 0) parts.push(start + line.slice(0, index).trimEnd().length);
+    if (!isItem(lines[i + 1])) parts.push(start + line.length);
+    else if (isItem(line)) items.push(start + line.length);
+    start += line.length + 1;
+  }
+  return { parts, items };
+}

@@ -1,0 +1,111 @@
+import type { BrokenClause, LineClue } from '#harness/story/clue';
+import type { Step, Story } from '#harness/story/story';
+
+import { type FailureFacts, failureView } from './failure-view';
+
+const place = (name: string, line = 1) => ({ file: 'a.ts', line, function: name });
+
+const CLAUSE: BrokenClause = {
+  kind: 'clause',
+  claim: '`write` did not sync',
+  place: place('write'),
+  given: 'It got a batch.',
+  comparison: [{ label: 'synced', expected: 'true', yours: 'false' }],
+  hint: 'What can a crash lose?',
+};
+
+/** A story whose steps have these fields, followed by the violation. */
+function story(...steps: Partial<Step>[]): Story {
+  return {
+    actors: ['node 1', 'node 2'].map((name) => ({ name, kind: 'machine', state: {} })),
+    steps: [...steps, { isBroken: true }].map((step) => ({ say: 'It happens.', ...step })),
+  };
+}
+
+const on = (name: string): Partial<Step> => ({ state: { [name]: {} } });
+const CRASH = { fault: 'power fails' };
+
+function view(facts: Partial<FailureFacts>, stepsMax?: number) {
+  const known = { title: 'Title', verdict: 'violation', property: 'durability', message: 'It is lost.' } as const;
+  return failureView({ ...known, ...facts }, stepsMax === undefined ? {} : { stepsMax });
+}
+
+test('one wrong call has its inputs and its values, and no story', () => {
+  const { symptom, clause } = view({ story: story(on('node 1'), on('node 1')), clues: [{ ...CLAUSE, step: 2 }] });
+  expect([symptom, clause]).toEqual([undefined, CLAUSE]);
+});
+
+test.each([
+  ['several nodes', on('node 2')],
+  ['a fault', CRASH],
+])('a run with %s has a story, and the clause is one of its steps', (_, second) => {
+  const { symptom, clause } = view({ story: story(on('node 1'), second), clues: [{ ...CLAUSE, step: 1 }] });
+  expect([symptom?.steps, clause?.step]).toEqual([[1, 2], 1]);
+});
+
+test('a clause that is no step of the story hides the violation and its headline', () => {
+  const facts = { headline: 'Headline', story: story(on('node 1'), CRASH) };
+  expect(view({ ...facts, clues: [CLAUSE] })).toMatchObject({ title: 'Title', symptom: undefined, clause: CLAUSE });
+  expect(view(facts)).toMatchObject({ title: 'Headline', symptom: { message: 'It is lost.' }, clause: undefined });
+});
+
+test('an exception stands beside a clause only if it has passed through the function of the clause', () => {
+  const thrownIn = (method: string) =>
+    view({ verdict: 'crash', clues: [CLAUSE], stack: [{ name: method, method, file: 'a.ts', line: 3 }] });
+  expect([thrownIn('write').symptom?.message, thrownIn('scan').symptom]).toEqual(['It is lost.', undefined]);
+});
+
+test('minor steps are left out first, and the step of the clause and the faults last', () => {
+  const long = story({}, CRASH, {}, {}, {}, {}, { isMinor: true }, {}, {});
+  const clues = [{ ...CLAUSE, step: 1 }];
+  expect(view({ story: long, clues }).symptom!.steps).toEqual([1, 2, 5, 6, 8, 9]);
+  expect(view({ story: long, clues }, 4).symptom!.steps).toEqual([1, 2, 9]);
+  expect(view({ story: long }, 4).symptom!.steps).toEqual([2, 4, 5, 6, 8, 9]);
+});
+
+test('a guess that knows only the function marks no line, and is left out beside a clause', () => {
+  const guess: LineClue = { kind: 'guess', claim: '', place: place('write', 7), isOfFunction: true };
+  const marks = (...clues: (LineClue | BrokenClause)[]) => [view({ clues }).line, view({ clues }).suspect];
+  expect(marks(guess)).toEqual([undefined, { file: 'a.ts', function: 'write' }]);
+  expect(marks(CLAUSE, guess)).toEqual([undefined, undefined]);
+  const ofLine = { ...guess, isOfFunction: false };
+  expect(marks(CLAUSE, ofLine)).toEqual([ofLine, undefined]);
+  expect(marks(CLAUSE, { ...ofLine, place: place('scan') })).toEqual([undefined, undefined]);
+});
+
+test('a long value is shown around the place at which it differs', () => {
+  const [expected, yours] = ['1', '2'].map((digit) => `${'a'.repeat(200)}${digit}${'b'.repeat(200)}`);
+  const { clause } = view({ clues: [{ ...CLAUSE, comparison: [{ label: '', expected: expected!, yours: yours! }] }] });
+  const around = (digit: string): string => `…${'a'.repeat(24)}${digit}${'b'.repeat(39)}…`;
+  expect(clause!.comparison).toEqual([{ label: '', expected: around('1'), yours: around('2') }]);
+});
+
+test('a long message loses whole lists with their introduction, and the values that differ take their place', () => {
+  const comparison = [{ label: '', expected: '1', yours: '2' }];
+  const message = `The commit index is wrong. The last inputs:${'\n  an input'.repeat(9)}`;
+  expect(view({ message, story: { ...story({}), comparison } }).symptom).toMatchObject({
+    message: 'The commit index is wrong.',
+    isAbridged: true,
+    comparison,
+  });
+});
+
+test('the first sentence of a message keeps the items of its list that fit', () => {
+  const { symptom } = view({ message: `Nothing happens:${'\n  a node waits'.repeat(9)}`, story: story({}) });
+  expect(symptom!.message).toBe(`Nothing happens:${'\n  a node waits'.repeat(5)}`);
+});
+
+test('a stub has no story and no marked line', () => {
+  const clues: LineClue[] = [{ kind: 'fact', claim: '', place: place('write') }];
+  const { isStub, symptom, line } = view({ property: 'not implemented', story: story({}), clues });
+  expect([isStub, symptom!.story, line]).toEqual([true, undefined, undefined]);
+});
+
+test('a failure offers its first hint, or else the command for hints and the page', () => {
+  const facts = { hintCommands: { first: 'a', next: 'b' }, docs: 'c', replay: 'd', reportPath: 'e' };
+  const labels = (more: Partial<FailureFacts>) => view({ ...facts, ...more }).actions.map(({ label }) => label);
+  const hint = { text: 'Why?', count: 2 };
+  expect(labels({})).toEqual(['Hint', 'Read', 'Repeat', 'Report']);
+  expect(labels({ hint, clues: [CLAUSE] })).toEqual(['Hint', 'More', 'Repeat', 'Report']);
+  expect(labels({ hint, story: story({}) })).toEqual(['Hint', 'Repeat', 'Report']);
+});

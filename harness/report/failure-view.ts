@@ -1,0 +1,232 @@
+/**
+ * Decides what a failure shows. The terminal, `next`, the head of a report, the playground and the debugger only draw
+ * the result, so they all say the same.
+ */
+import type { BrokenClause, Clue, LineClue, Place } from '#harness/story/clue';
+import { type Comparison, aroundDifference } from '#harness/story/comparison';
+import { STEPS_MAX, type Story } from '#harness/story/story';
+import type { CauseKind, Diagnosis } from '#harness/verdict/cause';
+
+import { abridge } from './abridge';
+import { type FailureReport, NO_REPLAY } from './report-data';
+
+type Optional = 'headline' | 'story' | 'clues' | 'earlier' | 'settings' | 'isShrunk' | 'hint' | 'hintCommands';
+
+/** Everything that is known about a failure. A `FailureReport` has this shape. */
+export interface FailureFacts
+  extends
+    Pick<FailureReport, 'title' | 'verdict' | 'property' | 'message'>,
+    Partial<Pick<FailureReport, Optional | 'replay' | 'debug' | 'docs'>>,
+    Pick<Diagnosis, 'cause' | 'stack'> {
+  /** The path of the report, if one was written. */
+  readonly reportPath?: string | undefined;
+}
+
+export interface ViewOptions {
+  /** A story shows at most this many steps, apart from those that it needs. Default: `STEPS_MAX`. */
+  readonly stepsMax?: number;
+}
+
+/** What a failure shows, in this order. It has a symptom, a clause, or both. */
+export interface FailureView {
+  /** Whether the test has only called a stub. That is work to do, and no mistake. */
+  readonly isStub: boolean;
+  readonly title: string;
+  /** Whether the values come from a smaller run than that of the seed. */
+  readonly isShrunk: boolean;
+  readonly notices: readonly string[];
+  readonly symptom?: Symptom | undefined;
+  /** The call that went wrong. It has a `step` only if the view has a story. */
+  readonly clause?: BrokenClause | undefined;
+  /** The one marked line. */
+  readonly line?: LineClue | undefined;
+  /** A function that a guess points to, without a line. */
+  readonly suspect?: Omit<Place, 'line'> | undefined;
+  /** The hint, and the commands that help. */
+  readonly actions: readonly Action[];
+}
+
+/** What the test has observed. */
+export interface Symptom {
+  /** The verdict and the property: `violation: durability`. */
+  readonly name: string;
+  /** The whole story, whose last step is the violation. Missing if the message is enough. */
+  readonly story?: Story | undefined;
+  /** The numbers of the steps that a short screen shows before the violation, from 1. */
+  readonly steps: readonly number[];
+  /** Whole sentences and lines that say what went wrong. */
+  readonly message: string;
+  /** Whether the failure's own message has more. */
+  readonly isAbridged: boolean;
+  /** The values that differ, if `message` may have lost them. */
+  readonly comparison?: Comparison | undefined;
+}
+
+/** Something that the reader can do next. */
+export interface Action {
+  readonly label: 'First' | 'Hint' | 'More' | 'Read' | 'Repeat' | 'Debug' | 'Report';
+  readonly text: string;
+  readonly isCommand: boolean;
+}
+
+export function failureView(facts: FailureFacts, { stepsMax = STEPS_MAX }: ViewOptions = {}): FailureView {
+  const isStub = facts.property === 'not implemented';
+  const clause = facts.clues?.find((clue) => clue.kind === 'clause');
+  const story = isStub ? undefined : chooseStory(facts.story, clause);
+  // Unless the clause's call is in the story or has thrown the error, the violation may be a second bug.
+  const hasSymptom = clause === undefined || story !== undefined || hasThrown(clause, facts);
+  const { line, suspect } = isStub ? NO_MARK : chooseMark(facts, clause);
+  const actions = chooseHelp(facts, story !== undefined || (hasSymptom && clause !== undefined));
+  return {
+    isStub,
+    title: titleOfCause(facts) ?? (hasSymptom ? facts.headline : undefined) ?? facts.title,
+    isShrunk: facts.isShrunk === true,
+    notices: [...earlierTestNotice(facts), ...settingsNotice(facts)],
+    symptom: hasSymptom ? describeSymptom(facts, story, clause, stepsMax) : undefined,
+    clause: clause && {
+      ...clause,
+      comparison: clause.comparison.map(aroundDifference),
+      // The step says what the call got.
+      ...(story === undefined ? { step: undefined } : { given: '' }),
+    },
+    line: line && (story === undefined || clause !== undefined ? { ...line, step: undefined } : line),
+    suspect,
+    actions,
+  };
+}
+
+const ENDLESS = new Map<CauseKind, string>([
+  ['endless loop', 'The code runs in an endless loop'],
+  ['endless messages', 'Messages cause new messages without end'],
+  ['endless run', 'The run does not end'],
+]);
+
+export function isEndless({ cause }: Pick<Diagnosis, 'cause'>): boolean {
+  return cause !== undefined && ENDLESS.has(cause.kind);
+}
+
+/** If the code is missing or does not terminate, the test's own title would be misleading. */
+function titleOfCause({ cause, property }: FailureFacts): string | undefined {
+  if (property === 'does not load') return 'The code does not load';
+  if (cause?.kind === 'missing export') return `The solution does not export ${cause.name}`;
+  return cause && ENDLESS.get(cause.kind);
+}
+
+function earlierTestNotice({ earlier }: FailureFacts): string[] {
+  if (earlier === undefined) return [];
+  const [part, name] = earlier.testId.split('/');
+  return [
+    earlier.isCause
+      ? `The cause is in ${part}, whose test ${name} fails too.`
+      : `This run uses your ${part}, which fails its own test ${name}. Correct that first.`,
+  ];
+}
+
+function settingsNotice({ settings = [] }: FailureFacts): string[] {
+  const named = settings.map(({ name, value, default: usual }) => `${name} is ${value} instead of ${usual}`);
+  return named.length === 0 ? [] : [`In this run, ${named.join(', and ')}.`];
+}
+
+/** One wrong call needs no story, unless its harm shows only through a fault or on other machines. */
+function chooseStory(story: Story | undefined, clause: BrokenClause | undefined): Story | undefined {
+  if (story === undefined || clause === undefined) return story;
+  if (clause.step === undefined) return undefined;
+  const active = story.steps.flatMap(({ state = {}, messages = [] }) => [
+    ...Object.keys(state),
+    ...messages.map(({ from }) => from),
+  ]);
+  const machines = story.actors.filter(({ name, kind }) => kind === 'machine' && active.includes(name));
+  return machines.length > 1 || story.steps.some(({ fault }) => fault !== undefined) ? story : undefined;
+}
+
+function hasThrown({ place }: BrokenClause, { verdict, stack = [] }: FailureFacts): boolean {
+  return verdict === 'crash' && stack.some(({ file, method }) => file === place.file && method === place.function);
+}
+
+/** The room for a message, in lines of a standard terminal. */
+const MESSAGE_LINES = { besideClause: 3, afterSteps: 6, alone: 14 };
+
+function describeSymptom(
+  facts: FailureFacts,
+  story: Story | undefined,
+  clause: BrokenClause | undefined,
+  stepsMax: number,
+): Symptom {
+  const name = `${facts.verdict}: ${facts.property}`;
+  const steps = story === undefined ? [] : chooseSteps(story, clause, stepsMax);
+  // A story with a summary tells the violation in its own words, which are shorter.
+  if (clause !== undefined && story?.summary !== undefined)
+    return { name, story, steps, message: story.steps.at(-1)!.say, isAbridged: false };
+  const room = MESSAGE_LINES[clause !== undefined ? 'besideClause' : steps.length > 0 ? 'afterSteps' : 'alone'];
+  const message = abridge(facts.message, room);
+  const isAbridged = message !== facts.message.trimEnd();
+  const comparison = isAbridged && clause === undefined ? story?.comparison?.map(aroundDifference) : undefined;
+  return { name, story, steps, message, isAbridged, comparison };
+}
+
+/** Leaves out minor steps first, then the earliest. The clause's step and the faults stay as long as possible. */
+function chooseSteps({ actors, steps }: Story, clause: BrokenClause | undefined, stepsMax: number): number[] {
+  // A story without actors only repeats the sentences of the message.
+  if (actors.length === 0) return [];
+  const ranked = steps.slice(0, -1).map(({ isMinor, fault }, i) => ({
+    number: i + 1,
+    rank: i + 1 === clause?.step ? 3 : isMinor === true ? 0 : fault === undefined ? 1 : 2,
+  }));
+  // Without a clause, any step that is not minor may be the decisive one.
+  const needed = ranked.filter(({ rank }) => rank >= (clause === undefined ? 1 : 2)).length;
+  return ranked
+    .sort((one, other) => other.rank - one.rank || other.number - one.number)
+    .slice(0, Math.min(STEPS_MAX - 1, Math.max(stepsMax - 1, needed)))
+    .map(({ number }) => number)
+    .sort((one, other) => one - other);
+}
+
+type Mark = Pick<FailureView, 'line' | 'suspect'>;
+
+const NO_MARK: Mark = {};
+
+/** Marks at most one line. What the run has recorded comes before a guess. */
+function chooseMark({ clues = [], earlier }: FailureFacts, clause: BrokenClause | undefined): Mark {
+  const facts = clues.filter((clue): clue is LineClue => clue.kind === 'fact');
+  const guess = clues.find((clue): clue is LineClue => clue.kind === 'guess');
+  const guessedLine = guess?.isOfFunction === true ? undefined : guess;
+  if (clause !== undefined) {
+    const { effect } = clause;
+    // A fact about the same line says more than the effect: "Nothing awaits this call."
+    if (effect !== undefined) return { line: facts.find((fact) => isSameLine(fact, effect)) ?? effect };
+    // A line that the story has found, or one in another function, may be correct code that ran later.
+    const own = [...facts.filter(({ step }) => step === undefined), ...(guessedLine ? [guessedLine] : [])];
+    return { line: own.find((clue) => isSameFunction(clue, clause)) };
+  }
+  // If an earlier part fails, the lines that ran later are probably correct.
+  const line = (earlier === undefined ? facts[0] : undefined) ?? guessedLine;
+  if (guess === undefined || (line !== undefined && isSameFunction(line, guess))) return { line };
+  return { line, suspect: { file: guess.place.file, function: guess.place.function } };
+}
+
+function isSameLine({ place: one }: Clue, { place: other }: Clue): boolean {
+  return one.file === other.file && one.line === other.line;
+}
+
+function isSameFunction({ place: one }: Clue, { place: other }: Clue): boolean {
+  return one.file === other.file && one.function === other.function;
+}
+
+/** The first hint, or else where to find help. A long failure has no room for the command that shows more hints. */
+function chooseHelp(facts: FailureFacts, isLong: boolean): Action[] {
+  const { earlier, replay, debug, docs, cause, reportPath } = facts;
+  // If the cause may be in an earlier part, the hints of this test would mislead.
+  const { hint, hintCommands } = earlier?.isCause === false ? ({} as Partial<FailureFacts>) : facts;
+  const action = (label: Action['label'], text: string | undefined, isCommand = true): Action[] =>
+    text === undefined || text === '' ? [] : [{ label, text, isCommand }];
+  const needsPage = (hint === undefined || reportPath === undefined) && cause?.kind !== 'missing export';
+  return [
+    ...action('First', earlier?.command),
+    ...(hint === undefined ? action('Hint', hintCommands?.next) : action('Hint', hint.text, false)),
+    ...(hint !== undefined && hint.count > 1 && !isLong ? action('More', hintCommands?.next) : []),
+    ...(needsPage ? action('Read', docs, false) : []),
+    ...(replay === '' ? action('Repeat', NO_REPLAY, false) : action('Repeat', replay)),
+    ...action('Debug', debug),
+    ...action('Report', reportPath, false),
+  ];
+}
