@@ -35,6 +35,27 @@ export function callerFields(frames: readonly PrintedFrame[] = currentStack()): 
 }
 
 /**
+ * Remembers the result of `callerFields` for each stack of one run. Formatting a stack costs as much as dozens of
+ * events, and a run that is stuck repeats the same few calls thousands of times.
+ */
+export class KnownCallers {
+  private readonly byStack = new Map<string, ReturnType<typeof callerFields>>();
+
+  current(): ReturnType<typeof callerFields> {
+    const stack = currentPlaces();
+    if (!this.byStack.has(stack)) this.byStack.set(stack, callerFields());
+    return this.byStack.get(stack)!;
+  }
+}
+
+/** Identifies the current stack by the places of its frames in the compiled code. */
+function currentPlaces(): string {
+  return currentFrames()
+    .map((frame) => `${frame.getScriptNameOrSourceURL()}:${frame.getLineNumber()}:${frame.getColumnNumber()}`)
+    .join('\n');
+}
+
+/**
  * The innermost line of the solution on the current stack, and its caller. Empty if the stack has no such line. Helpers
  * are skipped, unless the stack has no other line; then it is the line of the outermost helper.
  */
