@@ -14,6 +14,7 @@ import { GrowthBench } from '#tools/bench/cluster/growth-bench';
 import { IdleBench } from '#tools/bench/cluster/idle-bench';
 import { OverloadBench } from '#tools/bench/cluster/overload-bench';
 import { type ComparedFigure, comparisonRows, median, ROUNDS } from '#tools/bench/comparison';
+import { type FailingGrade, FailingGradesBench } from '#tools/bench/failing-grades';
 import { isInstalled } from '#tools/bench/programs';
 import { BulkBench, type BulkWork, COUNT_AND_SUM, CREATE_INDEX } from '#tools/bench/sql/bulk-bench';
 import { SqlLatencyBench } from '#tools/bench/sql/sql-latency-bench';
@@ -35,6 +36,8 @@ import { TypeKVError } from '#kit/errors';
 interface BenchFlags {
   /** A folder of published histories with known verdicts. */
   readonly histories?: string;
+  /** The number of mutants of `failing`. */
+  readonly mutants?: string;
   readonly only?: string;
   /** The size of the table of `count` and `index`. */
   readonly rows?: string;
@@ -68,8 +71,10 @@ const BENCHMARKS: readonly Benchmark[] = [
   { name: 'protocol', run: benchProtocol },
   { name: 'linearizability', run: benchHistories },
   { name: 'snapshot-isolation', run: async () => benchSnapshotIsolation() },
+  { name: 'failing', run: benchFailingGrades },
 ];
 
+const FAILING_MUTANTS = 8;
 const GROWTH_SECONDS = 30;
 const OVERLOAD_SECONDS = 5;
 const SYSBENCH_SECONDS = 2;
@@ -87,6 +92,7 @@ export function define(command: Command): Action {
       '--rows <n>',
       `the rows of count (default: ${COUNT_AND_SUM.defaultRows}) or index (default: ${CREATE_INDEX.defaultRows})`,
     )
+    .option('--mutants <n>', `the number of mutants for failing (default: ${FAILING_MUTANTS})`)
     .addOption(benchedSolutionOption());
   return bench;
 }
@@ -96,6 +102,7 @@ export const optionRules: OptionRules<BenchFlags> = {
   histories: usedBy('linearizability'),
   seconds: usedBy('growth', 'overload', 'sysbench'),
   rows: usedBy('count', 'index'),
+  mutants: usedBy('failing'),
   solution: usedBy('engines'),
 };
 
@@ -116,6 +123,7 @@ function onlyOption(): Option {
 async function bench(flags: BenchFlags): Promise<ExitCode> {
   checkNumber(flags, 'seconds');
   checkNumber(flags, 'rows');
+  checkNumber(flags, 'mutants');
   try {
     for (const { name, run } of BENCHMARKS.filter((each) => flags.only === undefined || flags.only === each.name)) {
       showProgress(`Measuring ${name}`);
@@ -128,7 +136,7 @@ async function bench(flags: BenchFlags): Promise<ExitCode> {
   }
 }
 
-function checkNumber(flags: BenchFlags, option: 'seconds' | 'rows'): void {
+function checkNumber(flags: BenchFlags, option: 'seconds' | 'rows' | 'mutants'): void {
   const value = flags[option];
   if (value !== undefined && !/^[1-9]\d*$/.test(value))
     throw new UsageError(`--${option} must be a whole number from 1 on, not '${value}'.`);
@@ -179,6 +187,26 @@ function timeGrade(words: readonly string[]): Promise<{ firstResult: number; tot
   return new Promise((resolve) =>
     child.on('close', () => resolve({ firstResult: firstResult ?? seconds(), total: seconds() })),
   );
+}
+
+/** A failing grade that needs more than this many times the processor time of a passing one is named. */
+const SLOW_RATIO = 3;
+
+async function benchFailingGrades(flags: BenchFlags): Promise<void> {
+  if (process.platform !== 'linux') return print('failing: processor time of a grade', 'measured only on Linux');
+  const ratio = (grade: FailingGrade): number => grade.failingSeconds / grade.passingSeconds;
+  const printGrade = (grade: FailingGrade): void =>
+    print(
+      `failing: ${grade.id}`,
+      `${grade.failingSeconds.toFixed(1)} s / ${grade.passingSeconds.toFixed(1)} s = ${ratio(grade).toFixed(2)}`,
+    );
+  const failing = new FailingGradesBench();
+  const count = Number(flags.mutants ?? FAILING_MUTANTS);
+  const grades = await unlessInterrupted(failing.run(count, printGrade), () => failing.cleanUp());
+  print('failing: processor time beside a passing grade, median', `${median(grades.map(ratio)).toFixed(2)} times`);
+  const slow = grades.filter((grade) => ratio(grade) > SLOW_RATIO);
+  print(`failing: mutants above ${SLOW_RATIO} times`, `${slow.length} of ${grades.length}`);
+  for (const grade of slow) printGrade(grade);
 }
 
 const MESSAGES = 300_000;

@@ -1,0 +1,124 @@
+/** Compares the processor time of grades that fail with that of the reference's grade. It needs Linux. */
+import { spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { EXIT } from '#cli/exit-codes';
+import { PROJECT_ROOT } from '#grader/root';
+import { injectMutant } from '#grader/zoo/inject-mutant';
+import { type Mutant, findMutants } from '#grader/zoo/mutants';
+import { assert } from '#kit/assert';
+import { decodeText } from '#kit/decode-text';
+import { COURSE_PARTS } from '#kit/parts';
+import { makeTemporaryFolder, removeFolder } from '#server/system/files';
+import { evenSample } from '#tools/zoo/explanations/choose-mutants';
+
+export interface FailingGrade {
+  /** The id of the mutant. */
+  readonly id: string;
+  readonly failingSeconds: number;
+  /** The same part, graded with the reference. */
+  readonly passingSeconds: number;
+}
+
+/** A mutant, and the part that is graded: that of the test that kills it. */
+interface GradedMutant {
+  readonly mutant: Mutant;
+  readonly part: string;
+}
+
+/** Chooses mutants of labs 1 to 4 at equal distances. Each lab gets a quarter, however many mutants it has. */
+export function chooseMutants(count: number): readonly GradedMutant[] {
+  const all = findMutants().flatMap((mutant) => {
+    const part = COURSE_PARTS.find(({ name }) => mutant.kill?.test.startsWith(`${name}/`));
+    return part === undefined ? [] : { mutant, part: part.name };
+  });
+  const labs = ['lab1', 'lab2', 'lab3', 'lab4'];
+  return labs.flatMap((lab, i) =>
+    evenSample(
+      all.filter(({ part }) => part.startsWith(lab)),
+      Math.floor((count + i) / labs.length),
+    ),
+  );
+}
+
+/** One run of the benchmark. Its solutions and reports are in a temporary folder, which `cleanUp` removes. */
+export class FailingGradesBench {
+  private readonly folder = makeTemporaryFolder('typekv-bench-');
+  private readonly ending = new AbortController();
+  private running: Promise<unknown> | undefined;
+
+  /** @param measured is called with each result as soon as it is known */
+  async run(count: number, measured: (grade: FailingGrade) => void): Promise<readonly FailingGrade[]> {
+    const passing = new Map<string, number>();
+    const grades: FailingGrade[] = [];
+    // The first grade of a checkout compiles TypeKV itself.
+    const { mutant: first } = chooseMutants(1)[0]!;
+    await this.grade('warm-up', first, ['--test', first.kill!.test]);
+    for (const { mutant, part } of chooseMutants(count)) {
+      if (!passing.has(part)) passing.set(part, await this.grade(part, { edits: [] }, [part]));
+      const failingSeconds = await this.grade(mutant.id, mutant, [part]);
+      grades.push({ id: mutant.id, failingSeconds, passingSeconds: passing.get(part)! });
+      measured(grades.at(-1)!);
+    }
+    return grades;
+  }
+
+  /** Stops the running grade, and removes the files. */
+  async cleanUp(): Promise<void> {
+    this.ending.abort();
+    await this.running;
+    removeFolder(this.folder);
+  }
+
+  /**
+   * Grades as a student does, with the type check. Returns the processor time of all processes, in seconds.
+   * @param tests the words that select the tests
+   */
+  private async grade(name: string, mutant: Pick<Mutant, 'edits'>, tests: readonly string[]): Promise<number> {
+    const { signal } = this.ending;
+    signal.throwIfAborted();
+    const home = join(this.folder, name);
+    const problem = injectMutant(mutant, home);
+    assert(problem === undefined, `${name} does not apply: ${problem}`);
+    const folders = ['--solution', join(home, 'reference'), '--report', join(home, 'reports')];
+    const words = ['grade', ...tests, ...folders, '--fresh'];
+    const child = spawn(process.execPath, [join(PROJECT_ROOT, 'typekv'), ...words], { stdio: 'ignore', signal });
+    // An abort is reported as an error, before the process closes.
+    child.on('error', () => undefined);
+    // A grade does not wait for the workers that it kills, so the system does not add their times to its own.
+    const ticks = new Map<number, number>();
+    const sampling = setInterval(() => sampleTree(child.pid!, ticks), SAMPLE_MS);
+    const code = await (this.running = new Promise((resolve) => child.on('close', resolve)));
+    clearInterval(sampling);
+    signal.throwIfAborted();
+    const expected = mutant.edits.length === 0 ? EXIT.pass : EXIT.pointsLost;
+    assert(code === expected, `the grade of ${name} ended with ${String(code)} instead of ${expected}`);
+    return [...ticks.values()].reduce((sum, each) => sum + each, 0) / TICKS_PER_SECOND;
+  }
+}
+
+const SAMPLE_MS = 25;
+
+/** The unit of the times in `/proc/PID/stat`. */
+const TICKS_PER_SECOND = 100;
+
+/** Notes the user and system time of a process and of its descendants, by their ids. See `proc_pid_stat(5)`. */
+function sampleTree(pid: number, ticks: Map<number, number>): void {
+  const stat = readOfProcess(pid, 'stat');
+  if (stat === '') return;
+  // The second field is the program's name in parentheses, and can contain spaces. The times are fields 14 and 15.
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  ticks.set(pid, Number(fields[11]) + Number(fields[12]));
+  for (const child of readOfProcess(pid, `task/${pid}/children`).split(' '))
+    if (child !== '') sampleTree(Number(child), ticks);
+}
+
+/** Empty if the process has ended. */
+function readOfProcess(pid: number, file: string): string {
+  try {
+    return decodeText(readFileSync(`/proc/${pid}/${file}`));
+  } catch {
+    return '';
+  }
+}
