@@ -80,7 +80,7 @@ class PartGrading {
     const tests = this.options.tests.filter(({ test }) => test.part === this.part.name);
     for (const task of stepsOf(tests, this.options.course)) {
       const [first] = reasonsOf(await this.resultsOf(task), this.options.course);
-      if (first !== undefined) return first[0];
+      if (first !== undefined) return this.shrunk(first[0]!, task);
     }
     return undefined;
   }
@@ -89,10 +89,20 @@ class PartGrading {
     this.pool?.close();
   }
 
+  /** A failure that came after another one in its grade was not shrunk, so its test runs again, alone. */
+  private async shrunk(result: TestResult, tests: readonly PlannedTest[]): Promise<TestResult> {
+    if (result.failure!.unshrunk !== true) return result;
+    const [again] = await this.run(tests.filter(({ test }) => test.id === result.id));
+    return again!.failure === undefined ? result : again!;
+  }
+
   private async resultsOf(tests: readonly PlannedTest[]): Promise<readonly TestResult[]> {
     const known = tests.flatMap((plan) => this.remembered.of(plan) ?? []);
     const waiting = tests.filter(({ test }) => known.every(({ id }) => id !== test.id));
-    if (waiting.length === 0) return known;
+    return waiting.length === 0 ? known : [...known, ...(await this.run(waiting))];
+  }
+
+  private async run(waiting: readonly PlannedTest[]): Promise<readonly TestResult[]> {
     if (this.pool === undefined) this.options.grading(this.part);
     this.pool ??= makePool(this.options.workers);
     const { course, assumed = new Set<string>() } = this.options;
@@ -105,6 +115,6 @@ class PartGrading {
     const code = { course, solution: this.solution, assumed };
     const results = runs.map((run) => testResult(run, { code, reportOf: () => null }));
     this.remembered.save(waiting, results);
-    return [...known, ...results];
+    return results;
   }
 }

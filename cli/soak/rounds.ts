@@ -52,6 +52,8 @@ export class LocalRounds implements Rounds {
       progressed: noted,
       finished: noted,
       loadsLaterParts,
+      // The failures of a soak are rare, and each may be another bug.
+      shrinksAll: true,
     });
   }
 

@@ -1,6 +1,6 @@
 import { type Course, EDITION } from '#grader/catalogue/course';
 import { type PlannedRun, isExplainable } from '#grader/run/explain/confirm';
-import { inOrderOfWork } from '#grader/run/explain/order-of-work';
+import { failedInOrder } from '#grader/run/explain/explain-failures';
 import { urgently } from '#grader/run/budgets';
 import type { GradePool } from '#grader/run/make-pool';
 import type { RunTestsOptions } from '#grader/run/run-tests';
@@ -24,7 +24,7 @@ async function guessFirstFailure(
   explained: Promise<void>,
   course: Course,
 ): Promise<void> {
-  const first = firstFailure(runs, course);
+  const [first] = failedInOrder(runs, course);
   const task = first && guessTask(first);
   if (first === undefined || task === undefined) return;
   const options = urgently();
@@ -33,15 +33,10 @@ async function guessFirstFailure(
   run.guessSeconds = options.budget.usedSeconds;
   await explained;
   // The confirmation may have replaced the failure.
-  if (firstFailure(runs, course) !== first || WITHOUT_GUESS.has(run.smallestFailure!.failure.property)) return;
+  if (failedInOrder(runs, course)[0] !== first || WITHOUT_GUESS.has(run.smallestFailure!.failure.property)) return;
   // The guess searches only the test's own part.
   if (run.earlierTest === undefined && end?.kind === 'done' && end.result.kind === 'guess')
     run.guess = end.result.guess;
-}
-
-function firstFailure(runs: readonly PlannedRun[], course: Course): PlannedRun | undefined {
-  const failed = runs.filter(({ run }) => run.smallestFailure !== undefined);
-  return inOrderOfWork(failed, ({ run }) => ({ testId: run.test.id, ...run.smallestFailure!.failure }), course)[0];
 }
 
 /** `undefined` if the failure gets no guess. */

@@ -24,7 +24,7 @@ export interface GradeProgress {
   finished(run: TestRun): void;
   /** Shows the story of a failure until the results replace it. Only a terminal has this method. */
   preview?(test: TestResult, explanation: Explanation): void;
-  /** Reports how many failures are being shrunk. */
+  /** Reports how many failures are being explained. */
   shrinking(failures: number): void;
   /** Prints lines that stay. */
   print(text: string): void;
@@ -212,7 +212,7 @@ class TerminalProgress implements GradeProgress {
   }
 
   private shrinkingText(): string {
-    return `shrinking ${quantity(this.failuresLeft, 'failure')}${this.pointsText()}`;
+    return `explaining ${quantity(this.failuresLeft, 'failure')}${this.pointsText()}`;
   }
 
   private pointsText(): string {

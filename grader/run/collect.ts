@@ -106,7 +106,8 @@ function failureOf(run: TestRun, { code, replayed, reportOf }: AboutRun): TestFa
     docs: docsOf(test, property, code.course),
     references: test.references,
     report: reportOf(run),
-    eventsShrunk: run.explanation?.eventsShrunk ?? null,
+    eventsShrunk: run.isUnshrunk ? null : (run.explanation?.eventsShrunk ?? null),
+    ...(run.isUnshrunk && { unshrunk: true as const }),
     ...(clause !== undefined && { clause }),
     ...(earlierTest !== undefined && { earlierTest }),
   };

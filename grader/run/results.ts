@@ -114,6 +114,8 @@ export interface TestFailure {
    * shrunk.
    */
   readonly eventsShrunk: number | null;
+  /** Present only if the run was not shrunk because another failure is shown first. `replay` shrinks it. */
+  readonly unshrunk?: true;
   /** The first promise of a doc comment that a function broke in this run. Present only if one is known. */
   readonly clause?: FailedClause;
   /** The id of a failing test of an earlier part whose code this run uses. Present only if there is one. */

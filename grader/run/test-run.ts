@@ -22,6 +22,8 @@ export class TestRun {
   private failure: Failure | undefined;
   /** The failing run, for the report. */
   explanation: ExplainedFailure | undefined;
+  /** Whether `explanation` is brief, because another failure is shown first. See `explainFailures`. */
+  isUnshrunk = false;
   /** Why the run that should have explained the failure has not ended. */
   whyUnexplained: string | undefined;
   /** The output of the solution in the last run; empty unless the option `keepsOutput` is set. */

@@ -155,7 +155,7 @@ export class PlaygroundGrading {
           void options.typeErrors(part).then((errors) => update(() => results.showTypeErrors(errors)));
       },
       looping: (place) => update(() => results.showLoop(place)),
-      shrinking: (left) => update(() => results.say(`Searching for the shortest failing runs: ${left} left …`)),
+      shrinking: (left) => update(() => results.say(`Explaining the failures: ${left} left …`)),
     };
   }
 

@@ -29,7 +29,7 @@ export class ReportPane {
 
 /** An iframe with the report of a failure. The report has its own style sheet and keyboard shortcuts. */
 function reportFrame(report: FailureReport, event: number | undefined): HTMLElement {
-  const frame = element('iframe', { src: 'assets/playground/report.html', title: 'The shrunk run' });
+  const frame = element('iframe', { src: 'assets/playground/report.html', title: 'The failing run' });
   const send = ({ source }: MessageEvent): void => {
     if (source !== frame.contentWindow) return;
     removeEventListener('message', send);

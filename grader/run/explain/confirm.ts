@@ -53,15 +53,28 @@ export function explainTask({ course, plan, folders, run }: PlannedRun, maxEvent
 }
 
 /**
+ * The budget for shrinking a failure: about ten seconds of one core. It counts events and not time, so that a report is
+ * the same on every machine.
+ */
+const SHRINK_EVENTS_MAX = 300_000;
+
+/**
  * Runs a failing seed again in another process before it is reported, and shrinks it there. The report shows the shrunk
  * run. If the two runs of the seed differ, the nondeterminism is reported instead.
+ *
+ * @param isBrief see `ExplainTask.isBrief`. The confirmation is the same
  */
-export async function confirmFailure(pool: GradePool, failed: PlannedRun, maxEvents: number): Promise<void> {
+export async function confirmFailure(
+  pool: GradePool,
+  failed: PlannedRun,
+  { isBrief }: { readonly isBrief: boolean },
+): Promise<void> {
   const { run } = failed;
-  const task = explainTask(failed, maxEvents);
+  const task = { ...explainTask(failed, isBrief ? 0 : SHRINK_EVENTS_MAX), isBrief };
+  run.isUnshrunk = false;
   const usedBefore = run.budget.usedSeconds;
   const end = await pool.runApart(task, run.budget);
-  run.explainSeconds = run.budget.usedSeconds - usedBefore;
+  run.explainSeconds += run.budget.usedSeconds - usedBefore;
   // The explanation is optional. If it fails, report the failure as it was found.
   if (end.kind === 'broken') run.whyUnexplained = end.message.split('\n', 1)[0];
   if (end.kind === 'died') run.whyUnexplained = `the process that repeats the run has ended (${end.death.kind}).`;
@@ -71,7 +84,9 @@ export async function confirmFailure(pool: GradePool, failed: PlannedRun, maxEve
   if (traceHash !== hash)
     return reportDifference(run, traceHash, await compareRuns(pool, { ...task, maxEvents: 0, compares: true }));
   run.explanation = explained;
-  if (explained !== undefined) run.replaceFailure(explained);
+  if (explained === undefined) return;
+  run.replaceFailure(explained);
+  run.isUnshrunk = isBrief;
 }
 
 /** Runs the seed twice more, in a used process and in a new one, and describes the first event that differs. */
@@ -87,6 +102,7 @@ async function compareRuns(pool: GradePool, task: ExplainTask): Promise<string> 
 
 function reportDifference(run: TestRun, hash: string, difference: string): void {
   const { seed, failure } = run.smallestFailure!;
+  run.explanation = undefined;
   const message =
     `Seed ${seed} gave different runs in two processes: trace hashes ${run.runOf(seed)!.traceHash} and ${hash}. ` +
     `Something in the solution is not a function of its inputs.\n${difference}\nThe first run failed with: ` +

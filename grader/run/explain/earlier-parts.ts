@@ -14,7 +14,8 @@ import type { GradedCode } from './replay-command';
 
 /**
  * Finds out whether a failure can come from an earlier part: one whose code has run in the failing run, and that fails
- * a test of its own. If no result of such a part is known, its scripted tests run.
+ * a test of its own. If no result of such a part is known, its scripted tests run, but only for the failure that is
+ * shown first: they can take longer than the grade itself.
  */
 export class EarlierParts {
   private readonly failures = new Map<Part, Promise<string | undefined>>();
@@ -29,9 +30,13 @@ export class EarlierParts {
 
   /** Sets `TestRun.earlierTest` of the explained failures among the `runs` of a grade. */
   async blame(runs: readonly TestRun[]): Promise<void> {
-    for (const run of runs) {
+    for (const run of [
+      ...runs.filter(({ isUnshrunk }) => !isUnshrunk),
+      ...runs.filter(({ isUnshrunk }) => isUnshrunk),
+    ]) {
       for (const part of this.suspects(run)) {
-        if (!this.failures.has(part)) this.failures.set(part, this.firstFailure(part, runs));
+        if (!this.failures.has(part))
+          this.failures.set(part, this.firstFailure(part, runs, { mayRun: !run.isUnshrunk }));
         run.earlierTest ??= await this.failures.get(part);
         if (run.earlierTest !== undefined) break;
       }
@@ -51,7 +56,11 @@ export class EarlierParts {
   }
 
   /** The id of the test to work on first. A stub does not count: a run that calls one fails for that reason. */
-  private async firstFailure(part: Part, graded: readonly TestRun[]): Promise<string | undefined> {
+  private async firstFailure(
+    part: Part,
+    graded: readonly TestRun[],
+    { mayRun }: { mayRun: boolean },
+  ): Promise<string | undefined> {
     const { tests } = select({ parts: [part.name] }, this.code.course);
     const isGraded = ({ test }: PlannedTest): boolean => graded.some((run) => run.test === test);
     const known = tests.flatMap((plan) => (isGraded(plan) ? [] : (this.remembered?.of(plan) ?? [])));
@@ -62,7 +71,7 @@ export class EarlierParts {
     const unknown = tests.filter(
       (plan) => isQuick(plan.test) && !isGraded(plan) && known.every(({ id }) => id !== plan.test.id),
     );
-    if (failed.length === 0 && unknown.length > 0)
+    if (mayRun && failed.length === 0 && unknown.length > 0)
       failed.push(...failuresIn(await this.run(unknown)).filter(isMistake));
     return inOrderOfWork(failed, (failure) => failure, this.code.course)[0]?.testId;
   }

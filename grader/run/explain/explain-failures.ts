@@ -1,36 +1,60 @@
-import { type PlannedRun, confirmFailure, isExplainable, needsConfirmation } from './confirm';
 import type { Course } from '#grader/catalogue/course';
 import type { GradePool } from '#grader/run/make-pool';
-import { groupByReason } from './reasons';
-import { shrinkBudgets } from './shrink-budgets';
+
+import { type PlannedRun, confirmFailure, isExplainable, needsConfirmation } from './confirm';
+import { inOrderOfWork } from './order-of-work';
+import { type FailureOfTest, groupByReason } from './reasons';
+
+export interface ExplainOptions {
+  readonly course: Course;
+  /** Whether every failure is shrunk, and not only the one that is shown first. */
+  readonly shrinksAll: boolean;
+  /** Is called with the number of failures that are not explained yet, starting with the total. */
+  readonly onProgress: (left: number) => void;
+}
 
 /**
- * Confirms and shrinks the failures. This happens after all tests have run, because failures with the same reason share
- * a shrinking budget.
- *
- * @param onProgress is called with the number of failures that are not explained yet, starting with the total
+ * Confirms all failures, and shrinks the one that is shown first. The others are explained briefly, because one bug
+ * usually fails many tests. No verdict depends on this choice: a shrunk run violates the same property.
  */
 export async function explainFailures(
   pool: GradePool,
   runs: readonly PlannedRun[],
-  course: Course,
-  onProgress: (left: number) => void,
+  { course, shrinksAll, onProgress }: ExplainOptions,
 ): Promise<void> {
-  const failed = runs.filter(({ run }) => isExplainable(run));
-  const reasons = groupByReason(
-    failed,
-    ({ run }) => ({ testId: run.test.id, ...run.smallestFailure!.failure }),
-    course,
-  ).map(explained);
-  const budgets = shrinkBudgets(reasons);
-  let left = budgets.size;
-  if (left > 0) onProgress(left);
-  await Promise.all(
-    [...budgets].map(async ([failure, maxEvents]) => {
-      await confirmFailure(pool, failure, maxEvents);
+  const explainable = runs.filter(({ run }) => isExplainable(run));
+  let waiting = groupByReason(explainable, failureOf, course).flatMap(explained);
+  while (waiting.length > 0) {
+    const shrunk = shrinksAll ? waiting : shownFirst(runs, course);
+    let left = waiting.length;
+    onProgress(left);
+    const confirm = async (failure: PlannedRun): Promise<void> => {
+      await confirmFailure(pool, failure, { isBrief: !shrunk.includes(failure) });
       onProgress(--left);
-    }),
-  );
+    };
+    await Promise.all(waiting.filter((failure) => shrunk.includes(failure)).map(confirm));
+    // The brief ones run one after another, because starting another process costs more than they do.
+    for (const failure of waiting) if (!shrunk.includes(failure)) await confirm(failure);
+    // A confirmation can replace a failure, and so another one can come first.
+    waiting = shownFirst(runs, course).filter(({ run }) => run.isUnshrunk);
+  }
+}
+
+/** The failed tests, in the order in which a grade shows them. */
+export function failedInOrder(runs: readonly PlannedRun[], course: Course): readonly PlannedRun[] {
+  const failed = runs.filter(({ run }) => run.smallestFailure !== undefined);
+  return inOrderOfWork(failed, failureOf, course);
+}
+
+/** The first failure. If its test is hidden, also the first failure that a student can see. */
+function shownFirst(runs: readonly PlannedRun[], course: Course): readonly PlannedRun[] {
+  const failed = failedInOrder(runs, course);
+  const visible = failed.find(({ run }) => run.test.origin?.isHidden !== true);
+  return failed.filter((failure, i) => i === 0 || failure === visible);
+}
+
+function failureOf({ run }: PlannedRun): FailureOfTest {
+  return { testId: run.test.id, ...run.smallestFailure!.failure };
 }
 
 /**

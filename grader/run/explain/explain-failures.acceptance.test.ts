@@ -1,0 +1,71 @@
+/** Goal: only the failure that is shown first costs much work. Method: grade a lab1 whose delete does nothing. */
+import { failedClause } from '#grader/run/collect';
+import { type GradePool, makePool } from '#grader/run/make-pool';
+import { select } from '#grader/run/plan/plan';
+import { foldersFor } from '#grader/run/plan/solution';
+import { type RunTestsOptions, runTests } from '#grader/run/run-tests';
+import type { TestRun } from '#grader/run/test-run';
+import { inDelete } from '#grader/run/testing/broken-solution';
+
+const solution = inDelete("return { error: '' };");
+const pool = makePool(1);
+afterAll(() => {
+  pool.close();
+  solution.discard();
+});
+
+const BOTH = ['lab1/delete', 'lab1/acknowledged-survives-crash'];
+
+/** @param runApart runs the confirmations */
+async function grade(
+  test: readonly string[],
+  options: RunTestsOptions = {},
+  runApart: GradePool['runApart'] = (task, budget) => pool.runApart(task, budget),
+): Promise<readonly TestRun[]> {
+  const { parts, tests } = select({ parts: ['lab1'], test, seeds: 2 });
+  const folders = foldersFor({ name: 'labs', folder: solution.folder }, parts, new Set());
+  const watched = { submit: pool.submit.bind(pool), runFresh: pool.runFresh.bind(pool), runApart, close() {} };
+  return runTests(watched, folders, tests, options);
+}
+
+test('every failure is confirmed and has its clause, but only the first one is shrunk', async () => {
+  const confirmed: unknown[] = [];
+  const runs = await grade(BOTH, {}, (task, budget) => {
+    confirmed.push([task.testId, task.kind === 'explain' && task.maxEvents > 0]);
+    return pool.runApart(task, budget);
+  });
+  expect(confirmed).toEqual([
+    ['lab1/delete', true],
+    ['lab1/acknowledged-survives-crash', false],
+  ]);
+  expect(runs.map((run) => [run.isUnshrunk, failedClause(run)?.function])).toEqual([
+    [false, 'rawDelete'],
+    [true, 'rawDelete'],
+  ]);
+});
+
+test('the first failure is explained as if its test had run alone', async () => {
+  const [[first], [alone]] = [await grade(BOTH), await grade(BOTH.slice(0, 1))];
+  expect(first!.explanation!.variation).toEqual(alone!.explanation!.variation);
+  expect(first!.smallestFailure!.failure.message).toBe(alone!.smallestFailure!.failure.message);
+});
+
+test('shrinking changes no verdict, seed or hash', async () => {
+  const decided = (run: TestRun): unknown => [run.verdict(), run.smallestFailure!.seed, run.summary()];
+  const all = await grade(BOTH, { shrinksAll: true });
+  expect(all.map(({ isUnshrunk }) => isUnshrunk)).toEqual([false, false]);
+  expect((await grade(BOTH)).map(decided)).toEqual(all.map(decided));
+});
+
+test('a failure that comes first only after the confirmations is shrunk then', async () => {
+  const runs = await grade(BOTH, {}, async (task, budget) => {
+    const end = await pool.runApart(task, budget);
+    if (task.testId !== 'lab1/delete' || end.kind !== 'done' || end.result.kind !== 'explain') return end;
+    const explained = { ...end.result.explained!, verdict: 'unknown' as const };
+    return { ...end, result: { ...end.result, explained } };
+  });
+  expect(runs.map((run) => [run.verdict(), run.isUnshrunk])).toEqual([
+    ['unknown', false],
+    ['violation', false],
+  ]);
+});
