@@ -11,7 +11,7 @@ import { pagePaths } from './page-path';
 /** What a report knows about a failure in addition to the test's result. */
 export type Explanation = Pick<
   FailureFacts,
-  'headline' | 'story' | 'clues' | 'earlier' | 'hint' | 'debug' | 'settings' | 'isShrunk'
+  'headline' | 'story' | 'clues' | 'earlier' | 'hint' | 'debug' | 'settings' | 'isShrunk' | 'isScripted'
 >;
 
 /** The facts without hints and commands. */

@@ -40,7 +40,10 @@ export function printFailure(
   const rest = test.failure!.report === null ? 'in the results of --json' : 'in the report';
   return fitted(failureFacts(test, explanation, style), room, (view) => [
     ...printHeading(test, view, style),
-    ...viewParagraphs(view, { ...style, rest }).flatMap((lines) => ['', ...lines]),
+    // The notices belong to the heading.
+    ...viewParagraphs(view, { ...style, rest }).flatMap((lines, i) =>
+      i === 0 && view.notices.length > 0 ? lines : ['', ...lines],
+    ),
     '',
     ...view.actions.flatMap((action) => printAction(action, style)),
   ]);

@@ -34,6 +34,7 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
     seed: smallestFailure!.seed,
     shownSeed,
     isShrunk: explained.isShrunk,
+    isScripted: test.kind === 'simulated' && test.method === 'scripted',
     verdict,
     property,
     message,

@@ -49,8 +49,8 @@ export function writeReport(source: ReportSource): string | undefined {
 }
 
 export function explanationOf({ report }: ReportSource): Explanation {
-  const { headline, story, clues, earlier, hint, debug, settings, isShrunk } = report;
-  return visibleTexts({ headline, story, clues, earlier, hint, debug, settings, isShrunk });
+  const { headline, story, clues, earlier, hint, debug, settings, isShrunk, isScripted } = report;
+  return visibleTexts({ headline, story, clues, earlier, hint, debug, settings, isShrunk, isScripted });
 }
 
 /**

@@ -43,6 +43,12 @@ test.each([
   expect([symptom?.steps, clause?.step]).toEqual([[1, 2], 1]);
 });
 
+test('a scripted test has a story only if the harm comes later than the wrong call', () => {
+  const facts = { isScripted: true, story: story(on('node 1'), on('node 2')) };
+  const hasStory = (step: number): boolean => view({ ...facts, clues: [{ ...CLAUSE, step }] }).symptom !== undefined;
+  expect([1, 2, 3].map(hasStory)).toEqual([true, false, false]);
+});
+
 test('a clause that is no step of the story hides the violation and its headline', () => {
   const facts = { headline: 'Headline', story: story(on('node 1'), CRASH) };
   expect(view({ ...facts, clues: [CLAUSE] })).toMatchObject({ title: 'Title', symptom: undefined, clause: CLAUSE });

@@ -10,13 +10,13 @@ import type { CauseKind, Diagnosis } from '#harness/verdict/cause';
 import { abridge } from './abridge';
 import { type FailureReport, NO_REPLAY } from './report-data';
 
-type Optional = 'headline' | 'story' | 'clues' | 'earlier' | 'settings' | 'isShrunk' | 'hint' | 'hintCommands';
+type Optional = 'headline' | 'story' | 'clues' | 'earlier' | 'settings' | 'isShrunk' | 'isScripted';
 
 /** Everything that is known about a failure. A `FailureReport` has this shape. */
 export interface FailureFacts
   extends
     Pick<FailureReport, 'title' | 'verdict' | 'property' | 'message'>,
-    Partial<Pick<FailureReport, Optional | 'replay' | 'debug' | 'docs'>>,
+    Partial<Pick<FailureReport, Optional | 'hint' | 'hintCommands' | 'replay' | 'debug' | 'docs'>>,
     Pick<Diagnosis, 'cause' | 'stack'> {
   /** The path of the report, if one was written. */
   readonly reportPath?: string | undefined;
@@ -72,11 +72,11 @@ export interface Action {
 export function failureView(facts: FailureFacts, { stepsMax = STEPS_MAX }: ViewOptions = {}): FailureView {
   const isStub = facts.property === 'not implemented';
   const clause = facts.clues?.find((clue) => clue.kind === 'clause');
-  const story = isStub ? undefined : chooseStory(facts.story, clause);
+  const story = isStub ? undefined : chooseStory(facts, clause);
   // Unless the clause's call is in the story or has thrown the error, the violation may be a second bug.
   const hasSymptom = clause === undefined || story !== undefined || hasThrown(clause, facts);
   const { line, suspect } = isStub ? NO_MARK : chooseMark(facts, clause);
-  const actions = chooseHelp(facts, story !== undefined || (hasSymptom && clause !== undefined));
+  const actions = chooseHelp(facts, story !== undefined || line !== undefined || (hasSymptom && clause !== undefined));
   return {
     isStub,
     title: titleOfCause(facts) ?? (hasSymptom ? facts.headline : undefined) ?? facts.title,
@@ -127,16 +127,15 @@ function settingsNotice({ settings = [] }: FailureFacts): string[] {
   return named.length === 0 ? [] : [`In this run, ${named.join(', and ')}.`];
 }
 
-/** One wrong call needs no story, unless its harm shows only through a fault or on other machines. */
-function chooseStory(story: Story | undefined, clause: BrokenClause | undefined): Story | undefined {
+/** One wrong call needs no story, unless a fault or several machines take part in its harm. */
+function chooseStory({ story, isScripted }: FailureFacts, clause: BrokenClause | undefined): Story | undefined {
   if (story === undefined || clause === undefined) return story;
-  if (clause.step === undefined) return undefined;
-  const active = story.steps.flatMap(({ state = {}, messages = [] }) => [
-    ...Object.keys(state),
-    ...messages.map(({ from }) => from),
-  ]);
-  const machines = story.actors.filter(({ name, kind }) => kind === 'machine' && active.includes(name));
-  return machines.length > 1 || story.steps.some(({ fault }) => fault !== undefined) ? story : undefined;
+  const { actors, steps } = story;
+  // A scripted test may reject the call at once. Then the earlier steps only prepare it, and the last repeats it.
+  if (clause.step === undefined || (isScripted === true && clause.step >= steps.length - 1)) return undefined;
+  const changed = steps.flatMap(({ state = {} }) => Object.keys(state));
+  const machines = actors.filter(({ name, kind }) => kind === 'machine' && changed.includes(name));
+  return machines.length > 1 || steps.some(({ fault }) => fault !== undefined) ? story : undefined;
 }
 
 function hasThrown({ place }: BrokenClause, { verdict, stack = [] }: FailureFacts): boolean {

@@ -21,6 +21,8 @@ export interface FailureReport extends Pick<Diagnosis, 'cause' | 'stack'> {
   readonly shownSeed: number;
   /** Whether the report shows a smaller run than that of `seed`. */
   readonly isShrunk?: boolean | undefined;
+  /** Whether the test makes a fixed sequence of calls, and is neither a simulation nor an exploration. */
+  readonly isScripted?: boolean | undefined;
   readonly verdict: Verdict;
   /** The violated property: `linearizability`. */
   readonly property: string;
