@@ -46,7 +46,7 @@ test('the example has at most 15 lines of code', () => {
 test('the example fails with a story and without points, and --last-failure repeats the failure', async () => {
   const { status, stdout } = await grade(`--file ${EXAMPLE} --solution ./labs`);
   expect(status).toBe(EXIT.pointsLost);
-  expect(stdout).toMatch(/partitioned from.*calls `put.*expected no answer, found "ok".*--file .*your tests: fail/s);
+  expect(stdout).toMatch(/\d {2}Store [^\n]*cut off.*expected no answer, found "ok".*--file .*your tests: fail/s);
   expect(stdout).not.toMatch(/\d points?\b|typekv next/);
   const again = await grade('--last-failure --in-process --solution ./labs');
   expect(again.stdout).toMatch(/expected no answer, found "ok".*--file /s);

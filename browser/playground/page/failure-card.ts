@@ -44,15 +44,20 @@ export function failureCard(
   const { report, run } = details ?? {};
   const view = failure && failureView(resultFacts(test, report));
   const symptom = view?.symptom;
-  const evidence = [view && picture(view, report, actions), symptom && message(symptom.message, actions)];
+  const evidence = [view && picture(view, report, actions), symptom && message(failure!.message, actions)];
   return element(
     'section',
     { class: `card ${verdict === 'pass' ? 'passed' : 'failed'}`, 'aria-label': 'Test' },
     element('h2', {}, view?.title ?? test.name),
-    element('p', { class: 'verdict' }, view === undefined ? verdict : describeVerdict(view)),
+    element(
+      'p',
+      { class: 'verdict' },
+      view === undefined ? verdict : view.isStub ? 'to do' : (symptom?.name ?? 'failed'),
+    ),
     ...(view?.notices ?? []).map((notice) => element('p', {}, notice)),
     // The message of an exception says more than the steps that led to it.
     ...(verdict === 'crash' ? evidence.toReversed() : evidence),
+    view?.isShrunk === true ? element('p', {}, 'These values come from a shrunk run.') : undefined,
     ...(details === undefined ? [] : [help(details.help, actions)]),
     report && button(`Raw trace: all ${quantity(report.events.length, 'event')}`, {}, () => actions.showTrace(report)),
     run &&
@@ -61,10 +66,6 @@ export function failureCard(
       ),
     button('Run only this test', { title: id }, () => actions.run(id)),
   );
-}
-
-function describeVerdict({ isStub, isShrunk, symptom }: FailureView): string {
-  return isStub ? 'not implemented yet' : `${symptom?.name ?? 'failed'}${isShrunk ? ' (in a shrunk run)' : ''}`;
 }
 
 /** The marked line, or the function of the clause, or the line that threw. A stub is no mistake. */
