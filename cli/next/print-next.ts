@@ -78,7 +78,10 @@ export function printAssignment(next: NextTest): string[] {
   const { test, stub, columns } = shown;
   const { id, points } = test;
   const view = failureView(resultFacts(test));
-  const title = [view.title, `(${id}, ${quantity(points, 'point')})`];
+  const title = [
+    view.title,
+    `(${id}, ${quantity(points, 'point')})${view.isShrunk && !view.isStub ? ', in a shrunk run' : ''}`,
+  ];
   return [
     ...(stub === undefined
       ? []
