@@ -26,7 +26,7 @@ export const WALKS: readonly Walk[] = [
   {
     page: 'README.md',
     skipped: { 'npm ci && npm test': 'CI runs it', 'npm ci && npx typekv grade': 'CI grades the whole reference' },
-    before: { 'npm run grade lab1': ({ home }) => writeUnsyncedLab1(home) },
+    before: { 'npx typekv grade lab1': ({ home }) => writeUnsyncedLab1(home) },
   },
   {
     page: 'docs/lab2b.md',
