@@ -52,12 +52,14 @@ export class FailingGradesBench {
   async run(count: number, measured: (grade: FailingGrade) => void): Promise<readonly FailingGrade[]> {
     const passing = new Map<string, number>();
     const grades: FailingGrade[] = [];
-    // The first grade of a checkout compiles TypeKV itself.
-    const { mutant: first } = chooseMutants(1)[0]!;
-    await this.grade('warm-up', first, ['--test', first.kill!.test]);
     for (const { mutant, part } of chooseMutants(count)) {
-      if (!passing.has(part)) passing.set(part, await this.grade(part, { edits: [] }, [part]));
-      const failingSeconds = await this.grade(mutant.id, mutant, [part]);
+      if (!passing.has(part)) {
+        // A student has graded before, so the caches of the compilers and the results of earlier parts exist.
+        await this.grade(mutant, [part, '--test', mutant.kill!.test]);
+        passing.set(part, await this.grade({ id: part, edits: [] }, [part, '--fresh']));
+      }
+      // The mutant changes the part, so all its tests run again.
+      const failingSeconds = await this.grade(mutant, [part]);
       grades.push({ id: mutant.id, failingSeconds, passingSeconds: passing.get(part)! });
       measured(grades.at(-1)!);
     }
@@ -75,14 +77,15 @@ export class FailingGradesBench {
    * Grades as a student does, with the type check. Returns the processor time of all processes, in seconds.
    * @param tests the words that select the tests
    */
-  private async grade(name: string, mutant: Pick<Mutant, 'edits'>, tests: readonly string[]): Promise<number> {
+  private async grade(mutant: Pick<Mutant, 'id' | 'edits'>, tests: readonly string[]): Promise<number> {
     const { signal } = this.ending;
     signal.throwIfAborted();
-    const home = join(this.folder, name);
+    const home = join(this.folder, 'project');
+    removeFolder(home);
     const problem = injectMutant(mutant, home);
-    assert(problem === undefined, `${name} does not apply: ${problem}`);
+    assert(problem === undefined, `${mutant.id} does not apply: ${problem}`);
     const folders = ['--solution', join(home, 'reference'), '--report', join(home, 'reports')];
-    const words = ['grade', ...tests, ...folders, '--fresh'];
+    const words = ['grade', ...tests, ...folders];
     const child = spawn(process.execPath, [join(PROJECT_ROOT, 'typekv'), ...words], { stdio: 'ignore', signal });
     // An abort is reported as an error, before the process closes.
     child.on('error', () => undefined);
@@ -93,7 +96,7 @@ export class FailingGradesBench {
     clearInterval(sampling);
     signal.throwIfAborted();
     const expected = mutant.edits.length === 0 ? EXIT.pass : EXIT.pointsLost;
-    assert(code === expected, `the grade of ${name} ended with ${String(code)} instead of ${expected}`);
+    assert(code === expected, `the grade of ${mutant.id} ended with ${String(code)} instead of ${expected}`);
     return [...ticks.values()].reduce((sum, each) => sum + each, 0) / TICKS_PER_SECOND;
   }
 }

@@ -137,7 +137,7 @@ function helpFor(failed: TestResult, { course, solution }: GradedCode): FailureH
 
 /**
  * The shell command that reproduces a failure. It names the seed, because the playground writes no replay file of the
- * shrunk run to disk. The command shrinks that seed's run again, with the same result.
+ * run to disk. The command shrinks that seed's run, with the same result as for a grade's first failure.
  */
 function seedCommand({ test, smallestFailure }: TestRun, code: GradedCode): string {
   return replayCommand({ kind: 'seed', testId: test.id, seed: smallestFailure!.seed }, code);

@@ -41,7 +41,7 @@ export interface GradeEvents {
    * @param place the location of its loop: `labs/lab1/raw-api.ts:33`
    */
   looping(place: string): void;
-  /** Reports how many failures remain to be shrunk. */
+  /** Reports how many failures remain to be explained. */
   shrinking(left: number): void;
 }
 
@@ -82,9 +82,9 @@ export interface FailureDetails {
   readonly same: readonly string[];
   /** The documentation and the hint for the failure. */
   readonly help: FailureHelp;
-  /** The shrunk run. */
+  /** The failing run. Only that of the first failure is shrunk. */
   readonly report: FailureReport | undefined;
-  /** The shrunk run, for opening it in the debugger. `undefined` if it has no events to step through. */
+  /** That run, for opening it in the debugger. `undefined` if it has no events to step through. */
   readonly run: FailedRun | undefined;
 }
 
