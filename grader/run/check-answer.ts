@@ -11,7 +11,12 @@ export function isTaskResult(value: unknown, task: GradeTask): value is TaskResu
   if (task.kind === 'guess') return value.guess === undefined || isLineClue(value.guess, 'guess');
   if (task.kind === 'trial') return isTrial(value);
   if (task.kind === 'explain')
-    return isHash(value.traceHash) && Array.isArray(value.original) && isExplained(value.explained);
+    return (
+      isHash(value.traceHash) &&
+      Array.isArray(value.original) &&
+      isExplained(value.explained) &&
+      (value.checked === undefined || areCheckedCalls(value.checked))
+    );
   const { runs, failure, covered, output, overlaid = [] } = value;
   if (!Array.isArray(runs) || runs.length > task.seeds || !runs.every((run, i) => isRun(run, task.firstSeed + i)))
     return false;

@@ -113,8 +113,8 @@ function failureOf(run: TestRun, { code, replayed, reportOf }: AboutRun): TestFa
   };
 }
 
-export function failedClause({ explanation }: TestRun): FailedClause | undefined {
-  const [first] = explanation?.checked.clues ?? [];
+export function failedClause({ explanation, checked }: TestRun): FailedClause | undefined {
+  const [first] = (explanation?.checked ?? checked)?.clues ?? [];
   return first?.kind === 'clause'
     ? {
         text: first.claim.replaceAll('`', ''),

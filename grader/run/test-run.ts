@@ -4,7 +4,13 @@ import type { Failure, Verdict } from '#harness/verdict/verdict';
 import type { Clue } from '#harness/story/clue';
 import type { CpuBudget } from '#harness/workers/pool/cpu-budget';
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { type ExplainedFailure, NO_OUTPUT, type SeedResult, type SeedsResult } from '#grader/worker/task';
+import {
+  type CheckedCalls,
+  type ExplainedFailure,
+  NO_OUTPUT,
+  type SeedResult,
+  type SeedsResult,
+} from '#grader/worker/task';
 
 import type { Chunk } from './plan/seed-order';
 
@@ -22,7 +28,9 @@ export class TestRun {
   private failure: Failure | undefined;
   /** The failing run, for the report. */
   explanation: ExplainedFailure | undefined;
-  /** Whether `explanation` is brief, because another failure is shown first. See `explainFailures`. */
+  /** What the contracts have seen in a failing run that has no `explanation`, because it is too long. */
+  checked: CheckedCalls | undefined;
+  /** Whether the failure is explained only briefly, because another failure is shown first. See `explainFailures`. */
   isUnshrunk = false;
   /** Why the run that should have explained the failure has not ended. */
   whyUnexplained: string | undefined;

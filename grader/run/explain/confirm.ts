@@ -59,6 +59,12 @@ export function explainTask({ course, plan, folders, run }: PlannedRun, maxEvent
 const SHRINK_EVENTS_MAX = 300_000;
 
 /**
+ * A longer run gets a report only if it is shrunk. Keeping its events costs several times as much as the run itself,
+ * and a report could show only some of them. The trace hash does not depend on whether events are kept.
+ */
+const BRIEF_EVENTS_MAX = 10_000;
+
+/**
  * Runs a failing seed again in another process before it is reported, and shrinks it there. The report shows the shrunk
  * run. If the two runs of the seed differ, the nondeterminism is reported instead.
  *
@@ -70,22 +76,23 @@ export async function confirmFailure(
   { isBrief }: { readonly isBrief: boolean },
 ): Promise<void> {
   const { run } = failed;
-  const task = { ...explainTask(failed, isBrief ? 0 : SHRINK_EVENTS_MAX), isBrief };
+  const task = explainTask(failed, isBrief ? 0 : SHRINK_EVENTS_MAX);
+  const { traceHash: hash, events } = run.runOf(task.seed)!;
+  const checksOnly = isBrief && events > BRIEF_EVENTS_MAX;
   run.isUnshrunk = false;
   const usedBefore = run.budget.usedSeconds;
-  const end = await pool.runApart(task, run.budget);
+  const end = await pool.runApart({ ...task, isBrief, checksOnly }, run.budget);
   run.explainSeconds += run.budget.usedSeconds - usedBefore;
   // The explanation is optional. If it fails, report the failure as it was found.
   if (end.kind === 'broken') run.whyUnexplained = end.message.split('\n', 1)[0];
   if (end.kind === 'died') run.whyUnexplained = `the process that repeats the run has ended (${end.death.kind}).`;
   if (end.kind !== 'done' || end.result.kind !== 'explain') return;
-  const { traceHash, explained } = end.result;
-  const hash = run.runOf(task.seed)!.traceHash;
+  const { traceHash, explained, checked } = end.result;
   if (traceHash !== hash)
     return reportDifference(run, traceHash, await compareRuns(pool, { ...task, maxEvents: 0, compares: true }));
   run.explanation = explained;
-  if (explained === undefined) return;
-  run.replaceFailure(explained);
+  run.checked = checked;
+  if (explained !== undefined) run.replaceFailure(explained);
   run.isUnshrunk = isBrief;
 }
 
@@ -102,7 +109,7 @@ async function compareRuns(pool: GradePool, task: ExplainTask): Promise<string> 
 
 function reportDifference(run: TestRun, hash: string, difference: string): void {
   const { seed, failure } = run.smallestFailure!;
-  run.explanation = undefined;
+  run.explanation = run.checked = undefined;
   const message =
     `Seed ${seed} gave different runs in two processes: trace hashes ${run.runOf(seed)!.traceHash} and ${hash}. ` +
     `Something in the solution is not a function of its inputs.\n${difference}\nThe first run failed with: ` +

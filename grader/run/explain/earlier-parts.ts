@@ -44,9 +44,9 @@ export class EarlierParts {
   }
 
   /** In the order of the course, except that the part with a broken clause comes first. */
-  private suspects({ test, explanation }: TestRun): readonly Part[] {
-    if (explanation === undefined || explanation.property === 'not implemented') return [];
-    const { used, clues } = explanation.checked;
+  private suspects({ test, smallestFailure, explanation, checked = explanation?.checked }: TestRun): readonly Part[] {
+    if (checked === undefined || smallestFailure!.failure.property === 'not implemented') return [];
+    const { used, clues } = checked;
     const earlier = this.code.course
       .suiteOfTest(test.id)!
       .buildsOn()

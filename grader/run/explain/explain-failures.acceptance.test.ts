@@ -1,11 +1,14 @@
 /** Goal: only the failure that is shown first costs much work. Method: grade a lab1 whose delete does nothing. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
 import { failedClause } from '#grader/run/collect';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import { type RunTestsOptions, runTests } from '#grader/run/run-tests';
 import type { TestRun } from '#grader/run/test-run';
-import { inDelete } from '#grader/run/testing/broken-solution';
+import { breakReference, inDelete } from '#grader/run/testing/broken-solution';
 
 const solution = inDelete("return { error: '' };");
 const pool = makePool(1);
@@ -67,5 +70,18 @@ test('a failure that comes first only after the confirmations is shrunk then', a
   expect(runs.map((run) => [run.verdict(), run.isUnshrunk])).toEqual([
     ['unknown', false],
     ['violation', false],
+  ]);
+});
+
+test('a long run that is not shown first is confirmed and has its clause, but no report', async () => {
+  const { folder, discard } = breakReference({});
+  const file = join(folder, 'lab4b', 'prewrite.ts');
+  writeFileSync(file, readFileSync(file, 'utf8').replace('if (errors.length === 0) for (', 'for ('));
+  const { parts, tests } = select({ parts: ['lab4b'], test: ['prewrite-all-or-nothing', 'transfers'], seeds: 1 });
+  const runs = await runTests(pool, foldersFor({ name: 'labs', folder }, parts, new Set()), tests).finally(discard);
+  const told = (run: TestRun): unknown => [run.verdict(), failedClause(run)?.function, run.explanation !== undefined];
+  expect(runs.map(told)).toEqual([
+    ['violation', 'kvPrewrite', true],
+    ['stuck', 'kvPrewrite', false],
   ]);
 });
