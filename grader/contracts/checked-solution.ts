@@ -3,8 +3,9 @@ import { basename, dirname, sep } from 'node:path';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import type { CheckedCalls, PartFolders } from '#grader/worker/task';
 import { type RunOptions, runScenario } from '#harness/scenario/run-scenario';
-import type { CodeSource } from '#harness/simulation/code-source';
+import type { CodeSource, CodeWatcher } from '#harness/simulation/code-source';
 import type { Place } from '#harness/story/clue';
+import type { TraceEvent } from '#harness/trace/trace';
 import type { CodePlace } from '#harness/workers/loader/code-place';
 import { type CompileOptions, type CompiledModule, compileModule } from '#harness/workers/loader/compile';
 import { evaluate, toJavaScript } from '#harness/workers/loader/javascript';
@@ -23,6 +24,8 @@ export interface CheckedRun extends CheckedCalls {
   readonly errors: readonly unknown[];
   /** If no clause is broken, it equals the hash of the run without contracts. */
   readonly traceHash: string;
+  /** Empty unless events are kept. A note of the kind `clause` says where the clause broke. */
+  readonly trace: readonly TraceEvent[];
 }
 
 type Members = Record<string, unknown>;
@@ -37,27 +40,46 @@ export class CheckedSolution {
   private used = new Set<string>();
   /** The number of modules that are being loaded. Loading a module does not count as using it. */
   private loading = 0;
+  /** The watcher of the actor that has last loaded a module. Each actor has its own copy of a function. */
+  private watcher: CodeWatcher | undefined;
 
   /** @param newLoader creates the loader of the solution, with the given compiler */
   constructor(
     private readonly folders: PartFolders,
     newLoader: (compile: typeof compileModule) => CodeSource,
   ) {
-    this.code = newLoader((options) => this.compile(options));
+    const loader = newLoader((options) => this.compile(options));
+    this.code = {
+      hasPart: (folder) => loader.hasPart?.(folder) ?? true,
+      instance: (watcher) => {
+        const scope = loader.instance(watcher);
+        const load = (name: string): never => {
+          this.watcher = watcher;
+          return scope.load<never>(name);
+        };
+        return { load };
+      },
+    };
   }
 
   /** The run ends at the first broken clause. */
   async run(
     test: SimulatedTest,
-    options: Pick<RunOptions, 'seed' | 'variation' | 'onStart' | 'beats'>,
+    options: Pick<RunOptions, 'seed' | 'variation' | 'onStart' | 'beats'> & { readonly keepEvents?: boolean },
   ): Promise<CheckedRun> {
     const monitor = (this.monitor = new Monitor());
     // The optional labs change the rules of earlier parts.
     this.hasContracts = COURSE_PARTS.some(({ name }) => name === test.part);
     const used = (this.used = new Set());
     const afterEvent = (): boolean => monitor.isDone;
-    const { traceHash } = await runScenario(test, { ...options, code: this.code, keepEvents: false, afterEvent });
-    return { clues: monitor.clues, examNote: monitor.examNote, used: [...used], errors: monitor.errors, traceHash };
+    const { traceHash, trace } = await runScenario(test, {
+      keepEvents: false,
+      ...options,
+      code: this.code,
+      afterEvent,
+    });
+    const { clues, examNote, errors } = monitor;
+    return { clues, examNote, used: [...used], errors, traceHash, trace };
   }
 
   private compile(options: CompileOptions): CompiledModule {
@@ -86,7 +108,8 @@ export class CheckedSolution {
         ...placeAt(namedFunctions(code).find((each) => each.name === own)?.start),
         function: own,
       });
-      const wrapper = this.monitor.checked({ name, contract: contract as AnyContract, place }, original as never);
+      const checked = { name, contract: contract as AnyContract, place, watcher: this.watcher };
+      const wrapper = this.monitor.checked(checked, original as never);
       wrappers.add(wrapper);
       return wrapper;
     };

@@ -1,6 +1,6 @@
 /** Words the three questions about a case, and their keys. */
 import { anchorOf, recordOf } from '#grader/catalogue/properties';
-import { withoutDetails } from '#harness/report/story/tell-story';
+import { withoutDetails } from '#harness/report/story/violation';
 import { type Comparison, differs } from '#harness/story/comparison';
 import { PARTS } from '#kit/parts';
 

@@ -2,15 +2,24 @@
 import { recordOf } from '#grader/catalogue/properties';
 import type { ExplainedFailure } from '#grader/worker/task';
 import { type FailingPart, failingPart } from '#harness/report/failing-part';
+import { isSimulation } from '#harness/report/model/event-data';
 import { reportEvents, withoutIdle } from '#harness/report/report-events';
 import { reportFault } from '#harness/report/report-fault';
-import { type Episode, callIn, endIndex, eventsOfKind, inputText } from '#harness/report/story/episodes';
 import { explainRun } from '#harness/report/story/explain-run';
 import type { FailedRun } from '#harness/report/story/failed-run';
+import {
+  type Reaction,
+  callIn,
+  callerOf,
+  endIndex,
+  eventsOfKind,
+  inputText,
+  isFault,
+} from '#harness/report/story/reactions';
 import { sentenceFor } from '#harness/report/story/sentences';
-import { capitalized, subjectIn } from '#harness/report/story/subject';
+import { subjectIn } from '#harness/report/story/subject';
 import { tellStory } from '#harness/report/story/tell-story';
-import { isFault } from '#harness/report/story/witness';
+import { capitalized } from '#harness/report/story/wording';
 import { STEPS_MAX, type Story } from '#harness/story/story';
 import { messageDetail } from '#harness/trace/facts';
 import type { TraceEvent } from '#harness/trace/trace';
@@ -41,7 +50,12 @@ export function traceScene(
   const story = point && storyUpTo(point.passed, run);
   const givens = point === undefined ? [] : describeGivens(point, run);
   if (point === undefined || story === undefined || givens.length > DETAILS_MAX)
-    return { story: explainRun(runOf(failure, failure.part)).story, givens: [], effects: [], question: undefined };
+    return {
+      story: explainRun(runOf(failure, failure.part), STEPS_MAX).story,
+      givens: [],
+      effects: [],
+      question: undefined,
+    };
   const { effect } = point;
   const question = QUESTIONS[effect.label] ?? `What happens to ${code(effect.label)} in the last step, if anything?`;
   return { story, givens, effects: [effect], question: isPredictable(point, mutation) ? question : undefined };
@@ -49,11 +63,13 @@ export function traceScene(
 
 function runOf(failure: ExplainedFailure, { events, isScripted, names }: FailingPart): FailedRun {
   const { verdict, property, faults, operations = [], anomaly, subject } = failure;
+  // The step of the broken clause would give the answer away.
+  const shown = reportEvents(events).filter(({ kind }) => kind !== 'clause');
   return {
     ...{ verdict, property, anomaly, subject, illegalOperations: operations, topic: recordOf(property).topic },
     // The test's own message would explain the right result.
     message: `The test fails, because the property ${code(property)} is violated.`,
-    events: isScripted ? withoutIdle(reportEvents(events)) : reportEvents(events),
+    events: isScripted ? withoutIdle(shown) : shown,
     faults: isScripted ? [] : faults.map((fault) => reportFault(fault, names)),
   };
 }
@@ -67,34 +83,35 @@ function withSubjectsOf(failed: readonly TraceEvent[], passed: readonly TraceEve
 
 /** The earlier steps that can decide a step, and then its input. `undefined` if they do not fit into a story. */
 function storyUpTo(step: RunStep, whole: FailedRun): Story | undefined {
-  const { episode, episodes } = step;
-  const start = episode.events[0]!.index;
-  const ended = episodes.filter((each) => endIndex(each) < start);
+  const { reaction, reactions } = step;
+  const start = reaction.events[0]!.index;
+  const ended = reactions.filter((each) => endIndex(each) < start);
   // If the trace has the state of a node, earlier steps matter only through that state.
   const earlier = stateBefore(step).has('log') ? [] : ended.filter(leavesTraces);
   if (earlier.length >= STEPS_MAX - 1) return undefined;
   const run = { ...whole, events: whole.events.slice(0, start + 1), illegalOperations: [] };
-  const input = { ...episode, events: episode.events.slice(0, 1), changes: new Map() };
-  // Without a culprit, no step is told as a wrong answer.
-  const told = tellStory(run, subjectIn(run), { episodes: [...earlier, input], culprit: undefined }, [...ended, input]);
-  const steps = told.story.steps.slice(0, told.episodes.indexOf(input) + 1);
-  const say = `${capitalized(describeInput(episode))}.`;
+  const [first] = reaction.events;
+  const input = { ...reaction, index: start, events: [first!], changes: new Map(), answer: undefined, end: undefined };
+  // Without a focus, no step is told as a wrong answer.
+  const told = tellStory(run, subjectIn(run), { told: [...earlier, input] }, [...ended, input]);
+  const steps = told.story.steps.slice(0, -1);
+  const say = `${capitalized(describeInput(reaction))}.`;
   return { actors: told.story.actors, steps: steps.with(-1, { ...steps.at(-1)!, say }) };
 }
 
-function leavesTraces(episode: Episode): boolean {
-  return isFault(episode) || episode.changes.size > 0 || eventsOfKind(episode, 'write').length > 0;
+function leavesTraces(reaction: Reaction): boolean {
+  return isFault(reaction) || reaction.changes.size > 0 || eventsOfKind(reaction, 'write').length > 0;
 }
 
 /** Unlike the sentence of a report, it is never cut, because the reader of a sheet cannot open the trace. */
-function describeInput(episode: Episode): string {
-  const { cause, actor, origin } = episode;
-  const { fake, actorKind } = callIn(episode) ?? {};
-  const message = fake ?? (origin && { ...origin.send.data, from: origin.send.actor });
+function describeInput(reaction: Reaction): string {
+  const [{ cause, input }, actor] = [reaction, callerOf(reaction)];
+  const { fake, actorKind } = callIn(reaction) ?? {};
+  const message = fake ?? (cause === 'delivery' && input ? { ...input.send.data, from: input.send.actor } : undefined);
   if (message !== undefined)
     return `${actor} receives ${code(`${message.type}, ${messageDetail(message)}`)} from ${message.from}`;
-  if (cause === 'request') return `${actor} calls ${code(inputText(episode))}`;
-  return `the test calls ${code(inputText(episode))}${actorKind === undefined ? '' : ` in ${actor}`}`;
+  if (cause === 'request') return `${actor} calls ${code(inputText(reaction))}`;
+  return `the test calls ${code(inputText(reaction))}${actorKind === undefined ? '' : ` in ${actor}`}`;
 }
 
 /** The state before the turning point, what fakes return in it, and the faults that the test injects meanwhile. */
@@ -102,20 +119,22 @@ function describeGivens({ passed, failed }: TurningPoint, run: FailedRun): strin
   const state = [...stateBefore(passed)].map(([name, value]) => `${name} ${value}`);
   // The changed code may call a fake that the unchanged code does not.
   const during = [passed, failed].flatMap((step) => [
-    ...eventsOfKind(step.episode, 'result').flatMap(({ data: { method, gave } }) =>
+    ...eventsOfKind(step.reaction, 'result').flatMap(({ data: { method, gave } }) =>
       gave === undefined ? [] : `If it is called, ${method} ${gave.deed} ${gave.content}.`,
     ),
-    ...faultsDuring(step).map((fault) => `In this step: ${sentenceFor(fault, subjectIn(run), 0)}`),
+    ...faultsDuring(step).map(
+      (fault) => `In this step: ${sentenceFor(fault, { subject: subjectIn(run), told: [], all: [] })}`,
+    ),
   ]);
   return [...(state.length === 0 ? [] : [`The state: ${state.join('; ')}`]), ...new Set(during)];
 }
 
-function faultsDuring({ episodes, episode }: RunStep): Episode[] {
-  const later = episodes.slice(episodes.indexOf(episode) + 1);
+function faultsDuring({ reactions, reaction }: RunStep): Reaction[] {
+  const later = reactions.slice(reactions.indexOf(reaction) + 1);
   // A call that an injected error ends has no event after that error.
   const next = later.find(isInput)?.events[0]!.index ?? Infinity;
-  const end = (fault: Episode): number => Math.max(endIndex(episode), fault.cause === 'fault' ? next : 0);
-  return later.filter((each) => isFault(each) && endIndex(each) < end(each));
+  const end = (fault: Reaction): number => Math.max(endIndex(reaction), fault.cause === 'fault' ? next : 0);
+  return later.filter((each) => isFault(each) && !isSimulation(each.node) && endIndex(each) < end(each));
 }
 
 function isPredictable({ passed, failed }: TurningPoint, { change }: Mutation): boolean {
@@ -123,6 +142,6 @@ function isPredictable({ passed, failed }: TurningPoint, { change }: Mutation): 
   // If the states differ, the changed line has run earlier, and is not what decides this step.
   if (String([...state]) !== String([...stateBefore(failed)])) return false;
   // The settings decide which timers a tick ends, and the size of the group decides an election.
-  if (callIn(passed.episode)?.method === 'tick' || state.has('votes') || state.has('pre-votes')) return false;
+  if (callIn(passed.reaction)?.method === 'tick' || state.has('votes') || state.has('pre-votes')) return false;
   return !state.has('role') || !UNSHOWN.test(change.before);
 }

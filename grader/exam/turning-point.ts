@@ -4,14 +4,15 @@
  */
 import { stateFieldsIn } from '#harness/report/model/event-data';
 import type { ReportEvent } from '#harness/report/report-data';
-import { type Episode, answerIn, callIn, episodesIn, eventsOfKind, inputText } from '#harness/report/story/episodes';
+import { reactionsIn } from '#harness/report/story/grouping';
+import { type Reaction, callIn, callerOf, eventsOfKind, inputText } from '#harness/report/story/reactions';
 import { type ComparedValue, differs } from '#harness/story/comparison';
 
-/** One episode of a run. */
+/** One reaction of a run. */
 export interface RunStep {
   readonly events: readonly ReportEvent[];
-  readonly episodes: readonly Episode[];
-  readonly episode: Episode;
+  readonly reactions: readonly Reaction[];
+  readonly reaction: Reaction;
 }
 
 export interface TurningPoint {
@@ -32,12 +33,12 @@ export function findTurningPoint(
   const [real, changed] = [inputsIn(passedEvents), inputsIn(failedEvents)];
   for (const [i, failed] of changed.entries()) {
     const passed = real[i];
-    if (passed?.episode.actor !== failed.episode.actor) return undefined;
-    if (inputText(passed.episode) !== inputText(failed.episode)) return undefined;
-    const [expected, yours] = [effectsOf(passed.episode), effectsOf(failed.episode)];
+    if (passed === undefined || callerOf(passed.reaction) !== callerOf(failed.reaction)) return undefined;
+    if (inputText(passed.reaction) !== inputText(failed.reaction)) return undefined;
+    const [expected, yours] = [effectsOf(passed.reaction), effectsOf(failed.reaction)];
     const effect = [...expected].map(([label, value]) => ({ label, expected: value, yours: yours.get(label)! }));
     // A test checks the batch of a fake peer before it writes it, so the failure itself can be why a write is missing.
-    const isCut = i === changed.length - 1 && isFakePeer(failed.episode);
+    const isCut = i === changed.length - 1 && isFakePeer(failed.reaction);
     const first = effect.find((each) => differs(each) && !(isCut && each.label === 'writes'));
     if (first !== undefined) return { passed, failed, effect: first };
   }
@@ -45,40 +46,40 @@ export function findTurningPoint(
 }
 
 function inputsIn(events: readonly ReportEvent[]): RunStep[] {
-  const episodes = episodesIn(events);
-  return episodes.filter(isInput).map((episode) => ({ events, episodes, episode }));
+  const reactions = reactionsIn(events).toSorted((left, right) => left.events[0]!.index - right.events[0]!.index);
+  return reactions.filter(isInput).map((reaction) => ({ events, reactions, reaction }));
 }
 
-export function isInput({ cause }: Episode): boolean {
+export function isInput({ cause }: Reaction): boolean {
   return cause === 'call' || cause === 'request' || cause === 'delivery';
 }
 
 /** The test sets the state of such a peer, so its changes are no effects of the solution. */
-function isFakePeer(episode: Episode): boolean {
-  return callIn(episode)?.actorKind === 'fake peer';
+function isFakePeer(reaction: Reaction): boolean {
+  return callIn(reaction)?.actorKind === 'fake peer';
 }
 
-/** What the solution does in an episode, by label. The effects that are easier to ask about come first. */
-function effectsOf(episode: Episode): ReadonlyMap<string, string> {
-  const isRequest = episode.cause === 'request';
-  const results = eventsOfKind(episode, 'result').flatMap(({ data: { deed, content } }) =>
-    content === undefined ? [] : deed === 'returns' ? content : `${deed} ${content}`,
+/** What the solution does in an reaction, by label. The effects that are easier to ask about come first. */
+function effectsOf(reaction: Reaction): ReadonlyMap<string, string> {
+  const isRequest = reaction.cause === 'request';
+  const results = eventsOfKind(reaction, 'result').flatMap(({ data: { deed, content } }) =>
+    content === undefined || content === '' ? [] : deed === 'returns' ? content : `${deed} ${content}`,
   );
-  const sent = isRequest ? [] : eventsOfKind(episode, 'send', 'attempt').map(({ data }) => data.summary);
+  const sent = isRequest ? [] : eventsOfKind(reaction, 'send', 'attempt').map(({ data }) => data.summary);
   const list = (items: readonly (string | undefined)[]): string => items.join('; ') || 'none';
   const changeOf = (field: string): string =>
-    episode.changes.has(field) && !isFakePeer(episode) ? list([episode.changes.get(field)]) : 'unchanged';
+    reaction.changes.has(field) && !isFakePeer(reaction) ? list([reaction.changes.get(field)]) : 'unchanged';
   return new Map([
-    ['result', list(isRequest ? [answerIn(episode)?.result] : results)],
+    ['result', list(isRequest ? [reaction.end?.data.result] : results)],
     ...FIELDS.map((field) => [field, changeOf(field)] as const),
     ['messages', list(sent)],
-    ['writes', list(eventsOfKind(episode, 'write').map(({ data }) => data.operations))],
+    ['writes', list(eventsOfKind(reaction, 'write').map(({ data }) => data.operations))],
   ]);
 }
 
 /** The fields of the actor's state that are set before a step. */
-export function stateBefore({ events, episode }: RunStep): ReadonlyMap<string, string> {
-  const earlier = events.slice(0, episode.events[0]!.index).filter(({ actor }) => actor === episode.actor);
+export function stateBefore({ events, reaction }: RunStep): ReadonlyMap<string, string> {
+  const earlier = events.slice(0, reaction.events[0]!.index).filter(({ actor }) => actor === callerOf(reaction));
   const fields = new Map(earlier.flatMap((event) => Object.entries(stateFieldsIn(event) ?? {})));
   return new Map([...fields].flatMap(([name, value]) => (value === '' ? [] : [[name, String(value)] as const])));
 }

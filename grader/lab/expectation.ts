@@ -1,5 +1,5 @@
 import { check } from '#harness/checkers/check';
-import { capitalized } from '#harness/report/story/subject';
+import { capitalized } from '#harness/report/story/wording';
 import type { Property } from '#harness/verdict/property';
 import { valuesIn } from '#harness/trace/print-message';
 

@@ -20,16 +20,12 @@ function recordFacts(family: string, key: Uint8Array, bytes: Uint8Array | undefi
   return { record: 'data', family, keys: [printKey(family, key)], value: bytes && printData(value), values };
 }
 
-function printAnswer(answer: unknown): string {
-  return answer === undefined ? 'ok' : printData(answer);
-}
-
 /** Prints the answers and the disks of an instructor's own lab as the data that its code sees. */
 export const LAB_REPORTING: Reporting = {
   printers: {
     ...PLAIN_PRINTERS,
-    response: (_, response) => printAnswer(response),
-    answer: printAnswer,
+    response: (_, response) => printData(response),
+    answer: printData,
     key: printKey,
     record: printRecord,
     requestFacts: ({ request }) => ({ values: valuesIn(request) }),

@@ -1,4 +1,5 @@
 import type { ScenarioContext } from '#harness/scenario/context';
+import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { NodeDescription } from '#harness/scenario/node-description';
 import { clientAddress } from '#harness/simulation/address';
 import { purpose } from '#harness/simulation/choices/choices';
@@ -121,12 +122,15 @@ export class LabWorld {
       intercept: (message, from, to) => this.askInterceptors(message, from, to),
       fail: (error) => this.simulation.failWith(error),
     };
-    const simulated = this.context.store<Methods>(async (interfaces, code) => {
+    const simulated: SimulatedNode<Methods> = this.context.store<Methods>(async (interfaces, code) => {
       const description = new NodeDescription(this.simulation, interfaces);
       this.descriptions.set(name, description);
       const given = nodeFor(name, interfaces, description, neighbours);
       await interfaces.engine.open();
-      return (await startInScope(given, code, start)) ?? {};
+      const methods = await startInScope(given, code, start);
+      description.note();
+      if (interfaces.isAlive()) this.simulation.note(simulated.actor, 'started', () => ({}));
+      return methods ?? {};
     });
     simulated.disk.keepsOrder = true;
     const node = new LabNode(name, simulated, this.context);

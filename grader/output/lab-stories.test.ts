@@ -60,7 +60,7 @@ function pair(world: World, receive: (node: Node<Copy>, value: number) => number
 test('a story follows a wrong answer back to its message, without at and onDescribe, and skips the pings', async () => {
   const { steps } = await failureOf((world) => pair(world, (_, value) => value + 1)());
   expect(steps.slice(-3)).toEqual([
-    'At 54 ms, client 1 calls `set(7)` on primary, which sends `copy: value 7` to backup and answers `ok`.',
+    'At 54 ms, client 1 calls `set(7)` on primary, which answers `undefined`.',
     'Backup receives `copy: value 7` from primary.',
     'The value: expected 7, found 8.',
   ]);
@@ -205,7 +205,7 @@ test('a story follows a call without an answer to its ends, and skips a phase th
   expect((await failureOf(dropsAnAck)).steps).toEqual([
     'Client 1 calls `set(2)` on head, which sends `copy: value 2` to middle.',
     'Middle receives `copy: value 2` from head, and forwards it to tail.',
-    'Tail receives `copy: value 2` from middle, sets value to `2` and sends `ack: value 2` to head.',
+    'Tail receives `copy: value 2` from middle, and sets value to `2`.',
     'The test drops `ack: value 2` from tail to head.',
     'At 188 ms, tail receives `copy: value 2` from middle once more, and sends nothing.',
     'set(2): expected "ok", found no answer.',
@@ -318,4 +318,37 @@ test('what an invariant inspects is not the topic of another check', async () =>
     return steps;
   };
   expect(await storyWith(7)).toEqual(await storyWith());
+});
+
+test('a story has the partition that the test has made, and the call whose value is missing', async () => {
+  const { steps, story } = await failureOf(async (world) => {
+    const [first, second] = world.nodes(2, 'peer', (node: Node<Copy>) => {
+      const values: number[] = [];
+      node.onMessage((_, { value }) => void values.push(value));
+      return { add: (value: number) => node.send('peer 2', { type: 'copy', value }), read: () => values };
+    });
+    const client = world.client();
+    const heal = world.partition([second!]);
+    await client.call(first!, 'add', 100);
+    await world.sleep(10);
+    heal();
+    for (let value = 101; value < 108; value++) await client.call(first!, 'add', value);
+    await world.sleep(10);
+    const expected = [100, 101, 102, 103, 104, 105, 106, 107];
+    check('Copies', { what: 'the values', expected, found: second!.inspect('read'), at: second! });
+  });
+  expect(steps.slice(0, 2)).toEqual([
+    'Peer 2 is cut off.',
+    'Client 1 calls `add(100)` on peer 1, which answers `undefined`.',
+  ]);
+  expect(story.actors.map(({ name }) => name)).toEqual(['client 1', 'peer 1', 'peer 2']);
+});
+
+test('the first timer of a node that has done nothing since its start is not told as that start', async () => {
+  const { steps } = await failureOf(async (world) => {
+    const at = world.node('keeper', (node) => void node.runtime.setTimer(100, () => void node.disk.put('x', 1)));
+    await world.sleep(200);
+    check('Rule', { what: 'it', expected: 1, found: 2, at });
+  });
+  expect(steps[0]).toBe('At 100 ms, keeper writes `"x"=1`.');
 });

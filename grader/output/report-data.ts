@@ -60,7 +60,7 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
     anomaly,
     history: isScripted && leftOut > 0 ? '' : description,
   } satisfies Omit<FailureReport, 'story' | 'events' | 'actors'>;
-  const { story, clues } = explainRun({ ...report, topic, subject: explained.subject, events });
+  const { story, clues, clauseStep } = explainRun({ ...report, topic, subject: explained.subject, events });
   const failure = {
     ...explained,
     docs: docsOf(test, property, course),
@@ -78,7 +78,9 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
       ? { first: hintCommand(test.id, code, { more: false }), next: hintCommand(test.id, code) }
       : undefined,
     hint: firstHint({ id: test.id, verdict, failure }, course),
-    clues: allClues(run, explained.clue === undefined ? clues : [explained.clue], code.solution.folder),
+    clues: allClues(run, explained.clue === undefined ? clues : [explained.clue], code.solution.folder).map((clue) =>
+      clue.kind === 'clause' && clauseStep !== undefined ? { ...clue, step: clauseStep } : clue,
+    ),
   };
 }
 

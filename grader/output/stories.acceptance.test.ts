@@ -184,7 +184,7 @@ test('a story has the entry that was replaced, and the healing of the partition'
   ]);
 });
 
-test('a call that has only a description is told with that description', () => {
+test('a call and a result that have only descriptions are told with these', () => {
   const { story } = explainRun({
     ...{ verdict: 'violation', property: 'log', topic: 'log', message: 'Wrong.', faults: [], illegalOperations: [] },
     events: [
@@ -192,7 +192,7 @@ test('a call that has only a description is told with that description', () => {
       { at: 1, actor: 'cache', kind: 'result', data: { what: 'it is gone' } },
     ],
   });
-  expect(story.steps.map(({ say }) => say)).toEqual(['The test calls `evict "a"`.', 'Wrong.']);
+  expect(story.steps.map(({ say }) => say)).toEqual(['The test calls `evict "a"`: it is gone.', 'Wrong.']);
 });
 
 test('a run that is stuck says who waits for what, and which store is down', () => {
@@ -332,7 +332,7 @@ test.each(ALL)('the failure of %s has a short story, and fits on one screen besi
   const table = new Set(comparisonLines(report.story.comparison ?? [], 80));
   expect(lines.filter((line) => !table.has(line)).length).toBeLessThanOrEqual(SCREEN_LINES);
   // The path of the temporary folder may be too long for a line.
-  expect(lines.filter((line) => line.length > 80 && !line.includes('--solution'))).toEqual([]);
+  expect(lines.filter((line) => line.length > 80 && !line.includes(home))).toEqual([]);
 });
 
 test('a clue shows no file outside of the solution, whatever a worker names', () => {

@@ -124,7 +124,7 @@ function summaryOf(gap: readonly TraceEvent[], next: readonly TraceEvent[]): Tra
 }
 
 const CONDITIONS: ReadonlySet<string> = new Set(['start', 'crash', 'pause', 'resume']);
-const STATES: ReadonlySet<string> = new Set(['status', 'region', 'description']);
+const STATES: ReadonlySet<string> = new Set(['status', 'region', 'description', 'started', 'clause']);
 const BEGINNINGS: ReadonlySet<string> = new Set(['send', 'invoke', 'file']);
 /** The kinds of events that end a message or a call. */
 export const ENDS: ReadonlySet<string> = new Set(['receive', 'drop', 'return', 'file done']);

@@ -184,6 +184,7 @@ function instanceOf({ code, beats }: RunOptions, simulation: Simulation, actor: 
   return code.instance({
     replaceModule: changes && ((name, exports) => changes.replaceModule(actor, name, exports)),
     forbidden: (message) => simulation.fail(crash('forbidden call', message)),
+    brokeClause: (what) => simulation.note(actor, 'clause', () => ({ what })),
     output: simulation.output.writer((line) => simulation.record(actor, 'output', { line })),
     wantsOutput: () => !simulation.output.isCut,
   });

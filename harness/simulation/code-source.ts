@@ -38,6 +38,8 @@ export interface ModuleScope {
 export interface CodeWatcher {
   /** The code used something that would make a run irreproducible. `message` names the replacement. */
   forbidden(message: string): void;
+  /** A function of the code has broken a clause of its contract. */
+  brokeClause?(what: string): void;
   /** The code wrote a line to its console. */
   output(line: string): void;
   /** If this returns false, the console neither formats the next line nor calls `output`. Default: true. */

@@ -76,7 +76,7 @@ export type ResultNote = AnswerFacts & {
   what: string;
   /** `returns` and `throws` end the call. `answers` is about a command, and `calls` about a fake. */
   deed?: 'returns' | 'throws' | 'answers' | 'sends' | 'adds to the batch' | 'calls';
-  /** Describes the object of the deed: `3@2`. Missing if there is nothing to tell. */
+  /** Describes the object of the deed: `3@2`. Empty if there is nothing to tell. Without it, stories show `what`. */
   content?: string;
   /** For `answers`: the `name` of the call that has proposed the command, and the kind of answer. */
   name?: string;

@@ -208,7 +208,11 @@ export class EngineStore {
   private async noted(what: string, call: () => Promise<void>): Promise<void> {
     const { simulation } = this.context;
     const note = (deed: ResultNote['deed'], error = ''): void =>
-      simulation.note(this.node.actor, 'result', () => ({ what: `${what} ${deed}${error}`, deed }));
+      simulation.note(this.node.actor, 'result', () => ({
+        what: `${what} ${deed}${error}`,
+        deed,
+        content: error.trim(),
+      }));
     simulation.note(this.node.actor, 'call', () => ({ what }));
     try {
       await call();

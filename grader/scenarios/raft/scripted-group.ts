@@ -9,6 +9,7 @@ import { aboutStatus, compareStatus, describeStatus } from '#harness/scenario/ra
 import { ManualRaftGroup } from '#harness/scenario/raft/manual-raft-group';
 import { wrongData } from '#harness/scenario/raft/wrong-data';
 import type { Property } from '#harness/verdict/property';
+import { SIMULATION_ACTOR } from '#harness/trace/vocabulary';
 import { StateNotes } from '#harness/scenario/state-notes';
 import { tracedCall } from '#harness/scenario/traced-calls';
 import { violation } from '#harness/verdict/verdict';
@@ -173,15 +174,22 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
   /** Only messages among `ids` are delivered from now on. */
   connectOnly(...ids: readonly number[]): void {
     this.isDropped = ({ from, to }) => !ids.includes(from) || !ids.includes(to);
+    this.noteNetwork(() => `only ${namesOf(ids)} can reach each other`);
   }
 
   /** From now on, messages to and from `ids` are dropped. */
   isolate(...ids: readonly number[]): void {
     this.isDropped = ({ from, to }) => ids.includes(from) || ids.includes(to);
+    this.noteNetwork(() => `${namesOf(ids)} ${ids.length > 1 ? 'are' : 'is'} cut off`);
   }
 
   heal(): void {
     this.isDropped = () => false;
+    this.noteNetwork(() => 'all nodes can reach each other');
+  }
+
+  private noteNetwork(what: () => string): void {
+    this.context.simulation.note(SIMULATION_ACTOR, 'fault', () => ({ what: what() }));
   }
 
   /** Delivers the message at `position` among those in flight; by default the oldest. */
@@ -378,4 +386,8 @@ function dataOf(message: Message, entry: Entry): Uint8Array {
 function copySnapshot({ data, metadata }: Snapshot): Snapshot {
   const { index, term, confState } = metadata!;
   return { data: data.slice(), metadata: { index, term, confState: ConfState.fromPartial(confState!) } };
+}
+
+function namesOf(ids: readonly number[]): string {
+  return `${ids.length > 1 ? 'nodes' : 'node'} ${ids.join(', ')}`;
 }

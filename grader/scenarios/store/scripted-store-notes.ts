@@ -67,7 +67,8 @@ export class ScriptedStoreNotes {
 
   /** Records that a call has returned. @param what the name of the function, or else its result */
   returned(peers: readonly FakePeer[], what: string | (() => ResultNote)): void {
-    const describe = typeof what === 'string' ? (): ResultNote => ({ what: `${what} returns`, deed: 'returns' }) : what;
+    const describe =
+      typeof what === 'string' ? (): ResultNote => ({ what: `${what} returns`, deed: 'returns', content: '' }) : what;
     for (const peer of peers) this.laneOf(peer).result(describe);
     this.showAll();
   }

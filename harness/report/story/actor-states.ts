@@ -3,14 +3,18 @@ import type { ReportEvent } from '#harness/report/report-data';
 import type { ActorState, Cell } from '#harness/story/story';
 import type { EntryPosition, LogFacts } from '#harness/trace/facts';
 
+import { type Telling, answerText } from './deeds';
 import { KeyRecords } from './key-records';
 import { plainPut } from './plain-keys';
-import { answerText, clipped } from './sentences';
+import { eventsOfKind, namesKey } from './reactions';
 import { type Subject, isField } from './subject';
+import { clipped } from './wording';
 
 const ROWS_MAX = 3;
 const ENTRIES_MAX = 4;
 const TEXT_MAX = 48;
+/** The number of fields, and of keys, that the node of an own lab shows. */
+const OWN_MAX = 2;
 
 /** The fields that stand beside the name of an actor. */
 const STANDING = ['role', 'term'];
@@ -25,25 +29,44 @@ export class ActorStates {
   /** What the client's last request puts. */
   private put: string | undefined;
 
-  /**
-   * @param options.family see `KeyRecords`
-   * @param options.region the only region to follow, on a store that has several
-   */
+  /** The keys that the steps write to the disk of an own lab's node. */
+  private readonly disk: readonly KeyRecords[];
+  private readonly subject: Subject;
+  /** The only region to follow, on a store that has several. */
+  private readonly region: number | undefined;
+  private next = 0;
+
   constructor(
     private readonly actor: string,
-    private readonly subject: Subject,
-    private readonly options: {
-      readonly family: string | undefined;
-      readonly showsSync: boolean;
-      readonly region: unknown;
-    },
+    private readonly events: readonly ReportEvent[],
+    private readonly telling: Telling,
   ) {
-    if (subject.key !== undefined) this.records = new KeyRecords(subject.key, options.family);
+    const { subject, told, focus } = telling;
+    const { key, isOwnLab, region } = (this.subject = subject);
+    const accesses = [...told, focus?.request ?? []]
+      .flat()
+      .flatMap((each) => eventsOfKind(each, 'write', 'get', 'next'));
+    const records = accesses.flatMap(({ kind, data }) => [(kind === 'write' ? data.batch : data.stored) ?? []].flat());
+    const family = records.findLast((each) => each.record === 'data' && namesKey(each, key))?.family;
+    if (key !== undefined) this.records = new KeyRecords(key, family);
+    const written = accesses.flatMap(
+      (each) => (each.kind === 'write' && each.actor === actor && each.data.batch) || [],
+    );
+    const keys = new Set(isOwnLab ? written.flatMap(({ keys: own = [] }) => own) : []);
+    this.disk = [...keys].slice(-OWN_MAX).map((each) => new KeyRecords(each, undefined));
+    this.region = region ?? regionIn((focus?.clause ?? focus?.culprit)?.events ?? []) ?? regionIn(events);
   }
 
-  add(event: ReportEvent): void {
+  /** The state after the event at this position. It never goes back behind an earlier position. */
+  describeAt(position: number): ActorState {
+    for (; this.next <= position && this.next < this.events.length; this.next++)
+      if (this.events[this.next]!.actor === this.actor) this.add(this.events[this.next]!);
+    return this.describe();
+  }
+
+  private add(event: ReportEvent): void {
     const { kind, data } = event;
-    this.records?.add(event);
+    for (const records of [this.records, ...this.disk]) records?.add(event);
     if (kind === 'invoke')
       [this.call, this.put] = [{ text: 'waits', is: 'pending' }, plainPut(data.request, this.subject)];
     if (kind === 'return')
@@ -51,6 +74,8 @@ export class ActorStates {
     if (kind === 'return' && data.is === 'ok' && this.put !== undefined)
       this.call = { text: clipped(`believes ${this.put}`, TEXT_MAX) };
     if (kind === 'crash') this.condition = 'down';
+    // A description is complete, and is lost with the memory.
+    if (kind === 'description' || (kind === 'crash' && this.subject.isOwnLab)) this.fields.clear();
     if (kind === 'pause') this.condition = 'paused';
     if (kind === 'resume') this.condition = '';
     if (kind === 'start')
@@ -59,23 +84,36 @@ export class ActorStates {
         new Map([...this.fields].filter(([name]) => !STANDING.includes(name))),
       ];
     const { region, ...fields } = stateFieldsIn(event) ?? {};
-    if (region !== undefined && region !== this.options.region) return;
+    if (region !== undefined && region !== this.region) return;
     for (const [name, value] of Object.entries(fields)) this.fields.set(name, String(value));
     if (kind === 'state' && 'log' in data) this.log = data.logFacts;
   }
 
-  describe(): ActorState {
+  private describe(): ActorState {
     if (isClientActor(this.actor)) return { rows: { '': this.call === undefined ? [] : [this.call] } };
     const isOff = this.condition === 'down' || this.condition === 'paused';
+    if (this.subject.isOwnLab) return { standing: this.condition, isOff, rows: this.ownRows() };
     const [role, term] = STANDING.map((name) => this.fields.get(name));
     const standing =
       isOff || role === undefined ? this.condition : `${role}${term === undefined ? '' : `, term ${term}`}`;
-    const records = this.records?.rows(this.options.showsSync) ?? {};
+    const records = this.records?.rows(this.telling.showsSync === true) ?? {};
     return {
       standing,
       isOff,
       rows: { ...records, ...Object.fromEntries(this.rows().slice(0, ROWS_MAX - Object.keys(records).length)) },
     };
+  }
+
+  /** The fields that the steps change, at this node or else at another one. */
+  private ownRows(): Record<string, readonly Cell[]> {
+    const { told } = this.telling;
+    const changed = (own: boolean) =>
+      told.flatMap(({ node, changes }) => ((node === this.actor) === own ? [...changes.keys()] : []));
+    const has = (name: string): boolean =>
+      this.events.some(({ actor, kind, data }) => actor === this.actor && kind === 'description' && name in data);
+    const names = [...new Set([...changed(true).reverse(), ...changed(false)])].filter(has).slice(0, OWN_MAX).reverse();
+    const rows = Object.fromEntries(names.map((name) => [name, this.cells(name)]));
+    return { ...rows, ...(this.disk.length > 0 && { disk: this.disk.map(({ cell }) => cell) }) };
   }
 
   private rows(): (readonly [string, readonly Cell[]])[] {
@@ -89,11 +127,15 @@ export class ActorStates {
         names.filter((name) => isField(name, field, this.subject) && isWanted(name)).slice(0, 2),
       ),
     ]);
-    return [...shown].filter((name) => !STANDING.includes(name)).map((name) => [name, this.cells(name)] as const);
+    // If the violation is about the disk, the reader must not take these fields for its content.
+    const place = this.subject.deeds[0] === 'write' ? ' in memory' : '';
+    return [...shown]
+      .filter((name) => !STANDING.includes(name))
+      .map((name) => [name + place, this.cells(name)] as const);
   }
 
   private cells(name: string): readonly Cell[] {
-    const value = this.fields.get(name)!;
+    const value = this.fields.get(name) ?? '';
     if (name !== 'log' || this.log === undefined) return value === '' ? [] : [{ text: clipped(value, TEXT_MAX) }];
     const { entries, snapshot } = this.log;
     const commit = Number(this.fields.get('commit') ?? 0);
@@ -107,4 +149,11 @@ export class ActorStates {
       ...entries.slice(-ENTRIES_MAX).map(cell),
     ];
   }
+}
+
+function regionIn(events: readonly ReportEvent[]): number | undefined {
+  const regions = events.map((event) =>
+    event.kind === 'attempt' || event.kind === 'region' ? event.data.region : stateFieldsIn(event)?.region,
+  );
+  return regions.find((region) => region !== undefined);
 }

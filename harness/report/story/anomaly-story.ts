@@ -1,8 +1,7 @@
 import type { Anomaly, AnomalyOperation, AnomalyTransaction } from '#harness/verdict/anomaly';
 import { ACTORS_MAX, type Cell, SENTENCE_MAX, STEPS_MAX, type Step, type Story } from '#harness/story/story';
 
-import { clipped } from './sentences';
-import { capitalized } from './subject';
+import { capitalized, clipped } from './wording';
 
 const DATABASE = 'database';
 const OPERATIONS_MAX = 2;

@@ -1,23 +1,33 @@
 import type { FailureReport } from '#harness/report/report-data';
 
 import { anomalyStory } from './anomaly-story';
-import { causalStory, hasLabNodes } from './causal/causal-story';
-import { episodesIn } from './episodes';
-import { findFact } from './fact';
+import { findEvidence } from './evidence';
+import { findClue } from './fact';
 import type { FailedRun } from './failed-run';
+import { reactionsIn } from './grouping';
 import { heldWaitStep } from './held-wait-step';
 import { subjectIn } from './subject';
 import { tellStory } from './tell-story';
-import { findWitness } from './witness';
 
-/** Derives the story of a failure from its run, and the fact to show with it, if there is one. */
-export function explainRun(run: FailedRun): Required<Pick<FailureReport, 'story' | 'clues'>> {
+/** A report has room for more steps than a terminal. */
+const REPORT_STEPS_MAX = 10;
+
+export interface ExplainedRun extends Required<Pick<FailureReport, 'story' | 'clues'>> {
+  /** The number of the step that has broken a clause, from 1. Missing if that call cannot have caused the violation. */
+  readonly clauseStep?: number;
+}
+
+/** Derives the story of a failure from its run, and the line to show with it, if there is one. */
+export function explainRun(run: FailedRun, stepsMax = REPORT_STEPS_MAX): ExplainedRun {
   if (run.anomaly !== undefined) return { story: anomalyStory(run.anomaly, heldWaitStep(run)), clues: [] };
-  if (hasLabNodes(run)) return causalStory(run);
-  const subject = subjectIn(run);
-  const all = episodesIn(run.events);
-  const { story, episodes } = tellStory(run, subject, findWitness(run, subject, all), all);
-  const fact = findFact(run, subject, episodes);
-  const { comparison } = subject;
-  return { story: { ...story, ...(comparison && { comparison }) }, clues: fact === undefined ? [] : [fact] };
+  const [subject, all] = [subjectIn(run), reactionsIn(run.events)];
+  const evidence = findEvidence(run, subject, all, stepsMax);
+  const { story, reactions } = tellStory(run, subject, evidence, all);
+  const clue = findClue(run, subject, reactions);
+  const [{ comparison }, clause] = [subject, evidence.focus?.clause];
+  return {
+    story: { ...story, ...(comparison && { comparison }) },
+    clues: clue === undefined ? [] : [clue],
+    ...(clause !== undefined && { clauseStep: reactions.indexOf(clause) + 1 }),
+  };
 }

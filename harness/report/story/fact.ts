@@ -6,14 +6,14 @@ import type { Clue, Place } from '#harness/story/clue';
 import type { LineFields } from '#harness/trace/vocabulary';
 import { ofKind } from '#harness/trace/trace';
 
-import { type Episode, type IndexedEvent, answerIn, eventsOfKind } from './episodes';
+import { ownWrite } from './deeds';
 import type { FailedRun } from './failed-run';
-import { ownWrite } from './sentences';
+import { type IndexedEvent, type Reaction, earlySend, eventsOfKind } from './reactions';
 import type { Subject } from './subject';
 
 /** What a line did. */
-interface Deed {
-  readonly event: IndexedEvent<'write' | 'attempt'>;
+interface Mark {
+  readonly event: IndexedEvent<'write' | 'attempt' | 'send'>;
   /** The line to show, if it is not the event's own. */
   readonly lines?: LineFields;
   readonly claim: string;
@@ -21,28 +21,29 @@ interface Deed {
 
 const WITHOUT_SYNC = 'This line made the write without sync.';
 
-/** @param steps the episode of each step of the story */
-export function findFact(run: FailedRun, subject: Subject, steps: readonly (Episode | undefined)[]): Clue | undefined {
-  const deed = findDeed(
+/** @param steps the reaction of each step of the story */
+export function findClue(run: FailedRun, subject: Subject, steps: readonly (Reaction | undefined)[]): Clue | undefined {
+  const mark = findMark(
     run,
     subject,
-    steps.filter((episode) => episode !== undefined),
+    steps.filter((reaction) => reaction !== undefined),
   );
-  if (deed === undefined) return undefined;
-  const { line, by, callerLine, callerBy } = deed.lines ?? deed.event.data;
+  if (mark === undefined) return undefined;
+  const { line, by, callerLine, callerBy } = mark.lines ?? mark.event.data;
   if (line === undefined) return undefined;
-  const step = steps.findIndex((episode) => episode?.events.some(({ index }) => index === deed.event.index)) + 1;
+  const step = steps.findIndex((reaction) => reaction?.events.some(({ index }) => index === mark.event.index)) + 1;
   return {
-    kind: 'fact',
-    claim: deed.claim,
+    kind: subject.isOwnLab ? 'guess' : 'fact',
+    claim: mark.claim,
     ...(step > 0 && { step }),
     place: placeAt(line, by),
     ...(callerLine !== undefined && { caller: placeAt(callerLine, callerBy) }),
   };
 }
 
-function findDeed(run: FailedRun, subject: Subject, told: readonly Episode[]): Deed | undefined {
+function findMark(run: FailedRun, subject: Subject, told: readonly Reaction[]): Mark | undefined {
   const { rejects, actors } = subject;
+  if (subject.isOwnLab) return sentBeforeCrash(told);
   if (rejects === 'answer' && run.property === 'durability') return lostWrite(subject, told);
   const events = run.events.map((event, index) => ({ ...event, index })).filter(({ actor }) => actors.includes(actor));
   if (rejects === 'write') return splitBatch(subject, events);
@@ -50,22 +51,31 @@ function findDeed(run: FailedRun, subject: Subject, told: readonly Episode[]): D
 }
 
 /** @param line `labs/lab1/raw-api.ts:41` */
-export function placeAt(line: string, name = ''): Place {
+function placeAt(line: string, name = ''): Place {
   const colon = line.lastIndexOf(':');
   return { file: line.slice(0, colon), line: Number(line.slice(colon + 1)), function: name };
 }
 
 /** The write of a request that was acknowledged without a sync, before a crash that has lost writes. */
-function lostWrite(subject: Subject, told: readonly Episode[]): Deed | undefined {
+function lostWrite(subject: Subject, told: readonly Reaction[]): Mark | undefined {
   const crash = told.findLastIndex(({ events: [first] }) => first?.kind === 'crash' && (first.data.lost ?? 0) > 0);
-  const request = told.slice(0, Math.max(0, crash)).findLast((episode) => ownWrite(episode, subject) !== undefined);
-  if (request === undefined || answerIn(request)?.outcome !== 'answered') return undefined;
+  const request = told.slice(0, Math.max(0, crash)).findLast((reaction) => ownWrite(reaction, subject) !== undefined);
+  if (request === undefined || request.end?.data.outcome !== 'answered') return undefined;
   const isSynced = eventsOfKind(request, 'write').some(({ data }) => data.sync === true);
   return isSynced ? undefined : { event: ownWrite(request, subject)!, claim: WITHOUT_SYNC };
 }
 
+/** A message that was sent during a write that a crash has hit. Some protocols may do that, so it is a guess. */
+function sentBeforeCrash(told: readonly Reaction[]): Mark | undefined {
+  const hit = told.flatMap(({ cause, interrupted }) => (cause === 'crash' ? interrupted! : []));
+  const [event] = told.flatMap((each) => (hit.includes(each) && earlySend(each)) || []);
+  const { line, by, sentLine = line, sentBy = by, type } = event?.data ?? {};
+  const claim = `This line sent the ${type} before the write was durable.`;
+  return event && { event, lines: { line: sentLine, by: sentBy }, claim };
+}
+
 /** A batch that lacks an entry, if the next write has it. Otherwise the code that fills the batch may be wrong. */
-function splitBatch({ write, index }: Subject, events: readonly IndexedEvent[]): Deed | undefined {
+function splitBatch({ write, index }: Subject, events: readonly IndexedEvent[]): Mark | undefined {
   const [event, next] = ofKind(events, 'write').filter((each) => each.index >= write!);
   const hasEntry = next?.data.batch?.some(
     (each) => each.verb === 'put' && each.record === 'entry' && each.index === index,
@@ -75,7 +85,7 @@ function splitBatch({ write, index }: Subject, events: readonly IndexedEvent[]):
 }
 
 /** The first write of Raft's state, if the solution has not synced any of its writes. */
-function neverSynced(events: readonly IndexedEvent[]): Deed | undefined {
+function neverSynced(events: readonly IndexedEvent[]): Mark | undefined {
   const writes = ofKind(events, 'write').filter(({ data }) => data.line !== undefined);
   const event = writes.find(({ data }) =>
     data.batch?.some(({ verb, record }) => verb === 'put' && record === 'raft state'),
@@ -84,7 +94,7 @@ function neverSynced(events: readonly IndexedEvent[]): Deed | undefined {
 }
 
 /** A message that a function sends while its own synced write is in flight. */
-function earlyMessage(events: readonly IndexedEvent[]): Deed | undefined {
+function earlyMessage(events: readonly IndexedEvent[]): Mark | undefined {
   const event = ofKind(events, 'attempt').at(-1);
   if (event === undefined) return undefined;
   const last = events.findLast(({ kind, index }) => (kind === 'write' || kind === 'written') && index < event.index);

@@ -2,8 +2,7 @@ import type { ReportEvent } from '#harness/report/report-data';
 import { SENTENCE_MAX, type Step } from '#harness/story/story';
 
 import type { FailedRun } from './failed-run';
-import { clipped } from './sentences';
-import { capitalized } from './subject';
+import { capitalized, clipped } from './wording';
 
 const MICROSECONDS_PER_MILLISECOND = 1000;
 

@@ -3,7 +3,7 @@ import type { Cell } from '#harness/story/story';
 import type { OperationFacts, RecordFacts } from '#harness/trace/facts';
 
 import { plainKey } from './plain-keys';
-import { clipped } from './sentences';
+import { clipped } from './wording';
 
 const VALUE_MAX = 24;
 const VERSIONS_MAX = 3;
@@ -23,6 +23,8 @@ export class KeyRecords {
   private lock: Cell | undefined;
   private readonly versions: Cell[] = [];
   private isTransactional = false;
+  /** The last write of the key, and whether it is durable. */
+  private last: Cell | undefined;
   private readonly begun = new Map<number, ReportEvent<'write'>['data']>();
 
   /** @param family the column family of a raw key */
@@ -32,12 +34,29 @@ export class KeyRecords {
   ) {}
 
   add({ kind, data }: ReportEvent): void {
+    this.followLast({ kind, data } as ReportEvent);
     if (kind === 'write') this.begun.set(data.number, data);
     if (kind === 'written') this.complete(this.begun.get(data.number));
     if (kind === 'crash') this.crash(data.survived ?? 0);
     if (kind === 'start') this.lost = undefined;
     // A write that was in flight at a crash may have survived. A read shows whether it has.
     if (kind === 'get' && this.unsynced.length === 0) this.read(data.stored);
+  }
+
+  /** The key in one cell, for a disk whose writes are all synced. */
+  get cell(): Cell {
+    return this.last ?? { text: `${this.key} = nothing` };
+  }
+
+  private followLast({ kind, data }: ReportEvent): void {
+    const write = kind === 'written' ? this.begun.get(data.number) : kind === 'write' ? data : undefined;
+    const operation = write?.batch?.findLast(({ keys }) => keys?.[0] === this.key);
+    const text = clipped(`${this.key} = ${operation?.value ?? 'nothing'}`, 2 * VALUE_MAX);
+    if (operation) this.last = kind === 'write' ? { text, is: 'pending', note: 'in flight' } : { text, is: 'safe' };
+    if (kind !== 'crash' || this.last?.is !== 'pending') return;
+    // The trace has only the number of writes that have survived a crash.
+    const fate = data.inFlightSurvived === 0 ? { is: 'lost' as const } : { note: 'in flight at the crash' };
+    this.last = { text: this.last.text, ...fate };
   }
 
   /** @param showsSync whether to tell the memory from the disk */

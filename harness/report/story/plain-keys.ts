@@ -1,12 +1,12 @@
 /** The trace writes `put write/"x"="1"`. A story that needs no column families writes `put x = "1"`. */
 import type { RequestFacts } from '#harness/trace/facts';
 
-import { type Episode, requestIn } from './episodes';
+import { type Reaction, requestIn } from './reactions';
 import type { Subject } from './subject';
 
-/** The value of `Subject.family` for a story of these episodes. */
-export function onlyFamily(episodes: readonly Episode[]): string | undefined {
-  const requests = episodes.filter(({ cause }) => cause === 'request').map(requestIn);
+/** The value of `Subject.family` for a story of these reactions. */
+export function onlyFamily(told: readonly Reaction[]): string | undefined {
+  const requests = told.filter(({ cause }) => cause === 'request').map(requestIn);
   const [family, ...others] = new Set(requests.map((request) => (isForOneKey(request) ? request.family : undefined)));
   return others.length === 0 ? family : undefined;
 }

@@ -1,239 +1,195 @@
-/** Tells an episode in one sentence: its cause, and the one or two effects that matter for the violation. */
-import { dropReason, shortLabel } from '#harness/report/model/messages';
+/** Tells a reaction in one short sentence: its cause, and the effects that matter for the violation. */
+import { isClientActor } from '#harness/report/model/event-data';
+import type { ReportFault } from '#harness/report/report-data';
+import { SENTENCE_MAX } from '#harness/story/story';
 import { quantity } from '#kit/quantity';
-import { type MessageNote, type OperationFacts, messageDetail } from '#harness/trace/facts';
-import { printBatch } from '#harness/trace/printers';
-import { type EventData, isAnswer } from '#harness/trace/vocabulary';
-import { DEFAULT_COLUMN_FAMILY } from '#kit/column-family';
 
-import {
-  type Episode,
-  type IndexedEvent,
-  answerIn,
-  callIn,
-  eventsOfKind,
-  inputText,
-  namesKey,
-  requestIn,
-} from './episodes';
-import { plainPut, plainRequest } from './plain-keys';
-import { type Subject, capitalized, isField } from './subject';
+import { type Deed, type Telling, answerText, deedsOf, plainWrite, quotedMessage } from './deeds';
+import { latencyOf, textOnLink } from './deliveries';
+import { plainRequest } from './plain-keys';
+import { type Reaction, callIn, callerOf, eventsOfKind, inputText, requestIn } from './reactions';
+import type { Subject } from './subject';
+import { capitalized, clipped, listed, quoted } from './wording';
 
-/** The maximum numbers of characters of a list that is quoted from the trace, and of a single item. */
-const QUOTED_MAX = 56;
-const ITEM_MAX = 80;
-const EFFECTS_MAX = 2;
+/** The number of characters in a line of a step in the terminal. */
+const LINE_MAX = 75;
 
-/** @param ticks the number of ticks that the actor has had since the previous step */
-export function sentenceFor(episode: Episode, subject: Subject, ticks: number): string {
-  const effects = effectsIn(episode, subject).slice(0, EFFECTS_MAX);
-  const { cause, actor, origin } = episode;
+/** A step names its time if it is this long after the step before it. That is several round trips. */
+const LONG_GAP_MICROS = 25_000;
+
+const LOSSES: Readonly<Record<string, string>> = {
+  cut: ' in a partition',
+  'receiver down': ', because that node is down',
+};
+
+/**
+ * A sentence leaves out minor effects until it fits a line. If it is still too long, it calls messages and batches by
+ * their names. But a step whose values may decide the failure can take two lines.
+ */
+export function sentenceFor(reaction: Reaction, telling: Telling): string {
+  const tell = (brevity: number, isShort: boolean): string => {
+    const brief = { ...telling, brevity };
+    const deeds = deedsOf(reaction, brief).filter(({ isNeeded }, i) => isNeeded || (!isShort && i < 2));
+    return `${capitalized(tellTime(reaction, telling) + tellReaction(reaction, deeds, brief))}.`;
+  };
+  const { focus, subject } = telling;
+  const isDeciding = subject.isOwnLab || reaction === focus?.clause || reaction === focus?.culprit;
+  const [deed] = isDeciding || telling.remarks?.has(reaction) ? [] : deedsOf(reaction, telling);
+  const isMessage = reaction.cause === 'delivery' || callIn(reaction)?.fake !== undefined;
+  if (isMessage && deed?.impliesCause === true) return `${capitalized(reaction.node)} ${deed.text}.`;
+  const [whole, ...shorter] = [tell(0, false), tell(0, true), tell(1, true), tell(2, true)];
+  const fitting = [whole, ...shorter.slice(0, isDeciding ? 1 : 2)].find(({ length }) => length <= LINE_MAX);
+  const ordered = isDeciding ? shorter : shorter.slice(1);
+  return clipped(
+    fitting ??
+      ordered.find(({ length }) => length <= (isDeciding && !focus?.clause ? SENTENCE_MAX : 2 * LINE_MAX)) ??
+      shorter[2],
+    SENTENCE_MAX,
+  );
+}
+
+/** Only the protocol of an own lab may depend on times that the story does not show otherwise. */
+function tellTime(reaction: Reaction, { told, subject }: Telling): string {
+  const { cause, at } = reaction;
+  const isAfterGap = at - (told[told.indexOf(reaction) - 1]?.at ?? at) >= LONG_GAP_MICROS;
+  return subject.isOwnLab && (cause === 'timer' || cause === 'pause' || isAfterGap) ? `at ${inMs(at)}, ` : '';
+}
+
+function inMs(micros: number): string {
+  return `${Math.round(micros / 1000)} ms`;
+}
+
+function tellReaction(reaction: Reaction, deeds: readonly Deed[], telling: Telling): string {
+  const { cause, node, input, resumedAt, planned, events } = reaction;
+  const effects = deeds.toSorted((left, right) => left.index - right.index).map(({ text }) => text);
+  const message = input === undefined ? 'a message' : quotedMessage(input.send.data, telling);
+  const sender = input?.send.actor ?? 'another node';
   switch (cause) {
     case 'request':
-      return tellRequest(episode, subject);
+      return tellRequest(reaction, effects, telling);
     case 'call':
-      return tellCall(episode, subject, effects, ticks);
+      return tellCall(reaction, effects, telling);
     case 'delivery': {
-      const message = origin && `${quotedMessage(origin.send.data, subject)} from ${origin.send.actor}`;
-      return joined(`${actor} receives ${message ?? 'a message'}`, effects);
+      const remark = tellRemark(reaction, telling);
+      const delay = input?.send.data.isDelayed === true ? ' (the test has delayed it)' : '';
+      const isSilent = reaction === telling.deadEnd && effects.length === 0;
+      return joined(
+        `${node} receives ${message} from ${sender}${remark}${delay}`,
+        isSilent ? ['sends nothing'] : effects,
+      );
     }
-    case 'unprompted': {
-      const write = ownWrite(episode, subject);
-      const isOnlyWrite = episode.changes.size + eventsOfKind(episode, 'send', 'attempt').length === 0;
-      if (write !== undefined && isOnlyWrite)
-        return joined(`${actor} has ${quotedBatch(write.data.batch, subject)} on its disk`, []);
-      return joined(actor, effects.length === 0 ? ['writes to its disk'] : effects, ' ');
-    }
+    case 'timer':
+      return `${node} ${listed(effects) || 'runs'}`;
+    case 'start':
+      return joined(
+        `${node} starts${events[0]!.kind === 'start' && events[0]!.data.incarnation! > 1 ? ' again' : ''}`,
+        effects,
+      );
     case 'loss': {
-      const { why } = eventsOfKind(episode, 'drop')[0]!.data;
-      return `A message from ${origin?.send.actor} is lost (${dropReason(why)}).`;
+      const { byTest, why } = eventsOfKind(reaction, 'drop')[0]!.data;
+      const what = `${message} from ${sender} to ${node}`;
+      return byTest === true ? `the test drops ${what}` : `${what} is lost${LOSSES[why] ?? ''}`;
     }
     case 'crash':
-      return tellCrash(episode);
-    case 'restart':
-      return joined(`${actor} starts again`, effects);
+      return `${tellCrash(reaction)}${tellRestart(reaction, telling.subject)}`;
     case 'pause':
-      return joined(`${actor} is paused`, []);
+      return `${node} is paused${resumedAt === undefined ? '' : ` until ${inMs(resumedAt)}`}`;
     case 'fault':
-      return joined(inputText(episode), []);
+      return planned === undefined ? inputText(reaction) : tellPlanned(planned, telling);
+    case 'heal':
+      return 'the partition heals';
   }
 }
 
-function joined(cause: string, effects: readonly string[], before = ', and '): string {
-  const text =
-    effects.length === 0
-      ? cause
-      : `${cause}${effects.length > 1 && before === ', and ' ? ', ' : before}${effects.join(' and ')}`;
-  return `${capitalized(text)}.`;
+function joined(cause: string, effects: readonly string[]): string {
+  return effects.length === 0 ? cause : `${cause},${effects.length === 1 ? ' and' : ''} ${listed(effects)}`;
 }
 
-function tellRequest(episode: Episode, subject: Subject): string {
-  const answer = answerIn(episode);
-  const call = `${episode.actor} calls ${quotedRequest(episode, subject)}`;
-  const response = eventsOfKind(episode, 'send').findLast(({ data }) => data.to === episode.actor);
-  const proposal = eventsOfKind(episode, 'state').findLast(({ data }) => 'proposals' in data)?.data.lastProposal;
-  if (answer === undefined && response === undefined)
-    return joined(call, [proposal === undefined ? 'waits' : `waits as proposal ${proposal.join('@')}`]);
-  if (answer === undefined) return joined(call, [`${response!.actor} answers ${quoted(labelFor(response!))}`]);
-  if (answer.outcome === 'unknown') return joined(call, ['gets no answer']);
-  const got = `gets ${quoted(answerText(answer))}`;
-  const write = ownWrite(episode, subject);
-  const isUnsynced = write?.data.sync === false && subject.fields.length === 0;
-  const put = plainPut(requestIn(episode), subject);
-  if (isUnsynced && answer.is === 'ok' && put !== undefined && isAsRequested(write.data.batch, episode))
-    return joined(`${write.actor} writes ${quoted(put)} without sync`, []);
-  return joined(call, [isUnsynced ? `${got} without sync` : got]);
-}
-
-/** Whether a batch has only the put that the request asks for. */
-function isAsRequested([operation, ...others]: readonly OperationFacts[] = [], request: Episode): boolean {
-  const { family, keys, value } = requestIn(request);
-  const isSamePlace = operation?.family === (family || DEFAULT_COLUMN_FAMILY) && namesKey(operation, keys?.[0]);
-  return others.length === 0 && isSamePlace && operation.value === value;
-}
-
-export function quotedRequest(request: Episode, subject: Subject): string {
+export function quotedRequest(request: Reaction, subject: Subject): string {
   return quoted(plainRequest(requestIn(request), subject) ?? inputText(request));
 }
 
-export function answerText({ value, result, outcome }: EventData['return']): string {
-  return value ?? (result || outcome);
+function tellRequest(request: Reaction, effects: readonly string[], telling: Telling): string {
+  const { subject, told, focus } = telling;
+  const { node, answer, end } = request;
+  const write = plainWrite(request, telling);
+  if (write !== undefined) return `${node} writes ${quoted(write)} without sync`;
+  const isNamed = node !== callerOf(request) && (subject.isOwnLab || effects.length > 0);
+  const call = `${callerOf(request)} calls ${quotedRequest(request, subject)}${isNamed ? ` on ${node}` : ''}`;
+  const which = effects.length === 0 ? call : `${call}, which ${listed(effects)}`;
+  // Another step tells the answer.
+  if (answer?.by === request ? effects.length > 0 : request === focus?.request || told.includes(answer?.by as Reaction))
+    return which;
+  if (end?.data.outcome === 'unknown') return `${which}, and gets no answer`;
+  if (end !== undefined && end.index <= (focus?.end ?? Infinity) + 2)
+    return `${which}${effects.length === 0 ? ', and' : '. It later'} gets ${quoted(answerText(end.data))}`;
+  if (answer?.by === request) return `${which}, and ${node} answers ${quoted(answerText(answer.send.data))}`;
+  return effects.length === 0 ? `${which}, and waits` : which;
 }
 
-/** The write of an episode that the check rejects, or else the last one of the key, or else the last one. */
-export function ownWrite(episode: Episode, { key, write, fields }: Subject): IndexedEvent<'write'> | undefined {
-  const writes = eventsOfKind(episode, 'write');
-  const ofKey = writes.filter(({ data }) => key === undefined || namesKey(data.batch, key));
-  // A store writes Raft's state before it applies entries.
-  return writes.find(({ index }) => index === write) ?? ofKey.at(fields[0] === 'raftState' ? 0 : -1);
+function tellCall(call: Reaction, effects: readonly string[], telling: Telling): string {
+  const { subject, told, all, brevity = 0 } = telling;
+  const { what, method, fake, actorKind } = callIn(call)!;
+  if (fake !== undefined)
+    return joined(`${call.node} receives ${quotedMessage(fake, telling)} from ${fake.from}`, effects);
+  if (method === 'tick') {
+    const since = told[told.indexOf(call) - 1]?.index ?? call.index;
+    const isTick = (each: Reaction): boolean => each.node === call.node && callIn(each)?.method === 'tick';
+    const ticks = all.filter((each) => each.index > since && each.index <= call.index && isTick(each)).length;
+    const when = ticks > 1 ? `after ${ticks} more ticks` : 'at a tick';
+    return `${when}, ${call.node} ${listed(effects) || 'sends nothing'}`;
+  }
+  const calls = eventsOfKind(call, 'call');
+  const { input } = (calls.find(({ actor }) => subject.actors.includes(actor)) ?? calls[0]!).data;
+  if (input !== undefined && brevity < 2) return joined(`${quoted(what)} gets ${quoted(input)}`, effects);
+  const owner = actorKind === 'node' ? ` of ${call.node}` : '';
+  const called = `the test calls ${quoted(brevity < 2 ? what : (method ?? what))}${owner}`;
+  // A test may note a result as a sentence, without facts.
+  const { data } = eventsOfKind(call, 'result').at(-1) ?? {};
+  const isSentence = data !== undefined && data.content === undefined && (data.deed ?? 'returns') === 'returns';
+  return `${called}${effects.length === 0 ? '' : `, which ${listed(effects)}`}${isSentence ? `: ${data.what}` : ''}`;
 }
 
-function tellCall(episode: Episode, subject: Subject, effects: readonly string[], ticks: number): string {
-  const { actor } = episode;
-  const { what, method, fake, actorKind } = callIn(episode)!;
-  if (fake !== undefined) return joined(`${actor} receives ${quotedMessage(fake, subject)} from ${fake.from}`, effects);
-  if (method === 'tick')
-    return joined(
-      `${ticks > 1 ? `after ${ticks} more ticks` : 'at a tick'}, ${actor}`,
-      effects.length === 0 ? ['does nothing'] : effects,
-      ' ',
-    );
-  const calls = eventsOfKind(episode, 'call');
-  const { input } = (calls.find((call) => subject.actors.includes(call.actor)) ?? calls[0]!).data;
-  if (input !== undefined) return joined(`${quoted(what)} gets ${quoted(input, 2 * QUOTED_MAX)}`, effects.slice(0, 1));
-  const called = quoted(what, effects.length > 1 ? QUOTED_MAX : 2 * QUOTED_MAX);
-  return joined(`the test calls ${called}${actorKind === 'node' ? ` of ${actor}` : ''}`, effects, ', which ');
+function tellRemark(reaction: Reaction, { remarks, told, deadEnd }: Telling): string {
+  const remark = remarks?.get(reaction);
+  if (remark === 'late') return ` ${inMs(latencyOf(reaction))} after it was sent`;
+  if (remark === 'held') return `, but is paused until ${inMs(reaction.resumedAt!)}`;
+  if (remark === 'overtaken') return ' after a newer message';
+  if (remark === 'duplicate') return ' again';
+  const isSame = ({ cause, input, index }: Reaction): boolean =>
+    cause === 'delivery' && index < reaction.index && textOnLink(input!.send) === textOnLink(reaction.input!.send);
+  return reaction === deadEnd && told.some(isSame) ? ' once more' : '';
 }
 
-function tellCrash(episode: Episode): string {
-  const { actor, data } = eventsOfKind(episode, 'crash')[0]!;
-  const { lost = 0, survived = 0, keepsPower } = data;
-  if (keepsPower === true) return joined(`the process of ${actor} ends`, []);
-  if (lost === 0) return joined(`${actor} loses power`, []);
-  const all = quantity(lost + survived, 'unsynced write');
-  return joined(`${actor} loses power and ${survived === 0 ? '' : `${lost} of `}${all}`, []);
+function tellCrash(crash: Reaction): string {
+  const { lost = 0, survived = 0, inFlightSurvived = 0, keepsPower } = eventsOfKind(crash, 'crash')[0]!.data;
+  if (keepsPower === true) return `the process of ${crash.node} ends`;
+  const unfinished =
+    crash.interrupted!.filter((each) => eventsOfKind(each, 'write').length > 0).length - inFlightSurvived;
+  const unsynced = `${survived === 0 ? '' : `${lost} of `}${quantity(lost + survived, 'unsynced write')}`;
+  if (lost > 0) return `${crash.node} loses power and ${unsynced}`;
+  return `${crash.node} loses power${unfinished > 0 ? ` and ${quantity(unfinished, 'unfinished write')}` : ''}`;
 }
 
-/** The effects of an episode as predicates, the most relevant first. */
-function effectsIn(episode: Episode, subject: Subject): readonly string[] {
-  const byDeed = {
-    change: tellChanges(episode, subject),
-    message: tellMessage(episode, subject),
-    write: tellWrite(episode, subject),
-    answer: tellResults(episode, subject),
-  };
-  const deeds = new Set([...subject.deeds, 'answer', 'message', 'change', 'write'] as const);
-  return [...deeds].flatMap((deed) => byDeed[deed].slice(0, 1));
+/** The start after a crash, with the fields of the node's description that have changed. */
+function tellRestart({ restart }: Reaction, { isOwnLab }: Subject): string {
+  if (restart === undefined || !isOwnLab) return '';
+  const changed = [...restart.changes]
+    .filter(([name, value]) => ![value, ''].includes(restart.before.get(name)!))
+    .slice(-2);
+  const fields = changed.map(
+    ([name, value]) => `${name} ${quoted(value || 'none')} (was ${quoted(restart.before.get(name)!)})`,
+  );
+  return `. It starts again at ${inMs(restart.at)}${fields.length === 0 ? '' : ` with ${listed(fields)}`}`;
 }
 
-function tellChanges(episode: Episode, subject: Subject): readonly string[] {
-  const [{ changes }, { fields, progressFields }] = [episode, subject];
-  // A peer with a fake Raft node reports what the solution has done. Its other changes are those of the test.
-  if (callIn(episode)?.actorKind === 'fake peer') return [];
-  const term = changes.has('term') ? ` in term ${changes.get('term')}` : '';
-  const standing = changes.has('role') ? [`becomes ${changes.get('role')}${term}`] : [];
-  const others = fields
-    .filter((field) => !['role', 'timer'].includes(field))
-    .flatMap((field) => [...changes].filter(([name]) => isField(name, field, subject)))
-    .map(
-      ([name, value]) =>
-        `sets ${progressFields.has(name) ? `the progress of ${name}` : name} to ${quoted(value || 'none')}`,
-    );
-  return fields.slice(0, 2).includes('role') ? [...standing, ...others] : [...others, ...standing];
-}
-
-function tellMessage(episode: Episode, subject: Subject): readonly string[] {
-  const send = chosenMessage(episode, subject);
-  if (send === undefined) return [];
-  const { to, type } = send.data;
-  const isReply = isAnswer(type) && to === (callIn(episode)?.fake?.from ?? episode.origin?.send.actor);
-  return [
-    isReply
-      ? `answers ${quoted(messageText(send.data, subject) || type)}`
-      : `sends ${quotedMessage(send.data, subject)} to ${to}`,
-  ];
-}
-
-/** The last message of an episode that goes to an actor that the violation is about, or else its last message. */
-export function chosenMessage(episode: Episode, { actors }: Subject): IndexedEvent<'send' | 'attempt'> | undefined {
-  const sends = eventsOfKind(episode, 'send', 'attempt');
-  return sends.findLast(({ kind, data }) => kind === 'attempt' || actors.includes(data.to)) ?? sends.at(-1);
-}
-
-function tellWrite(episode: Episode, subject: Subject): readonly string[] {
-  const write = ownWrite(episode, subject);
-  if (write === undefined) return [];
-  return [`writes ${quotedBatch(write.data.batch, subject)}${write.data.sync === true ? '' : ' without sync'}`];
-}
-
-function tellResults(episode: Episode, subject: Subject): readonly string[] {
-  // If the batch is written in the same step, the write tells its operations.
-  const isWritten = ownWrite(episode, subject) !== undefined;
-  return eventsOfKind(episode, 'result')
-    .filter(({ data: { name = subject.call } }) => subject.call === undefined || name === subject.call)
-    .filter(({ data }) => !isWritten || data.batch === undefined)
-    .flatMap(({ data: { deed, content, batch } }) =>
-      content === undefined || deed === 'calls'
-        ? []
-        : `${deed} ${batch ? quotedBatch(batch, subject) : quoted(content)}`,
-    )
-    .reverse();
-}
-
-function quotedMessage(message: Partial<MessageNote> & { type: string }, subject: Subject): string {
-  const rest = messageText(message, subject);
-  return quoted(rest === '' ? message.type : `${message.type}${needsTerm(subject) ? ',' : ':'} ${rest}`);
-}
-
-function messageText(message: Partial<MessageNote>, subject: Subject): string {
-  return message.term === undefined || needsTerm(subject) ? messageDetail(message) : (message.content ?? '');
-}
-
-/** The term of a message is left out unless the violation is about terms. */
-function needsTerm({ fields, rejects }: Subject): boolean {
-  return fields.includes('term') || rejects === 'message';
-}
-
-/** The label of a message's arrow. */
-export function labelFor({ data }: IndexedEvent<'send' | 'attempt'>): string {
-  return data.value ?? shortLabel(data);
-}
-
-/** A long batch keeps the operations that have the entry or the key that the violation is about. */
-function quotedBatch(batch: readonly OperationFacts[] = [], { key, index }: Subject): string {
-  const narrowed = (all: typeof batch, isWanted: (operation: OperationFacts) => boolean): typeof batch =>
-    printBatch(all).length > QUOTED_MAX && all.some(isWanted) ? all.filter(isWanted) : all;
-  const ofEntry = narrowed(batch, (each) => index !== undefined && each.verb === 'put' && each.index === index);
-  return quoted(printBatch(narrowed(ofEntry, (each) => namesKey(each, key))));
-}
-
-/** Quotes a text of the trace. A long text is cut, if possible at a semicolon. */
-export function quoted(value: string, length = QUOTED_MAX): string {
-  const text = value.replaceAll('`', "'");
-  const end = text.length > length ? Math.max(text.lastIndexOf('; ', length), text.indexOf('; ')) : -1;
-  return `\`${clipped(end > 0 ? `${text.slice(0, end)}; …` : text, Math.max(length + '; …'.length, ITEM_MAX))}\``;
-}
-
-export function clipped(text: string, length: number): string {
-  return text.length <= length ? text : `${text.slice(0, length - 1).trimEnd()}…`;
+/** A partition lists every client on its side. Those that the story does not mention would bury the nodes. */
+function tellPlanned({ label, actors, others }: ReportFault, { told, subject, focus }: Telling): string {
+  if (others === undefined) return label;
+  const mentioned = new Set([...subject.actors, ...[...told, focus?.request ?? []].flat().map(callerOf)]);
+  const named = (side: readonly string[]): string[] =>
+    side.filter((name, i) => i === 0 || !isClientActor(name) || mentioned.has(name));
+  const side = named(actors);
+  const rest = others.length === 0 ? '' : ` from ${listed(named(others))}`;
+  return `${listed(side)} ${side.length > 1 ? 'are' : 'is'} cut off${rest}`;
 }

@@ -14,10 +14,14 @@ export interface Subject extends Topic, Omit<CheckSubject, 'fields'> {
   readonly family?: string | undefined;
   /** The fields of the run's states for which `progress` stands in `fields`. */
   readonly progressFields: ReadonlySet<string>;
+  /** Whether the test calls the solution itself, and whether its nodes are those of `typekv/lab`. */
+  readonly isScripted: boolean;
+  readonly isOwnLab: boolean;
 }
 
 export function subjectIn({ topic: name, subject = {}, events, illegalOperations: [illegal] }: FailedRun): Subject {
-  const topic: Topic = TOPICS[name ?? 'general'];
+  const isOwnLab = ofKind(events, 'start').some(({ data }) => data.isLabNode === true);
+  const topic: Topic = TOPICS[isOwnLab ? 'own' : (name ?? 'general')];
   const { region, rejects, call, fields = [] } = subject;
   const present = new Set(events.map(({ actor }) => actor));
   const called = ofKind(events, 'call', 'result').findLast(({ data }) => call !== undefined && data.name === call);
@@ -32,6 +36,8 @@ export function subjectIn({ topic: name, subject = {}, events, illegalOperations
     ...topic,
     ...subject,
     actors,
+    isOwnLab,
+    isScripted: events.some(({ kind }) => kind === 'call'),
     key: subject.key ?? request?.data.request?.keys?.[0],
     write: rejects === 'write' ? lastCompletedWrite(events, actors) : undefined,
     fields: [...new Set([...fields, ...topic.fields])],
@@ -51,12 +57,4 @@ function lastCompletedWrite(events: FailedRun['events'], actors: readonly string
 /** Whether a field of a `state` or `status` event is `field`. */
 export function isField(name: string, field: string, { progressFields }: Subject): boolean {
   return field === 'progress' ? progressFields.has(name) : name === field;
-}
-
-/** A first word that is code: `put(`, `max_term`, `log.length`, `commitIndex`. */
-const CODE_AT_START = /^\w+(?:[(_A-Z]|\.\w)/;
-
-/** Begins a sentence with a capital letter, unless it begins with code. */
-export function capitalized(text: string): string {
-  return CODE_AT_START.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
 }

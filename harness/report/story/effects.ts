@@ -1,16 +1,14 @@
-/** Follows a call forward: its request, the messages that the request causes, and where these chains end. */
-import { eventsOfKind } from '#harness/report/story/episodes';
-
+/** Follows a request forward: the messages that it causes, and where these chains end. */
 import { type Remark, textOnLink } from './deliveries';
-import type { Call, Reaction } from './reactions';
+import { type Reaction, eventsOfKind } from './reactions';
 
-export class CallEffects {
+export class RequestEffects {
   /** In the order of the run. A message that a timer sends again is an effect, too. */
   private readonly reactions: readonly Reaction[];
 
   /** @param all the reactions that can be causes of the failure */
   constructor(
-    readonly call: Call,
+    readonly request: Reaction,
     private readonly all: readonly Reaction[],
     private readonly remarks: ReadonlyMap<Reaction, Remark>,
   ) {
@@ -18,7 +16,7 @@ export class CallEffects {
     for (const each of all) {
       const by = each.input?.by;
       const isRetry = by?.cause === 'timer' && texts.has(textOnLink(each.input!.send));
-      if (each !== call.request && !isRetry && !effects.has(by!)) continue;
+      if (each !== request && !isRetry && !effects.has(by!)) continue;
       effects.add(each);
       for (const send of eventsOfKind(each, 'send')) texts.add(textOnLink(send));
     }
@@ -32,9 +30,19 @@ export class CallEffects {
     return [loss, overtaken].filter((each) => each !== undefined);
   }
 
-  /** The first crash of a node that the call has reached, before the call ends. */
-  crash(): Reaction | undefined {
-    const end = this.call.end?.index ?? Infinity;
+  /** Where the effects of a request without an answer end. */
+  ends(): (Reaction | undefined)[] {
+    return [...this.disturbances(), this.crash(), this.deadEnd()];
+  }
+
+  /** How far the request has come: its first effect on one of the nodes, or else its last one. */
+  reach(nodes: readonly string[]): Reaction | undefined {
+    return this.reactions.find(({ node }) => nodes.includes(node)) ?? this.reactions.at(-1);
+  }
+
+  /** The first crash of a node that the request has reached, before the request ends. */
+  private crash(): Reaction | undefined {
+    const end = this.request.end?.index ?? Infinity;
     const hasReached = ({ node, index }: Reaction): boolean =>
       this.reactions.some((each) => each.node === node && each.index < index && each.cause !== 'loss');
     return this.all.find((each) => each.cause === 'crash' && each.index < end && hasReached(each));
@@ -50,7 +58,7 @@ export class CallEffects {
 
   /** The effects that lead to one of them, the nearest first. */
   pathTo(effect: Reaction | undefined): Reaction[] {
-    const by = effect?.input?.by;
+    const by = effect?.cause === 'request' ? undefined : effect?.input?.by;
     return by !== undefined && this.reactions.includes(by) ? [by, ...this.pathTo(by)] : [];
   }
 }

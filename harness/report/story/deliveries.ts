@@ -1,7 +1,5 @@
 /** Compares each message with the others on its link, to tell news from repetitions. */
-import { type IndexedEvent, eventsOfKind } from '#harness/report/story/episodes';
-
-import { type Reaction, changesState, contentOf } from './reactions';
+import { type IndexedEvent, type Reaction, changesState, contentOf, eventsOfKind } from './reactions';
 
 /**
  * - `routine`: a periodic message that brings nothing new, or the loss of a message whose content arrives anyway.

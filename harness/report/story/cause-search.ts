@@ -1,0 +1,195 @@
+/** Questions about the past of a failure. The rules of evidence are made from them. */
+import type { Remark } from './deliveries';
+import { RequestEffects } from './effects';
+import type { FailedRun } from './failed-run';
+import { type Focus, isRequest, isRoutine, valuesOf } from './focus';
+import { type Reaction, type Sent, changesState, contentOf, earlySend, eventsOfKind, isFault } from './reactions';
+import type { Subject } from './subject';
+
+export type Found = readonly (Reaction | undefined)[];
+
+/** Finds one kind of evidence, the most important first. @param chosen what earlier rules have found */
+export type Rule = (search: CauseSearch, chosen: readonly Reaction[]) => Found;
+
+/** No story has room for a longer chain of causes. */
+const CHAIN_MAX = 8;
+
+interface Givens {
+  readonly run: FailedRun;
+  readonly subject: Subject;
+  readonly all: readonly Reaction[];
+  readonly focus: Focus;
+  readonly remarks: ReadonlyMap<Reaction, Remark>;
+}
+
+export class CauseSearch {
+  readonly run: FailedRun;
+  readonly subject: Subject;
+  readonly focus: Focus;
+  /** The reactions that can be causes, in the order of the run. */
+  readonly all: readonly Reaction[];
+  /** The same without the culprit and the wrong request, the latest first. */
+  readonly earlier: readonly Reaction[];
+  /** Those of them that are not routine. */
+  readonly past: readonly Reaction[];
+  /** Those of them that have the first value of the topic. All of them if there is no topic. */
+  private readonly onTopic: readonly Reaction[];
+  private readonly remarks: ReadonlyMap<Reaction, Remark>;
+  /** The first nodes of the focus. */
+  readonly nodes: readonly string[];
+  /** The requests that the check names. */
+  readonly proofs: readonly Reaction[];
+  readonly unanswered: RequestEffects | undefined;
+  /** The updates that a wrong answer should agree with: the last one answered before, and one that the check names. */
+  readonly updates: readonly RequestEffects[];
+
+  /**
+   * If a fault has hit the requests that matter, that is a better explanation than what was over before they began and
+   * before a check last passed. The search then leaves out that phase.
+   */
+  static of(givens: Givens): CauseSearch {
+    const whole = new CauseSearch(givens, 0);
+    const disturbed = [whole.unanswered ?? [], whole.updates].flat().filter((each) => each.disturbances().length > 0);
+    const starts = disturbed.map(({ request }) => request.events[0]!.at);
+    return starts.length === 0
+      ? whole
+      : new CauseSearch(givens, Math.min(whole.subject.acceptedAtMicros ?? 0, ...starts));
+  }
+
+  private constructor({ run, subject, all, focus, remarks }: Givens, since: number) {
+    [this.run, this.subject, this.focus, this.remarks] = [run, subject, focus, remarks];
+    const { end, topic, culprit, request, nodes } = focus;
+    const lastsUntil = (each: Reaction): number =>
+      each.cause === 'crash' || each.cause === 'pause' ? (each.restart?.at ?? each.resumedAt ?? Infinity) : each.at;
+    this.all = all.filter(({ index, events }) => (events[0]?.index ?? index) <= end);
+    this.earlier = this.all.filter((each) => each !== culprit && each !== request).reverse();
+    this.past = this.earlier.filter((each) => this.isNews(each) && lastsUntil(each) >= since);
+    this.onTopic = this.past.filter((each) => topic.length === 0 || valuesOf(each).has(topic[0]!));
+    this.nodes = nodes.slice(0, 2);
+    this.proofs = (subject.requests ?? []).flatMap((name) => all.find((each) => isRequest(each, name)) ?? []);
+    const follow = (each: Reaction): RequestEffects => new RequestEffects(each, this.all, remarks);
+    this.unanswered =
+      request !== undefined && request.answer === undefined && subject.isOwnLab ? follow(request) : undefined;
+    const isBefore = (each: Reaction): boolean =>
+      each.answer !== undefined && (each.end?.index ?? Infinity) < request!.events[0]!.index;
+    const updates = request?.answer && [
+      this.onTopic.find(isBefore),
+      this.proofs.findLast((each) => this.onTopic.includes(each)),
+    ];
+    this.updates = [...new Set(updates)].filter((each) => each !== undefined).map(follow);
+  }
+
+  private isNews(reaction: Reaction): boolean {
+    const { cause, answer } = reaction;
+    if (cause === 'start') return false;
+    // In a scripted test, a change without a call is what the test prepares.
+    if (cause === 'timer')
+      return this.subject.isScripted ? eventsOfKind(reaction, 'write').length > 0 : changesState(reaction);
+    if (cause === 'request')
+      return changesState(reaction) || answer?.by !== reaction || eventsOfKind(reaction, 'send').length > 2;
+    return this.remarks.get(reaction) !== 'routine' && !isRoutine(reaction, this.subject);
+  }
+
+  private actsOf(node: string): Reaction[] {
+    return this.onTopic.filter((each) => each.node === node && !isFault(each));
+  }
+
+  /** The reactions from which causes are followed back: the last change, disturbed input and input of the nodes. */
+  get starts(): Found {
+    const { culprit, request } = this.focus;
+    // An input may have changed variables that the run does not show, or have been ignored.
+    const inputs = this.nodes.flatMap((node) => [
+      this.actsOf(node).find((each) => this.remarks.has(each)),
+      this.actsOf(node)[0],
+    ]);
+    const changes = this.nodes.map((node) => this.lastChange(node));
+    return [...new Set([culprit === request ? undefined : culprit, ...changes, ...inputs])];
+  }
+
+  get chains(): Reaction[][] {
+    return this.starts.map((start) => this.causesOf(start));
+  }
+
+  /** The last change of the node's state, preferably to the value that the check has found. */
+  lastChange(node: string): Reaction | undefined {
+    const changes = this.actsOf(node).filter(changesState);
+    return changes.find((each) => this.focus.found.some((value) => valuesOf(each).has(value))) ?? changes[0];
+  }
+
+  /** The last message that has reached the node of a reaction before it, and twice or out of order. */
+  disorderBefore({ node, index }: Reaction): Reaction | undefined {
+    const isOutOfOrder = (each: Reaction): boolean => ['duplicate', 'overtaken'].includes(this.remarks.get(each)!);
+    return this.actsOf(node).find((each) => each.index < index && isOutOfOrder(each));
+  }
+
+  /** The last message that the test has delayed, and that has arrived after a newer one. */
+  lastDelayed(): Reaction | undefined {
+    return this.onTopic.find((each) => each.input?.send.data.isDelayed && this.remarks.get(each) === 'overtaken');
+  }
+
+  /** The last message that the test has dropped, preferably one with a value that the check has missed. */
+  lastDropped(): Reaction | undefined {
+    const drops = this.onTopic.filter((each) => eventsOfKind(each, 'drop')[0]?.data.byTest === true);
+    return drops.find((each) => this.focus.missed.some((value) => valuesOf(each).has(value))) ?? drops[0];
+  }
+
+  /** If a message was overtaken, the arrival of the first newer message on its link. */
+  overtakerOf(late: Reaction): Reaction | undefined {
+    if (this.remarks.get(late) !== 'overtaken') return undefined;
+    const { send } = late.input!;
+    const isNewer = (other: Sent['send']): boolean =>
+      other.actor === send.actor && other.index > send.index && contentOf(other) !== contentOf(send);
+    return this.all.find(
+      ({ cause, node, input }) => cause === 'delivery' && node === late.node && input && isNewer(input.send),
+    );
+  }
+
+  /** The last loss of a message to the node. */
+  lastLoss(node: string): Reaction | undefined {
+    return this.onTopic.find((each) => each.cause === 'loss' && each.node === node && each.input !== undefined);
+  }
+
+  /** The last crash and the last pause of the nodes that take part, or else of any node. */
+  faultsAround(chosen: readonly Reaction[]): Reaction[] {
+    const nodes = new Set([...this.focus.nodes, ...chosen.flatMap(({ node, input }) => [node, input?.by.node])]);
+    return ['crash', 'pause'].flatMap((cause) => {
+      const faults = this.past.filter((each) => each.cause === cause);
+      const own = [...nodes].flatMap((name) => faults.find(({ node }) => node === name) ?? []);
+      // A node that is still down or paused is the reason why others act.
+      const lasting = faults.filter(({ restart, resumedAt }) => (restart ?? resumedAt) === undefined);
+      return [...new Set([...own, ...lasting, ...(own.length > 0 ? [] : faults.slice(0, 1))])].slice(0, 2);
+    });
+  }
+
+  /** The last reaction that has sent something while its write was in flight, and the crash that hit that write. */
+  interruptedWrites(): Found {
+    const isEarly = (each: Reaction): boolean => this.onTopic.includes(each) && earlySend(each) !== undefined;
+    const crash = this.past.find(({ cause, interrupted }) => cause === 'crash' && interrupted!.some(isEarly));
+    return [crash?.interrupted!.findLast(isEarly), crash];
+  }
+
+  /** What a node has done last before a reaction. */
+  previous({ node, index }: Reaction): Reaction | undefined {
+    return this.onTopic.find((each) => each.node === node && !isFault(each) && each.index < index);
+  }
+
+  /** The sender of a reaction's message, its sender, and so on. The cause of a timer is the node's previous act. */
+  causesOf(reaction: Reaction | undefined): Reaction[] {
+    const chain: Reaction[] = [];
+    for (let each = reaction; each !== undefined && each.cause !== 'request' && chain.length < CHAIN_MAX;) {
+      // A timer that only sends messages is shown by the steps of their receivers.
+      const isRepetition = each.input?.isPeriodic === true && each.input.by.cause === 'timer';
+      each = each.cause === 'timer' || each.cause === 'start' ? this.previous(each) : each.input?.by;
+      if (each !== undefined && !isRepetition) chain.push(each);
+    }
+    return chain;
+  }
+
+  /** The node's last earlier message of the same type with another content, such as the only vote against. */
+  dissent({ cause, node, index, input }: Reaction): Reaction | undefined {
+    if (cause !== 'delivery' || input === undefined) return undefined;
+    const differs = ({ send }: Sent): boolean =>
+      send.data.type === input.send.data.type && contentOf(send) !== contentOf(input.send);
+    return this.actsOf(node).find((each) => each.index < index && each.input !== undefined && differs(each.input));
+  }
+}

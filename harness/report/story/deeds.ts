@@ -1,0 +1,263 @@
+/** Tells the effects of a reaction as predicates: `appends 2@1`, `answers client 1 with "ok"`. */
+import { isClientActor } from '#harness/report/model/event-data';
+import { type MessageNote, type OperationFacts, messageDetail } from '#harness/trace/facts';
+import { printBatch } from '#harness/trace/printers';
+import { isAnswer, messageFamily } from '#harness/trace/vocabulary';
+import { DEFAULT_COLUMN_FAMILY } from '#kit/column-family';
+import { quantity } from '#kit/quantity';
+
+import type { Evidence } from './evidence';
+import { wordsIn } from './focus';
+import { plainPut } from './plain-keys';
+import {
+  type IndexedEvent,
+  type Reaction,
+  callIn,
+  contentOf,
+  earlySend,
+  eventsOfKind,
+  namesKey,
+  requestIn,
+} from './reactions';
+import { type Subject, isField } from './subject';
+import { listed, quoted } from './wording';
+
+/** The number of characters up to which a batch is quoted, and of entries or records that are named. */
+const BATCH_MAX = 56;
+const NAMES_MAX = 3;
+
+/** What a step needs to know about the rest of the story. */
+export interface Telling extends Evidence {
+  readonly subject: Subject;
+  readonly all: readonly Reaction[];
+  /** Whether it matters that a write is not synced. */
+  readonly showsSync?: boolean;
+  /** 1 leaves out the content of batches and of Raft's messages, and 2 that of all messages and calls. */
+  readonly brevity?: number;
+}
+
+export interface Deed {
+  readonly text: string;
+  /** Its position in the run. */
+  readonly index: number;
+  /** Whether the step makes no sense without it. */
+  readonly isNeeded?: boolean;
+  /** Whether a reader who knows Raft can tell from it which message has caused it. */
+  readonly impliesCause?: boolean;
+}
+
+type Send = IndexedEvent<'send' | 'attempt'>;
+
+/** The effects of a reaction, the most relevant first. */
+export function deedsOf(reaction: Reaction, telling: Telling): Deed[] {
+  const { subject, focus } = telling;
+  // What a store does for a request is its routine, unless that is the mistake.
+  const isPlain = reaction.cause === 'request' && !subject.isOwnLab && reaction !== focus?.clause;
+  if (isPlain && !(telling.showsSync && isUnsynced(reaction))) return [];
+  const byKind = { change: tellChange, message: tellMessage, write: tellWrite, answer: tellAnswer };
+  const first = reaction.changes.get('role') === 'leader' ? (['change'] as const) : [];
+  const kinds = new Set([...first, ...subject.deeds, 'answer', 'message', 'change', 'write'] as const);
+  return [...kinds]
+    .flatMap((kind) => byKind[kind](reaction, telling) ?? [])
+    .map((deed, i) => ({ ...deed, isNeeded: deed.isNeeded === true || i === 0 }));
+}
+
+function tellChange(reaction: Reaction, telling: Telling): Deed | undefined {
+  const [{ changes, index }, { subject, focus }] = [reaction, telling];
+  const sets = (name: string, label = name): string => `sets ${label} to ${quoted(changes.get(name) || 'none')}`;
+  if (eventsOfKind(reaction, 'description').length > 0 && (subject.isOwnLab || !changes.has('role'))) {
+    const wanted = [...(focus?.found ?? []), ...(focus?.topic ?? [])];
+    const having = (value: string) => [...changes].filter((field) => wordsIn(field).includes(value));
+    const [[name] = []] = [...wanted.flatMap(having), ...changes];
+    // A short write says the same, and also that the value is durable.
+    const isWritten =
+      subject.isOwnLab && (tellWrite(reaction, { ...telling, brevity: 0 })?.text.length ?? Infinity) <= BATCH_MAX / 2;
+    return name === undefined || isWritten ? undefined : { text: sets(name), index };
+  }
+  // The test sets the state of a peer that has a fake Raft node.
+  if (callIn(reaction)?.actorKind === 'fake peer') return undefined;
+  const [role, term] = [changes.get('role'), eventsOfKind(reaction, 'status').at(-1)?.data.term ?? changes.get('term')];
+  const field = subject.fields.flatMap((each) => [...changes.keys()].filter((name) => isField(name, each, subject)))[0];
+  const isRoleFirst = role !== undefined && (role !== 'follower' || field === undefined || field === 'role');
+  if (role === 'leader') return { text: term ? `leads term ${term}` : 'becomes leader', index, impliesCause: true };
+  if (isRoleFirst) return { text: `becomes ${role}${changes.has('term') ? ` in term ${term}` : ''}`, index };
+  const isProgress = subject.progressFields.has(field ?? '');
+  // What a leader sends says more than its bookkeeping.
+  if (
+    field === undefined ||
+    (isProgress && subject.fields[0] !== 'progress' && eventsOfKind(reaction, 'send').length > 0)
+  )
+    return undefined;
+  const isCommit = field === 'commit' && Number(changes.get(field)) > Number(reaction.before.get(field));
+  const text = isCommit ? `commits entry ${changes.get(field)}` : field === 'log' ? tellLog(reaction) : undefined;
+  return {
+    text: text ?? sets(field, isProgress ? `the progress of ${field}` : field),
+    index,
+    impliesCause: Boolean(text),
+  };
+}
+
+function tellLog({ log }: Reaction): string | undefined {
+  const [before, after] = [log?.[0], log?.[1]].map((each) => each?.entries.map((entry) => entry.join('@')) ?? []);
+  const added = after!.filter((entry) => !before!.includes(entry));
+  // The facts have only the end of a long log, so an entry before the new ones may be missing but is not removed.
+  const first = log?.[1].entries[after!.indexOf(added[0]!)]?.[0] ?? Infinity;
+  const removed = before!.filter((entry, i) => !after!.includes(entry) && log![0]!.entries[i]![0] >= first);
+  const named = (entries: string[]) =>
+    entries.length > NAMES_MAX ? `${entries[0]} to ${entries.at(-1)}` : entries.join(' ');
+  if (added.length === 0) return undefined;
+  return removed.length === 0 ? `appends ${named(added)}` : `replaces ${named(removed)} with ${named(added)}`;
+}
+
+/** The message of a reaction that the story follows, or else one to an actor that the violation is about. */
+export function chosenSend(reaction: Reaction, { told, subject }: Telling): Send | undefined {
+  const sends = eventsOfKind(reaction, 'send', 'attempt').filter(
+    ({ actor, data }) => !isClientActor(data.to) && !isClientActor(actor),
+  );
+  const followed = told.findLast((each) => each !== reaction && sends.includes(each.input?.send as Send))?.input?.send;
+  const early = sends.find((send) => send.kind === 'attempt' || (subject.isOwnLab && send === earlySend(reaction)));
+  return followed ?? early ?? sends.findLast(({ data }) => subject.actors.includes(data.to)) ?? sends[0];
+}
+
+function tellMessage(reaction: Reaction, telling: Telling): Deed | undefined {
+  const send = chosenSend(reaction, telling);
+  if (send === undefined) return undefined;
+  const { input, node } = reaction;
+  const { to, type } = send.data;
+  const copies = eventsOfKind(reaction, 'send').filter((each) => contentOf(each) === contentOf(send));
+  const receivers = new Set(copies.map(({ data }) => data.to));
+  const whom = receivers.size > 1 ? quantity(receivers.size, 'node') : to;
+  const asked = callIn(reaction)?.fake ?? { from: input?.send.actor, type: input?.send.data.type ?? '' };
+  const isReply = isAnswer(type) && to === asked.from && messageFamily(type) === messageFamily(asked.type);
+  const isForwarded = input !== undefined && input.send.actor !== node && contentOf(send) === contentOf(input.send);
+  const content = detailOf(send.data, telling.subject);
+  const deed = isReply && send.data.term !== undefined && content !== '' ? `answers ${quoted(content)}` : undefined;
+  const text =
+    deed ?? (isForwarded ? `forwards it to ${whom}` : `sends ${quotedMessage(send.data, telling)} to ${whom}`);
+  const { isNeeded, suffix } = earliness(reaction, send, telling);
+  const isRejected = send.kind === 'attempt' || (isReply && reaction === telling.focus?.clause);
+  return { text: text + suffix, index: send.index, isNeeded: isNeeded || isRejected };
+}
+
+/** Raft may send some messages during a write, so this is told only if the check rejects a message. */
+function earliness(reaction: Reaction, send: Send, { subject }: Telling) {
+  const count = (kind: 'write' | 'written') =>
+    eventsOfKind(reaction, kind).filter(({ index }) => index < send.index).length;
+  const isNeeded = (subject.isOwnLab || subject.rejects === 'message') && count('written') < count('write');
+  return { isNeeded, suffix: isNeeded ? ' before the write is durable' : '' };
+}
+
+export function quotedMessage(
+  message: Partial<MessageNote> & { type: string },
+  { subject, brevity = 0 }: Telling,
+): string {
+  const { type, term, request } = message;
+  const detail = detailOf(message, subject);
+  if (request !== undefined) return quoted(detail);
+  if (term !== undefined && brevity > 0 && isAnswer(type)) return quoted(message.content || type);
+  if (detail === '' || brevity > (term === undefined ? 1 : 0)) return quoted(type);
+  return quoted(`${type}${term !== undefined && needsTerm(subject) ? ',' : ':'} ${detail}`);
+}
+
+function detailOf(message: Partial<MessageNote>, subject: Subject): string {
+  return message.term === undefined || needsTerm(subject) ? messageDetail(message) : (message.content ?? '');
+}
+
+/** The term of a message is left out unless the violation is about terms. */
+function needsTerm({ fields, rejects }: Subject): boolean {
+  return fields.includes('term') || rejects === 'message';
+}
+
+/** The write of a reaction that the check rejects, or else the last one of the key, or else the last one. */
+export function ownWrite(reaction: Reaction, { key, write, fields }: Subject): IndexedEvent<'write'> | undefined {
+  const writes = eventsOfKind(reaction, 'write');
+  const ofKey = writes.filter(({ data }) => key === undefined || namesKey(data.batch, key));
+  // A store writes Raft's state before it applies entries.
+  return writes.find(({ index }) => index === write) ?? ofKey.at(fields[0] === 'raftState' ? 0 : -1);
+}
+
+/** A synced write also makes the earlier ones durable. */
+function isUnsynced(reaction: Reaction): boolean {
+  return eventsOfKind(reaction, 'write').at(-1)?.data.sync === false;
+}
+
+/** What an acknowledged put has written without sync, if it has written just what the request asks for. */
+export function plainWrite(request: Reaction, { subject, showsSync }: Telling): string | undefined {
+  const { family, keys, value } = requestIn(request);
+  const [operation, ...others] = ownWrite(request, subject)?.data.batch ?? [];
+  const isSamePlace = operation?.family === (family || DEFAULT_COLUMN_FAMILY) && namesKey(operation, keys?.[0]);
+  const isPlain = others.length === 0 && isSamePlace && operation.value === value && request.end?.data.is === 'ok';
+  return showsSync && isUnsynced(request) && isPlain ? plainPut(requestIn(request), subject) : undefined;
+}
+
+function tellWrite(reaction: Reaction, telling: Telling): Deed | undefined {
+  const { subject, showsSync, focus } = telling;
+  const write = ownWrite(reaction, subject);
+  if (write === undefined) return undefined;
+  const { index, data } = write;
+  const [verb, what] = tellBatch(data.batch ?? [], telling);
+  if (reaction.cause === 'timer' && subject.isScripted && verb === 'writes')
+    return { text: `has ${what} on its disk`, index };
+  const isRisky = data.sync === false && isUnsynced(reaction) && (showsSync === true || reaction === focus?.clause);
+  const isMistake = reaction.cause === 'request' && (isRisky || reaction === focus?.clause);
+  const { length } = eventsOfKind(reaction, 'write');
+  const count = isMistake && length > 1 ? ` (1 of ${length} writes)` : '';
+  const text = `${verb} ${what}${isRisky ? ' without sync' : ''}${count}`;
+  return { text, index, isNeeded: isMistake || (subject.isOwnLab && earlySend(reaction) !== undefined) };
+}
+
+/** A long batch is reduced to the key or entry that the violation is about, or else to the names of its records. */
+function tellBatch(batch: readonly OperationFacts[], { subject, brevity = 0 }: Telling): [verb: string, what: string] {
+  const isWanted = (each: OperationFacts): boolean =>
+    namesKey(each, subject.key) || (each.record === 'entry' && each.index === subject.index);
+  const quotable = [batch, batch.filter(isWanted)].find(
+    (part) => part.length > 0 && printBatch(part).length <= BATCH_MAX,
+  );
+  const puts = batch.filter(({ verb }) => verb === 'put');
+  const verb = puts.length === batch.length ? 'writes' : puts.length === 0 ? 'deletes' : 'changes';
+  if (quotable !== undefined && brevity === 0 && !subject.isOwnLab) return ['writes', quoted(printBatch(quotable))];
+  const entries = batch.flatMap(({ record, index }) => (record === 'entry' ? [index!] : []));
+  const names = batch.map(({ record, keys: [key] = [], value }) => {
+    if (record === 'data') return quoted(value === undefined || brevity > 0 ? `${key}` : `${key}=${value}`);
+    if (record !== 'entry') return key === undefined ? `the ${record}` : `a ${record} record of ${key}`;
+    return entries.length > 1 ? `entries ${Math.min(...entries)} to ${Math.max(...entries)}` : `entry ${entries[0]}`;
+  });
+  const distinct = [...new Set(names)];
+  return [
+    verb,
+    distinct.length > NAMES_MAX || batch.length === 0 ? quantity(batch.length, 'record') : listed(distinct),
+  ];
+}
+
+/** The answer to a client, or the result of a call. */
+function tellAnswer(reaction: Reaction, telling: Telling): Deed | undefined {
+  const { subject } = telling;
+  const sends = eventsOfKind(reaction, 'send').filter(({ data }) => isClientActor(data.to));
+  const send = sends.find((each) => each === reaction.answer?.send) ?? sends[0];
+  if (send !== undefined) {
+    const whom = send === reaction.answer?.send ? '' : `${send.data.to} with `;
+    const text = `answers ${whom}${quoted(answerText(send.data))}${earliness(reaction, send, telling).suffix}`;
+    return { text, index: send.index, isNeeded: true };
+  }
+  // If the batch is written in the same step, the write tells its operations.
+  const isWritten = ownWrite(reaction, subject) !== undefined;
+  const result = eventsOfKind(reaction, 'result').findLast(
+    ({ data: { name = subject.call, batch, content, deed } }) =>
+      (subject.call ?? name) === name && !(isWritten && batch) && Boolean(content) && deed !== 'calls',
+  );
+  if (result === undefined) return undefined;
+  const { deed, content, batch } = result.data;
+  const text = batch === undefined ? `${deed} ${quoted(content!)}` : tellBatch(batch, telling).join(' ');
+  return {
+    text: batch === undefined ? text : `${text} in its batch`,
+    index: result.index,
+    isNeeded: deed === 'throws',
+  };
+}
+
+/** Describes the end of a request, or the message with its answer. */
+export function answerText(
+  answer: Partial<Record<'value' | 'result' | 'content' | 'summary' | 'outcome', string>>,
+): string {
+  return answer.value ?? (answer.result || answer.content || answer.summary || answer.outcome) ?? '';
+}

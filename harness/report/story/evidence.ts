@@ -1,0 +1,132 @@
+/** Selects the reactions that a story tells, by one list of rules. Those in this file know no protocol. */
+import { STEPS_MAX } from '#harness/story/story';
+
+import { CauseSearch, type Found, type Rule } from './cause-search';
+import { type Remark, remarksOn } from './deliveries';
+import type { FailedRun } from './failed-run';
+import { neededFaults } from './faults';
+import { type Focus, focusOf, takesPart, textsIn } from './focus';
+import { type Reaction, changesState, isFault, requestIn } from './reactions';
+import type { Subject } from './subject';
+
+/** The search follows this many messages before it looks for other evidence. It continues if steps are left. */
+const NEAR_CAUSES = 2;
+
+/** The rules of a protocol find what matters, so general causes are added only up to this number of steps. */
+const SHORT_STORY = 3;
+
+/** What a story tells. */
+export interface Evidence {
+  /** In the order of the run. */
+  readonly told: readonly Reaction[];
+  /** Those of them that only give context. */
+  readonly minor?: ReadonlySet<Reaction>;
+  readonly focus?: Focus;
+  readonly remarks?: ReadonlyMap<Reaction, Remark>;
+  /** The reaction at which a request without an answer has stopped. */
+  readonly deadEnd?: Reaction | undefined;
+}
+
+/** The reactions without which the violation cannot be understood, the strongest first. */
+const PROOFS: Readonly<Record<string, Rule>> = {
+  'the broken clause': ({ focus }) => [focus.clause],
+  'the request without an answer, and where its effects end': ({ unanswered }) =>
+    unanswered === undefined ? [] : [unanswered.request, ...unanswered.ends()],
+  // A node that answers from its state adds nothing to the last step, which shows the request and the answer.
+  'where the violation shows': ({ focus: { culprit, request }, subject }) =>
+    request === undefined || (subject.isOwnLab && culprit && (culprit !== request || changesState(culprit)))
+      ? [culprit]
+      : [],
+  'the requests that the check names': ({ proofs }) => proofs,
+  'the calls whose values the check mentions': ({ earlier, focus: { found, missed } }) => {
+    const calls = earlier.filter((each) => each.cause === 'request' && !requestIn(each).isRead);
+    const callWith = (value: string): Found => [calls.find((each) => textsIn(requestIn(each)).includes(value))];
+    return [missed, found].flatMap((values) => [...new Set(values.flatMap(callWith))].filter(Boolean).slice(-2));
+  },
+  'the answer that has promised the expected value': ({ past, unanswered, focus: { missed, topic } }) => {
+    const isPromise = (each: Reaction): boolean =>
+      textsIn(each.end?.data).some((value) => missed.includes(value)) &&
+      topic.slice(0, 1).every((value) => textsIn(requestIn(each)).includes(value));
+    return unanswered === undefined ? [past.find(isPromise)?.answer?.by] : [];
+  },
+  'the clients that wait': ({ earlier, run }) =>
+    run.verdict === 'stuck' ? earlier.filter(({ cause, end }) => cause === 'request' && !end).slice(0, 2) : [],
+};
+
+/** What has led to those reactions, the strongest first. */
+const CAUSES: Readonly<Record<string, Rule>> = {
+  'the way to the end of a request without an answer': ({ unanswered }) =>
+    unanswered?.pathTo(unanswered.ends().find((end) => end?.input !== undefined)).slice(0, NEAR_CAUSES) ?? [],
+  'the last changes of the nodes': (search) => search.nodes.map((node) => search.lastChange(node)),
+  'how far the updates have come': ({ updates, focus }) =>
+    updates.flatMap((each) => [each.reach(focus.nodes), each.request.answer?.by]),
+  'what has disturbed the updates': ({ updates }) => updates.flatMap((each) => each.disturbances()),
+  'an overtaken message that the test has delayed': (search) => [search.lastDelayed()],
+  'a message out of order at the node that has caused the violation': (search) => {
+    const [sender] = search.causesOf(search.focus.culprit);
+    const disorder = sender && search.disorderBefore(sender);
+    return disorder === undefined ? [] : [sender, disorder];
+  },
+  'the messages that have overtaken others': (search, chosen) => chosen.map((each) => search.overtakerOf(each)),
+  'a message sent before a write that a crash has hit': (search) => search.interruptedWrites(),
+  'losses on the way to the nodes': (search) => search.nodes.map((node) => search.lastLoss(node)),
+  'the last inputs of the nodes': ({ starts }) => starts,
+  'the senders of the inputs': ({ chains }) => chains.map(([sender]) => sender),
+  'what a node did before its crash': (search, chosen) =>
+    search.faultsAround(chosen).flatMap((fault) => (fault.cause === 'crash' ? [search.previous(fault)] : [])),
+  'messages that disagree': (search, chosen) => chosen.map((each) => search.dissent(each)),
+  'the request with the wrong answer': ({ focus: { request, culprit } }, chosen) =>
+    request !== culprit && chosen.includes(culprit!) ? [request] : [],
+  'near causes': ({ chains }) => chains.flatMap((chain) => chain.slice(0, NEAR_CAUSES)),
+  'losses on the way to other nodes': (search, chosen) => chosen.map(({ node }) => search.lastLoss(node)),
+  'the senders of lost messages': (_, chosen) =>
+    chosen.map(({ cause, input }) => (cause === 'loss' ? input?.by : undefined)),
+  'distant causes': ({ chains, updates }) => [...updates.map(({ request }) => request), ...chains.flat()],
+  'the past of a short story': (search, chosen) =>
+    chosen.length < SHORT_STORY ? chosen.map((each) => search.previous(each)) : [],
+};
+
+/** What a test gave to the solution before the mistake. */
+const lastInputs: Rule = ({ past, subject, focus: { clause, culprit = clause, request } }, chosen) => {
+  const mistake = clause ?? request ?? culprit;
+  const isInput = (each: Reaction): boolean =>
+    each.cause === 'call' || (each.input !== undefined && !isFault(each) && each.node === mistake?.node);
+  const inputs = past.filter((each) => each.index < (mistake?.index ?? Infinity) && isInput(each));
+  if (subject.key !== undefined && chosen.length > 0) return [];
+  return [
+    mistake?.input?.by,
+    ...inputs.filter((each) => subject.call === undefined || takesPart(each, subject.actors)),
+  ];
+};
+
+/** @param stepsMax the limit for a story whose proofs and faults need more than `STEPS_MAX` steps */
+export function findEvidence(run: FailedRun, subject: Subject, all: readonly Reaction[], stepsMax: number): Evidence {
+  const [focus, remarks] = [focusOf(run, subject, all), remarksOn(all)];
+  const search = CauseSearch.of({ run, subject, all, focus, remarks });
+  const chosen = new Set<Reaction>();
+  const take = (rules: readonly Rule[], limit: number): void => {
+    for (const rule of rules)
+      for (const each of chosen.size < limit ? rule(search, [...chosen]) : [])
+        if (each !== undefined && chosen.size < limit) chosen.add(each);
+  };
+  take(Object.values(PROOFS), STEPS_MAX - 1);
+  const proofs = chosen.size;
+  take(subject.rules, STEPS_MAX - 2);
+  const strong = chosen.size;
+  take(subject.isOwnLab ? Object.values(CAUSES) : [lastInputs], subject.isOwnLab ? STEPS_MAX - 1 : SHORT_STORY);
+  const ranked = [...chosen];
+  const faults = neededFaults(search, ranked).filter((each) => !chosen.has(each));
+  // Faults take the place of the weakest causes. These stay in a report if it has room.
+  const major = Math.max(proofs, Math.min(subject.isOwnLab ? Infinity : strong, STEPS_MAX - 1 - faults.length));
+  const kept = [...ranked.slice(0, proofs), ...faults, ...ranked.slice(proofs)];
+  const told = kept.slice(0, Math.min(stepsMax - 1, Math.max(STEPS_MAX - 1, faults.length + Math.max(strong, 5))));
+  const minor = [
+    ...ranked.slice(major).filter((each) => !isFault(each)),
+    ...faults.filter(({ cause }) => cause === 'heal'),
+  ];
+  // A fault of the plan begins before the event that has its position.
+  told.sort(
+    (left, right) => left.index - right.index || left.events.length - right.events.length || left.at - right.at,
+  );
+  return { told, minor: new Set(minor), focus, remarks, deadEnd: search.unanswered?.deadEnd() };
+}

@@ -1,0 +1,61 @@
+/** Finds the faults that a story needs. Some leave no event in the trace, so they are taken from the run's plan. */
+import type { ReportFault } from '#harness/report/report-data';
+import { ofKind } from '#harness/trace/trace';
+
+import type { CauseSearch } from './cause-search';
+import type { FailedRun } from './failed-run';
+import { type Reaction, eventsOfKind } from './reactions';
+
+const PARTITIONS: ReadonlySet<string> = new Set(['partition', 'asymmetric partition']);
+/** The other kinds without events. A lost, repeated or reordered message is told by itself. */
+const SILENT: ReadonlySet<string> = new Set(['clock', 'stall', 'slow store', 'slow disk', 'disk error']);
+
+/** Of each sort of faults, a story has at most this many: the last ones. */
+const FAULTS_MAX = 2;
+
+/** @param chosen the other reactions of the story */
+export function neededFaults(search: CauseSearch, chosen: readonly Reaction[]): Reaction[] {
+  const { run, past, focus } = search;
+  const end = (run.events[focus.end] ?? run.events.at(-1))?.at ?? 0;
+  const start = Math.min(end, ...chosen.map(({ at }) => at));
+  const begun = run.faults.filter(({ fromMicros }) => fromMicros <= end).sort((a, b) => a.fromMicros - b.fromMicros);
+  const cuts = ofKind(run.events, 'drop').filter(({ data }) => data.why === 'cut');
+  const hasCut = (fault: ReportFault): boolean =>
+    fault.others === undefined || cuts.some(({ at }) => at >= fault.fromMicros && at <= endOf(fault, run));
+  const partitions = begun.filter((fault) => PARTITIONS.has(fault.kind) && fault.actors.length > 0 && hasCut(fault));
+  // An earlier partition may have left the state with which the story begins.
+  const isOfStory = (fault: ReportFault): boolean => endOf(fault, run) > start || fault === partitions.at(-1);
+  const notes = past.filter(({ cause }) => cause === 'fault');
+  const hasNote = ({ fromMicros }: ReportFault): boolean => notes.some(({ at }) => at === fromMicros);
+  const told = partitions.filter((fault) => isOfStory(fault) && !hasNote(fault)).slice(-FAULTS_MAX);
+  const others = begun.filter((fault) => SILENT.has(fault.kind) && isOfStory(fault)).slice(-FAULTS_MAX);
+  const lastStep = Math.max(...chosen.map(({ at }) => at), focus.request?.at ?? 0);
+  const healed = told.slice(-1).filter((fault) => endOf(fault, run) > start && endOf(fault, run) <= lastStep);
+  const held = notes.find((each) => eventsOfKind(each, 'fault')[0]!.data.heldMs !== undefined);
+  // A fault of the files often shows only much later, after a crash or two.
+  const isRecent = (note: Reaction, i: number): boolean =>
+    note.index > Math.min(...chosen.map(({ index }) => index)) || i === 0 || !search.subject.isScripted;
+  const dropped = chosen.some(({ cause }) => cause === 'loss') ? undefined : search.lastDropped();
+  return [
+    ...search.faultsAround(chosen),
+    ...[...told, ...others].map((fault) => planned('fault', fault, fault.fromMicros, run)),
+    ...[...new Set([held, ...notes.filter(isRecent), dropped])]
+      .filter((each) => each !== undefined)
+      .slice(0, FAULTS_MAX),
+    ...healed.map((fault) => planned('heal', fault, endOf(fault, run), run)),
+  ];
+}
+
+function endOf({ fromMicros, toMicros }: ReportFault, { events }: FailedRun): number {
+  return Math.min(
+    toMicros ?? Infinity,
+    events.find(({ kind, at }) => kind === 'heal' && at >= fromMicros)?.at ?? Infinity,
+  );
+}
+
+function planned(cause: 'fault' | 'heal', fault: ReportFault, at: number, { events }: FailedRun): Reaction {
+  // A test starts a fault after the call that has returned at the same moment.
+  const index = events.findIndex((event) => event.at > at || (event.at === at && event.kind === 'invoke'));
+  const place = { index: index < 0 ? events.length - 1 : index, at, node: fault.actors[0] ?? '' };
+  return { cause, ...place, events: [], changes: new Map(), before: new Map(), planned: fault };
+}

@@ -1,0 +1,64 @@
+/** The rules of evidence that know Raft and the store. The topic of a property chooses among them. */
+import type { Rule } from './cause-search';
+import { changesFields } from './focus';
+import { type Reaction, callIn, endIndex, eventsOfKind, namesKey, requestIn } from './reactions';
+
+/** The call that the check names, and the reactions that have answered it. */
+const namedCall: Rule = ({ past, subject: { call } }) => {
+  const named = past.filter((each) => eventsOfKind(each, 'call', 'result').some(({ data }) => data.name === call));
+  // An earlier part of the test may have a call of the same name.
+  return call === undefined ? [] : named.slice(0, named.findIndex((each) => callIn(each)?.name === call) + 1);
+};
+
+/** The last writes of the key: of clients if there are any, and of the disk otherwise. */
+const lastWrites: Rule = ({ earlier, subject: { key } }) => {
+  const requests = earlier.filter((each) => namesKey(requestIn(each), key) && !requestIn(each).isRead);
+  const writes = earlier.filter((each) => eventsOfKind(each, 'write').some(({ data }) => namesKey(data.batch, key)));
+  const isReplicated = requests.length > 0 && writes.some(({ cause }) => cause === 'delivery');
+  const both = new Set([...requests, ...(isReplicated ? [] : writes)]);
+  return earlier.filter((each) => both.has(each)).slice(0, 2);
+};
+
+/** A request of another client that may have changed the same key while the culprit ran. */
+const concurrentRequest: Rule = ({ earlier, focus: { request, culprit = request }, subject: { key } }) => {
+  const own = request ?? culprit;
+  const isRival = (each: Reaction): boolean =>
+    each.cause === 'request' &&
+    !requestIn(each).isRead &&
+    (each.end === undefined || endIndex(each) > own!.events[0]!.index) &&
+    (key === undefined || namesKey(requestIn(each), key));
+  return own?.cause === 'request' ? [earlier.find(isRival)] : [];
+};
+
+/** The last two reactions that have put an entry at the index into the log, such as a proposal and its replacement. */
+const changesOfEntry: Rule = ({ all, focus: { nodes, clause }, subject: { index: named, fields } }) => {
+  // A wrong commit is about the entry that was committed.
+  const index = named ?? (fields[0] === 'commit' ? Number(clause?.changes.get('commit')) : undefined);
+  const firsts = new Map<number, Reaction>();
+  for (const each of all.filter(({ node }) => node === nodes[0])) {
+    const termIn = (side: 0 | 1) => each.log?.[side]?.entries.find(([own]) => own === index)?.[1];
+    if (termIn(1) !== undefined && termIn(1) !== termIn(0)) firsts.set(termIn(1)!, each);
+  }
+  return [...firsts.values()].slice(-2);
+};
+
+/** The last election if it has replaced a leader. A run that is stuck also needs the last change of any role. */
+const lastElection: Rule = ({ past, run: { verdict } }) => {
+  const changes = past.filter((each) => each.changes.has('role'));
+  const [last, before] = changes.filter((each) => each.changes.get('role') === 'leader');
+  if (verdict === 'stuck') return [last, changes[0]];
+  return before !== undefined && before.node !== last!.node ? [last] : [];
+};
+
+/** The last change of the fields that matter most, at the nodes that the violation is about. */
+const lastChanges: Rule = ({ past, focus: { nodes, request }, subject }) => {
+  const { key, call, index, fields } = subject;
+  if ((key ?? call ?? index ?? request) !== undefined) return [];
+  const lastAt = (node: string, field: string) =>
+    past.find((each) => each.node === node && changesFields(each, [field], subject));
+  return fields.slice(0, 2).flatMap((field) => nodes.slice(0, 2).map((node) => lastAt(node, field)));
+};
+
+export const STORE_RULES: readonly Rule[] = [namedCall, lastWrites, concurrentRequest];
+
+export const RAFT_RULES: readonly Rule[] = [changesOfEntry, lastChanges, lastElection];

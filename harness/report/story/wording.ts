@@ -1,0 +1,19 @@
+/** A first word that is code: `put(`, `max_term`, `log.length`, `commitIndex`. */
+const CODE_AT_START = /^\w+(?:[(_A-Z]|\.\w)/;
+
+/** Begins a sentence with a capital letter, unless it begins with code. */
+export function capitalized(text: string): string {
+  return CODE_AT_START.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+export function quoted(text: string): string {
+  return `\`${text.replaceAll('`', "'")}\``;
+}
+
+export function clipped(text: string, length: number): string {
+  return text.length <= length ? text : `${text.slice(0, length - 1).trimEnd()}…`;
+}
+
+export function listed(items: readonly string[]): string {
+  return items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
+}
