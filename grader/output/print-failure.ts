@@ -66,10 +66,13 @@ function fitted<Lines extends string[] | string[][]>(
   room: number,
   print: (view: FailureView) => Lines,
 ): Lines {
-  for (let stepsMax = STEPS_MAX; ; stepsMax--) {
+  let best = print(failureView(facts));
+  for (let stepsMax = STEPS_MAX - 1; stepsMax >= STEPS_MIN && best.flat().length > room; stepsMax--) {
     const lines = print(failureView(facts, { stepsMax }));
-    if (lines.flat().length <= room || stepsMax === STEPS_MIN) return lines;
+    // The note about missing steps needs a line too, so leaving out a step may save nothing.
+    if (lines.flat().length < best.flat().length) best = lines;
   }
+  return best;
 }
 
 function printHeading({ id, points, failure }: TestResult, view: FailureView, style: PreviewStyle): string[] {
