@@ -126,10 +126,8 @@ export class MixedWorkload {
 function checkAppends({ id }: DesignClient, value: string, acknowledged: readonly string[]): void {
   const found = new Set<string>();
   const get = `get("${LOG}") of client ${id}`;
-  const about = (part: string) => ({ values: { asked: [], expected: [part], yours: [value] } });
   for (const part of value.match(/[^;]*;/g) ?? []) {
-    const describe = (): string => `An append took effect twice: ${get} found "${part}" twice.`;
-    check(!found.has(part), 'linearizability', describe, () => about(part));
+    check(!found.has(part), 'linearizability', () => `An append took effect twice: ${get} found "${part}" twice.`);
     found.add(part);
   }
   const missing = acknowledged.find((part) => !found.has(part));
@@ -139,6 +137,5 @@ function checkAppends({ id }: DesignClient, value: string, acknowledged: readonl
     () =>
       `An update is lost, or a read is stale: append("${LOG}", "${missing}") had completed before ${get} began, ` +
       'but the result does not contain it.',
-    () => about(missing!),
   );
 }

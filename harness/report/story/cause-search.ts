@@ -3,7 +3,7 @@ import type { Remark } from './deliveries';
 import { RequestEffects } from './effects';
 import type { FailedRun } from './failed-run';
 import { type Focus, isRequest, isRoutine, valuesOf } from './focus';
-import { type Reaction, type Sent, changesState, contentOf, earlySend, eventsOfKind, isFault } from './reactions';
+import { type Reaction, changesState, eventsOfKind, isFault } from './reactions';
 import type { Subject } from './subject';
 
 export type Found = readonly (Reaction | undefined)[];
@@ -14,13 +14,7 @@ export type Rule = (search: CauseSearch, chosen: readonly Reaction[]) => Found;
 /** No story has room for a longer chain of causes. */
 const CHAIN_MAX = 8;
 
-interface Givens {
-  readonly run: FailedRun;
-  readonly subject: Subject;
-  readonly all: readonly Reaction[];
-  readonly focus: Focus;
-  readonly remarks: ReadonlyMap<Reaction, Remark>;
-}
+type Givens = Pick<CauseSearch, 'run' | 'subject' | 'all' | 'focus' | 'remarks'>;
 
 export class CauseSearch {
   readonly run: FailedRun;
@@ -33,8 +27,8 @@ export class CauseSearch {
   /** Those of them that are not routine. */
   readonly past: readonly Reaction[];
   /** Those of them that have the first value of the topic. All of them if there is no topic. */
-  private readonly onTopic: readonly Reaction[];
-  private readonly remarks: ReadonlyMap<Reaction, Remark>;
+  readonly onTopic: readonly Reaction[];
+  readonly remarks: ReadonlyMap<Reaction, Remark>;
   /** The first nodes of the focus. */
   readonly nodes: readonly string[];
   /** The requests that the check names. */
@@ -116,34 +110,6 @@ export class CauseSearch {
     return changes.find((each) => this.focus.found.some((value) => valuesOf(each).has(value))) ?? changes[0];
   }
 
-  /** The last message that has reached the node of a reaction before it, and twice or out of order. */
-  disorderBefore({ node, index }: Reaction): Reaction | undefined {
-    const isOutOfOrder = (each: Reaction): boolean => ['duplicate', 'overtaken'].includes(this.remarks.get(each)!);
-    return this.actsOf(node).find((each) => each.index < index && isOutOfOrder(each));
-  }
-
-  /** The last message that the test has delayed, and that has arrived after a newer one. */
-  lastDelayed(): Reaction | undefined {
-    return this.onTopic.find((each) => each.input?.send.data.isDelayed && this.remarks.get(each) === 'overtaken');
-  }
-
-  /** The last message that the test has dropped, preferably one with a value that the check has missed. */
-  lastDropped(): Reaction | undefined {
-    const drops = this.onTopic.filter((each) => eventsOfKind(each, 'drop')[0]?.data.byTest === true);
-    return drops.find((each) => this.focus.missed.some((value) => valuesOf(each).has(value))) ?? drops[0];
-  }
-
-  /** If a message was overtaken, the arrival of the first newer message on its link. */
-  overtakerOf(late: Reaction): Reaction | undefined {
-    if (this.remarks.get(late) !== 'overtaken') return undefined;
-    const { send } = late.input!;
-    const isNewer = (other: Sent['send']): boolean =>
-      other.actor === send.actor && other.index > send.index && contentOf(other) !== contentOf(send);
-    return this.all.find(
-      ({ cause, node, input }) => cause === 'delivery' && node === late.node && input && isNewer(input.send),
-    );
-  }
-
   /** The last loss of a message to the node. */
   lastLoss(node: string): Reaction | undefined {
     return this.onTopic.find((each) => each.cause === 'loss' && each.node === node && each.input !== undefined);
@@ -161,16 +127,9 @@ export class CauseSearch {
     });
   }
 
-  /** The last reaction that has sent something while its write was in flight, and the crash that hit that write. */
-  interruptedWrites(): Found {
-    const isEarly = (each: Reaction): boolean => this.onTopic.includes(each) && earlySend(each) !== undefined;
-    const crash = this.past.find(({ cause, interrupted }) => cause === 'crash' && interrupted!.some(isEarly));
-    return [crash?.interrupted!.findLast(isEarly), crash];
-  }
-
   /** What a node has done last before a reaction. */
-  previous({ node, index }: Reaction): Reaction | undefined {
-    return this.onTopic.find((each) => each.node === node && !isFault(each) && each.index < index);
+  previous({ node, index }: Reaction, isWanted: (each: Reaction) => boolean = () => true): Reaction | undefined {
+    return this.actsOf(node).find((each) => each.index < index && isWanted(each));
   }
 
   /** The sender of a reaction's message, its sender, and so on. The cause of a timer is the node's previous act. */
@@ -183,13 +142,5 @@ export class CauseSearch {
       if (each !== undefined && !isRepetition) chain.push(each);
     }
     return chain;
-  }
-
-  /** The node's last earlier message of the same type with another content, such as the only vote against. */
-  dissent({ cause, node, index, input }: Reaction): Reaction | undefined {
-    if (cause !== 'delivery' || input === undefined) return undefined;
-    const differs = ({ send }: Sent): boolean =>
-      send.data.type === input.send.data.type && contentOf(send) !== contentOf(input.send);
-    return this.actsOf(node).find((each) => each.index < index && each.input !== undefined && differs(each.input));
   }
 }

@@ -76,7 +76,12 @@ function tellChange(reaction: Reaction, telling: Telling): Deed | undefined {
   }
   // The test sets the state of a peer that has a fake Raft node.
   if (callIn(reaction)?.actorKind === 'fake peer') return undefined;
-  const [role, term] = [changes.get('role'), eventsOfKind(reaction, 'status').at(-1)?.data.term ?? changes.get('term')];
+  const status = eventsOfKind(reaction, 'status').at(-1)?.data;
+  // A candidate that starts another election changes only its term.
+  const [role, term] = [
+    changes.get('role') ?? (changes.has('term') && status?.role === 'candidate' ? status.role : undefined),
+    status?.term ?? changes.get('term'),
+  ];
   const field = subject.fields.flatMap((each) => [...changes.keys()].filter((name) => isField(name, each, subject)))[0];
   const isRoleFirst = role !== undefined && (role !== 'follower' || field === undefined || field === 'role');
   if (role === 'leader') return { text: term ? `leads term ${term}` : 'becomes leader', index, impliesCause: true };
@@ -235,9 +240,10 @@ function tellAnswer(reaction: Reaction, telling: Telling): Deed | undefined {
   const sends = eventsOfKind(reaction, 'send').filter(({ data }) => isClientActor(data.to));
   const send = sends.find((each) => each === reaction.answer?.send) ?? sends[0];
   if (send !== undefined) {
-    const whom = send === reaction.answer?.send ? '' : `${send.data.to} with `;
-    const text = `answers ${whom}${quoted(answerText(send.data))}${earliness(reaction, send, telling).suffix}`;
-    return { text, index: send.index, isNeeded: true };
+    const [isOwn, content] = [send === reaction.answer?.send, quoted(answerText(send.data))];
+    const toOther = subject.isOwnLab || !telling.brevity ? `${send.data.to} with ${content}` : send.data.to;
+    const whom = isOwn ? content : sends.length > 1 && !subject.isOwnLab ? quantity(sends.length, 'client') : toOther;
+    return { text: `answers ${whom}${earliness(reaction, send, telling).suffix}`, index: send.index, isNeeded: true };
   }
   // If the batch is written in the same step, the write tells its operations.
   const isWritten = ownWrite(reaction, subject) !== undefined;

@@ -6,7 +6,7 @@ import { type Remark, remarksOn } from './deliveries';
 import type { FailedRun } from './failed-run';
 import { neededFaults } from './faults';
 import { type Focus, focusOf, takesPart, textsIn } from './focus';
-import { type Reaction, changesState, isFault, requestIn } from './reactions';
+import { type Reaction, changesState, contentOf, earlySend, isFault, requestIn } from './reactions';
 import type { Subject } from './subject';
 
 /** The search follows this many messages before it looks for other evidence. It continues if steps are left. */
@@ -38,10 +38,12 @@ const PROOFS: Readonly<Record<string, Rule>> = {
       ? [culprit]
       : [],
   'the requests that the check names': ({ proofs }) => proofs,
-  'the calls whose values the check mentions': ({ earlier, focus: { found, missed } }) => {
+  'the calls whose values the check mentions': ({ earlier, subject, focus: { found, missed } }) => {
     const calls = earlier.filter((each) => each.cause === 'request' && !requestIn(each).isRead);
     const callWith = (value: string): Found => [calls.find((each) => textsIn(requestIn(each)).includes(value))];
-    return [missed, found].flatMap((values) => [...new Set(values.flatMap(callWith))].filter(Boolean).slice(-2));
+    // Without a difference in the values, their number or order is wrong.
+    const lists = missed.length + found.length > 0 ? [missed, found] : [subject.values?.expected ?? []];
+    return lists.flatMap((values) => [...new Set(values.flatMap(callWith))].filter(Boolean).slice(-2));
   },
   'the answer that has promised the expected value': ({ past, unanswered, focus: { missed, topic } }) => {
     const isPromise = (each: Reaction): boolean =>
@@ -61,22 +63,35 @@ const CAUSES: Readonly<Record<string, Rule>> = {
   'how far the updates have come': ({ updates, focus }) =>
     updates.flatMap((each) => [each.reach(focus.nodes), each.request.answer?.by]),
   'what has disturbed the updates': ({ updates }) => updates.flatMap((each) => each.disturbances()),
-  'an overtaken message that the test has delayed': (search) => [search.lastDelayed()],
+  'an overtaken message that the test has delayed': ({ onTopic, remarks }) => [
+    onTopic.find((each) => each.input?.send.data.isDelayed && remarks.get(each) === 'overtaken'),
+  ],
   'a message out of order at the node that has caused the violation': (search) => {
     const [sender] = search.causesOf(search.focus.culprit);
-    const disorder = sender && search.disorderBefore(sender);
+    const disorder =
+      sender && search.previous(sender, (each) => ['duplicate', 'overtaken'].includes(search.remarks.get(each)!));
     return disorder === undefined ? [] : [sender, disorder];
   },
-  'the messages that have overtaken others': (search, chosen) => chosen.map((each) => search.overtakerOf(each)),
-  'a message sent before a write that a crash has hit': (search) => search.interruptedWrites(),
+  'the messages that have overtaken others': ({ all, remarks }, chosen) =>
+    chosen.filter((late) => remarks.get(late) === 'overtaken').map((late) => all.find((each) => overtakes(each, late))),
+  'a message sent before a write that a crash has hit': ({ past, onTopic }) => {
+    const isEarly = (each: Reaction): boolean => onTopic.includes(each) && earlySend(each) !== undefined;
+    const crash = past.find(({ cause, interrupted }) => cause === 'crash' && interrupted!.some(isEarly));
+    return [crash?.interrupted!.findLast(isEarly), crash];
+  },
   'losses on the way to the nodes': (search) => search.nodes.map((node) => search.lastLoss(node)),
   'the last inputs of the nodes': ({ starts }) => starts,
   'the senders of the inputs': ({ chains }) => chains.map(([sender]) => sender),
   'what a node did before its crash': (search, chosen) =>
     search.faultsAround(chosen).flatMap((fault) => (fault.cause === 'crash' ? [search.previous(fault)] : [])),
-  'messages that disagree': (search, chosen) => chosen.map((each) => search.dissent(each)),
+  'messages that disagree, such as the only vote against': (search, chosen) =>
+    chosen.map((each) => search.previous(each, (other) => disagree(each, other))),
   'the request with the wrong answer': ({ focus: { request, culprit } }, chosen) =>
     request !== culprit && chosen.includes(culprit!) ? [request] : [],
+};
+
+/** What helps to follow the story, if it has room. */
+const CONTEXT: Readonly<Record<string, Rule>> = {
   'near causes': ({ chains }) => chains.flatMap((chain) => chain.slice(0, NEAR_CAUSES)),
   'losses on the way to other nodes': (search, chosen) => chosen.map(({ node }) => search.lastLoss(node)),
   'the senders of lost messages': (_, chosen) =>
@@ -86,6 +101,18 @@ const CAUSES: Readonly<Record<string, Rule>> = {
     chosen.length < SHORT_STORY ? chosen.map((each) => search.previous(each)) : [],
 };
 
+/** Whether two messages of one type arrive with different contents. */
+function disagree({ cause, input }: Reaction, { input: other }: Reaction): boolean {
+  if (cause !== 'delivery' || input === undefined || other === undefined) return false;
+  return input.send.data.type === other.send.data.type && contentOf(input.send) !== contentOf(other.send);
+}
+
+function overtakes({ cause, node, input }: Reaction, late: Reaction): boolean {
+  const [own, old] = [input?.send, late.input!.send];
+  const isOnLink = cause === 'delivery' && node === late.node && own?.actor === old.actor;
+  return isOnLink && own.index > old.index && contentOf(own) !== contentOf(old);
+}
+
 /** What a test gave to the solution before the mistake. */
 const lastInputs: Rule = ({ past, subject, focus: { clause, culprit = clause, request } }, chosen) => {
   const mistake = clause ?? request ?? culprit;
@@ -94,7 +121,7 @@ const lastInputs: Rule = ({ past, subject, focus: { clause, culprit = clause, re
   const inputs = past.filter((each) => each.index < (mistake?.index ?? Infinity) && isInput(each));
   if (subject.key !== undefined && chosen.length > 0) return [];
   return [
-    mistake?.input?.by,
+    mistake?.input?.by.cause === 'request' ? undefined : mistake?.input?.by,
     ...inputs.filter((each) => subject.call === undefined || takesPart(each, subject.actors)),
   ];
 };
@@ -111,15 +138,16 @@ export function findEvidence(run: FailedRun, subject: Subject, all: readonly Rea
   };
   take(Object.values(PROOFS), STEPS_MAX - 1);
   const proofs = chosen.size;
-  take(subject.rules, STEPS_MAX - 2);
+  // Without the rules of a protocol, the story follows the messages back.
+  take(subject.isOwnLab ? Object.values(CAUSES) : subject.rules, STEPS_MAX - (subject.isOwnLab ? 1 : 2));
   const strong = chosen.size;
-  take(subject.isOwnLab ? Object.values(CAUSES) : [lastInputs], subject.isOwnLab ? STEPS_MAX - 1 : SHORT_STORY);
+  take(subject.isOwnLab ? Object.values(CONTEXT) : [lastInputs], subject.isOwnLab ? STEPS_MAX - 1 : SHORT_STORY);
   const ranked = [...chosen];
   const faults = neededFaults(search, ranked).filter((each) => !chosen.has(each));
   // Faults take the place of the weakest causes. These stay in a report if it has room.
-  const major = Math.max(proofs, Math.min(subject.isOwnLab ? Infinity : strong, STEPS_MAX - 1 - faults.length));
+  const major = Math.max(proofs, Math.min(strong, STEPS_MAX - 1 - faults.length));
   const kept = [...ranked.slice(0, proofs), ...faults, ...ranked.slice(proofs)];
-  const told = kept.slice(0, Math.min(stepsMax - 1, Math.max(STEPS_MAX - 1, faults.length + Math.max(strong, 5))));
+  const told = kept.slice(0, Math.min(stepsMax - 1, Math.max(STEPS_MAX - 1, faults.length + strong)));
   const minor = [
     ...ranked.slice(major).filter((each) => !isFault(each)),
     ...faults.filter(({ cause }) => cause === 'heal'),

@@ -36,12 +36,18 @@ test('the clause of a read has no step if another call throws', () => {
   expect(explain(events, { verdict: 'crash' }).clauseStep).toBeUndefined();
 });
 
-const LONG = `\n  ${'one '.repeat(30)}\n  ${'two '.repeat(30)}`;
+test('the last step leaves out a sentence together with the long list that it announces', () => {
+  const message = `Expected a leader. Found:${'\n  a follower'.repeat(5)}`;
+  expect(explain([], { message }).steps).toEqual(['Expected a leader.']);
+});
 
-test.each([
-  ['It differs:\n  a\n  b', 'It differs: a; b'],
-  [`Expected a leader.\nFound:${LONG}`, 'Expected a leader.'],
-  [`It differs:${LONG}`, `It differs: ${'one '.repeat(30).trim()}; and 1 more`],
-])('the last step never ends with a colon whose content is cut off (%#)', (message, step) => {
-  expect(explain([], { message }).steps).toEqual([step]);
+test('the step of a clause counts the answers to several clients, because any of them may be the wrong one', () => {
+  const answer = (message: number): Event => [
+    'node 1',
+    'send',
+    { message, to: `client ${message}`, type: 'response', summary: 'ok' },
+  ];
+  expect(explain(call('node 1', 'apply', CLAUSE, answer(1), answer(2))).steps[0]).toBe(
+    'The test calls `apply` of node 1, which answers 2 clients.',
+  );
 });

@@ -4,6 +4,7 @@ import { ofKind } from '#harness/trace/trace';
 
 import type { CauseSearch } from './cause-search';
 import type { FailedRun } from './failed-run';
+import { valuesOf } from './focus';
 import { type Reaction, eventsOfKind } from './reactions';
 
 const PARTITIONS: ReadonlySet<string> = new Set(['partition', 'asymmetric partition']);
@@ -35,7 +36,9 @@ export function neededFaults(search: CauseSearch, chosen: readonly Reaction[]): 
   // A fault of the files often shows only much later, after a crash or two.
   const isRecent = (note: Reaction, i: number): boolean =>
     note.index > Math.min(...chosen.map(({ index }) => index)) || i === 0 || !search.subject.isScripted;
-  const dropped = chosen.some(({ cause }) => cause === 'loss') ? undefined : search.lastDropped();
+  const drops = search.onTopic.filter((each) => eventsOfKind(each, 'drop')[0]?.data.byTest === true);
+  const isMissed = (drop: Reaction): boolean => focus.missed.some((value) => valuesOf(drop).has(value));
+  const dropped = chosen.some(({ cause }) => cause === 'loss') ? undefined : (drops.find(isMissed) ?? drops[0]);
   return [
     ...search.faultsAround(chosen),
     ...[...told, ...others].map((fault) => planned('fault', fault, fault.fromMicros, run)),

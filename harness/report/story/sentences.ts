@@ -62,7 +62,12 @@ function inMs(micros: number): string {
 function tellReaction(reaction: Reaction, deeds: readonly Deed[], telling: Telling): string {
   const { cause, node, input, resumedAt, planned, events } = reaction;
   const effects = deeds.toSorted((left, right) => left.index - right.index).map(({ text }) => text);
-  const message = input === undefined ? 'a message' : quotedMessage(input.send.data, telling);
+  const isOfClient = input !== undefined && isClientActor(input.send.actor) && input.by.cause === 'request';
+  const message = isOfClient
+    ? quotedRequest(input.by, telling.subject)
+    : input
+      ? quotedMessage(input.send.data, telling)
+      : 'a message';
   const sender = input?.send.actor ?? 'another node';
   switch (cause) {
     case 'request':
@@ -91,7 +96,7 @@ function tellReaction(reaction: Reaction, deeds: readonly Deed[], telling: Telli
       return byTest === true ? `the test drops ${what}` : `${what} is lost${LOSSES[why] ?? ''}`;
     }
     case 'crash':
-      return `${tellCrash(reaction)}${tellRestart(reaction, telling.subject)}`;
+      return `${tellCrash(reaction, telling)}${tellRestart(reaction, telling.subject)}`;
     case 'pause':
       return `${node} is paused${resumedAt === undefined ? '' : ` until ${inMs(resumedAt)}`}`;
     case 'fault':
@@ -161,14 +166,15 @@ function tellRemark(reaction: Reaction, { remarks, told, deadEnd }: Telling): st
   return reaction === deadEnd && told.some(isSame) ? ' once more' : '';
 }
 
-function tellCrash(crash: Reaction): string {
+function tellCrash(crash: Reaction, { told }: Telling): string {
   const { lost = 0, survived = 0, inFlightSurvived = 0, keepsPower } = eventsOfKind(crash, 'crash')[0]!.data;
   if (keepsPower === true) return `the process of ${crash.node} ends`;
   const unfinished =
     crash.interrupted!.filter((each) => eventsOfKind(each, 'write').length > 0).length - inFlightSurvived;
   const unsynced = `${survived === 0 ? '' : `${lost} of `}${quantity(lost + survived, 'unsynced write')}`;
   if (lost > 0) return `${crash.node} loses power and ${unsynced}`;
-  return `${crash.node} loses power${unfinished > 0 ? ` and ${quantity(unfinished, 'unfinished write')}` : ''}`;
+  const isTold = unfinished > 0 && crash.interrupted!.some((each) => told.includes(each));
+  return `${crash.node} loses power${isTold ? ` and ${quantity(unfinished, 'unfinished write')}` : ''}`;
 }
 
 /** The start after a crash, with the fields of the node's description that have changed. */

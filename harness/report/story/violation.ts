@@ -1,5 +1,6 @@
 /** Words the last step of a story. */
 import { printValue } from '#harness/checkers/compare';
+import { abridge } from '#harness/report/abridge';
 import { type Comparison, differs } from '#harness/story/comparison';
 import { SENTENCE_MAX } from '#harness/story/story';
 
@@ -8,26 +9,28 @@ import { type Reaction, namesKey, requestIn } from './reactions';
 import { quotedRequest } from './sentences';
 import { capitalized, clipped, quoted } from './wording';
 
-/** A line of a message up to this length is only a heading of its details: `Found:`. */
-const HEADING_MAX = 20;
+/** The number of lines that a message may take in a step. */
+const MESSAGE_LINES = 4;
 
-/**
- * A message in one line. Its details are indented, and are left out unless a colon announces them. If they are too
- * long, the first difference of the comparison stands for them.
- */
+/** The first whole sentences of a message. The first difference of the comparison stands for the others. */
 export function withoutDetails(message: string, comparison: Comparison = []): string {
-  const lines = message.split('\n');
-  const start = lines.findIndex((line, i) => i > 0 && line.startsWith(' '));
-  const head = start < 0 ? lines : lines.slice(0, start);
-  const details = lines.slice(head.length).map((line) => line.trim());
-  const told = (...parts: string[]): string => capitalized(clipped(parts.join(' '), 2 * SENTENCE_MAX));
-  if (details.length === 0 || !head.at(-1)!.endsWith(':')) return told(...head);
-  if (message.length <= SENTENCE_MAX) return told(...head, details.join('; '));
-  if (head.length > 1 && head.at(-1)!.length <= HEADING_MAX && comparison.length === 0)
-    return told(...head.slice(0, -1));
-  const row = comparison.find(differs);
-  const first = `${details[0]}${details.length > 1 ? `; and ${details.length - 1} more` : ''}`;
-  return told(...head, row === undefined ? first : `${row.label}: expected ${row.expected}, found ${row.yours}.`);
+  const start = abridge(message, MESSAGE_LINES);
+  const row = start === message.trimEnd() ? undefined : comparison.find(differs);
+  const difference =
+    row && `${row.label === '' ? 'Expected' : `At ${row.label}: expected`} ${row.expected}, found ${row.yours}.`;
+  // The items of a list are indented.
+  const lines = start
+    .split('\n')
+    .map((line, i, all) => (line.startsWith(' ') ? line + (all[i + 1]?.startsWith(' ') ? ';' : '.') : line));
+  return capitalized(
+    clipped(
+      [...lines, difference ?? []]
+        .flat()
+        .map((line) => line.trim())
+        .join(' '),
+      3 * SENTENCE_MAX,
+    ),
+  );
 }
 
 export interface WrongAnswer {

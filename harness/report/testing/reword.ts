@@ -19,7 +19,7 @@ const TO_FULL_WIDTH = 0xfee0;
 /** A text that no pattern finds. It keeps its length, and the places at which it can be cut. */
 export function rewordedText(text: string): string {
   return Array.from(text, (character) =>
-    character > ' ' && character <= '~' && !';:`'.includes(character)
+    character > ' ' && character <= '~' && !';`'.includes(character)
       ? String.fromCodePoint(character.codePointAt(0)! + TO_FULL_WIDTH)
       : character,
   ).join('');
