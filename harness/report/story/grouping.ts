@@ -21,7 +21,7 @@ export function reactionsIn(events: readonly ReportEvent[]): readonly Reaction[]
 }
 
 /** What is known about one incarnation of a node. */
-class Incarnation {
+class NodeActivity {
   /** The reactions that wait for a read of the disk, the oldest first. */
   readonly reading = new Set<Reaction>();
   /** The reactions whose writes and calls of files are in flight. */
@@ -39,7 +39,7 @@ class Grouping {
   readonly reactions: Reaction[] = [];
   private readonly periodic: ReadonlySet<number>;
   private readonly sent = new Map<unknown, Sent>();
-  private readonly nodes = new Map<string, Incarnation>();
+  private readonly nodes = new Map<string, NodeActivity>();
   /** The reaction that has the last event of an actor, and that event. */
   private readonly current = new Map<string, readonly [Reaction, IndexedEvent]>();
   /** The test's last call. It causes the events of every actor that has no reaction of its own, such as the disk's. */
@@ -62,7 +62,7 @@ class Grouping {
     if (kind === 'drop' || kind === 'fault') return this.addFault(event);
     if (kind === 'return' || (kind === 'receive' && isClientActor(actor))) return this.addAnswer(event);
     // The beginning of a long run may be left out.
-    if (!this.nodes.has(actor)) this.nodes.set(actor, new Incarnation());
+    if (!this.nodes.has(actor)) this.nodes.set(actor, new NodeActivity());
     const reaction = this.reactionFor(event, this.nodes.get(actor)!);
     const node = this.nodes.get(actor)!;
     reaction.events.push(event);
@@ -77,7 +77,7 @@ class Grouping {
     this.noteChanges(event, reaction, node);
   }
 
-  private reactionFor(event: IndexedEvent, node: Incarnation): Reaction {
+  private reactionFor(event: IndexedEvent, node: NodeActivity): Reaction {
     const { actor, kind, data } = event;
     switch (kind) {
       case 'invoke': {
@@ -105,7 +105,7 @@ class Grouping {
         const start = this.begin('start', event);
         const crash = this.reactions.findLast((each) => each.cause === 'crash' && each.node === actor);
         if (crash !== undefined) crash.restart = start;
-        this.nodes.set(actor, new Incarnation(data.isLabNode === true ? start : undefined));
+        this.nodes.set(actor, new NodeActivity(data.isLabNode === true ? start : undefined));
         return start;
       }
       case 'crash':
@@ -132,7 +132,7 @@ class Grouping {
     return Object.assign(input!.by, { node: event.actor, index: event.index, at: event.at, input });
   }
 
-  private continued(event: IndexedEvent, node: Incarnation): Reaction {
+  private continued(event: IndexedEvent, node: NodeActivity): Reaction {
     const { actor, at } = event;
     const [reaction = this.lastCall, last] = this.current.get(actor) ?? [];
     if (reaction?.cause === 'call') return belongsToCall(event, reaction, last) ? reaction : this.begin('timer', event);
@@ -172,7 +172,7 @@ class Grouping {
     if (request.node === event.actor) [request.index, request.at] = [event.index, event.at];
   }
 
-  private noteChanges(event: IndexedEvent, reaction: Reaction, node: Incarnation): void {
+  private noteChanges(event: IndexedEvent, reaction: Reaction, node: NodeActivity): void {
     const state = stateFieldsIn(event);
     if (state === undefined) return;
     const { region, ...fields } = state;
