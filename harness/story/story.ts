@@ -10,7 +10,7 @@ export interface Story {
   readonly summary?: string;
   /** The actors that take part. Clients are drawn above the machines. */
   readonly actors: readonly Actor[];
-  /** At least one, and at most `STEPS_MAX`. */
+  /** At least one. Only the story of a report may have more than `STEPS_MAX`. */
   readonly steps: readonly Step[];
   /** The expected and the found value, if the failed check has them. */
   readonly comparison?: Comparison;

@@ -42,8 +42,8 @@ const NEVER_DROPPED: ReadonlySet<AnyKind> = new Set(['output', 'log', 'subject']
 export interface TraceOptions {
   readonly keepEvents: boolean;
   /**
-   * The maximum number of events to keep; default: 300,000. A longer run would need gigabytes, so its middle is dropped.
-   * The first third stays, because it often shows how a flood of events began.
+   * The maximum number of events to keep; default: 300,000. A longer run would need gigabytes, so its middle is
+   * dropped. The first third stays, because it often shows how a flood of events began.
    */
   readonly keptMax?: number | undefined;
 }

@@ -26,7 +26,8 @@ function renderSteps(story: Story): string {
   const shape = story.actors.length === 0 ? 'list' : `columns-${columns(story)}`;
   const steps = story.steps.map((_, index) => renderStep(story, index));
   const label = story.steps.some(({ isBroken }) => isBroken) ? 'The steps that lead to the failure' : 'The steps';
-  return `<ol ${classes('steps', `count-${steps.length}`, shape)} aria-label="${label}">${steps.join('\n')}</ol>`;
+  const count = Math.min(steps.length, STEPS_MAX);
+  return `<ol ${classes('steps', `count-${count}`, shape)} aria-label="${label}">${steps.join('\n')}</ol>`;
 }
 
 /**
