@@ -16,6 +16,7 @@ import type { Part } from '#kit/parts';
 import type { LabPage } from './docs/lab-pages';
 import type { ExamFlags } from './exam/exam-flags';
 import type { ExitCode } from './exit-codes';
+import { withHelpOfProject } from './project/help-level';
 import type { Rounds } from './soak/rounds';
 
 /** The functions that only a checkout has. Each is documented in its file. */
@@ -71,9 +72,9 @@ export const fromTeach: <Name extends keyof Teach>(name: Name) => Functions[Name
 
 /** The course of a command that students have, too. @param file the value of `--course` */
 export function courseFor(file: string | undefined): Course {
-  if (file === undefined) return EDITION;
+  if (file === undefined) return withHelpOfProject(EDITION);
   requireTeach('--course');
-  return fromTeach('courseToTry')(file);
+  return withHelpOfProject(fromTeach('courseToTry')(file));
 }
 
 /** @throws UsageError in an edition for students, which does not have `teach/` */

@@ -9,7 +9,7 @@ import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { LastFailure } from '#cli/grade/last-failure';
-import { findNext } from '#cli/next/find-next';
+import { explainAgain, findNext } from '#cli/next/find-next';
 import { printHint } from '#cli/next/print-hint';
 import { describeTest, printAllPass, printMatchingPass, printNext, printSlips } from '#cli/next/print-next';
 import { ShownHints } from '#cli/next/shown-hints';
@@ -78,7 +78,10 @@ async function next(
     return EXIT.pass;
   }
   new LastFailure(solution, course).save([test], assumed, courseFile);
-  const described = describeTest(test, code, styleFor(process.stdout).columns);
+  const plan = tests.find((each) => each.test.id === test.id)!;
+  const needsStory = course.help === 'symptom-first' && test.failure!.rule !== 'not implemented';
+  const explanation = needsStory ? await explainAgain(plan, code, workers) : undefined;
+  const described = describeTest(test, code, styleFor(process.stdout).columns, explanation);
   const shown = new ShownHints(solution, test.id, described.hints);
   // The first hint of the page counts as shown, because a failure and its report show it too, also on other machines.
   const seen = Math.max(shown.count, described.section?.hint === undefined ? 0 : 1);

@@ -46,6 +46,7 @@ export function debuggedRun(selection: Selection, solutionName: string): Debugge
     testId: test.id,
     seed: firstSeed,
     variation,
+    help: course.help,
     folders: Object.fromEntries(Object.keys(folders).map((part) => [part, `${HOME}/labs/${part}`])),
     ...(extra && { extraTests: { files: extra.files, options: optionsToFind(test.id, course) }, actor }),
     files: {

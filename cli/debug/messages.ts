@@ -5,6 +5,7 @@ import type { Verdict } from '#harness/verdict/verdict';
 import type { RunVariation } from '#harness/scenario/context';
 import type { Decision, DecisionAt } from '#harness/simulation/decisions/decision';
 import type { FailureView } from '#harness/report/failure-view';
+import type { HelpLevel } from '#harness/report/report-data';
 import type { NodeNames } from '#harness/trace/renamed';
 import type { AnyKind } from '#harness/trace/vocabulary';
 
@@ -25,6 +26,8 @@ export interface DebuggedRun {
   readonly extraTests?: { readonly files: ExtraTestFiles; readonly options: readonly string[] | undefined };
   /** What the test starts. Only stores have Raft. Default: `store`. */
   readonly actor?: CoursePart['actor'];
+  /** Default: `full`. */
+  readonly help?: HelpLevel;
 }
 
 /**

@@ -32,6 +32,7 @@ export const PLAYGROUND_FOLDER = 'assets/playground';
 export async function withPlaygroundData(
   programs: ReadonlyMap<string, string>,
   reference: ReadonlySet<string>,
+  help = EDITION.help,
 ): Promise<ReadonlyMap<string, string>> {
   const files = new Map([...programs, ...codeScripts(reference)]);
   const extend = (name: string, variable: string, data: () => object): void => {
@@ -39,7 +40,7 @@ export async function withPlaygroundData(
     if (program !== undefined)
       files.set(`${PLAYGROUND_FOLDER}/${name}`, `${program}Object.assign(${variable}, ${JSON.stringify(data())});\n`);
   };
-  extend('grader.js', 'TYPEKV_GRADER', () => ({ given: givenSources(PROJECT_ROOT), pages: pages() }));
+  extend('grader.js', 'TYPEKV_GRADER', () => ({ given: givenSources(PROJECT_ROOT), pages: pages(), help }));
   const compiler = require.resolve('typescript');
   extend('types.js', 'TYPEKV_TYPES', () => ({
     compiler: withLicences(read(compiler), [compiler]),

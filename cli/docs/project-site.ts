@@ -6,6 +6,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
+import { withHelpOfProject } from '#cli/project/help-level';
+import { EDITION } from '#grader/catalogue/course';
 import { thisEdition } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
 import { escapeMarkup } from '#harness/story/html/escape';
@@ -31,8 +33,9 @@ export async function projectSite(project: string, labs: readonly LabPage[] = []
   const { kind, reference } = thisEdition();
   const site = kind === 'students' ? SITES.students : SITES.instructors;
   const show = (path: string): string => ownFile(resolve(project, path));
+  const { help } = withHelpOfProject(EDITION, project);
   // The author of a lab has no project with its files, and sees the stubs.
-  return withLabPages(await completeSite(site, reference, show), labs, kind === 'students' ? show : undefined);
+  return withLabPages(await completeSite(site, reference, show, help), labs, kind === 'students' ? show : undefined);
 }
 
 /** The pages that an instructor can publish: those for students, with the stubs and without solutions. */
@@ -45,13 +48,14 @@ function completeSite(
   site: string,
   reference: ReadonlySet<string>,
   show: (path: string) => string,
+  help = EDITION.help,
 ): Promise<SiteFiles> {
   const rendered = join(PROJECT_ROOT, 'dist', site);
   const files = filesOfSite(rendered).map((path) => {
     const text = withReference(reference, decodeText(readFileSync(join(rendered, path))));
     return [path, text.replace(OWN_FILE, () => show(fileOfSourcePage(path)))] as const;
   });
-  return withPlaygroundData(new Map(files), reference);
+  return withPlaygroundData(new Map(files), reference, help);
 }
 
 /**

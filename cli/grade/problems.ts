@@ -11,6 +11,7 @@ import type { GradeResults, TestResult } from '#grader/run/results';
 import type { Slip } from '#grader/slips/slip';
 import { UsageError } from '#grader/usage-error';
 import type { PartFolders } from '#grader/worker/task';
+import type { HelpLevel } from '#harness/report/report-data';
 import { failureView } from '#harness/report/failure-view';
 import { showPath } from '#harness/workers/loader/show-path';
 import { visibleText } from '#kit/visible-text';
@@ -61,7 +62,7 @@ export function printProblems(
   const first = reasonsOf(failedTests(results), course)[0]?.[0];
   const problems: readonly Problem[] = [
     ...(sources.slips ?? []).map((slip) => ({ ...slip, severity: 'warning' as const })),
-    ...(first === undefined ? [] : problemOf(first, sources.explanations.get(first.id), folders)),
+    ...(first === undefined ? [] : problemOf(first, sources.explanations.get(first.id), folders, course.help)),
   ];
   const lines = problems.map(
     ({ file, line, severity, message }) => `${showPath(resolve(file))}:${line}: ${severity}: ${message}`,
@@ -70,15 +71,19 @@ export function printProblems(
 }
 
 /** Returns the first place that a failure marks, or nothing if no place is known. */
-function problemOf(test: TestResult, explanation: Explanation | undefined, folders: PartFolders): Problem[] {
+function problemOf(
+  test: TestResult,
+  explanation: Explanation | undefined,
+  folders: PartFolders,
+  help: HelpLevel,
+): Problem[] {
   const { id, failure } = test;
   const stub = findStub(failure!.cause, Object.values(folders));
   if (stub !== undefined) return [{ ...stub, severity: 'error', message: `Write ${stub.name}: ${id} calls it.` }];
-  const { symptom, clause, line } = failureView(resultFacts(test, explanation));
+  const { symptom, clause, line, stack } = failureView(resultFacts(test, help, explanation));
   const fails = symptom === undefined ? `${id} fails.` : `${id} fails: ${symptom.message}`;
   const clue = clause ?? line;
-  if (clue === undefined)
-    return (failure!.stack ?? []).slice(0, 1).map((frame) => ({ ...frame, severity: 'error', message: fails }));
+  if (clue === undefined) return stack.slice(0, 1).map((frame) => ({ ...frame, severity: 'error', message: fails }));
   const claim = clue.claim.replaceAll('`', '').replace(/(?<![.?])$/, '.');
   return clue.kind === 'guess'
     ? [{ ...clue.place, severity: 'warning', message: `A guess, which can be wrong: ${claim} ${fails}` }]

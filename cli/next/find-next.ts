@@ -1,9 +1,15 @@
 import type { Course } from '#grader/catalogue/course';
 import type { CoursePart } from '#grader/catalogue/course-part';
+import { guesser } from '#grader/guess/guesser';
 import { taskOfTest } from '#grader/next/task-order';
+import type { Explanation } from '#grader/output/failure-facts';
 import { reasonsOf } from '#grader/output/failure-reasons';
+import { reportData } from '#grader/output/report-data';
+import { explanationOf } from '#grader/output/write-report';
 import { RememberedResults } from '#grader/remembered/remembered-results';
 import { testResult } from '#grader/run/collect';
+import { EarlierParts } from '#grader/run/explain/earlier-parts';
+import type { GradedCode } from '#grader/run/explain/replay-command';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
@@ -48,6 +54,22 @@ export async function findNext(
     if (next !== undefined) return next;
   }
   return undefined;
+}
+
+/** Runs a failing test again, because its result has neither the story nor the marked line. */
+export async function explainAgain(
+  plan: PlannedTest,
+  code: GradedCode,
+  workers: number | undefined,
+): Promise<Explanation | undefined> {
+  const { course, solution, assumed } = code;
+  const folders = foldersFor(solution, [course.suiteOfTest(plan.test.id)!], assumed);
+  const pool = makePool(workers);
+  const earlierParts = new EarlierParts(pool, folders, code, new RememberedResults(solution, folders, course));
+  showInTerminal(`Running ${plan.test.id}`);
+  const options = { course, guess: guesser(pool, course), earlierParts };
+  const [run] = await runTests(pool, folders, [plan], options).finally(() => pool.close());
+  return run!.explanation && explanationOf({ report: reportData(run!, run!.explanation, '', code) });
 }
 
 /** The tests of a part in the groups in which they run: those of each task, and then those on real sockets. */

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import type { TestResult } from '#grader/run/results';
+import { failureView } from '#harness/report/failure-view';
 
 import { printHint } from './print-hint';
 import type { NextTest } from './print-next';
@@ -12,6 +13,7 @@ const HINTS = ['Which one?', 'A list.', 'Sort it.'];
 const TEST = { id: 'lab1/scan-bounds', name: 'A scan is sorted' } as TestResult;
 const NEXT: NextTest = {
   test: TEST,
+  view: failureView({ title: TEST.name, verdict: 'violation', property: 'scan', message: 'It is not sorted.' }),
   docs: 'docs/lab1.md#scans',
   page: 'docs/lab1.md',
   toOpen: { page: 'docs/lab1.md', docs: 'docs/lab1.md#scans' },

@@ -5,7 +5,7 @@ import { createColors } from 'picocolors';
 
 import { hintsOfPart } from '#grader/next/hints-of-part';
 import { type NextStep, nextStep } from '#grader/next/next-step';
-import { resultFacts } from '#grader/output/failure-facts';
+import { type Explanation, resultFacts } from '#grader/output/failure-facts';
 import { pagePaths } from '#grader/output/page-path';
 import { printFindings } from '#grader/output/print-results';
 import type { TextStyle } from '#grader/output/terminal';
@@ -14,8 +14,8 @@ import type { TestTexts } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import type { TestResult } from '#grader/run/results';
 import { SlipCheck } from '#grader/slips/slip-check';
-import { failureView } from '#harness/report/failure-view';
-import { viewParagraphs } from '#harness/report/text/view-lines';
+import { type FailureView, failureView } from '#harness/report/failure-view';
+import { pointerLines, viewParagraphs } from '#harness/report/text/view-lines';
 import { wrap } from '#harness/report/text/wrap';
 import type { Part } from '#kit/parts';
 import { visibleTexts } from '#kit/visible-text';
@@ -24,6 +24,7 @@ import { withSlashes } from '#server/system/paths';
 /** Everything that `next` shows about a failing test. */
 export interface NextTest extends NextStep {
   readonly test: TestResult;
+  readonly view: FailureView;
   /** How the reader opens `page` and `docs`. See `pagePaths`. */
   readonly toOpen: { readonly page: string; readonly docs: string };
   /** A command that runs only this test. */
@@ -34,13 +35,24 @@ export interface NextTest extends NextStep {
   readonly columns: number;
 }
 
-export function describeTest(test: TestResult, { course, solution, assumed }: GradedCode, columns: number): NextTest {
+/** What the view withholds comes first among the hints, and then no hint is shown unasked. */
+export function describeTest(
+  test: TestResult,
+  { course, solution, assumed }: GradedCode,
+  columns: number,
+  explanation?: Explanation,
+): NextTest {
   const part = course.suiteOfTest(test.id)!;
   const step = nextStep(test, Object.values(foldersFor(solution, [part], assumed)), hintsOfPart(part), course);
+  const view = failureView(resultFacts(test, course.help, explanation));
+  // A hint is indented.
+  const withheld = (view.withheld ?? []).map((pointer) => pointerLines(pointer, { columns: columns - 2 }).join('\n'));
   return {
     test,
+    view,
     ...step,
-    hints: step.hints.map((hint) => pagePaths(hint, course)),
+    section: view.withheld === undefined ? step.section : step.section && { ...step.section, hint: undefined },
+    hints: [...visibleTexts(withheld), ...step.hints.map((hint) => pagePaths(hint, course))],
     toOpen: { page: pagePaths(step.page, course), docs: pagePaths(step.docs, course) },
     command: replayCommand({ kind: 'test', testId: test.id }, { course, solution, assumed }),
     moreCommand: hintCommand(test.id, { course, solution, assumed }),
@@ -63,11 +75,12 @@ export async function printSlips(
 }
 
 export function printNext(next: NextTest): string {
-  const { command, moreCommand, hints } = visibleTexts(next);
+  const { command, moreCommand, hints, view } = visibleTexts(next);
+  const offer = view.withheld?.[0]?.clause === undefined ? 'Next hint' : 'To see which call went wrong';
   return [
     ...printAssignment(next),
     `Run it: ${command}`,
-    ...(hints.length === 0 ? [] : [`Next hint: ${moreCommand}`]),
+    ...(hints.length === 0 ? [] : [`${offer}: ${moreCommand}`]),
     '',
   ].join('\n');
 }
@@ -75,9 +88,8 @@ export function printNext(next: NextTest): string {
 /** Says what to write or to correct, and what to read. */
 export function printAssignment(next: NextTest): string[] {
   const shown = visibleTexts(next);
-  const { test, stub, columns } = shown;
+  const { test, view, stub, columns } = shown;
   const { id, points } = test;
-  const view = failureView(resultFacts(test));
   const title = [
     view.title,
     `(${id}, ${quantity(points, 'point')})${view.isShrunk && !view.isStub ? ', in a shrunk run' : ''}`,

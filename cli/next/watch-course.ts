@@ -120,11 +120,9 @@ class CourseWatch {
         text: text === undefined ? printAllPass(parts, options) + ownLabs : printMatchingPass(text),
       };
     }
-    const next = describeTest(
-      reasonsOf(failedTests(position.failing.graded.results), course)[0]![0]!,
-      this.watched,
-      columns,
-    );
+    const { results, explanations } = position.failing.graded;
+    const test = reasonsOf(failedTests(results), course)[0]![0]!;
+    const next = describeTest(test, this.watched, columns, explanations.get(test.id));
     // A hint stays on the screen while the student works on the failure that it is about.
     const { next: before, hint } = this.screen;
     const isSame = hint !== undefined && before!.hints[hint - 1] === next.hints[hint - 1];

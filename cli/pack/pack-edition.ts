@@ -151,19 +151,22 @@ function forStudents(dependencies: Dependencies): Dependencies {
 /** The `package.json` of the package. It omits the scripts, which need a checkout. */
 function packageFile({ guided = false, course = EDITION }: PackOptions): string {
   const file = JSON.parse(readProjectFile('package.json')) as {
-    readonly typekv?: object;
+    readonly typekv?: { readonly help?: string };
     readonly dependencies: Dependencies;
     readonly optionalDependencies: Dependencies;
   };
+  // In a checkout, this level is the user's own choice.
+  const { help: _, ...kept } = file.typekv ?? {};
   const settings = {
-    ...file.typekv,
+    ...kept,
     ...(guided && { guided }),
     ...(course.hasOnlyOwnLabs && { onlyOwnLabs: true }),
     ...(!course.hasGuesses && { guesses: false }),
+    ...(course.help !== 'full' && { help: course.help }),
   };
   const packed = {
     ...file,
-    ...(Object.keys(settings).length > 0 && { typekv: settings }),
+    typekv: Object.keys(settings).length > 0 ? settings : undefined,
     scripts: undefined,
     dependencies: forStudents(file.dependencies),
     optionalDependencies: forStudents(file.optionalDependencies),

@@ -21,18 +21,21 @@ export interface EditionContents {
   /** The folders of the parts whose reference it has. */
   readonly reference: readonly string[];
   readonly hasGuesses: boolean;
+  /** `undefined` with full help. */
+  readonly help?: 'symptom-first' | undefined;
   /** `undefined` if the course uses TypeKV's parts. */
   readonly onlyOwnLabs?: boolean | undefined;
 }
 
 /** @param root the folder of a TypeKV */
 export function contentsOf(root: string): EditionContents {
-  const { files, folders, hasGuesses, hasOnlyOwnLabs } = readEdition(root);
+  const { files, folders, hasGuesses, help, hasOnlyOwnLabs } = readEdition(root);
   return {
     tests: files === undefined ? [] : testsIn(files),
     labs: files?.labs?.map(({ name }) => name),
     reference: folders.filter((folder) => existsSync(join(root, 'reference', folder))),
     hasGuesses,
+    help: help === 'full' ? undefined : help,
     onlyOwnLabs: hasOnlyOwnLabs || undefined,
   };
 }
@@ -78,6 +81,9 @@ export function describeLosses(before: EditionContents, now: EditionContents): r
     tests.length > 0 && `It lacks these tests of your instructor, which may still count: ${tests.join(', ')}.`,
     reference.length > 0 && `It lacks the reference of ${reference.join(', ')}, which --assume needs.`,
     !before.hasGuesses && now.hasGuesses && 'It makes guesses, which your instructor had switched off.',
+    before.help !== undefined &&
+      now.help === undefined &&
+      'It gives full help, but your instructor had chosen the symptom first.',
   ].filter((line) => line !== false);
   if (losses.length === 0) return [];
   return [

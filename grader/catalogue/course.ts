@@ -7,6 +7,7 @@ import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
+import type { HelpLevel } from '#harness/report/report-data';
 import { decodeText } from '#kit/decode-text';
 import { pageFile } from '#kit/parts';
 
@@ -24,6 +25,8 @@ export interface CourseData {
   readonly findOptions?: readonly string[] | undefined;
   /** Whether a failing grade may guess the faulty line. Default: true. */
   readonly hasGuesses?: boolean | undefined;
+  /** Default: `full`. */
+  readonly help?: HelpLevel | undefined;
   /** Whether the course uses none of TypeKV's parts. Default: false. */
   readonly hasOnlyOwnLabs?: boolean | undefined;
 }
@@ -34,6 +37,7 @@ export class Course implements CourseData {
   readonly sources: CourseData['sources'];
   readonly findOptions: CourseData['findOptions'];
   readonly hasGuesses: boolean;
+  readonly help: HelpLevel;
   readonly hasOnlyOwnLabs: boolean;
   /** TypeKV's parts in their order, and then the own labs. */
   readonly parts: readonly CoursePart[];
@@ -55,6 +59,7 @@ export class Course implements CourseData {
     const { files, sources, findOptions, hasGuesses = true, hasOnlyOwnLabs = false } = data;
     [this.files, this.sources, this.findOptions] = [files, sources, findOptions];
     [this.hasGuesses, this.hasOnlyOwnLabs] = [hasGuesses, hasOnlyOwnLabs];
+    this.help = data.help === 'symptom-first' ? data.help : 'full';
     this.parts = Object.freeze(courseParts(files?.labs, sources));
     this.suites = [...this.parts, PRODUCTION];
     this.folders = foldersOf(this.parts);
@@ -123,9 +128,11 @@ function foldersOf(parts: readonly CoursePart[]): readonly string[] {
 export function readEdition(root: string): Course {
   const file = join(root, 'package.json');
   const manifest = existsSync(file) ? decodeText(readFileSync(file)) : '{}';
-  const { typekv } = JSON.parse(manifest) as { typekv?: { guesses?: boolean; onlyOwnLabs?: boolean } };
+  const { typekv } = JSON.parse(manifest) as {
+    typekv?: { guesses?: boolean; help?: HelpLevel; onlyOwnLabs?: boolean };
+  };
   const files = readExtraTests(join(root, EXTRA_TESTS_FOLDER, EXTRA_TESTS_FILE));
-  return new Course({ files, hasGuesses: typekv?.guesses, hasOnlyOwnLabs: typekv?.onlyOwnLabs });
+  return new Course({ files, hasGuesses: typekv?.guesses, help: typekv?.help, hasOnlyOwnLabs: typekv?.onlyOwnLabs });
 }
 
 /** The course of a command without `--course` and `--file`. In a checkout, it has only TypeKV's parts and tests. */

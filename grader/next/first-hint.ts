@@ -19,6 +19,7 @@ function hasHints(testId: string, course: Course): boolean {
 /** Whether `typekv next --more` may say something about a failure. The author of a lab need not write any hints. */
 export function offersHints(result: FailedResult, course: Course): boolean {
   if (!hasHints(result.id, course)) return false;
+  if (course.help === 'symptom-first') return true;
   const part = course.part(partOf(result.id));
   return part?.isOwnLab !== true || nextStep(result, [], hintsOfPart(part), course).hints.length > 0;
 }

@@ -55,7 +55,7 @@ export function printPreview(test: TestResult, explanation: Explanation, room: n
     printHeading(test, view, style),
     ...viewParagraphs(view, { ...style, rest: 'in the report' }),
   ];
-  const shown = fitted(resultFacts(test, explanation), room, paragraphs);
+  const shown = fitted(resultFacts(test, style.course.help, explanation), room, paragraphs);
   while (shown.flat().length > room) shown.pop();
   return shown.flat();
 }
@@ -91,11 +91,11 @@ function printHeading({ id, points, failure }: TestResult, view: FailureView, st
   ];
 }
 
-function printAction({ label, text, isCommand }: Action, { colors, columns }: PreviewStyle): string[] {
-  return labelled(
-    colors.bold(label.padEnd(LABEL_WIDTH)),
-    (isCommand ? breakCommand : wrap)(text, columns - LABEL_WIDTH),
-  );
+function printAction({ label, purpose, text, isCommand }: Action, { colors, columns }: PreviewStyle): string[] {
+  return labelled(colors.bold(label.padEnd(LABEL_WIDTH)), [
+    ...(purpose === undefined ? [] : wrap(purpose, columns - LABEL_WIDTH)),
+    ...(isCommand ? breakCommand : wrap)(text, columns - LABEL_WIDTH),
+  ]);
 }
 
 function labelled(label: string, lines: readonly string[]): string[] {

@@ -1,7 +1,9 @@
 import type { TestResult } from '#grader/run/results';
+import { failureView } from '#harness/report/failure-view';
+import type { HelpLevel } from '#harness/report/report-data';
 import { wrap } from '#harness/report/text/wrap';
 
-import type { Explanation } from './failure-facts';
+import { type Explanation, resultFacts } from './failure-facts';
 import { reasonsOf } from './failure-reasons';
 import { type FailureStyle, printFailure } from './print-failure';
 
@@ -17,14 +19,14 @@ export function printReasons(
 ): string[] {
   const [first, ...others] = reasonsOf(failed, style.course).flat();
   if (first === undefined) return [];
-  const below = ['', ...(others.length === 0 ? [] : wrap(describeOthers(others), style.columns))];
+  const below = ['', ...(others.length === 0 ? [] : wrap(describeOthers(others, style.course.help), style.columns))];
   return [...printFailure(first, explanations?.get(first.id), room - below.length, style), ...below];
 }
 
 /** `3 more tests fail in getValue, and 1 in currentWrite.` */
-export function describeOthers(tests: readonly TestResult[]): string {
+export function describeOthers(tests: readonly TestResult[], help: HelpLevel): string {
   const counts = new Map<string, number>();
-  for (const place of tests.map(placeOf)) counts.set(place, (counts.get(place) ?? 0) + 1);
+  for (const place of tests.map((test) => placeOf(test, help))) counts.set(place, (counts.get(place) ?? 0) + 1);
   const named = [...counts].slice(0, PLACES_MAX);
   const rest = named.reduce((left, [, count]) => left - count, tests.length);
   const parts = [
@@ -37,10 +39,12 @@ export function describeOthers(tests: readonly TestResult[]): string {
 }
 
 /** The function in which a test fails, or else what is wrong. */
-function placeOf({ verdict, failure }: TestResult): string {
-  const { rule, cause, clause, stack = [] } = failure!;
+function placeOf(test: TestResult, help: HelpLevel): string {
+  const { rule, cause } = test.failure!;
   if (cause?.kind === 'stub') return 'at a stub';
-  const name = clause?.function ?? stack.find(({ method }) => method !== '' && method !== '<anonymous>')?.method;
+  const { clause, stack } = failureView(resultFacts(test, help));
+  const name = clause?.place.function ?? stack.find(({ method }) => method !== '' && method !== '<anonymous>')?.method;
   if (name !== undefined) return `in ${name}`;
+  const { verdict } = test;
   return verdict === 'violation' ? `on the property "${rule}"` : `with "${verdict}: ${rule}"`;
 }

@@ -86,7 +86,14 @@ test('further failures take one sentence, by function, or else by what is wrong'
     thrown('lab1/scan-bounds', 'rawGet', 9),
     failed('lab1/real-grpc', { rule: 'scan' }),
   ];
-  expect(describeOthers(tests)).toBe('3 more tests fail in rawGet, and 1 on the property "scan".');
+  expect(describeOthers(tests, 'full')).toBe('3 more tests fail in rawGet, and 1 on the property "scan".');
+});
+
+test('with the symptom first, the sentence about further failures names no function of a clause', () => {
+  const clause = { text: 'rawScan skipped a key', file: 'a.ts', line: 1, function: 'rawScan', hint: 'Why?' };
+  const tests = [failed('lab1/scan-bounds', { rule: 'scan', clause })];
+  expect(describeOthers(tests, 'full')).toBe('1 more test fails in rawScan.');
+  expect(describeOthers(tests, 'symptom-first')).toBe('1 more test fails on the property "scan".');
 });
 
 test.each([COLUMNS, 68])(

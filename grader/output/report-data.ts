@@ -7,6 +7,7 @@ import { pagePaths } from '#grader/output/page-path';
 import { failedClause } from '#grader/run/collect';
 import { type GradedCode, hintCommand, replayCommand } from '#grader/run/explain/replay-command';
 import type { Clue } from '#harness/story/clue';
+import type { Story } from '#harness/story/story';
 import { docsOf } from '#grader/run/explain/docs-of';
 import type { TestRun } from '#grader/run/test-run';
 import type { ExplainedFailure } from '#grader/worker/task';
@@ -71,8 +72,7 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
   return {
     ...report,
     actors: actorsOf(events),
-    events,
-    story,
+    ...(course.help === 'full' ? { events, story } : { help: course.help, ...withoutClauseNote(events, story) }),
     earlier: earlierTest(run, code),
     hintCommands: offersHints({ id: test.id, verdict, failure }, course)
       ? { first: hintCommand(test.id, code, { more: false }), next: hintCommand(test.id, code) }
@@ -82,6 +82,16 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
       clue.kind === 'clause' && clauseStep !== undefined ? { ...clue, step: clauseStep } : clue,
     ),
   };
+}
+
+/** The note would name the wrong call in the table of events. The story refers to events by their indexes. */
+function withoutClauseNote(events: FailureReport['events'], story: Story): Pick<FailureReport, 'events' | 'story'> {
+  const note = events.findIndex(({ kind }) => kind === 'clause');
+  if (note < 0) return { events, story };
+  const steps = story.steps.map((step) =>
+    step.event !== undefined && step.event >= note ? { ...step, event: step.event - 1 } : step,
+  );
+  return { events: events.toSpliced(note, 1), story: { ...story, steps } };
 }
 
 function loadsInPage(test: GradedTest): boolean {

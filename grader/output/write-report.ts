@@ -48,7 +48,7 @@ export function writeReport(source: ReportSource): string | undefined {
   return undefined;
 }
 
-export function explanationOf({ report }: ReportSource): Explanation {
+export function explanationOf({ report }: Pick<ReportSource, 'report'>): Explanation {
   const { headline, story, clues, earlier, hint, debug, settings, isShrunk, isScripted } = report;
   return visibleTexts({ headline, story, clues, earlier, hint, debug, settings, isShrunk, isScripted });
 }

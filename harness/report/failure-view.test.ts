@@ -115,3 +115,43 @@ test('a failure offers its first hint, or else the command for hints and the pag
   expect(labels({ hint, clues: [CLAUSE] })).toEqual(['Hint', 'More', 'Repeat', 'Report']);
   expect(labels({ hint, story: story({}) })).toEqual(['Hint', 'Repeat', 'Report']);
 });
+
+describe('with the symptom first', () => {
+  const help = 'symptom-first';
+  const EFFECT: LineClue = { kind: 'fact', claim: 'This line wrote it.', place: place('write', 7) };
+  const COMMANDS = { replay: 'grade', hintCommands: { first: 'next', next: 'next --more' } };
+  const STACK = [{ name: 'write', method: 'write', file: 'a.ts', line: 7 }];
+
+  test('one wrong call has its story, and the clause and then the line wait until the reader asks', () => {
+    const clues = [{ ...CLAUSE, step: 2, effect: EFFECT }];
+    const hint = { text: CLAUSE.hint, count: 3 };
+    const earlier = { testId: 'lab1/put', command: 'grade lab1', isCause: true };
+    const facts = { story: story(on('node 1'), on('node 1')), clues, hint, earlier, stack: STACK, ...COMMANDS };
+    const { withheld, ...shown } = view({ ...facts, isScripted: true, help });
+    expect(shown.symptom?.steps).toEqual([1, 2]);
+    expect(JSON.stringify(shown)).not.toMatch(/write|a\.ts|crash lose|The cause/);
+    expect(withheld).toEqual([{ clause: clues[0] }, { line: EFFECT }]);
+  });
+
+  test('the step of the wrong call is among the steps of a long story', () => {
+    const facts = { story: story(...Array<Partial<Step>>(10).fill({})), clues: [{ ...CLAUSE, step: 1 }] };
+    expect(view({ ...facts, help }, 4).symptom?.steps).toEqual([1, 6, 7, 8, 9, 10]);
+  });
+
+  test('the commands lead to the debugger, or else to a breakpoint, and to more help', () => {
+    const commands = (debug?: string) => view({ ...COMMANDS, debug, help }).actions.map(({ text }) => text);
+    expect(commands('debug')).toEqual(['grade', 'debug', 'next --more']);
+    expect(commands()).toEqual(['grade --in-process', 'next --more']);
+  });
+
+  test('a guess waits, but the line that threw stays', () => {
+    const guess: LineClue = { kind: 'guess', claim: 'Here.', place: place('read'), isOfFunction: true };
+    const { line, suspect, stack, withheld } = view({ verdict: 'crash', stack: STACK, clues: [EFFECT, guess], help });
+    expect([line, suspect, stack]).toEqual([EFFECT, undefined, STACK]);
+    expect(withheld).toEqual([{ suspect: { file: 'a.ts', function: 'read' } }]);
+  });
+
+  test('a stub looks the same as with full help', () => {
+    expect(view({ property: 'not implemented', help })).toEqual(view({ property: 'not implemented' }));
+  });
+});

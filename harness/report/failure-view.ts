@@ -10,7 +10,7 @@ import type { CauseKind, Diagnosis } from '#harness/verdict/cause';
 import { abridge } from './abridge';
 import { type FailureReport, NO_REPLAY } from './report-data';
 
-type Optional = 'headline' | 'story' | 'clues' | 'earlier' | 'settings' | 'isShrunk' | 'isScripted';
+type Optional = 'headline' | 'story' | 'clues' | 'earlier' | 'settings' | 'isShrunk' | 'isScripted' | 'help';
 
 /** Everything that is known about a failure. A `FailureReport` has this shape. */
 export interface FailureFacts
@@ -42,9 +42,16 @@ export interface FailureView {
   readonly line?: LineClue | undefined;
   /** A function that a guess points to, without a line. */
   readonly suspect?: Omit<Place, 'line'> | undefined;
+  /** The frames of the solution that may be named as the place of the failure. */
+  readonly stack: NonNullable<Diagnosis['stack']>;
+  /** What the reader gets only by asking, in this order, and before the hints. Missing with full help. */
+  readonly withheld?: readonly Pointer[] | undefined;
   /** The hint, and the commands that help. */
   readonly actions: readonly Action[];
 }
+
+/** The parts of a view that point to the mistake. */
+export type Pointer = Pick<FailureView, 'clause' | 'line' | 'suspect'>;
 
 /** What the test has observed. */
 export interface Symptom {
@@ -65,6 +72,8 @@ export interface Symptom {
 /** Something that the reader can do next. */
 export interface Action {
   readonly label: 'First' | 'Hint' | 'More' | 'Read' | 'Repeat' | 'Debug' | 'Report';
+  /** The words that introduce a command, if its label is not enough. */
+  readonly purpose?: string;
   readonly text: string;
   readonly isCommand: boolean;
 }
@@ -72,6 +81,7 @@ export interface Action {
 export function failureView(facts: FailureFacts, { stepsMax = STEPS_MAX }: ViewOptions = {}): FailureView {
   const isStub = facts.property === 'not implemented';
   const clause = facts.clues?.find((clue) => clue.kind === 'clause');
+  if (facts.help === 'symptom-first' && hasRun(facts)) return symptomFirstView(facts, clause, stepsMax);
   const story = isStub ? undefined : chooseStory(facts, clause);
   // Unless the clause's call is in the story or has thrown the error, the violation may be a second bug.
   const hasSymptom = clause === undefined || story !== undefined || hasThrown(clause, facts);
@@ -91,7 +101,36 @@ export function failureView(facts: FailureFacts, { stepsMax = STEPS_MAX }: ViewO
     },
     line: line && (story === undefined || clause !== undefined ? { ...line, step: undefined } : line),
     suspect,
+    stack: facts.stack ?? [],
     actions,
+  };
+}
+
+/** Code that is missing or does not load has no mistake to search for. */
+function hasRun({ property, cause }: FailureFacts): boolean {
+  return property !== 'not implemented' && property !== 'does not load' && cause?.kind !== 'missing export';
+}
+
+/** Shows what the test has observed. The place of an exception belongs to that, because any tool would show it. */
+function symptomFirstView(facts: FailureFacts, clause: BrokenClause | undefined, stepsMax: number): FailureView {
+  const stack = facts.verdict === 'crash' ? (facts.stack ?? []) : [];
+  const { line, suspect } = chooseMark(facts, clause);
+  const isThrown = line?.kind === 'fact' && line.place.file === stack[0]?.file && line.place.line === stack[0].line;
+  const earlier = facts.earlier && { ...facts.earlier, isCause: false };
+  return {
+    isStub: false,
+    title: titleOfCause(facts) ?? facts.headline ?? facts.title,
+    isShrunk: facts.isShrunk === true,
+    notices: [...earlierTestNotice({ ...facts, earlier }), ...settingsNotice(facts)],
+    symptom: describeSymptom(facts, facts.story, undefined, stepsMax, clause?.step),
+    line: isThrown ? line : undefined,
+    stack,
+    withheld: [
+      ...(suspect === undefined ? [] : [{ suspect }]),
+      ...(clause === undefined ? [] : [{ clause: { ...clause, comparison: clause.comparison.map(aroundDifference) } }]),
+      ...(line === undefined || isThrown ? [] : [{ line }]),
+    ],
+    actions: chooseTools(facts, clause),
   };
 }
 
@@ -150,9 +189,10 @@ function describeSymptom(
   story: Story | undefined,
   clause: BrokenClause | undefined,
   stepsMax: number,
+  decisive = clause?.step,
 ): Symptom {
   const name = `${facts.verdict}: ${facts.property}`;
-  const steps = story === undefined ? [] : chooseSteps(story, clause, stepsMax);
+  const steps = story === undefined ? [] : chooseSteps(story, decisive, clause !== undefined, stepsMax);
   // A story with a summary tells the violation in its own words, which are shorter.
   if (clause !== undefined && story?.summary !== undefined)
     return { name, story, steps, message: story.steps.at(-1)!.say, isAbridged: false };
@@ -163,16 +203,21 @@ function describeSymptom(
   return { name, story, steps, message, isAbridged, comparison };
 }
 
-/** Leaves out minor steps first, then the earliest. The clause's step and the faults stay as long as possible. */
-function chooseSteps({ actors, steps }: Story, clause: BrokenClause | undefined, stepsMax: number): number[] {
+/** Leaves out minor steps first, then the earliest. The decisive step and the faults stay as long as possible. */
+function chooseSteps(
+  { actors, steps }: Story,
+  decisive: number | undefined,
+  hasClause: boolean,
+  stepsMax: number,
+): number[] {
   // A story without actors only repeats the sentences of the message.
   if (actors.length === 0) return [];
   const ranked = steps.slice(0, -1).map(({ isMinor, fault }, i) => ({
     number: i + 1,
-    rank: i + 1 === clause?.step ? 3 : isMinor === true ? 0 : fault === undefined ? 1 : 2,
+    rank: i + 1 === decisive ? 3 : isMinor === true ? 0 : fault === undefined ? 1 : 2,
   }));
   // Without a clause, any step that is not minor may be the decisive one.
-  const needed = ranked.filter(({ rank }) => rank >= (clause === undefined ? 1 : 2)).length;
+  const needed = ranked.filter(({ rank }) => rank >= (hasClause ? 2 : 1)).length;
   return ranked
     .sort((one, other) => other.rank - one.rank || other.number - one.number)
     .slice(0, Math.min(STEPS_MAX - 1, Math.max(stepsMax - 1, needed)))
@@ -216,8 +261,6 @@ function chooseHelp(facts: FailureFacts, isLong: boolean): Action[] {
   const { earlier, replay, debug, docs, cause, reportPath } = facts;
   // If the cause may be in an earlier part, the hints of this test would mislead.
   const { hint, hintCommands } = earlier?.isCause === false ? ({} as Partial<FailureFacts>) : facts;
-  const action = (label: Action['label'], text: string | undefined, isCommand = true): Action[] =>
-    text === undefined || text === '' ? [] : [{ label, text, isCommand }];
   const needsPage = (hint === undefined || reportPath === undefined) && cause?.kind !== 'missing export';
   return [
     ...action('First', earlier?.command),
@@ -228,4 +271,25 @@ function chooseHelp(facts: FailureFacts, isLong: boolean): Action[] {
     ...action('Debug', debug),
     ...action('Report', reportPath, false),
   ];
+}
+
+/** The tools with which the reader can find the mistake, and the command that shows what is withheld. */
+function chooseTools(facts: FailureFacts, clause: BrokenClause | undefined): Action[] {
+  const { earlier, replay, debug, docs, reportPath, hintCommands } = facts;
+  const explained = (purpose: string, actions: Action[]): Action[] => actions.map((each) => ({ ...each, purpose }));
+  const withBreakpoint = action('Debug', replay && `${replay} --in-process`);
+  return [
+    ...action('First', earlier?.command),
+    ...action('Read', docs, false),
+    ...(replay === '' ? action('Repeat', NO_REPLAY, false) : []),
+    ...(debug === undefined
+      ? explained('Set a breakpoint, and press F5 in VS Code. Or run this in a debugger:', withBreakpoint)
+      : [...action('Repeat', replay), ...action('Debug', debug)]),
+    ...action('Report', reportPath, false),
+    ...explained(clause ? 'To see which call went wrong:' : 'To get more help:', action('More', hintCommands?.next)),
+  ];
+}
+
+function action(label: Action['label'], text: string | undefined, isCommand = true): Action[] {
+  return text === undefined || text === '' ? [] : [{ label, text, isCommand }];
 }

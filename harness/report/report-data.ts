@@ -6,6 +6,11 @@ import type { Clue } from '#harness/story/clue';
 import type { Story } from '#harness/story/story';
 import type { AnyKind, KindData } from '#harness/trace/vocabulary';
 
+/** How much a failure shows unasked. With `symptom-first`, nothing that points to the mistake. */
+export const HELP_LEVELS = ['full', 'symptom-first'] as const;
+
+export type HelpLevel = (typeof HELP_LEVELS)[number];
+
 /**
  * The data of the report of a failing run. Plain JSON: the page contains it unchanged.
  */
@@ -34,6 +39,8 @@ export interface FailureReport extends Pick<Diagnosis, 'cause' | 'stack'> {
   readonly clues?: readonly Clue[];
   /** A failing test of an earlier part that this run uses, and the command that runs it. */
   readonly earlier?: { readonly testId: string; readonly command: string; readonly isCause: boolean } | undefined;
+  /** Default: `full`. */
+  readonly help?: HelpLevel | undefined;
   /** The first hint for the failure, and the number of all its hints. */
   readonly hint?: { readonly text: string; readonly count: number } | undefined;
   /** Literature about the property: a paper and its section. */

@@ -48,7 +48,7 @@ export function printReport(report: FailureReport, { width = DEFAULT_WIDTH }: { 
     ...printFinalStates(run),
   ];
   const text = [`${view.title}\n${testId}, seed ${seed}${view.isShrunk ? ' (shrunk)' : ''}`, ...sections].join('\n\n');
-  return `${wrapText(visibleText(text), width)}\n\n${visibleText(nextSteps(report, width))}\n`;
+  return `${wrapText(visibleText(text), width)}\n\n${visibleText(nextSteps(report, view, width))}\n`;
 }
 
 /** What the head of the report has left out: the inputs of the call, the whole message, and all steps. */
@@ -60,24 +60,28 @@ function beyondView(report: FailureReport, { symptom, clause }: FailureView, wid
   const title = symptom === undefined ? `${AFTER_CLAUSE} (${verdict}: ${property})` : 'The whole message';
   const table = story.comparison === undefined ? [] : comparisonLines(story.comparison, width);
   return [
-    ...(given === clause?.given ? [] : [`The call in step ${clause!.step}:\n${indent(given!)}`]),
+    ...(clause === undefined || given === clause.given ? [] : [`The call in step ${clause.step}:\n${indent(given!)}`]),
     ...(symptom?.message === message.trimEnd() ? [] : [[`${title}:`, indent(message), ...table].join('\n')]),
     ...(hasAllSteps ? [] : [['All steps:', ...(header === '' ? [] : [header]), ...steps.flat()].join('\n')]),
   ];
 }
 
 /** The commands that repeat the run or show hints, and what to read. */
-function nextSteps(report: FailureReport, width: number): string {
-  const { replay, debug, hint, hintCommands } = report;
+function nextSteps(report: FailureReport, { withheld, actions }: FailureView, width: number): string {
+  const { replay, hint, hintCommands } = report;
+  const debug = actions.find(({ label }) => label === 'Debug');
+  const isHintSkipped = hint !== undefined && withheld === undefined;
   const labelled = (label: string, lines: readonly string[]): string[] =>
     lines.map((line, i) => `${(i === 0 ? `${label}:` : '').padEnd(LABEL_WIDTH)}${line}`);
   return [
     ...shrunkRun(report).flatMap((note) => wrap(note, width)),
     ...labelled('First', report.earlier?.command ? [report.earlier.command] : []),
     ...labelled('Repeat', [replay || NO_REPLAY]),
-    ...(debug === undefined ? [] : labelled('Debug', [debug])),
+    ...(debug === undefined
+      ? []
+      : labelled('Debug', [...(debug.purpose ? wrap(debug.purpose, width - LABEL_WIDTH) : []), debug.text])),
     ...labelled('Read', wrap(whatToRead(report), width - LABEL_WIDTH)),
-    ...(hintCommands === undefined ? [] : labelled('Hints', [hintCommands[hint === undefined ? 'next' : 'first']])),
+    ...(hintCommands === undefined ? [] : labelled('Hints', [hintCommands[isHintSkipped ? 'first' : 'next']])),
   ].join('\n');
 }
 

@@ -104,6 +104,7 @@ class ClassGrading {
       assumed: [...selection.assumed],
       ...seeds,
       ...(!selection.course.hasGuesses && { guesses: false }),
+      ...(selection.course.help !== 'full' && { help: selection.course.help }),
     };
     this.tests = selection.tests.map(({ test: { id, part, title, points, references, gate } }) => ({
       id,

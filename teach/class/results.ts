@@ -52,6 +52,8 @@ export interface ClassOptions {
   readonly test?: TestTexts;
   /** Present only if the course file switches guesses off. */
   readonly guesses?: false;
+  /** Present only if the course file chooses the symptom first. */
+  readonly help?: 'symptom-first';
 }
 
 export interface ClassTest {

@@ -15,7 +15,7 @@ import { COURSE_RULES, type CourseFlags, readAssignments } from '#teach/course/c
 import { describeOwnFiles } from '#teach/pack/describe-own-files';
 import { assignsOnlyOwnLabs, checkOnlyOwnLabs } from '#teach/pack/only-own-labs';
 import { openPartWarnings } from '#teach/pack/open-parts';
-import { publicCourse } from '#teach/own-tests/own-tests';
+import { hasDefaultHelp, publicCourse } from '#teach/own-tests/own-tests';
 
 interface PackFlags extends CourseFlags {
   readonly out: string;
@@ -33,7 +33,7 @@ export function define(command: Command): Action {
     .option('--guided', 'projects get guided stubs, unless they choose --no-guided')
     .option(
       '--course <file>',
-      'add the labs and public tests of this course file, and its setting for guesses; ' +
+      'add the labs and public tests of this course file, and its settings for help; ' +
         'warn if a revealed part is still open',
     )
     .option('--assignment <name>', 'with --course: only the labs and tests of this assignment (default: of all)')
@@ -66,9 +66,10 @@ async function pack(flags: PackFlags): Promise<ExitCode> {
     : new Set([...thisEdition(packed).reference].filter((name) => !leftOut.includes(name)));
   await packEdition(out, { reference, course: packed, guided });
   if (tests !== undefined) for (const line of describeOwnFiles(course!, tests, reference)) print(line);
-  else if (course !== undefined && packed.hasGuesses)
+  else if (course !== undefined && hasDefaultHelp(packed))
     print(`${course} lists no public tests, so the edition has nothing of it.`);
   if (!packed.hasGuesses) print('The grades of this edition make no guesses.');
+  if (packed.help === 'symptom-first') print('The failures of this edition show the symptom first.');
   const solutions = !withoutSolutions
     ? 'with the reference'
     : revealed.size === 0

@@ -1,4 +1,5 @@
 /** An assignment of the course file, as `readAssignment` returns it. `docs/course-file.md` describes the keys. */
+import type { HelpLevel } from '#harness/report/report-data';
 import type { OwnLabSource } from '#grader/catalogue/own-labs';
 
 /** Where something is written, for messages: `course.yml:12`. */
@@ -11,6 +12,8 @@ export interface Assignment {
   readonly zone: string;
   /** Whether a failing grade may guess the faulty line. It is the same for all assignments of a file. */
   readonly hasGuesses: boolean;
+  /** It is the same for all assignments of a file. */
+  readonly help: HelpLevel;
   /** The late time that a student can spend in the term. It is the same for all assignments of a file. */
   readonly lateBudget?: LateBudget;
   /** The students who have left the course. They are the same for all assignments of a file. */

@@ -41,6 +41,13 @@ test('unknown parts, overlapping parts and abbreviations of time zones are refus
   expect(() => parseCourse('timezone: EST', 'course.yml')).toThrow("course.yml:1: timezone: unknown time zone 'EST'");
 });
 
+test('help is full unless the course file chooses the symptom first', () => {
+  const help = (line: string): string =>
+    parseCourse(`timezone: UTC\n${line}\nassignments: { a: { parts: lab1 } }`, 'course.yml')[0]!.help;
+  expect(['', 'help: full', 'help: symptom-first'].map(help)).toEqual(['full', 'full', 'symptom-first']);
+  expect(() => help('help: none')).toThrow("course.yml:2: help: unknown value 'none'");
+});
+
 test('guesses are on unless the course file switches them off', () => {
   const hasGuesses = (line: string): boolean =>
     parseCourse(`timezone: UTC\n${line}\nassignments: { a: { parts: lab1 } }`, 'course.yml')[0]!.hasGuesses;

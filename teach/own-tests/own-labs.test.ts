@@ -67,7 +67,7 @@ test("a hint that names the page of an own lab leads its author to the author's 
     ...lab,
     page: '# Sums\n\n<details><summary>Hint</summary>\n\nRead docs/add-one.md again.\n\n</details>\n',
   }));
-  const failure = { docs: 'docs/add-one.md#sums', rule: 'sums', replay: '' };
+  const failure = { docs: 'docs/add-one.md#sums', rule: 'sums', message: 'The sum is wrong.', replay: '' };
   const next = describeTest(
     { id: 'add-one/adds', verdict: 'violation', failure } as TestResult,
     { ...code, course: course.with({ files: { ...course.files!, labs } }), solution: { name: 'reference', folder } },

@@ -23,17 +23,21 @@ export function publicCourse(flags: CourseFlags): Course {
 /** The course with the tests of all assignments, for `grade --course` and other commands that name the file again. */
 export function courseToTry(file: string): Course {
   const course = courseToGrade({ course: file });
-  if (course.files === undefined && course.hasGuesses)
+  if (course.files === undefined && hasDefaultHelp(course))
     throw new UsageError(
-      `--course ${file}: it lists no tests or labs, and leaves guesses on. ` +
+      `--course ${file}: it lists no tests or labs, and does not limit the help. ` +
         'This command uses nothing else of a course file.',
     );
   return course.with({ findOptions: ['--course', file] });
 }
 
+export function hasDefaultHelp({ hasGuesses, help }: Course): boolean {
+  return hasGuesses && help === 'full';
+}
+
 function courseWith(flags: CourseFlags, files: ExtraTestFiles | undefined): Course {
   const [first] = readAssignments(flags);
-  return new Course({ files, sources: first?.labs, hasGuesses: first?.hasGuesses });
+  return new Course({ files, sources: first?.labs, hasGuesses: first?.hasGuesses, help: first?.help });
 }
 
 /**

@@ -6,7 +6,7 @@ import { failureClue } from '#grader/worker/failure-clue';
 import { studentView } from '#grader/worker/student-view';
 import { reportedPart } from '#harness/report/decisive-part';
 import { failureView } from '#harness/report/failure-view';
-import type { ReportEvent } from '#harness/report/report-data';
+import type { HelpLevel, ReportEvent } from '#harness/report/report-data';
 import { reportEvents } from '#harness/report/report-events';
 import { reportFault } from '#harness/report/report-fault';
 import { explainRun } from '#harness/report/story/explain-run';
@@ -20,7 +20,7 @@ type Placed<Event> = Event & { readonly step?: number };
  * Tells the story of a run that has failed, from the same events as its report.
  * @param solution the folders of the solution
  */
-export function explain(run: SteppedRun, end: End, solution: readonly string[] = []): Explained {
+export function explain(run: SteppedRun, end: End, help: HelpLevel, solution: readonly string[] = []): Explained {
   const { failure, scriptedFaults, faults } = run.result!;
   const trace: Placed<TraceEvent>[] = [];
   for (let step = 0; step <= run.step; step++) for (const event of run.traceOf(step)) trace.push({ ...event, step });
@@ -44,6 +44,6 @@ export function explain(run: SteppedRun, end: End, solution: readonly string[] =
   });
   const known = failureClue(studentView(failure!, { root: PROJECT_ROOT, solution, ...run.result }));
   const withCode = (known === undefined ? clues : [known, ...clues]).map((clue) => solution.reduce(withExcerpt, clue));
-  const view = failureView({ ...end, title: end.property, story: { ...story, steps }, clues: withCode });
+  const view = failureView({ ...end, help, title: end.property, story: { ...story, steps }, clues: withCode });
   return { kind: 'explained', view };
 }

@@ -49,9 +49,9 @@ function answer(question: number, asked: Question): Promise<Answer> {
   return asked.kind === 'open' ? session.open() : session.answer(asked);
 }
 
-function sessionFor({ testId, seed, variation, folders, files, extraTests }: DebuggedRun): WorkerSession {
+function sessionFor({ testId, seed, variation, folders, files, extraTests, help }: DebuggedRun): WorkerSession {
   writeFiles(files);
-  const course = new Course({ files: extraTests?.files, findOptions: extraTests?.options });
+  const course = new Course({ files: extraTests?.files, findOptions: extraTests?.options, help });
   const test = testById(testId, course) as SimulatedTest;
   const solution = withHelpers(Object.values(folders));
   return new WorkerSession({ course, test, code: loaderFor(folders, course), seed, variation, solution, onStart });

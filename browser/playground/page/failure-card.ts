@@ -42,7 +42,7 @@ export function failureCard(
 ): HTMLElement {
   const { id, verdict, failure } = test;
   const { report, run } = details ?? {};
-  const view = failure && failureView(resultFacts(test, report));
+  const view = failure && failureView(resultFacts(test, TYPEKV_GRADER.help, report));
   const symptom = view?.symptom;
   const evidence = [view && picture(view, report, actions), symptom && message(failure!.message, actions)];
   return element(
@@ -71,9 +71,9 @@ export function failureCard(
 /** The marked line, or the function of the clause, or the line that threw. A stub is no mistake. */
 export function markedLine(test: TestResult, details: FailureDetails | undefined): MarkedLine | undefined {
   if (details === undefined || details.help.stub !== undefined) return undefined;
-  const { line, clause } = failureView(resultFacts(test, details.report));
+  const { line, clause, stack } = failureView(resultFacts(test, TYPEKV_GRADER.help, details.report));
   const clue = line ?? clause;
-  const place = clue?.place ?? test.failure?.stack?.[0];
+  const place = clue?.place ?? stack[0];
   return place && { path: place.file.replace(/^labs\//, ''), line: place.line, isGuess: clue?.kind === 'guess' };
 }
 

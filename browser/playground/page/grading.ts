@@ -1,3 +1,4 @@
+import type { HelpLevel } from '#harness/report/report-data';
 import { loadScript } from '#browser/host/load-script';
 import { byId } from '#browser/report/element';
 import type { TestResult } from '#grader/run/results';
@@ -123,6 +124,7 @@ export class PlaygroundGrading {
       precompiled,
       reference: assumed.files,
       assumed: assumed.parts,
+      help: TYPEKV_GRADER.help,
     };
     attempt.running = grader.grade(request, this.eventsOf(attempt, part));
     byId('stop').hidden = false;
@@ -172,7 +174,12 @@ declare global {
    * Set by `grader.js`. A page that was opened from disk may run scripts but not read them, so the program is a
    * function whose source text the page can get.
    */
-  var TYPEKV_GRADER: { readonly program: () => void; readonly given: Files; readonly pages: Files };
+  var TYPEKV_GRADER: {
+    readonly program: () => void;
+    readonly given: Files;
+    readonly pages: Files;
+    readonly help: HelpLevel;
+  };
 }
 
 /** Loads the grader, which is larger than the page. */

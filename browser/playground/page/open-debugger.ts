@@ -60,6 +60,7 @@ export async function debuggedRun(
   const precompiled = await precompileSolution(Object.fromEntries(own), compiler);
   return {
     ...failed,
+    help: TYPEKV_GRADER.help,
     folders: Object.fromEntries(PARTS.map(({ folder }) => [folder, `${HOME}/labs/${folder}`])),
     files: Object.fromEntries([
       ...[...own, ...others].map(([path, text]) => [`${HOME}/labs/${path}`, text]),

@@ -32,13 +32,13 @@ import { samplePassedRun } from './sample-run';
  */
 export async function gradePart(
   pool: GradePool,
-  { part, tests: only, assumed }: GradeRequest,
+  { part, tests: only, assumed, help }: GradeRequest,
   events: GradeEvents,
 ): Promise<GradeOutcome> {
   const begun = performance.now();
   const selection = select({ parts: [part], assume: assumed.join(','), test: only });
   const simulated = { ...selection, tests: selection.tests.filter(({ test }) => test.kind === 'simulated') };
-  const code = { course: selection.course, solution: findSolution('labs'), assumed: selection.assumed };
+  const code = { course: selection.course.with({ help }), solution: findSolution('labs'), assumed: selection.assumed };
   const resultOf = (run: TestRun): TestResult => testResult(run, { code, reportOf: () => null });
   const budget = gradeBudget(simulated.tests);
   const shareDone = progressOf(simulated);

@@ -1,7 +1,7 @@
 import type { DebuggedRun } from '#cli/debug/messages';
 import type { Precompiled } from '#cli/debug/precompiled';
 import type { PartResult, TestResult } from '#grader/run/results';
-import type { FailureReport } from '#harness/report/report-data';
+import type { FailureReport, HelpLevel } from '#harness/report/report-data';
 import type { Story } from '#harness/story/story';
 
 /** Text files by path. */
@@ -21,6 +21,8 @@ export interface GradeRequest {
   readonly part: string;
   /** The ids of the tests to run; `undefined` for all tests of the part. */
   readonly tests: readonly string[] | undefined;
+  /** Default: `full`. */
+  readonly help?: HelpLevel;
   /** The solution: `lab1/raw-api.ts` → text. */
   readonly solution: Files;
   /** An entry for each file of `solution`. */

@@ -78,7 +78,9 @@ function beyondView(report: FailureReport, { symptom, clause }: FailureView): st
   const whole = `<pre>${text(message)}</pre>${symptom?.story === undefined ? renderStory(story) : ''}`;
   const isComplete = symptom?.story !== undefined && !symptom.isAbridged && story.summary === undefined;
   return [
-    given === clause?.given ? '' : folded(`The call in step ${clause!.step}`, `<p>${inline(given!)}</p>`),
+    clause === undefined || given === clause.given
+      ? ''
+      : folded(`The call in step ${clause.step}`, `<p>${inline(given!)}</p>`),
     isComplete ? '' : folded(symptom ? 'The whole message' : `${AFTER_CLAUSE} (${verdict}: ${property})`, whole),
     notes(entryNotation(report)),
   ].join('');
@@ -90,13 +92,17 @@ function notes(sentences: readonly string[]): string {
 
 /** What the reader can do next. */
 function nextActions(report: FailureReport, view: FailureView, site: string | undefined): string {
-  const { replay, debug, references, docs } = report;
+  const { replay, references, docs } = report;
+  const debug = view.actions.find(({ label }) => label === 'Debug');
   const repeat = replay === '' ? text(NO_REPLAY) : commandLine(text(replay));
   const actions = [
     report.earlier?.command ? action('First', commandLine(text(report.earlier.command))) : '',
     action('Repeat', notes(shrunkRun(report)) + repeat),
-    debug === undefined ? '' : action('Debug', commandLine(text(debug))),
+    debug === undefined
+      ? ''
+      : action('Debug', notes(debug.purpose ? [debug.purpose] : []) + commandLine(text(debug.text))),
     view.actions.some(({ label }) => label === 'Hint') ? hintAction(report) : '',
+    view.withheld === undefined ? '' : closedHintAction(report),
     action('Read', (docs ? docsLink(docs, site) : '') + notes(references ? [references] : [])),
     view.title === report.title ? '' : action('Test', text(report.title)),
   ];
@@ -114,6 +120,12 @@ function hintAction({ hint, hintCommands }: FailureReport): string {
   if (hint.count === 1) return action('Hint', inline(hint.text));
   const more = `<details class="more"><summary>Next hint</summary>${next}</details>`;
   return action(`Hint 1 of ${hint.count}`, inline(hint.text) + more);
+}
+
+function closedHintAction({ hint, hintCommands }: FailureReport): string {
+  if (hintCommands === undefined) return '';
+  const first = hint && `<details class="more"><summary>Show a hint</summary>${inline(hint.text)}</details>`;
+  return action('Hints', (first ?? '') + commandLine(text(hintCommands.next)));
 }
 
 /** @param docs `docs/lab1.md#requests` */

@@ -1,4 +1,4 @@
-import type { FailureView, Symptom } from '#harness/report/failure-view';
+import type { FailureView, Pointer, Symptom } from '#harness/report/failure-view';
 import { comparisonLines } from '#harness/report/text/comparison-table';
 import { NUMBER_WIDTH, numbered, storyTable } from '#harness/report/text/story-table';
 import { wrap, wrapCell, wrapText } from '#harness/report/text/wrap';
@@ -19,23 +19,30 @@ const NO_COLORS = { red: String, yellow: String, cyan: String, bold: String, dim
 
 /** Prints the notices, the symptom, and the clause with the marked line. Each paragraph is a list of lines. */
 export function viewParagraphs(view: FailureView, { columns, colors = NO_COLORS, rest }: ViewStyle): string[][] {
-  const { notices, symptom, clause, line, suspect } = view;
+  const { notices, symptom } = view;
   const style = { columns, colors, rest };
-  const guess = suspect && `A guess, which can be wrong: look at ${suspect.function || 'the code'} in ${suspect.file}.`;
   return [
     notices.flatMap((notice) => wrap(notice, columns)).map(colors.yellow),
     symptom === undefined || view.isStub ? wrap(symptom?.message ?? '', columns) : symptomLines(symptom, style),
-    [
-      ...(clause === undefined ? [] : clauseLines(clause, line, style)),
-      ...(line === undefined ? [] : markLines(line, style)),
-      ...(guess === undefined ? [] : wrap(guess, columns).map(colors.cyan)),
-    ],
+    pointerLines(view, style),
   ].filter((lines) => lines.some((text) => text !== ''));
 }
 
-type Style = Required<ViewStyle>;
+export function pointerLines(
+  { clause, line, suspect }: Pointer,
+  { columns, colors = NO_COLORS }: Omit<ViewStyle, 'rest'>,
+): string[] {
+  const guess = suspect && `A guess, which can be wrong: look at ${suspect.function || 'the code'} in ${suspect.file}.`;
+  return [
+    ...(clause === undefined ? [] : clauseLines(clause, line, { columns, colors })),
+    ...(line === undefined ? [] : markLines(line, { columns, colors })),
+    ...(guess === undefined ? [] : wrap(guess, columns).map(colors.cyan)),
+  ];
+}
 
-function symptomLines(symptom: Symptom, { columns, colors, rest }: Style): string[] {
+type Style = Required<Omit<ViewStyle, 'rest'>>;
+
+function symptomLines(symptom: Symptom, { columns, colors, rest }: Required<ViewStyle>): string[] {
   const { name, story, steps, message, isAbridged, comparison } = symptom;
   const table = story === undefined || steps.length === 0 ? undefined : storyTable(story, columns, steps);
   const header = table?.header ?? '';

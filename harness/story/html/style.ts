@@ -148,6 +148,9 @@ ${variable('at', upTo(LABEL_POSITIONS - 1))}
 .story-marked { background: var(--yellow-soft); box-shadow: inset 4px 0 var(--yellow); }
 .story-claim { display: flex; align-items: center; gap: 8px; padding: 5px 8px 7px 44px; font-size: 14px;
   font-weight: 700; }
+.story-withheld { margin: 12px 0; }
+.story-withheld > summary { width: fit-content; padding: 6px 14px; border: 1px solid var(--line); border-radius: 8px;
+  color: var(--blue); cursor: pointer; }
 .story-clause figcaption b { font-size: 17px; }
 .story-values { display: grid; gap: 10px; justify-items: start; padding: 12px 16px; }
 .story .story-comparison { display: table; width: auto; margin: 0; border-collapse: collapse;
