@@ -65,7 +65,9 @@ export class CheckedSolution {
   /** The run ends at the first broken clause. */
   async run(
     test: SimulatedTest,
-    options: Pick<RunOptions, 'seed' | 'variation' | 'onStart' | 'beats'> & { readonly keepEvents?: boolean },
+    options: Pick<RunOptions, 'seed' | 'variation' | 'onStart' | 'beats' | 'keptMax'> & {
+      readonly keepEvents?: boolean;
+    },
   ): Promise<CheckedRun> {
     const monitor = (this.monitor = new Monitor());
     // The optional labs change the rules of earlier parts.

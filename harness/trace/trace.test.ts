@@ -1,6 +1,6 @@
 import { combineHashes } from './hash';
 import { firstDifference, printBriefly, tellBriefly } from './text';
-import { Trace, type TraceEvent, ofKind } from './trace';
+import { Trace, type TraceEvent, ofKind, withNoteFrom } from './trace';
 import type { EventData } from './vocabulary';
 
 type Kind = 'write' | 'log';
@@ -127,4 +127,28 @@ test('a long run keeps all that the solution has printed, and counts the other e
   expect(ofKind(events, 'log').map(({ at }) => at)).toEqual(Array.from({ length: 100 }, (_, i) => 10 * i));
   expect(ofKind(events, 'write').length).toBeLessThan(30);
   expect(ofKind(events, 'omitted').map(({ data }) => data.events)).toEqual([1_000 - (events.length - 1)]);
+});
+
+/** A run of 100 writes at the same time, with a note after one of them. */
+function writes(keptMax: number, noteAfter?: number): readonly TraceEvent[] {
+  const trace = new Trace({ keepEvents: true, keptMax });
+  for (let number = 1; number <= 100; number++) {
+    trace.add(0, 'store 1', 'write', { number, sync: true });
+    if (number === noteAfter) trace.note(0, 'store 1', 'clause', () => ({ what: 'it is wrong' }));
+  }
+  return trace.events();
+}
+
+test.each([
+  [1000, 1000],
+  [1000, 30],
+  [60, 30],
+  [60, 1000],
+])('a note is copied to its place if the two runs keep %d and %d events', (own, other) => {
+  const trace = withNoteFrom(writes(own), writes(other, 98), 'clause');
+  expect(trace.slice(-4).map(({ kind }) => kind)).toEqual(['write', 'clause', 'write', 'write']);
+});
+
+test('a note is not copied into the middle that a run has dropped', () => {
+  expect(withNoteFrom(writes(30), writes(1000, 50), 'clause')).toEqual(writes(30));
 });

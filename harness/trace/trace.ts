@@ -189,6 +189,24 @@ function countOmitted(events: readonly TraceEvent[]): number {
 }
 
 /**
+ * Copies the first note of a kind into `trace`, from another run that has the same events up to that note. Each run may
+ * have dropped its middle. If the event before the note is not in both, `trace` stays as it is.
+ */
+export function withNoteFrom(
+  trace: readonly TraceEvent[],
+  other: readonly TraceEvent[],
+  kind: NoteKind,
+): readonly TraceEvent[] {
+  const index = other.findIndex((event) => event.kind === kind);
+  if (index < 1) return trace;
+  let remaining = countOmitted(other.slice(0, index));
+  const position = trace.findIndex((event) => (remaining -= countOmitted([event])) === 0);
+  const [own, expected] = [trace[position], other[index - 1]!];
+  const isSame = own?.at === expected.at && own.actor === expected.actor && own.kind === expected.kind;
+  return isSame ? trace.toSpliced(position + 1, 0, other[index]!) : trace;
+}
+
+/**
  * Creates an `omitted` event, the placeholder that replaces `events` in a shortened trace.
  * @param shown how many of `events` stay in the trace, and are therefore not counted as omitted
  */
