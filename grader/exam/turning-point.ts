@@ -59,7 +59,7 @@ function isFakePeer(reaction: Reaction): boolean {
   return callIn(reaction)?.actorKind === 'fake peer';
 }
 
-/** What the solution does in an reaction, by label. The effects that are easier to ask about come first. */
+/** What the solution does in a reaction, by label. The effects that are easier to ask about come first. */
 function effectsOf(reaction: Reaction): ReadonlyMap<string, string> {
   const isRequest = reaction.cause === 'request';
   const results = eventsOfKind(reaction, 'result').flatMap(({ data: { deed, content } }) =>

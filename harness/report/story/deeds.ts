@@ -120,7 +120,8 @@ export function chosenSend(reaction: Reaction, { told, subject }: Telling): Send
     ({ actor, data }) => !isClientActor(data.to) && !isClientActor(actor),
   );
   const followed = told.findLast((each) => each !== reaction && sends.includes(each.input?.send as Send))?.input?.send;
-  const early = sends.find((send) => send.kind === 'attempt' || (subject.isOwnLab && send === earlySend(reaction)));
+  const duringWrite = subject.isOwnLab ? earlySend(reaction) : undefined;
+  const early = sends.find((send) => send.kind === 'attempt' || send === duringWrite);
   return followed ?? early ?? sends.findLast(({ data }) => subject.actors.includes(data.to)) ?? sends[0];
 }
 

@@ -56,9 +56,9 @@ export class RequestEffects {
     return silent.sort((left, right) => nodes.indexOf(left.node) - nodes.indexOf(right.node)).at(-1);
   }
 
-  /** The effects that lead to one of them, the nearest first. */
-  pathTo(effect: Reaction | undefined): Reaction[] {
+  /** The last `length` effects that lead to one of them, the nearest first. */
+  pathTo(effect: Reaction | undefined, length: number): Reaction[] {
     const by = effect?.cause === 'request' ? undefined : effect?.input?.by;
-    return by !== undefined && this.reactions.includes(by) ? [by, ...this.pathTo(by)] : [];
+    return length > 0 && by !== undefined && this.reactions.includes(by) ? [by, ...this.pathTo(by, length - 1)] : [];
   }
 }

@@ -58,7 +58,10 @@ const PROOFS: Readonly<Record<string, Rule>> = {
 /** What has led to those reactions, the strongest first. */
 const CAUSES: Readonly<Record<string, Rule>> = {
   'the way to the end of a request without an answer': ({ unanswered }) =>
-    unanswered?.pathTo(unanswered.ends().find((end) => end?.input !== undefined)).slice(0, NEAR_CAUSES) ?? [],
+    unanswered?.pathTo(
+      unanswered.ends().find((end) => end?.input !== undefined),
+      NEAR_CAUSES,
+    ) ?? [],
   'the last changes of the nodes': (search) => search.nodes.map((node) => search.lastChange(node)),
   'how far the updates have come': ({ updates, focus }) =>
     updates.flatMap((each) => [each.reach(focus.nodes), each.request.answer?.by]),

@@ -21,8 +21,10 @@ export function neededFaults(search: CauseSearch, chosen: readonly Reaction[]): 
   const start = Math.min(end, ...chosen.map(({ at }) => at));
   const begun = run.faults.filter(({ fromMicros }) => fromMicros <= end).sort((a, b) => a.fromMicros - b.fromMicros);
   const cuts = ofKind(run.events, 'drop').filter(({ data }) => data.why === 'cut');
-  const hasCut = (fault: ReportFault): boolean =>
-    fault.others === undefined || cuts.some(({ at }) => at >= fault.fromMicros && at <= endOf(fault, run));
+  const hasCut = (fault: ReportFault): boolean => {
+    const first = cuts.find(({ at }) => at >= fault.fromMicros);
+    return fault.others === undefined || (first !== undefined && first.at <= endOf(fault, run));
+  };
   const partitions = begun.filter((fault) => PARTITIONS.has(fault.kind) && fault.actors.length > 0 && hasCut(fault));
   // An earlier partition may have left the state with which the story begins.
   const isOfStory = (fault: ReportFault): boolean => endOf(fault, run) > start || fault === partitions.at(-1);

@@ -6,7 +6,7 @@ import { stepsOf } from '#harness/report/model/steps';
 import type { ReportEvent } from '#harness/report/report-data';
 import type { LogFacts } from '#harness/trace/facts';
 
-import { type Cause, type IndexedEvent, type Reaction, type Sent, callerOf, eventsOfKind } from './reactions';
+import { type Cause, type IndexedEvent, type Reaction, type Sent, callerOf } from './reactions';
 
 /** Events that tell nothing about the solution's behaviour. */
 const IGNORED: ReadonlySet<string> = new Set(['log', 'output', 'crashed file', 'crashed name']);
@@ -208,5 +208,11 @@ class Grouping {
 /** What follows the end of a call, or a second note of the state, is what the test prepares for its next call. */
 function belongsToCall({ kind }: IndexedEvent, call: Reaction, last: IndexedEvent | undefined): boolean {
   if (kind !== 'write' && kind !== 'file') return kind !== 'state' || last?.kind !== 'state';
-  return !eventsOfKind(call, 'result').some(({ data: { deed } }) => deed === 'returns' || deed === 'throws');
+  // A call can have thousands of writes. It had not ended at the one before.
+  const latest = call.events.findLast((event) => event.kind === 'write' || event.kind === 'file' || isEndOfCall(event));
+  return latest === undefined || !isEndOfCall(latest);
+}
+
+function isEndOfCall({ kind, data }: IndexedEvent): boolean {
+  return kind === 'result' && (data.deed === 'returns' || data.deed === 'throws');
 }
