@@ -8,6 +8,7 @@ import {
   type RequestOf,
   type ResponseOf,
 } from '#harness/simulation/node-call';
+import type { ClientOperation } from '#harness/verdict/verdict';
 import { requestMessage } from './network/request-message';
 import type { SimulatedNetwork } from './network/simulated-network';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
@@ -97,6 +98,11 @@ export class SimulatedClient {
       return { result, ...(told.answer?.() ?? printers.answerFacts(outcome.response, told.method)) };
     });
     return outcome;
+  }
+
+  /** Names the operation that has begun last, as the trace does. */
+  lastOperation(): ClientOperation {
+    return { actor: this.actor, operation: this.operations };
   }
 
   /** Sends one request as part of an operation. */

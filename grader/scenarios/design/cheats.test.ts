@@ -2,6 +2,7 @@
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { tests } from '#grader/suites/lab7b/tests';
 import { runScenario } from '#harness/scenario/run-scenario';
+import { ofKind } from '#harness/trace/trace';
 import { bytesOf, textOf } from '#kit/bytes';
 import type { Node, Operation, Result, StartClient, StartServer } from '#kit/design/replicated-store';
 
@@ -101,4 +102,17 @@ test.each(CHEATS)('a store with %s fails a gate', async (_, startServer, startCl
     if (failure !== undefined) failed.push(gate.id.replace('lab7b/', ''));
   }
   expect(failed).toEqual(expected);
+});
+
+test('a lost append names the request that has made it, and the get that misses it', async () => {
+  const [startServer, startClient] = [loneServer(false), clientOf([1])];
+  const code = { instance: () => ({ load: <Exports>() => ({ startServer, startClient }) as Exports }) };
+  const gate = tests.find(({ id }) => id === 'lab7b/power-loss') as SimulatedTest;
+  const { failure, trace } = await runScenario(gate, { seed: 1, code, keepEvents: true });
+  const calls = (failure!.subject?.requests ?? []).map(
+    ({ actor, operation }) =>
+      ofKind(trace, 'invoke').find((each) => each.actor === actor && each.data.operation === operation)!.data.what,
+  );
+  expect(calls).toEqual([expect.stringMatching(/^append\(/), 'get("log")']);
+  expect(failure!.message).toContain(calls[0]);
 });

@@ -2,6 +2,7 @@ import { check } from '#harness/scenario/check';
 import type { DesignClient, DesignGroup } from '#harness/scenario/design/design-group';
 import type { Address } from '#harness/simulation/address';
 import { purpose } from '#harness/simulation/choices/choices';
+import type { ClientOperation } from '#harness/verdict/verdict';
 import type { Operation, Result } from '#kit/design/replicated-store';
 
 const KEY = purpose('design: which key');
@@ -25,12 +26,17 @@ export interface WorkloadOptions {
   readonly hasProbe?: boolean;
 }
 
+interface Append {
+  readonly part: string;
+  readonly request: ClientOperation;
+}
+
 /** Random operations of several clients. Every value is unique. */
 export class MixedWorkload {
   readonly clients: readonly DesignClient[];
   private readonly prober: DesignClient | undefined;
   private probing: Promise<unknown> | undefined;
-  private readonly acknowledged: string[] = [];
+  private readonly acknowledged: Append[] = [];
   private readonly counts = new Map<number, number>();
   private readonly lastSeen = new Map<string, string | null>();
 
@@ -116,26 +122,38 @@ export class MixedWorkload {
     if (result === undefined || operation.key !== LOG) return result;
     if (operation.kind === 'get') checkAppends(client, String(result ?? ''), this.acknowledged.slice(0, before));
     else {
-      this.acknowledged.push(operation.value);
+      this.acknowledged.push({ part: operation.value, request: client.lastOperation() });
       this.probe(client.server());
     }
     return result;
   }
 }
 
-function checkAppends({ id }: DesignClient, value: string, acknowledged: readonly string[]): void {
+function checkAppends(client: DesignClient, value: string, acknowledged: readonly Append[]): void {
   const found = new Set<string>();
-  const get = `get("${LOG}") of client ${id}`;
+  const get = `get("${LOG}") of client ${client.id}`;
+  const about = (part: string | undefined) => ({
+    requests: [
+      ...acknowledged.filter((each) => each.part === part).map(({ request }) => request),
+      client.lastOperation(),
+    ],
+  });
   for (const part of value.match(/[^;]*;/g) ?? []) {
-    check(!found.has(part), 'linearizability', () => `An append took effect twice: ${get} found "${part}" twice.`);
+    check(
+      !found.has(part),
+      'linearizability',
+      () => `An append took effect twice: ${get} found "${part}" twice.`,
+      () => about(part),
+    );
     found.add(part);
   }
-  const missing = acknowledged.find((part) => !found.has(part));
+  const missing = acknowledged.find(({ part }) => !found.has(part))?.part;
   check(
     missing === undefined,
     'linearizability',
     () =>
       `An update is lost, or a read is stale: append("${LOG}", "${missing}") had completed before ${get} began, ` +
       'but the result does not contain it.',
+    () => about(missing),
   );
 }

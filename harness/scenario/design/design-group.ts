@@ -5,6 +5,7 @@ import { History } from '#harness/scenario/history';
 import { printObject } from '#harness/scenario/print-object';
 import type { Address } from '#harness/simulation/address';
 import type { NodeInterfaces, SimulatedNode } from '#harness/simulation/simulated-node';
+import type { ClientOperation } from '#harness/verdict/verdict';
 import { COLUMN_FAMILIES } from '#kit/column-family';
 import type { Operation, Result } from '#kit/design/replicated-store';
 
@@ -18,6 +19,7 @@ export interface DesignClient {
   execute(operation: Operation): Promise<Result | undefined>;
   /** The server from which the client has heard last. */
   server(): Address | undefined;
+  lastOperation(): ClientOperation;
 }
 
 /** The servers and clients of a solution of lab7b. */
@@ -81,7 +83,7 @@ export class DesignGroup {
       await this.history.record(client.id, operation, call, (response) => ({ result: response }));
       return result;
     };
-    return { id: client.id, node, execute, server: lastServer };
+    return { id: client.id, node, execute, server: lastServer, lastOperation: () => client.lastOperation() };
   }
 
   /** Call it only when no update is in flight. */
