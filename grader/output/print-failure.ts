@@ -30,7 +30,7 @@ const LABEL_WIDTH = 8;
 /** A shorter story would not lead from the wrong call to its harm. */
 const STEPS_MIN = 4;
 
-/** Prints a failure. Its story is shortened if the failure needs more than `room` lines. */
+/** Prints a failure. If it needs more than `room` lines, it loses the context of its story, then its empty lines. */
 export function printFailure(
   test: TestResult,
   explanation: Explanation | undefined,
@@ -38,7 +38,8 @@ export function printFailure(
   style: FailureStyle,
 ): string[] {
   const rest = test.failure!.report === null ? 'in the results of --json' : 'in the report';
-  return fitted(failureFacts(test, explanation, style), room, (view) => [
+  const facts = failureFacts(test, explanation, style);
+  const print = (view: FailureView): string[] => [
     ...printHeading(test, view, style),
     // The notices belong to the heading.
     ...viewParagraphs(view, { ...style, rest }).flatMap((lines, i) =>
@@ -46,7 +47,9 @@ export function printFailure(
     ),
     '',
     ...view.actions.flatMap((action) => printAction(action, style)),
-  ]);
+  ];
+  const spaced = fitted(facts, room, print);
+  return spaced.length <= room ? spaced : fitted(facts, room, (view) => print(view).filter((line) => line !== ''));
 }
 
 /** Prints the paragraphs of a failure that fit into `room` lines. It has no commands, because it has no report yet. */

@@ -6,7 +6,8 @@ const COLUMNS = 75;
 /**
  * Returns the beginning of a message that fits into `linesMax` lines of a standard terminal. It keeps whole sentences,
  * and a list of indented lines stays with the sentence that introduces it. Only a list that belongs to the first
- * sentence can lose items. So the result has at least that sentence and one item, even if they need more room.
+ * sentence can lose items. The result has at least that sentence, and one item if the sentence ends with a colon, even
+ * if they need more room.
  */
 export function abridge(message: string, linesMax: number): string {
   const whole = message.trimEnd();
@@ -29,7 +30,7 @@ function findEnds(message: string, linesMax: number): { parts: number[]; items: 
       for (const { index } of sentences.segment(line.slice(0, (linesMax + 1) * COLUMNS * 2)))
         if (index > 0) parts.push(start + line.slice(0, index).trimEnd().length);
     if (!isItem(lines[i + 1])) parts.push(start + line.length);
-    else if (isItem(line)) items.push(start + line.length);
+    else if (isItem(line) || !line.endsWith(':')) items.push(start + line.length);
     start += line.length + 1;
   }
   return { parts, items };

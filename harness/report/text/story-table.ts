@@ -30,7 +30,7 @@ export function storyTable(
   const linesAt = (room: number): number => told.flatMap((text) => wrapCell(text, room, Infinity)).length;
   const whole = width - NUMBER_WIDTH;
   let [room, cells] = [whole, ['', ...sentences].map(() => '')];
-  for (const column of stateColumns(story).slice(0, COLUMNS_MAX)) {
+  for (const column of stateColumns(story, numbers).slice(0, COLUMNS_MAX)) {
     const own = Math.max(...column.map((text) => text.length));
     const left = room - own - GAP.length;
     if (left < whole / 2 || linesAt(left) > linesAt(whole) + LINES_FOR_COLUMNS) break;
@@ -53,8 +53,8 @@ export function numbered(number: number | undefined, lines: readonly string[]): 
   return lines.map((line, i) => `${(i === 0 ? `  ${number ?? ''}` : '').padEnd(NUMBER_WIDTH)}${line}`);
 }
 
-/** For each row of a machine whose cells are not the same in all steps: its title, and its text in each step. */
-function stateColumns(story: Story): string[][] {
+/** For each row of a machine whose cells differ between the shown steps: its title, and its text in each step. */
+function stateColumns(story: Story, numbers: readonly number[]): string[][] {
   const states = statesAfterSteps(story);
   const machines = story.actors.filter(
     ({ kind, name }) => kind === 'machine' && labels(states.at(-1)!.get(name)).length > 0,
@@ -68,7 +68,7 @@ function stateColumns(story: Story): string[][] {
           return cells.map(({ text, is }) => (is === 'lost' ? 'lost' : text)).join(' ') || '-';
         }),
       ])
-      .filter(([label, ...texts]) => label === 'disk' || new Set(texts).size > 1),
+      .filter((column) => column[0] === 'disk' || new Set(numbers.map((number) => column[number])).size > 1),
   );
 }
 
