@@ -66,7 +66,7 @@ function print(
 const reported = (id: string, eventsShrunk: number): TestResult =>
   failed(id, { eventsShrunk, report: `reports/${id.replace('/', '-')}-1.html` });
 
-test('of the tests that failed for one reason, the one of the earliest task is shown, and the others are counted', () => {
+test('of the tests that fail for one reason, that of the earliest task is shown, and the others are counted', () => {
   const text = print([
     reported('lab1/delete', 10),
     reported('lab1/binary-data', 26),

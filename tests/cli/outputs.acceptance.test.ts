@@ -75,7 +75,7 @@ test('the replay commands of a failure, on the terminal and in the report, fail 
   const { stdout } = await gradeDelete('--seed', '2');
   const onTerminal = repeatCommand(stdout);
   const inReport = /^Repeat: (npx .*)$/m.exec(readFileSync(path('reports/lab1-delete-2.txt'), 'utf8'))![1]!;
-  const reason = /violation: .*\n.*/.exec(stdout)![0];
+  const reason = /^rawDelete [^]*?^ {2}yours .*/m.exec(stdout)![0];
   for (const command of [onTerminal, inReport]) expect(await runInShell(command)).toContain(reason);
 });
 
