@@ -9,6 +9,7 @@ import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { LastFailure } from '#cli/grade/last-failure';
+import { printEarlierPart } from '#cli/next/earlier-part';
 import { explainAgain, findNext } from '#cli/next/find-next';
 import { printHint } from '#cli/next/print-hint';
 import { describeTest, printAllPass, printMatchingPass, printNext, printSlips } from '#cli/next/print-next';
@@ -60,7 +61,8 @@ async function next(
   if (graded.length === 0) throw new UsageError(`--assume ${assume}: no part is left to work on.`);
   const ownLabs = parts.length === 0 && text === undefined ? printOwnLabs('next', code) : '';
   if (watch) return loadWatch().watchCourse({ ...code, parts: graded, tests, text, workers, courseFile, ownLabs });
-  warnAboutEncodings(foldersFor(solution, graded, assumed));
+  const folders = foldersFor(solution, graded, assumed);
+  warnAboutEncodings(folders);
   const test = await findNext(solution, graded, {
     course,
     tests,
@@ -78,6 +80,12 @@ async function next(
     return EXIT.pass;
   }
   new LastFailure(solution, course).save([test], assumed, courseFile);
+  if (text === undefined && !more && test.failure!.cause?.kind === 'stub') {
+    const { columns } = styleFor(process.stdout);
+    const earlier = await printEarlierPart(test, { ...code, folders, graded, tests, workers, columns, isWhole: true });
+    process.stdout.write(earlier);
+    if (earlier !== '') return EXIT.pointsLost;
+  }
   const plan = tests.find((each) => each.test.id === test.id)!;
   const needsStory = course.help === 'symptom-first' && test.failure!.rule !== 'not implemented';
   const explanation = needsStory ? await explainAgain(plan, code, workers) : undefined;

@@ -3,6 +3,7 @@ import { relative } from 'node:path';
 
 import { fromTeach } from '#cli/checkout';
 import { printNextPart } from '#cli/next/print-next';
+import type { Course } from '#grader/catalogue/course';
 import type { CoursePart } from '#grader/catalogue/course-part';
 import { hasReferenceOf, thisEdition } from '#grader/edition';
 import { areUntouched, findStub, hasStubs } from '#grader/next/find-stub';
@@ -44,13 +45,22 @@ export function printWhatNext(results: GradeResults, options: WhatNextOptions): 
     return `\n${printNextPart(graded, { parts: course.parts, code: options, columns: options.columns })}`;
   }
   const part = graded.find(({ name }) => first.id.startsWith(`${name}/`))!;
-  const earlier = course.parts.find(
-    ({ folder }) =>
-      graded.every((each) => each.folder !== folder) && failed.some(({ failure }) => failure!.cause?.folder === folder),
-  );
+  const earlier = neededPart(failed, graded, course);
   if (earlier === undefined && !hasOnlyStubFailures(results)) return '';
   const lines = earlier === undefined ? writeStub(part, first, options) : writeEarlierPart(part, earlier, options);
   return `\n${lines.map(visibleText).join('\n')}\n`;
+}
+
+/** The first part that is not graded, but whose missing code has made a test fail. */
+export function neededPart(
+  tests: readonly TestResult[],
+  graded: readonly Part[],
+  course: Course,
+): CoursePart | undefined {
+  return course.parts.find(
+    ({ folder }) =>
+      graded.every((each) => each.folder !== folder) && tests.some(({ failure }) => failure?.cause?.folder === folder),
+  );
 }
 
 /** The code for a command that names another solution, and assumes no part. */
@@ -85,12 +95,17 @@ function writeStub(part: Part, { failure }: TestResult, options: WhatNextOptions
   ];
 }
 
-function writeEarlierPart(part: CoursePart, earlier: CoursePart, options: WhatNextOptions): string[] {
-  // A test stops at its first stub, so it can need further parts. Assume all that are unfinished.
-  const unfinished = part.buildsOn().filter(({ folder }) => {
-    const path = options.folders[folder]!;
+/** The unfinished parts on which `part` builds, and which the reference can replace. */
+export function unfinishedBefore(part: CoursePart, { folders }: WhatNextOptions): readonly Part[] {
+  return part.buildsOn().filter(({ folder }) => {
+    const path = folders[folder]!;
     return folder !== part.folder && hasReferenceOf([folder]) && (!existsSync(path) || hasStubs(path));
   });
+}
+
+export function writeEarlierPart(part: CoursePart, earlier: CoursePart, options: WhatNextOptions): string[] {
+  // A test stops at its first stub, so it can need further parts. Assume all that are unfinished.
+  const unfinished = unfinishedBefore(part, options);
   const assumed = new Set([...options.assumed, ...unfinished.map(({ name }) => name)]);
   const skipping = commandForPart('grade', part.name, { ...options, assumed });
   const state = isUntouched(part, options) ? `${stateSentence(part, options)} ` : '';
@@ -109,6 +124,6 @@ function stateSentence(part: Part, options: WhatNextOptions): string {
     : `${part.name} is not finished: every test that fails calls a stub.`;
 }
 
-function isUntouched({ folder, files }: Part, { course, folders }: WhatNextOptions): boolean {
+export function isUntouched({ folder, files }: Part, { course, folders }: WhatNextOptions): boolean {
   return areUntouched(folders[folder]!, files, course);
 }

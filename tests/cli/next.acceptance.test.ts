@@ -116,6 +116,8 @@ test('a grade of untouched stubs says that the part is not started, and ends wit
   const { status, stdout } = await runTypekv('grade', 'lab2b', '--no-type-check');
   expect(stdout).toMatch(/^lab2b is not started\. [^]*--assume lab1,lab2a\nNext: npx typekv next lab1\n$/m);
   expect([status, /crash|failed/i.test(stdout)]).toEqual([EXIT.pointsLost, false]);
+  // `next` sends the student to the same place.
+  expect(await runTypekv('next', 'lab2b')).toMatchObject({ status, stdout: stdout.split('\n\n').at(-1)! });
 });
 
 test('a grade that meets the stubs of an earlier part names --assume, and no other grade does', async () => {
