@@ -5,7 +5,13 @@ import { firstHint, offersHints } from '#grader/next/first-hint';
 import { withExcerpt } from '#grader/output/excerpt';
 import { pagePaths } from '#grader/output/page-path';
 import { failedClause } from '#grader/run/collect';
-import { type GradedCode, hintCommand, replayCommand } from '#grader/run/explain/replay-command';
+import {
+  type GradedCode,
+  type ReplayedRun,
+  debugCommand,
+  hintCommand,
+  replayCommand,
+} from '#grader/run/explain/replay-command';
 import type { Clue } from '#harness/story/clue';
 import type { Story } from '#harness/story/story';
 import { docsOf } from '#grader/run/explain/docs-of';
@@ -19,15 +25,21 @@ import { changedSettings } from '#harness/scenario/settings';
 
 /**
  * Builds the data that the report of a failure shows.
- * @param replay the command that repeats the run
+ * @param replayed how the report's commands name the run; `undefined` for a report without such commands
  */
-export function reportData(run: TestRun, explained: ExplainedFailure, replay: string, code: GradedCode): FailureReport {
+export function reportData(
+  run: TestRun,
+  explained: ExplainedFailure,
+  replayed: ReplayedRun | undefined,
+  code: GradedCode,
+): FailureReport {
   const { test, smallestFailure } = run;
   const { course } = code;
   const { seed: shownSeed, verdict, property, message, faults, description, operations, anomaly } = explained;
   const { events: part, isScripted, leftOut, names } = explained.part;
   const events = isScripted ? withoutIdle(reportEvents(part)) : reportEvents(part);
   const { topic, headline } = recordOf(property);
+  const replay = replayed === undefined ? '' : replayCommand(replayed, code);
   const report = {
     title: test.title,
     headline: verdict === 'violation' ? headline : undefined,
@@ -44,12 +56,11 @@ export function reportData(run: TestRun, explained: ExplainedFailure, replay: st
     references: test.references,
     docs: pagePaths(docsOf(test, property, course), course),
     replay,
-    // The debugger can show only simulated stores, and only in the tests that a page can load. Its command takes the
-    // same arguments as the replay command.
+    // The debugger can show only simulated stores, and only in the tests that a page can load.
     debug:
       isScripted || part.at(-1)!.at === 0 || replay === '' || !loadsInPage(test)
         ? undefined
-        : replay.replace('typekv grade', 'typekv debug'),
+        : debugCommand(replayed!, code),
     // For a transaction anomaly, use steps: the transactions take only a few milliseconds, so a time axis would squeeze
     // them together.
     axis: isScripted || anomaly !== undefined ? 'step' : 'time',

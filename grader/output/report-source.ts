@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 
 import type { FailureReport } from '#harness/report/report-data';
-import { type GradedCode, replayCommand } from '#grader/run/explain/replay-command';
+import type { GradedCode } from '#grader/run/explain/replay-command';
 import type { ReplayFile } from '#grader/run/plan/replay-file';
 import type { TestRun } from '#grader/run/test-run';
 import { withSlashes } from '#server/system/paths';
@@ -21,10 +21,9 @@ export function reportSource(folder: string, run: TestRun, code: GradedCode): Re
   if (run.explanation === undefined) return undefined;
   const { seed, variation } = run.explanation;
   const base = withSlashes(join(folder, `${run.test.id.replace('/', '-')}-${run.smallestFailure!.seed}`));
-  const command = replayCommand({ kind: 'file', testId: run.test.id, file: `${base}.replay.json` }, code);
   return {
     base,
     replay: { schema: 1, test: run.test.id, seed, variation: { steps: {}, ...variation } },
-    report: reportData(run, run.explanation, command, code),
+    report: reportData(run, run.explanation, { kind: 'file', testId: run.test.id, file: `${base}.replay.json` }, code),
   };
 }

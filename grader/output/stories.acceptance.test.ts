@@ -76,7 +76,7 @@ async function explain(id: string, withClause: boolean): Promise<Explained> {
     summary: () => ({}),
     budget: { usedSeconds: 0 },
   } as unknown as TestRun;
-  const report = reportData(run, failure, '', { course: EDITION, solution, assumed: new Set() });
+  const report = reportData(run, failure, undefined, { course: EDITION, solution, assumed: new Set() });
   const result = testResult(run, {
     code: { course: EDITION, solution, assumed: new Set() },
     reportOf: () => 'reports/a.html',

@@ -7,7 +7,7 @@ import { collect, testResult } from '#grader/run/collect';
 import type { GradePool } from '#grader/run/make-pool';
 import { inOrderOfWork } from '#grader/run/explain/order-of-work';
 import { type Selection, select } from '#grader/run/plan/plan';
-import { type GradedCode, replayCommand } from '#grader/run/explain/replay-command';
+import type { GradedCode, ReplayedRun } from '#grader/run/explain/replay-command';
 import type { TestResult } from '#grader/run/results';
 import { runTests } from '#grader/run/run-tests';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
@@ -110,7 +110,7 @@ function describeFailures(
     group.map((failed): readonly [string, FailureDetails] => {
       const run = runs.find(({ test }) => test.id === failed.id)!;
       const same = group.filter((test) => test !== failed).map(({ id }) => id);
-      const report = run.explanation && visibleTexts(reportData(run, run.explanation, seedCommand(run, code), code));
+      const report = run.explanation && visibleTexts(reportData(run, run.explanation, seedOf(run), code));
       return [failed.id, { same, help: helpFor(failed, code), report, run: failedRun(run) }];
     }),
   );
@@ -136,9 +136,9 @@ function helpFor(failed: TestResult, { course, solution }: GradedCode): FailureH
 }
 
 /**
- * The shell command that reproduces a failure. It names the seed, because the playground writes no replay file of the
- * run to disk. The command shrinks that seed's run, with the same result as for a grade's first failure.
+ * The run for the commands of a report. They name the seed, because the playground writes no replay file of the
+ * run to disk. A command shrinks that seed's run, with the same result as for a grade's first failure.
  */
-function seedCommand({ test, smallestFailure }: TestRun, code: GradedCode): string {
-  return replayCommand({ kind: 'seed', testId: test.id, seed: smallestFailure!.seed }, code);
+function seedOf({ test, smallestFailure }: TestRun): ReplayedRun {
+  return { kind: 'seed', testId: test.id, seed: smallestFailure!.seed };
 }

@@ -25,8 +25,17 @@ export type ReplayedRun =
  * A command that repeats a run. One line, for a shell in the same folder. Empty if the reader does not have the test.
  */
 export function replayCommand(run: ReplayedRun, code: GradedCode, system: NodeJS.Platform = platform()): string {
+  return commandForRun('grade', run, code, system);
+}
+
+/** A command that opens a run in the debugger. Empty if the reader does not have the test. */
+export function debugCommand(run: ReplayedRun, code: GradedCode): string {
+  return commandForRun('debug', run, code, platform());
+}
+
+function commandForRun(name: 'grade' | 'debug', run: ReplayedRun, code: GradedCode, system: NodeJS.Platform): string {
   const options = optionsToFind(run.testId, code.course);
-  return options === undefined ? '' : commandFor(['grade', ...wordsFor(run), ...options], code, system);
+  return options === undefined ? '' : commandFor([name, ...wordsFor(run), ...options], code, system);
 }
 
 /**

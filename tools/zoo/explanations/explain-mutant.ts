@@ -104,7 +104,7 @@ export async function explainMutant(mutant: Mutant | PatchMutant, options: Expla
   const { seed, failure } = run!.smallestFailure ?? {};
   const report =
     run!.explanation &&
-    reportData(run!, run!.explanation, '', {
+    reportData(run!, run!.explanation, undefined, {
       course: EDITION,
       solution: { name: 'labs', folder: home },
       assumed: new Set(),
