@@ -78,7 +78,8 @@ export async function confirmFailure(
   const { run } = failed;
   const task = explainTask(failed, isBrief ? 0 : SHRINK_EVENTS_MAX);
   const { traceHash: hash, events } = run.runOf(task.seed)!;
-  const checksOnly = isBrief && events > BRIEF_EVENTS_MAX;
+  // A student cannot run a hidden test again to get its report.
+  const checksOnly = isBrief && events > BRIEF_EVENTS_MAX && run.test.origin?.isHidden !== true;
   run.isUnshrunk = false;
   const usedBefore = run.budget.usedSeconds;
   const end = await pool.runApart({ ...task, isBrief, checksOnly }, run.budget);

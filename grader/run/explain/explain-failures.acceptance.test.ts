@@ -1,7 +1,8 @@
 /** Goal: only the failure that is shown first costs much work. Method: grade a lab1 whose delete does nothing. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import type { GradedTest } from '#grader/catalogue/graded-test';
 import { failedClause } from '#grader/run/collect';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
@@ -73,15 +74,36 @@ test('a failure that comes first only after the confirmations is shrunk then', a
   ]);
 });
 
-test('a long run that is not shown first is confirmed and has its clause, but no report', async () => {
-  const { folder, discard } = breakReference({});
-  const file = join(folder, 'lab4b', 'prewrite.ts');
-  writeFileSync(file, readFileSync(file, 'utf8').replace('if (errors.length === 0) for (', 'for ('));
-  const { parts, tests } = select({ parts: ['lab4b'], test: ['prewrite-all-or-nothing', 'transfers'], seeds: 1 });
+test('the first failure of each part is shrunk', async () => {
+  const { folder, discard } = breakPrewrite();
+  copyFileSync(solution.file('raw-api.ts'), join(folder, 'lab1', 'raw-api.ts'));
+  const { parts, tests } = select({ parts: ['lab1', 'lab4b'], test: [...BOTH, 'prewrite-all-or-nothing'], seeds: 2 });
   const runs = await runTests(pool, foldersFor({ name: 'labs', folder }, parts, new Set()), tests).finally(discard);
-  const told = (run: TestRun): unknown => [run.verdict(), failedClause(run)?.function, run.explanation !== undefined];
-  expect(runs.map(told)).toEqual([
-    ['violation', 'kvPrewrite', true],
-    ['stuck', 'kvPrewrite', false],
+  expect(runs.map((run) => [run.test.part, run.explanation !== undefined, run.isUnshrunk])).toEqual([
+    ['lab1', true, false],
+    ['lab1', true, true],
+    ['lab4b', true, false],
   ]);
 });
+
+function breakPrewrite(): ReturnType<typeof breakReference> {
+  const broken = breakReference({});
+  const file = join(broken.folder, 'lab4b', 'prewrite.ts');
+  writeFileSync(file, readFileSync(file, 'utf8').replace('if (errors.length === 0) for (', 'for ('));
+  return broken;
+}
+
+test.each([false, true])(
+  'a long run that is not shown first has its clause, and a report only if its test is hidden (hidden: %s)',
+  async (isHidden) => {
+    const { folder, discard } = breakPrewrite();
+    const { parts, tests } = select({ parts: ['lab4b'], test: ['prewrite-all-or-nothing', 'transfers'], seeds: 1 });
+    const plans = tests.map((plan) => ({ ...plan, test: { ...plan.test, origin: { isHidden } } as GradedTest }));
+    const runs = await runTests(pool, foldersFor({ name: 'labs', folder }, parts, new Set()), plans).finally(discard);
+    const told = (run: TestRun): unknown => [run.verdict(), failedClause(run)?.function, run.explanation !== undefined];
+    expect(runs.map(told)).toEqual([
+      ['violation', 'kvPrewrite', true],
+      ['stuck', 'kvPrewrite', isHidden],
+    ]);
+  },
+);

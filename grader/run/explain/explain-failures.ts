@@ -7,14 +7,14 @@ import { type FailureOfTest, groupByReason } from './reasons';
 
 export interface ExplainOptions {
   readonly course: Course;
-  /** Whether every failure is shrunk, and not only the one that is shown first. */
+  /** Whether every failure is shrunk, and not only the first one of each part. */
   readonly shrinksAll: boolean;
   /** Is called with the number of failures that are not explained yet, starting with the total. */
   readonly onProgress: (left: number) => void;
 }
 
 /**
- * Confirms all failures, and shrinks the one that is shown first. The others are explained briefly, because one bug
+ * Confirms all failures, and shrinks the first one of each part. The others are explained briefly, because one bug
  * usually fails many tests. No verdict depends on this choice: a shrunk run violates the same property.
  */
 export async function explainFailures(
@@ -46,11 +46,13 @@ export function failedInOrder(runs: readonly PlannedRun[], course: Course): read
   return inOrderOfWork(failed, failureOf, course);
 }
 
-/** The first failure. If its test is hidden, also the first failure that a student can see. */
+/** The first failure of each part. If its test is hidden, also the first one that a student can see. */
 function shownFirst(runs: readonly PlannedRun[], course: Course): readonly PlannedRun[] {
   const failed = failedInOrder(runs, course);
-  const visible = failed.find(({ run }) => run.test.origin?.isHidden !== true);
-  return failed.filter((failure, i) => i === 0 || failure === visible);
+  return failed.filter((failure) => {
+    const ofPart = failed.filter(({ run }) => run.test.part === failure.run.test.part);
+    return failure === ofPart[0] || failure === ofPart.find(({ run }) => run.test.origin?.isHidden !== true);
+  });
 }
 
 function failureOf({ run }: PlannedRun): FailureOfTest {
