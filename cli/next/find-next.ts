@@ -69,7 +69,7 @@ export async function explainAgain(
   showInTerminal(`Running ${plan.test.id}`);
   const options = { course, guess: guesser(pool, course), earlierParts };
   const [run] = await runTests(pool, folders, [plan], options).finally(() => pool.close());
-  return run!.explanation && explanationOf({ report: reportData(run!, run!.explanation, '', code) });
+  return run!.explanation && explanationOf({ report: reportData(run!, run!.explanation, undefined, code) });
 }
 
 /** The tests of a part in the groups in which they run: those of each task, and then those on real sockets. */
