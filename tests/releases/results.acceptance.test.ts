@@ -2,13 +2,15 @@
  * Goal: results have all fields that they had in a release, and its replay files still reproduce their failure.
  * Method: repeat the runs with which the releases were recorded.
  */
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
+import { failedTests } from '#grader/output/failure-reasons';
 import { PROJECT_ROOT } from '#grader/root';
 import { select } from '#grader/run/plan/plan';
+import type { GradeResults } from '#grader/run/results';
 import { CheckoutProgram } from '#tools/release/checkout-program';
 import { ExportedNames } from '#tools/release/exported-names';
 import { missingNames, type Names, readNames, RELEASES, RELEASES_FOLDER } from '#tools/release/names';
@@ -50,7 +52,9 @@ describe.each(RELEASES)('release %s', (release) => {
   test('its replay file of lab1 finds the write that was not synced', async () => {
     const file = readdirSync(replays).find((name) => name.startsWith('lab1-'))!;
     const options = ['--solution', join(folder, 'failing'), '--no-type-check', '--report', join(folder, 'replayed')];
-    const output = await typekv.run(['grade', '--replay', join(replays, file), ...options], EXIT.failed);
-    expect(output).toMatch(/durability/i);
+    const json = join(folder, 'replayed.json');
+    await typekv.run(['grade', '--replay', join(replays, file), ...options, '--json', json], EXIT.failed);
+    const failed = failedTests(JSON.parse(readFileSync(json, 'utf8')) as GradeResults);
+    expect(failed.map(({ failure }) => failure!.rule)).toEqual(['durability']);
   });
 });
