@@ -55,6 +55,13 @@ test('a clause that is no step of the story hides the violation and its headline
   expect(view(facts)).toMatchObject({ title: 'Headline', symptom: { message: 'It is lost.' }, clause: undefined });
 });
 
+test('the marked line names no caller that belongs to another call than that of the clause', () => {
+  const effect: LineClue = { kind: 'fact', claim: 'It wrote.', place: place('write') };
+  const fact = { ...effect, step: 2, caller: place('rawPut') };
+  const callerFor = (step: number | undefined) => view({ clues: [{ ...CLAUSE, effect, step }, fact] }).line!.caller;
+  expect([2, 1, undefined].map(callerFor)).toEqual([fact.caller, undefined, undefined]);
+});
+
 test('an exception stands beside a clause only if it has passed through the function of the clause', () => {
   const thrownIn = (method: string) =>
     view({ verdict: 'crash', clues: [CLAUSE], stack: [{ name: method, method, file: 'a.ts', line: 3 }] });

@@ -237,7 +237,11 @@ function chooseMark({ clues = [], earlier }: FailureFacts, clause: BrokenClause 
   if (clause !== undefined) {
     const { effect } = clause;
     // A fact about the same line says more than the effect: "Nothing awaits this call."
-    if (effect !== undefined) return { line: facts.find((fact) => isSameLine(fact, effect)) ?? effect };
+    if (effect !== undefined) {
+      const line = facts.find((fact) => isSameLine(fact, effect)) ?? effect;
+      // A step of the story is another call than the clause's, so it may have another caller.
+      return { line: line.step === undefined || line.step === clause.step ? line : { ...line, caller: effect.caller } };
+    }
     // A line that the story has found, or one in another function, may be correct code that ran later.
     const own = [...facts.filter(({ step }) => step === undefined), ...(guessedLine ? [guessedLine] : [])];
     return { line: own.find((clue) => isSameFunction(clue, clause)) };
