@@ -7,8 +7,8 @@ import { HELP_LEVELS } from '#harness/report/report-data';
 import { decodeText } from '#kit/decode-text';
 
 /**
- * Applies `typekv.help` of a project's `package.json`, where an edition has the course's level too. A student can choose
- * less help than the course gives, but not more.
+ * Applies `typekv.help` of a project's `package.json`, where an edition has the course's level too. A student can
+ * choose less help than the course gives, but not more.
  *
  * @throws UsageError for an unknown level
  */
