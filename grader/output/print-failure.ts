@@ -1,6 +1,8 @@
 import type { createColors } from 'picocolors';
 
-import type { GradedCode } from '#grader/run/explain/replay-command';
+import { extraTestsOf } from '#grader/catalogue/extra-tests';
+import { firstHint, offersHints } from '#grader/next/first-hint';
+import { type GradedCode, hintCommand } from '#grader/run/explain/replay-command';
 import { partOf } from '#grader/run/gates';
 import type { TestResult } from '#grader/run/results';
 import { breakCommand } from '#grader/shell-command';
@@ -10,7 +12,8 @@ import { wrap } from '#harness/report/text/wrap';
 import { STEPS_MAX } from '#harness/story/story';
 import { quantity } from '#kit/quantity';
 
-import { type Explanation, failureFacts, resultFacts } from './failure-facts';
+import { type Explanation, resultFacts } from './failure-facts';
+import { pagePaths } from './page-path';
 
 export interface PreviewStyle extends Pick<GradedCode, 'course'> {
   readonly colors: ReturnType<typeof createColors>;
@@ -50,6 +53,25 @@ export function printFailure(
   ];
   const spaced = fitted(facts, room, print);
   return spaced.length <= room ? spaced : fitted(facts, room, (view) => print(view).filter((line) => line !== ''));
+}
+
+/** The facts with the hints and the commands. */
+function failureFacts(test: TestResult, explanation: Explanation | undefined, code: GradedCode): FailureFacts {
+  const { id, failure } = test;
+  const { course } = code;
+  return {
+    ...resultFacts(test, course.help, explanation),
+    hint: explanation === undefined ? firstHint(test, course) : explanation.hint,
+    hintCommands: offersHints(test, course)
+      ? { first: hintCommand(id, code, { more: false }), next: hintCommand(id, code) }
+      : undefined,
+    docs: pagePaths(failure!.docs, course),
+    replay: failure!.replay,
+    // The pages and the reports of TypeKV's own tests name the debugger, which is enough with full help.
+    debug:
+      course.help !== 'full' || extraTestsOf(course).some((extra) => extra.id === id) ? explanation?.debug : undefined,
+    reportPath: failure!.report ?? undefined,
+  };
 }
 
 /** Prints the paragraphs of a failure that fit into `room` lines. It has no commands, because it has no report yet. */
