@@ -14,7 +14,7 @@
  * reference.
  */
 import { CLUSTER_LABS, type EditionKind, hasReferenceOf, includesKind } from '#grader/edition';
-import { detailsOf } from '#grader/next/outline';
+import { withoutBlocks } from '#grader/next/outline';
 
 const MARKED_LINE = /^(.*?) ?<!-- only if ([^>]*?) -->(.*\n)/gm;
 /** Matches an innermost conditional passage. Passages can be nested. */
@@ -39,21 +39,11 @@ export interface PageEdition {
  */
 export function pageFor(edition: PageEdition, page: string): string {
   const hasAnswers = edition.kind !== 'students' && edition.reference?.size !== 0;
-  const lines = (hasAnswers ? page : withoutAnswers(page)).replace(
+  const lines = (hasAnswers ? page : withoutBlocks(page, ANSWER)).replace(
     MARKED_LINE,
     (line, before: string, condition: string, after: string) => choose(edition, condition, before + after, '') ?? line,
   );
   return withOwnSolution(edition, withPassages(PASSAGE, edition, lines));
-}
-
-/** An answer on lines of its own may be indented in a list. Its indentation goes too, and the empty line after it. */
-function withoutAnswers(page: string): string {
-  if (!ANSWER.test(page)) return page;
-  return detailsOf(page, ANSWER).reduceRight((text, { begin, end }) => {
-    const [before, after] = [text.slice(0, begin), text.slice(end)];
-    const line = before.lastIndexOf('\n') + 1;
-    return before.slice(line).trim() === '' ? before.slice(0, line) + after.replace(/^ *\n{0,2}/, '') : before + after;
-  }, page);
 }
 
 /** Chooses the passages that `pageFor` has left open, in any text that was made from its result. */

@@ -23,6 +23,7 @@ import { pageFile } from '#kit/parts';
 import { copyFiles, discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { isLitter, listNames, treeFiles } from '#server/system/list-files';
 
+import { removeAlgorithms, withoutAlgorithmsOfLabs } from './algorithm-hints';
 import { stubTexts } from './stub-texts';
 
 export interface PackOptions {
@@ -46,8 +47,9 @@ export function packEdition(file: string, options: PackOptions = {}): Promise<vo
 }
 
 async function pack(file: string, options: PackOptions): Promise<void> {
-  const { course = EDITION, reference = thisEdition(course).reference } = options;
-  const extraTests = options.course?.files;
+  const { course: given = EDITION, reference = thisEdition(given).reference } = options;
+  const course = given.hasAlgorithmHints ? given : withoutAlgorithmsOfLabs(given);
+  const extraTests = options.course && course.files;
   const pages = extraTests?.labs && fromTeach('renderLabPages')(course);
   showProgress('Making the stubs');
   const edition: Edition = { kind: 'students', reference };
@@ -65,6 +67,7 @@ async function pack(file: string, options: PackOptions): Promise<void> {
     if (extraTests !== undefined) writeExtraTests(join(folder, EXTRA_TESTS_FOLDER), extraTests);
     for (const { name } of extraTests?.labs ?? []) writeOwnLab(folder, course.part(name)!, reference.has(name));
     if (pages !== undefined) write(join(folder, LAB_PAGES_FILE), JSON.stringify(pages));
+    if (!course.hasAlgorithmHints) removeAlgorithms(folder);
     writeFileSync(join(folder, 'package.json'), packageFile(options));
     showProgress('Compressing the package');
     copyFiles(packFolder(folder), file);
@@ -163,6 +166,7 @@ function packageFile({ guided = false, course = EDITION }: PackOptions): string 
     ...(course.hasOnlyOwnLabs && { onlyOwnLabs: true }),
     ...(!course.hasGuesses && { guesses: false }),
     ...(course.help !== 'full' && { help: course.help }),
+    ...(!course.hasAlgorithmHints && { algorithmHints: false }),
   };
   const packed = {
     ...file,

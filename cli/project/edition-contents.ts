@@ -23,19 +23,22 @@ export interface EditionContents {
   readonly hasGuesses: boolean;
   /** `undefined` with full help. */
   readonly help?: 'symptom-first' | undefined;
+  /** `undefined` if it has them. */
+  readonly algorithmHints?: false | undefined;
   /** `undefined` if the course uses TypeKV's parts. */
   readonly onlyOwnLabs?: boolean | undefined;
 }
 
 /** @param root the folder of a TypeKV */
 export function contentsOf(root: string): EditionContents {
-  const { files, folders, hasGuesses, help, hasOnlyOwnLabs } = readEdition(root);
+  const { files, folders, hasGuesses, help, hasAlgorithmHints, hasOnlyOwnLabs } = readEdition(root);
   return {
     tests: files === undefined ? [] : testsIn(files),
     labs: files?.labs?.map(({ name }) => name),
     reference: folders.filter((folder) => existsSync(join(root, 'reference', folder))),
     hasGuesses,
     help: help === 'full' ? undefined : help,
+    algorithmHints: hasAlgorithmHints ? undefined : false,
     onlyOwnLabs: hasOnlyOwnLabs || undefined,
   };
 }
@@ -84,6 +87,9 @@ export function describeLosses(before: EditionContents, now: EditionContents): r
     before.help !== undefined &&
       now.help === undefined &&
       'It gives full help, but your instructor had chosen the symptom first.',
+    before.algorithmHints === false &&
+      now.algorithmHints !== false &&
+      'Its hints give the algorithms, which your instructor had left out.',
   ].filter((line) => line !== false);
   if (losses.length === 0) return [];
   return [

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
@@ -15,9 +16,11 @@ const SETTINGS = `${OWN_FOLDER}/settings.json`;
  * The command line decides first, then the project's saved choice, then the edition (`pack --guided`).
  *
  * @returns `undefined` if nobody has chosen. The stubs are then plain, and a later edition may still choose.
- * @throws UsageError if the project's settings are damaged
+ * @throws UsageError if the project's settings are damaged, or if the flag asks for hints that the edition lacks
  */
 export function chooseGuidance(project: string, flag: boolean | undefined): boolean | undefined {
+  if (flag === true && !EDITION.hasAlgorithmHints)
+    throw new UsageError('--guided: your instructor has left the algorithms out of this edition.');
   return flag ?? savedGuidance(project) ?? editionGuidance();
 }
 

@@ -27,6 +27,8 @@ export interface CourseData {
   readonly hasGuesses?: boolean | undefined;
   /** Default: `full`. */
   readonly help?: HelpLevel | undefined;
+  /** Whether students get the hints that give an algorithm, of the pages and of the doc comments. Default: true. */
+  readonly hasAlgorithmHints?: boolean | undefined;
   /** Whether the course uses none of TypeKV's parts. Default: false. */
   readonly hasOnlyOwnLabs?: boolean | undefined;
 }
@@ -38,6 +40,7 @@ export class Course implements CourseData {
   readonly findOptions: CourseData['findOptions'];
   readonly hasGuesses: boolean;
   readonly help: HelpLevel;
+  readonly hasAlgorithmHints: boolean;
   readonly hasOnlyOwnLabs: boolean;
   /** TypeKV's parts in their order, and then the own labs. */
   readonly parts: readonly CoursePart[];
@@ -60,6 +63,7 @@ export class Course implements CourseData {
     [this.files, this.sources, this.findOptions] = [files, sources, findOptions];
     [this.hasGuesses, this.hasOnlyOwnLabs] = [hasGuesses, hasOnlyOwnLabs];
     this.help = data.help === 'symptom-first' ? data.help : 'full';
+    this.hasAlgorithmHints = data.hasAlgorithmHints ?? true;
     this.parts = Object.freeze(courseParts(files?.labs, sources));
     this.suites = [...this.parts, PRODUCTION];
     this.folders = foldersOf(this.parts);
@@ -129,10 +133,16 @@ export function readEdition(root: string): Course {
   const file = join(root, 'package.json');
   const manifest = existsSync(file) ? decodeText(readFileSync(file)) : '{}';
   const { typekv } = JSON.parse(manifest) as {
-    typekv?: { guesses?: boolean; help?: HelpLevel; onlyOwnLabs?: boolean };
+    typekv?: { guesses?: boolean; help?: HelpLevel; algorithmHints?: boolean; onlyOwnLabs?: boolean };
   };
   const files = readExtraTests(join(root, EXTRA_TESTS_FOLDER, EXTRA_TESTS_FILE));
-  return new Course({ files, hasGuesses: typekv?.guesses, help: typekv?.help, hasOnlyOwnLabs: typekv?.onlyOwnLabs });
+  return new Course({
+    files,
+    hasGuesses: typekv?.guesses,
+    help: typekv?.help,
+    hasAlgorithmHints: typekv?.algorithmHints,
+    hasOnlyOwnLabs: typekv?.onlyOwnLabs,
+  });
 }
 
 /** The course of a command without `--course` and `--file`. In a checkout, it has only TypeKV's parts and tests. */

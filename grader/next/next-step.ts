@@ -7,7 +7,7 @@ import { topicsOf } from './failure-topics';
 import { type StubPlace, findStub } from './find-stub';
 import { functionHints, ownFunctionHints } from './function-hints';
 import type { CommentHint } from './hint-tag';
-import { sectionsOf } from './outline';
+import { sectionsOf, withoutAlgorithms } from './outline';
 import { type PageSection, anchorAbout, findSection } from './page-section';
 import { findOwnTask, findTask } from './task-section';
 
@@ -36,17 +36,18 @@ export interface NextStep {
 
 /**
  * @param folders the solution's folders for the test's part
- * @param ofComments the hints in the doc comments of the test's part
+ * @param allOfComments the hints in the doc comments of the test's part
  */
 export function nextStep(
   { id, verdict, failure }: FailedResult,
   folders: readonly string[],
-  ofComments: readonly CommentHint[] = [],
+  allOfComments: readonly CommentHint[] = [],
   course = EDITION,
 ): NextStep {
   const { docs, cause, stack } = failure!;
   const [page, anchor] = docs.split('#') as [string, string];
-  const text = course.readPage(page);
+  const text = course.hasAlgorithmHints ? course.readPage(page) : withoutAlgorithms(course.readPage(page));
+  const ofComments = course.hasAlgorithmHints ? allOfComments : [];
   const stub = findStub(cause, folders);
   const isOwnLab = course.partOfPage(page)?.isOwnLab === true;
   const isUnwritten = cause?.kind === 'missing export' || (isOwnLab && cause?.kind === 'stub');
@@ -54,7 +55,8 @@ export function nextStep(
   if (missing === undefined) {
     const section = findSection(text, anchor, { topics: topicsOf(failure!), isCrash: verdict === 'crash', isOwnLab });
     const { clause, earlierTest } = failure!;
-    if (clause !== undefined) return { docs, page, stub, ...aboutClause(clause, section, ofComments) };
+    if (clause !== undefined)
+      return { docs, page, stub, ...aboutClause(clause, course.suiteOfTest(id)?.folder, section, ofComments) };
     if (earlierTest !== undefined) return { docs, page, section: withoutHints(section), stub, hints: [] };
     const hints = [...(section?.hints ?? []), ...commentHints(ofComments, text, { id, anchor, stack }, course)];
     return { docs: `${page}#${anchor}`, page, section, stub, hints };
@@ -74,13 +76,15 @@ export function nextStep(
 /** The question of a broken clause takes the place of the page's. The hints about its function follow. */
 function aboutClause(
   clause: FailedClause,
+  folder: string | undefined,
   section: PageSection | undefined,
   ofComments: readonly CommentHint[],
 ): Pick<NextStep, 'section' | 'hints'> {
   const ofFile = ofComments.filter(({ file }) => clause.file.endsWith(`/${file}`));
   const own = ofFile.filter(({ name }) => name.split('.').at(-1) === clause.function);
   // The function may belong to an earlier part, about which this page says nothing.
-  const ofPage = ofFile.length === 0 ? [] : (section?.hints ?? []).filter((hint) => hint !== section!.hint);
+  const isOfPart = clause.file.split('/').at(-2) === folder;
+  const ofPage = isOfPart ? (section?.hints ?? []).filter((hint) => hint !== section!.hint) : [];
   return {
     section: section && { ...section, hint: clause.hint },
     hints: [clause.hint, ...ofPage, ...own.map(printCommentHint)],

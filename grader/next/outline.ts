@@ -69,6 +69,21 @@ export function detailsOf(page: string, opening: RegExp = /^/): readonly Details
   return blocks;
 }
 
+/** Removes blocks. One on lines of its own may be indented in a list: that goes too, and the empty line after it. */
+export function withoutBlocks(page: string, opening: RegExp): string {
+  if (!opening.test(page)) return page;
+  return detailsOf(page, opening).reduceRight((text, { begin, end }) => {
+    const [before, after] = [text.slice(0, begin), text.slice(end)];
+    const line = before.lastIndexOf('\n') + 1;
+    return before.slice(line).trim() === '' ? before.slice(0, line) + after.replace(/^ *\n{0,2}/, '') : before + after;
+  }, page);
+}
+
+/** Removes the hints that give an algorithm. */
+export function withoutAlgorithms(page: string): string {
+  return withoutBlocks(page, /<details\b[^<>]*\bclass=["']?algorithm\b/i);
+}
+
 const DETAILS_TAG = /<\/?details\b[^<>]*>/gi;
 
 /**

@@ -105,6 +105,7 @@ class ClassGrading {
       ...seeds,
       ...(!selection.course.hasGuesses && { guesses: false }),
       ...(selection.course.help !== 'full' && { help: selection.course.help }),
+      ...(!selection.course.hasAlgorithmHints && { algorithmHints: false }),
     };
     this.tests = selection.tests.map(({ test: { id, part, title, points, references, gate } }) => ({
       id,

@@ -54,6 +54,8 @@ export interface ClassOptions {
   readonly guesses?: false;
   /** Present only if the course file chooses the symptom first. */
   readonly help?: 'symptom-first';
+  /** Present only if the course file leaves out the hints that give an algorithm. */
+  readonly algorithmHints?: false;
 }
 
 export interface ClassTest {

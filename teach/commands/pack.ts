@@ -53,6 +53,8 @@ async function pack(flags: PackFlags): Promise<ExitCode> {
   const { out, withoutSolutions = false, reveal, course, guided, onlyOwnLabs = false } = flags;
   if (!out.endsWith('.tgz')) throw new UsageError(`--out ${out}: npm installs only files whose names end with .tgz.`);
   const packed = publicCourse(flags).with({ hasOnlyOwnLabs: onlyOwnLabs });
+  if (guided === true && !packed.hasAlgorithmHints)
+    throw new UsageError(`--guided: guided stubs give the algorithms, but ${course} has algorithm-hints: false.`);
   const tests = packed.files;
   const revealed = revealedFolders(reveal ?? '', packed);
   if (onlyOwnLabs) checkOnlyOwnLabs(flags, tests, revealed);
@@ -70,6 +72,7 @@ async function pack(flags: PackFlags): Promise<ExitCode> {
     print(`${course} lists no public tests, so the edition has nothing of it.`);
   if (!packed.hasGuesses) print('The grades of this edition make no guesses.');
   if (packed.help === 'symptom-first') print('The failures of this edition show the symptom first.');
+  if (!packed.hasAlgorithmHints) print('This edition lacks the hints that give an algorithm.');
   const solutions = !withoutSolutions
     ? 'with the reference'
     : revealed.size === 0

@@ -12,8 +12,9 @@ export interface Assignment {
   readonly zone: string;
   /** Whether a failing grade may guess the faulty line. It is the same for all assignments of a file. */
   readonly hasGuesses: boolean;
-  /** It is the same for all assignments of a file. */
+  /** These two are the same for all assignments of a file, too. */
   readonly help: HelpLevel;
+  readonly hasAlgorithmHints: boolean;
   /** The late time that a student can spend in the term. It is the same for all assignments of a file. */
   readonly lateBudget?: LateBudget;
   /** The students who have left the course. They are the same for all assignments of a file. */

@@ -48,6 +48,13 @@ test('help is full unless the course file chooses the symptom first', () => {
   expect(() => help('help: none')).toThrow("course.yml:2: help: unknown value 'none'");
 });
 
+test('hints give algorithms unless the course file switches that off', () => {
+  const has = (line: string): boolean =>
+    parseCourse(`timezone: UTC\n${line}\nassignments: { a: { parts: lab1 } }`, 'course.yml')[0]!.hasAlgorithmHints;
+  expect(['', 'algorithm-hints: true', 'algorithm-hints: false'].map(has)).toEqual([true, true, false]);
+  expect(() => has('algorithm-hints: few')).toThrow("course.yml:2: algorithm-hints: unknown value 'few'");
+});
+
 test('guesses are on unless the course file switches them off', () => {
   const hasGuesses = (line: string): boolean =>
     parseCourse(`timezone: UTC\n${line}\nassignments: { a: { parts: lab1 } }`, 'course.yml')[0]!.hasGuesses;

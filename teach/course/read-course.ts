@@ -25,6 +25,7 @@ interface CourseFile {
   readonly zone: string;
   readonly hasGuesses: boolean;
   readonly help: HelpLevel;
+  readonly hasAlgorithmHints: boolean;
   readonly lateBudget?: LateBudget;
   readonly withdrawn: readonly NamedStudent[];
   readonly labs: readonly OwnLabSource[];
@@ -49,7 +50,16 @@ export function parseCourse(text: string, file: string): readonly Assignment[] {
 }
 
 function assignmentsOf(root: Setting, file: string): readonly Assignment[] {
-  const fields = root.fields(['timezone', 'guesses', 'help', 'late-budget', 'students', 'labs', 'assignments']);
+  const fields = root.fields([
+    'timezone',
+    'guesses',
+    'help',
+    'algorithm-hints',
+    'late-budget',
+    'students',
+    'labs',
+    'assignments',
+  ]);
   const { timezone, guesses, assignments } = fields;
   const zone = timezone?.text() ?? root.refuse("timezone is missing. Add a line such as 'timezone: Europe/Berlin'.");
   // Abbreviations are refused, because they have several meanings or ignore daylight saving time.
@@ -59,13 +69,14 @@ function assignmentsOf(root: Setting, file: string): readonly Assignment[] {
   if (entries.length === 0) root.refuse('it has no assignments. Add one below the key assignments.');
   const hasGuesses = guesses?.oneOf(['true', 'false']) !== 'false';
   const help = fields.help?.oneOf(HELP_LEVELS) ?? 'full';
+  const hasAlgorithmHints = fields['algorithm-hints']?.oneOf(['true', 'false']) !== 'false';
   const students = fields.students?.entries().map(termStudentOf) ?? [];
   const budgets = students.flatMap(({ id, place, budget }) => (budget === undefined ? [] : [{ id, place, budget }]));
   const lateBudget = budgetOf(fields['late-budget'], budgets);
   const withdrawn = students.filter(({ isWithdrawn }) => isWithdrawn).map(({ id, place }) => ({ id, place }));
   const folder = dirname(resolve(file));
   const labs = labsOf(fields.labs, folder);
-  const course = { zone, hasGuesses, help, lateBudget, withdrawn, labs, folder };
+  const course = { zone, hasGuesses, help, hasAlgorithmHints, lateBudget, withdrawn, labs, folder };
   const all = entries.map((entry) => assignmentOf(entry, course));
   if (all.every(({ late }) => late.budget === undefined))
     fields['late-budget']?.refuse("no assignment can use it. Add 'late: { penalty: 10%, last-day: 3 }' to one.");
@@ -116,8 +127,18 @@ const KEYS = [
 
 function assignmentOf(setting: Setting, course: CourseFile): Assignment {
   const fields = setting.fields(KEYS);
-  const { zone, hasGuesses, help, lateBudget, withdrawn, labs } = course;
-  const common = { name: setting.key, place: setting.place, zone, hasGuesses, help, lateBudget, withdrawn, labs };
+  const { zone, hasGuesses, help, hasAlgorithmHints, lateBudget, withdrawn, labs } = course;
+  const common = {
+    name: setting.key,
+    place: setting.place,
+    zone,
+    hasGuesses,
+    help,
+    hasAlgorithmHints,
+    lateBudget,
+    withdrawn,
+    labs,
+  };
   if (fields.parts === undefined && fields['out-of'] !== undefined) return { ...common, ...examOf(setting) };
   const parts = partsOf(fields.parts ?? setting.refuse(NEEDS_PARTS), new Course({ sources: labs }));
   (fields['out-of'] ?? fields.reason)?.refuse('this key is only for an assignment without parts, such as an exam.');

@@ -31,13 +31,14 @@ export function courseToTry(file: string): Course {
   return course.with({ findOptions: ['--course', file] });
 }
 
-export function hasDefaultHelp({ hasGuesses, help }: Course): boolean {
-  return hasGuesses && help === 'full';
+export function hasDefaultHelp({ hasGuesses, help, hasAlgorithmHints }: Course): boolean {
+  return hasGuesses && help === 'full' && hasAlgorithmHints;
 }
 
 function courseWith(flags: CourseFlags, files: ExtraTestFiles | undefined): Course {
   const [first] = readAssignments(flags);
-  return new Course({ files, sources: first?.labs, hasGuesses: first?.hasGuesses, help: first?.help });
+  const { labs: sources, hasGuesses, help, hasAlgorithmHints } = first ?? {};
+  return new Course({ files, sources, hasGuesses, help, hasAlgorithmHints });
 }
 
 /**

@@ -8,6 +8,7 @@
  * | `<!-- tile -->` or `<!-- tile: WORDS -->` up to `<!-- end tile -->` | `tile` |
  * | `<details>`, and `<summary>WORDS</summary>` on the next line, up to `</details>` | `hint` |
  * | the same with `<details class="answer">` | `answer` |
+ * | the same with `<details class="algorithm">` | `algorithm` |
  * | a block quote whose first paragraph is `**Think first**` | `question` |
  * | a block quote whose first paragraph is any other `**WORDS**` | `note` |
  *
@@ -42,8 +43,8 @@ const MARKERS: readonly Markers[] = [
   {
     begin: '<details',
     end: '</details>',
-    head: /^<details( class="answer")?>\n<summary>(.+)<\/summary>$/,
-    info: ([, isAnswer, title]) => `${isAnswer === undefined ? 'hint' : 'answer'} ${title}`,
+    head: /^<details(?: class="(answer|algorithm)")?>\n<summary>(.+)<\/summary>$/,
+    info: ([, name = 'hint', title]) => `${name} ${title}`,
   },
 ];
 

@@ -74,8 +74,23 @@ async function examine(job: JobSettings, examOptions: ExamOptions): Promise<Exam
 }
 
 function selectTests({ options, only, courseOptions: findOptions }: JobSettings): Selection {
-  const { parts, assumed, seeds, seedBase, test, guesses: hasGuesses, help } = options;
-  const course = new Course({ files: readExtraTests(EXTRA_TESTS_FILE), findOptions, hasGuesses, help });
+  const {
+    parts,
+    assumed,
+    seeds,
+    seedBase,
+    test,
+    guesses: hasGuesses,
+    help,
+    algorithmHints: hasAlgorithmHints,
+  } = options;
+  const course = new Course({
+    files: readExtraTests(EXTRA_TESTS_FILE),
+    findOptions,
+    hasGuesses,
+    help,
+    hasAlgorithmHints,
+  });
   const assume = assumed.join(',');
   const selection = select({ parts, assume, test: only?.test ?? test, seeds: seeds ?? undefined, seedBase }, course);
   return only === undefined

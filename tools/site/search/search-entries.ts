@@ -73,7 +73,7 @@ function openBodies(tokens: readonly Token[]): readonly (readonly Token[])[] {
   const bodies: Token[][] = [];
   let depth = 0;
   for (const [i, token] of tokens.entries()) {
-    if (/^container_(?:hint|answer)_/.test(token.type)) depth += token.nesting;
+    if (/^container_(?:hint|algorithm|answer)_/.test(token.type)) depth += token.nesting;
     if (token.type === 'heading_open') bodies.push([]);
     const isProse = token.type === 'inline' && tokens[i - 1]?.type !== 'heading_open';
     if ((isProse || token.type === 'fence' || REFERENCE_TABLE.test(token.type)) && depth === 0)
