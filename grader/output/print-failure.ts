@@ -59,6 +59,8 @@ export function printFailure(
 function failureFacts(test: TestResult, explanation: Explanation | undefined, code: GradedCode): FailureFacts {
   const { id, failure } = test;
   const { course } = code;
+  // A breakpoint must stop in the run that the story tells, which may be a shrunk one.
+  const ofReport = course.help !== 'full' && failure!.report !== null ? explanation?.replay : undefined;
   return {
     ...resultFacts(test, course.help, explanation),
     hint: explanation === undefined ? firstHint(test, course) : explanation.hint,
@@ -66,7 +68,7 @@ function failureFacts(test: TestResult, explanation: Explanation | undefined, co
       ? { first: hintCommand(id, code, { more: false }), next: hintCommand(id, code) }
       : undefined,
     docs: pagePaths(failure!.docs, course),
-    replay: failure!.replay,
+    replay: ofReport ?? failure!.replay,
     // The pages and the reports of TypeKV's own tests name the debugger, which is enough with full help.
     debug:
       course.help !== 'full' || extraTestsOf(course).some((extra) => extra.id === id) ? explanation?.debug : undefined,

@@ -49,8 +49,8 @@ export function writeReport(source: ReportSource): string | undefined {
 }
 
 export function explanationOf({ report }: Pick<ReportSource, 'report'>): Explanation {
-  const { headline, story, clues, earlier, hint, debug, settings, isShrunk, isScripted } = report;
-  return visibleTexts({ headline, story, clues, earlier, hint, debug, settings, isShrunk, isScripted });
+  const { headline, story, clues, earlier, hint, replay, debug, settings, isShrunk, isScripted } = report;
+  return visibleTexts({ headline, story, clues, earlier, hint, replay, debug, settings, isShrunk, isScripted });
 }
 
 /**
