@@ -12,7 +12,7 @@ import { type StateNote, type TraceValue, shownFields } from '#harness/trace/voc
 import { printBytes } from '#kit/bytes';
 import type { RaftState } from '#kit/raft/state';
 import { describeCommand } from '#kit/store/describe-command';
-import { RAFT_COLUMN_FAMILY, parseRecordKey } from '#kit/store/layout';
+import { RAFT_COLUMN_FAMILY, entryKey, parseRecordKey } from '#kit/store/layout';
 import { decodeApplyState, decodeEntry } from '#kit/store/records';
 import { isInitialized } from '#kit/store/region';
 import type { Region } from '#kit/wire/meta';
@@ -36,13 +36,22 @@ export function peerStates(node: SimulatedNode<unknown>): readonly PeerState[] {
         region: peer.regionId,
         ...rangeOf(peer.region),
         fields: fieldsOf(state, leader, describePeer(peer)),
-        ...logOf(state, ({ data }) => describeEntryData(data)),
+        ...logOf(state, ({ data }) => describeEntryData(data), lastOnDisk(node, peer.regionId, state)),
       };
     });
   } catch {
     // Reading can fail, because the student's code wrote this state and it may be malformed. Then show no peers.
     return [];
   }
+}
+
+/** The last index of the log that the disk has. `log.stable` follows later, when the host calls `advance`. */
+function lastOnDisk({ disk }: SimulatedNode<unknown>, regionId: number, { log }: Readonly<RaftState>): number {
+  const isOnDisk = ({ index, term }: Entry): boolean => {
+    const stored = disk.tree.get(RAFT_COLUMN_FAMILY, entryKey(regionId, index));
+    return stored !== undefined && decodeEntry(stored).term === term;
+  };
+  return log.entries.findLast(isOnDisk)?.index ?? 0;
 }
 
 function plainNodeOnDisk(disk: RaftDisk): PeerState {
@@ -93,7 +102,7 @@ function fieldsOf(state: Readonly<RaftState>, leader: number, described: StateNo
 function logOf(
   { log }: Readonly<RaftState>,
   describe: (entry: Entry) => string,
-  stable = log.stable,
+  stable: number,
 ): Pick<PeerState, 'snapshot' | 'log'> {
   return {
     ...(log.snapshotIndex > 0 && { snapshot: { index: log.snapshotIndex, term: log.snapshotTerm } }),

@@ -65,3 +65,17 @@ test('a node of a scripted test has its log and its commit index', async () => {
     { fields: { role: 'leader', commit: 2 }, log: [{ index: 1 }, { index: 2 }] },
   ]);
 });
+
+test('an entry is on disk as soon as its write has completed, even if Raft has not heard of that yet', async () => {
+  const { trace } = await show('lab2b/overwritten-proposal', 400);
+  const steps = trace.filter(({ kind, actor }) => kind === 'written' && actor === 'store 1').map(({ step }) => step);
+  const denied: string[] = [];
+  for (const step of steps.slice(-8)) {
+    for (const { peers, disk } of (await show('lab2b/overwritten-proposal', step)).stores) {
+      const missing = peers.flatMap(({ log }) => log).filter(({ isDurable }) => !isDurable);
+      const texts = missing.map(({ index, term, text }) => `entry ${index}@${term}: ${text}`);
+      denied.push(...disk.map(({ text }) => text).filter((text) => texts.includes(text)));
+    }
+  }
+  expect(denied).toEqual([]);
+});
