@@ -115,13 +115,14 @@ function describeIllegal(
     .sort();
   const expected = [...responses, ...(allowed.length > ALLOWED_MAX ? ['…'] : [])].join(' or ');
   const found = printData(illegal.output!.response);
+  const { name, node } = illegal.input;
   const reason =
     other === undefined
       ? 'No order of the calls gives that result.'
       : `That result is out of date, because ${model.describe(other.input, other.output)} ` +
         `by client ${other.client} had already returned.`;
   return {
-    message: `${illegal.input.name} by client ${illegal.client}: expected ${expected}, found ${found}. ${reason}`,
+    message: `${name} by client ${illegal.client} at ${node.name}: expected ${expected}, found ${found}. ${reason}`,
     named: other === undefined ? [] : [other],
     comparison: [{ label: '', expected, yours: found }],
   };

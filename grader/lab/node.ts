@@ -81,7 +81,14 @@ export class LabNode {
     const { service } = this.simulated;
     if (service === undefined) return NO_ANSWER;
     this.requireMethod(method);
-    return this.copyResult(method, service[method]!(request), true);
+    try {
+      return this.copyResult(method, service[method]!(request), true);
+    } catch (error) {
+      // An invariant inspects after every event, so a report has only the call that fails.
+      const what = `${method}(${values.map(printData).join(', ')})`;
+      this.context.simulation.note(this.simulated.actor, 'call', () => ({ what, actorKind: 'node' }));
+      throw error;
+    }
   }
 
   /** Ends the run if the result of a method is not data. */

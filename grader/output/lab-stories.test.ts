@@ -206,7 +206,7 @@ test('a story follows a call without an answer to its ends, and skips a phase th
     'Client 1 calls `set(2)` on head, which sends `copy: value 2` to middle.',
     'Middle receives `copy: value 2` from head, and forwards it to tail.',
     'Tail receives `copy: value 2` from middle, and sets value to `2`.',
-    'The test drops `ack: value 2` from tail to head.',
+    'The test drops `ack: value 2` from tail to head. Tail sends nothing to head afterwards.',
     'At 188 ms, tail receives `copy: value 2` from middle once more, and sends nothing.',
     'set(2): expected "ok", found no answer.',
   ]);
@@ -254,7 +254,7 @@ test('an illegal read is told with the allowed result, the call that rules it ou
     } as never);
   });
   expect(steps.at(-1)).toBe(
-    'get() by client 1: expected 2, found 1. ' +
+    'get() by client 1 at tail: expected 2, found 1. ' +
       'That result is out of date, because set(2) → "ok" by client 1 had already returned.',
   );
   expect(steps.join('\n')).toMatch(
@@ -351,4 +351,109 @@ test('the first timer of a node that has done nothing since its start is not tol
     check('Rule', { what: 'it', expected: 1, found: 2, at });
   });
   expect(steps[0]).toBe('At 100 ms, keeper writes `"x"=1`.');
+});
+
+test('a change of a described field between two steps is a step', async () => {
+  const { steps, story } = await failureOf(async (world) => {
+    const at = world.node('keeper', (node: Node<Copy>) => {
+      let owner = 0;
+      node.onDescribe(() => ({ owner }));
+      node.onMessage(() => void (owner = 0));
+      return { take: (id: number) => (owner === 0 ? (owner = id) : owner) };
+    });
+    const other = world.node('other', (node: Node<Copy>) => ({
+      free: () => node.send('keeper', { type: 'ping', value: 0 }),
+    }));
+    const client = world.client();
+    await client.call(at, 'take', 5);
+    await client.call(other, 'free');
+    await world.sleep(10);
+    check('Rule', { what: 'it', expected: 5, found: await client.call(at, 'take', 6), at });
+  });
+  const freeing = steps.indexOf('Keeper receives `ping: value 0` from other, and sets owner to `0`.');
+  expect(story.steps[freeing]?.state?.['keeper']?.rows).toEqual({ owner: [{ text: '0' }] });
+});
+
+test('a restart is told once, with the keys in the order in which it has read them', async () => {
+  const { steps } = await failureOf(async (world) => {
+    const at = world.node('keeper', async (node) => {
+      await node.disk.entries();
+      return { add: (id: number) => node.disk.put(`n${id}`, id) };
+    });
+    for (const id of [9, 10]) await world.client().call(at, 'add', id);
+    await at.restart();
+    check('Rule', { what: 'it', expected: 10, found: 9, at });
+  });
+  expect(steps.filter((step) => step.includes('starts again'))).toEqual([
+    'Keeper starts again, and reads `"n10"` and `"n9"`.',
+  ]);
+});
+
+test('a story has the call that a node has acknowledged without a write before its crash', async () => {
+  const { steps } = await failureOf(async (world) => {
+    const at = world.node('keeper', async (node) => {
+      await node.disk.get('mode');
+      return { setMode: (_: string) => 'ok', add: (id: number) => node.disk.put('n', id).then(() => 'ok') };
+    });
+    const client = world.client();
+    await client.call(at, 'setMode', 'closed');
+    await client.call(at, 'add', 1);
+    await at.restart();
+    check('Rule', { what: 'it', expected: 'refused', found: await client.call(at, 'add', 2), at });
+  });
+  expect(steps.join('\n')).toMatch(/calls `setMode\("closed"\)`[^]*finds no `"mode"`/);
+});
+
+/** An asker sends one message, and never answers a call. */
+async function asksOnce(world: World, isDown: boolean): Promise<void> {
+  const keeper = world.node('keeper', (node: Node<Copy>) => node.onMessage(() => undefined));
+  const at = world.node('asker', (node: Node<Copy>) => ({
+    ask: (value: number) => new Promise(() => value === 1 && node.send('keeper', { type: 'copy', value })),
+  }));
+  await world.sleep(1);
+  if (isDown) keeper.crash();
+  const found = await world.client().call(at, 'ask', 1);
+  check('Progress', {
+    what: 'it',
+    expected: 'ok',
+    found: isDown ? await world.client().call(at, 'ask', 2) : found,
+    at,
+  });
+}
+
+test('a story says who went silent after a loss, also if a later call waits behind it', async () => {
+  expect((await failureOf((world) => asksOnce(world, true))).steps).toContain(
+    '`copy: value 1` from asker to keeper is lost, because that node is down. Asker sends nothing to keeper afterwards.',
+  );
+});
+
+test('a story does not blame the receiver of a message whose sender never tries again', async () => {
+  expect((await failureOf((world) => asksOnce(world, false))).steps).toContain(
+    'Keeper receives `copy: value 1` from asker. Asker gets no reply, and sends nothing to keeper afterwards.',
+  );
+});
+
+test('a story has the inspection that has thrown, with its argument', async () => {
+  const { steps } = await failureOf(async (world) => {
+    const at = world.node('keeper', () => ({ stored: (key: string) => new Map<string, string>().get(key)!.length }));
+    await world.sleep(1);
+    at.inspect('stored', 'x');
+  });
+  expect(steps.at(-2)).toBe('The test calls `stored("x")` of keeper.');
+});
+
+test('a message that has changed its receiver twice is told twice, and neither step is minor', async () => {
+  const { story } = await failureOf(async (world) => {
+    let count = 0;
+    const at = world.node('keeper', (node: Node<Copy>) => node.onMessage(() => node.disk.put(`n${++count}`, count)));
+    world.node('sender', (node: Node<Copy>) => {
+      for (const ms of [10, 20]) node.runtime.setTimer(ms, () => node.send('keeper', { type: 'copy', value: 7 }));
+    });
+    await world.sleep(50);
+    check('Rule', { what: 'it', expected: 1, found: count, at });
+  });
+  expect(story.steps.filter(({ say, isMinor }) => say.includes('receives') && !isMinor).map(({ say }) => say)).toEqual([
+    'Keeper receives `copy: value 7` from sender, and writes `"n1"=1`.',
+    'Keeper receives `copy: value 7` from sender once more, and writes `"n2"=2`.',
+  ]);
 });

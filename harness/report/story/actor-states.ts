@@ -6,7 +6,7 @@ import type { EntryPosition, LogFacts } from '#harness/trace/facts';
 import { type Telling, answerText } from './deeds';
 import { KeyRecords } from './key-records';
 import { plainPut } from './plain-keys';
-import { eventsOfKind, namesKey } from './reactions';
+import { type Reaction, eventsOfKind, namesKey } from './reactions';
 import { type Subject, isField } from './subject';
 import { clipped } from './wording';
 
@@ -106,12 +106,25 @@ export class ActorStates {
 
   /** The fields that the steps change, at this node or else at another one. */
   private ownRows(): Record<string, readonly Cell[]> {
-    const { told } = this.telling;
+    const { told, all } = this.telling;
     const changed = (own: boolean) =>
       told.flatMap(({ node, changes }) => ((node === this.actor) === own ? [...changes.keys()] : []));
     const has = (name: string): boolean =>
       this.events.some(({ actor, kind, data }) => actor === this.actor && kind === 'description' && name in data);
-    const names = [...new Set([...changed(true).reverse(), ...changed(false)])].filter(has).slice(0, OWN_MAX).reverse();
+    // A field must not seem to change in a step that has not changed it.
+    const isExplained = (name: string): boolean =>
+      told.slice(1).every((step, i) => {
+        const isHidden = ({ node, changes, index }: Reaction): boolean =>
+          node === this.actor && changes.has(name) && index > told[i]!.index && index < step.index;
+        const hidden = all.filter((each) => isHidden(each) && !told.some(({ restart }) => restart === each));
+        const isRestored = hidden[0]?.before.get(name) === hidden.at(-1)?.changes.get(name);
+        return isRestored || (step.node === this.actor && step.changes.has(name));
+      });
+    const candidates = [...new Set([...changed(true).reverse(), ...changed(false)])];
+    const names = candidates
+      .filter((name) => has(name) && isExplained(name))
+      .slice(0, OWN_MAX)
+      .reverse();
     const rows = Object.fromEntries(names.map((name) => [name, this.cells(name)]));
     return { ...rows, ...(this.disk.length > 0 && { disk: this.disk.map(({ cell }) => cell) }) };
   }

@@ -1,6 +1,8 @@
 /** Questions about the past of a failure. The rules of evidence are made from them. */
+import { isClientActor } from '#harness/report/model/event-data';
+
 import type { Remark } from './deliveries';
-import { RequestEffects } from './effects';
+import { RequestEffects, type Silence, silenceAfter } from './effects';
 import type { FailedRun } from './failed-run';
 import { type Focus, isRequest, isRoutine, valuesOf } from './focus';
 import { type Reaction, changesState, eventsOfKind, isFault } from './reactions';
@@ -34,6 +36,8 @@ export class CauseSearch {
   /** The requests that the check names. */
   readonly proofs: readonly Reaction[];
   readonly unanswered: RequestEffects | undefined;
+  /** Who has stopped sending, if a request has no answer. */
+  readonly silence: Silence | undefined;
   /** The updates that a wrong answer should agree with: the last one answered before, and one that the check names. */
   readonly updates: readonly RequestEffects[];
 
@@ -64,6 +68,7 @@ export class CauseSearch {
     const follow = (each: Reaction): RequestEffects => new RequestEffects(each, this.all, remarks);
     this.unanswered =
       request !== undefined && request.answer === undefined && subject.isOwnLab ? follow(request) : undefined;
+    this.silence = this.findSilence();
     const isBefore = (each: Reaction): boolean =>
       each.answer !== undefined && (each.end?.index ?? Infinity) < request!.events[0]!.index;
     const updates = request?.answer && [
@@ -102,6 +107,22 @@ export class CauseSearch {
 
   get chains(): Reaction[][] {
     return this.starts.map((start) => this.causesOf(start));
+  }
+
+  /** A request without effects may wait behind the lost message of an earlier one. */
+  private findSilence(): Silence | undefined {
+    const { unanswered, all, earlier, remarks, run } = this;
+    if (unanswered === undefined) return undefined;
+    const { nodes } = unanswered;
+    const deadEnd = unanswered.deadEnd();
+    const isLost = (each: Reaction): boolean => each.cause === 'loss' && remarks.get(each) !== 'routine';
+    const hasOwnEnd = deadEnd !== undefined || unanswered.disturbances().length > 0;
+    const losses = earlier.filter((each) => isLost(each) && (!hasOwnEnd || unanswered.has(each)));
+    for (const last of [...losses, deadEnd ?? []].flat()) {
+      const silence = silenceAfter(last, all, run.events.at(-1)!.at);
+      if (silence !== undefined && nodes.includes(silence.from) && !isClientActor(silence.to)) return silence;
+    }
+    return undefined;
   }
 
   /** The last change of the node's state, preferably to the value that the check has found. */

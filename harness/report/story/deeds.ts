@@ -239,7 +239,8 @@ function tellBatch(batch: readonly OperationFacts[], { subject, brevity = 0 }: T
 function tellAnswer(reaction: Reaction, telling: Telling): Deed | undefined {
   const { subject } = telling;
   const sends = eventsOfKind(reaction, 'send').filter(({ data }) => isClientActor(data.to));
-  const send = sends.find((each) => each === reaction.answer?.send) ?? sends[0];
+  const wanted = (reaction.answer ?? telling.focus?.request?.answer)?.send;
+  const send = sends.find((each) => each === wanted) ?? sends[0];
   if (send !== undefined) {
     const [isOwn, content] = [send === reaction.answer?.send, quoted(answerText(send.data))];
     const toOther = subject.isOwnLab || !telling.brevity ? `${send.data.to} with ${content}` : send.data.to;

@@ -2,6 +2,35 @@
 import { type Remark, textOnLink } from './deliveries';
 import { type Reaction, eventsOfKind } from './reactions';
 
+/** After `last`, a message that has arrived or is lost, the node that wants something sends nothing to the other. */
+export interface Silence {
+  readonly last: Reaction;
+  readonly from: string;
+  readonly to: string;
+}
+
+/** @param end the virtual time at which the run ends */
+export function silenceAfter(last: Reaction, all: readonly Reaction[], end: number): Silence | undefined {
+  if (last.input === undefined) return undefined;
+  const { send, by, isPeriodic } = last.input;
+  const isReply = by.input?.send.actor === last.node;
+  if (isReply && last.cause !== 'loss') return undefined;
+  const [from, to] = isReply ? [last.node, send.actor] : [send.actor, last.node];
+  const sends = all.flatMap((each) => eventsOfKind(each, 'send'));
+  const own = sends.filter(({ actor, data }) => actor === from && data.to === to);
+  const asked = isReply ? by.input!.send : send;
+  const isAnswered =
+    !isReply &&
+    last.cause !== 'loss' &&
+    sends.some(({ actor, data, index }) => actor === to && data.to === from && index > last.index);
+  if (isAnswered || own.some(({ index }) => index > asked.index)) return undefined;
+  // The run may have ended before the next attempt was due.
+  const isAttempt = (each: typeof send): boolean =>
+    isPeriodic ? each.data.type === asked.data.type : textOnLink(each) === textOnLink(asked);
+  const previous = own.findLast((each) => each.at < asked.at && isAttempt(each)) ?? asked;
+  return end - asked.at > 2 * (asked.at - previous.at) ? { last, from, to } : undefined;
+}
+
 export class RequestEffects {
   /** In the order of the run. A message that a timer sends again is an effect, too. */
   private readonly reactions: readonly Reaction[];
@@ -33,6 +62,15 @@ export class RequestEffects {
   /** Where the effects of a request without an answer end. */
   ends(): (Reaction | undefined)[] {
     return [...this.disturbances(), this.crash(), this.deadEnd()];
+  }
+
+  has(reaction: Reaction): boolean {
+    return this.reactions.includes(reaction);
+  }
+
+  /** The nodes that the request has reached. */
+  get nodes(): string[] {
+    return this.reactions.flatMap(({ cause, node }) => (cause === 'loss' ? [] : node));
   }
 
   /** How far the request has come: its first effect on one of the nodes, or else its last one. */

@@ -2,11 +2,12 @@
 import { STEPS_MAX } from '#harness/story/story';
 
 import { CauseSearch, type Found, type Rule } from './cause-search';
-import { type Remark, remarksOn } from './deliveries';
+import { type Remark, remarksOn, textOnLink } from './deliveries';
+import type { Silence } from './effects';
 import type { FailedRun } from './failed-run';
 import { neededFaults } from './faults';
 import { type Focus, focusOf, takesPart, textsIn } from './focus';
-import { type Reaction, changesState, contentOf, earlySend, isFault, requestIn } from './reactions';
+import { type Reaction, changesState, contentOf, earlySend, eventsOfKind, isFault, requestIn } from './reactions';
 import type { Subject } from './subject';
 
 /** The search follows this many messages before it looks for other evidence. It continues if steps are left. */
@@ -25,17 +26,22 @@ export interface Evidence {
   readonly remarks?: ReadonlyMap<Reaction, Remark>;
   /** The reaction at which a request without an answer has stopped. */
   readonly deadEnd?: Reaction | undefined;
+  readonly silence?: Silence | undefined;
 }
 
 /** The reactions without which the violation cannot be understood, the strongest first. */
 const PROOFS: Readonly<Record<string, Rule>> = {
   'the broken clause': ({ focus }) => [focus.clause],
-  'the request without an answer, and where its effects end': ({ unanswered }) =>
-    unanswered === undefined ? [] : [unanswered.request, ...unanswered.ends()],
+  'the request without an answer, and where its effects end': ({ unanswered, silence }) => {
+    const last = silence?.last;
+    // The last loss of a message says more than the first.
+    const ends = unanswered?.ends().filter((end) => end?.cause !== 'loss' || last?.cause !== 'loss') ?? [];
+    return [unanswered?.request, last, ...ends];
+  },
   // A node that answers from its state adds nothing to the last step, which shows the request and the answer.
   'where the violation shows': ({ focus: { culprit, request }, subject }) =>
     request === undefined || (subject.isOwnLab && culprit && (culprit !== request || changesState(culprit)))
-      ? [culprit]
+      ? [culprit, request]
       : [],
   'the requests that the check names': ({ proofs }) => proofs,
   'the calls whose values the check mentions': ({ earlier, subject, focus: { found, missed } }) => {
@@ -62,7 +68,27 @@ const CAUSES: Readonly<Record<string, Rule>> = {
       unanswered.ends().find((end) => end?.input !== undefined),
       NEAR_CAUSES,
     ) ?? [],
+  'the sender of the message that has caused the wrong answer': ({ focus: { request, culprit } }) =>
+    request !== undefined && culprit?.cause === 'delivery' ? [culprit.input?.by] : [],
   'the last changes of the nodes': (search) => search.nodes.map((node) => search.lastChange(node)),
+  'a call that a crashed node has answered like a write, without writing': (search, chosen) => {
+    const calls = search.earlier.filter(({ cause, answer }) => cause === 'request' && answer !== undefined);
+    const writes = (each: Reaction): boolean => eventsOfKind(each, 'write').length > 0;
+    const answerOf = ({ end }: Reaction): string => textsIn(end?.data).join('\n');
+    const acknowledgements = new Set(calls.filter(writes).map(answerOf));
+    const isUnwritten = (each: Reaction): boolean =>
+      each.answer!.by === each &&
+      !writes(each) &&
+      textsIn(requestIn(each)).length > 0 &&
+      acknowledgements.has(answerOf(each));
+    return search
+      .faultsAround(chosen)
+      .map(
+        ({ restart }) =>
+          restart &&
+          calls.find((each) => each.node === restart.node && each.index < restart.index && isUnwritten(each)),
+      );
+  },
   'how far the updates have come': ({ updates, focus }) =>
     updates.flatMap((each) => [each.reach(focus.nodes), each.request.answer?.by]),
   'what has disturbed the updates': ({ updates }) => updates.flatMap((each) => each.disturbances()),
@@ -77,6 +103,12 @@ const CAUSES: Readonly<Record<string, Rule>> = {
   },
   'the messages that have overtaken others': ({ all, remarks }, chosen) =>
     chosen.filter((late) => remarks.get(late) === 'overtaken').map((late) => all.find((each) => overtakes(each, late))),
+  'the first copy of a message that has changed its receiver twice': ({ earlier }, chosen) =>
+    chosen.map((again) => {
+      const text = (each: Reaction) =>
+        each.cause === 'delivery' && changesState(each) && each.input && textOnLink(each.input.send);
+      return text(again) ? earlier.find((each) => each.index < again.index && text(each) === text(again)) : undefined;
+    }),
   'a message sent before a write that a crash has hit': ({ past, onTopic }) => {
     const isEarly = (each: Reaction): boolean => onTopic.includes(each) && earlySend(each) !== undefined;
     const crash = past.find(({ cause, interrupted }) => cause === 'crash' && interrupted!.some(isEarly));
@@ -89,16 +121,14 @@ const CAUSES: Readonly<Record<string, Rule>> = {
     search.faultsAround(chosen).flatMap((fault) => (fault.cause === 'crash' ? [search.previous(fault)] : [])),
   'messages that disagree, such as the only vote against': (search, chosen) =>
     chosen.map((each) => search.previous(each, (other) => disagree(each, other))),
-  'the request with the wrong answer': ({ focus: { request, culprit } }, chosen) =>
-    request !== culprit && chosen.includes(culprit!) ? [request] : [],
 };
 
 /** What helps to follow the story, if it has room. */
 const CONTEXT: Readonly<Record<string, Rule>> = {
   'near causes': ({ chains }) => chains.flatMap((chain) => chain.slice(0, NEAR_CAUSES)),
   'losses on the way to other nodes': (search, chosen) => chosen.map(({ node }) => search.lastLoss(node)),
-  'the senders of lost messages': (_, chosen) =>
-    chosen.map(({ cause, input }) => (cause === 'loss' ? input?.by : undefined)),
+  'the senders of lost messages': (search, chosen) =>
+    chosen.map((each) => (each.cause === 'loss' && each !== search.silence?.last ? each.input?.by : undefined)),
   'distant causes': ({ chains, updates }) => [...updates.map(({ request }) => request), ...chains.flat()],
   'the past of a short story': (search, chosen) =>
     chosen.length < SHORT_STORY ? chosen.map((each) => search.previous(each)) : [],
@@ -150,14 +180,65 @@ export function findEvidence(run: FailedRun, subject: Subject, all: readonly Rea
   // Faults take the place of the weakest causes. These stay in a report if it has room.
   const major = Math.max(proofs, Math.min(strong, STEPS_MAX - 1 - faults.length));
   const kept = [...ranked.slice(0, proofs), ...faults, ...ranked.slice(proofs)];
-  const told = kept.slice(0, Math.min(stepsMax - 1, Math.max(STEPS_MAX - 1, faults.length + strong)));
+  const room = Math.min(stepsMax - 1, Math.max(STEPS_MAX - 1, faults.length + strong));
+  const acting = new Set([...focus.nodes, ...ranked.slice(0, strong).map(({ node }) => node)]);
+  const isAside = ({ cause, node, resumedAt }: Reaction): boolean =>
+    subject.isOwnLab && cause === 'pause' && resumedAt !== undefined && !acting.has(node);
+  const isDisorder = (each: Reaction): boolean => ['duplicate', 'overtaken'].includes(remarks.get(each)!);
+  const needed = new Set([
+    ...ranked.slice(0, proofs),
+    ...kept.filter((each) => isDisorder(each) || (isFault(each) && !isAside(each))),
+  ]);
+  const byRank = kept.toSorted((left, right) => Number(isAside(left)) - Number(isAside(right)));
+  const told = subject.isOwnLab ? withChanges(byRank, needed, room, search) : kept.slice(0, room);
   const minor = [
-    ...ranked.slice(major).filter((each) => !isFault(each)),
-    ...faults.filter(({ cause }) => cause === 'heal'),
+    ...ranked.slice(major).filter((each) => !isFault(each) && !isDisorder(each)),
+    ...faults.filter((each) => each.cause === 'heal' || isAside(each)),
   ];
   // A fault of the plan begins before the event that has its position.
   told.sort(
     (left, right) => left.index - right.index || left.events.length - right.events.length || left.at - right.at,
   );
-  return { told, minor: new Set(minor), focus, remarks, deadEnd: search.unanswered?.deadEnd() };
+  return {
+    told,
+    minor: new Set(minor),
+    focus,
+    remarks,
+    deadEnd: search.unanswered?.deadEnd(),
+    silence: search.silence,
+  };
+}
+
+/**
+ * The strongest reactions, and those that change the same fields between them. These take the place of the weakest.
+ * @param needed is never left out
+ */
+function withChanges(
+  ranked: readonly Reaction[],
+  needed: ReadonlySet<Reaction>,
+  room: number,
+  search: CauseSearch,
+): Reaction[] {
+  const told = ranked.slice(0, room);
+  for (;;) {
+    const changes = changesBetween(told, search);
+    const weakest = told.findLastIndex((each) => !needed.has(each) && each.changes.size === 0);
+    if (told.length + changes.length <= room || weakest < 0) return [...told, ...changes].slice(0, room);
+    told.splice(weakest, 1);
+  }
+}
+
+/** Between each two steps, and after the last, the last change of each field that a step changes. The latest first. */
+function changesBetween(told: readonly Reaction[], { all, nodes }: CauseSearch): Reaction[] {
+  const fieldsOf = ({ node, changes }: Reaction): string[] => [...changes.keys()].map((name) => `${node}\n${name}`);
+  const shown = new Set(told.flatMap(fieldsOf));
+  const start = Math.min(...told.map(({ index }) => index));
+  let open = new Set(shown);
+  return all.toReversed().filter((each) => {
+    if (told.includes(each)) open = new Set(shown);
+    // The step of a crash tells the start after it.
+    if (each.index < start || told.some((step) => step === each || step.restart === each)) return false;
+    const actsLater = told.some((step) => step.node === each.node && step.index > each.index);
+    return (actsLater || nodes.includes(each.node)) && fieldsOf(each).filter((field) => open.delete(field)).length > 0;
+  });
 }

@@ -7,7 +7,7 @@ import { quantity } from '#kit/quantity';
 import { type Deed, type Telling, answerText, deedsOf, plainWrite, quotedMessage } from './deeds';
 import { latencyOf, textOnLink } from './deliveries';
 import { plainRequest } from './plain-keys';
-import { type Reaction, callIn, callerOf, eventsOfKind, inputText, requestIn } from './reactions';
+import { type Reaction, callIn, callerOf, eventsOfKind, inputText, isFault, requestIn } from './reactions';
 import type { Subject } from './subject';
 import { capitalized, clipped, listed, quoted } from './wording';
 
@@ -16,6 +16,9 @@ const LINE_MAX = 75;
 
 /** A step names its time if it is this long after the step before it. That is several round trips. */
 const LONG_GAP_MICROS = 25_000;
+
+/** The number of keys that the step of a start names. */
+const KEYS_MAX = 3;
 
 const LOSSES: Readonly<Record<string, string>> = {
   cut: ' in a partition',
@@ -78,25 +81,25 @@ function tellReaction(reaction: Reaction, deeds: readonly Deed[], telling: Telli
       const remark = tellRemark(reaction, telling);
       const delay = input?.send.data.isDelayed === true ? ' (the test has delayed it)' : '';
       const isSilent = reaction === telling.deadEnd && effects.length === 0;
-      return joined(
-        `${node} receives ${message} from ${sender}${remark}${delay}`,
-        isSilent ? ['sends nothing'] : effects,
-      );
+      const silence = tellSilence(reaction, telling);
+      const arrival = `${node} receives ${message} from ${sender}${remark}${delay}`;
+      return joined(arrival, isSilent && silence === '' ? ['sends nothing'] : effects) + silence;
     }
     case 'timer':
       return `${node} ${listed(effects) || 'runs'}`;
     case 'start':
       return joined(
         `${node} starts${events[0]!.kind === 'start' && events[0]!.data.incarnation! > 1 ? ' again' : ''}`,
-        effects,
+        effects.length > 0 ? effects : tellReads(reaction),
       );
     case 'loss': {
       const { byTest, why } = eventsOfKind(reaction, 'drop')[0]!.data;
       const what = `${message} from ${sender} to ${node}`;
-      return byTest === true ? `the test drops ${what}` : `${what} is lost${LOSSES[why] ?? ''}`;
+      const loss = byTest === true ? `the test drops ${what}` : `${what} is lost${LOSSES[why] ?? ''}`;
+      return loss + tellSilence(reaction, telling);
     }
     case 'crash':
-      return `${tellCrash(reaction, telling)}${tellRestart(reaction, telling.subject)}`;
+      return `${tellCrash(reaction, telling)}${tellRestart(reaction, telling)}`;
     case 'pause':
       return `${node} is paused${resumedAt === undefined ? '' : ` until ${inMs(resumedAt)}`}`;
     case 'fault':
@@ -155,15 +158,38 @@ function tellCall(call: Reaction, effects: readonly string[], telling: Telling):
   return `${called}${effects.length === 0 ? '' : `, which ${listed(effects)}`}${isSentence ? `: ${data.what}` : ''}`;
 }
 
-function tellRemark(reaction: Reaction, { remarks, told, deadEnd }: Telling): string {
+function tellRemark(reaction: Reaction, { remarks, told, subject }: Telling): string {
   const remark = remarks?.get(reaction);
   if (remark === 'late') return ` ${inMs(latencyOf(reaction))} after it was sent`;
   if (remark === 'held') return `, but is paused until ${inMs(reaction.resumedAt!)}`;
   if (remark === 'overtaken') return ' after a newer message';
   if (remark === 'duplicate') return ' again';
   const isSame = ({ cause, input, index }: Reaction): boolean =>
-    cause === 'delivery' && index < reaction.index && textOnLink(input!.send) === textOnLink(reaction.input!.send);
-  return reaction === deadEnd && told.some(isSame) ? ' once more' : '';
+    cause === 'delivery' &&
+    index < reaction.index &&
+    input !== undefined &&
+    textOnLink(input.send) === textOnLink(reaction.input!.send);
+  return subject.isOwnLab && reaction.input !== undefined && told.some(isSame) ? ' once more' : '';
+}
+
+function tellSilence(reaction: Reaction, { silence }: Telling): string {
+  if (silence?.last !== reaction) return '';
+  const reply = reaction.cause === 'loss' ? '' : 'gets no reply, and ';
+  return `. ${capitalized(silence.from)} ${reply}sends nothing to ${silence.to} afterwards`;
+}
+
+/** The keys that a start has read from the disk, in its order, and one that it has missed. */
+function tellReads(start: Reaction): string[] {
+  const records = eventsOfKind(start, 'get', 'next').flatMap(({ data }) => data.stored ?? []);
+  const keysOf = (isFound: boolean): string[] => [
+    ...new Set(records.flatMap(({ keys = [], value }) => ((value !== undefined) === isFound ? keys.map(quoted) : []))),
+  ];
+  const [found, [missed]] = [keysOf(true), keysOf(false)];
+  const more = found.length > KEYS_MAX ? [`${found.length - KEYS_MAX} more`] : [];
+  return [
+    ...(missed === undefined ? [] : [`finds no ${missed}`]),
+    ...(found.length === 0 ? [] : [`reads ${listed([...found.slice(0, KEYS_MAX), ...more])}`]),
+  ];
 }
 
 function tellCrash(crash: Reaction, { told }: Telling): string {
@@ -177,16 +203,19 @@ function tellCrash(crash: Reaction, { told }: Telling): string {
   return `${crash.node} loses power${isTold ? ` and ${quantity(unfinished, 'unfinished write')}` : ''}`;
 }
 
-/** The start after a crash, with the fields of the node's description that have changed. */
-function tellRestart({ restart }: Reaction, { isOwnLab }: Subject): string {
-  if (restart === undefined || !isOwnLab) return '';
+/** The start after a crash, with the fields of the node's description that have changed, or else its reads. */
+function tellRestart({ restart }: Reaction, { subject, told, focus }: Telling): string {
+  if (restart === undefined || !subject.isOwnLab || told.includes(restart)) return '';
   const changed = [...restart.changes]
     .filter(([name, value]) => ![value, ''].includes(restart.before.get(name)!))
     .slice(-2);
   const fields = changed.map(
     ([name, value]) => `${name} ${quoted(value || 'none')} (was ${quoted(restart.before.get(name)!)})`,
   );
-  return `. It starts again at ${inMs(restart.at)}${fields.length === 0 ? '' : ` with ${listed(fields)}`}`;
+  const start = `. It starts again at ${inMs(restart.at)}`;
+  if (fields.length > 0) return `${start} with ${listed(fields)}`;
+  const actsLater = told.some((each) => each.node === restart.node && each.index > restart.index && !isFault(each));
+  return joined(start, actsLater || focus?.nodes.includes(restart.node) ? tellReads(restart) : []);
 }
 
 /** A partition lists every client on its side. Those that the story does not mention would bury the nodes. */

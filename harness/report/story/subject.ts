@@ -37,7 +37,7 @@ export function subjectIn({ topic: name, subject = {}, events, illegalOperations
     ...subject,
     actors,
     isOwnLab,
-    isScripted: events.some(({ kind }) => kind === 'call'),
+    isScripted: !isOwnLab && events.some(({ kind }) => kind === 'call'),
     key: subject.key ?? request?.data.request?.keys?.[0],
     write: rejects === 'write' ? lastCompletedWrite(events, actors) : undefined,
     fields: [...new Set([...fields, ...topic.fields])],
