@@ -52,7 +52,11 @@ export function printFailure(
     ...view.actions.flatMap((action) => printAction(action, style)),
   ];
   const spaced = fitted(facts, room, print);
-  return spaced.length <= room ? spaced : fitted(facts, room, (view) => print(view).filter((line) => line !== ''));
+  if (spaced.length <= room) return spaced;
+  const printDense = (view: FailureView): string[] => print(view).filter((line) => line !== '');
+  const dense = fitted(facts, room, printDense);
+  // If the reader must scroll anyway, leaving out a step gains nothing.
+  return dense.length <= room ? dense : printDense(failureView(facts));
 }
 
 /** The facts with the hints and the commands. */

@@ -1,3 +1,5 @@
+import { createColors } from 'picocolors';
+
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { EDITION } from '#grader/catalogue/course';
 import type { GradeResults, TestFailure, TestResult } from '#grader/run/results';
@@ -5,6 +7,7 @@ import type { Slip } from '#grader/slips/slip';
 import type { CauseKind } from '#harness/verdict/cause';
 import { PARTS } from '#kit/parts';
 
+import { printFailure } from './print-failure';
 import { describeOthers } from './print-reasons';
 import { printResults } from './print-results';
 
@@ -184,4 +187,13 @@ test('the first three slips stand before the failure, with their lines, and say 
     '    done. Write `await`.',
   ]);
   expect(lines.slice(7, 9)).toEqual(['    … and 1 more', '    read: docs/javascript.md#kind-1']);
+});
+
+test('a failure that does not fit the screen anyway keeps its minor steps', () => {
+  const steps = [1, 2, 3, 4, 5].map((number) => ({ say: `Step ${number}.`, isMinor: true }));
+  const actors = [{ name: 'node 1', kind: 'machine' as const, state: {} }];
+  const story = { actors, steps: [...steps, { say: 'Wrong.', isBroken: true }] };
+  const style = { ...CODE, colors: createColors(false), columns: COLUMNS };
+  const lines = printFailure(failed('lab1/delete'), { story, replay: '' }, 3, style);
+  expect(lines.filter((line) => line.includes('Step '))).toHaveLength(5);
 });

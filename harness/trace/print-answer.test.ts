@@ -28,3 +28,8 @@ test.each([
 ])('an answer of undefined is "ok" only if the method has no other way to succeed: %s', (method, line) => {
   expect(printResult(undefined, method)).toBe(line);
 });
+
+test('a long answer keeps its end, and loses only whole fields', () => {
+  const kvs = ['a', 'b', 'c', 'd', 'e', 'f'].map((key, value) => ({ key, value }));
+  expect(printAnswer({ kvs })).toBe('kvs [key a, value 0, key b, value 1, …, key e, value 4, key f, value 5]');
+});

@@ -6,6 +6,9 @@ import { valuesIn } from './print-message';
 
 const MAX_LENGTH = 80;
 
+/** Stands for the fields in the middle of a long answer. */
+const GAP = ', …';
+
 /** Prints the messages that a protocol knows; returns `undefined` for any other. */
 type PrintKnown = (message: object) => string | undefined;
 
@@ -16,7 +19,11 @@ type PrintKnown = (message: object) => string | undefined;
  */
 export function printPlainAnswer(answer: unknown, maxLength = MAX_LENGTH, printKnown?: PrintKnown): string {
   const text = answer === null ? 'nothing' : print(answer, printKnown) || printDenials(answer) || 'ok';
-  return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
+  if (text.length <= maxLength) return text;
+  // The end of a list often shows what is wrong with it.
+  const half = Math.floor((maxLength - GAP.length) / 2);
+  const [head, tail] = [text.lastIndexOf(', ', half), text.indexOf(', ', text.length - half)];
+  return head < 0 || tail < 0 ? `${text.slice(0, maxLength - 1)}…` : text.slice(0, head) + GAP + text.slice(tail);
 }
 
 /** An answer is a refusal if it has an `error`. The answer to a get is bytes, or has them as its `value`. */

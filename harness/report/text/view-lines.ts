@@ -89,7 +89,7 @@ function markLines({ kind, claim, step, place, caller, excerpt }: LineClue, { co
   const room = columns - gutter('').length;
   const source = excerpt?.lines[place.line - excerpt.firstLine];
   const code = source === undefined ? [] : wrapCell(dedent([source])[0]!, room, 2);
-  const carets = Math.max(3, Math.min(code.at(-1)?.length ?? 0, room - said.length - 1));
+  const carets = Math.max(3, Math.min(Math.max(0, ...code.map(({ length }) => length)), room - said.length - 1));
   const mark = `${code.length === 0 ? '' : `${'^'.repeat(carets)} `}${said}`;
   return [
     ...wrap([called, inFunction].find(({ length }) => length <= columns) ?? where, columns).map(colors.cyan),
