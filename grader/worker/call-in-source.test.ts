@@ -113,3 +113,15 @@ test.each<[string, CauseKind, PrintedFrame[], number | undefined]>([
 ])('the mark for %s', (_, kind, stack, line) => {
   expect(failureClue({ cause: { kind }, stack })?.place.line).toBe(line);
 });
+
+test('a run that does not end names the loop around an `await`, at which V8 places an async frame', () => {
+  const failure: Failure = { ...ANY, cause: { kind: 'endless run' } };
+  const lastCalls = [frameOf(9), `${frameOf(18)}\n    at async put (${file}:9:5)`];
+  const { cause } = studentView(failure, { root: '/typekv', solution: [root], lastCalls });
+  expect(cause).toEqual({ kind: 'endless loop', name: `${file}:8` });
+});
+
+test('the stack of a failure has the names of the source, and not that of a function that got a callback', () => {
+  const stack = [parseStackFrame(frameOf(21).replace('at put', 'at map'))!];
+  expect(studentView({ ...ANY, stack }, { root: '/typekv', solution: [root] }).stack![0]!.method).toBe('withCallback');
+});

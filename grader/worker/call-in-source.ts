@@ -30,15 +30,18 @@ export function callInSource({ file, line, column }: PrintedFrame): CallInSource
   if (code === undefined || column === undefined) return undefined;
   const original = originalPlaces(code);
   const place = nodesIn(parseCode(code))
-    .filter((node) => node.type === 'CallExpression')
-    .map(placeOf)
+    // The frame of a function that waits has the position of its `await`.
+    .flatMap((node) =>
+      node.type === 'CallExpression' ? placeOf(node) : node.type === 'AwaitExpression' ? node.loc!.start : [],
+    )
     .find((candidate) => {
       const found = original(candidate);
       return found !== undefined && found.line === line && found.column === column - 1;
     });
   if (place === undefined) return undefined;
   const loop = findLoop(code, place);
-  const user = userOfResult(nodesAround(code, place))?.type;
+  const around = nodesAround(code, place);
+  const user = around.at(-1)!.type === 'AwaitExpression' ? undefined : userOfResult(around)?.type;
   const loopLine = loop && original(loop)?.line;
   return { isDropped: user === 'ExpressionStatement', isReturned: user === 'ReturnStatement', loopLine };
 }

@@ -8,7 +8,7 @@ import type { Failure } from '#harness/verdict/verdict';
 import { showPath } from '#harness/workers/loader/show-path';
 import { withSlashes } from '#server/system/paths';
 
-import { callInSource } from './call-in-source';
+import { callInSource, functionInSource } from './call-in-source';
 import { similarName } from './similar-name';
 
 export interface StudentViewOptions {
@@ -123,7 +123,12 @@ function ownStack(
   const own = ownFrames(stack, solution).slice(0, FRAMES_MAX);
   return own.length === 0
     ? undefined
-    : own.map(({ printed: _, ...frame }) => ({ ...frame, file: showPath(frame.file) }));
+    : own.map(({ printed: _, ...frame }) => ({
+        ...frame,
+        // A stack may name a callback after the function that got it, such as `flatMap`.
+        method: functionInSource(frame)?.name || frame.method,
+        file: showPath(frame.file),
+      }));
 }
 
 /** Suggests a name of the solution that resembles a missing one. */
