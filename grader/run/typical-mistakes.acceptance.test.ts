@@ -69,8 +69,8 @@ const MISTAKES: readonly Mistake[] = [
     wrong: 'if (entry === undefined) continue;',
     test: 'scan-bounds',
     says: new RegExp(
-      /^liveness: No end after \d+ events\. The loop that begins at .*raw-api\.ts:\d+ does not end\.\n/.source +
-        / {2}still waiting: .* scan from /.source,
+      /^liveness: No end after \d+ events\. The loop that begins at .*raw-api\.ts:\d+, in \w+, does not end\.\n/
+        .source + / {2}still waiting: .* scan from /.source,
     ),
   },
   {

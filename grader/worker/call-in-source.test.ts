@@ -6,7 +6,7 @@ import { type PrintedFrame, parseStackFrame } from '#harness/trace/stack-frame';
 import type { CauseKind } from '#harness/verdict/cause';
 import type { Failure } from '#harness/verdict/verdict';
 
-import { callInSource } from './call-in-source';
+import { callInSource, functionInSource } from './call-in-source';
 import { failureClue } from './failure-clue';
 import { studentView } from './student-view';
 
@@ -42,6 +42,11 @@ export function* generator(storage: Storage): Generator<unknown> {
 }
 
 export const handler = wrap((storage: Storage) => storage.write('a'));
+
+import { write } from './other';
+export function repeat(): void {
+  for (;;) write();
+}
 `;
 
 const root = mkdtempSync(join(tmpdir(), 'typekv-source-'));
@@ -61,8 +66,8 @@ function parsed(line: number): PrintedFrame {
 const ANY: Failure = { verdict: 'stuck', property: 'any', message: 'Any.\nMore.' };
 
 test('a call whose result nothing uses is found, and the loop around a call', () => {
-  const calls = [4, 5, 6, 7, 9].map((line) => callInSource(parsed(line)));
-  expect(calls.map((call) => [call?.isDropped, call?.loopLine])).toEqual([
+  const calls = [4, 5, 6, 7, 9].map(parsed);
+  expect(calls.map((call) => [callInSource(call)?.isDropped, functionInSource(call)?.loopLine])).toEqual([
     [true, undefined],
     [true, undefined],
     [false, undefined],
@@ -85,7 +90,7 @@ test('a run that does not end names the loop only if all of its last calls come 
   const failure: Failure = { ...ANY, cause: { kind: 'endless run', name: 'client 1: put' } };
   const view = (...lines: number[]): Failure =>
     studentView(failure, { root: '/typekv', solution: [root], lastCalls: lines.map(frameOf) });
-  const loop = `Any. The loop that begins at ${file}:8 does not end.`;
+  const loop = `Any. The loop that begins at ${file}:8, in put, does not end.`;
   expect(view(9, 9)).toMatchObject({
     message: `${loop}\n  still waiting: client 1: put\nIts last call:\n${frameOf(9)}`,
     cause: { kind: 'endless loop', name: `${file}:8` },
@@ -119,6 +124,14 @@ test('a run that does not end names the loop around an `await`, at which V8 plac
   const lastCalls = [frameOf(9), `${frameOf(18)}\n    at async put (${file}:9:5)`];
   const { cause } = studentView(failure, { root: '/typekv', solution: [root], lastCalls });
   expect(cause).toEqual({ kind: 'endless loop', name: `${file}:8` });
+});
+
+test('a run that does not end names the loop around the call of an imported function', () => {
+  const line = SOURCE.split('\n').indexOf('  for (;;) write();') + 1;
+  // V8 places this call at its parenthesis.
+  const options = { root: '/typekv', solution: [root], lastCalls: [`    at repeat (${file}:${line}:17)`] };
+  const { cause } = studentView({ ...ANY, cause: { kind: 'endless run' } }, options);
+  expect(cause).toEqual({ kind: 'endless loop', name: `${file}:${line}` });
 });
 
 test('the stack of a failure has the names of the source, and not that of a function that got a callback', () => {

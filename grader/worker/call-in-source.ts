@@ -16,8 +16,6 @@ export interface CallInSource {
   readonly isDropped: boolean;
   /** Whether the function returns the call's result. */
   readonly isReturned: boolean;
-  /** The line, from 1, at which the loop around the call begins; `undefined` if there is none. */
-  readonly loopLine: number | undefined;
 }
 
 /**
@@ -30,20 +28,15 @@ export function callInSource({ file, line, column }: PrintedFrame): CallInSource
   if (code === undefined || column === undefined) return undefined;
   const original = originalPlaces(code);
   const place = nodesIn(parseCode(code))
-    // The frame of a function that waits has the position of its `await`.
-    .flatMap((node) =>
-      node.type === 'CallExpression' ? placeOf(node) : node.type === 'AwaitExpression' ? node.loc!.start : [],
-    )
+    .filter((node) => node.type === 'CallExpression')
+    .map(placeOf)
     .find((candidate) => {
       const found = original(candidate);
       return found !== undefined && found.line === line && found.column === column - 1;
     });
   if (place === undefined) return undefined;
-  const loop = findLoop(code, place);
-  const around = nodesAround(code, place);
-  const user = around.at(-1)!.type === 'AwaitExpression' ? undefined : userOfResult(around)?.type;
-  const loopLine = loop && original(loop)?.line;
-  return { isDropped: user === 'ExpressionStatement', isReturned: user === 'ReturnStatement', loopLine };
+  const user = userOfResult(nodesAround(code, place))?.type;
+  return { isDropped: user === 'ExpressionStatement', isReturned: user === 'ReturnStatement' };
 }
 
 /** Facts from the source code about the function that a stack frame is in. */
@@ -54,6 +47,8 @@ export interface FunctionInSource {
   readonly isOneLineHelper: boolean;
   /** Whether it is a generator with a `finally` block. That block runs only if the caller finishes the generator. */
   readonly cleansUpLater: boolean;
+  /** The line, from 1, at which its loop around the frame's place begins; `undefined` if there is none. */
+  readonly loopLine: number | undefined;
 }
 
 /** @returns `undefined` if the frame names no place in the code of the file */
@@ -70,8 +65,10 @@ export function functionInSource({ file, line, column }: PrintedFrame): Function
   const { body, generator } = functions.at(-1) ?? {};
   const inside = body === undefined ? [] : nodesIn(body).slice(1);
   const name = new SourceLines(file, code).at(place)?.by ?? '';
+  const loop = findLoop(code, place);
   return {
     name,
+    loopLine: loop && original(loop)?.line,
     isOneLineHelper: name !== '' && functions.length === 1 && inside.every(isInLine),
     cleansUpLater: generator === true && inside.some((node) => node.type === 'TryStatement' && node.finalizer),
   };

@@ -166,8 +166,9 @@ function endlessLoop(
   if (loop === undefined) return undefined;
   // The last calls do not show whether an inner loop is the endless one, so mention it as a possible cause.
   const doubt = inner.length === 0 ? '' : ` The cause may be a loop that it calls, at ${inner.join(' or ')}.`;
+  const name = functionInSource(calls[0]!.findLast((frame) => loopsAround([frame])[0] === loop)!)!.name;
   const text = [
-    `${headline} The loop that begins at ${loop} does not end.${doubt}`,
+    `${headline} The loop that begins at ${loop}${name === '' ? '' : `, in ${name},`} does not end.${doubt}`,
     ...(cause.name === undefined ? [] : [`  still waiting: ${cause.name}`]),
     'Its last call:',
   ];
@@ -177,7 +178,7 @@ function endlessLoop(
 /** Returns the loops that enclose these frames, the outermost first. */
 function loopsAround(frames: readonly PrintedFrame[]): string[] {
   return frames.toReversed().flatMap((frame) => {
-    const line = callInSource(frame)?.loopLine;
+    const line = functionInSource(frame)?.loopLine;
     return line === undefined ? [] : [`${showPath(frame.file)}:${line}`];
   });
 }
