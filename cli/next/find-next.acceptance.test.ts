@@ -1,6 +1,8 @@
 /** Goal: `next` shows a shrunk failure. Method: let it remember two failures, and then ask for the second one. */
 import { EDITION } from '#grader/catalogue/course';
+import { RememberedResults } from '#grader/remembered/remembered-results';
 import { select } from '#grader/run/plan/plan';
+import type { TestResult } from '#grader/run/results';
 import { inDelete } from '#grader/run/testing/broken-solution';
 
 import { findNext } from './find-next';
@@ -9,8 +11,12 @@ const { folder, discard } = inDelete("return { error: '' };");
 afterAll(discard);
 
 test('a remembered failure that was not shrunk runs again, once', async () => {
-  // Continuous integration remembers nothing.
-  process.env = { ...process.env, CI: '' };
+  // The real cache is unused in CI, and after any write to TypeKV's files, as when another test's npx sets a mode.
+  const saved = new Map<string, TestResult>();
+  jest.spyOn(RememberedResults.prototype, 'of').mockImplementation(({ test }) => saved.get(test.id));
+  jest.spyOn(RememberedResults.prototype, 'save').mockImplementation((_, results) => {
+    for (const result of results) saved.set(result.id, result);
+  });
   const { tests } = select({ parts: ['lab1'], test: ['lab1/delete', 'lab1/column-families-apart'], seeds: 1 });
   let grades = 0;
   const next = (plans: typeof tests): ReturnType<typeof findNext> =>
