@@ -7,6 +7,7 @@ import type { Silence } from './effects';
 import type { FailedRun } from './failed-run';
 import { neededFaults } from './faults';
 import { type Focus, focusOf, takesPart, textsIn } from './focus';
+import { PROTOCOL_RULES } from './protocol-rules';
 import { type Reaction, changesState, contentOf, earlySend, eventsOfKind, isFault, requestIn } from './reactions';
 import type { Subject } from './subject';
 
@@ -172,7 +173,8 @@ export function findEvidence(run: FailedRun, subject: Subject, all: readonly Rea
   take(Object.values(PROOFS), STEPS_MAX - 1);
   const proofs = chosen.size;
   // Without the rules of a protocol, the story follows the messages back.
-  take(subject.isOwnLab ? Object.values(CAUSES) : subject.rules, STEPS_MAX - (subject.isOwnLab ? 1 : 2));
+  const ofProtocols = subject.protocols.flatMap((protocol) => PROTOCOL_RULES[protocol]);
+  take(subject.isOwnLab ? Object.values(CAUSES) : ofProtocols, STEPS_MAX - (subject.isOwnLab ? 1 : 2));
   const strong = chosen.size;
   take(subject.isOwnLab ? Object.values(CONTEXT) : [lastInputs], subject.isOwnLab ? STEPS_MAX - 1 : SHORT_STORY);
   const ranked = [...chosen];

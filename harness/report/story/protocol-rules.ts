@@ -2,6 +2,7 @@
 import type { Rule } from './cause-search';
 import { changesFields } from './focus';
 import { type Reaction, callIn, endIndex, eventsOfKind, namesKey, requestIn } from './reactions';
+import type { Protocol } from './topics';
 
 /** The call that the check names, and the reactions that have answered it. */
 const namedCall: Rule = ({ past, subject: { call } }) => {
@@ -59,6 +60,7 @@ const lastChanges: Rule = ({ past, focus: { nodes, request }, subject }) => {
   return fields.slice(0, 2).flatMap((field) => nodes.slice(0, 2).map((node) => lastAt(node, field)));
 };
 
-export const STORE_RULES: readonly Rule[] = [namedCall, lastWrites, concurrentRequest];
-
-export const RAFT_RULES: readonly Rule[] = [changesOfEntry, lastChanges, lastElection];
+export const PROTOCOL_RULES: Readonly<Record<Protocol, readonly Rule[]>> = {
+  store: [namedCall, lastWrites, concurrentRequest],
+  raft: [changesOfEntry, lastChanges, lastElection],
+};

@@ -1,5 +1,4 @@
-import type { Rule } from './cause-search';
-import { RAFT_RULES, STORE_RULES } from './protocol-rules';
+export type Protocol = 'store' | 'raft';
 
 /** What a property is about. It decides which events witness a violation, and which state a story shows. */
 export interface Topic {
@@ -7,35 +6,40 @@ export interface Topic {
   readonly fields: readonly string[];
   /** The effects that a step tells first. */
   readonly deeds: readonly ('change' | 'message' | 'write' | 'answer')[];
-  /** The rules of evidence that know the protocol. */
-  readonly rules: readonly Rule[];
+  /** The protocols whose rules of evidence apply. See `PROTOCOL_RULES`. */
+  readonly protocols: readonly Protocol[];
   /** Otherwise a story leaves out the heartbeats that change nothing. */
   readonly isAboutHeartbeats?: boolean | undefined;
 }
 
-const BOTH = [...STORE_RULES, ...RAFT_RULES];
+const BOTH = ['store', 'raft'] as const;
 
 export const TOPICS = {
-  election: { fields: ['role', 'votes', 'term', 'vote'], deeds: ['change'], rules: RAFT_RULES },
-  vote: { fields: ['vote', 'log', 'term'], deeds: ['message', 'change'], rules: RAFT_RULES },
-  timer: { fields: ['timer', 'role'], deeds: ['change'], rules: RAFT_RULES },
-  log: { fields: ['log', 'commit'], deeds: ['change'], rules: BOTH },
-  commit: { fields: ['commit', 'log', 'progress'], deeds: ['change'], rules: BOTH },
-  flow: { fields: ['progress', 'log'], deeds: ['message'], rules: RAFT_RULES },
-  heartbeats: { fields: ['progress', 'log'], deeds: ['message'], isAboutHeartbeats: true, rules: RAFT_RULES },
-  ready: { fields: ['stable', 'applied', 'log'], deeds: ['change'], rules: RAFT_RULES },
-  members: { fields: ['members', 'change', 'role', 'configuration'], deeds: ['change'], rules: BOTH },
-  transfer: { fields: ['transfer', 'role'], deeds: ['message', 'change'], rules: BOTH },
-  reads: { fields: ['reads', 'lease', 'commit'], deeds: ['change', 'answer'], isAboutHeartbeats: true, rules: BOTH },
-  persisted: { fields: ['raftState', 'log'], deeds: ['write'], rules: BOTH },
-  applied: { fields: ['applyState', 'commit', 'log'], deeds: ['write'], rules: BOTH },
-  answers: { fields: ['proposals', 'log', 'commit'], deeds: ['answer'], rules: BOTH },
-  written: { fields: [], deeds: ['write'], rules: STORE_RULES },
-  read: { fields: [], deeds: [], rules: STORE_RULES },
+  election: { fields: ['role', 'votes', 'term', 'vote'], deeds: ['change'], protocols: ['raft'] },
+  vote: { fields: ['vote', 'log', 'term'], deeds: ['message', 'change'], protocols: ['raft'] },
+  timer: { fields: ['timer', 'role'], deeds: ['change'], protocols: ['raft'] },
+  log: { fields: ['log', 'commit'], deeds: ['change'], protocols: BOTH },
+  commit: { fields: ['commit', 'log', 'progress'], deeds: ['change'], protocols: BOTH },
+  flow: { fields: ['progress', 'log'], deeds: ['message'], protocols: ['raft'] },
+  heartbeats: { fields: ['progress', 'log'], deeds: ['message'], isAboutHeartbeats: true, protocols: ['raft'] },
+  ready: { fields: ['stable', 'applied', 'log'], deeds: ['change'], protocols: ['raft'] },
+  members: { fields: ['members', 'change', 'role', 'configuration'], deeds: ['change'], protocols: BOTH },
+  transfer: { fields: ['transfer', 'role'], deeds: ['message', 'change'], protocols: BOTH },
+  reads: {
+    fields: ['reads', 'lease', 'commit'],
+    deeds: ['change', 'answer'],
+    isAboutHeartbeats: true,
+    protocols: BOTH,
+  },
+  persisted: { fields: ['raftState', 'log'], deeds: ['write'], protocols: BOTH },
+  applied: { fields: ['applyState', 'commit', 'log'], deeds: ['write'], protocols: BOTH },
+  answers: { fields: ['proposals', 'log', 'commit'], deeds: ['answer'], protocols: BOTH },
+  written: { fields: [], deeds: ['write'], protocols: ['store'] },
+  read: { fields: [], deeds: [], protocols: ['store'] },
   /** For a property that any part of a system can violate, such as linearizability or liveness. */
-  general: { fields: ['log', 'commit'], deeds: [], rules: BOTH },
+  general: { fields: ['log', 'commit'], deeds: [], protocols: BOTH },
   /** For the nodes of `typekv/lab`, whose protocol is unknown. */
-  own: { fields: [], deeds: ['change', 'write', 'answer', 'message'], rules: [] },
+  own: { fields: [], deeds: ['change', 'write', 'answer', 'message'], protocols: [] },
 } satisfies Record<string, Topic>;
 
 export type TopicName = keyof typeof TOPICS;
