@@ -374,7 +374,7 @@ test('a change of a described field between two steps is a step', async () => {
   expect(story.steps[freeing]?.state?.['keeper']?.rows).toEqual({ owner: [{ text: '0' }] });
 });
 
-test('a restart is told once, with the keys in the order in which it has read them', async () => {
+test('a restart is only one step, with the keys in the order in which it has read them', async () => {
   const { steps } = await failureOf(async (world) => {
     const at = world.node('keeper', async (node) => {
       await node.disk.entries();

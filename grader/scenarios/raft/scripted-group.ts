@@ -174,7 +174,9 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
   /** Only messages among `ids` are delivered from now on. */
   connectOnly(...ids: readonly number[]): void {
     this.isDropped = ({ from, to }) => !ids.includes(from) || !ids.includes(to);
-    this.noteNetwork(() => `only ${namesOf(ids)} can reach each other`);
+    this.noteNetwork(() =>
+      ids.length > 1 ? `only ${namesOf(ids)} can reach each other` : 'no node can reach another',
+    );
   }
 
   /** From now on, messages to and from `ids` are dropped. */
