@@ -423,7 +423,8 @@ async function asksOnce(world: World, isDown: boolean): Promise<void> {
 
 test('a story says who went silent after a loss, also if a later call waits behind it', async () => {
   expect((await failureOf((world) => asksOnce(world, true))).steps).toContain(
-    '`copy: value 1` from asker to keeper is lost, because that node is down. Asker sends nothing to keeper afterwards.',
+    '`copy: value 1` from asker to keeper is lost, because that node is down. ' +
+      'Asker sends nothing to keeper afterwards.',
   );
 });
 
