@@ -105,7 +105,9 @@ export function findWrongChange(
 }
 
 function isOfKey({ key }: WriteOperation, encoded: Uint8Array): boolean {
-  return encoded.every((byte, i) => byte === key[i]);
+  // This runs for many pairs of operations of a batch, and `every` of a typed array is several times slower.
+  for (let i = 0; i < encoded.length; i++) if (encoded[i] !== key[i]) return false;
+  return true;
 }
 
 /**
@@ -145,13 +147,17 @@ export function checkKeyEnding(
   writers.set(transaction.batch, others.add(writer));
   call.onReturn(() => others.delete(writer));
   checkReads(call, transaction, given, (error, { tree }) => {
-    // If a request names a key twice, the second call has nothing left to add.
-    if (earlier.some((operation) => isOfKey(operation, encoded))) return;
     const { batch } = transaction;
     const isKept = earlier.every((operation, i) => operation === batch[i]);
     const own = writer.isAlone && isKept ? batch.slice(earlier.length) : batch.filter((each) => isOfKey(each, encoded));
-    blame(call, judge({ tree, batch: own, given }, { error }));
-    const kept = isKept ? earlier : earlier.filter((operation) => batch.includes(operation));
+    const breach = judge({ tree, batch: own, given }, { error });
+    if (breach === undefined && isKept) return;
+    // If a request names a key twice, the second call has nothing left to add. This search can only excuse a breach,
+    // so it comes last: a request can have thousands of keys.
+    if (earlier.some((operation) => isOfKey(operation, encoded))) return;
+    blame(call, breach);
+    const present = new Set(batch);
+    const kept = earlier.filter((operation) => present.has(operation));
     call.given(given);
     if (writer.isAlone && !error) call.expect(KEEPS_BATCH, { 'earlier operations': [earlier.length, kept.length] });
   });
