@@ -24,10 +24,10 @@ export interface CallInSource {
  * @returns `undefined` if the frame names no call of the file
  */
 export function callInSource({ file, line, column }: PrintedFrame): CallInSource | undefined {
-  const code = compiledCode(file);
-  if (code === undefined || column === undefined) return undefined;
-  const original = originalPlaces(code);
-  const place = nodesIn(parseCode(code))
+  const parsed = parsedFile(file);
+  if (parsed === undefined || column === undefined) return undefined;
+  const { tree, nodes, original } = parsed;
+  const place = nodes
     .filter((node) => node.type === 'CallExpression')
     .map(placeOf)
     .find((candidate) => {
@@ -35,7 +35,7 @@ export function callInSource({ file, line, column }: PrintedFrame): CallInSource
       return found !== undefined && found.line === line && found.column === column - 1;
     });
   if (place === undefined) return undefined;
-  const user = userOfResult(nodesAround(code, place))?.type;
+  const user = userOfResult(nodesAround(tree, place))?.type;
   return { isDropped: user === 'ExpressionStatement', isReturned: user === 'ReturnStatement' };
 }
 
@@ -53,19 +53,17 @@ export interface FunctionInSource {
 
 /** @returns `undefined` if the frame names no place in the code of the file */
 export function functionInSource({ file, line, column }: PrintedFrame): FunctionInSource | undefined {
-  const code = compiledCode(file);
-  if (code === undefined || column === undefined) return undefined;
-  const original = originalPlaces(code);
+  const parsed = parsedFile(file);
+  if (parsed === undefined || column === undefined) return undefined;
+  const { tree, nodes, original, lines } = parsed;
   const isInLine = ({ loc }: Node): boolean => original(loc!.start)?.line === line;
-  const place = nodesIn(parseCode(code)).findLast(
-    (node) => isInLine(node) && original(node.loc!.start)!.column <= column - 1,
-  )?.loc!.start;
+  const place = nodes.findLast((node) => isInLine(node) && original(node.loc!.start)!.column <= column - 1)?.loc!.start;
   if (place === undefined) return undefined;
-  const functions = nodesAround(code, place).filter(({ type }) => type.includes('Function')) as FunctionNode[];
+  const functions = nodesAround(tree, place).filter(({ type }) => type.includes('Function')) as FunctionNode[];
   const { body, generator } = functions.at(-1) ?? {};
   const inside = body === undefined ? [] : nodesIn(body).slice(1);
-  const name = new SourceLines(file, code).at(place)?.by ?? '';
-  const loop = findLoop(code, place);
+  const name = lines.at(place)?.by ?? '';
+  const loop = findLoop(tree, place);
   return {
     name,
     loopLine: loop && original(loop)?.line,
@@ -74,8 +72,34 @@ export function functionInSource({ file, line, column }: PrintedFrame): Function
   };
 }
 
-function compiledCode(file: string): string | undefined {
-  return /\.ts$/i.test(file) && existsSync(file) ? toJavaScript(file, decodeText(readFileSync(file))) : undefined;
+/** A file of a solution, with the syntax tree of its compiled code. */
+interface ParsedFile {
+  readonly source: string;
+  readonly tree: Node;
+  readonly nodes: readonly AnyNode[];
+  readonly original: ReturnType<typeof originalPlaces>;
+  readonly lines: SourceLines;
+}
+
+/** The stacks of one failure have up to a hundred frames, but in only a few files. */
+const parsedFiles = new Map<string, ParsedFile>();
+
+/** The oldest files are evicted, because a worker of the zoo sees many solutions. */
+const PARSED_FILES_MAX = 16;
+
+/** A file is parsed again only if its text has changed. */
+function parsedFile(file: string): ParsedFile | undefined {
+  if (!/\.ts$/i.test(file) || !existsSync(file)) return undefined;
+  const source = decodeText(readFileSync(file));
+  const known = parsedFiles.get(file);
+  if (known?.source === source) return known;
+  const code = toJavaScript(file, source);
+  const tree = parseCode(code);
+  const lines = new SourceLines(file, code);
+  const parsed = { source, tree, nodes: nodesIn(tree), original: originalPlaces(code), lines };
+  parsedFiles.set(file, parsed);
+  if (parsedFiles.size > PARSED_FILES_MAX) parsedFiles.delete(parsedFiles.keys().next().value!);
+  return parsed;
 }
 
 /** A node and all nodes below it, in the order of the code. */

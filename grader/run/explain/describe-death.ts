@@ -8,7 +8,7 @@ import { type Death, SPIN_CPU_SECONDS, type Spin, type StackFrame } from '#harne
 import type { PrintedFrame } from '#harness/trace/stack-frame';
 import type { Failure } from '#harness/verdict/verdict';
 
-import { findLoop } from './find-loop';
+import { findLoop, parseCode } from './find-loop';
 import { MAX_MEMORY_MEGABYTES } from '#grader/run/worker-limits';
 
 const TOO_MUCH_MEMORY =
@@ -153,7 +153,7 @@ function describeSpin(stack: readonly StackFrame[], { isSolution, spinCpuSeconds
 function findOwnLoop(frames: readonly StackFrame[]): string | undefined {
   for (const frame of frames) {
     const code = codeOf(frame);
-    const loop = findLoop(code, { line: frame.line, column: frame.column - 1 });
+    const loop = findLoop(parseCode(code), { line: frame.line, column: frame.column - 1 });
     const line = loop && originalLine(code, loop.line, loop.column);
     if (line !== undefined) return `${showPath(frame.file)}:${line}`;
   }

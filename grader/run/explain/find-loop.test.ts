@@ -1,4 +1,4 @@
-import { findLoop } from './find-loop';
+import { findLoop, parseCode } from './find-loop';
 
 const CODE = `async function scan(limit) {
   while (limit === 0) {}
@@ -14,7 +14,7 @@ const CODE = `async function scan(limit) {
 /** The line of the loop around a text in the code. */
 function lineOfLoop(text: string): number | undefined {
   const before = CODE.slice(0, CODE.indexOf(text)).split('\n');
-  return findLoop(CODE, { line: before.length, column: before.at(-1)!.length })?.line;
+  return findLoop(parseCode(CODE), { line: before.length, column: before.at(-1)!.length })?.line;
 }
 
 test('two loops in one function are two loops, and a loop inside of another one is not', () => {

@@ -10,12 +10,12 @@ const FUNCTIONS = /Function/;
  * Finds the start of the loop that contains a position. Of nested loops it returns the function's outermost one,
  * because the stack may have been sampled in a short inner loop.
  *
- * @param code JavaScript source
+ * @param tree see `parseCode`
  * @returns `undefined` if the function has no loop around the position
  */
-export function findLoop(code: string, place: CodePlace): CodePlace | undefined {
+export function findLoop(tree: Node, place: CodePlace): CodePlace | undefined {
   let loop: CodePlace | undefined;
-  for (const { type, loc } of nodesAround(code, place)) {
+  for (const { type, loc } of nodesAround(tree, place)) {
     if (FUNCTIONS.test(type)) loop = undefined;
     else if (LOOPS.test(type)) loop ??= loc!.start;
   }
@@ -23,8 +23,8 @@ export function findLoop(code: string, place: CodePlace): CodePlace | undefined 
 }
 
 /** The nodes of the syntax tree that contain a place, the outermost first. */
-export function nodesAround(code: string, place: CodePlace): readonly Node[] {
-  const nodes: Node[] = [parseCode(code)];
+export function nodesAround(tree: Node, place: CodePlace): readonly Node[] {
+  const nodes: Node[] = [tree];
   for (let inner; (inner = childrenOf(nodes.at(-1)!).find((child) => contains(child, place))) !== undefined;)
     nodes.push(inner);
   return nodes;
