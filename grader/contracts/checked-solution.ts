@@ -65,15 +65,18 @@ export class CheckedSolution {
   /** The run ends at the first broken clause. */
   async run(
     test: SimulatedTest,
-    options: Pick<RunOptions, 'seed' | 'variation' | 'onStart' | 'beats' | 'keptMax'> & {
+    options: Pick<RunOptions, 'seed' | 'variation' | 'onStart' | 'beats' | 'keptMax' | 'onlyPath'> & {
       readonly keepEvents?: boolean;
+      /** The run also ends after this number of events. */
+      readonly maxEvents?: number;
     },
   ): Promise<CheckedRun> {
     const monitor = (this.monitor = new Monitor());
     // The optional labs change the rules of earlier parts.
     this.hasContracts = COURSE_PARTS.some(({ name }) => name === test.part);
     const used = (this.used = new Set());
-    const afterEvent = (): boolean => monitor.isDone;
+    let eventsLeft = options.maxEvents ?? Infinity;
+    const afterEvent = (): boolean => monitor.isDone || --eventsLeft <= 0;
     const { traceHash, trace } = await runScenario(test, {
       keepEvents: false,
       ...options,

@@ -106,8 +106,8 @@ function failureOf(run: TestRun, { code, replayed, reportOf }: AboutRun): TestFa
     docs: docsOf(test, property, code.course),
     references: test.references,
     report: reportOf(run),
-    eventsShrunk: run.isUnshrunk ? null : (run.explanation?.eventsShrunk ?? null),
-    ...(run.isUnshrunk && { unshrunk: true as const }),
+    eventsShrunk: run.effort === 'full' ? (run.explanation?.eventsShrunk ?? null) : null,
+    ...(run.effort !== 'full' && { unshrunk: true as const }),
     ...(clause !== undefined && { clause }),
     ...(earlierTest !== undefined && { earlierTest }),
   };

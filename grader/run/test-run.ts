@@ -6,6 +6,7 @@ import type { CpuBudget } from '#harness/workers/pool/cpu-budget';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import {
   type CheckedCalls,
+  type Effort,
   type ExplainedFailure,
   NO_OUTPUT,
   type SeedResult,
@@ -28,10 +29,10 @@ export class TestRun {
   private failure: Failure | undefined;
   /** The failing run, for the report. */
   explanation: ExplainedFailure | undefined;
-  /** What the contracts have seen in a failing run that has no `explanation`, because it is too long. */
+  /** What the contracts have seen with the effort `clause`, which gives no `explanation`. */
   checked: CheckedCalls | undefined;
-  /** Whether the failure is explained only briefly, because another failure is shown first. See `explainFailures`. */
-  isUnshrunk = false;
+  /** It is less than `full` only if the failure is confirmed, and another one is shown first. See `explainFailures`. */
+  effort: Effort = 'full';
   /** Why the run that should have explained the failure has not ended. */
   whyUnexplained: string | undefined;
   /** The output of the solution in the last run; empty unless the option `keepsOutput` is set. */

@@ -33,7 +33,7 @@ export function printPath(path: readonly PathStep[]): string {
   return path.map((step, i) => `  ${i + 1}. ${printStep(step)}`).join('\n');
 }
 
-function printStep({ node, kind, message }: PathStep): string {
+export function printStep({ node, kind, message }: Pick<PathStep, 'node' | 'kind' | 'message'>): string {
   switch (kind) {
     case 'deliver':
       return `node ${node} receives: ${describeMessage(message!)}`;

@@ -2,7 +2,7 @@ import { RaftNode } from '#cluster/raft-node';
 import type { HardState } from '#kit/wire/raft';
 import { RunFailed } from '#harness/verdict/verdict';
 
-import { printPath } from './exploration-path';
+import { printPath, printStep } from './exploration-path';
 import { type RaftBounds, exploreRaft } from './explore-raft';
 
 const NO_INPUTS: RaftBounds = {
@@ -15,10 +15,14 @@ const NO_INPUTS: RaftBounds = {
   states: 10_000,
 };
 
-function explore(bounds: Partial<RaftBounds>, { led = false, Node = RaftNode } = {}): ReturnType<typeof exploreRaft> {
+function explore(
+  bounds: Partial<RaftBounds>,
+  { led = false, Node = RaftNode, onlyPath = undefined as string[] | undefined } = {},
+): ReturnType<typeof exploreRaft> {
   return exploreRaft({
     group: { members: [1, 2, 3], code: () => Node, replicates: led },
     led,
+    onlyPath,
     bounds: { ...NO_INPUTS, ...bounds },
   });
 }
@@ -86,4 +90,16 @@ test('a vote that is lost in a restart is found, with a shortest path to it', as
   6. node 1 receives: vote 3→1 term 1: log ends at 0@0
   7. node 3 receives: vote response 1→3 term 1: granted"
 `);
+});
+
+test.each([false, true])('a known path gives the same failure, with one state per step (led: %s)', async (led) => {
+  const bounds = { inputs: 7, campaigns: 2, restarts: 1 };
+  const { failure } = await explore(bounds, { led, Node: Forgetful });
+  const onlyPath = failure!.path.map(printStep);
+  const again = await explore(bounds, { led, Node: Forgetful, onlyPath });
+  expect([again.failure!.error.failure, again.failure!.path.map(printStep)]).toEqual([
+    failure!.error.failure,
+    onlyPath,
+  ]);
+  expect(again.states).toBeLessThanOrEqual(onlyPath.length + 1);
 });

@@ -1,5 +1,5 @@
 import { checkCommit, checkPair } from '#harness/exploration/check-pair';
-import { type PathStep, stepsOf } from '#harness/exploration/exploration-path';
+import { type PathStep, printStep, stepsOf } from '#harness/exploration/exploration-path';
 import { LocalHistories, type LocalState } from '#harness/exploration/local-histories';
 import { type GroupState, GroupStates } from '#harness/exploration/group-states';
 import type { GroupCode, Input } from '#harness/exploration/local-run';
@@ -44,6 +44,8 @@ export interface ExploreRaftOptions {
    */
   readonly led?: boolean;
   readonly bounds: RaftBounds;
+  /** The only path to follow, with each step as `printStep` names it. Default: all paths are explored. */
+  readonly onlyPath?: readonly string[] | undefined;
   /** Called once per 4096 states, so that watchdogs see progress. */
   readonly pause?: () => Promise<void>;
 }
@@ -74,6 +76,7 @@ class RaftSearch {
   private readonly locals: LocalHistories;
   private readonly messages = new MessageTable();
   private readonly bounds: RaftBounds;
+  private readonly onlyPath: readonly string[] | undefined;
   private readonly states = new GroupStates();
   /**
    * The pairs of local states that were already checked. For each state id, the set has the higher ids that it was
@@ -90,8 +93,9 @@ class RaftSearch {
   private hitLimit = false;
   done = 0;
 
-  constructor({ group, led = false, bounds }: ExploreRaftOptions) {
+  constructor({ group, led = false, bounds, onlyPath }: ExploreRaftOptions) {
     this.bounds = bounds;
+    this.onlyPath = onlyPath;
     this.locals = new LocalHistories(group, this.messages);
     const first = group.members.map((node) => this.locals.first(node));
     const [one, two, three] = led ? this.elected(first) : first;
@@ -192,7 +196,7 @@ class RaftSearch {
    * Gives `input` to the `i`-th node, checks the invariants, and adds the resulting state of the group to the search.
    */
   private follow(group: readonly LocalState[], i: number, input: Input): void {
-    if (this.failure !== undefined || this.hitLimit) return;
+    if (this.failure !== undefined || this.hitLimit || !this.mayFollow(group, i, input)) return;
     let next: LocalState | undefined;
     try {
       next = this.locals.after(group[i]!, input);
@@ -208,6 +212,12 @@ class RaftSearch {
     // previous state.
     const last = next ?? { ...group[i]!, parent: group[i], input, justSent: [] };
     this.failure = { error: this.error, path: stepsOf([...this.pathTo(this.done), last], this.messages) };
+  }
+
+  private mayFollow(group: readonly LocalState[], i: number, input: Input): boolean {
+    if (this.onlyPath === undefined) return true;
+    const message = input.kind === 'deliver' ? this.messages.copy(input.message) : undefined;
+    return printStep({ node: group[i]!.node, kind: input.kind, message }) === this.onlyPath[this.count(group).inputs];
   }
 
   /**

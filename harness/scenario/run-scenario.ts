@@ -35,6 +35,8 @@ export interface RunOptions {
   /** See `SimulationOptions.beats`. */
   readonly beats?: Record<number, number>;
   readonly variation?: RunVariation;
+  /** See `ScenarioContext.onlyPath`. */
+  readonly onlyPath?: readonly string[] | undefined;
   /** Replaces the choices that the seed would give, for an exploration. */
   readonly choices?: Choices;
   /** See `SimulationOptions.afterEvent`. */
@@ -95,6 +97,8 @@ export interface RunResult {
    * failing part. 0 for a scenario without parts.
    */
   readonly part: number;
+  /** See `ScenarioContext.failingPath`. */
+  readonly failingPath?: readonly string[] | undefined;
 }
 
 /** A fast local network, in virtual microseconds. */
@@ -142,6 +146,7 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
     loadCode: (actor) => instanceOf(options, simulation, actor),
     hasPart: (folder) => options.code.hasPart?.(folder) ?? true,
     variation: { ...options.variation, settings },
+    onlyPath: options.onlyPath,
     decided,
   });
   if (decided !== undefined) options.watch?.(context, decided);
@@ -174,6 +179,7 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
         : [],
     earlyAnswer: failure === undefined ? undefined : simulation.earlyAnswers?.found(),
     part: context.lastPart,
+    failingPath: context.failingPath,
   };
 }
 

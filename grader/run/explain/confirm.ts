@@ -1,6 +1,6 @@
 import type { Course } from '#grader/catalogue/course';
 import { firstDifference } from '#harness/trace/text';
-import type { ExplainTask, PartFolders } from '#grader/worker/task';
+import type { Effort, ExplainTask, PartFolders } from '#grader/worker/task';
 import type { GradePool } from '#grader/run/make-pool';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestRun } from '#grader/run/test-run';
@@ -64,25 +64,26 @@ const SHRINK_EVENTS_MAX = 300_000;
  */
 const BRIEF_EVENTS_MAX = 10_000;
 
+/** The effort for a failure that is not shown first. */
+export function reducedEffort(run: TestRun): Effort {
+  const { events } = run.runOf(run.smallestFailure!.seed)!;
+  // A student cannot run a hidden test again to get its report.
+  return events > BRIEF_EVENTS_MAX && run.test.origin?.isHidden !== true ? 'clause' : 'brief';
+}
+
 /**
  * Runs a failing seed again in another process before it is reported, and shrinks it there. The report shows the shrunk
  * run. If the two runs of the seed differ, the nondeterminism is reported instead.
  *
- * @param isBrief see `ExplainTask.isBrief`. The confirmation is the same
+ * @param effort concerns only the explanation. The confirmation is the same
  */
-export async function confirmFailure(
-  pool: GradePool,
-  failed: PlannedRun,
-  { isBrief }: { readonly isBrief: boolean },
-): Promise<void> {
+export async function confirmFailure(pool: GradePool, failed: PlannedRun, effort: Effort): Promise<void> {
   const { run } = failed;
-  const task = explainTask(failed, isBrief ? 0 : SHRINK_EVENTS_MAX);
-  const { traceHash: hash, events } = run.runOf(task.seed)!;
-  // A student cannot run a hidden test again to get its report.
-  const checksOnly = isBrief && events > BRIEF_EVENTS_MAX && run.test.origin?.isHidden !== true;
-  run.isUnshrunk = false;
+  const task = explainTask(failed, effort === 'full' ? SHRINK_EVENTS_MAX : 0);
+  const hash = run.runOf(task.seed)!.traceHash;
+  run.effort = 'full';
   const usedBefore = run.budget.usedSeconds;
-  const end = await pool.runApart({ ...task, isBrief, checksOnly }, run.budget);
+  const end = await pool.runApart({ ...task, effort }, run.budget);
   run.explainSeconds += run.budget.usedSeconds - usedBefore;
   // The explanation is optional. If it fails, report the failure as it was found.
   if (end.kind === 'broken') run.whyUnexplained = end.message.split('\n', 1)[0];
@@ -94,7 +95,7 @@ export async function confirmFailure(
   run.explanation = explained;
   run.checked = checked;
   if (explained !== undefined) run.replaceFailure(explained);
-  run.isUnshrunk = isBrief;
+  run.effort = effort;
 }
 
 /** Runs the seed twice more, in a used process and in a new one, and describes the first event that differs. */

@@ -31,12 +31,12 @@ export class EarlierParts {
   /** Sets `TestRun.earlierTest` of the explained failures among the `runs` of a grade. */
   async blame(runs: readonly TestRun[]): Promise<void> {
     for (const run of [
-      ...runs.filter(({ isUnshrunk }) => !isUnshrunk),
-      ...runs.filter(({ isUnshrunk }) => isUnshrunk),
+      ...runs.filter(({ effort }) => effort === 'full'),
+      ...runs.filter(({ effort }) => effort !== 'full'),
     ]) {
       for (const part of this.suspects(run)) {
         if (!this.failures.has(part))
-          this.failures.set(part, this.firstFailure(part, runs, { mayRun: !run.isUnshrunk }));
+          this.failures.set(part, this.firstFailure(part, runs, { mayRun: run.effort === 'full' }));
         run.earlierTest ??= await this.failures.get(part);
         if (run.earlierTest !== undefined) break;
       }

@@ -42,9 +42,9 @@ test('every failure is confirmed and has its clause, but only the first one is s
     ['lab1/delete', true],
     ['lab1/acknowledged-survives-crash', false],
   ]);
-  expect(runs.map((run) => [run.isUnshrunk, failedClause(run)?.function])).toEqual([
-    [false, 'rawDelete'],
-    [true, 'rawDelete'],
+  expect(runs.map((run) => [run.effort, failedClause(run)?.function])).toEqual([
+    ['full', 'rawDelete'],
+    ['brief', 'rawDelete'],
   ]);
 });
 
@@ -57,7 +57,7 @@ test('the first failure is explained as if its test had run alone', async () => 
 test('shrinking changes no verdict, seed or hash', async () => {
   const decided = (run: TestRun): unknown => [run.verdict(), run.smallestFailure!.seed, run.summary()];
   const all = await grade(BOTH, { shrinksAll: true });
-  expect(all.map(({ isUnshrunk }) => isUnshrunk)).toEqual([false, false]);
+  expect(all.map(({ effort }) => effort)).toEqual(['full', 'full']);
   expect((await grade(BOTH)).map(decided)).toEqual(all.map(decided));
 });
 
@@ -68,9 +68,9 @@ test('a failure that comes first only after the confirmations is shrunk then', a
     const explained = { ...end.result.explained!, verdict: 'unknown' as const };
     return { ...end, result: { ...end.result, explained } };
   });
-  expect(runs.map((run) => [run.verdict(), run.isUnshrunk])).toEqual([
-    ['unknown', false],
-    ['violation', false],
+  expect(runs.map((run) => [run.verdict(), run.effort])).toEqual([
+    ['unknown', 'full'],
+    ['violation', 'full'],
   ]);
 });
 
@@ -79,10 +79,10 @@ test('the first failure of each part is shrunk', async () => {
   copyFileSync(solution.file('raw-api.ts'), join(folder, 'lab1', 'raw-api.ts'));
   const { parts, tests } = select({ parts: ['lab1', 'lab4b'], test: [...BOTH, 'prewrite-all-or-nothing'], seeds: 2 });
   const runs = await runTests(pool, foldersFor({ name: 'labs', folder }, parts, new Set()), tests).finally(discard);
-  expect(runs.map((run) => [run.test.part, run.explanation !== undefined, run.isUnshrunk])).toEqual([
-    ['lab1', true, false],
-    ['lab1', true, true],
-    ['lab4b', true, false],
+  expect(runs.map((run) => [run.test.part, run.explanation !== undefined, run.effort])).toEqual([
+    ['lab1', true, 'full'],
+    ['lab1', true, 'brief'],
+    ['lab4b', true, 'full'],
   ]);
 });
 

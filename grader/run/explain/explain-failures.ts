@@ -1,7 +1,7 @@
 import type { Course } from '#grader/catalogue/course';
 import type { GradePool } from '#grader/run/make-pool';
 
-import { type PlannedRun, confirmFailure, isExplainable, needsConfirmation } from './confirm';
+import { type PlannedRun, confirmFailure, isExplainable, needsConfirmation, reducedEffort } from './confirm';
 import { inOrderOfWork } from './order-of-work';
 import { type FailureOfTest, groupByReason } from './reasons';
 
@@ -29,14 +29,14 @@ export async function explainFailures(
     let left = waiting.length;
     onProgress(left);
     const confirm = async (failure: PlannedRun): Promise<void> => {
-      await confirmFailure(pool, failure, { isBrief: !shrunk.includes(failure) });
+      await confirmFailure(pool, failure, shrunk.includes(failure) ? 'full' : reducedEffort(failure.run));
       onProgress(--left);
     };
     await Promise.all(waiting.filter((failure) => shrunk.includes(failure)).map(confirm));
     // The brief ones run one after another, because starting another process costs more than they do.
     for (const failure of waiting) if (!shrunk.includes(failure)) await confirm(failure);
     // A confirmation can replace a failure, and so another one can come first.
-    waiting = shownFirst(runs, course).filter(({ run }) => run.isUnshrunk);
+    waiting = shownFirst(runs, course).filter(({ run }) => run.effort !== 'full');
   }
 }
 

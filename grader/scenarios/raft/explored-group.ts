@@ -1,4 +1,4 @@
-import { printPath, recordPath } from '#harness/exploration/exploration-path';
+import { printPath, printStep, recordPath } from '#harness/exploration/exploration-path';
 import { type RaftBounds, exploreRaft } from '#harness/exploration/explore-raft';
 import type { GroupCode } from '#harness/exploration/local-run';
 import { allStates } from '#grader/suites/all-states';
@@ -39,10 +39,11 @@ export async function explore(
   const stores = MEMBERS.map(() => context.store(async (_, code) => code));
   for (const store of stores) await store.start();
   const code: GroupCode['code'] = (node) => stores[node - 1]!.service!.fresh().load('#cluster/raft-node').RaftNode;
-  const { simulation } = context;
+  const { simulation, onlyPath } = context;
   const pause = (): Promise<void> => simulation.sleep(1);
   const group = { members: MEMBERS, replicates, config, changes, code };
-  const { failure, states, complete, led: withLeader, committed } = await exploreRaft({ group, led, bounds, pause });
+  const explored = await exploreRaft({ group, led, bounds, onlyPath, pause });
+  const { failure, states, complete, led: withLeader, committed } = explored;
   simulation.record('world', 'explored', { states, complete });
   if (complete) context.cover(allStates(states));
   if (withLeader > 0) context.cover('a node was leader');
@@ -51,6 +52,7 @@ export async function explore(
   const found = failure.error.failure;
   for (const member of MEMBERS) simulation.note(`store ${member}`, 'subject', () => ({ name: `node ${member}` }));
   recordPath(failure.path, simulation);
+  context.failingPath = failure.path.map(printStep);
   throw new RunFailed({
     ...found,
     message: `${found.message}\nThe shortest sequence of steps that leads to it:\n${printPath(failure.path)}`,

@@ -4,7 +4,7 @@
  */
 import type { TransactionExploration } from '#harness/exploration/transactions/explore-transactions';
 import type { Disturbances } from '#harness/exploration/transactions/group-steps';
-import { printPath } from '#harness/exploration/transactions/step';
+import { printPath, printSteps } from '#harness/exploration/transactions/step';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { runScenario } from '#harness/scenario/run-scenario';
 import { requireModule } from '#harness/testing/require-module';
@@ -23,6 +23,7 @@ async function explore(
   pair: ExploredPair,
   disturbances: Disturbances,
   replaced: Modules = {},
+  onlyPath?: readonly string[],
 ): Promise<TransactionExploration> {
   const load = <Exports>(name: string): Exports => (replaced[name] ?? requireModule<object>(name)) as Exports;
   let result: TransactionExploration | undefined;
@@ -30,7 +31,7 @@ async function explore(
     void (result = await explorePair(context, pair, disturbances));
   const { failure } = await runScenario(
     { id: 'exploration', faults: [], run },
-    { seed: 1, code: { instance: () => ({ load }) }, keepEvents: false },
+    { seed: 1, code: { instance: () => ({ load }) }, keepEvents: false, onlyPath },
   );
   expect(failure).toBeUndefined();
   return result!;
@@ -50,10 +51,23 @@ test('write skew occurs only if each transaction reads what the other one writes
   expect((await explore(transfers, NOTHING)).ends['write skew']).toBe(0);
 });
 
+const kvCheckTxnStatus = (): Promise<CheckTxnStatusResponse> =>
+  Promise.resolve({ lockTtl: 0, commitVersion: 0n, action: 0 });
+const ALWAYS_ROLLED_BACK = { '#labs/lab4c/check-txn-status': { kvCheckTxnStatus } };
+
+test('a known path gives the same failure, with one state per step of a client', async () => {
+  const { failure } = await explore(transfers, NOTHING, ALWAYS_ROLLED_BACK);
+  const path = printSteps(failure!.path);
+  const again = await explore(transfers, NOTHING, ALWAYS_ROLLED_BACK, path);
+  expect([again.failure!.message, printSteps(again.failure!.path), again.states]).toEqual([
+    failure!.message,
+    path,
+    1 + 7,
+  ]);
+});
+
 test('a bug is found with a shortest path to it', async () => {
-  const kvCheckTxnStatus = (): Promise<CheckTxnStatusResponse> =>
-    Promise.resolve({ lockTtl: 0, commitVersion: 0n, action: 0 });
-  const { failure } = await explore(transfers, NOTHING, { '#labs/lab4c/check-txn-status': { kvCheckTxnStatus } });
+  const { failure } = await explore(transfers, NOTHING, ALWAYS_ROLLED_BACK);
   expect(`${failure?.message}\n${printPath(failure!.path)}`).toMatchInlineSnapshot(`
     "No order of the two transactions explains their results, and it is not write skew.
       Before them: x = "5", y = "5".

@@ -11,7 +11,7 @@ import {
 } from '#harness/exploration/transactions/explore-transactions';
 import type { Disturbances } from '#harness/exploration/transactions/group-steps';
 import { recordPath } from '#harness/exploration/transactions/record-path';
-import { printPath } from '#harness/exploration/transactions/step';
+import { printPath, printSteps } from '#harness/exploration/transactions/step';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { violation } from '#harness/verdict/verdict';
 
@@ -38,7 +38,8 @@ export async function explorePair(
   const data = keys.map((ofRegion) => regionWith(Object.fromEntries(ofRegion.map((key) => [key, before[key]!]))));
   const run = await regionRunner(context);
   const settled = (): Promise<void> => context.simulation.sleep(0);
-  return exploreTransactions({ programs, keys, before, data, disturbances, run, settled, maxStates: STATES_MAX });
+  const bounds = { disturbances, maxStates: STATES_MAX, onlyPath: context.onlyPath };
+  return exploreTransactions({ programs, keys, before, data, run, settled, ...bounds });
 }
 
 export const exploredTransactions = gradedTest('lab4c', 'explored', {
@@ -62,5 +63,6 @@ async function check(context: ScenarioContext, pair: ExploredPair, disturbances:
   if (failure === undefined) return;
   const { property, message, path } = failure;
   recordPath(path, context.simulation);
+  context.failingPath = printSteps(path);
   throw violation(property, `${message}\nThe shortest sequence of steps that leads to it:\n${printPath(path)}`);
 }

@@ -9,7 +9,7 @@ import { type Disturbances, type GroupState, GroupSteps, keyOf } from './group-s
 import { KeysByRegion } from './keys-by-region';
 import type { Program, Values } from './program';
 import { RegionStates, type RunRequest } from './region-states';
-import type { Step } from './step';
+import { type Step, printSteps } from './step';
 
 export interface ExploreTransactionsOptions {
   readonly programs: readonly [Program, Program];
@@ -25,6 +25,8 @@ export interface ExploreTransactionsOptions {
   readonly settled: () => Promise<void>;
   /** The exploration stops after this number of states. */
   readonly maxStates: number;
+  /** The only path to follow, as `printSteps` names its steps. Default: all paths are explored. */
+  readonly onlyPath?: readonly string[] | undefined;
 }
 
 export interface TransactionExploration {
@@ -101,9 +103,15 @@ class TransactionSearch {
 
   private async expand(from: Found, steps: GroupSteps): Promise<void> {
     for await (const { step, after } of steps.from(from.state)) {
-      await this.add({ state: after, from, step });
+      const found = { state: after, from, step };
+      if (this.mayFollow(found)) await this.add(found);
       if (this.isOver) return;
     }
+  }
+
+  private mayFollow(found: Found): boolean {
+    const { onlyPath } = this.options;
+    return onlyPath === undefined || printSteps(pathTo(found)).every((step, i) => step === onlyPath[i]);
   }
 
   private async first(): Promise<GroupState> {

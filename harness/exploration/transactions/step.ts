@@ -48,14 +48,20 @@ export function textsOf(path: readonly Step[]): StepText[] {
   });
 }
 
-/** One line per step: `client 1: prewrite "x" (primary) → locked`. */
+/** One numbered line per step. */
 export function printPath(path: readonly Step[]): string {
-  const lines = textsOf(path).map(({ what, result }, i) => {
+  return printSteps(path)
+    .map((step, i) => `  ${i + 1}. ${step}`)
+    .join('\n');
+}
+
+/** One text per step: `client 1: prewrite "x" (primary) → locked`. */
+export function printSteps(path: readonly Step[]): string[] {
+  return textsOf(path).map(({ what, result }, i) => {
     const step = path[i]!;
     const actor = step.kind === 'expire' ? '' : `${step.actor}${step.kind === 'crash' ? '' : ':'} `;
-    return `  ${i + 1}. ${actor}${what}${result === undefined ? '' : ` → ${result}`}`;
+    return `${actor}${what}${result === undefined ? '' : ` → ${result}`}`;
   });
-  return lines.join('\n');
 }
 
 /**
