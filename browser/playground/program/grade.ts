@@ -105,15 +105,13 @@ function describeFailures(
   runs: readonly TestRun[],
   code: GradedCode,
 ): GradeOutcome['failures'] {
-  const reasons = reasonsOf(tests, code.course);
-  const details = reasons.flatMap((group) =>
-    group.map((failed): readonly [string, FailureDetails] => {
+  const details = reasonsOf(tests, code.course)
+    .flat()
+    .map((failed): readonly [string, FailureDetails] => {
       const run = runs.find(({ test }) => test.id === failed.id)!;
-      const same = group.filter((test) => test !== failed).map(({ id }) => id);
       const report = run.explanation && visibleTexts(reportData(run, run.explanation, seedOf(run), code));
-      return [failed.id, { same, help: helpFor(failed, code), report, run: failedRun(run) }];
-    }),
-  );
+      return [failed.id, { help: helpFor(failed, code), report, run: failedRun(run) }];
+    });
   return Object.fromEntries(details);
 }
 

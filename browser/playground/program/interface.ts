@@ -80,8 +80,6 @@ export interface ElsewhereTest {
 
 /** What the page shows about a failure besides the test's result. */
 export interface FailureDetails {
-  /** Ids of the other tests that failed for the same reason. */
-  readonly same: readonly string[];
   /** The documentation and the hint for the failure. */
   readonly help: FailureHelp;
   /** The failing run. Only that of the first failure is shrunk. */

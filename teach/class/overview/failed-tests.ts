@@ -116,15 +116,22 @@ function groupsOf(failed: readonly Failed[]): Failed[][] {
   return [...groups.values()].sort((one, other) => other.length - one.length);
 }
 
+/** A clause names one mistake. Different mistakes can violate one property, so there each student has a message. */
 function reasonItem(group: readonly Failed[]): string {
-  const [first] = group as [Failed];
-  const { rule, message, clause } = first.failure;
-  const reason =
-    clause === undefined
-      ? `<strong>${text(rule)}</strong> ${text(firstLine(message))}`
-      : `<strong>${text(clause)}</strong>`;
-  return `<li><p class="reason">${reason}</p>
-${studentList(group)}</li>`;
+  const { rule, clause } = group[0]!.failure;
+  return `<li><p class="reason"><strong>${text(clause ?? rule)}</strong></p>
+${clause === undefined ? messageList(group) : studentList(group)}</li>`;
+}
+
+function messageList(group: readonly Failed[]): string {
+  const items = group.map(
+    (each) => `<li class="reason">${studentLink(each)} ${text(firstLine(each.failure.message))}</li>`,
+  );
+  const more = items.slice(STUDENTS_SHOWN);
+  const summary = `<summary>${quantity(more.length, 'more student')}</summary>`;
+  const others = `<details>${summary}<ul>${more.join('')}</ul></details>`;
+  return `<p class="who">${quantity(group.length, 'student')}</p>
+<ul>${items.slice(0, STUDENTS_SHOWN).join('')}</ul>${more.length === 0 ? '' : others}`;
 }
 
 function studentList(group: readonly Failed[]): string {

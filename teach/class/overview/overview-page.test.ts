@@ -76,9 +76,20 @@ test('the overview says how many submissions ran without the sandbox', () => {
 
 test('a failed test has the reasons that students share, and each student leads to the report of the failure', () => {
   expect(visible(page)).toMatch(
-    /An acknowledged write survives a crash 2 of 3 students fail lab1\/crash durability rawGet.* 1 student: =1\+1/,
+    /An acknowledged write survives a crash 2 of 3 students fail lab1\/crash durability 1 student =1\+1 rawGet/,
   );
   expect(page).toContain('<a href="./submissions/ben/reports/lab1-crash-2.html"><bdi>=1+1</bdi></a>');
+});
+
+test('students who violate one property without a clause each have their own message', () => {
+  const ben = sampleClass.submissions[1]!;
+  const failing = (name: string, message: string): SubmissionResult => ({
+    ...ben,
+    name,
+    tests: ben.tests.map((each) => (each.failure ? { ...each, failure: { ...each.failure, message } } : each)),
+  });
+  const submissions = [failing('Al', 'A put is lost.'), failing('Bo', 'A delete is lost.')];
+  expect(visible(failedTests({ ...sampleClass, submissions }))).toContain('Al A put is lost. Bo A delete is lost.');
 });
 
 test('a student who has handed in the stubs is named once, and counts for no test', () => {
