@@ -70,7 +70,7 @@ export function printProblems(
   return [...sources.typeErrors, ...lines].map((line) => `${visibleText(line.replace(/\s*\n\s*/g, ' '))}\n`).join('');
 }
 
-/** Returns the first place that a failure marks, or nothing if no place is known. */
+/** Returns the place that a failure underlines, or nothing if no place is known. */
 function problemOf(
   test: TestResult,
   explanation: Explanation | undefined,
@@ -80,12 +80,13 @@ function problemOf(
   const { id, failure } = test;
   const stub = findStub(failure!.cause, Object.values(folders));
   if (stub !== undefined) return [{ ...stub, severity: 'error', message: `Write ${stub.name}: ${id} calls it.` }];
-  const { symptom, clause, line, stack } = failureView(resultFacts(test, help, explanation));
+  const { symptom, clause, line, underlined } = failureView(resultFacts(test, help, explanation));
+  if (underlined === undefined) return [];
+  const { isGuess, ...place } = underlined;
+  const sentences = [
+    isGuess ? `A guess, which can be wrong: ${line!.claim}` : clause ? undefined : line?.claim,
+    clause && `${clause.claim}.`,
+  ].flatMap((sentence) => sentence?.replaceAll('`', '') ?? []);
   const fails = symptom === undefined ? `${id} fails.` : `${id} fails: ${symptom.message}`;
-  const clue = clause ?? line;
-  if (clue === undefined) return stack.slice(0, 1).map((frame) => ({ ...frame, severity: 'error', message: fails }));
-  const claim = clue.claim.replaceAll('`', '').replace(/(?<![.?])$/, '.');
-  return clue.kind === 'guess'
-    ? [{ ...clue.place, severity: 'warning', message: `A guess, which can be wrong: ${claim} ${fails}` }]
-    : [{ ...(line?.kind === 'fact' ? line : clue).place, severity: 'error', message: `${claim} ${fails}` }];
+  return [{ ...place, severity: isGuess ? 'warning' : 'error', message: [...sentences, fails].join(' ') }];
 }

@@ -125,7 +125,7 @@ function printHeading({ id, points, failure }: TestResult, view: FailureView, st
 function printAction({ label, purpose, text, isCommand }: Action, { colors, columns }: PreviewStyle): string[] {
   return labelled(colors.bold(label.padEnd(LABEL_WIDTH)), [
     ...(purpose === undefined ? [] : wrap(purpose, columns - LABEL_WIDTH)),
-    ...(isCommand ? breakCommand : wrap)(text, columns - LABEL_WIDTH),
+    ...text.split('\n').flatMap((line) => (isCommand ? breakCommand : wrap)(line, columns - LABEL_WIDTH)),
   ]);
 }
 

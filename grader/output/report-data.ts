@@ -53,7 +53,7 @@ export function reportData(
     message,
     cause: explained.cause,
     stack: explained.stack,
-    references: test.references,
+    references: [explained.subject?.references, test.references].filter(Boolean).join('; '),
     docs: pagePaths(docsOf(test, property, course), course),
     replay,
     // The debugger can show only simulated stores, and only in the tests that a page can load.

@@ -54,11 +54,11 @@ export function printStep({ node, kind, message }: Pick<PathStep, 'node' | 'kind
 export function recordPath(path: readonly PathStep[], simulation: Simulation): void {
   const inFlight: { readonly text: string; readonly number: number }[] = [];
   let numbers = 0;
-  for (const [i, step] of path.entries()) {
+  for (const step of path) {
     const { node, kind, message, sent, after } = step;
     const actor = `store ${node}`;
     if (kind !== 'deliver' && kind !== 'restart')
-      simulation.note(actor, 'call', () => ({ what: `step ${i + 1}: ${printStep(step)}`, actorKind: 'node' }));
+      simulation.note(actor, 'call', () => ({ what: printStep(step), isSentence: true, actorKind: 'node' }));
     if (kind === 'restart') simulation.record(actor, 'crash', {});
     if (kind === 'restart') simulation.record(actor, 'start', {});
     if (message !== undefined) {

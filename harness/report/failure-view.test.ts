@@ -76,6 +76,21 @@ test('minor steps are left out first, and the step of the clause and the faults 
   expect(view({ story: long }, 4).symptom!.steps).toEqual([2, 4, 5, 6, 8, 9]);
 });
 
+test('an election stays longer than a later step', () => {
+  const facts = { story: story(CRASH, { isElection: true }, {}, {}), clues: [{ ...CLAUSE, step: 3 }] };
+  expect(view(facts, 4).symptom!.steps).toEqual([1, 2, 3]);
+});
+
+test('an editor underlines the marked line, or else the function of the clause, or else the line that threw', () => {
+  const guess: LineClue = { kind: 'guess', claim: '', place: place('write', 7) };
+  const stack = [{ name: 'write', method: 'write', file: 'a.ts', line: 3 }];
+  expect([[CLAUSE, guess], [CLAUSE], []].map((clues) => view({ clues, stack }).underlined)).toEqual([
+    { file: 'a.ts', line: 7, isGuess: true },
+    { file: 'a.ts', line: 1, isGuess: false },
+    { file: 'a.ts', line: 3, isGuess: false },
+  ]);
+});
+
 test('a guess that knows only the function marks no line, and is left out beside a clause', () => {
   const guess: LineClue = { kind: 'guess', claim: '', place: place('write', 7), isOfFunction: true };
   const marks = (...clues: (LineClue | BrokenClause)[]) => [view({ clues }).line, view({ clues }).suspect];

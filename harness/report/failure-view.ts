@@ -4,7 +4,7 @@
  */
 import type { BrokenClause, Clue, LineClue, Place } from '#harness/story/clue';
 import { type Comparison, aroundDifference } from '#harness/story/comparison';
-import { STEPS_MAX, type Story } from '#harness/story/story';
+import { STEPS_MAX, type Step, type Story } from '#harness/story/story';
 import type { CauseKind, Diagnosis } from '#harness/verdict/cause';
 
 import { abridge } from './abridge';
@@ -44,6 +44,8 @@ export interface FailureView {
   readonly suspect?: Omit<Place, 'line'> | undefined;
   /** The frames of the solution that may be named as the place of the failure. */
   readonly stack: NonNullable<Diagnosis['stack']>;
+  /** The place that an editor underlines: the marked line, the function of the clause, or the first frame. */
+  readonly underlined?: { readonly file: string; readonly line: number; readonly isGuess: boolean } | undefined;
   /** What the reader gets only by asking, in this order, and before the hints. Missing with full help. */
   readonly withheld?: readonly Pointer[] | undefined;
   /** The hint, and the commands that help. */
@@ -78,10 +80,63 @@ export interface Action {
   readonly isCommand: boolean;
 }
 
+/** A report begins like the terminal, but has room for the rest. */
+export interface ReportView extends FailureView {
+  /** The inputs of the clause's call, if the head leaves them out. */
+  readonly wholeCall?: Section | undefined;
+  /** The failure's own message, if the head does not have all of it. */
+  readonly wholeMessage?: Section | undefined;
+  /** Whether the story has steps that are not among those of the symptom. */
+  readonly hasMoreSteps: boolean;
+  /** Missing if the test has no hints, or if they would mislead. They are not among the `actions`. */
+  readonly hintCommands?: FailureReport['hintCommands'];
+}
+
+interface Section {
+  readonly title: string;
+  readonly text: string;
+}
+
 export function failureView(facts: FailureFacts, { stepsMax = STEPS_MAX }: ViewOptions = {}): FailureView {
-  const isStub = facts.property === 'not implemented';
   const clause = facts.clues?.find((clue) => clue.kind === 'clause');
-  if (facts.help === 'symptom-first' && hasRun(facts)) return symptomFirstView(facts, clause, stepsMax);
+  const view = (facts.help === 'symptom-first' && hasRun(facts) ? symptomFirstView : fullView)(facts, clause, stepsMax);
+  const clue = view.line ?? view.clause;
+  const place = clue?.place ?? view.stack[0];
+  return { ...view, underlined: place && { file: place.file, line: place.line, isGuess: clue?.kind === 'guess' } };
+}
+
+export function reportView(report: FailureReport): ReportView {
+  const { verdict, property, message, story, clues, seed, shownSeed } = report;
+  const view = failureView(report);
+  const { clause, withheld } = view;
+  // A summary takes the place of the message.
+  const symptom =
+    view.symptom?.story?.summary === undefined ? view.symptom : { ...view.symptom, message: story.steps.at(-1)!.say };
+  const given = clues?.find((clue) => clue.kind === 'clause')?.given ?? '';
+  const title = symptom
+    ? 'The whole message'
+    : `What the test found in this run, which may have another cause (${verdict}: ${property})`;
+  const labelled = (label: Action['label']): Action[] => view.actions.filter((each) => each.label === label);
+  const shrunk = seed !== shownSeed && {
+    purpose: `This is a smaller run with the same failure (seed ${shownSeed}). To repeat it:`,
+  };
+  return {
+    ...view,
+    symptom,
+    wholeCall: clause && given !== clause.given ? { title: `The call in step ${clause.step}`, text: given } : undefined,
+    wholeMessage: !symptom || symptom.isAbridged || story.summary !== undefined ? { title, text: message } : undefined,
+    hasMoreSteps: story.actors.length > 0 && symptom?.steps.length !== story.steps.length - 1,
+    hintCommands: withheld !== undefined || labelled('Hint').length > 0 ? report.hintCommands : undefined,
+    actions: [
+      ...labelled('First'),
+      ...repeatAction(report.replay).map((each) => ({ ...each, ...shrunk })),
+      ...labelled('Debug'),
+    ],
+  };
+}
+
+function fullView(facts: FailureFacts, clause: BrokenClause | undefined, stepsMax: number): FailureView {
+  const isStub = facts.property === 'not implemented';
   const story = isStub ? undefined : chooseStory(facts, clause);
   // Unless the clause's call is in the story or has thrown the error, the violation may be a second bug.
   const hasSymptom = clause === undefined || story !== undefined || hasThrown(clause, facts);
@@ -203,7 +258,15 @@ function describeSymptom(
   return { name, story, steps, message, isAbridged, comparison };
 }
 
-/** Leaves out minor steps first, then the earliest. The decisive step and the faults stay as long as possible. */
+/** A short screen leaves out the steps with the lowest rank first, and among those the earliest. */
+const RANKS = { minor: 0, usual: 1, election: 2, fault: 3, decisive: 4 };
+
+function rankOf({ isMinor, fault, isElection }: Step): number {
+  if (isMinor === true) return RANKS.minor;
+  if (fault !== undefined) return RANKS.fault;
+  return isElection === true ? RANKS.election : RANKS.usual;
+}
+
 function chooseSteps(
   { actors, steps }: Story,
   decisive: number | undefined,
@@ -212,12 +275,11 @@ function chooseSteps(
 ): number[] {
   // A story without actors only repeats the sentences of the message.
   if (actors.length === 0) return [];
-  const ranked = steps.slice(0, -1).map(({ isMinor, fault }, i) => ({
-    number: i + 1,
-    rank: i + 1 === decisive ? 3 : isMinor === true ? 0 : fault === undefined ? 1 : 2,
-  }));
+  const ranked = steps
+    .slice(0, -1)
+    .map((step, i) => ({ number: i + 1, rank: i + 1 === decisive ? RANKS.decisive : rankOf(step) }));
   // Without a clause, any step that is not minor may be the decisive one.
-  const needed = ranked.filter(({ rank }) => rank >= (hasClause ? 2 : 1)).length;
+  const needed = ranked.filter(({ rank }) => rank >= (hasClause ? RANKS.fault : RANKS.usual)).length;
   return ranked
     .sort((one, other) => other.rank - one.rank || other.number - one.number)
     .slice(0, Math.min(STEPS_MAX - 1, Math.max(stepsMax - 1, needed)))
@@ -271,7 +333,7 @@ function chooseHelp(facts: FailureFacts, isLong: boolean): Action[] {
     ...(hint === undefined ? action('Hint', hintCommands?.next) : action('Hint', hint.text, false)),
     ...(hint !== undefined && hint.count > 1 && !isLong ? action('More', hintCommands?.next) : []),
     ...(needsPage ? action('Read', docs, false) : []),
-    ...(replay === '' ? action('Repeat', NO_REPLAY, false) : action('Repeat', replay)),
+    ...repeatAction(replay),
     ...action('Debug', debug),
     ...action('Report', reportPath, false),
   ];
@@ -285,13 +347,17 @@ function chooseTools(facts: FailureFacts, clause: BrokenClause | undefined): Act
   return [
     ...action('First', earlier?.command),
     ...action('Read', docs, false),
-    ...(replay === '' ? action('Repeat', NO_REPLAY, false) : []),
+    ...(replay === '' || debug !== undefined ? repeatAction(replay) : []),
     ...(debug === undefined
       ? explained('Set a breakpoint, and press F5 in VS Code. Or run this in a debugger:', withBreakpoint)
-      : [...action('Repeat', replay), ...action('Debug', debug)]),
+      : action('Debug', debug)),
     ...action('Report', reportPath, false),
     ...explained(clause ? 'To see which call went wrong:' : 'To get more help:', action('More', hintCommands?.next)),
   ];
+}
+
+function repeatAction(replay: string | undefined): Action[] {
+  return replay === '' ? action('Repeat', NO_REPLAY, false) : action('Repeat', replay);
 }
 
 function action(label: Action['label'], text: string | undefined, isCommand = true): Action[] {

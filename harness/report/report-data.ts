@@ -115,6 +115,3 @@ export const DATA_ID = 'report-data';
 
 /** The text in the place of an empty replay command. */
 export const NO_REPLAY = 'This test is hidden, so only your instructor can run it.';
-
-/** The heading of a violation that the head of a report leaves out, because it shows only the broken clause. */
-export const AFTER_CLAUSE = 'What the test found in this run, which may have another cause';

@@ -90,6 +90,11 @@ test('a shrunk run of another seed is announced above its replay command; the he
   expect(printReport(tinyReport(EVENTS))).not.toContain('smaller');
 });
 
+test('a report offers no hints if the cause may be in an earlier part', () => {
+  const earlier = { testId: 'lab1/put', command: 'grade lab1', isCause: false };
+  expect(printReport(tinyReport(EVENTS, { earlier }))).not.toContain('Hints:');
+});
+
 test('a heartbeat that changed the status of its receiver is not folded', () => {
   const events: ReportEvent[] = [
     { at: 10, actor: 'store 1', kind: 'send', data: { message: 1, to: 'store 2', type: 'heartbeat', summary: '' } },

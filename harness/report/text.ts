@@ -1,11 +1,10 @@
-import { shrunkRun } from '#harness/report/shrunk-run';
 import { omission } from '#harness/report/omission';
 import { whatToRead } from '#harness/report/what-to-read';
 import { type RunModel, runModelOf } from '#harness/report/model/run-model';
-import { type FailureReport, type ReportFault, AFTER_CLAUSE, NO_REPLAY } from '#harness/report/report-data';
+import type { FailureReport, ReportFault } from '#harness/report/report-data';
 import { describeMoment, regionTimeline } from '#harness/report/model/region-timeline';
 import { historyTitle } from '#harness/report/model/event-data';
-import { type FailureView, failureView } from '#harness/report/failure-view';
+import { type ReportView, reportView } from '#harness/report/failure-view';
 import { comparisonLines } from '#harness/report/text/comparison-table';
 import { storyTable } from '#harness/report/text/story-table';
 import { viewParagraphs } from '#harness/report/text/view-lines';
@@ -35,10 +34,10 @@ export function printReport(report: FailureReport, { width = DEFAULT_WIDTH }: { 
   const run = runModelOf(report);
   const { testId, seed } = report;
   const table = printTable(run, width);
-  const view = failureView(report);
+  const view = reportView(report);
   const sections = [
     ...viewParagraphs(view, { columns: width, rest: 'below' }).map((lines) => lines.join('\n')),
-    ...beyondView(report, view, width),
+    ...printRest(report, view, width),
     ...entryNotation(report),
     ...printPowerFailures(powerFailuresOf(report.events)),
     `Faults:\n${inOrder(report.faults).map(printFault).join('\n') || '  none'}`,
@@ -48,40 +47,32 @@ export function printReport(report: FailureReport, { width = DEFAULT_WIDTH }: { 
     ...printFinalStates(run),
   ];
   const text = [`${view.title}\n${testId}, seed ${seed}${view.isShrunk ? ' (shrunk)' : ''}`, ...sections].join('\n\n');
-  return `${wrapText(visibleText(text), width)}\n\n${visibleText(nextSteps(report, view, width))}\n`;
+  return `${wrapText(visibleText(text), width)}\n\n${visibleText(printActions(report, view, width))}\n`;
 }
 
-/** What the head of the report has left out: the inputs of the call, the whole message, and all steps. */
-function beyondView(report: FailureReport, { symptom, clause }: FailureView, width: number): string[] {
-  const { verdict, property, message, story, clues } = report;
-  const given = clues?.find((clue) => clue.kind === 'clause')?.given;
+function printRest({ story }: FailureReport, view: ReportView, width: number): string[] {
+  const { wholeCall, wholeMessage, hasMoreSteps } = view;
   const { header, steps } = storyTable(story, width);
-  const hasAllSteps = story.actors.length === 0 || symptom?.steps.length === story.steps.length - 1;
-  const title = symptom === undefined ? `${AFTER_CLAUSE} (${verdict}: ${property})` : 'The whole message';
   const table = story.comparison === undefined ? [] : comparisonLines(story.comparison, width);
   return [
-    ...(clause === undefined || given === clause.given ? [] : [`The call in step ${clause.step}:\n${indent(given!)}`]),
-    ...(symptom?.message === message.trimEnd() ? [] : [[`${title}:`, indent(message), ...table].join('\n')]),
-    ...(hasAllSteps ? [] : [['All steps:', ...(header === '' ? [] : [header]), ...steps.flat()].join('\n')]),
-  ];
+    wholeCall && [`${wholeCall.title}:`, indent(wholeCall.text)],
+    wholeMessage && [`${wholeMessage.title}:`, indent(wholeMessage.text), ...table],
+    hasMoreSteps && ['All steps:', ...(header === '' ? [] : [header]), ...steps.flat()],
+  ].flatMap((lines) => (lines ? lines.join('\n') : []));
 }
 
-/** The commands that repeat the run or show hints, and what to read. */
-function nextSteps(report: FailureReport, { withheld, actions }: FailureView, width: number): string {
-  const { replay, hint, hintCommands } = report;
-  const debug = actions.find(({ label }) => label === 'Debug');
-  const isHintSkipped = hint !== undefined && withheld === undefined;
+function printActions(report: FailureReport, { withheld, actions, hintCommands }: ReportView, width: number): string {
+  // The text does not have the first hint, which the terminal has shown.
+  const hints = hintCommands?.[report.hint !== undefined && withheld === undefined ? 'first' : 'next'];
   const labelled = (label: string, lines: readonly string[]): string[] =>
     lines.map((line, i) => `${(i === 0 ? `${label}:` : '').padEnd(LABEL_WIDTH)}${line}`);
   return [
-    ...shrunkRun(report).flatMap((note) => wrap(note, width)),
-    ...labelled('First', report.earlier?.command ? [report.earlier.command] : []),
-    ...labelled('Repeat', [replay || NO_REPLAY]),
-    ...(debug === undefined
-      ? []
-      : labelled('Debug', [...(debug.purpose ? wrap(debug.purpose, width - LABEL_WIDTH) : []), debug.text])),
+    ...actions.flatMap(({ label, purpose, text }) => [
+      ...(purpose === undefined ? [] : wrap(purpose, width)),
+      ...labelled(label, [text]),
+    ]),
     ...labelled('Read', wrap(whatToRead(report), width - LABEL_WIDTH)),
-    ...(hintCommands === undefined ? [] : labelled('Hints', [hintCommands[isHintSkipped ? 'first' : 'next']])),
+    ...labelled('Hints', hints === undefined ? [] : [hints]),
   ].join('\n');
 }
 

@@ -25,6 +25,11 @@ export class SubjectNotes {
     this.simulation.note(this.actor, 'call', () => ({ what: what(), actorKind: this.actorKind, ...more?.() }));
   }
 
+  /** Records a step of the test that is no call of the solution. See `CallNote.isSentence`. */
+  tell(sentence: () => string): void {
+    this.call(sentence, () => ({ isSentence: true }));
+  }
+
   result(describe: () => string | ResultNote): void {
     this.simulation.note(this.actor, 'result', () => asNote(describe()));
   }

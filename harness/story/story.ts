@@ -19,7 +19,7 @@ export interface Story {
 }
 
 export const STEPS_MAX = 7;
-/** The maximum number of characters of `Step.say`. */
+/** The maximum number of characters of `Step.say` in a figure. */
 export const SENTENCE_MAX = 200;
 export const MESSAGES_MAX = 2;
 export const ACTORS_MAX = 5;
@@ -98,6 +98,8 @@ export interface Step {
   readonly isBroken?: boolean;
   /** Whether a short screen should leave out this step first. */
   readonly isMinor?: boolean;
+  /** Whether a node becomes leader in this step. Later steps depend on that, so a short screen tries to keep it. */
+  readonly isElection?: boolean;
   /** The index of the event in the report that this step tells of. */
   readonly event?: number;
   /** The number of the step that this one continues, from 1. Default: the previous step. */

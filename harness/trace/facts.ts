@@ -55,6 +55,8 @@ export type LogFacts = { entries: readonly EntryPosition[]; snapshot?: EntryPosi
 export type CallNote = {
   /** `propose "x"`. */
   what: string;
+  /** Whether `what` is a sentence without its period, about something else than a call: `a batch reads 3 keys`. */
+  isSentence?: boolean;
   /** Describes what the function gets from a fake, such as a ready. */
   input?: string;
   /** Identifies the call for `CheckSubject.call`. */

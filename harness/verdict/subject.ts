@@ -31,6 +31,8 @@ export interface CheckSubject {
    */
   readonly rejects?: 'write' | 'message' | 'answer' | undefined;
   readonly comparison?: readonly ComparedValues[] | undefined;
+  /** The place in the literature that states the rule. Only reports show it. */
+  readonly references?: string | undefined;
 }
 
 /** An expected value and the value that the check has found, both printed. `label` may be empty. */
@@ -115,6 +117,7 @@ const FIELDS: Readonly<Record<keyof CheckSubject, Test>> = {
   requests: optional(listOf(objectWith({ actor: isText, operation: Number.isSafeInteger }))),
   rejects: optional((value) => value === 'write' || value === 'message' || value === 'answer'),
   comparison: optional(listOf(objectWith({ label: isText, expected: isText, yours: isText }))),
+  references: optional(isText),
 };
 
 export function isSubject(value: unknown): value is CheckSubject {

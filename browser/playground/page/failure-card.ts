@@ -68,13 +68,11 @@ export function failureCard(
   );
 }
 
-/** The marked line, or the function of the clause, or the line that threw. A stub is no mistake. */
+/** The line that the editor underlines. A stub is no mistake. */
 export function markedLine(test: TestResult, details: FailureDetails | undefined): MarkedLine | undefined {
   if (details === undefined || details.help.stub !== undefined) return undefined;
-  const { line, clause, stack } = failureView(resultFacts(test, TYPEKV_GRADER.help, details.report));
-  const clue = line ?? clause;
-  const place = clue?.place ?? stack[0];
-  return place && { path: place.file.replace(/^labs\//, ''), line: place.line, isGuess: clue?.kind === 'guess' };
+  const place = failureView(resultFacts(test, TYPEKV_GRADER.help, details.report)).underlined;
+  return place && { path: place.file.replace(/^labs\//, ''), line: place.line, isGuess: place.isGuess };
 }
 
 /** The card that shows what correct code did in one run. */

@@ -94,5 +94,6 @@ export function showRow<Value>(
 ): Values[string] {
   const texts = row.map((value) => showSafely(value, show));
   if (texts[0] !== texts[1] || equalValues(row[0], row[1])) return texts as [unknown, unknown];
-  return printBoth(row[0], row[1], () => texts[0] ?? 'nothing');
+  const both = printBoth(row[0], row[1], () => texts[0] ?? 'nothing');
+  return row.length === 2 ? both : [...both, texts[2]];
 }

@@ -11,7 +11,7 @@ import type { KeyRange } from '#kit/engine';
 import { printTimestamp } from '#kit/timestamp';
 
 import { describeTransaction, isSameTransaction } from './committed-changes';
-import { describeChangeAt } from './compare-changes';
+import { describeChangeAt, listBriefly } from './compare-changes';
 import { loadCode } from './source-history';
 
 /** The maximum number of transactions, and of changes per transaction, that a failure message shows. */
@@ -34,7 +34,7 @@ export class CheckedMerger {
       resolvedIn: { call: (asked: KeyRange) => `resolvedIn(${printKeys(asked)})`, result: printTimestamp },
       add: {
         call: (asked: KeyRange, found: { changes: readonly Change[]; resolved: bigint }) =>
-          `add(${printKeys(asked)}): ${found.changes.map(describeChangeAt).join(', ') || 'no changes'}; ` +
+          `add(${printKeys(asked)}): ${listBriefly(found.changes.map(describeChangeAt)) || 'no changes'}; ` +
           `resolved ${printTimestamp(found.resolved)}`,
       },
       take: { call: () => 'take()', result: describeTaken },

@@ -76,3 +76,11 @@ function describeDifferences(why: string, missing: readonly string[], unexpected
   ];
   return `${why}\n${indentedSome(lines)}`;
 }
+
+const ITEMS_MAX = 3;
+
+/** The first items of a list, and the number of the others. Empty if there are no items. */
+export function listBriefly(items: readonly string[], separator = ', '): string {
+  const more = items.length > ITEMS_MAX + 1 ? [`and ${items.length - ITEMS_MAX} more`] : items.slice(ITEMS_MAX);
+  return [...items.slice(0, ITEMS_MAX), ...more].join(separator);
+}

@@ -14,11 +14,18 @@ import type { Change } from '#kit/changes/change';
 import type { RegionChanges, RegionFeedHost, RegionFeedOptions } from '#kit/changes/region-feed-host';
 import type { Engine, WriteBatch } from '#kit/engine';
 import type { Runtime } from '#kit/runtime';
-import { describeBatch } from '#kit/store/describe-record';
+import { batchItems } from '#kit/store/describe-record';
 import { printTimestamp } from '#kit/timestamp';
 import { returns } from '#harness/trace/facts';
 
-import { type ExpectedChange, checkChanges, compareChanges, describeChangeAt, versionOf } from './compare-changes';
+import {
+  type ExpectedChange,
+  checkChanges,
+  compareChanges,
+  describeChangeAt,
+  listBriefly,
+  versionOf,
+} from './compare-changes';
 import { CountedReader } from './counted-reader';
 
 interface RegionService {
@@ -97,7 +104,13 @@ export class FeedRegion {
   /** The region applies a batch. */
   async apply(...batch: WriteBatch): Promise<void> {
     this.context.simulation.note(this.store.actor, 'call', () => ({
-      what: `the region applies: ${describeBatch(batch)}`,
+      what: `the region applies \`${
+        listBriefly(
+          batchItems(batch).map(({ text }) => text),
+          '; ',
+        ) || 'nothing'
+      }\``,
+      isSentence: true,
     }));
     await this.store.service!.engine.write(batch, { sync: true });
     this.log.push(batch);
@@ -290,5 +303,5 @@ function describeFound({
   readonly changes: readonly Change[];
   readonly resolved: bigint;
 }): string {
-  return `${changes.map(describeChangeAt).join(', ') || 'no changes'}; resolved ${printTimestamp(resolved)}`;
+  return `${listBriefly(changes.map(describeChangeAt)) || 'no changes'}; resolved ${printTimestamp(resolved)}`;
 }

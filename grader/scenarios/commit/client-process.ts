@@ -113,12 +113,12 @@ export class ClientProcess {
     const number = ++this.requests;
     const fates = this.fates.flatMap((fateOf) => fateOf(number, node.id) ?? []);
     for (const fate of fates) {
-      const what = `The request "${printRequest({ name, method, request })}" ${fate}.`;
+      const what = `${client.actor}'s request \`${printRequest({ name, method, request })}\` ${fate}`;
       cluster.context.recordRequestFault(
         clientAddress(client.id),
         `${name} from ${client.actor} to ${actorName(node.id)} ${fate}`,
       );
-      simulation.note(client.actor, 'call', () => ({ what }));
+      simulation.note(client.actor, 'call', () => ({ what, isSentence: true }));
     }
     if (fates.includes(SPLIT)) for (const key of SPLIT_KEYS) cluster.store.split(key);
     const reply = await this.suffer(

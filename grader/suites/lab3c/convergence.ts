@@ -127,7 +127,7 @@ class ConvergingCluster {
     for (const order of cluster.orders.slice(known)) {
       const text = `region ${cluster.regions[position]!.region.id}: ${describeOrder(order)}`;
       this.lastOrders = [...this.lastOrders, text].slice(-ORDERS_SHOWN);
-      this.notes.call(() => text);
+      this.notes.tell(() => `the scheduler gives the order \`${text}\``);
     }
   }
 

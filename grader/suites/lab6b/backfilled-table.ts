@@ -71,7 +71,7 @@ export class BackfilledTable {
    * @param v the new value; `undefined` deletes the row
    */
   write(id: number, v: number | undefined): void {
-    this.notes.call(
+    this.notes.tell(
       () => `another transaction ${v === undefined ? `deletes row ${id}` : `writes row ${id} with v = ${v}`}`,
     );
     this.writtenAt.set(id, ++this.writes);
@@ -87,7 +87,7 @@ export class BackfilledTable {
 
   /** Another transaction writes a row, and its `v` stays the same. So it need not write the entry. */
   touch(id: number): void {
-    this.notes.call(() => `another transaction writes row ${id}, and leaves v and the entry as they are`);
+    this.notes.tell(() => `another transaction writes row ${id}, and leaves v and the entry as they are`);
     this.writtenAt.set(id, ++this.writes);
   }
 
@@ -143,7 +143,7 @@ export class BackfilledTable {
         );
         this.lastRead = inRange.slice(0, limit);
         const found = this.lastRead.map(({ key, value }) => ({ key: key.slice(), value }));
-        this.notes.call(() => `a batch reads ${found.length} keys, at most ${limit}`);
+        this.notes.tell(() => `a batch asks for at most ${limit} rows, and gets ${found.length}`);
         return found;
       },
       addEntries: async (index, rows) => {

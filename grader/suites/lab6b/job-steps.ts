@@ -7,6 +7,8 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { type ScriptedCode, loadCode } from '#grader/scenarios/raft/scripted-node';
 import { f1 } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
+import { SENTENCE_MAX } from '#harness/story/story';
+import { RunFailed, shorten } from '#harness/verdict/verdict';
 import { numbersTable } from '#harness/scenario/sql/numbers-table';
 import { TypeKVError } from '#kit/errors';
 import { SqlError } from '#kit/sql/errors';
@@ -163,7 +165,8 @@ async function errorOf(code: ScriptedCode, schema: SharedSchema, job: IndexJob):
   try {
     return void (await runIndexJob(schema.host, job));
   } catch (error) {
-    schema.note(`runIndexJob rejects: ${String(error)}`);
+    // The verdict of a check is no result of the solution.
+    if (!RunFailed.is(error)) schema.note(`runIndexJob rejects with \`${shorten(String(error), SENTENCE_MAX)}\``);
     return error as Error;
   }
 }

@@ -10,6 +10,7 @@ import type { BackfillBatch, SchemaHost } from '#kit/sql/schema-host';
 import type { Table } from '#kit/sql/table';
 import { contains } from '#kit/store/key-range';
 import { Unavailable } from '#kit/unavailable';
+import { quantity } from '#kit/quantity';
 
 import { INDEX, checkStep, hasTable, jobsIn, stateAfterStep, stateIn } from './job-rules';
 
@@ -94,9 +95,9 @@ export class SharedSchema {
     return this.schema;
   }
 
-  note(line: string): void {
-    this.history.push(line);
-    this.notes.call(() => line);
+  note(sentence: string): void {
+    this.history.push(sentence);
+    this.notes.tell(() => sentence);
   }
 
   /** Applies a valid schema change by another node, without checking it. */
@@ -155,7 +156,7 @@ export class SharedSchema {
       liveNodes: async () => ['a', 'b'],
       readSchema: async () => {
         await this.call('readSchema');
-        this.note(`readSchema: ${this.shown()}`);
+        this.note(`readSchema returns: ${this.shown()}`);
         return this.schema;
       },
       changeSchema: (edit) => this.change(edit),
@@ -169,7 +170,7 @@ export class SharedSchema {
         await this.call('deleteEntries');
         this.checkIds('deleteEntries', table.id, index.id);
         const state = stateIn(this.schema);
-        this.note(`deleteEntries: ${this.shown()}`);
+        this.note(`deleteEntries is called in this state: ${this.shown()}`);
         check(state === 'absent' || state === 'delete-only', 'steps of a job', () =>
           this.describe(`The entries of the index were deleted when it was ${state}. Other nodes may still read them.`),
         );
@@ -194,10 +195,10 @@ export class SharedSchema {
     edit(this.schema);
     await this.call('changeSchema');
     const edited = edit(this.schema);
-    if (edited === this.schema) return this.note('changeSchema: no change');
+    if (edited === this.schema) return this.note('changeSchema changes nothing');
     const [before, after] = [this.schema, frozen({ ...edited, version: this.schema.version + 1 })];
     this.schema = after;
-    this.note(`changeSchema: ${this.shown()}`);
+    this.note(`changeSchema stores: ${this.shown()}`);
     checkStep(before, after, this.progress, (problem) => this.describe(problem));
     // The change has taken effect, and now waits for the other nodes.
     await this.call('changeSchema');
@@ -225,7 +226,7 @@ export class SharedSchema {
       commit: () =>
         inTurn('commit', () => {
           if (rows > 0) this.failIn('commit');
-          this.note(`commit: a batch of the backfill, with ${rows} rows`);
+          this.note(`the backfill commits a batch with ${quantity(rows, 'row')}`);
           if (isInTime && rows > 0) this.progress = { ...this.progress, isFilled: true };
           return true;
         }),
@@ -234,7 +235,7 @@ export class SharedSchema {
 
   private failIn(call: 'addEntries' | 'commit'): void {
     if (this.failure?.in !== call) return;
-    this.note(`${call}: throws the SqlError ${this.failure.code}`);
+    this.note(`the batch's ${call} throws the SqlError ${this.failure.code}`);
     this.progress = { ...this.progress, isImpossible: true };
     throw new SqlError(this.failure.code, 'HY000', 'the index cannot be built');
   }

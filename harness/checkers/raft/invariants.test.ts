@@ -88,8 +88,10 @@ function check(invariant: RaftInvariant, views: readonly Partial<NodeView>[]): s
     for (const change of changesOf(views)) invariant.check(change);
     return [];
   } catch (error) {
-    expect((error as Error).message).toMatch(/\(Ongaro & Ousterhout 2014, .*(section|figure)/);
-    return [(error as RunFailed).failure.property];
+    const { property, message, subject } = (error as RunFailed).failure;
+    expect(subject?.references).toMatch(/^Ongaro & Ousterhout \(2014\), .*(section|figure)/);
+    expect(message).not.toContain('Ongaro');
+    return [property];
   }
 }
 

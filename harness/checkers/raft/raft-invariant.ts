@@ -18,5 +18,6 @@ export interface RaftInvariant {
 
 /** @param section the place in the Raft paper: `figure 3; section 5.2` */
 export function violated(property: Property, section: string, message: string, about?: DescribeSubject): RunFailed {
-  return violation(property, `${message} (Ongaro & Ousterhout 2014, ${section}.)`, [], about);
+  const references = `Ongaro & Ousterhout (2014), ${section}`;
+  return violation(property, message, [], () => ({ ...about?.(), references }));
 }

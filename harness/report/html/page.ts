@@ -1,6 +1,6 @@
 import { commandLine } from '#harness/look/copy-button';
 import { entryNotation } from '#harness/report/entry-notation';
-import { type FailureView, type Symptom, failureView } from '#harness/report/failure-view';
+import { type FailureView, type ReportView, type Symptom, reportView } from '#harness/report/failure-view';
 import { renderView } from '#harness/report/html/render-view';
 import { jsonForScript, escapeMarkup as text } from '#harness/story/html/escape';
 import { renderPowerFailures } from '#harness/report/html/files-picture';
@@ -8,10 +8,9 @@ import { powerFailuresOf } from '#harness/report/model/files';
 import { describeMoment, regionTimeline } from '#harness/report/model/region-timeline';
 import { historyTitle } from '#harness/report/model/event-data';
 import { omission } from '#harness/report/omission';
-import { shrunkRun } from '#harness/report/shrunk-run';
 import { standalonePage } from '#harness/report/html/standalone-page';
 import { STYLE } from '#harness/report/html/style';
-import { DATA_ID, type FailureReport, type ReportFault, AFTER_CLAUSE, NO_REPLAY } from '#harness/report/report-data';
+import { DATA_ID, type FailureReport, type ReportFault } from '#harness/report/report-data';
 import { inline, sentence } from '#harness/story/html/markup';
 import { renderStory } from '#harness/story/html/render-story';
 import { quantity } from '#kit/quantity';
@@ -36,12 +35,12 @@ export function renderReport(report: FailureReport, bundle: string): string {
  * @param site the URL of the course's pages, if the report can link to them
  */
 export function reportBody(report: FailureReport, data = jsonForScript(report), site?: string): string {
-  const view = failureView(report);
+  const view = reportView(report);
   return `<main>
 ${header(report, view)}
 ${renderView(view)}
-${nextActions(report, view, site)}
-${beyondView(report, view)}
+${renderActions(report, view, site)}
+${renderRest(report, view)}
 <details id="trace"><summary><b>Raw trace</b> <span>All ${quantity(report.events.length, 'event')}</span></summary>
 ${notes(omission(report))}
 ${renderPowerFailures(powerFailuresOf(report.events))}
@@ -69,40 +68,33 @@ function subtitle({ story, message }: Symptom): string {
   return `<p class="subtitle">${summary === undefined ? text(message) : sentence(summary)}</p>`;
 }
 
-/** What the head of the page has left out: the inputs of the call, the whole message, and the story. */
-function beyondView(report: FailureReport, { symptom, clause }: FailureView): string {
-  const { verdict, property, message, story, clues } = report;
-  const given = clues?.find((clue) => clue.kind === 'clause')?.given;
-  const folded = (title: string, markup: string): string =>
-    `<details class="more"><summary>${text(title)}</summary>${markup}</details>`;
-  const whole = `<pre>${text(message)}</pre>${symptom?.story === undefined ? renderStory(story) : ''}`;
-  const isComplete = symptom?.story !== undefined && !symptom.isAbridged && story.summary === undefined;
+function renderRest(report: FailureReport, { symptom, wholeCall, wholeMessage }: ReportView): string {
+  // If the head has the story, its picture has all steps.
+  const story = symptom?.story === undefined ? renderStory(report.story) : '';
   return [
-    clause === undefined || given === clause.given
-      ? ''
-      : folded(`The call in step ${clause.step}`, `<p>${inline(given!)}</p>`),
-    isComplete ? '' : folded(symptom ? 'The whole message' : `${AFTER_CLAUSE} (${verdict}: ${property})`, whole),
+    wholeCall ? folded(wholeCall.title, `<p>${inline(wholeCall.text)}</p>`) : '',
+    wholeMessage
+      ? folded(wholeMessage.title, `<pre>${text(wholeMessage.text)}</pre>${story}`)
+      : story && folded('All steps', story),
     notes(entryNotation(report)),
   ].join('');
+}
+
+function folded(title: string, markup: string): string {
+  return `<details class="more"><summary>${text(title)}</summary>${markup}</details>`;
 }
 
 function notes(sentences: readonly string[]): string {
   return sentences.map((note) => `<p class="note">${text(note)}</p>`).join('');
 }
 
-/** What the reader can do next. */
-function nextActions(report: FailureReport, view: FailureView, site: string | undefined): string {
-  const { replay, references, docs } = report;
-  const debug = view.actions.find(({ label }) => label === 'Debug');
-  const repeat = replay === '' ? text(NO_REPLAY) : commandLine(text(replay));
+function renderActions(report: FailureReport, view: ReportView, site: string | undefined): string {
+  const { references, docs } = report;
   const actions = [
-    report.earlier?.command ? action('First', commandLine(text(report.earlier.command))) : '',
-    action('Repeat', notes(shrunkRun(report)) + repeat),
-    debug === undefined
-      ? ''
-      : action('Debug', notes(debug.purpose ? [debug.purpose] : []) + commandLine(text(debug.text))),
-    view.actions.some(({ label }) => label === 'Hint') ? hintAction(report) : '',
-    view.withheld === undefined ? '' : closedHintAction(report),
+    ...view.actions.map(({ label, purpose, text: words, isCommand }) =>
+      action(label, notes(purpose ? [purpose] : []) + (isCommand ? commandLine(text(words)) : text(words))),
+    ),
+    hintAction(report, view),
     action('Read', (docs ? docsLink(docs, site) : '') + notes(references ? [references] : [])),
     view.title === report.title ? '' : action('Test', text(report.title)),
   ];
@@ -113,19 +105,13 @@ function action(name: string, markup: string): string {
   return `<div><dt>${name}</dt><dd>${markup}</dd></div>`;
 }
 
-function hintAction({ hint, hintCommands }: FailureReport): string {
+function hintAction({ hint }: FailureReport, { hintCommands, withheld }: ReportView): string {
   if (hintCommands === undefined) return '';
   const next = commandLine(text(hintCommands.next));
   if (hint === undefined) return action('Hints', next);
+  if (withheld !== undefined) return action('Hints', folded('Show a hint', inline(hint.text)) + next);
   if (hint.count === 1) return action('Hint', inline(hint.text));
-  const more = `<details class="more"><summary>Next hint</summary>${next}</details>`;
-  return action(`Hint 1 of ${hint.count}`, inline(hint.text) + more);
-}
-
-function closedHintAction({ hint, hintCommands }: FailureReport): string {
-  if (hintCommands === undefined) return '';
-  const first = hint && `<details class="more"><summary>Show a hint</summary>${inline(hint.text)}</details>`;
-  return action('Hints', (first ?? '') + commandLine(text(hintCommands.next)));
+  return action(`Hint 1 of ${hint.count}`, inline(hint.text) + folded('Next hint', next));
 }
 
 /** @param docs `docs/lab1.md#requests` */

@@ -1,6 +1,10 @@
 import type { Anomaly, AnomalyOperation, AnomalyTransaction } from '#harness/verdict/anomaly';
-import { ACTORS_MAX, type Cell, SENTENCE_MAX, STEPS_MAX, type Step, type Story } from '#harness/story/story';
+import { ACTORS_MAX, type ActorState, type Cell, STEPS_MAX, type Step, type Story } from '#harness/story/story';
 
+import type { FailedRun } from './failed-run';
+import { isRequest } from './focus';
+import { reactionsIn } from './grouping';
+import { eventsOfKind, isElection } from './reactions';
 import { capitalized, clipped } from './wording';
 
 const DATABASE = 'database';
@@ -16,33 +20,22 @@ export function anomalyStory(anomaly: Anomaly, faults: readonly Step[]): Story {
   const { moments, name, explanation } = anomaly;
   const transactions = anomaly.transactions.slice(-(ACTORS_MAX - 1));
   const timed = moments
-    .flatMap((moment) =>
-      transactions.flatMap((transaction) => stepAt(moment, transaction).map((step) => ({ moment, step }))),
-    )
+    .flatMap((moment, i) => transactions.flatMap((each) => stepAt(moment, each) ?? []).map((step) => ({ i, step })))
     .slice(-(STEPS_MAX - 1 - faults.length));
-  const versionsUpTo = (position: number): { rows: Record<string, Cell[]> } => ({
-    rows: versionRows(anomaly, position),
-  });
   return {
     actors: [
       ...transactions.map((transaction) => ({ name: transaction.name, kind: 'client' as const, state: {} })),
-      { name: DATABASE, kind: 'machine', state: versionsUpTo(moments.indexOf(timed[0]?.moment ?? '') - 1) },
+      { name: DATABASE, kind: 'machine', state: versionsUpTo(anomaly, (timed[0]?.i ?? 0) - 1) },
     ],
     steps: [
-      ...timed.map(({ moment, step }) => ({
-        ...step,
-        state: { ...step.state, [DATABASE]: versionsUpTo(moments.indexOf(moment)) },
-      })),
+      ...timed.map(({ i, step }) => ({ ...step, state: { ...step.state, [DATABASE]: versionsUpTo(anomaly, i) } })),
       ...faults,
-      {
-        say: clipped(`${capitalized(name)}${explanation.length === 0 ? '.' : `: ${explanation[0]}`}`, SENTENCE_MAX),
-        isBroken: true,
-      },
+      { say: capitalized(explanation.length === 0 ? `${name}.` : `${name}: ${explanation[0]}`), isBroken: true },
     ],
   };
 }
 
-function stepAt(moment: string, { name, start, commit, status, operations }: AnomalyTransaction): Step[] {
+function stepAt(moment: string, { name, start, commit, status, operations }: AnomalyTransaction): Step | undefined {
   const ofKind = (kind: AnomalyOperation['kind']): AnomalyOperation[] =>
     operations.filter((each) => each.kind === kind).sort((left, right) => Number(right.isWrong) - Number(left.isWrong));
   const listed = (list: readonly AnomalyOperation[]): string =>
@@ -54,37 +47,50 @@ function stepAt(moment: string, { name, start, commit, status, operations }: Ano
   const [reads, writes] = [ofKind('read'), ofKind('write')];
   if (moment === commit) {
     const say = `${capitalized(name)} commits ${writes.length === 0 ? '' : `${listed(writes)} `}at ${commit}.`;
-    return [
-      {
-        say,
-        messages: [{ from: name, to: DATABASE, label: 'commit', is: 'ok' }],
-        ...knows({ text: `committed at ${commit}`, is: 'safe' }),
-      },
-    ];
+    const messages = [{ from: name, to: DATABASE, label: 'commit', is: 'ok' } as const];
+    return { say, messages, ...knows({ text: `committed at ${commit}`, is: 'safe' }) };
   }
-  if (moment !== start) return [];
+  if (moment !== start) return undefined;
   const deeds = [
     ...(reads.length === 0 ? [] : [`reads ${listed(reads)}`]),
     ...(commit !== undefined || writes.length === 0
       ? []
       : [`writes ${listed(writes)}, ${status === 'aborted' ? 'but aborts' : 'with an unknown outcome'}`]),
   ];
-  return [
-    {
-      say: `${capitalized(name)} starts at ${start}${deeds.map((deed) => `, and ${deed}`).join('')}.`,
-      messages: reads.slice(0, 1).map(({ value }) => ({ from: DATABASE, to: name, label: clipped(value, 28) })),
-      ...knows({ text: `reads as of ${start}`, ...(reads[0]?.isWrong === true && { is: 'bad' }) }),
-    },
-  ];
+  return {
+    say: `${capitalized(name)} starts at ${start}${deeds.map((deed) => `, and ${deed}`).join('')}.`,
+    messages: reads.slice(0, 1).map(({ value }) => ({ from: DATABASE, to: name, label: clipped(value, 28) })),
+    ...knows({ text: `reads as of ${start}`, ...(reads[0]?.isWrong === true && { is: 'bad' }) }),
+  };
 }
 
 /** The versions of each key that are committed up to a position in `moments`. */
-function versionRows({ versions, moments }: Anomaly, position: number): Record<string, Cell[]> {
+function versionsUpTo({ versions, moments }: Anomaly, position: number): ActorState {
   const keys = [...new Set(versions.map(({ key }) => key))].slice(0, KEYS_MAX);
   const cells = (key: string): Cell[] =>
     versions
       .filter((each) => each.key === key && moments.indexOf(each.version) <= position)
       .slice(-VERSIONS_MAX)
       .map(({ value, version }) => ({ text: clipped(value, 24), note: `at ${version}` }));
-  return Object.fromEntries(keys.map((key) => [key, cells(key)]));
+  return { rows: Object.fromEntries(keys.map((key) => [key, cells(key)])) };
+}
+
+/** Tells the longest held wait that has ended during an operation of the violation, and the elections in that wait. */
+export function heldWaitStep({ events, illegalOperations }: Pick<FailedRun, 'events' | 'illegalOperations'>): Step[] {
+  const all = reactionsIn(events);
+  const illegal = all.filter((each) => illegalOperations.some((name) => isRequest(each, name)));
+  const [wait] = all
+    .flatMap((each) => eventsOfKind(each, 'fault').filter(({ data }) => data.heldMs))
+    .filter(({ index }) =>
+      illegal.some((each) => each.events[0]!.index < index && index < (each.end?.index ?? Infinity)),
+    )
+    .sort((left, right) => right.data.heldMs! - left.data.heldMs!);
+  if (wait === undefined) return [];
+  const elections = all.filter(
+    (each) => isElection(each) && each.at <= wait.at && each.at >= wait.at - wait.data.heldMs! * 1000,
+  );
+  // Several regions of a store count once.
+  const leaders = elections.map(({ node }) => node).filter((node, i, nodes) => node !== nodes[i - 1]);
+  const meanwhile = leaders.length === 0 ? '' : ` New leaders in that time: ${leaders.join(', then ')}.`;
+  return [{ say: `${capitalized(wait.data.what)}.${meanwhile}`, fault: 'held' }];
 }

@@ -117,7 +117,7 @@ export class CauseSearch {
     const deadEnd = unanswered.deadEnd();
     const isLost = (each: Reaction): boolean => each.cause === 'loss' && remarks.get(each) !== 'routine';
     const hasOwnEnd = deadEnd !== undefined || unanswered.disturbances().length > 0;
-    const losses = earlier.filter((each) => isLost(each) && (!hasOwnEnd || unanswered.has(each)));
+    const losses = earlier.filter((each) => isLost(each) && (!hasOwnEnd || unanswered.reactions.includes(each)));
     for (const last of [...losses, deadEnd ?? []].flat()) {
       const silence = silenceAfter(last, all, run.events.at(-1)!.at);
       if (silence !== undefined && nodes.includes(silence.from) && !isClientActor(silence.to)) return silence;

@@ -16,6 +16,7 @@ import {
   contentOf,
   earlySend,
   eventsOfKind,
+  isElection,
   namesKey,
   requestIn,
 } from './reactions';
@@ -55,7 +56,7 @@ export function deedsOf(reaction: Reaction, telling: Telling): Deed[] {
   const isPlain = reaction.cause === 'request' && !subject.isOwnLab && reaction !== focus?.clause;
   if (isPlain && !(telling.showsSync && isUnsynced(reaction))) return [];
   const byKind = { change: tellChange, message: tellMessage, write: tellWrite, answer: tellAnswer };
-  const first = reaction.changes.get('role') === 'leader' ? (['change'] as const) : [];
+  const first = isElection(reaction) ? (['change'] as const) : [];
   const kinds = new Set([...first, ...subject.deeds, 'answer', 'message', 'change', 'write'] as const);
   return [...kinds]
     .flatMap((kind) => byKind[kind](reaction, telling) ?? [])
@@ -85,7 +86,13 @@ function tellChange(reaction: Reaction, telling: Telling): Deed | undefined {
   const field = subject.fields.flatMap((each) => [...changes.keys()].filter((name) => isField(name, each, subject)))[0];
   const isRoleFirst = role !== undefined && (role !== 'follower' || field === undefined || field === 'role');
   if (role === 'leader') return { text: term ? `leads term ${term}` : 'becomes leader', index, impliesCause: true };
-  if (isRoleFirst) return { text: `becomes ${role}${changes.has('term') ? ` in term ${term}` : ''}`, index };
+  const inTerm = changes.has('term') ? ` in term ${term}` : '';
+  const isCounted = telling.told.some((each) => isElection(each) && each.input?.by === reaction);
+  const isNeeded = Number(changes.get('vote')) > 0 && (isCounted || subject.fields[0] === 'vote');
+  if (isNeeded && role !== 'candidate')
+    return { text: `votes for node ${changes.get('vote')}${inTerm}`, index, isNeeded, impliesCause: isCounted };
+  // The new role causes the messages, although the trace may have them first.
+  if (isRoleFirst) return { text: `becomes ${role}${inTerm}`, index: index - 1, isNeeded };
   const isProgress = subject.progressFields.has(field ?? '');
   // What a leader sends says more than its bookkeeping.
   if (
@@ -140,17 +147,17 @@ function tellMessage(reaction: Reaction, telling: Telling): Deed | undefined {
   const deed = isReply && send.data.term !== undefined && content !== '' ? `answers ${quoted(content)}` : undefined;
   const text =
     deed ?? (isForwarded ? `forwards it to ${whom}` : `sends ${quotedMessage(send.data, telling)} to ${whom}`);
-  const { isNeeded, suffix } = earliness(reaction, send, telling);
+  const suffix = earliness(reaction, send, telling);
   const isRejected = send.kind === 'attempt' || (isReply && reaction === telling.focus?.clause);
-  return { text: text + suffix, index: send.index, isNeeded: isNeeded || isRejected };
+  return { text: text + suffix, index: send.index, isNeeded: suffix !== '' || isRejected };
 }
 
 /** Raft may send some messages during a write, so this is told only if the check rejects a message. */
-function earliness(reaction: Reaction, send: Send, { subject }: Telling) {
+function earliness(reaction: Reaction, send: Send, { subject }: Telling): string {
   const count = (kind: 'write' | 'written') =>
     eventsOfKind(reaction, kind).filter(({ index }) => index < send.index).length;
-  const isNeeded = (subject.isOwnLab || subject.rejects === 'message') && count('written') < count('write');
-  return { isNeeded, suffix: isNeeded ? ' before the write is durable' : '' };
+  const isEarly = (subject.isOwnLab || subject.rejects === 'message') && count('written') < count('write');
+  return isEarly ? ' before the write is durable' : '';
 }
 
 export function quotedMessage(
@@ -201,38 +208,49 @@ function tellWrite(reaction: Reaction, telling: Telling): Deed | undefined {
   const write = ownWrite(reaction, subject);
   if (write === undefined) return undefined;
   const { index, data } = write;
-  const [verb, what] = tellBatch(data.batch ?? [], telling);
-  if (reaction.cause === 'timer' && subject.isScripted && verb === 'writes')
-    return { text: `has ${what} on its disk`, index };
+  const batch = data.batch ?? [];
+  if (reaction.cause === 'timer' && subject.isScripted && batch.every(({ verb }) => verb === 'put'))
+    return { text: `has ${quotedBatch(batch, telling) ?? nameRecords(batch, telling)} on its disk`, index };
   const isRisky = data.sync === false && isUnsynced(reaction) && (showsSync === true || reaction === focus?.clause);
   const isMistake = reaction.cause === 'request' && (isRisky || reaction === focus?.clause);
   const { length } = eventsOfKind(reaction, 'write');
   const count = isMistake && length > 1 ? ` (1 of ${length} writes)` : '';
-  const text = `${verb} ${what}${isRisky ? ' without sync' : ''}${count}`;
+  const text = `${tellBatch(batch, telling)}${isRisky ? ' without sync' : ''}${count}`;
   return { text, index, isNeeded: isMistake || (subject.isOwnLab && earlySend(reaction) !== undefined) };
 }
 
-/** A long batch is reduced to the key or entry that the violation is about, or else to the names of its records. */
-function tellBatch(batch: readonly OperationFacts[], { subject, brevity = 0 }: Telling): [verb: string, what: string] {
+/** Names what a batch deletes apart from what it writes, so that the reader sees which of the two is missing. */
+function tellBatch(batch: readonly OperationFacts[], telling: Telling): string {
+  const [puts, deletes] = [batch.filter(({ verb }) => verb === 'put'), batch.filter(({ verb }) => verb === 'delete')];
+  const quotation = quotedBatch(batch, telling);
+  if (quotation !== undefined || deletes.length === 0) return `writes ${quotation ?? nameRecords(puts, telling)}`;
+  const deletion = `deletes ${nameRecords(deletes, telling)}`;
+  return puts.length === 0 ? deletion : `${deletion}, and writes ${nameRecords(puts, telling)}`;
+}
+
+/** A long batch is reduced to the key or entry that the violation is about. `undefined` if that is too long, too. */
+function quotedBatch(batch: readonly OperationFacts[], { subject, brevity }: Telling): string | undefined {
   const isWanted = (each: OperationFacts): boolean =>
     namesKey(each, subject.key) || (each.record === 'entry' && each.index === subject.index);
-  const quotable = [batch, batch.filter(isWanted)].find(
-    (part) => part.length > 0 && printBatch(part).length <= BATCH_MAX,
-  );
-  const puts = batch.filter(({ verb }) => verb === 'put');
-  const verb = puts.length === batch.length ? 'writes' : puts.length === 0 ? 'deletes' : 'changes';
-  if (quotable !== undefined && brevity === 0 && !subject.isOwnLab) return ['writes', quoted(printBatch(quotable))];
-  const entries = batch.flatMap(({ record, index }) => (record === 'entry' ? [index!] : []));
-  const names = batch.map(({ record, keys: [key] = [], value }) => {
-    if (record === 'data') return quoted(value === undefined || brevity > 0 ? `${key}` : `${key}=${value}`);
-    if (record !== 'entry') return key === undefined ? `the ${record}` : `a ${record} record of ${key}`;
-    return entries.length > 1 ? `entries ${Math.min(...entries)} to ${Math.max(...entries)}` : `entry ${entries[0]}`;
+  const part = [batch, batch.filter(isWanted)].find((each) => each.length > 0 && printBatch(each).length <= BATCH_MAX);
+  return part && !brevity && !subject.isOwnLab ? quoted(printBatch(part)) : undefined;
+}
+
+/** Many records of one kind are counted. */
+function nameRecords(operations: readonly OperationFacts[], { brevity }: Telling): string {
+  const names = [...new Set(operations.map(({ record }) => record))].flatMap((kind) => {
+    const alike = operations.filter(({ record }) => record === kind);
+    const indexes = alike.map(({ index }) => index!).sort((left, right) => left - right);
+    if (kind === 'entry')
+      return alike.length > 1 ? `entries ${indexes[0]} to ${indexes.at(-1)}` : `entry ${indexes[0]}`;
+    if (alike.length > (kind === 'data' ? NAMES_MAX : 1))
+      return quantity(alike.length, kind === 'data' ? 'key' : `${kind} record`);
+    return alike.map(({ keys: [key] = [], value }) => {
+      if (kind === 'data') return quoted(value === undefined || brevity ? `${key}` : `${key}=${value}`);
+      return key === undefined ? `the ${kind}` : `a ${kind} record of ${key}`;
+    });
   });
-  const distinct = [...new Set(names)];
-  return [
-    verb,
-    distinct.length > NAMES_MAX || batch.length === 0 ? quantity(batch.length, 'record') : listed(distinct),
-  ];
+  return listed([...new Set(names)]) || 'nothing';
 }
 
 /** The answer to a client, or the result of a call. */
@@ -245,7 +263,7 @@ function tellAnswer(reaction: Reaction, telling: Telling): Deed | undefined {
     const [isOwn, content] = [send === reaction.answer?.send, quoted(answerText(send.data))];
     const toOther = subject.isOwnLab || !telling.brevity ? `${send.data.to} with ${content}` : send.data.to;
     const whom = isOwn ? content : sends.length > 1 && !subject.isOwnLab ? quantity(sends.length, 'client') : toOther;
-    return { text: `answers ${whom}${earliness(reaction, send, telling).suffix}`, index: send.index, isNeeded: true };
+    return { text: `answers ${whom}${earliness(reaction, send, telling)}`, index: send.index, isNeeded: true };
   }
   // If the batch is written in the same step, the write tells its operations.
   const isWritten = ownWrite(reaction, subject) !== undefined;
@@ -255,7 +273,7 @@ function tellAnswer(reaction: Reaction, telling: Telling): Deed | undefined {
   );
   if (result === undefined) return undefined;
   const { deed, content, batch } = result.data;
-  const text = batch === undefined ? `${deed} ${quoted(content!)}` : tellBatch(batch, telling).join(' ');
+  const text = batch === undefined ? `${deed} ${quoted(content!)}` : tellBatch(batch, telling);
   return {
     text: batch === undefined ? text : `${text} in its batch`,
     index: result.index,

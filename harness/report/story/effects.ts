@@ -33,7 +33,7 @@ export function silenceAfter(last: Reaction, all: readonly Reaction[], end: numb
 
 export class RequestEffects {
   /** In the order of the run. A message that a timer sends again is an effect, too. */
-  private readonly reactions: readonly Reaction[];
+  readonly reactions: readonly Reaction[];
 
   /** @param all the reactions that can be causes of the failure */
   constructor(
@@ -62,10 +62,6 @@ export class RequestEffects {
   /** Where the effects of a request without an answer end. */
   ends(): (Reaction | undefined)[] {
     return [...this.disturbances(), this.crash(), this.deadEnd()];
-  }
-
-  has(reaction: Reaction): boolean {
-    return this.reactions.includes(reaction);
   }
 
   /** The nodes that the request has reached. */

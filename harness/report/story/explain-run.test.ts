@@ -51,3 +51,45 @@ test('the step of a clause counts the answers to several clients, because any of
     'The test calls `apply` of node 1, which answers 2 clients.',
   );
 });
+
+test('a step with a long result is a whole sentence, which says how long the result is', () => {
+  const result: Event = ['node 1', 'result', { what: 'returns', deed: 'returns', content: 'x'.repeat(500) }];
+  expect(explain(call('node 1', 'next', result)).steps[0]).toBe(
+    `The test calls \`next\` of node 1, which returns \`${'x'.repeat(160)}… (500 characters)\`.`,
+  );
+});
+
+test('a note that is a sentence is told as it is', () => {
+  const note: Event = ['table', 'call', { what: 'another transaction deletes row 1', isSentence: true }];
+  expect(explain([note]).steps[0]).toBe('Another transaction deletes row 1.');
+});
+
+test('a long batch says which kinds of records it deletes, and which it writes', () => {
+  const batch = [
+    ...[1, 2, 3, 4, 5].map((index) => ({ verb: 'delete', record: 'entry', index })),
+    ...['a', 'b', 'c', 'd'].map((key) => ({ verb: 'put', record: 'data', keys: [key] })),
+    { verb: 'put', record: 'apply state' },
+  ].map((operation) => ({ ...operation, text: 'an operation' }));
+  expect(explain(call('node 1', 'install', ['node 1', 'write', { number: 1, batch }])).steps[0]).toBe(
+    'The test calls `install` of node 1, which deletes entries 1 to 5, and writes 4 keys and the apply state.',
+  );
+});
+
+test('the story of a wrong election has the vote that has decided it', () => {
+  const message = (number: number, from: string, to: string, type: string): Event[] => [
+    [from, 'send', { message: number, to, type, term: 2 }],
+    [to, 'receive', { message: number, from }],
+  ];
+  const events: Event[] = [
+    ['node 1', 'status', { role: 'candidate', term: 2 }],
+    ['node 2', 'status', { role: 'follower', term: 2 }],
+    ['node 2', 'state', { vote: 3 }],
+    ...message(1, 'node 1', 'node 2', 'vote'),
+    ['node 2', 'state', { vote: 1 }],
+    ...message(2, 'node 2', 'node 1', 'vote response'),
+    ['node 1', 'status', { role: 'leader', term: 2 }],
+  ];
+  expect(explain(events, { topic: 'election', subject: { actors: ['node 1'] } }).steps).toContain(
+    'Node 2 votes for node 1.',
+  );
+});

@@ -1,11 +1,10 @@
 import type { FailureReport } from '#harness/report/report-data';
 
-import { anomalyStory } from './anomaly-story';
+import { anomalyStory, heldWaitStep } from './anomaly-story';
 import { findEvidence } from './evidence';
 import { findClue } from './fact';
 import type { FailedRun } from './failed-run';
 import { reactionsIn } from './grouping';
-import { heldWaitStep } from './held-wait-step';
 import { subjectIn } from './subject';
 import { tellStory } from './tell-story';
 

@@ -23,11 +23,8 @@ const WITHOUT_SYNC = 'This line made the write without sync.';
 
 /** @param steps the reaction of each step of the story */
 export function findClue(run: FailedRun, subject: Subject, steps: readonly (Reaction | undefined)[]): Clue | undefined {
-  const mark = findMark(
-    run,
-    subject,
-    steps.filter((reaction) => reaction !== undefined),
-  );
+  const told = steps.filter((reaction) => reaction !== undefined);
+  const mark = findMark(run, subject, told);
   if (mark === undefined) return undefined;
   const { line, by, callerLine, callerBy } = mark.lines ?? mark.event.data;
   if (line === undefined) return undefined;

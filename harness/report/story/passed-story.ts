@@ -11,7 +11,7 @@ import type { PlainValue } from '#harness/trace/facts';
 import { findEvidence } from './evidence';
 import type { FailedRun } from './failed-run';
 import { reactionsIn } from './grouping';
-import { type Reaction, callerOf, endIndex, eventsOfKind, requestIn } from './reactions';
+import { type Reaction, callerOf, endIndex, eventsOfKind, isElection, requestIn } from './reactions';
 import { subjectIn } from './subject';
 import { tellStory } from './tell-story';
 
@@ -21,8 +21,7 @@ export function passedStory(trace: readonly TraceEvent[]): Story | undefined {
   const events = part.isScripted ? withoutIdle(reportEvents(part.events)) : reportEvents(part.events);
   const reactions = reactionsIn(events);
   const read = chooseRead(reactions);
-  const moment =
-    read?.at(-1) ?? reactions.findLast(({ changes }) => changes.get('role') === 'leader') ?? reactions.at(-1);
+  const moment = read?.at(-1) ?? reactions.findLast(isElection) ?? reactions.at(-1);
   if (moment === undefined) return undefined;
   const run: FailedRun = {
     verdict: 'violation',

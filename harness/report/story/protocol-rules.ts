@@ -1,7 +1,7 @@
 /** The rules of evidence that know Raft and the store. The topic of a property chooses among them. */
 import type { Rule } from './cause-search';
 import { changesFields } from './focus';
-import { type Reaction, callIn, endIndex, eventsOfKind, namesKey, requestIn } from './reactions';
+import { type Reaction, callIn, endIndex, eventsOfKind, isElection, namesKey, requestIn } from './reactions';
 import type { Protocol } from './topics';
 
 /** The call that the check names, and the reactions that have answered it. */
@@ -46,10 +46,14 @@ const changesOfEntry: Rule = ({ all, focus: { nodes, clause }, subject: { index:
 /** The last election if it has replaced a leader. A run that is stuck also needs the last change of any role. */
 const lastElection: Rule = ({ past, run: { verdict } }) => {
   const changes = past.filter((each) => each.changes.has('role'));
-  const [last, before] = changes.filter((each) => each.changes.get('role') === 'leader');
+  const [last, before] = changes.filter(isElection);
   if (verdict === 'stuck') return [last, changes[0]];
   return before !== undefined && before.node !== last!.node ? [last] : [];
 };
+
+/** If the violation shows in an election, the vote that has completed the majority of each election in the story. */
+const decidingVotes: Rule = ({ focus: { clause, culprit } }, chosen) =>
+  [clause, culprit].some(isElection) ? chosen.filter(isElection).map(({ input }) => input?.by) : [];
 
 /** The last change of the fields that matter most, at the nodes that the violation is about. */
 const lastChanges: Rule = ({ past, focus: { nodes, request }, subject }) => {
@@ -62,5 +66,5 @@ const lastChanges: Rule = ({ past, focus: { nodes, request }, subject }) => {
 
 export const PROTOCOL_RULES: Readonly<Record<Protocol, readonly Rule[]>> = {
   store: [namedCall, lastWrites, concurrentRequest],
-  raft: [changesOfEntry, lastChanges, lastElection],
+  raft: [changesOfEntry, lastChanges, decidingVotes, lastElection],
 };

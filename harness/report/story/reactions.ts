@@ -89,6 +89,10 @@ export function isFault({ cause }: Reaction): boolean {
   return ['loss', 'crash', 'pause', 'fault', 'heal'].includes(cause);
 }
 
+export function isElection(reaction: Reaction | undefined): boolean {
+  return reaction?.changes.get('role') === 'leader';
+}
+
 /** A message without its sender and receiver: `vote: id 4, yes false`. */
 export function contentOf({ data: { type, summary = '', request } }: IndexedEvent<'send' | 'attempt'>): string {
   if (request !== undefined) return summary;

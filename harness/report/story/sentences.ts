@@ -9,7 +9,7 @@ import { latencyOf, textOnLink } from './deliveries';
 import { plainRequest } from './plain-keys';
 import { type Reaction, callIn, callerOf, eventsOfKind, inputText, isFault, requestIn } from './reactions';
 import type { Subject } from './subject';
-import { capitalized, clipped, listed, quoted } from './wording';
+import { capitalized, listed, quoted } from './wording';
 
 /** The number of characters in a line of a step in the terminal. */
 const LINE_MAX = 75;
@@ -42,13 +42,8 @@ export function sentenceFor(reaction: Reaction, telling: Telling): string {
   if (isMessage && deed?.impliesCause === true) return `${capitalized(reaction.node)} ${deed.text}.`;
   const [whole, ...shorter] = [tell(0, false), tell(0, true), tell(1, true), tell(2, true)];
   const fitting = [whole, ...shorter.slice(0, isDeciding ? 1 : 2)].find(({ length }) => length <= LINE_MAX);
-  const ordered = isDeciding ? shorter : shorter.slice(1);
-  return clipped(
-    fitting ??
-      ordered.find(({ length }) => length <= (isDeciding && !focus?.clause ? SENTENCE_MAX : 2 * LINE_MAX)) ??
-      shorter[2],
-    SENTENCE_MAX,
-  );
+  const room = isDeciding && !focus?.clause ? SENTENCE_MAX : 2 * LINE_MAX;
+  return fitting ?? shorter.slice(isDeciding ? 0 : 1).find(({ length }) => length <= room) ?? shorter[2];
 }
 
 /** Only the protocol of an own lab may depend on times that the story does not show otherwise. */
@@ -137,7 +132,8 @@ function tellRequest(request: Reaction, effects: readonly string[], telling: Tel
 
 function tellCall(call: Reaction, effects: readonly string[], telling: Telling): string {
   const { subject, told, all, brevity = 0 } = telling;
-  const { what, method, fake, actorKind } = callIn(call)!;
+  const { what, method, fake, actorKind, isSentence } = callIn(call)!;
+  if (isSentence) return actorKind === 'node' && effects.length > 0 ? `${what}, and it ${listed(effects)}` : what;
   if (fake !== undefined)
     return joined(`${call.node} receives ${quotedMessage(fake, telling)} from ${fake.from}`, effects);
   if (method === 'tick') {
@@ -154,8 +150,8 @@ function tellCall(call: Reaction, effects: readonly string[], telling: Telling):
   const called = `the test calls ${quoted(brevity < 2 ? what : (method ?? what))}${owner}`;
   // A test may note a result as a sentence, without facts.
   const { data } = eventsOfKind(call, 'result').at(-1) ?? {};
-  const isSentence = data !== undefined && data.content === undefined && (data.deed ?? 'returns') === 'returns';
-  return `${called}${effects.length === 0 ? '' : `, which ${listed(effects)}`}${isSentence ? `: ${data.what}` : ''}`;
+  const isPlain = data !== undefined && data.content === undefined && (data.deed ?? 'returns') === 'returns';
+  return `${called}${effects.length === 0 ? '' : `, which ${listed(effects)}`}${isPlain ? `: ${data.what}` : ''}`;
 }
 
 function tellRemark(reaction: Reaction, { remarks, told, subject }: Telling): string {

@@ -1,7 +1,7 @@
 /** Words the last step of a story. */
 import { printValue } from '#harness/checkers/compare';
 import { abridge } from '#harness/report/abridge';
-import { type Comparison, differs } from '#harness/story/comparison';
+import { type Comparison, aroundDifference, differs } from '#harness/story/comparison';
 import { SENTENCE_MAX } from '#harness/story/story';
 
 import type { Telling } from './deeds';
@@ -21,16 +21,8 @@ export function withoutDetails(message: string, comparison: Comparison = []): st
   // The items of a list are indented.
   const lines = start
     .split('\n')
-    .map((line, i, all) => (line.startsWith(' ') ? line + (all[i + 1]?.startsWith(' ') ? ';' : '.') : line));
-  return capitalized(
-    clipped(
-      [...lines, difference ?? []]
-        .flat()
-        .map((line) => line.trim())
-        .join(' '),
-      3 * SENTENCE_MAX,
-    ),
-  );
+    .map((line, i, all) => line.trim() + (line.startsWith(' ') ? (all[i + 1]?.startsWith(' ') ? ';' : '.') : ''));
+  return capitalized(clipped((difference ? [...lines, difference] : lines).join(' '), 3 * SENTENCE_MAX));
 }
 
 export interface WrongAnswer {
@@ -46,7 +38,8 @@ export function wrongAnswerIn(telling: Telling): WrongAnswer | undefined {
   const { subject, focus } = telling;
   const [read, [values] = []] = [focus?.request, subject.comparison];
   if (subject.rejects !== 'answer' || read === undefined || values?.label !== '') return undefined;
-  const [expected, yours] = [values.expected, values.yours].map((text) =>
+  const shown = aroundDifference(values);
+  const [expected, yours] = [shown.expected, shown.yours].map((text) =>
     text === printValue(undefined) ? text : quoted(text),
   );
   const request = quotedRequest(read, subject);

@@ -1,3 +1,8 @@
+import { shorten } from '#harness/verdict/verdict';
+
+/** A solution can return a value of any size. A quotation has at most this many of its characters. */
+const QUOTED_MAX = 160;
+
 /** A first word that is code: `put(`, `max_term`, `log.length`, `commitIndex`. */
 const CODE_AT_START = /^\w+(?:[(_A-Z]|\.\w)/;
 
@@ -7,7 +12,7 @@ export function capitalized(text: string): string {
 }
 
 export function quoted(text: string): string {
-  return `\`${text.replaceAll('`', "'")}\``;
+  return `\`${shorten(text, QUOTED_MAX).replaceAll('`', "'")}\``;
 }
 
 export function clipped(text: string, length: number): string {

@@ -114,7 +114,8 @@ export class WatchedRegion {
           `Peer ${from} of region ${this.regionId} sends the commit index ${commit} to peer ${to}, in a ` +
           'message of type ' +
           `${messageName(msgType)}. Expected that entry on the disks of a majority, found it on ${replicas} of ` +
-          `${members.length}. (Ongaro 2014, section 10.2.1.)`,
+          `${members.length}.`,
+        () => ({ references: 'Ongaro (2014), section 10.2.1' }),
       );
     }
   }
@@ -144,8 +145,8 @@ export class WatchedRegion {
     const replicas = this.replicasOf(index, term, members);
     const message = (): string =>
       `store ${store} acknowledges a client's command, entry ${index} of term ${term}. Expected the entry on the ` +
-      `disks of a majority, found it on ${replicas} of ${members.length}. ` +
-      '(Ongaro & Ousterhout 2014, section 5.3.)';
+      `disks of a majority, found it on ${replicas} of ${members.length}.`;
+    const references = 'Ongaro & Ousterhout (2014), section 5.3';
     // Find the cause. If Raft counts the entry as committed, the store told Raft too early that the entry was
     // persisted. If Raft committed another entry at that index, the store answered the wrong proposal.
     const { committed, entries, snapshotIndex } = peer.inspect().log;
@@ -154,7 +155,7 @@ export class WatchedRegion {
       replicas * 2 > members.length,
       isCommitted ? 'durable before acknowledged' : 'acknowledged before committed',
       message,
-      () => ({ actors: [actorName(store)], region: this.regionId, index, fields: ['log'] }),
+      () => ({ actors: [actorName(store)], region: this.regionId, index, fields: ['log'], references }),
     );
   }
 

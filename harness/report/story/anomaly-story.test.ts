@@ -1,6 +1,6 @@
 import type { ReportEvent } from '#harness/report/report-data';
 
-import { heldWaitStep } from './held-wait-step';
+import { heldWaitStep } from './anomaly-story';
 
 function event(atMs: number, actor: string, kind: string, data: object): ReportEvent {
   return { at: atMs * 1_000, actor, kind, data } as ReportEvent;
@@ -8,6 +8,7 @@ function event(atMs: number, actor: string, kind: string, data: object): ReportE
 
 const EVENTS = [
   event(1, 'store 1', 'status', { role: 'leader' }),
+  event(1, 'store 2', 'status', { role: 'follower' }),
   event(900, 'store 3', 'fault', { what: 'an earlier wait ends', heldMs: 800 }),
   event(1_000, 'client 1', 'invoke', { operation: 1 }),
   event(1_050, 'store 1', 'status', { role: 'leader' }),
