@@ -261,10 +261,12 @@ function describeSymptom(
 /** A short screen leaves out the steps with the lowest rank first, and among those the earliest. */
 const RANKS = { minor: 0, usual: 1, election: 2, fault: 3, decisive: 4 };
 
-function rankOf({ isMinor, fault, isElection }: Step): number {
+function rankOf({ isMinor, fault, isElection }: Step, number: number, decisive = Infinity): number {
+  if (number === decisive) return RANKS.decisive;
   if (isMinor === true) return RANKS.minor;
   if (fault !== undefined) return RANKS.fault;
-  return isElection === true ? RANKS.election : RANKS.usual;
+  // An election after the decisive step does not explain it.
+  return isElection === true && number < decisive ? RANKS.election : RANKS.usual;
 }
 
 function chooseSteps(
@@ -275,9 +277,7 @@ function chooseSteps(
 ): number[] {
   // A story without actors only repeats the sentences of the message.
   if (actors.length === 0) return [];
-  const ranked = steps
-    .slice(0, -1)
-    .map((step, i) => ({ number: i + 1, rank: i + 1 === decisive ? RANKS.decisive : rankOf(step) }));
+  const ranked = steps.slice(0, -1).map((step, i) => ({ number: i + 1, rank: rankOf(step, i + 1, decisive) }));
   // Without a clause, any step that is not minor may be the decisive one.
   const needed = ranked.filter(({ rank }) => rank >= (hasClause ? RANKS.fault : RANKS.usual)).length;
   return ranked
