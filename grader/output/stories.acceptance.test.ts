@@ -137,6 +137,11 @@ test.each(['lab2b/conflicting-entries-not-deleted', 'lab4b/some-keys-locked'])(
   },
 );
 
+test('a short screen keeps the election before the wrong call, and leaves out a later heartbeat', async () => {
+  const { symptom } = failureView((await explain('lab2a/batch-unlimited', true)).report, { stepsMax: 4 });
+  expect(symptom!.steps.map((number) => symptom!.story!.steps[number - 1]!.say)).toContain('Node 1 leads term 4.');
+});
+
 test('a story about two column families names them', async () => {
   const { story } = (await explained('lab1/delete-ignores-family')).report;
   expect(story.steps.at(-1)!.say).toBe('`get lock/"key"` returns `"in lock"` instead of nothing.');

@@ -76,13 +76,6 @@ test('minor steps are left out first, and the step of the clause and the faults 
   expect(view({ story: long }, 4).symptom!.steps).toEqual([2, 4, 5, 6, 8, 9]);
 });
 
-test('an election before the step of the clause stays longer than a later step', () => {
-  const steps = (step: number) =>
-    view({ story: story(CRASH, {}, { isElection: true }, {}, {}), clues: [{ ...CLAUSE, step }] }, 4).symptom!.steps;
-  expect(steps(4)).toEqual([1, 3, 4]);
-  expect(steps(2)).toEqual([1, 2, 5]);
-});
-
 test('an editor underlines the marked line, or else the function of the clause, or else the line that threw', () => {
   const guess: LineClue = { kind: 'guess', claim: '', place: place('write', 7) };
   const stack = [{ name: 'write', method: 'write', file: 'a.ts', line: 3 }];

@@ -4,7 +4,7 @@
  */
 import type { BrokenClause, Clue, LineClue, Place } from '#harness/story/clue';
 import { type Comparison, aroundDifference } from '#harness/story/comparison';
-import { STEPS_MAX, type Step, type Story } from '#harness/story/story';
+import { STEPS_MAX, type Story } from '#harness/story/story';
 import type { CauseKind, Diagnosis } from '#harness/verdict/cause';
 
 import { abridge } from './abridge';
@@ -258,17 +258,7 @@ function describeSymptom(
   return { name, story, steps, message, isAbridged, comparison };
 }
 
-/** A short screen leaves out the steps with the lowest rank first, and among those the earliest. */
-const RANKS = { minor: 0, usual: 1, election: 2, fault: 3, decisive: 4 };
-
-function rankOf({ isMinor, fault, isElection }: Step, number: number, decisive = Infinity): number {
-  if (number === decisive) return RANKS.decisive;
-  if (isMinor === true) return RANKS.minor;
-  if (fault !== undefined) return RANKS.fault;
-  // An election after the decisive step does not explain it.
-  return isElection === true && number < decisive ? RANKS.election : RANKS.usual;
-}
-
+/** Leaves out minor steps first, then the earliest. The decisive step and the faults stay as long as possible. */
 function chooseSteps(
   { actors, steps }: Story,
   decisive: number | undefined,
@@ -277,9 +267,12 @@ function chooseSteps(
 ): number[] {
   // A story without actors only repeats the sentences of the message.
   if (actors.length === 0) return [];
-  const ranked = steps.slice(0, -1).map((step, i) => ({ number: i + 1, rank: rankOf(step, i + 1, decisive) }));
+  const ranked = steps.slice(0, -1).map(({ isMinor, fault }, i) => ({
+    number: i + 1,
+    rank: i + 1 === decisive ? 3 : isMinor === true ? 0 : fault === undefined ? 1 : 2,
+  }));
   // Without a clause, any step that is not minor may be the decisive one.
-  const needed = ranked.filter(({ rank }) => rank >= (hasClause ? RANKS.fault : RANKS.usual)).length;
+  const needed = ranked.filter(({ rank }) => rank >= (hasClause ? 2 : 1)).length;
   return ranked
     .sort((one, other) => other.rank - one.rank || other.number - one.number)
     .slice(0, Math.min(STEPS_MAX - 1, Math.max(stepsMax - 1, needed)))

@@ -98,8 +98,6 @@ export interface Step {
   readonly isBroken?: boolean;
   /** Whether a short screen should leave out this step first. */
   readonly isMinor?: boolean;
-  /** Whether a node becomes leader in this step. Later steps depend on that, so a short screen tries to keep it. */
-  readonly isElection?: boolean;
   /** The index of the event in the report that this step tells of. */
   readonly event?: number;
   /** The number of the step that this one continues, from 1. Default: the previous step. */

@@ -113,14 +113,14 @@ export class CauseSearch {
   private findSilence(): Silence | undefined {
     const { unanswered, all, earlier, remarks, run } = this;
     if (unanswered === undefined) return undefined;
-    const { nodes } = unanswered;
+    const reached = unanswered.reactions.flatMap(({ cause, node }) => (cause === 'loss' ? [] : node));
     const deadEnd = unanswered.deadEnd();
     const isLost = (each: Reaction): boolean => each.cause === 'loss' && remarks.get(each) !== 'routine';
     const hasOwnEnd = deadEnd !== undefined || unanswered.disturbances().length > 0;
     const losses = earlier.filter((each) => isLost(each) && (!hasOwnEnd || unanswered.reactions.includes(each)));
     for (const last of [...losses, deadEnd ?? []].flat()) {
       const silence = silenceAfter(last, all, run.events.at(-1)!.at);
-      if (silence !== undefined && nodes.includes(silence.from) && !isClientActor(silence.to)) return silence;
+      if (silence !== undefined && reached.includes(silence.from) && !isClientActor(silence.to)) return silence;
     }
     return undefined;
   }

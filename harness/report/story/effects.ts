@@ -64,11 +64,6 @@ export class RequestEffects {
     return [...this.disturbances(), this.crash(), this.deadEnd()];
   }
 
-  /** The nodes that the request has reached. */
-  get nodes(): string[] {
-    return this.reactions.flatMap(({ cause, node }) => (cause === 'loss' ? [] : node));
-  }
-
   /** How far the request has come: its first effect on one of the nodes, or else its last one. */
   reach(nodes: readonly string[]): Reaction | undefined {
     return this.reactions.find(({ node }) => nodes.includes(node)) ?? this.reactions.at(-1);

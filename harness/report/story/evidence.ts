@@ -1,5 +1,6 @@
 /** Selects the reactions that a story tells, by one list of rules. Those in this file know no protocol. */
 import { STEPS_MAX } from '#harness/story/story';
+import { isHeartbeat } from '#harness/trace/vocabulary';
 
 import { CauseSearch, type Found, type Rule } from './cause-search';
 import { type Remark, remarksOn, textOnLink } from './deliveries';
@@ -193,7 +194,13 @@ export function findEvidence(run: FailedRun, subject: Subject, all: readonly Rea
   ]);
   const byRank = kept.toSorted((left, right) => Number(isAside(left)) - Number(isAside(right)));
   const told = subject.isOwnLab ? withChanges(byRank, needed, room, search) : kept.slice(0, room);
+  // Once the wrong call is known, a heartbeat that changes only the leader's bookkeeping explains nothing.
+  const isIdle = ({ cause, input, changes }: Reaction): boolean =>
+    cause === 'delivery' &&
+    isHeartbeat(input?.send.data.type ?? '') &&
+    [...changes.keys()].every((name) => subject.progressFields.has(name));
   const minor = [
+    ...told.filter((each) => focus.clause && each !== focus.clause && !subject.isAboutHeartbeats && isIdle(each)),
     ...ranked.slice(major).filter((each) => !isFault(each) && !isDisorder(each)),
     ...faults.filter((each) => each.cause === 'heal' || isAside(each)),
   ];

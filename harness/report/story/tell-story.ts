@@ -8,7 +8,7 @@ import { type Telling, answerText, chosenSend } from './deeds';
 import type { Evidence } from './evidence';
 import type { FailedRun } from './failed-run';
 import { onlyFamily, plainRequest } from './plain-keys';
-import { type IndexedEvent, type Reaction, callIn, callerOf, contentOf, eventsOfKind, isElection } from './reactions';
+import { type IndexedEvent, type Reaction, callIn, callerOf, contentOf, eventsOfKind } from './reactions';
 import { sentenceFor } from './sentences';
 import type { Subject } from './subject';
 import { withoutDetails, wrongAnswerIn } from './violation';
@@ -93,7 +93,6 @@ function stepFor(reaction: Reaction, telling: Telling): Step {
     say: sentenceFor(reaction, telling),
     messages: arrowsOf(reaction, telling),
     ...(fault !== undefined && { fault }),
-    ...(isElection(reaction) && { isElection: true }),
     event: events[0]?.index ?? index,
   };
 }
