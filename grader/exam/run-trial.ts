@@ -20,6 +20,10 @@ export async function runTrial(task: TrialTask, beats: Record<number, number>): 
   const details = task.hasDetails === true && {
     failure: result?.failure && forStudent(result.failure, task),
     plan: result && { faults: result.faults, operations: result.operations },
+    shared: result?.sharedObject && {
+      value: result.sharedObject.value,
+      place: result.sharedObject.stack.map((frame) => test.origin?.placeOf(frame)).find((place) => place !== undefined),
+    },
   };
   return {
     ...details,

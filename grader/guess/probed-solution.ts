@@ -29,7 +29,9 @@ export interface ProbedRun {
   /** `cut`: the run reached its cost limit without a failure. */
   readonly outcome: 'passed' | 'failed' | 'cut';
   /** `undefined` if the run was cut. */
-  readonly result: Pick<RunResult, 'failure' | 'traceHash' | 'part' | 'faults' | 'operations'> | undefined;
+  readonly result:
+    | Pick<RunResult, 'failure' | 'traceHash' | 'part' | 'faults' | 'operations' | 'sharedObject'>
+    | undefined;
   readonly hits: ReadonlyMap<number, Hits>;
   /** The number of checks that passed. */
   readonly checks: number;

@@ -45,7 +45,7 @@ export type Start<Service> = (node: Node<any>) => Service | Promise<Service>;
 
 /**
  * The simulation of one run, which may take up to 60,000 ms. All times are virtual milliseconds. A message takes 1 to
- * 5 ms unless a fault delays it.
+ * 5 ms unless a fault or `network` changes that.
  */
 export interface World {
   /** The time since the start of the run. */
@@ -74,16 +74,35 @@ export interface World {
   /** An integer from 0 to `bound` - 1. */
   random(bound: number): number;
 
+  /**
+   * Sets the latency and the loss of all links between nodes, from now on. Each link stays in order.
+   *
+   * - `latencyMs`: a number, or the minimum and the maximum. Default: `[1, 5]`.
+   * - `loss`: the probability that a message is lost. Default: 0.
+   */
+  network(options: { readonly latencyMs?: number | readonly [number, number]; readonly loss?: number }): void;
+  /** How often the nodes have called `send` so far, with a message of this type. Default: of any type. */
+  countMessages(type?: string): number;
   /** Drops all messages between `side` and `others`, until the returned function is called. Default: all the rest. */
   partition(side: readonly Actor[], others?: readonly Actor[]): () => void;
   /**
-   * Calls `decide` before each message leaves a node, until the returned function is called. It can count or check the
-   * message, drop or delay it, or crash a node. If it crashes the sender, the message does not leave.
+   * Calls `decide` before each message leaves a node, until the returned function is called. It can check the
+   * message, drop, delay or replace it, or crash a node. If it crashes the sender, the message does not leave.
    */
+  intercept<Message extends TypedMessage>(
+    decide: (
+      message: Message,
+      from: string,
+      to: string,
+    ) => 'drop' | { readonly delayMs: number } | { readonly replace: Message; readonly delayMs?: number } | void,
+  ): () => void;
   intercept<Message extends TypedMessage>(
     decide: (message: Message, from: string, to: string) => 'drop' | { readonly delayMs: number } | void,
   ): () => void;
-  /** Ends the test's partitions and all pauses, and restarts the nodes that are down. It does not end `intercept`. */
+  /**
+   * Ends the test's partitions and all pauses, and restarts the nodes that have crashed. It does not undo `intercept`,
+   * `network` or `stop`.
+   */
   heal(): Promise<void>;
   /**
    * Runs `work` while random faults of the kinds in `TestOptions.faults` happen. After `forMs`, it heals the world.
@@ -124,6 +143,12 @@ export interface NodeHandle<Service> extends Actor {
   readonly isUp: boolean;
   /** Cuts the power: the node loses its variables and timers, and possibly the writes in flight. */
   crash(): void;
+  /** Crashes the node for good: neither `heal` nor a random fault starts it again. Only `restart` does. */
+  stop(): void;
+  /** Crashes the node if it is up, and erases its disk. */
+  wipe(): void;
+  /** Lets the node's clock jump to this time, also backwards. Its timers are not affected. */
+  setClock(milliseconds: number): void;
   /** Crashes the node if it is up, and starts it. Resolves when it has started, or has crashed again. */
   restart(): Promise<void>;
   /** Suspends the node until `resume`. Its messages and timers wait, but its clock runs. A crash ends a pause. */
@@ -137,6 +162,18 @@ export interface NodeHandle<Service> extends Actor {
     method: Name,
     ...request: Arguments<Service, Name>
   ): Response<Service, Name> | typeof NO_ANSWER;
+  /**
+   * An object with which the code of another node calls this node's service over the network. A call resolves with
+   * `undefined` if it has no answer within `timeoutMs`, by default 200.
+   *
+   * @param from what the start function of the calling node has got
+   */
+  // `Called` is `Service`. With that name in the result, a handle would not fit `NodeHandle<unknown>`.
+  connect<Called>(
+    this: NodeHandle<Called>,
+    from: Parameters<Start<unknown>>[0],
+    timeoutMs?: number,
+  ): Connection<Called>;
 }
 
 export interface RaftService {
@@ -200,12 +237,21 @@ export interface Model<Service, State> {
       request: Request<Service, Name>,
     ) => { readonly state: State; readonly response: Response<Service, Name> };
   };
+  /**
+   * For methods that may choose their response. A function returns the next state, or `undefined` if the response is
+   * impossible. It gets `NO_ANSWER` for a call whose outcome is unknown.
+   */
+  readonly steps?: {
+    readonly [Name in Method<Service>]?: Step<State, Request<Service, Name>, Response<Service, Name>>;
+  };
   // The service may have further methods, such as those for `inspect`. A union would include their types, too.
   /* eslint-disable @typescript-eslint/no-explicit-any */
   /** Requests with different keys are independent: each key has a state of its own. Default: one state. */
   readonly key?: (request: any) => string;
   /** Whether a response says that the request had no effect, as "not the leader" does. Default: none does. */
   readonly isRefusal?: (response: any) => boolean;
+  /** Whether a response says "maybe": the request may have had its effect, or may still have it. Default: none does. */
+  readonly isUnknown?: (response: any) => boolean;
   /* eslint-enable @typescript-eslint/no-explicit-any */
 }
 
@@ -217,6 +263,17 @@ type Several<Item, Count extends number, Items extends Item[] = []> = number ext
     : Items['length'] extends 9
       ? Item[]
       : Several<Item, Count, [...Items, Item]>;
+
+type Connection<Service> = {
+  readonly [Name in Method<Service>]: (
+    ...request: Arguments<Service, Name>
+  ) => Promise<Response<Service, Name> | undefined>;
+};
+
+/** TypeScript compares the parameters of a method loosely, so a model fits a service that has more responses. */
+type Step<State, Input, Output> = {
+  step(state: State, request: Input, response: Output | typeof NO_ANSWER): State | undefined;
+}['step'];
 
 type Method<Service> = {
   [Name in keyof Service]: Service[Name] extends (request: never) => unknown ? Name : never;

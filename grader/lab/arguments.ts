@@ -10,6 +10,9 @@ import { copyData, printData } from './data';
 /** The limit of a run's virtual time. */
 export const RUN_MS_MAX = 60_000;
 
+/** How long a call waits for its answer. */
+export const DEFAULT_TIMEOUT_MS = 200;
+
 /** The promises that `Client.call` has returned. Any other promise may come from the solution. */
 export const promisesOfCalls = new WeakSet<object>();
 

@@ -3,7 +3,6 @@ import { type CoursePart, courseParts } from '#grader/catalogue/course-part';
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { slug } from '#grader/next/slug';
-import type { NetworkOptions } from '#harness/simulation/network/simulated-network';
 
 import { FAULTS, type TestOptions, type World } from './api';
 import {
@@ -15,13 +14,11 @@ import {
   requireText,
   requireThat,
 } from './arguments';
+import { LAB_NETWORK } from './network';
 import { LAB_REPORTING } from './reporting';
 import { LabWorld } from './world';
 
 const DEFAULT_SEEDS = 20;
-
-/** Slower than the network of TypeKV's own tests, so that random faults often hit an exchange of messages. */
-const NETWORK: NetworkOptions = { latencyMin: 1_000, latencyMax: 5_000 };
 
 /** The maximum length of an id that is made from a title. */
 const ID_MAX = 60;
@@ -83,7 +80,7 @@ export function declareTest(title: string, given: unknown, run: unknown): void {
     docsAnchor: slug(options.section ?? part.heading),
     method: 'simulation',
     usesLabApi: true,
-    network: NETWORK,
+    network: LAB_NETWORK,
     maxMilliseconds: RUN_MS_MAX,
     ...(part.actor === 'node' && { reporting: LAB_REPORTING }),
     run: (context) => new LabWorld(context, faults.length > 0, name).run(run as (world: World) => Promise<void>),

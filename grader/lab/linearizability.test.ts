@@ -1,5 +1,5 @@
 /** Goal: the checker gets the right history. A fake server answers each read with the value that the test chooses. */
-import type { Client, NodeHandle, World } from './api';
+import type { Client, Model, NodeHandle, World } from './api';
 import { runInWorld } from './testing/run-in-world';
 
 interface Registers {
@@ -71,4 +71,18 @@ test('the message has every result that the model allows, and blames no call for
     await client.call(node, 'get', { key: 'x', answer: 3 });
   });
   expect(failure!.message).toMatch(/: expected 1 or 2, found 3\. No order of the calls gives that result\.$/);
+});
+
+test('a model fits a service that has further methods and responses', async () => {
+  const model: Model<{ put(value: number): 'ok' }, number> = {
+    initial: 0,
+    writes: { put: (_, value) => ({ state: value, response: 'ok' }) },
+    isRefusal: (response) => response === 'refused',
+  };
+  const { failure } = await runInWorld(async (world) => {
+    const node = world.node('n', () => ({ put: (_: number): 'ok' | 'refused' => 'refused', size: () => 0 }));
+    await world.client().call(node, 'put', 1);
+    world.checkLinearizable('Order', [node], model);
+  });
+  expect(failure).toBeUndefined();
 });

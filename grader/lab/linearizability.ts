@@ -6,7 +6,7 @@ import { type Described, checkLinearizable } from '#harness/scenario/check-linea
 import type { CallResult } from '#harness/simulation/node-call';
 import type { Property } from '#harness/verdict/property';
 
-import type { Model } from './api';
+import { type Model, NO_ANSWER } from './api';
 import { misuse, requireFunction, requireKeys, requireThat } from './arguments';
 import { canonical, isSameData, printData } from './data';
 import type { LabNode, Methods } from './node';
@@ -65,19 +65,7 @@ export class CallLog {
 
   checkLinearizable(property: string, nodes: readonly LabNode[], model: Model<Methods, unknown>): void {
     requireModel(model);
-    const { reads = {}, writes, isRefusal } = model;
-    const mayMatter = ({ node, method, result }: LoggedCall): boolean => {
-      if (!nodes.includes(node) || result.kind === 'refused') return false;
-      if (result.kind === 'unknown') return Object.hasOwn(writes, method);
-      return (Object.hasOwn(writes, method) || Object.hasOwn(reads, method)) && isRefusal?.(result.response) !== true;
-    };
-    const operations = this.calls.filter(mayMatter).map((call): Operation<Call, Answer> => ({
-      client: call.client,
-      input: call,
-      output: call.result.kind === 'answered' ? { response: call.result.response } : undefined,
-      invokedAt: call.invokedAt,
-      returnedAt: call.returnedAt,
-    }));
+    const operations = this.calls.flatMap((call) => (nodes.includes(call.node) ? operationFor(call, model) : []));
     const nameOf = ({ input }: Operation<Call, Answer>) => ({
       actor: `client ${input.client}`,
       operation: input.operation,
@@ -98,6 +86,24 @@ export class CallLog {
   }
 }
 
+/** Empty if the call says nothing about the state: it had no effect, or it is a read without a result. */
+function operationFor(call: LoggedCall, model: Model<Methods, unknown>): Operation<Call, Answer>[] {
+  const { client, method, result, invokedAt, returnedAt } = call;
+  const kind = kindOf(model, method);
+  if (kind === undefined || result.kind === 'refused') return [];
+  if (result.kind === 'answered' && model.isUnknown?.(result.response) !== true) {
+    const output = { response: result.response };
+    return model.isRefusal?.(result.response) === true ? [] : [{ client, input: call, output, invokedAt, returnedAt }];
+  }
+  return kind === 'reads' ? [] : [{ client, input: call, output: undefined, invokedAt, returnedAt: Infinity }];
+}
+
+const KINDS = ['reads', 'writes', 'steps'] as const;
+
+function kindOf(model: Model<Methods, unknown>, method: string): (typeof KINDS)[number] | undefined {
+  return KINDS.find((kind) => Object.hasOwn(model[kind] ?? {}, method));
+}
+
 /** A message lists at most this many responses. */
 const ALLOWED_MAX = 3;
 
@@ -107,13 +113,18 @@ function describeIllegal(
   illegal: Operation<Call, Answer>,
 ): Described<Call, Answer> {
   const model = sequentialModel(given);
-  const outputIn = (state: unknown): Answer => ({ response: apply(given, state, illegal.input).response });
+  // A step judges a response, but cannot name the right ones.
+  const isStep = kindOf(given, illegal.input.method) === 'steps';
+  const outputIn = (state: unknown): Answer =>
+    isStep ? illegal.output! : { response: apply(given, state, illegal.input).response };
   const { allowed, ruledOutBy: other } = findContradiction({ model, operations, illegal, outputIn }, ALLOWED_MAX + 1);
   const responses = allowed
     .slice(0, ALLOWED_MAX)
     .map(({ response }) => printData(response))
     .sort();
-  const expected = [...responses, ...(allowed.length > ALLOWED_MAX ? ['…'] : [])].join(' or ');
+  const expected = isStep
+    ? 'another result'
+    : [...responses, ...(allowed.length > ALLOWED_MAX ? ['…'] : [])].join(' or ');
   const found = printData(illegal.output!.response);
   const { name, node } = illegal.input;
   const reason =
@@ -129,29 +140,40 @@ function describeIllegal(
 }
 
 function requireModel(model: Model<Methods, unknown>): void {
-  requireKeys('the model', model, ['initial', 'reads', 'writes', 'key', 'isRefusal']);
-  const { reads = {}, writes, key = String, isRefusal = Boolean } = model;
+  requireKeys('the model', model, ['initial', ...KINDS, 'key', 'isRefusal', 'isUnknown']);
+  const { reads, writes, steps, key = String, isRefusal = Boolean, isUnknown = Boolean } = model;
   requireThat(typeof writes === 'object' && writes !== null, 'writes', 'an object with functions', writes);
-  for (const [name, value] of Object.entries({ ...reads, ...writes, key, isRefusal })) requireFunction(name, value);
-  const twice = Object.keys(reads).find((name) => Object.hasOwn(writes, name));
-  if (twice !== undefined) throw misuse(`the model has ${twice} both in reads and in writes`);
+  for (const [name, value] of Object.entries({ ...reads, ...writes, ...steps, key, isRefusal, isUnknown }))
+    requireFunction(name, value);
+  for (const kind of KINDS) {
+    const twice = Object.keys(model[kind] ?? {}).find((name) => kindOf(model, name) !== kind);
+    if (twice !== undefined) throw misuse(`the model has ${twice} both in ${kindOf(model, twice)} and in ${kind}`);
+  }
 }
 
 function sequentialModel(model: Model<Methods, unknown>): SequentialModel<unknown, Call, Answer> {
-  const { initial, writes, key } = model;
+  const { initial, key } = model;
   return {
     name: 'model of the test',
     initial: () => initial,
     step(before, call, answer) {
+      if (kindOf(model, call.method) === 'steps') return judge(model, before, call, answer);
       const { state, response } = apply(model, before, call);
       return answer === undefined || isSameData(response, answer.response) ? state : ILLEGAL;
     },
     fingerprint: (state) => canonical(state),
     identify: ({ method, request }, answer) => canonical([method, request, answer]),
-    isReadOnly: ({ method }) => !Object.hasOwn(writes, method),
+    isReadOnly: ({ method }) => kindOf(model, method) === 'reads',
     ...(key && { partition: ({ request }) => String(key(request)) }),
     describe: ({ name }, answer) => `${name} → ${answer === undefined ? '?' : printData(answer.response)}`,
   };
+}
+
+/** A call without an answer is always legal. If the model rejects it, it has had no effect. */
+function judge({ steps }: Model<Methods, unknown>, before: unknown, call: Call, answer: Answer | undefined): unknown {
+  const response = answer === undefined ? NO_ANSWER : structuredClone(answer.response);
+  const state = steps![call.method]!(structuredClone(before), structuredClone(call.request), response);
+  return state !== undefined ? state : answer === undefined ? before : ILLEGAL;
 }
 
 function apply(

@@ -1,26 +1,27 @@
-/** The two sides of a node: what the test controls, and what the solution gets. */
-import { describeThrown } from '#harness/simulation/failure-from';
-import { ownFunction } from '#harness/simulation/own-data';
-import type { NodeInterfaces, SimulatedNode } from '#harness/simulation/simulated-node';
+/** The test's control of a node. */
 import type { ScenarioContext } from '#harness/scenario/context';
-import type { NodeDescription } from '#harness/scenario/node-description';
-import { ownMessageNote } from '#harness/trace/print-message';
-import { RunFailed, crash } from '#harness/verdict/verdict';
-import type { TypedMessage } from '#kit/design/replicated-store';
-import { TypeKVError } from '#kit/errors';
-import type { Node } from '#kit/node';
+import { describeThrown } from '#harness/simulation/failure-from';
+import type { SimulatedNode } from '#harness/simulation/simulated-node';
+import type { Property } from '#harness/verdict/property';
+import { RunFailed, crash, violation } from '#harness/verdict/verdict';
 
 import { NO_ANSWER } from './api';
-import { checkedRequest } from './arguments';
+import { DEFAULT_TIMEOUT_MS, checkedRequest, requireDuration, requireThat } from './arguments';
 import { copyData, printData } from './data';
-import { diskOn } from './disk';
 import { noteInspection } from './expectation';
+import { connection, isNode } from './incarnation';
 import { Outages } from './scripted-faults';
 
 export type Methods = Readonly<Record<string, (request?: unknown) => unknown>>;
 
+const MALFORMED_MESSAGE = 'malformed message' as Property;
+
 /** Implements `NodeHandle`. */
 export class LabNode {
+  /** Whether an incarnation has called the solution. Otherwise it is a **given node**: all its code is the test's. */
+  runsSolution = false;
+  getsChangedMessages = false;
+  firstStart = Promise.resolve();
   /** The functions that end the waits for the current start. */
   private readonly waiting: (() => void)[] = [];
   private readonly outages: Outages;
@@ -56,9 +57,38 @@ export class LabNode {
     this.outages.begin('crash');
   }
 
+  stop(): void {
+    this.crash();
+    this.simulated.staysDown = true;
+  }
+
+  wipe(): void {
+    this.crash();
+    this.simulated.disk.wipe();
+    this.noteFault(`the test wipes the disk of ${this.simulated.actor}`);
+  }
+
+  setClock(milliseconds: number): void {
+    requireThat(Number.isFinite(milliseconds), 'the argument of setClock', 'a number of milliseconds', milliseconds);
+    const { clock, actor } = this.simulated;
+    const jumpMs = Math.round(clock.jumpTo(milliseconds));
+    this.noteFault(`the test sets the clock of ${actor} ${Math.abs(jumpMs)} ms ${jumpMs < 0 ? 'back' : 'forward'}`);
+  }
+
+  private noteFault(what: string): void {
+    this.context.simulation.note(this.simulated.actor, 'fault', () => ({ what }));
+  }
+
+  connect(node: unknown, timeoutMs = DEFAULT_TIMEOUT_MS): object {
+    requireThat(isNode(node), 'the first argument of connect', 'the node that a start function gets', node);
+    requireDuration('the timeout of connect', timeoutMs);
+    return connection(node, this, timeoutMs);
+  }
+
   restart(): Promise<void> {
     this.crash();
     this.outages.end();
+    this.simulated.staysDown = false;
     this.simulated.restart();
     return this.started;
   }
@@ -91,6 +121,22 @@ export class LabNode {
     }
   }
 
+  /**
+   * Ends the run with an error that the node has thrown for a message or a call. If the node is given and the solution
+   * has sent the input, the solution is blamed. That is sound because a test counts only if the author's solution
+   * passes it.
+   *
+   * @param input the message or the call, for the reader
+   */
+  failOn(error: unknown, sender: LabNode | undefined, input: string): void {
+    const { simulation } = this.context;
+    if (RunFailed.is(error) || this.runsSolution || this.getsChangedMessages || sender?.runsSolution !== true)
+      return simulation.failWith(error);
+    const [reason] = describeThrown(error).split('\n', 1);
+    const message = `The given node ${this.name} cannot handle ${input} from ${sender.name}. It throws ${reason}`;
+    simulation.failWith(violation(MALFORMED_MESSAGE, message, [], () => ({ actors: [this.name] })));
+  }
+
   /** Ends the run if the result of a method is not data. */
   copyResult(method: string, result: unknown, keepsCollections = false): unknown {
     const fail = (what: string): never => {
@@ -111,83 +157,5 @@ export class LabNode {
     const { service } = this.simulated;
     if (service === undefined || typeof service[method] === 'function') return;
     throw crash('exception', `The object that the start of ${this.name} has returned has no method ${method}.`);
-  }
-}
-
-/** What a node needs to know about the others. */
-export interface Neighbours {
-  readonly group: readonly string[];
-  /** All nodes, by name. */
-  readonly nodes: ReadonlyMap<string, LabNode>;
-  nameOf(address: number): string;
-  /** Asks the test about a message that is about to leave. Returns `Message.heldMs` of the network. */
-  intercept(message: TypedMessage, from: string, to: string): number | undefined;
-  /** Ends the run with an error that the code of the node has thrown. */
-  fail(error: unknown): void;
-}
-
-/** The `Node` of one incarnation. It is frozen, and nothing in it leads to the simulation. */
-export function nodeFor(
-  name: string,
-  { engine, runtime, messages, isAlive }: NodeInterfaces,
-  description: NodeDescription,
-  neighbours: Neighbours,
-): Node {
-  const inbox = new Inbox(isAlive, (error) => neighbours.fail(error));
-  messages.onMessage((from, _, body) => inbox.add(neighbours.nameOf(from), body as TypedMessage));
-  const send = (to: string, original: TypedMessage): void => {
-    if (!isAlive()) return;
-    const receiver = neighbours.nodes.get(to) ?? refuse(`there is no node with the name ${printData(to)}`);
-    // An interceptor may keep the message, and the sender may change its own object later.
-    const message = copyData(original, (what) => refuse(`a message must be plain data, but has ${what}`));
-    const type: unknown = (message as TypedMessage | undefined)?.type;
-    if (typeof type !== 'string') refuse(`a message needs a text as its type, but is ${printData(message)}`);
-    const heldMs = neighbours.intercept(message, name, to);
-    messages.send(receiver.simulated.id, type, message, { summary: ownMessageNote, heldMs });
-  };
-  return Object.freeze<Node>({
-    name,
-    group: Object.freeze([...neighbours.group]),
-    runtime,
-    disk: diskOn(engine),
-    send,
-    onMessage: (receive) => inbox.open(ownFunction(receive)),
-    onDescribe: (describe) => void (description.describe = describe),
-  });
-}
-
-function refuse(message: string): never {
-  throw new TypeKVError('InvalidArgument', message);
-}
-
-type Receive = Parameters<Node['onMessage']>[0];
-
-/** Keeps the messages that arrive while a node still reads its disk. Without faults, no message may be lost. */
-class Inbox {
-  private receive: Receive | undefined;
-  private readonly waiting: Parameters<Receive>[] = [];
-
-  constructor(
-    private readonly isAlive: () => boolean,
-    private readonly fail: (error: unknown) => void,
-  ) {}
-
-  add(from: string, message: TypedMessage): void {
-    if (this.receive === undefined) this.waiting.push([from, message]);
-    else void this.deliver(this.receive, from, message);
-  }
-
-  open(receive: Receive): void {
-    this.receive = receive;
-    // The caller first runs to its next `await`, because `receive` may use variables that it declares later.
-    for (const message of this.waiting.splice(0)) void Promise.resolve().then(() => this.deliver(receive, ...message));
-  }
-
-  private async deliver(receive: Receive, from: string, message: TypedMessage): Promise<void> {
-    try {
-      if (this.isAlive()) await receive(from, message);
-    } catch (error) {
-      if (this.isAlive()) this.fail(error);
-    }
   }
 }

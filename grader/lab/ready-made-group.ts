@@ -6,7 +6,8 @@ import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import type { TypedMessage } from '#kit/design/replicated-store';
 
 import { misuse, requireThat } from './arguments';
-import { LabNode, type Methods, type Neighbours } from './node';
+import type { Neighbours } from './incarnation';
+import { LabNode, type Methods } from './node';
 import * as kinds from './ready-made';
 
 export type GroupKind = 'raftNodes' | 'stores' | 'standaloneStore';
@@ -25,6 +26,10 @@ class ReadyMadeNode extends LabNode {
     if (result instanceof Promise)
       throw misuse(`${method} is asynchronous, so use call of a client instead of inspect`);
     return super.copyResult(method, result, keepsCollections);
+  }
+
+  override wipe(): void {
+    throw beyondRaft('wipe');
   }
 
   override requireMethod(method: string): void {
@@ -69,7 +74,8 @@ export class ReadyMadeGroup {
         // A store wraps a message of Raft in one that names the region.
         const { message = body } = body as { readonly message?: unknown };
         const shown = { ...(message as object), type } as TypedMessage;
-        const heldMs = this.intercept(shown, from.name, `${this.group.noun} ${to}`);
+        const { message: passed, heldMs } = this.intercept(shown, from.name, `${this.group.noun} ${to}`);
+        if (passed !== shown) this.context.simulation.failWith(beyondRaft('replace'));
         // Without a region, the message does not share the fate of others that leave in the same event.
         messages.send(to, type, body, heldMs === undefined ? options : { ...options, region: undefined, heldMs });
       },
@@ -106,6 +112,10 @@ export class ReadyMadeGroup {
   private raftOf({ simulated, host }: ReadyMadeNode): RaftNode | undefined {
     return simulated.service && this.group.raftOf?.(host);
   }
+}
+
+function beyondRaft(what: string): Error {
+  return misuse(`a ready-made group cannot use ${what}, because its invariants do not hold after such a fault`);
 }
 
 function nameOf(node: unknown): unknown {

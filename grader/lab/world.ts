@@ -1,13 +1,14 @@
 import type { ScenarioContext } from '#harness/scenario/context';
-import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { NodeDescription } from '#harness/scenario/node-description';
 import { clientAddress } from '#harness/simulation/address';
 import { purpose } from '#harness/simulation/choices/choices';
+import { stackOf } from '#harness/simulation/failure-from';
+import type { NodeInterfaces, SimulatedNode } from '#harness/simulation/simulated-node';
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
-import type { TypedMessage } from '#kit/design/replicated-store';
 
 import type { Actor, Expectation, FaultPeriod, Model, Start, World } from './api';
 import {
+  DEFAULT_TIMEOUT_MS,
   Unfinished,
   misuse,
   requireDuration,
@@ -18,17 +19,20 @@ import {
   requireThat,
   requireWait,
 } from './arguments';
+import { Sharing, errorsOfCrashes } from './boundary';
 import { LabClient } from './client';
+import { printData } from './data';
 import { checkExpectation, isAsExpected, noteInspection, requireExpectation, setClockOfRun } from './expectation';
+import { type Neighbours, nodeFor } from './incarnation';
+import { type Decide, Interceptors } from './interceptors';
 import { CallLog } from './linearizability';
-import { LabNode, type Methods, type Neighbours, nodeFor } from './node';
+import { linksFor } from './network';
+import { LabNode, type Methods } from './node';
 import type * as ReadyMadeFile from './ready-made-group';
-import { Interceptions } from './scripted-faults';
-import { setScopeOfRun, startInScope } from './solution-module';
+import { type ScopeHost, setScopeOfRun, startInScope } from './solution-module';
 
 const RANDOM = purpose('lab: a random number of the test');
 
-const DEFAULT_TIMEOUT_MS = 200;
 const NODES_MAX = 100;
 
 /** How often `eventually` asks for the value again. */
@@ -39,18 +43,16 @@ const RESERVED_NAMES = /^(?:client|(?:world|simulation|test)$)/;
 
 const ONLY_NODES = 'a world with raftNodes, stores or standaloneStore can have no other nodes';
 
-type Decide = Parameters<World['intercept']>[0];
-
 /** Implements `World` with the `ScenarioContext` of one run. */
 export class LabWorld {
   private readonly simulation: Simulation;
   private readonly byName = new Map<string, LabNode>();
   private readonly calls = new CallLog();
   private readonly descriptions = new Map<string, NodeDescription>();
-  private readonly interceptors = new Set<{ readonly decide: Decide; readonly log: Interceptions }>();
+  private readonly interceptors: Interceptors;
+  private readonly sharing = new Sharing();
   /** The functions that end the scripted partitions. */
   private readonly partitions = new Set<() => void>();
-  private readonly firstStarts = new Map<LabNode, Promise<void>>();
   private readonly unfinished = new Unfinished();
   private readyMade: ReadyMadeFile.ReadyMadeGroup | undefined;
   private draws = 0;
@@ -66,6 +68,7 @@ export class LabWorld {
     private readonly part: string,
   ) {
     this.simulation = context.simulation;
+    this.interceptors = new Interceptors(context, (name) => this.byName.get(name)?.simulated.id);
     context.describe = () => this.calls.print();
     if (this.simulation.trace.keepsEvents)
       this.simulation.invariant(() => this.descriptions.forEach((description) => description.note()));
@@ -74,8 +77,15 @@ export class LabWorld {
   async run(test: (world: World) => Promise<void> | void): Promise<void> {
     setScopeOfRun(() => this.context.clientCode());
     setClockOfRun(this.simulation);
-    // The types of `World` relate each call to the methods of a service. At run time, that is checked by name.
-    await test(this as unknown as World);
+    try {
+      // The types of `World` relate each call to the methods of a service. At run time, that is checked by name.
+      await test(this as unknown as World);
+    } catch (error) {
+      // The simulation ignores this error, so the test would end here, and pass.
+      if (errorsOfCrashes.has(error as object))
+        throw misuse('it calls code of a node that has crashed', error as Error);
+      throw error;
+    }
     this.unfinished.requireNone();
     if (this.hasFaults && !this.hasInjectedFaults)
       throw misuse('the test lists faults, but they happen only during world.underFaults');
@@ -107,7 +117,7 @@ export class LabWorld {
     requireFunction('the function that starts a node', start);
     if (this.readyMade !== undefined) throw misuse(ONLY_NODES);
     const nodes = group.map((name) => this.createNode(name, group, start));
-    for (const node of nodes) this.firstStarts.set(node, node.restart());
+    for (const node of nodes) node.firstStart = node.restart();
     return nodes;
   }
 
@@ -118,26 +128,45 @@ export class LabWorld {
     const neighbours: Neighbours = {
       group,
       nodes: this.byName,
-      nameOf: (address) => [...this.byName.values()].find(({ simulated }) => simulated.id === address)!.name,
-      intercept: (message, from, to) => this.askInterceptors(message, from, to),
-      fail: (error) => this.simulation.failWith(error),
+      nameOf: (address) => this.nodeAt(address)!.name,
+      isIntercepted: () => !this.interceptors.isEmpty,
+      intercept: (message, from, to) => this.interceptors.ask(message, from, to),
+      fail: (error, from, message) => node.failOn(error, this.byName.get(from), printData(message)),
     };
     const simulated: SimulatedNode<Methods> = this.context.store<Methods>(async (interfaces, code) => {
       const description = new NodeDescription(this.simulation, interfaces);
       this.descriptions.set(name, description);
       const given = nodeFor(name, interfaces, description, neighbours);
       await interfaces.engine.open();
-      const methods = await startInScope(given, code, start);
+      const methods = await startInScope(given, code, this.hostOf(node, interfaces), start);
       description.note();
       if (interfaces.isAlive()) this.simulation.note(simulated.actor, 'started', () => ({}));
       return methods ?? {};
     });
     simulated.disk.keepsOrder = true;
-    const node = new LabNode(name, simulated, this.context);
+    const node: LabNode = new LabNode(name, simulated, this.context);
     this.simulation.note(simulated.actor, 'subject', () => ({ name, kind: 'shared', isLabNode: true }));
     this.simulation.names.set(simulated.actor, name);
     this.add(node, { checksResults: true });
     return node;
+  }
+
+  private nodeAt(address: number): LabNode | undefined {
+    return [...this.byName.values()].find(({ simulated }) => simulated.id === address);
+  }
+
+  private hostOf(node: LabNode, incarnation: NodeInterfaces): ScopeHost {
+    const { isAlive, runtime } = incarnation;
+    return {
+      isAlive,
+      whenRunning: (run) => void (isAlive() && (node.simulated.isPaused ? runtime.setTimer(0, run) : run())),
+      expectError: (error) => this.simulation.expectError(error, () => undefined),
+      callsSolution: () => void (node.runsSolution = true),
+      given: (value, origin) => {
+        if (!this.sharing.isShared(value, incarnation)) return;
+        this.context.sharedObject ??= { value: printData(value), stack: stackOf(origin) };
+      },
+    };
   }
 
   private add(node: LabNode, { checksResults }: { readonly checksResults: boolean }): void {
@@ -147,6 +176,7 @@ export class LabWorld {
       answered: (_, { method }, response) => {
         if (checksResults) this.guard(() => node.copyResult(method, response));
       },
+      failed: (from, { name }, error) => node.failOn(error, this.nodeAt(from), name),
     };
   }
 
@@ -169,11 +199,11 @@ export class LabWorld {
     // eslint-disable-next-line @typescript-eslint/no-require-imports
     const { ReadyMadeGroup } = require('./ready-made-group') as typeof ReadyMadeFile;
     this.readyMade = new ReadyMadeGroup(this.context, { kind, part: this.part, count }, (...sent) =>
-      this.askInterceptors(...sent),
+      this.interceptors.ask(...sent),
     );
     for (const node of this.readyMade.nodes) {
       this.add(node, { checksResults: false });
-      this.firstStarts.set(node, node.restart());
+      node.firstStart = node.restart();
     }
     return [...this.readyMade.nodes];
   }
@@ -196,7 +226,7 @@ export class LabWorld {
 
   /** It does not wait for a paused node, because the test could never resume it. */
   private nodesStarted(): Promise<unknown> {
-    return Promise.all([...this.firstStarts].flatMap(([node, started]) => (node.simulated.isPaused ? [] : [started])));
+    return Promise.all([...this.byName.values()].flatMap((node) => (node.simulated.isPaused ? [] : [node.firstStart])));
   }
 
   async sleep(milliseconds: number): Promise<void> {
@@ -221,22 +251,16 @@ export class LabWorld {
 
   intercept(decide: Decide): () => void {
     requireFunction('the argument of intercept', decide);
-    const interceptor = { decide, log: new Interceptions(this.context) };
-    this.interceptors.add(interceptor);
-    return () => void this.interceptors.delete(interceptor);
+    return this.interceptors.add(decide);
   }
 
-  /** Each interceptor sees the message. The longest delay applies, and a loss is an endless delay. */
-  private askInterceptors(message: TypedMessage, from: string, to: string): number | undefined {
-    const delays = [...this.interceptors].flatMap(({ decide, log }) => {
-      const delay = this.guard(() => delayFor(decide, message, from, to));
-      if (delay === undefined) return [];
-      const [sender, receiver] = [from, to].map((name) => this.byName.get(name)?.simulated.id);
-      if (this.simulation.trace.keepsEvents && sender !== undefined && receiver !== undefined)
-        log.add(delay === Infinity ? 'drops' : 'delays', message.type, sender, receiver);
-      return [delay];
-    });
-    return delays.length === 0 ? undefined : Math.max(...delays);
+  countMessages(type?: string): number {
+    if (type !== undefined) requireText('the argument of countMessages', type);
+    return this.interceptors.count(type);
+  }
+
+  network(options: unknown): void {
+    this.context.network.betweenNodes = linksFor(options);
   }
 
   /** Runs code of the test inside of an event. Its error ends the run, and never reaches the solution. */
@@ -251,7 +275,7 @@ export class LabWorld {
 
   async heal(): Promise<void> {
     for (const end of this.partitions) end();
-    const nodes = [...this.byName.values()];
+    const nodes = [...this.byName.values()].filter(({ simulated }) => !simulated.staysDown);
     for (const node of nodes) node.resume();
     await Promise.all(nodes.map((node) => (node.isUp ? node.started : node.restart())));
   }
@@ -319,15 +343,6 @@ export class LabWorld {
     requireText('the property', property);
     this.calls.checkLinearizable(property, labNodes(nodes), model);
   }
-}
-
-function delayFor(decide: Decide, message: TypedMessage, from: string, to: string): number | undefined {
-  const decision: unknown = decide(message, from, to);
-  if (decision === undefined || decision === 'drop') return decision && Infinity;
-  const { delayMs } = Object(decision) as { delayMs?: number };
-  requireThat(delayMs !== undefined, 'the result of an interceptor', "'drop', { delayMs } or nothing", decision);
-  requireDuration('delayMs', delayMs);
-  return delayMs;
 }
 
 function labNodes(nodes: readonly Actor[]): readonly LabNode[] {

@@ -169,7 +169,7 @@ test('a function that no file exports has a title of its own, and nothing to rea
 
 test.each<[CauseKind, string]>([
   ['endless loop', 'The code runs in an endless loop'],
-  ['endless messages', 'Messages cause new messages without end'],
+  ['endless messages', 'The nodes send too many messages'],
   ['endless run', 'The run does not end'],
 ])('the cause "%s" has a title of its own, and no paper to read', (kind, title) => {
   const text = print([failed('lab1/delete', { cause: { kind }, docs: 'docs/debugging.md#code-that-does-not-end' })]);

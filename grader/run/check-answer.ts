@@ -123,7 +123,9 @@ function isExplained(explained: unknown): boolean {
   );
 }
 
-function isTrial({ outcome, cost, lines, failure, plan }: Record<string, unknown>): boolean {
+function isTrial({ outcome, cost, lines, failure, plan, shared }: Record<string, unknown>): boolean {
+  if (shared !== undefined && !(isRecord(shared) && [shared.value, shared.place ?? ''].every(isShortText)))
+    return false;
   if (failure !== undefined && !isFailure(failure)) return false;
   if (plan !== undefined && !(isRecord(plan) && Array.isArray(plan.faults) && isRecord(plan.operations))) return false;
   const isOutcome = ['pass', 'cut', ...VERDICTS].includes(outcome);

@@ -191,7 +191,7 @@ function symptomFirstView(facts: FailureFacts, clause: BrokenClause | undefined,
 
 const ENDLESS = new Map<CauseKind, string>([
   ['endless loop', 'The code runs in an endless loop'],
-  ['endless messages', 'Messages cause new messages without end'],
+  ['endless messages', 'The nodes send too many messages'],
   ['endless run', 'The run does not end'],
 ]);
 

@@ -61,6 +61,7 @@ export interface RunResult {
   readonly covered: readonly string[];
   /** See `ScenarioContext.measure`. */
   readonly figures: FigureValues;
+  readonly sharedObject: ScenarioContext['sharedObject'];
   readonly settings: SettingValues;
   /** The random faults. Shrinking removes some of them. */
   readonly faults: readonly Fault[];
@@ -163,6 +164,7 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
     traceHash: trace.digest(),
     covered: [...context.covered].sort(),
     figures: Object.fromEntries(context.figures),
+    sharedObject: context.sharedObject,
     settings,
     faults: context.faults,
     scriptedFaults: context.scriptedFaults,

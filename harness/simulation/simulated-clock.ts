@@ -19,6 +19,13 @@ export class SimulatedClock {
     this.offsetMs = this.wasRead ? shown - this.virtualMs() * this.rate : offsetMs;
   }
 
+  /** Sets the time, also backwards, and returns the size of the jump. A later `set` continues from there. */
+  jumpTo(milliseconds: number): number {
+    const jump = milliseconds - this.read();
+    this.offsetMs += jump;
+    return jump;
+  }
+
   /** The time that the store sees, in milliseconds. */
   read(): number {
     this.wasRead = true;

@@ -110,12 +110,12 @@ function exchange({
 }
 
 test.each([
-  ['more and more messages', { stores: 2, answers: 2, first: 1 }, 5_000],
-  ['many messages', { stores: 12, answers: 1, first: 4 }, 200_001],
-])('a run in which messages cause %s without end ends, and names the messages', async (_, size, events) => {
+  ['more and more messages', { stores: 2, answers: 2, first: 1 }, 5_000, 'its limit of 2000 messages in 200 ms'],
+  ['many messages', { stores: 12, answers: 1, first: 4 }, 200_001, 'No end after 200000 events'],
+])('a run in which messages cause %s without end ends, and names the limit', async (_, size, events, limit) => {
   const run = await exchange(size);
   const [first, second] = run.failure!.message.split('\n');
-  expect(first).toMatch(/^No end after \d+ events\. Messages cause new messages without end\.$/);
+  expect(first).toContain(limit);
   expect(second).toMatch(
     /^ {2}in the last [\d.]+ ms of virtual time: \d+ answer from store \d+, \d+ (answer|question) from store \d+/,
   );
@@ -132,7 +132,7 @@ test('a store that sends messages in a loop without a pause is stopped', async (
   });
   expect(failure).toMatchObject({
     verdict: 'stuck',
-    message: expect.stringMatching(/^No end after \d+ events\. Messages cause /),
+    message: expect.stringContaining('from store 1 to store 2 has exceeded its limit of 2000 messages'),
     cause: { kind: 'endless messages' },
   });
 });

@@ -58,4 +58,4 @@ export function describeLastMessages(events: readonly TraceEvent[]): string {
  * The sentence that ends the first line of the failure message for a flood of messages. It tells the student that the
  * cause need not be an endless loop.
  */
-export const FLOOD_SENTENCE = 'Messages cause new messages without end.';
+export const FLOOD_SENTENCE = 'Perhaps each message causes new ones.';

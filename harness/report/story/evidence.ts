@@ -94,7 +94,8 @@ const CAUSES: Readonly<Record<string, Rule>> = {
   'how far the updates have come': ({ updates, focus }) =>
     updates.flatMap((each) => [each.reach(focus.nodes), each.request.answer?.by]),
   'what has disturbed the updates': ({ updates }) => updates.flatMap((each) => each.disturbances()),
-  'an overtaken message that the test has delayed': ({ onTopic, remarks }) => [
+  'a message that the test has changed, or has let another one overtake': ({ onTopic, remarks }) => [
+    onTopic.find((each) => each.input?.send.data.isReplaced),
     onTopic.find((each) => each.input?.send.data.isDelayed && remarks.get(each) === 'overtaken'),
   ],
   'a message out of order at the node that has caused the violation': (search) => {

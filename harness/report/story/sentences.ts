@@ -74,10 +74,11 @@ function tellReaction(reaction: Reaction, deeds: readonly Deed[], telling: Telli
       return tellCall(reaction, effects, telling);
     case 'delivery': {
       const remark = tellRemark(reaction, telling);
-      const delay = input?.send.data.isDelayed === true ? ' (the test has delayed it)' : '';
+      const { isDelayed, isReplaced } = input?.send.data ?? {};
+      const byTest = isReplaced || isDelayed ? ` (the test has ${isReplaced ? 'changed' : 'delayed'} it)` : '';
       const isSilent = reaction === telling.deadEnd && effects.length === 0;
       const silence = tellSilence(reaction, telling);
-      const arrival = `${node} receives ${message} from ${sender}${remark}${delay}`;
+      const arrival = `${node} receives ${message} from ${sender}${remark}${byTest}`;
       return joined(arrival, isSilent && silence === '' ? ['sends nothing'] : effects) + silence;
     }
     case 'timer':

@@ -113,6 +113,11 @@ export class SimulatedDisk {
     return { lost, survived: survivors.length, inFlightSurvived: late.length };
   }
 
+  /** Erases all data. The node must be down. */
+  wipe(): void {
+    this.visible = this.durable = MemTree.empty();
+  }
+
   private survivingInFlight(isKept: boolean | undefined): BatchInFlight[] {
     const all = [...this.inFlight];
     const survivors = all.filter((begun) => isKept ?? this.survives(begun));

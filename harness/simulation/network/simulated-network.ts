@@ -13,6 +13,7 @@ import { type MessageNote, asMessageNote } from '#harness/trace/facts';
 
 const LATENCY = latencyPurpose('network: latency');
 const LOSS = purpose('network: is it lost');
+const LOSS_WITHOUT_FAULT = purpose('network: is it lost without a fault');
 const DUPLICATION = purpose('network: does it come twice');
 const SECOND_LATENCY = latencyPurpose('network: how much later the second time');
 const REORDERING = latencyPurpose('network: is it late');
@@ -28,6 +29,8 @@ const GHOST_LATENCY = latencyPurpose('ghosts: latency');
  */
 const GHOSTS_INTERVAL = 20_000;
 
+const MILLION = 1_000_000;
+
 /** Marks a drop in reports. It is not hashed. */
 const BY_TEST = () => ({ byTest: true });
 
@@ -35,6 +38,13 @@ export interface NetworkOptions {
   /** The inclusive bounds of a message's latency without faults, in virtual microseconds. */
   readonly latencyMin: number;
   readonly latencyMax: number;
+  /** See `SentMessages`. */
+  readonly floodLimit?: number;
+}
+
+/** The links between nodes without faults, if they differ from those of clients. */
+export interface NodeLinks extends Pick<NetworkOptions, 'latencyMin' | 'latencyMax'> {
+  readonly lossProbability: number;
 }
 
 /** A message. `body` is plain data; the receiver gets a copy. */
@@ -111,6 +121,8 @@ const ADDRESSES = 65_536;
  * duplicates, reordering, stalls and asymmetric partitions.
  */
 export class SimulatedNetwork {
+  /** Applies to the messages that leave from now on. */
+  betweenNodes: NodeLinks | undefined;
   private readonly choices: Choices;
   private readonly links = new Map<number, Link>();
   private readonly receivers = new Map<Address, Receive>();
@@ -166,7 +178,8 @@ export class SimulatedNetwork {
       ...this.simulation.messageLines(actorName(from), message.body),
     }));
     if (begun !== undefined) return this.join(begun, copy);
-    if (link.recent.add(this.simulation.now)) throw this.simulation.flood();
+    if (link.recent.add(this.simulation.now))
+      throw this.simulation.flood(actorName(from), actorName(to), link.recent.describeLimit());
     const flight: Flight = {
       kind: 'message',
       link,
@@ -254,7 +267,7 @@ export class SimulatedNetwork {
     if (link !== undefined) return link;
     const logs = {
       batches: new Batches<Flight>(),
-      recent: new SentMessages(),
+      recent: new SentMessages(this.options.floodLimit),
       past: new PastMessages<Flight>(this.choices, key),
     };
     link = { key, from, to, sent: 0, lastArrival: 0, ghosts: 0, lastGhostsAt: -Infinity, ...logs };
@@ -266,6 +279,7 @@ export class SimulatedNetwork {
     if (condition.cut) return this.lose(flight, 'cut');
     const isOfLostType = flight.messages[0]!.type === condition.lostType;
     if (isOfLostType || this.happens(LOSS, flight, condition.lossPerMille)) return this.lose(flight, 'loss');
+    if (this.isLostWithoutFault(flight)) return this.lose(flight, 'loss');
     if (condition.stall !== undefined) return this.hold(flight, condition.stall);
     const arrival = this.arrivalOf(flight, condition);
     this.simulation.schedule(arrival - this.simulation.now, () => this.arrive(flight), flight);
@@ -289,7 +303,17 @@ export class SimulatedNetwork {
   }
 
   private latency(what: typeof LATENCY, { link, ordinal }: Flight): number {
-    return chooseBetween(this.choices, what, link.key, ordinal, this.options.latencyMin, this.options.latencyMax);
+    const { latencyMin, latencyMax } = this.nodeLinksFor(link) ?? this.options;
+    return chooseBetween(this.choices, what, link.key, ordinal, latencyMin, latencyMax);
+  }
+
+  private isLostWithoutFault({ link, ordinal }: Flight): boolean {
+    const perMillion = (this.nodeLinksFor(link)?.lossProbability ?? 0) * MILLION;
+    return perMillion > 0 && this.choices.choose(LOSS_WITHOUT_FAULT, link.key, ordinal, MILLION) < perMillion;
+  }
+
+  private nodeLinksFor({ from, to }: Link): NodeLinks | undefined {
+    return this.betweenNodes === undefined || isClient(from) || isClient(to) ? undefined : this.betweenNodes;
   }
 
   private happens(what: typeof LOSS, { link, ordinal }: Flight, perMille: number): boolean {

@@ -16,7 +16,7 @@ import { courseToTry } from '#teach/own-tests/own-tests';
 import { checkFolder } from './folder';
 import { LabRunner, outputFolder } from './lab-runner';
 import { type Section, printSection } from './report';
-import { checkShrinking, checkSolution } from './solution-runs';
+import { checkSharing, checkShrinking, checkSolution } from './solution-runs';
 import { checkChanges } from './unnoticed';
 import { checkMutants, checkStubs, writeStubs } from './wrong-solutions';
 
@@ -108,6 +108,7 @@ async function* runLab(
       yield { status: 'advice', summary: 'Shrunk runs, mutants and changes are tried once the steps above pass.' };
       return;
     }
+    yield await checkSharing(runner, flags.seeds);
     yield await checkShrinking(runner, flags.seeds);
     yield* await checkMutants(runner);
     yield* await checkChanges(runner);

@@ -16,6 +16,8 @@ import { type Detail, type Section, sectionOf } from './report';
 
 const SEEDS_FACTOR = 10;
 const REPEATED_SEEDS_MAX = 20;
+/** Enough for a random crash, after which a single node gets its arguments again. */
+const SHARING_SEEDS_MAX = 10;
 
 /** @param seeds the number of seeds per test. Default: ten times its own */
 export async function checkSolution(runner: LabRunner, seeds?: number): Promise<Section[]> {
@@ -59,6 +61,26 @@ async function findDifferentSeed({ course, pool, folders }: LabRunner, run: Test
     if (again?.traceHash !== before.traceHash) return seed;
   }
   return undefined;
+}
+
+/** A shared object would let the nodes of a solution work together without a message, and keep data without a disk. */
+export async function checkSharing(runner: LabRunner, seedsMax = Infinity): Promise<Section> {
+  const findShared = async (test: SimulatedTest): Promise<(readonly [string, Detail])[]> => {
+    for (let seed = 1; seed <= Math.min(test.seeds, seedsMax, SHARING_SEEDS_MAX); seed++) {
+      const { shared } = await runner.trials.run({ test, seed, hasDetails: true }, NO_COST_LIMIT);
+      if (shared === undefined) continue;
+      const place = shared.place ?? test.origin!.place() ?? shown(runner.lab.tests);
+      return [
+        [place, { text: `${place}: in ${test.id}, two nodes or two starts get this object:`, quoted: [shared.value] }],
+      ];
+    }
+    return [];
+  };
+  const found = await runner.map(['Looking for shared objects', 'tests'], runner.simulated, findShared);
+  return sectionOf([...new Map(found.flat().reverse()).values()].reverse(), {
+    ok: 'The nodes share no object.',
+    failed: 'A solution could keep state in a shared object. Give each start its own copy, or freeze the object:',
+  });
 }
 
 /** Varies the seeds of a grade, but at most `seedsMax` of each test. */

@@ -3,10 +3,10 @@ import type { Window } from '#harness/simulation/faults/conditions';
 import type { FaultDescription } from '#harness/simulation/faults/fault-definition';
 import { quantity } from '#kit/quantity';
 
-/** All messages of one type that an interceptor of a test has dropped, or delayed. The window spans them. */
+/** All messages of one type that an interceptor of a test has dropped, delayed or replaced. The window spans them. */
 export interface Interception extends Window {
   readonly kind: 'interception';
-  readonly action: 'drops' | 'delays';
+  readonly action: 'drops' | 'delays' | 'replaces';
   readonly type: string;
   readonly count: number;
   readonly senders: readonly Address[];
