@@ -2,7 +2,7 @@
 /* eslint-disable @typescript-eslint/no-explicit-any -- the solutions ignore the types of their arguments */
 import type { Node } from '#kit/node';
 
-import type { World } from './api';
+import { NO_ANSWER, type World } from './api';
 import { ofSolution, passes, runInWorld } from './testing/run-in-world';
 
 class Files {
@@ -56,6 +56,49 @@ test('the arguments of a test still work as they are written', async () => {
     await world.sleep(0);
     settings.limit = 4;
     expect(node.inspect('found')).toEqual([1, 1, [true, true, true], ['limit', 'steps'], [8]]);
+  });
+});
+
+describe('an object of the solution keeps its identity', () => {
+  test('if the test passes the result of an async start to the next layer', async () => {
+    let made: unknown;
+    const startLower = ofSolution(async (_: Node) => (made = new Files()));
+    const startUpper = ofSolution((_: Node, lower: unknown) => ({ isSame: () => lower === made }));
+    await passes(async (world) => {
+      const node = world.node('n', async (node) => startUpper(node, await startLower(node)));
+      await world.sleep(0);
+      expect(node.inspect('isSame')).toBe(true);
+    });
+  });
+
+  test('if a function of the test returns it', async () => {
+    const start = ofSolution((_: Node, pick: (all: Files[]) => Files) => {
+      const all = [new Files(), new Files()];
+      return { picked: () => all.indexOf(pick(all)) };
+    });
+    await passes(async (world) => {
+      const node = world.node('n', (node) => start(node, (all) => all[1]!));
+      await world.sleep(0);
+      expect(node.inspect('picked')).toBe(1);
+    });
+  });
+});
+
+class Settings {
+  readonly limit = 3;
+}
+
+test.each<[string, unknown, (given: any) => unknown]>([
+  ['clone an instance without methods', new Settings(), (given) => structuredClone(given).limit],
+  ['freeze an object with a function', { limit: () => 3 }, (given) => ({ ...Object.freeze(given) }).limit()],
+  ['freeze a list of functions', [arrow, () => 3], (given) => Object.freeze(given)[1]() * (given.length - 1)],
+  ['freeze an instance', new Files(), (given) => Object.freeze(given).add('a') + 2],
+])('a solution can %s', async (_, argument, use) => {
+  const start = ofSolution((_node: Node, given: unknown) => ({ use: () => use(given) }));
+  await passes(async (world) => {
+    const node = world.node('n', (node) => start(node, argument));
+    await world.sleep(0);
+    expect(node.inspect('use')).toBe(3);
   });
 });
 
@@ -117,6 +160,21 @@ test('a node that crashes while it sends calls no function of the test afterward
     world.intercept(() => node.crash());
     await world.sleep(50);
     expect([node.isUp, writes]).toEqual([false, 0]);
+  });
+});
+
+test('an inspection during which the node crashes has no answer', async () => {
+  const start = ofSolution((node: Node, deliver: () => void) => ({
+    broadcast() {
+      node.send('n', { type: 'news' });
+      deliver();
+    },
+  }));
+  await passes(async (world) => {
+    const node = world.node('n', (node) => start(node, arrow));
+    await world.sleep(0);
+    world.intercept(() => node.crash());
+    expect(node.inspect('broadcast')).toBe(NO_ANSWER);
   });
 });
 

@@ -36,10 +36,14 @@ export class Boundary {
 
   constructor(private readonly host: BoundaryHost) {}
 
-  /** Declares that a value and its parts belong to the incarnation. */
-  adopt<Value>(value: Value): Value {
-    for (const part of this.partsOf(value)) this.own.add(part);
-    return value;
+  /**
+   * Declares that a value and its parts belong to the incarnation. For a promise, that includes its result. The caller
+   * then gets a new promise, so that a rejection still counts as unhandled if nothing awaits it.
+   */
+  adopt(value: unknown): unknown {
+    const adopted = value instanceof Promise ? value.then((result) => this.adopt(result)) : value;
+    for (const part of this.partsOf(adopted)) this.own.add(part);
+    return adopted;
   }
 
   /** What the solution gets for a value of the test. */
@@ -52,7 +56,11 @@ export class Boundary {
     const known = this.counterparts[to].get(value);
     if (known !== undefined) return known;
     const parts = [...this.partsOf(value)];
-    if (to === 'node') for (const part of parts) if (canKeepState(part)) this.host.given(part);
+    for (const part of parts) {
+      if (to === 'node' && canKeepState(part)) this.host.given(part);
+      // The test may hand an instance back, and the solution must then recognize it.
+      if (to === 'test' && typeof part !== 'function' && canRunCode(part)) this.own.add(part);
+    }
     // A test may copy or compare the solution's objects, so only their functions are wrapped.
     if (!parts.some(to === 'node' ? canRunCode : (part) => typeof part === 'function')) return value;
     const wrapper = this.wrap(value, to);
@@ -115,12 +123,13 @@ export class Boundary {
   /** The proxy has an empty target, because a proxy of a frozen object may not change the results of reads. */
   private wrapObject(original: object, to: Side): object {
     const isArray = Array.isArray(original);
-    const get = (_: object, key: string | symbol): unknown => {
+    const get = (target: object, key: string | symbol): unknown => {
+      if (!Object.isExtensible(target) && Object.hasOwn(target, key)) return Reflect.get(target, key);
       const value: unknown = Reflect.get(original, key);
       // The built-in methods of arrays and plain objects work on the proxy.
       return (isArray || isPlain(original)) && !Object.hasOwn(original, key) ? value : this.cross(value, to);
     };
-    return new Proxy(isArray ? [] : {}, {
+    const handler: ProxyHandler<object> = {
       get,
       set: (_, key, value) => Reflect.set(original, key, this.cross(value, OPPOSITE[to])),
       has: (_, key) => Reflect.has(original, key),
@@ -132,7 +141,16 @@ export class Boundary {
         if (enumerable === undefined) return undefined;
         return { value: get(target, key), writable: true, enumerable, configurable: !Object.hasOwn(target, key) };
       },
-    });
+      // A frozen proxy must agree with its target. So the target gets the fields, and only methods still need a trap.
+      preventExtensions(target) {
+        Object.defineProperties(target, Object.getOwnPropertyDescriptors(proxy));
+        Object.setPrototypeOf(target, Reflect.getPrototypeOf(original));
+        for (const trap of Object.keys(handler)) if (trap !== 'get') Reflect.deleteProperty(handler, trap);
+        return Reflect.preventExtensions(target);
+      },
+    };
+    const proxy = new Proxy(isArray ? [] : {}, handler);
+    return proxy;
   }
 
   /** The value and the objects in it, without those that have a side already. It calls no getter. */
@@ -161,8 +179,11 @@ function isObject(value: unknown): value is object {
   return typeof value === 'function' || (typeof value === 'object' && value !== null);
 }
 
+/** An instance of a class without methods counts as plain, because `structuredClone` cannot copy a proxy. */
 function isPlain(value: object): boolean {
-  return [Object.prototype, null].includes(Object.getPrototypeOf(value) as object | null);
+  const prototype = Reflect.getPrototypeOf(value);
+  if (prototype === null || prototype === Object.prototype) return true;
+  return Reflect.ownKeys(prototype).every((key) => key === 'constructor') && isPlain(prototype);
 }
 
 function isContainer(value: object): boolean {

@@ -7,6 +7,7 @@ import { RunFailed, crash, violation } from '#harness/verdict/verdict';
 
 import { NO_ANSWER } from './api';
 import { DEFAULT_TIMEOUT_MS, checkedRequest, requireDuration, requireThat } from './arguments';
+import { errorsOfCrashes } from './boundary';
 import { copyData, printData } from './data';
 import { noteInspection } from './expectation';
 import { connection, isNode } from './incarnation';
@@ -65,14 +66,14 @@ export class LabNode {
   wipe(): void {
     this.crash();
     this.simulated.disk.wipe();
-    this.noteFault(`the test wipes the disk of ${this.simulated.actor}`);
+    this.noteFault(`the test wipes the disk of ${this.simulated.actor} while it is down`);
   }
 
   setClock(milliseconds: number): void {
     requireThat(Number.isFinite(milliseconds), 'the argument of setClock', 'a number of milliseconds', milliseconds);
     const { clock, actor } = this.simulated;
     const jumpMs = Math.round(clock.jumpTo(milliseconds));
-    this.noteFault(`the test sets the clock of ${actor} ${Math.abs(jumpMs)} ms ${jumpMs < 0 ? 'back' : 'forward'}`);
+    this.noteFault(`the test moves the clock of ${actor} ${jumpMs < 0 ? 'back' : 'forward'} by ${Math.abs(jumpMs)} ms`);
   }
 
   private noteFault(what: string): void {
@@ -114,6 +115,8 @@ export class LabNode {
     try {
       return this.copyResult(method, service[method]!(request), true);
     } catch (error) {
+      // The node has crashed during the method, such as when it sent a message.
+      if (errorsOfCrashes.has(error as object)) return NO_ANSWER;
       // An invariant inspects after every event, so a report has only the call that fails.
       const what = `${method}(${values.map(printData).join(', ')})`;
       this.context.simulation.note(this.simulated.actor, 'call', () => ({ what, actorKind: 'node' }));

@@ -458,3 +458,21 @@ test('a message that has changed its receiver twice is told twice, and neither s
     'Keeper receives `copy: value 7` from sender once more, and writes `"n2"=2`.',
   ]);
 });
+
+test('a story tells that the test has moved a clock and wiped a disk', async () => {
+  const { steps } = await failureOf(async (world) => {
+    const at = world.node('keeper', async ({ disk }) => {
+      const value = await disk.get('value');
+      return { set: () => disk.put('value', 1), get: () => value };
+    });
+    const client = world.client();
+    at.setClock(500);
+    await client.call(at, 'set');
+    at.wipe();
+    await world.sleep(5);
+    await world.heal();
+    check('Rule', { what: 'it', expected: 1, found: await client.call(at, 'get'), at });
+  });
+  expect(steps[0]).toBe('The test moves the clock of keeper forward by 500 ms.');
+  expect(steps).toContain('The test wipes the disk of keeper while it is down.');
+});
