@@ -14,7 +14,7 @@ import type { Passage } from './interceptors';
 /** Another node, as a sender needs to know it. */
 export interface Peer {
   readonly name: string;
-  readonly simulated: { readonly id: number };
+  readonly simulated: { readonly id: number; readonly service: unknown };
   /** Pending until the node has started for the first time. */
   readonly firstStart: Promise<void>;
   /** Whether the test has changed a message to the node. */
@@ -84,14 +84,14 @@ const IMPLICIT_METHODS: readonly string[] = ['then', 'toJSON'];
 
 /** An object whose methods call those of the service of `target` over the network. A test does not list them. */
 export function connection(node: Node, target: Peer, timeoutMs: number): object {
-  const { call } = interfacesOfNodes.get(node)!;
+  const { call, runtime } = interfacesOfNodes.get(node)!;
   const caller =
     (method: string) =>
     async (...values: unknown[]): Promise<unknown> => {
       if (values.length > 1) refuse(`${method} of ${target.name} takes one argument, but got ${values.length}`);
       const request = copyData(values[0], (what) => refuse(`a request must be plain data, but has ${what}`));
-      // Without faults, no call may be refused.
-      await target.firstStart;
+      // A call waits for the first start of its target, but not forever, because that start may wait for the caller.
+      if (target.simulated.service === undefined) await Promise.race([target.firstStart, runtime.sleep(timeoutMs)]);
       const name = `${method}(${values.map(printData).join()})`;
       const result = await call(target.simulated.id, method, request, timeoutMs, name);
       return result.kind === 'answered' ? result.response : undefined;

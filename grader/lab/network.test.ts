@@ -2,7 +2,7 @@
 /* eslint-disable @typescript-eslint/no-explicit-any -- the tests and solutions are wrong on purpose */
 import type { Node } from '#kit/node';
 
-import type { World } from './api';
+import type { NodeHandle, World } from './api';
 import { ofSolution, passes, runInWorld } from './testing/run-in-world';
 
 type Ping = { type: 'ping' | 'pong'; number: number };
@@ -102,6 +102,22 @@ describe('a connection', () => {
       server.crash();
       await caller.restart();
       expect(answers).toEqual(['A', undefined]);
+    }));
+
+  test('ends with its timeout if two nodes call each other while they start', () =>
+    passes(async (world) => {
+      const answers: unknown[] = [];
+      const peers: NodeHandle<{ ask(): string }>[] = world.nodes(2, 'peer', async (node) => {
+        answers.push(
+          await peers
+            .find(({ name }) => name !== node.name)!
+            .connect(node, 20)
+            .ask(),
+        );
+        return { ask: () => 'ok' };
+      });
+      await world.sleep(0);
+      expect(answers).toEqual([undefined, undefined]);
     }));
 
   test.each([
