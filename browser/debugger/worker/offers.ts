@@ -90,10 +90,11 @@ export function storeOffers(
   const { id: store, actor, isUp, isPaused } = node;
   const down = isUp ? {} : { whyNot: `${actor} is down.` };
   const up = isUp ? { whyNot: `${actor} is up.` } : {};
+  const stopped = node.staysDown ? { whyNot: `The test has stopped ${actor} for good.` } : {};
   return [
     { decision: { do: 'crash', store, unsynced: 'lost' }, label: 'Crash, lose unsynced writes', ...down },
     { decision: { do: 'crash', store, unsynced: 'kept' }, label: 'Crash, keep unsynced writes', ...down },
-    { decision: { do: 'restart', store }, label: 'Restart', ...up },
+    { decision: { do: 'restart', store }, label: 'Restart', ...up, ...stopped },
     isPaused
       ? { decision: { do: 'resume', store }, label: 'Resume' }
       : { decision: { do: 'pause', store }, label: 'Pause', ...down },

@@ -5,9 +5,11 @@ import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { PROJECT_ROOT } from '#grader/root';
 import { loaderFor } from '#grader/worker/run-task';
 import type { DecisionAt } from '#harness/simulation/decisions/decision';
+import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { lengthenStacks } from '#harness/workers/lockdown';
 import { PART_FOLDERS } from '#kit/parts';
 
+import { storeOffers } from './offers';
 import { WorkerSession } from './session';
 
 lengthenStacks();
@@ -78,4 +80,13 @@ test('an entry is on disk as soon as its write has completed, even if Raft has n
     }
   }
   expect(denied).toEqual([]);
+});
+
+test.each([
+  [false, undefined],
+  [true, 'The test has stopped store 1 for good.'],
+])('a store that is down can be restarted unless the test has stopped it (%s)', (staysDown, whyNot) => {
+  const node = { id: 1, actor: 'store 1', isUp: false, staysDown } as SimulatedNode<unknown>;
+  const offers = storeOffers(node, { nodes: new Map([[1, node]]), decisions: undefined });
+  expect(offers.find(({ decision }) => decision.do === 'restart')!.whyNot).toBe(whyNot);
 });
