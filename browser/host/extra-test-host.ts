@@ -18,8 +18,9 @@ export function compileTestFile(path: string, source: string): string {
   return toJavaScript(`${TESTS_FOLDER}/${path}`, source);
 }
 
-export function moduleFunction(code: string, fileName: string): unknown {
-  return evaluate(fileName, `(function (require, module, exports) {${code}\n})`);
+export function moduleFunction(code: string, fileName: string, globals: object): unknown {
+  const source = `((${Object.keys(globals).join()}) => function (require, module, exports) {${code}\n})`;
+  return Reflect.apply(evaluate(fileName, source) as () => unknown, undefined, Object.values(globals));
 }
 
 /** The command has already checked the imports. */

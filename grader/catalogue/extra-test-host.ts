@@ -14,9 +14,13 @@ export function compileTestFile(path: string, source: string): string {
   return compile(path, source, 'commonjs');
 }
 
-/** Wraps compiled code in a function of `require`, `module` and `exports`. Stack traces attribute it to `fileName`. */
-export function moduleFunction(code: string, fileName: string): unknown {
-  return compileFunction(code, ['require', 'module', 'exports'], { filename: fileName });
+/**
+ * Wraps compiled code in a function of `require`, `module` and `exports`. Stack traces attribute it to `fileName`.
+ *
+ * @param globals replace the global variables of the same names
+ */
+export function moduleFunction(code: string, fileName: string, globals: object): unknown {
+  return compileFunction(code, ['require', 'module', 'exports'], { filename: fileName, contextExtensions: [globals] });
 }
 
 /** The imports of values. The compiler removes the imports that are used only as types. */

@@ -2,6 +2,7 @@ import { join, posix } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 
 import { type DeclaredTest, collectTests } from '#grader/lab/declare-test';
+import { guardedMembers, guardedModule } from '#grader/lab/real-time';
 import { setScopeOfRun, standInFor } from '#grader/lab/solution-module';
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
@@ -119,7 +120,7 @@ export class ExtraTestLoader {
     this.modules.set(path, module);
     try {
       const source = this.sources[path]!;
-      const run = moduleFunction(compileTestFile(path, source), this.fileName(path));
+      const run = moduleFunction(compileTestFile(path, source), this.fileName(path), guardedMembers(globalThis));
       this.checkImports(path, source);
       const values = [(name: string) => this.require(path, name), module, module.exports];
       // No run is active while files load.
@@ -198,7 +199,7 @@ export class ExtraTestLoader {
       const file = resolveModule(current) ?? refuse(`there is no such module. ${UPGRADING}`);
       if (current.startsWith('#') && !this.isPacked(file)) refuse(NOT_AVAILABLE);
       this.importedModules.add(current);
-      return requireModule(current) as Exports;
+      return guardedModule(current, requireModule(current) as Exports);
     };
     return CHANGED_MODULES.get(name)?.(load, name) ?? load(name);
   }

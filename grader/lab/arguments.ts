@@ -5,6 +5,7 @@
 import { stackOf } from '#harness/simulation/failure-from';
 import { MISTAKE_IN_TEST, RunFailed } from '#harness/verdict/verdict';
 
+import { childrenOf } from './boundary';
 import { copyData, printData } from './data';
 
 /** The limit of a run's virtual time. */
@@ -13,8 +14,8 @@ export const RUN_MS_MAX = 60_000;
 /** How long a call waits for its answer. */
 export const DEFAULT_TIMEOUT_MS = 200;
 
-/** The promises that `Client.call` has returned. Any other promise may come from the solution. */
-export const promisesOfCalls = new WeakSet<object>();
+/** The promises that a `Client` has returned, each with its origin. Any other promise may come from the solution. */
+export const promisesOfClients = new WeakMap<object, Error>();
 
 /**
  * Ends the run without a verdict, even if the solution catches the error.
@@ -43,9 +44,16 @@ export function requireWait(what: string, value: number): void {
   requireThat(value < RUN_MS_MAX, what, `less than the ${RUN_MS_MAX} ms that a run may take`, value);
 }
 
-export function requireAwaited(what: string, value: unknown): void {
-  if (promisesOfCalls.has(value as object))
-    throw misuse(`${what} is the promise of a call. Write await before the call`);
+export function requireAwaited(what: string, whole: unknown): void {
+  const parts = new Set([whole]);
+  // The loop also visits the parts that it adds.
+  for (const part of parts) {
+    if (typeof part !== 'object' || part === null) continue;
+    const origin = promisesOfClients.get(part);
+    if (origin !== undefined)
+      throw misuse(`${what} has the promise of this call instead of its result. Write await before the call`, origin);
+    for (const child of childrenOf(part)) parts.add(child);
+  }
 }
 
 /** A copy of the argument for a method of a service. */

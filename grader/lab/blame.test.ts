@@ -44,6 +44,7 @@ async function run(body: string, exports: () => object = () => ({ start: () => (
 const NODE = "const n = world.node('n', start); await world.sleep(0);";
 const SENDER = "world.node('s', (node) => node.send('s', { type: 't' })); await world.sleep(9);";
 const SOON = "world.eventually('Rule', { what: 'it', expected: 1, withinMs: 9,";
+const ANY = "check('Rule', { what: 'it', expected: 'anything', holds: () => true,";
 const HISTORY = `${NODE} await client.call(n, 'get'); world.checkLinearizable('Rule', [n],`;
 
 test.each([
@@ -67,6 +68,24 @@ test.each([
   [`${NODE} await client.call(n, 'get', { keys: new Set() });`, 'the class Set'],
   [`${NODE} n.inspect('get', 1, 2);`, 'one value'],
   [`${NODE} check('Rule', { what: 'it', expected: 1, found: client.call(n, 'get') });`, 'Write await'],
+  [`${NODE} is([1], [client.call(n, 'get')]);`, 'Write await'],
+  [`${NODE} is(client.call(n, 'get'), 1);`, 'expected has the promise'],
+  [`${NODE} ${ANY} found: { all: new Set([client.call(n, 'get')]) } });`, 'Write await'],
+  [`${NODE} ${ANY} found: client.repeat(1, () => 1) });`, 'Write await'],
+  [`${NODE} await ${SOON} found: () => [client.call(n, 'get')] });`, 'Write await'],
+  ['await new Promise((resolve) => setTimeout(resolve, 1));', 'setTimeout uses real time'],
+  ['setInterval(() => {}, 1).unref();', 'setInterval uses real time'],
+  ['await new Promise((resolve) => setImmediate(resolve));', 'setImmediate uses real time'],
+  ["await require('node:timers/promises').setTimeout(1);", 'setTimeout uses real time'],
+  ["await require('node:timers/promises').scheduler.wait(1);", 'scheduler.wait uses real time'],
+  ["await require('node:util').promisify(setTimeout)(1);", 'setTimeout uses real time'],
+  ["require('node:timers').setTimeout(() => {}, 1);", 'setTimeout uses real time'],
+  ["require('node:perf_hooks').performance.now();", 'performance.now uses real time'],
+  ['performance.now();', 'performance.now uses real time'],
+  ['try { Date.now(); } catch {}', 'Date.now uses real time'],
+  ['new Date();', 'Date uses real time'],
+  ['Date(0);', 'Date uses real time'],
+  ["world.node('given', () => void setTimeout(() => {}, 1)); await world.sleep(1);", 'setTimeout uses real time'],
   [`${SOON} found: () => 2 });`, 'ended before eventually'],
   ['client.repeat(2, () => world.sleep(1));', 'ended before repeat'],
   [`${NODE} world.underFaults({ forMs: 9 }, async () => {});`, 'ended before underFaults'],
@@ -89,6 +108,28 @@ test.each([`world.intercept(async () => {}); ${SENDER}`, 'world.invariant(() => 
     expect(await run(body)).toMatchObject({ verdict: 'unknown', message: expect.stringContaining('tiny/tests.ts:') });
   },
 );
+
+test('real time in a function that the solution calls is blamed on the test', async () => {
+  const start = (_: Node, now: () => number) => void now();
+  const failure = await run("world.node('n', (n) => start(n, () => Date.now())); await world.sleep(1);", () => ({
+    start,
+  }));
+  expect(failure).toMatchObject({ verdict: 'unknown', message: expect.stringContaining('tiny/tests.ts:5: Date.now') });
+});
+
+test.each([
+  'is([true, 5, 0], [new Date(5) instanceof Date, new Date(5).getTime(), Date.UTC(1970)]);',
+  `${NODE} void client.call(n, 'get'); const later = n.restart(); await Promise.race([later, world.sleep(9)]);`,
+  '}); const setTimeout = 1, loadedAt = Date.now(); (() => {',
+])('a test may run %s', async (body) => {
+  expect(await run(body)).toBeUndefined();
+});
+
+test('a promise that the solution returns instead of a value fails the solution', async () => {
+  expect(await run('is([1], [start()]);', () => ({ start: () => Promise.resolve(1) }))).toMatchObject({
+    verdict: 'violation',
+  });
+});
 
 function revoked(): object {
   const { proxy, revoke } = Proxy.revocable({}, {});

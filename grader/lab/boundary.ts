@@ -191,7 +191,7 @@ function isContainer(value: object): boolean {
 }
 
 /** The fields of an instance of a class cross the boundary when they are read. */
-function childrenOf(value: object): Iterable<unknown> {
+export function childrenOf(value: object): Iterable<unknown> {
   if (Array.isArray(value) || value instanceof Set) return value;
   if (value instanceof Map) return [...value.keys(), ...value.values()];
   const properties = isPlain(value) ? Object.values(Object.getOwnPropertyDescriptors(value)) : [];

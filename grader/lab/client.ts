@@ -6,7 +6,7 @@ import { NO_ANSWER } from './api';
 import {
   type Unfinished,
   checkedRequest,
-  promisesOfCalls,
+  promisesOfClients,
   requireFunction,
   requireInteger,
   requireThat,
@@ -45,7 +45,7 @@ export class LabClient {
     requireThat(node instanceof LabNode, 'the first argument of call', 'a node', node);
     const request = checkedRequest(method, values);
     const response = this.send(node, method, request, `${method}(${values.map(printData).join()})`);
-    promisesOfCalls.add(response);
+    promisesOfClients.set(response, new Error());
     return response;
   }
 
@@ -61,7 +61,9 @@ export class LabClient {
   repeat(times: number, run: Step): Promise<void> {
     requireInteger('the first argument of repeat', times, 0);
     requireFunction('the second argument of repeat', run);
-    return this.unfinished.during('repeat', () => this.runSteps(times, run));
+    const done = this.unfinished.during('repeat', () => this.runSteps(times, run));
+    promisesOfClients.set(done, new Error());
+    return done;
   }
 
   private async runSteps(times: number, run: Step): Promise<void> {

@@ -4,7 +4,7 @@ import type { Property } from '#harness/verdict/property';
 import { valuesIn } from '#harness/trace/print-message';
 
 import { type Actor, type Expectation, NO_ANSWER } from './api';
-import { misuse, requireFunction, requireKeys, requireText, requireThat } from './arguments';
+import { misuse, requireAwaited, requireFunction, requireKeys, requireText, requireThat } from './arguments';
 import { isSameData, printData } from './data';
 
 /** The clock of the current run, the time at which a check has last passed in it, and its last call of `inspect`. */
@@ -45,6 +45,8 @@ export function requireExpectation<Value>(
 }
 
 export function isAsExpected<Value>({ expected, holds }: Expectation<Value>, found: Value): boolean {
+  requireAwaited('found', found);
+  requireAwaited('expected', expected);
   if (holds === undefined) return isSameData(expected, found);
   const result: unknown = holds(found);
   requireThat(typeof result === 'boolean', 'the result of holds', 'true or false', result);

@@ -1,6 +1,5 @@
 /** `typekv/lab`: the API for the tests of instructors and students. `docs/write-a-lab.md` teaches it. */
 import type { Expectation, TestOptions, World } from './api';
-import { requireAwaited } from './arguments';
 import { declareTest } from './declare-test';
 import { checkExpectation } from './expectation';
 
@@ -24,6 +23,5 @@ export function test(title: string, ...rest: readonly unknown[]): void {
  * @param property the heading of the page that states the rule
  */
 export function check<Value>(property: string, expectation: Expectation<Value> & { readonly found: Value }): void {
-  requireAwaited('found', expectation?.found);
   checkExpectation(property, expectation);
 }

@@ -29,6 +29,7 @@ import { CallLog } from './linearizability';
 import { linksFor } from './network';
 import { LabNode, type Methods } from './node';
 import type * as ReadyMadeFile from './ready-made-group';
+import { refuseRealTimeDuring } from './real-time';
 import { type ScopeHost, setScopeOfRun, startInScope } from './solution-module';
 
 const RANDOM = purpose('lab: a random number of the test');
@@ -77,6 +78,7 @@ export class LabWorld {
   async run(test: (world: World) => Promise<void> | void): Promise<void> {
     setScopeOfRun(() => this.context.clientCode());
     setClockOfRun(this.simulation);
+    refuseRealTimeDuring(this.simulation);
     try {
       // The types of `World` relate each call to the methods of a service. At run time, that is checked by name.
       await test(this as unknown as World);

@@ -41,6 +41,7 @@ export function mistakeInTest(
 function advice(place: string, error: string): string {
   return (
     `The test has failed at ${place} (${error}).\n` +
-    'Its author must correct it. If the reference passes, the test uses a result of the solution without checking it.'
+    'Its author must correct it. If the reference passes, the test relies on a result or a message of the solution ' +
+    'without checking it.'
   );
 }

@@ -6,6 +6,7 @@ import ts from 'typescript';
 
 import type { OwnLabSource } from '#grader/catalogue/own-labs';
 import { firstLine } from '#grader/exam/source';
+import { INSTEAD_OF_CLOCK, INSTEAD_OF_TIMER } from '#grader/lab/real-time';
 import { sectionsOf } from '#grader/next/outline';
 import { findSection } from '#grader/next/page-section';
 import { slug } from '#grader/next/slug';
@@ -23,13 +24,23 @@ const CHECKS = ['check', 'eventually', 'checkLinearizable'];
 const FILE_OF_API = /\/grader\/lab\/[\w.-]+$/;
 const FILE_OF_ASSERT = /\/@types\/node\/assert\b/;
 
-/** What differs between two runs of a seed, and its replacement. */
+const FILE_OF_PLATFORM = /\/(?:@types\/node\/|lib\.[\w.]+\.d\.ts$)/;
+
+/** What differs between two runs of a seed, and its replacement. A member has the name of its interface before it. */
 const UNREPEATABLE: ReadonlyMap<string, string> = new Map([
   ['Math.random', 'world.random'],
-  ['Date.now', 'world.now'],
-  ['new Date()', 'world.now'],
-  ['performance.now', 'world.now'],
+  ...['Date', 'DateConstructor.now', 'Performance.now', 'Process.hrtime', 'Process.uptime'].map(
+    (name) => [name, INSTEAD_OF_CLOCK] as const,
+  ),
+  ...['setTimeout', 'setInterval', 'setImmediate', 'Scheduler.wait', 'Scheduler.yield'].map(
+    (name) => [name, INSTEAD_OF_TIMER] as const,
+  ),
 ]);
+
+const COMPARISON = /^(?:[!=]==?|[<>]=?)$/;
+
+/** The search for a promise in a checked value ends after this many types. */
+const TYPES_MAX = 200;
 
 export function at(node: ts.Node, message: string, file = node.getSourceFile().fileName): Detail {
   return { text: `${shown(file)}:${firstLine(node)}: ${message}` };
@@ -71,7 +82,7 @@ export class TestCode {
   mistakes(): Detail[] {
     const idle = [...this.tests].filter(([, reached]) => !reached.some((node) => this.isCheck(node)));
     const ofNodes = this.used.flatMap((node) => {
-      const message = this.promiseMistake(node) ?? unrepeatableCall(node);
+      const message = this.promiseMistake(node) ?? this.unrepeatableUse(node);
       return message === undefined ? [] : at(node, message);
     });
     const advice = 'Call check, world.eventually or world.checkLinearizable.';
@@ -92,10 +103,63 @@ export class TestCode {
   }
 
   private promiseMistake(node: ts.Node): string | undefined {
-    const found = this.isCallOf(['check'], node) ? optionOf(node.arguments[1], 'found') : undefined;
-    if (found !== undefined && this.code.kind(found) === 'promise')
-      return 'found is a promise, and not its result. Write `await` before the call.';
+    const key = ['found', 'expected'].find((each) => this.hasPromise(this.checkedType(node, each)));
+    if (key !== undefined) return `${key} has a promise instead of its result. Write \`await\` before the call.`;
+    if (this.comparesPromise(node))
+      return 'This compares a promise instead of its result. Write `await` before the call.';
     return PROMISE_RULES.map((rule) => rule(node, this.code)).find((advice) => advice !== undefined)?.message;
+  }
+
+  /** If a node is a call of `check` or `eventually`: the type of the value that it takes for `key`. */
+  private checkedType(node: ts.Node, key: string): ts.Type | undefined {
+    const { checker } = this.code;
+    const expectation = this.isCallOf(['check', 'eventually'], node) ? node.arguments[1] : undefined;
+    const field = expectation && this.code.type(expectation).getProperty(key);
+    const type = field && checker.getTypeOfSymbol(field);
+    // `eventually` awaits the result of its function.
+    const [signature] = type?.getCallSignatures() ?? [];
+    return signature === undefined ? type : checker.getAwaitedType(signature.getReturnType());
+  }
+
+  /** Whether a value of this type can be a promise, or a collection or a plain object that holds one. */
+  private hasPromise(whole: ts.Type | undefined): boolean {
+    const { code } = this;
+    const types = new Set(whole === undefined ? [] : [whole]);
+    // The loop also visits the types that it adds. A generic type can contain ever new types.
+    for (const type of types) {
+      if (code.typeKind(type) === 'promise') return true;
+      if (types.size < TYPES_MAX) for (const inner of this.typesIn(type)) types.add(inner);
+    }
+    return false;
+  }
+
+  private typesIn(type: ts.Type): readonly ts.Type[] {
+    const { checker } = this.code;
+    if (type.isUnion()) return type.types;
+    if ((type.flags & ts.TypeFlags.Object) === 0 || type.isClass()) return [];
+    const isCollection = ['array', 'set', 'map'].includes(this.code.typeKind(type));
+    if (isCollection) return checker.getTypeArguments(type as ts.TypeReference);
+    const values = checker.getIndexInfosOfType(type).map((info) => info.type);
+    return [...values, ...type.getProperties().map((field) => checker.getTypeOfSymbol(field))];
+  }
+
+  /** A promise may be compared with another one, and a variable may not have its promise yet. */
+  private comparesPromise(node: ts.Node): boolean {
+    if (!ts.isBinaryExpression(node) || !COMPARISON.test(node.operatorToken.getText())) return false;
+    const others = [node.left, node.right].filter((side) => this.code.kind(side) !== 'promise');
+    return others.length === 1 && !['undefined', 'null'].includes(others[0]!.getText());
+  }
+
+  private unrepeatableUse(node: ts.Node): string | undefined {
+    const declaration = this.declarationOf(node);
+    if (declaration === undefined || !FILE_OF_PLATFORM.test(declaration.getSourceFile().fileName)) return undefined;
+    const owner = ts.isInterfaceDeclaration(declaration.parent) ? `${declaration.parent.name.text}.` : '';
+    const name = owner + (ts.getNameOfDeclaration(declaration)?.getText() ?? '');
+    const instead = UNREPEATABLE.get(name);
+    const use = ts.isPropertyAccessExpression(node.parent) && node.parent.name === node ? node.parent : node;
+    if (instead === undefined || ts.isTypeQueryNode(use.parent)) return undefined;
+    if (name === 'Date' && !readsClock(use)) return undefined;
+    return `${(name === 'Date' ? use.parent : use).getText()} differs between two runs of a seed. Use ${instead}.`;
   }
 
   private isCheck(node: ts.Node): boolean {
@@ -187,9 +251,11 @@ function optionOf(options: ts.Expression | undefined, key: string): ts.Expressio
   return option !== undefined && ts.isPropertyAssignment(option) ? option.initializer : undefined;
 }
 
-function unrepeatableCall(node: ts.Node): string | undefined {
-  const instead = (ts.isPropertyAccessExpression(node) || ts.isNewExpression(node)) && UNREPEATABLE.get(node.getText());
-  return instead ? `${node.getText()} differs between two runs of a seed. Use ${instead}.` : undefined;
+/** Whether a use of `Date` is `new Date()` or `Date()`. */
+function readsClock(date: ts.Node): boolean {
+  const { parent } = date;
+  if (ts.isNewExpression(parent)) return (parent.arguments?.length ?? 0) === 0;
+  return ts.isCallExpression(parent) && parent.expression === date;
 }
 
 function suggestHeading(property: string, page: string): string {
