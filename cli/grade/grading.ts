@@ -7,7 +7,7 @@ import { hasOnlyStubFailures, printWhatNext } from '#cli/grade/print-what-next';
 import { partsOfFile, printProblems } from '#cli/grade/problems';
 import type * as TestFile from '#cli/grade/test-file';
 import { printOwnLabs } from '#cli/parts/print-own-labs';
-import { printError } from '#cli/print';
+import { print, printError } from '#cli/print';
 import { watchSolution } from '#cli/watch-solution';
 import type { Course } from '#grader/catalogue/course';
 import { testsOf } from '#grader/catalogue/suites';
@@ -38,6 +38,7 @@ import { runTests } from '#grader/run/run-tests';
 import { SavedGrades } from '#grader/run/saved-grades';
 import type { TestRun } from '#grader/run/test-run';
 import { type TypeCheck, startTypeCheck } from '#grader/run/type-check';
+import { Witness } from '#grader/run/witness';
 import { SlipCheck } from '#grader/slips/slip-check';
 import type { PartFolders } from '#grader/worker/task';
 import { wrap } from '#harness/report/text/wrap';
@@ -82,7 +83,7 @@ export async function gradeParts(
   const base = courseFor(given.course);
   const solution = findSolution(given.solution, base);
   const { parts, flags, course: chosen } = chooseRun(named, given, solution, base);
-  const course = withFile(chosen, flags);
+  const course = withFile(solution.name === 'reference' ? withAllVerdicts(chosen) : chosen, flags);
   const selection = select({ parts, ...flags }, course, course.suites);
   checkWritable(flags);
   const isDefault = parts.length === 0 && (flags.test ?? flags.replay ?? flags.file) === undefined;
@@ -115,6 +116,12 @@ function chooseRun(parts: readonly string[], flags: GradeFlags, solution: Soluti
   const run = new LastFailure(solution, course).read();
   const ofRun = run.course === undefined ? course : courseFor(run.course);
   return { parts: [partOf(run.test)], flags: { ...flags, ...run }, course: ofRun };
+}
+
+/** The reference shows its own failures, also in an edition that knows them. */
+function withAllVerdicts(course: Course): Course {
+  const { files } = course;
+  return files?.withoutVerdict === undefined ? course : course.with({ files: { ...files, withoutVerdict: undefined } });
 }
 
 function withFile(course: Course, { file }: GradeFlags): Course {
@@ -158,6 +165,8 @@ export class Grading {
   private readonly budget: CpuBudget;
   private readonly saved: SavedGrades;
   private readonly known: KnownResults;
+  /** Only an instructor, who names the course file, has the solution. A debugger would stop in its run, too. */
+  private readonly witness: Witness | undefined;
   private state: 'running' | 'complete' | 'interrupted' = 'running';
   /** Ends the wait for the tests. */
   private stopWaiting = (): void => undefined;
@@ -175,6 +184,8 @@ export class Grading {
     this.folders = foldersFor(solution, selection.parts, selection.assumed);
     if (flags.typeCheck && flags.inProcess !== true) this.slips = new SlipCheck(solution.folder, this.folders);
     this.known = new KnownResults(solution, this.folders, selection, flags);
+    if (course.commandOptions.length > 0 && solution.name !== 'reference' && flags.inProcess !== true)
+      this.witness = new Witness(course, () => pool, flags.fresh);
     this.saved = new SavedGrades(solution, selection.assumed);
     this.reports = new Reports(flags.report, this.code);
     this.budget = gradeBudget(selection.tests);
@@ -199,6 +210,7 @@ export class Grading {
       explaining: (left) => this.progress.shrinking(left),
       guess: guesser(this.pool, this.code.course),
       earlierParts: new EarlierParts(this.pool, this.folders, this.code, this.known.usable),
+      witness: this.witness,
       keepsOutput: this.printsRuns,
       budget: this.budget,
     });
@@ -299,6 +311,7 @@ export class Grading {
 
   /** Prints the results as `grade` does, and writes the files that its options ask for. */
   print({ results, problems: ofReports, ...options }: Graded): ExitCode {
+    if (this.witness?.hasFailed === true) print(`${this.witness.describe().join('\n').trimEnd()}\n`);
     process.stdout.write(printResults(results, { ...this.code, ...options, ...styleFor(process.stdout) }));
     process.stdout.write(printSkippedGates(this.selection, results, styleFor(process.stdout).columns));
     if (this.flags.inProcess === true && this.flags.seed !== undefined && hasFailure(results))

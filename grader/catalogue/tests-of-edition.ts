@@ -15,6 +15,8 @@ export interface ExtraTestFiles {
   readonly sources: Readonly<Record<string, string>>;
   /** The instructor's own labs, whose tests are among these files. */
   readonly labs?: readonly OwnLab[];
+  /** The ids of the tests that the instructor's solution does not pass. A grade does not run them: see `Witness`. */
+  readonly withoutVerdict?: readonly string[] | undefined;
   /** Whether these are a student's own tests, which run instead of the graded ones. Default: false. */
   readonly ungraded?: boolean;
 }

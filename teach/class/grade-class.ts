@@ -12,11 +12,13 @@ import type { ClassFolder, FinishedSubmission } from './class-folder';
 import { type JobEnd, type JobQueue, encodeFiles } from './jobs/job';
 import type { ClassOptions, ClassResults, ClassTest, SubmissionResult } from './results';
 import type { FoundClass, Submission } from './submission';
-import { type SubmissionHead, gradedResult, ungradedResult } from './submission-result';
+import { type SubmissionHead, gradedResult, undecided, ungradedResult } from './submission-result';
 
 export interface GradeClassOptions {
   readonly selection: Selection;
   readonly seeds: Pick<ClassOptions, 'seeds' | 'seedBase' | 'test'>;
+  /** The ids of the tests that do not count, and so need no verdict. Default: none. */
+  readonly dropped?: readonly string[] | undefined;
   readonly folder: ClassFolder;
   readonly queue: JobQueue;
   /** Whether results of an earlier run are reused only if they were graded in the sandbox. */
@@ -134,7 +136,7 @@ class ClassGrading {
     const known = this.saved(own, inputs);
     if (known !== undefined) return passedTests(known.result);
     const end = await this.runOnce(head.filesHash!, attempt.files);
-    const result = { ...gradedResult(own, this.tests, end), sandboxed: end.sandboxed };
+    const result = { ...gradedResult(own, this.tests, end, this.settings.dropped), sandboxed: end.sandboxed };
     if (result.state !== 'graded') return 'no verdict';
     this.settings.folder.finish(own, inputs, { result, times: { wallSeconds: 0, cpuSeconds: 0 } });
     return passedTests(result);
@@ -142,6 +144,7 @@ class ClassGrading {
 
   private saved(head: SubmissionHead, inputs: string): FinishedSubmission | undefined {
     const saved = this.typekv === undefined ? undefined : this.settings.folder.finished(head, inputs);
+    if (saved !== undefined && undecided(saved.result.tests, this.settings.dropped).length > 0) return undefined;
     return this.settings.requiresSandbox === true && saved?.result.sandboxed !== true ? undefined : saved;
   }
 
@@ -175,7 +178,7 @@ class ClassGrading {
       return { result, times: { wallSeconds: 0, cpuSeconds: 0 } };
     }
     const { end, reportFiles } = renderReports(await this.runOnce(head.filesHash, files));
-    const result = { ...gradedResult(head, this.tests, end), sandboxed: end.sandboxed };
+    const result = { ...gradedResult(head, this.tests, end, this.settings.dropped), sandboxed: end.sandboxed };
     if (end.kind === 'graded') folder.writeGrade(result, end.results, reportFiles);
     const { wallSeconds, cpuSeconds } = end.kind === 'graded' ? end.results : { wallSeconds: 0, cpuSeconds: 0 };
     const finished = { result, times: { wallSeconds, cpuSeconds } };

@@ -41,6 +41,16 @@ test("the reason of a missing grade names the mistake in an instructor's test", 
   expect(reason).toBe('1 test without a verdict. It has failed at a.ts:5. Correct it.');
 });
 
+test('a dropped test needs no verdict, and the other tests keep their points', () => {
+  const tests = [
+    { id: 'lab7a/gate', verdict: 'unknown' },
+    { id: 'lab7a/cost', verdict: 'pass' },
+  ];
+  const end = { kind: 'graded', results: { parts: [{ tests }] }, reports: [] } as unknown as JobEnd;
+  const rows = [[], ['lab7a/gate']].map((dropped) => gradedResult(submissions[0]!, TESTS, end, dropped));
+  expect(rows).toMatchObject([{ state: 'no verdict' }, { state: 'graded', earned: 70 }]);
+});
+
 test('a failure whose report could not be made keeps its verdict, and is listed for the instructor', () => {
   const results = { parts: [{ tests: [{ id: 'lab7a/gate', verdict: 'violation' }] }] };
   const end = { kind: 'graded', results, reports: [], unexplained: ['lab7a/gate: Cannot find module'] };

@@ -23,8 +23,14 @@ export function ungradedResult(
  *
  * @param tests the graded tests. Their points are taken from here and not from `end`, which the submission could have
  *   manipulated
+ * @param dropped the ids of the tests that do not count
  */
-export function gradedResult(head: SubmissionHead, tests: readonly ClassTest[], end: JobEnd): SubmissionResult {
+export function gradedResult(
+  head: SubmissionHead,
+  tests: readonly ClassTest[],
+  end: JobEnd,
+  dropped: readonly string[] = [],
+): SubmissionResult {
   if (end.kind === 'failed') return { ...head, state: 'no verdict', reason: end.reason, earned: 0, tests: [] };
   const reports = new Set(end.reports.map(({ base }) => `${base}.html`));
   const found = resultsById(end.results);
@@ -35,12 +41,13 @@ export function gradedResult(head: SubmissionHead, tests: readonly ClassTest[], 
       : [testOf(test, result, (report) => (reports.has(report) ? `${head.folder}/${report}` : null))];
   });
   const results = applyGates(finished);
-  const unknown = results.filter(({ verdict }) => verdict === 'unknown').length + tests.length - results.length;
+  const open = undecided(results, dropped);
+  const unknown = open.length + tests.length - results.length;
   const earned = results.reduce((sum, test) => sum + test.earned, 0);
   const [unexplained] = end.unexplained ?? [];
   if (unknown === 0)
     return { ...head, state: 'graded', reason: null, earned, tests: results, ...(unexplained && { unexplained }) };
-  const mistake = results.find(({ failure }) => failure?.rule === MISTAKE_IN_TEST)?.failure?.message;
+  const mistake = open.find(({ failure }) => failure?.rule === MISTAKE_IN_TEST)?.failure?.message;
   return {
     ...head,
     state: 'no verdict',
@@ -48,6 +55,11 @@ export function gradedResult(head: SubmissionHead, tests: readonly ClassTest[], 
     earned,
     tests: results,
   };
+}
+
+/** The tests that count, but have no verdict. */
+export function undecided(tests: readonly SubmissionTest[], dropped: readonly string[] = []): SubmissionTest[] {
+  return tests.filter(({ id, verdict }) => verdict === 'unknown' && !dropped.includes(id));
 }
 
 function resultsById({ parts }: GradeResults): ReadonlyMap<string, TestResult> {

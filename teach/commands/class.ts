@@ -20,12 +20,12 @@ import { stubTexts } from '#cli/pack/stub-texts';
 import { print } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
 import { typekvFingerprint } from '#grader/remembered/fingerprint';
-import { type Selection, type TestTexts, select } from '#grader/run/plan/plan';
+import { type TestTexts, select } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 import { quantity } from '#kit/quantity';
 import { ClassFolder } from '#teach/class/class-folder';
 import { ClassProgress } from '#teach/class/class-progress';
-import { gradeClass } from '#teach/class/grade-class';
+import { type GradeClassOptions, gradeClass } from '#teach/class/grade-class';
 import { DEFAULT_LIMITS } from '#teach/class/jobs/grade-process';
 import { type QueueFlags, openQueue } from '#teach/class/open-queue';
 import { readClass } from '#teach/class/read-class';
@@ -46,6 +46,7 @@ import {
   partsToGrade,
   readAssignment,
 } from '#teach/course/course-options';
+import { askWitness } from '#teach/own-tests/ask-witness';
 import { courseToGrade } from '#teach/own-tests/own-tests';
 import { withGradebookPlan, writeGradebook } from '#teach/gradebook/class-gradebook';
 import { readRoster } from '#teach/gradebook/roster';
@@ -135,6 +136,10 @@ export const optionRules: OptionRules<ClassFlags> = {
   ),
 };
 
+const NO_GRADE =
+  'Unless the course file lists such a test under drop, nobody gets a grade. Correct the test or your solution, or ' +
+  'drop the test, and run this command again.';
+
 /** The steps of `class`. Options and their files are checked first, so that a mistake in them costs no time. */
 async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<ExitCode> {
   const { parts = '', assume, test, seeds, seedBase } = flags;
@@ -157,6 +162,9 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
     typekv: typekvFingerprint()?.hash,
   });
 
+  const grades = folder !== undefined && paths.length > 0;
+  const witness = grades ? await askWitness(selection, flags, NO_GRADE) : undefined;
+
   showProgress('Reading the submissions');
   const terms = await readEarlierTerms(flags.compareWith ?? [], {
     selection,
@@ -178,9 +186,12 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
   if (folder === undefined)
     return conclude(withGradebookPlan(withRemarks(dryRunSummary(toGrade), remarks()), found, selection, assignment));
 
-  const results = regrade.merged(
-    withScores(await grade(toGrade, { selection, folder }, flags), toGrade, assignment, course),
-  );
+  const grading = {
+    selection: { ...selection, course: witness?.marking(course) ?? course },
+    folder,
+    dropped: assignment?.dropped.map(({ id }) => id),
+  };
+  const results = regrade.merged(withScores(await grade(toGrade, grading, flags), toGrade, assignment, course));
 
   showProgress('Comparing the submissions, and writing the pages');
   folder.writeClass(results);
@@ -202,7 +213,7 @@ function conclude({ lines, exitCode }: Summary): ExitCode {
 
 async function grade(
   found: FoundClass,
-  { selection, folder }: { selection: Selection; folder: ClassFolder },
+  { selection, folder, dropped }: Pick<GradeClassOptions, 'selection' | 'folder' | 'dropped'>,
   flags: ClassFlags,
 ): Promise<ClassResults> {
   const { queue, sandbox } = await openQueue(flags);
@@ -214,7 +225,7 @@ async function grade(
   };
   process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
   const results = await gradeClass(found, {
-    ...{ selection, folder, queue, requiresSandbox: flags.requireSandbox },
+    ...{ selection, folder, dropped, queue, requiresSandbox: flags.requireSandbox },
     checkTypes: (files) => typeErrorsOf(files, { selection, sandbox }),
     seeds: { seeds: flags.seeds ?? null, seedBase: flags.seedBase, test: flags.test },
     finished: (submission, isKnown) => progress.finished(submission, isKnown),

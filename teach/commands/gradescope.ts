@@ -14,6 +14,7 @@ import {
 } from '#teach/course/course-options';
 import { gradescopePolicy, gradescopeRemarks } from '#teach/course/gradescope-policy';
 import { rounded, weighted } from '#teach/course/score';
+import { askWitness } from '#teach/own-tests/ask-witness';
 import { courseToGrade } from '#teach/own-tests/own-tests';
 import { autograderArchive } from '#teach/gradescope/autograder-archive';
 import { neededFolders } from '#teach/hand-in/part-files';
@@ -67,6 +68,10 @@ export const optionRules: OptionRules<GradescopeFlags> = {
  */
 const MARGIN_SECONDS = 30;
 
+const NO_SCORE =
+  'This autograder gives nobody a score. Correct the test or your solution, or take the test out of the course file, ' +
+  'and make the archive again.';
+
 /** Writes the archive that makes Gradescope grade submissions. */
 async function gradescope(named: readonly string[], flags: GradescopeFlags): Promise<ExitCode> {
   const { out, timeout } = flags;
@@ -81,8 +86,9 @@ async function gradescope(named: readonly string[], flags: GradescopeFlags): Pro
   // Call this only to check that the reference of the assumed parts exists. The folder of the submission is a dummy.
   foldersFor({ name: 'labs', folder: '/' }, ofTypekv, selection.assumed);
   const reference = new Set(course.parts.filter(({ name }) => selection.assumed.has(name)).map(({ folder }) => folder));
+  const witness = await askWitness(selection, flags, NO_SCORE);
   const archive = await autograderArchive({
-    course,
+    course: witness.marking(course),
     parts: neededFolders(selection),
     words: wordsFor(parts, flags),
     seconds: timeout * 60 - MARGIN_SECONDS,
@@ -100,7 +106,7 @@ async function gradescope(named: readonly string[], flags: GradescopeFlags): Pro
     print(`The highest score is ${rounded(weighted(assignment, tests, tests))}. Enter it as the autograder's points.`);
     for (const remark of gradescopeRemarks(assignment)) print(remark);
   }
-  return EXIT.pass;
+  return witness.hasFailed ? EXIT.internalError : EXIT.pass;
 }
 
 function wordsFor(parts: readonly string[], { assume, test, seeds, seedBase, workers }: GradescopeFlags): string[] {

@@ -8,14 +8,17 @@ import { listOption } from '#cli/options';
 import { packEdition } from '#cli/pack/pack-edition';
 import { print } from '#cli/print';
 import type { Course } from '#grader/catalogue/course';
+import { extraTestsOf } from '#grader/catalogue/extra-tests';
 import { thisEdition } from '#grader/edition';
+import { type Selection, select } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 import { TYPEKV_FOLDERS } from '#kit/parts';
 import { COURSE_RULES, type CourseFlags, readAssignments } from '#teach/course/course-options';
 import { describeOwnFiles } from '#teach/pack/describe-own-files';
 import { assignsOnlyOwnLabs, checkOnlyOwnLabs } from '#teach/pack/only-own-labs';
 import { openPartWarnings } from '#teach/pack/open-parts';
-import { hasDefaultHelp, publicCourse } from '#teach/own-tests/own-tests';
+import { askWitness } from '#teach/own-tests/ask-witness';
+import { courseToGrade, hasDefaultHelp, publicCourse } from '#teach/own-tests/own-tests';
 
 interface PackFlags extends CourseFlags {
   readonly out: string;
@@ -66,7 +69,8 @@ async function pack(flags: PackFlags): Promise<ExitCode> {
   const reference = withoutSolutions
     ? revealed
     : new Set([...thisEdition(packed).reference].filter((name) => !leftOut.includes(name)));
-  await packEdition(out, { reference, course: packed, guided });
+  const witness = await askWitness(allOwnTests(flags), flags, NO_VERDICT);
+  await packEdition(out, { reference, course: witness.marking(packed), guided });
   if (tests !== undefined) for (const line of describeOwnFiles(course!, tests, reference)) print(line);
   else if (course !== undefined && hasDefaultHelp(packed))
     print(`${course} lists no public tests, so the edition has nothing of it.`);
@@ -86,7 +90,16 @@ async function pack(flags: PackFlags): Promise<ExitCode> {
   if (!onlyOwnLabs && course !== undefined && assignsOnlyOwnLabs(course))
     print('No assignment has a part of TypeKV. To leave them out, add --only-own-labs.');
   for (const warning of warnings(flags, reference)) print(warning);
-  return EXIT.pass;
+  return witness.hasFailed ? EXIT.internalError : EXIT.pass;
+}
+
+const NO_VERDICT = 'Correct the test or your solution. If the test is public, run this command again.';
+
+/** The hidden tests are among them, so that the instructor learns of a wrong one before the students begin. */
+function allOwnTests(flags: PackFlags): Pick<Selection, 'course' | 'tests'> {
+  const course = courseToGrade(flags);
+  const parts = [...new Set(extraTestsOf(course).map(({ part }) => part))];
+  return { course, tests: parts.length === 0 ? [] : select({ parts }, course).tests };
 }
 
 /** The own labs of the course file that `--assignment` leaves out. */

@@ -1,5 +1,6 @@
 /** Applies the course file, as it is now, to one hand-in that `class` has graded. */
 import type { SubmissionResult } from '#teach/class/results';
+import { undecided } from '#teach/class/submission-result';
 import { type CountingWork, type RowSettings, countingWorks, limitOfRule } from '#teach/course/counting-work';
 import type { Assignment } from '#teach/course/course';
 import { plusDays, timeText } from '#teach/course/times';
@@ -29,6 +30,11 @@ export function rowScore(reading: Reading, settings: RowSettings): RowScore {
   if (works?.every((work) => isRecorded(work, row) && graded.some(({ number }) => number === work.number)) !== true)
     return again('By the course file as it is now, another attempt or commit may count.');
   if (row.state !== 'graded') return { gap: `The row in ${path} is '${row.state}'. Settle it, and grade again.` };
+  const [open] = undecided(
+    row.tests,
+    assignment.dropped.map(({ id }) => id),
+  );
+  if (open !== undefined) return again(`${open.id} counts now, but has no verdict.`);
   const scores = graded.flatMap(({ number, repository, passed }) => {
     const counting = works.find((each) => each.number === number);
     if (counting === undefined || passed === null) return [];

@@ -8,10 +8,14 @@ import { join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
 import { PROJECT_ROOT } from '#grader/root';
+import { makePool } from '#grader/run/make-pool';
+import { select } from '#grader/run/plan/plan';
 import type { GradeResults } from '#grader/run/results';
+import { Witness } from '#grader/run/witness';
 import { NO_REPLAY } from '#harness/report/report-data';
 import type { ClassResults } from '#teach/class/results';
-import { SECRET, sampleCourse, testSource, writeCourse } from '#teach/own-tests/testing/sample-course';
+import { courseToGrade, publicCourse } from '#teach/own-tests/own-tests';
+import { SECRET, sampleCourse, sampleLab, testSource, writeCourse } from '#teach/own-tests/testing/sample-course';
 
 import { runTypekv } from './testing/run-typekv';
 
@@ -51,14 +55,15 @@ test('grade --course shows a failure of a hidden test with a report whose comman
 });
 
 test("a mistake in a test gives no verdict, but a failed check or the solution's error costs points", async () => {
+  const rawPut = "context.clientCode().load('#labs/lab1/raw-api').rawPut";
   const bodies = {
     member: 'context.gone[0];',
     name: 'misspelled();',
     helper: 'await answeredClient(undefined);',
     frozen: 'Object.freeze({ term: 1 }).term = 2;',
     unawaited: "void (async () => context.gone[0])(); await answeredClient(context, 'requests');",
-    asserted: 'equal(1, 2);',
-    thrown: "throw new Error('wrong value');",
+    asserted: `equal(typeof ${rawPut}, 'function');`,
+    thrown: `if (!${rawPut}) throw new Error('wrong value');`,
     solution: "await (await answeredClient(context, 'requests')).expectGet('key', undefined);",
   };
   const imports =
@@ -130,6 +135,58 @@ test('class counts public and hidden tests, and gives students no source or comm
     score: 112,
     output: expect.stringMatching(/^105 of 105 points in the public tests/) as string,
     stdout_visibility: 'after_published',
+  });
+});
+
+describe("a test that the instructor's solution fails", () => {
+  const home = join(folder, 'wrong');
+  const [ada, out] = [join(home, 'class', 'ada'), join(home, 'out')];
+  const lab = sampleLab();
+  const courseFile = (more = ''): string =>
+    lab['course.yml']!.replace('[add-one] }', `[add-one], tests: [{ file: add-one/more.ts, hidden: true }]${more} }`);
+  const file = writeCourse(home, {
+    ...lab,
+    'course.yml': courseFile(),
+    'add-one/more.ts': lab['add-one/tests.ts']!.replace("'adds'", "'typo'").replace(
+      'expected: 2',
+      `expected: '${SECRET}'`,
+    ),
+    'class/ada/labs/add-one/step.ts': lab['add-one/solution/step.ts']!,
+    'class/ada/labs/add-one/add.ts': 'export const add = (to: number, step: number): number => step + to;',
+  });
+  const NOTICE = /^add-one\/more\.ts:4: your solution does not pass add-one\/typo on seed 1.*\n {2}Sum: .*found 2/m;
+  const UNDECIDED = [{ earned: 7 }, { verdict: 'unknown', failure: { rule: 'error in the test' } }];
+
+  test('has no verdict in a grade of a student, which prints the command that repeats the failure', async () => {
+    const common = ['--report', join(home, 'reports'), '--no-type-check', '--workers', '1'];
+    const options = ['--course', file, '--solution', ada, '--json', join(home, 'ada.json')];
+    const { status, stdout } = await runTypekv('grade', 'add-one', ...options, ...common);
+    const { tests } = (JSON.parse(read('wrong', 'ada.json')) as GradeResults).parts[0]!;
+    expect([status, stdout, tests]).toMatchObject([EXIT.internalError, expect.stringMatching(NOTICE), UNDECIDED]);
+    const [, words] = /^Repeat: npx typekv (.*)$/m.exec(stdout)!;
+    const repeated = await runTypekv(...words!.split(' '), ...common);
+    expect([repeated.status, repeated.stdout]).toEqual([EXIT.pointsLost, expect.stringContaining('violation: Sum')]);
+  });
+
+  test('is known to an autograder, but not to an edition if it is hidden', async () => {
+    const [all, pool] = [courseToGrade({ course: file }), makePool(1)];
+    const witness = new Witness(all, () => pool);
+    const { tests } = select({ parts: ['add-one'] }, all);
+    await Promise.all(tests.map((plan) => witness.fails(plan))).finally(() => pool.close());
+    const marked = [all, publicCourse({ course: file })].map((each) => witness.marking(each).files!.withoutVerdict);
+    expect(marked).toEqual([['add-one/typo'], undefined]);
+  });
+
+  test('leaves a class without grades, except while it is dropped', async () => {
+    const grade = async (more: string) => {
+      writeFileSync(file, courseFile(more));
+      const ended = await runTypekv('class', join(home, 'class'), '--course', file, '--out', out, '--workers', '1');
+      expect(ended.stdout).toMatch(NOTICE);
+      expect(read('wrong', 'out', 'class.json')).not.toMatch(new RegExp(`${SECRET}|more\\.ts`));
+      return [ended.status, (JSON.parse(read('wrong', 'out', 'class.json')) as ClassResults).submissions[0]];
+    };
+    expect(await grade(', drop: [add-one/typo]')).toMatchObject([EXIT.pass, { state: 'graded', score: 7 }]);
+    expect(await grade('')).toMatchObject([EXIT.internalError, { state: 'no verdict', tests: UNDECIDED }]);
   });
 });
 
