@@ -38,7 +38,7 @@ export function includesKind(kind: EditionKind, needed: EditionKind): boolean {
 /** The labs whose code a cluster needs for all its features. */
 export const CLUSTER_LABS = ['lab1', 'lab2', 'lab3', 'lab4'];
 
-/** @param names labs, parts or folders: `lab2`, `lab2aa`, `lab2a`. An unknown name has no reference. */
+/** @param names labs, parts or folders: `lab2`, `lab2aa`, `lab2a`. Any other name is taken for a folder. */
 export function hasReferenceOf(names: readonly string[], edition = thisEdition()): boolean {
   const folders = names.flatMap((name) => partsNamed(name)?.map(({ folder }) => folder) ?? name);
   return folders.every((folder) => edition.reference.has(folder));

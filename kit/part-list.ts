@@ -32,8 +32,8 @@ export interface Part {
    */
   readonly optional?: boolean;
   /**
-   * Whether an instructor has written the part as a lab of their own. Such a lab is optional, and builds on no other
-   * part. Default false.
+   * Whether an instructor has written the part as a lab of their own. Such a lab is optional, and builds only on
+   * the parts that the course file lists for it. Default false.
    */
   readonly isOwnLab?: boolean;
 }

@@ -11,7 +11,7 @@ import { findHelpers } from '#harness/workers/loader/helper-files';
 import { type GradeJob, type JobEnd, encodeFiles } from './class/jobs/job';
 import { loadSharedQueue } from './class/jobs/load-redis-queue';
 import type { SharedQueue } from './class/jobs/shared-queue';
-import { filesOfPart } from './hand-in/part-files';
+import { assumedFiles, filesOfPart } from './hand-in/part-files';
 
 /** @throws UsageError if there is no server at this address */
 export async function queuedRounds(
@@ -19,12 +19,14 @@ export async function queuedRounds(
   { solution, folders, selection: { course, parts, assumed }, loadsLaterParts }: SoakedCode,
 ): Promise<Rounds> {
   const files = Object.entries(folders).flatMap(([part, folder]) => [...filesOfPart(folder, part)]);
-  for (const [path, file] of findHelpers(Object.values(folders))) files.push([path, readFileSync(file)]);
+  for (const [path, file] of findHelpers(Object.values(folders), course.folders))
+    files.push([path, readFileSync(file)]);
   const options = { parts: parts.map(({ name }) => name), assumed: [...assumed], seeds: null, seedBase: 1 };
   const { SharedQueue } = loadSharedQueue();
   return new QueuedRounds(await SharedQueue.connect(url, { report: print }), {
     options,
     files: encodeFiles(files),
+    assumedFiles: encodeFiles(assumedFiles({ course, assumed })),
     solution: solution.name,
     loadsLaterParts,
     extraTests: course.files,

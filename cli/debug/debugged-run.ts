@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 
 import { warnAboutEncodings } from '#cli/warn-about-encodings';
+import { withEarlierParts } from '#grader/catalogue/course-part';
 import { compileTestFile } from '#grader/catalogue/extra-test-host';
 import { optionsToFind } from '#grader/catalogue/extra-tests';
 import { type PageTest, pageTest } from '#grader/catalogue/page-tests';
@@ -35,12 +36,14 @@ export function debuggedRun(selection: Selection, solutionName: string): Debugge
         'npx typekv grade.',
     );
   const { course } = selection;
-  const { actor } = course.suiteOfTest(test.id)!;
+  const suite = course.suiteOfTest(test.id)!;
+  const { actor } = suite;
+  const loadsGivenCode = withEarlierParts([suite]).some((part) => part.actor === 'store');
   const folders = foldersFor(findSolution(solutionName, course), selection.parts, selection.assumed);
   warnAboutEncodings(folders);
   const parts = Object.entries(folders).filter(([, folder]) => existsSync(folder));
   const sources = parts.flatMap(([part, folder]) => Object.entries(below(`labs/${part}`, sourcesIn(folder))));
-  for (const [path, file] of findHelpers(Object.values(folders)))
+  for (const [path, file] of findHelpers(Object.values(folders), course.folders))
     sources.push([`labs/${path}`, readUserText(file, file, decodeText)]);
   return {
     testId: test.id,
@@ -50,7 +53,7 @@ export function debuggedRun(selection: Selection, solutionName: string): Debugge
     folders: Object.fromEntries(Object.keys(folders).map((part) => [part, `${HOME}/labs/${part}`])),
     ...(extra && { extraTests: { files: extra.files, options: optionsToFind(test.id, course) }, actor }),
     files: {
-      ...(actor === 'store' && below(HOME, givenSources(PROJECT_ROOT, course.isWithoutPoints(test.part)))),
+      ...(loadsGivenCode && below(HOME, givenSources(PROJECT_ROOT, course.isWithoutPoints(test.part)))),
       ...(extra && precompiledTests(extra)),
       ...below(HOME, Object.fromEntries(sources)),
       ...precompiledFiles(HOME, Object.fromEntries(sources.map(([path, text]) => [path, precompile(path, text)]))),

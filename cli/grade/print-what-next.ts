@@ -96,10 +96,11 @@ function writeStub(part: Part, { failure }: TestResult, options: WhatNextOptions
 }
 
 /** The unfinished parts on which `part` builds, and which the reference can replace. */
-export function unfinishedBefore(part: CoursePart, { folders }: WhatNextOptions): readonly Part[] {
-  return part.buildsOn().filter(({ folder }) => {
+export function unfinishedBefore(part: CoursePart, { course, folders }: WhatNextOptions): readonly Part[] {
+  const edition = thisEdition(course);
+  return (part.needs ?? part.buildsOn()).filter(({ folder }) => {
     const path = folders[folder]!;
-    return folder !== part.folder && hasReferenceOf([folder]) && (!existsSync(path) || hasStubs(path));
+    return folder !== part.folder && edition.reference.has(folder) && (!existsSync(path) || hasStubs(path));
   });
 }
 

@@ -26,6 +26,8 @@ export interface CoursePart extends Part {
   readonly reference: string;
   /** The files of the part's author, if the course file names them. */
   readonly source?: OwnLabSource | undefined;
+  /** Only for an own lab: the parts that it lists under `needs`, and those that these list. */
+  readonly needs?: readonly CoursePart[];
   /** The earlier parts whose code the tests can load, in the order of the course. */
   buildsOn(): readonly CoursePart[];
   /** The Markdown of its page. */
@@ -65,16 +67,30 @@ function typekvPart(part: Part & Pick<CoursePart, 'loads'>, position: number): C
   });
 }
 
-/** @param lab `undefined` if the course file names the lab, but the command does not need its page and its stubs */
-function ownPart({ name, title }: Pick<Part, 'name' | 'title'>, lab?: OwnLab, source?: OwnLabSource): CoursePart {
-  const reference = source?.solution ?? join(PROJECT_ROOT, 'reference', name);
+interface OwnPartOptions {
+  /** `undefined` if the course file names the lab, but the command does not need its page and its stubs. */
+  readonly lab: OwnLab | undefined;
+  readonly source: OwnLabSource | undefined;
+  readonly reference: string;
+  /** The parts that precede the lab. */
+  readonly earlier: readonly CoursePart[];
+}
+
+function ownPart(
+  { name, title, needs: folders = [] }: OwnLab | OwnLabSource,
+  { lab, source, reference, earlier }: OwnPartOptions,
+): CoursePart {
+  const listed = earlier.filter(({ folder }) => folders.includes(folder));
+  const needs = earlier.filter((part) => listed.some((each) => each === part || each.needs?.includes(part)));
+  const loaded = withEarlierParts(listed);
   return Object.freeze({
     ...{ name, lab: name, folder: name, title, page: name, optional: true, isOwnLab: true },
     actor: 'node',
     heading: title,
     reference,
     source,
-    buildsOn: () => [],
+    needs,
+    buildsOn: () => earlier.filter((part) => loaded.includes(part)),
     readPage: () => lab?.page ?? '',
     givenFiles: () => (lab === undefined ? namesIn(reference) : Object.keys(lab.stubs)),
     hintedSources: () => Object.entries(lab?.stubs ?? {}),
@@ -104,11 +120,23 @@ export const PRODUCTION = typekvPart(
 /** The suites that come with TypeKV: those of the parts, in the order of the course, and then the others. */
 export const SUITES: readonly CoursePart[] = [...OF_TYPEKV, PRODUCTION];
 
-/** TypeKV's parts, and then the own labs: those of the course file, or else those whose data have arrived. */
-export function courseParts(labs: readonly OwnLab[] = [], sources?: readonly OwnLabSource[]): readonly CoursePart[] {
-  const dataOf = ({ name }: OwnLabSource): OwnLab | undefined => labs.find((lab) => lab.name === name);
-  const own = sources?.map((source) => ownPart(source, dataOf(source), source));
-  return [...OF_TYPEKV, ...(own ?? labs.map((lab) => ownPart(lab, lab)))];
+/**
+ * TypeKV's parts, and then the own labs: those of the course file, or else those whose data have arrived.
+ * @param references see `CourseData`
+ */
+export function courseParts(
+  labs: readonly OwnLab[] = [],
+  sources?: readonly OwnLabSource[],
+  references = join(PROJECT_ROOT, 'reference'),
+): readonly CoursePart[] {
+  const parts = [...OF_TYPEKV];
+  for (const own of sources ?? labs) {
+    const lab = labs.find(({ name }) => name === own.name);
+    const source = sources?.find(({ name }) => name === own.name);
+    const reference = source?.solution ?? join(references, own.name);
+    parts.push(ownPart(own, { lab, source, reference, earlier: [...parts] }));
+  }
+  return parts;
 }
 
 /** The parts that the tests of `graded` can load: these parts, and all that they build on. */

@@ -21,6 +21,8 @@ export interface CourseData {
   readonly files?: ExtraTestFiles | undefined;
   /** The own labs that the course file names, if the command has read one. */
   readonly sources?: readonly OwnLabSource[] | undefined;
+  /** The folder with the solutions of own labs that have no source. Default: `reference/` of TypeKV. */
+  readonly references?: string | undefined;
   /** The options of `grade` with which the reader of the output finds the extra tests. A project needs none. */
   readonly findOptions?: readonly string[] | undefined;
   /** Whether a failing grade may guess the faulty line. Default: true. */
@@ -64,7 +66,7 @@ export class Course implements CourseData {
     [this.hasGuesses, this.hasOnlyOwnLabs] = [hasGuesses, hasOnlyOwnLabs];
     this.help = data.help === 'symptom-first' ? data.help : 'full';
     this.hasAlgorithmHints = data.hasAlgorithmHints ?? true;
-    this.parts = Object.freeze(courseParts(files?.labs, sources));
+    this.parts = Object.freeze(courseParts(files?.labs, sources, data.references));
     this.suites = [...this.parts, PRODUCTION];
     this.folders = foldersOf(this.parts);
     this.ownParts = this.parts.filter(({ isOwnLab }) => isOwnLab === true);

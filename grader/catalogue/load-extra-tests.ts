@@ -168,8 +168,15 @@ export class ExtraTestLoader {
   }
 
   private findSource(importer: string, name: string): string | undefined {
-    if (!name.startsWith('.')) return undefined;
-    return pathsOfImport(importer, name).find((each) => Object.hasOwn(this.sources, each));
+    const find = (from: string, path: string): string | undefined =>
+      pathsOfImport(from, path).find((each) => Object.hasOwn(this.sources, each));
+    if (name.startsWith('.')) return find(importer, name);
+    // A lab gets the constants of the labs that it needs from their stubs, too.
+    const needs = this.parts.find((part) => part.name === this.partWith(importer))?.needs ?? [];
+    const lab = this.labs.find((each) => name.startsWith(`#labs/${each.name}/`));
+    if (lab === undefined || importer.startsWith('labs/') || needs.every((part) => part.name !== lab.name))
+      return undefined;
+    return find('.', name.replace(`#labs/${lab.name}/`, solutionPrefix(lab)));
   }
 
   /** If a test imports a file of a lab's solution: the path of its stub, and its name in a solution. */

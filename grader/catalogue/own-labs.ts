@@ -9,6 +9,8 @@ export interface OwnLab {
   readonly title: string;
   /** The lab's folder, as a path among the sources of the extra tests. */
   readonly folder: string;
+  /** The folders of the parts that the course file lists under `needs`. Own labs among them precede this one. */
+  readonly needs?: readonly string[] | undefined;
   /** The Markdown of the page, without the answers for instructors. */
   readonly page: string;
   /** The stubs with their hints, by their paths in the part's folder. */
@@ -23,6 +25,8 @@ export interface OwnLabSource {
   readonly page: string;
   readonly tests: string;
   readonly solution: string;
+  /** See `OwnLab.needs`. */
+  readonly needs?: readonly string[] | undefined;
 }
 
 /** The folder in a lab that has its solution. */

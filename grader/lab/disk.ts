@@ -1,4 +1,5 @@
 /** The `Disk` of a node, on top of its simulated engine. */
+import { exactJson } from '#cluster/exact-json';
 import { bytesOf } from '#kit/bytes';
 import type { Engine, EngineSnapshot, WriteOperation } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
@@ -52,25 +53,15 @@ export function decodeKey(key: Uint8Array): string {
   return DECODER.decode(key);
 }
 
-/** Refuses what `JSON.stringify` would silently change. Only a field that is `undefined` may be left out. */
 function encodeValue(whole: unknown): Uint8Array {
-  const checked = function (this: Record<string, unknown>, name: string): unknown {
-    const value = this[name];
-    const isAbsentField = value === undefined && name !== '' && !Array.isArray(this);
-    if (isAbsentField || isJson(value)) return value;
+  const refuse = (value: unknown): never => {
     throw new TypeKVError(
       'InvalidArgument',
       `the disk stores JSON, which cannot represent ${printData(value)}. ` +
         'Use objects, arrays, texts, finite numbers, booleans and null',
     );
   };
-  return bytesOf(JSON.stringify(whole, checked));
-}
-
-function isJson(value: unknown): boolean {
-  if (typeof value !== 'object')
-    return typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value);
-  return value === null || Array.isArray(value) || [Object.prototype, null].includes(Object.getPrototypeOf(value));
+  return bytesOf(exactJson(whole, refuse));
 }
 
 export function decodeValue(value: Uint8Array): unknown {

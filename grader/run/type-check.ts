@@ -83,7 +83,7 @@ export function projectConfig(folders: PartFolders, graded: readonly string[], o
   const paths = Object.fromEntries(
     Object.entries(folders).flatMap(([part, folder]) => names(part).map((pattern) => [pattern, [`${folder}/*`]])),
   );
-  for (const [path, file] of findHelpers(Object.values(folders)))
+  for (const [path, file] of findHelpers(Object.values(folders), Object.keys(folders)))
     for (const ending of ['', '.js', '.ts']) paths[`#labs/${path.replace(/(?:\.d)?\.ts$/, ending)}`] = [file];
   return solutionProject(graded, paths, options);
 }

@@ -5,11 +5,11 @@ import { typekvFingerprint } from '#grader/remembered/fingerprint';
 import type { Selection } from '#grader/run/plan/plan';
 import { VERSION } from '#grader/version';
 import { passedTests } from '#teach/course/work-score';
-import { hashOfFiles } from '#teach/hand-in/part-files';
+import { assumedFiles, hashOfFiles } from '#teach/hand-in/part-files';
 
 import { type AttemptOutcome, bestAttempt, needsInstructor } from './best-attempt';
 import type { ClassFolder, FinishedSubmission } from './class-folder';
-import { type JobEnd, type JobQueue, encodeFiles } from './jobs/job';
+import { type Job, type JobEnd, type JobQueue, encodeFiles } from './jobs/job';
 import type { ClassOptions, ClassResults, ClassTest, SubmissionResult } from './results';
 import type { FoundClass, Submission } from './submission';
 import { type SubmissionHead, gradedResult, undecided, ungradedResult } from './submission-result';
@@ -91,6 +91,7 @@ function renderReports(end: JobEnd): { end: JobEnd; reportFiles: ReadonlyMap<str
 class ClassGrading {
   readonly options: ClassOptions;
   readonly tests: readonly ClassTest[];
+  private readonly assumedFiles: Job['assumedFiles'];
   private readonly typekv = typekvFingerprint()?.hash;
   /**
    * The outcome of each grading job, so that identical submissions are graded only once. Many students hand in the
@@ -109,6 +110,8 @@ class ClassGrading {
       ...(selection.course.help !== 'full' && { help: selection.course.help }),
       ...(!selection.course.hasAlgorithmHints && { algorithmHints: false }),
     };
+    const assumed = assumedFiles(selection);
+    this.assumedFiles = assumed.size === 0 ? undefined : encodeFiles(assumed);
     this.tests = selection.tests.map(({ test: { id, part, title, points, references, gate } }) => ({
       id,
       part,
@@ -153,7 +156,9 @@ class ClassGrading {
     const { files, problem: _problem, timing: _timing, rivals: _rivals, ...origin } = submission;
     const filesHash = files.size === 0 ? null : hashOfFiles(files);
     const inputs = createHash('sha256')
-      .update(JSON.stringify([this.typekv, this.settings.selection.course.files, this.options, filesHash]))
+      .update(
+        JSON.stringify([this.typekv, this.settings.selection.course.files, this.options, this.assumedFiles, filesHash]),
+      )
       .digest('hex');
     return { head: { ...origin, filesHash, folder: `submissions/${origin.key}` }, inputs };
   }
@@ -193,6 +198,7 @@ class ClassGrading {
     const end = this.settings.queue.run({
       options: this.options,
       files: encodeFiles(files),
+      assumedFiles: this.assumedFiles,
       extraTests: this.settings.selection.course.files,
     });
     this.ends.set(filesHash, end);

@@ -2,6 +2,7 @@
  * Goal: checking a whole class gives the same type errors as checking each submission alone.
  * Method: check submissions that could affect each other's errors.
  */
+import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
 import { needing } from '#harness/testing/missing-programs';
 
@@ -29,7 +30,7 @@ async function checkSubmissions(sandbox: Sandbox | undefined): Promise<void> {
       new Map([['lab1/a.ts', Buffer.from(code)] as const, ['lab1/one.ts', one] as const]),
     ]),
   );
-  const errors = await typeErrorsOf(submissions, { selection: { parts, assumed }, sandbox });
+  const errors = await typeErrorsOf(submissions, { selection: { course: EDITION, parts, assumed }, sandbox });
   expect(Object.fromEntries(errors)).toEqual({
     correct: [],
     wrong: [`labs/lab1/a.ts(1,14): error TS2322: Type 'number' is not assignable to type 'string'.`],

@@ -19,7 +19,7 @@ import type { Sandbox } from './jobs/sandbox';
 type Files = ReadonlyMap<string, Uint8Array>;
 
 export interface TypeCheckOptions {
-  readonly selection: Pick<Selection, 'parts' | 'assumed'>;
+  readonly selection: Pick<Selection, 'course' | 'parts' | 'assumed'>;
   /** The sandbox for the compiler, or `undefined` to run without one. The compiler only reads the code. */
   readonly sandbox: Sandbox | undefined;
 }
@@ -104,14 +104,16 @@ async function checkTogether(
 }
 
 /** Writes a submission with its own `package.json`, which maps the import names to its parts. */
-function writeSubmission(folder: string, files: Files, { assumed }: TypeCheckOptions['selection']): string {
+function writeSubmission(folder: string, files: Files, { course, assumed }: TypeCheckOptions['selection']): string {
   mkdirSync(folder, { recursive: true });
   for (const [name, bytes] of files) {
     makeFolder(dirname(join(folder, name)));
     writeFileSync(join(folder, name), bytes);
   }
-  for (const part of foldersOf(PARTS.filter(({ name }) => assumed.has(name))))
-    copyFiles(join(PROJECT_ROOT, 'reference', part), join(folder, part));
+  const references = course.parts.flatMap((part) =>
+    assumed.has(part.name) ? [[part.folder, part.reference] as const] : [],
+  );
+  for (const [part, reference] of new Map(references)) copyFiles(reference, join(folder, part));
   const released = PARTS.map((part) => [`#${part.folder}/*`, `./${part.folder}/*.ts`]);
   writeFileSync(
     join(folder, 'package.json'),

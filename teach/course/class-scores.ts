@@ -75,7 +75,7 @@ function checked(result: SubmissionResult, work?: ScoredWork, score?: number): S
 
 /** The instructor's tests without the pages of the labs, because the correction of a page changes no points. */
 export function decidingTestFiles({ files }: Course): object | undefined {
-  return files && { ...files, labs: files.labs?.map(({ name, stubs }) => ({ name, stubs })) };
+  return files && { ...files, labs: files.labs?.map(({ name, stubs, needs }) => ({ name, stubs, needs })) };
 }
 
 /** Identifies the instructor's tests of a course; `undefined` if there are none. */

@@ -3,6 +3,7 @@ import { Option } from 'commander';
 
 import { type OptionRules, always } from '#cli/option-rules';
 import { Course } from '#grader/catalogue/course';
+import { withEarlierParts } from '#grader/catalogue/course-part';
 import { type TestTexts, assumedParts } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 
@@ -68,10 +69,12 @@ export function partsToGrade(assignment: Assignment | undefined, flags: Selectin
   const named = new Set(flags.parts.flatMap((name) => course.partsNamed(name)?.map((part) => part.name) ?? [name]));
   if (named.size > 0 && (named.size !== parts.length || parts.some((part) => !named.has(part))))
     refuse(`the command names ${flags.parts.join(', ')}. Remove the parts from the command.`);
-  const assumed = parts.find((part) => assumedParts(flags.assume, course).has(part));
+  const assumedNames = assumedParts(flags.assume, course);
+  const assumed = parts.find((part) => assumedNames.has(part));
   if (assumed !== undefined) refuse(`--assume takes ${assumed} from the reference. Assume only other parts.`);
-  const own = assignment.labs?.find(({ name }) => assumedParts(flags.assume, course).has(name));
-  if (own !== undefined) throw new UsageError(`--assume ${own.name}: no part builds on an own lab. Leave it out.`);
+  const loaded = withEarlierParts(course.parts.filter(({ name }) => parts.includes(name)));
+  const unused = course.ownParts.find((part) => assumedNames.has(part.name) && !loaded.includes(part));
+  if (unused !== undefined) refuse(`--assume names ${unused.name}, which none of them needs. Leave it out.`);
   if (flags.test !== undefined) refuse('--test selects only some of their tests. Leave out --test or --course.');
   return parts;
 }

@@ -1,6 +1,6 @@
 /** Reads and checks the course file. A mistake in any assignment is refused, with its line. */
 import { existsSync, statSync } from 'node:fs';
-import { basename, dirname, resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 
 import { IANAZone } from 'luxon';
 
@@ -9,16 +9,13 @@ import type { OwnLabSource } from '#grader/catalogue/own-labs';
 import { UsageError } from '#grader/usage-error';
 import { HELP_LEVELS, type HelpLevel } from '#harness/report/report-data';
 import { readUserText } from '#grader/user-text';
-import { isSimilar } from '#harness/workers/loader/similar-names';
-import { TYPEKV_FOLDERS } from '#kit/parts';
-import { isBelow } from '#server/system/paths';
-import { findLab } from '#teach/labs/lab-folder';
 
 import type { Assignment, LateBudget, NamedStudent, OwnTestFile, StudentSettings, WeightedParts } from './course';
 import { withPlainLayout, withPlainPunctuation } from './pasted-text';
 import { HAND_KEYS, examOf, handSettingsOf } from './read-hand-points';
 import { NO_LATE_WORK, budgetOf, lateOf } from './read-late';
-import { Setting, suggest } from './setting';
+import { partsNamed, readLabList } from './read-lab-list';
+import { Setting } from './setting';
 import { endOf, instantsOf, plusDays, timeText } from './times';
 
 interface CourseFile {
@@ -75,32 +72,12 @@ function assignmentsOf(root: Setting, file: string): readonly Assignment[] {
   const lateBudget = budgetOf(fields['late-budget'], budgets);
   const withdrawn = students.filter(({ isWithdrawn }) => isWithdrawn).map(({ id, place }) => ({ id, place }));
   const folder = dirname(resolve(file));
-  const labs = labsOf(fields.labs, folder);
+  const labs = readLabList(fields.labs, folder);
   const course = { zone, hasGuesses, help, hasAlgorithmHints, lateBudget, withdrawn, labs, folder };
   const all = entries.map((entry) => assignmentOf(entry, course));
   if (all.every(({ late }) => late.budget === undefined))
     fields['late-budget']?.refuse("no assignment can use it. Add 'late: { penalty: 10%, last-day: 3 }' to one.");
   return all;
-}
-
-function labsOf(setting: Setting | undefined, folder: string): readonly OwnLabSource[] {
-  const labs: OwnLabSource[] = [];
-  for (const item of setting?.items() ?? []) {
-    const path = resolve(folder, item.text().replaceAll('\\', '/'));
-    if (path === folder || !isBelow(folder, path)) item.refuse('a lab must be a folder below that of the course file.');
-    if (labs.some(({ name }) => name === basename(path))) item.refuse(`two labs have the name ${basename(path)}.`);
-    // In a hand-in, a folder with a similar name is taken for a part.
-    const others = ['labs', ...TYPEKV_FOLDERS, ...labs.map(({ name }) => name)];
-    const similar = others.find((name) => name !== basename(path) && isSimilar(name, basename(path)));
-    if (similar !== undefined) item.refuse(`the name ${basename(path)} is too similar to ${similar}. Choose another.`);
-    try {
-      labs.push(findLab(path));
-    } catch (error) {
-      if (error instanceof UsageError) item.refuse(error.message);
-      throw error;
-    }
-  }
-  return labs;
 }
 
 /** An entry of `students` at the top level. */
@@ -176,9 +153,7 @@ function partsOf(setting: Setting, course: Course): readonly WeightedParts[] {
   const seen = new Set<string>();
   return entries.map((entry) => {
     const name = setting.isMap ? entry.key : entry.text();
-    const names = [...new Set(course.parts.flatMap((part) => [part.lab, part.folder, part.name]))].sort();
-    const named = course.partsNamed(name) ?? entry.refuse(`unknown part '${name}'. ${suggest(name, names)}`);
-    const parts = named.map((part) => part.name);
+    const parts = partsNamed(name, entry, course).map((part) => part.name);
     for (const part of parts) {
       if (seen.has(part)) entry.refuse(`${part} would count twice. Name each part once.`);
       seen.add(part);

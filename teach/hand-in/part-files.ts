@@ -56,6 +56,15 @@ export function filesOfPart(folder: string, part: string): ReadonlyMap<string, U
   return new Map(names.map((name) => [`${part}/${name}`, readFileSync(join(folder, name))]));
 }
 
+/** The solutions of the assumed own labs. A job needs them, because its TypeKV has only the reference of our parts. */
+export function assumedFiles({
+  course,
+  assumed,
+}: Pick<Selection, 'course' | 'assumed'>): ReadonlyMap<string, Uint8Array> {
+  const labs = course.ownParts.filter(({ name }) => assumed.has(name));
+  return new Map(labs.flatMap(({ reference, folder }) => [...filesOfPart(reference, folder)]));
+}
+
 /** SHA-256 of names and contents. */
 export function hashOfFiles(files: ReadonlyMap<string, Uint8Array>): string {
   const hash = createHash('sha256');

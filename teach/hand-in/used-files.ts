@@ -29,6 +29,7 @@ export function ownFiles(part: CoursePart): readonly string[] {
 
 /** The part itself, and the earlier parts whose code its tests run. */
 export function usedParts(part: CoursePart): readonly CoursePart[] {
+  if (part.needs !== undefined) return [...new Set([...part.needs.flatMap(usedParts), part])];
   const earlier = EARLIER_FOLDERS[part.folder];
   return withEarlierParts([part]).filter(({ folder }) => folder === part.folder || (earlier?.includes(folder) ?? true));
 }

@@ -9,13 +9,26 @@ type Lab = Pick<OwnLabSource, 'name' | 'folder' | 'solution'>;
 
 const NOT_INCREMENTAL = { incremental: false, tsBuildInfoFile: null };
 
+/** The folders with the code of other own labs, by the names of the labs. */
+export type OtherLabs = Readonly<Record<string, string>>;
+
+export function solutionsOf(labs: readonly Lab[]): OtherLabs {
+  return Object.fromEntries(labs.map(({ name, solution }) => [name, solution]));
+}
+
+/** Any other name is taken for a part of TypeKV. Its stubs have the types that every student's solution has. */
+function pathsOfParts(labs: OtherLabs): Record<string, readonly string[]> {
+  const own = Object.entries(labs).map(([name, folder]) => [`#labs/${name}/*`, [join(folder, '*')]] as const);
+  return { ...Object.fromEntries(own), '#labs/*': [join(PROJECT_ROOT, 'labs', '*')] };
+}
+
 /** @param folder the solution, or the stubs. Both are written in the language of solutions */
-export function projectOfSolution({ name }: Lab, folder: string): object {
-  return solutionProject([folder], { [`#labs/${name}/*`]: [join(folder, '*')] }, NOT_INCREMENTAL);
+export function projectOfSolution({ name }: Lab, folder: string, others: OtherLabs = {}): object {
+  return solutionProject([folder], pathsOfParts({ ...others, [name]: folder }), NOT_INCREMENTAL);
 }
 
 /** Tests may also use the modules of Node. */
-export function projectOfTests({ name, folder, solution }: Lab): object {
+export function projectOfTests({ name, folder, solution }: Lab, others: OtherLabs = {}): object {
   const inTypeKV = (path: string): string => join(PROJECT_ROOT, path);
   return {
     extends: inTypeKV('tsconfig.json'),
@@ -31,7 +44,7 @@ export function projectOfTests({ name, folder, solution }: Lab): object {
       paths: {
         'typekv/lab': [inTypeKV(IS_INSTALLED ? 'dist/grader/lab/index.d.ts' : 'grader/lab/index.ts')],
         'typekv/kit/*': [inTypeKV('kit/*')],
-        [`#labs/${name}/*`]: [join(solution, '*')],
+        ...pathsOfParts({ ...others, [name]: solution }),
         '#*': [inTypeKV('*')],
       },
     },

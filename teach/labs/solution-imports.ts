@@ -32,7 +32,9 @@ export class SolutionImports {
     if (lab === undefined) return false;
     const imported = this.imported.get(lab);
     if (imported === undefined)
-      throw new UsageError(`${importer} imports the solution of ${lab.name}, which is not a part of the assignment.`);
+      throw new UsageError(
+        `${importer} imports the solution of ${lab.name}, which is not a part of the assignment. List it under needs.`,
+      );
     imported.add(withSlashes(relative(lab.solution, file)));
     return true;
   }
@@ -51,8 +53,9 @@ export class SolutionImports {
     // Loaded only here, because the generator of stubs is large.
     // eslint-disable-next-line @typescript-eslint/no-require-imports
     const { readLab } = require('./read-lab') as typeof ReadLabFile;
-    return Array.from(this.imported, ([lab, paths]) =>
-      readLab(lab, withSlashes(relative(this.folder, lab.folder)), [...paths]),
-    );
+    return Array.from(this.imported, ([lab, paths]) => ({
+      ...readLab(lab, withSlashes(relative(this.folder, lab.folder)), [...paths]),
+      ...(lab.needs && { needs: lab.needs }),
+    }));
   }
 }

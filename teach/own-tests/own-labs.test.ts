@@ -100,9 +100,9 @@ test('a folder with the bare files of a lab is recognized', () => {
   expect(found).toEqual([true, false]);
 });
 
-test('--assume refuses an own lab, because its solution would have to reach the jobs', () => {
+test('--assume refuses an own lab that the assignment does not need', () => {
   const [assignment] = parseCourse('timezone: UTC\nlabs: [add-one]\nassignments: { a: { parts: lab1 } }', file);
-  expect(() => partsToGrade(assignment, { parts: [], assume: 'add-one' })).toThrow('no part builds on an own lab');
+  expect(() => partsToGrade(assignment, { parts: [], assume: 'add-one' })).toThrow('which none of them needs');
 });
 
 test('the course file refuses a name that a hand-in could confuse with another', () => {

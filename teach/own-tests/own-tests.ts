@@ -2,6 +2,7 @@
 import { dirname, resolve } from 'node:path';
 
 import { Course } from '#grader/catalogue/course';
+import { courseParts, withEarlierParts } from '#grader/catalogue/course-part';
 import type { ExtraTestFiles } from '#grader/catalogue/tests-of-edition';
 import { UsageError } from '#grader/usage-error';
 import type { Assignment } from '#teach/course/course';
@@ -50,7 +51,10 @@ function readOwnTests(flags: CourseFlags): TestFilesFile.OwnTests | undefined {
   const { course } = flags;
   const selected = readAssignments(flags);
   const allLabs = selected[0]?.labs ?? [];
-  const labs = allLabs.filter(({ name }) => flags.assignment === undefined || partsOf(selected).includes(name));
+  const graded = courseParts([], allLabs).filter(
+    ({ name }) => flags.assignment === undefined || partsOf(selected).includes(name),
+  );
+  const labs = withEarlierParts(graded).flatMap(({ source }) => source ?? []);
   if (course === undefined || (labs.length === 0 && selected.every(({ tests }) => tests.length === 0)))
     return undefined;
   const all = readAssignments({ course });

@@ -1,5 +1,6 @@
 /** Whether a course can do without TypeKV's parts, as `pack --only-own-labs` requires. */
 import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
+import type { OwnLab } from '#grader/catalogue/own-labs';
 import { EXTRA_TESTS_FOLDER, type ExtraTestFiles } from '#grader/catalogue/tests-of-edition';
 import { UsageError } from '#grader/usage-error';
 import { TYPEKV_FOLDERS, TYPEKV_PARTS } from '#kit/parts';
@@ -14,9 +15,16 @@ function typeKVPartsOf({ parts }: Assignment): readonly string[] {
   return parts.filter((each) => each.parts.some(isOfTypeKV)).map(({ name }) => name);
 }
 
-/** Whether a course file has own labs, and no assignment with a part of TypeKV. */
+function typeKVNeedsOf({ needs = [] }: Pick<OwnLab, 'needs'>): readonly string[] {
+  return needs.filter((folder) => TYPEKV_FOLDERS.includes(folder));
+}
+
+/** Whether a course file has own labs, and neither an assignment nor a lab needs a part of TypeKV. */
 export function assignsOnlyOwnLabs(course: string): boolean {
-  return readAssignments({ course }).every((each) => (each.labs ?? []).length > 0 && typeKVPartsOf(each).length === 0);
+  return readAssignments({ course }).every((each) => {
+    const { labs = [] } = each;
+    return labs.length > 0 && [...typeKVPartsOf(each), ...labs.flatMap(typeKVNeedsOf)].length === 0;
+  });
 }
 
 /**
@@ -41,6 +49,9 @@ export function checkOnlyOwnLabs(
     const place = flags.assignment === undefined ? flags.course : `the assignment ${flags.assignment}`;
     throw refusal(`${place} has no own lab. List your lab under the key labs, and in an assignment.`);
   }
+  const lab = tests.labs!.find((each) => typeKVNeedsOf(each).length > 0);
+  if (lab !== undefined)
+    throw refusal(`the lab ${lab.name} needs ${typeKVNeedsOf(lab).join(', ')}. Leave out this option.`);
   const loader = new ExtraTestLoader(tests, EXTRA_TESTS_FOLDER);
   const test = tests.public.flatMap((path) => loader.testsIn(path)).find(({ part }) => isOfTypeKV(part));
   if (test !== undefined) throw refusal(`your test ${test.id} belongs to ${test.part}. Move it to another file.`);

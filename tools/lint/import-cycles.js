@@ -5,8 +5,9 @@
 /** The modules and folders of these top folders, from the bottom up. Each may import only those before it. */
 const ORDER = {
   cluster: [
-    'coverage|keys|services|cluster-identity',
+    'coverage|keys|services|cluster-identity|exact-json',
     'raft|raft-node|raw-node',
+    'start-raft',
     'client',
     'scheduler',
     'members',

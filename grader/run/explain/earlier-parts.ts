@@ -69,7 +69,7 @@ export class EarlierParts {
       ...known.flatMap(({ id, verdict, failure }) => (failure ? { testId: id, verdict, property: failure.rule } : [])),
     ].filter(isMistake);
     const unknown = tests.filter(
-      (plan) => isQuick(plan.test) && !isGraded(plan) && known.every(({ id }) => id !== plan.test.id),
+      (plan) => isQuick(plan.test, part) && !isGraded(plan) && known.every(({ id }) => id !== plan.test.id),
     );
     if (mayRun && failed.length === 0 && unknown.length > 0)
       failed.push(...failuresIn(await this.run(unknown)).filter(isMistake));
@@ -86,8 +86,9 @@ export class EarlierParts {
   }
 }
 
-function isQuick(test: GradedTest): boolean {
-  return test.kind === 'simulated' && test.method === 'scripted';
+/** An own lab does not mark tests as scripted, so all of them count. */
+function isQuick(test: GradedTest, { isOwnLab }: Part): boolean {
+  return test.kind === 'simulated' && (test.method === 'scripted' || isOwnLab === true);
 }
 
 function failuresIn(runs: readonly TestRun[]): FailureKind[] {

@@ -101,7 +101,7 @@ export function foldersFor(
   const isLeftOut = (part: CoursePart): boolean =>
     solution.name === 'reference' &&
     part.optional === true &&
-    !parts.includes(part) &&
+    !parts.some((graded) => graded === part || graded.needs?.includes(part)) &&
     !existsSync(join(solution.folder, part.folder));
   const needed = withEarlierParts(parts).filter((part) => !isLeftOut(part));
   const folderOf = (part: CoursePart): string =>

@@ -4,7 +4,6 @@
  */
 import { NotImplemented } from '#kit/errors';
 import { ForbiddenCall } from '#harness/workers/loader/solution-error';
-import { laterPartRule } from '#harness/workers/loader/import-rules';
 
 /** All loaders use the same placeholders, so that they can share the modules that import them. */
 const placeholders = new Map<string, object>();
@@ -22,10 +21,10 @@ export function absentPart(name: string): object {
 }
 
 /** For a solution: only a call is refused, because a helper may import a later part that this test does not need. */
-export function forbiddenPart(name: string): object {
-  return placeholder(`solution ${name}`, () => {
+export function forbiddenPart(refusal: string): object {
+  return placeholder(`solution ${refusal}`, () => {
     return function refuse(): never {
-      throw new ForbiddenCall(laterPartRule(name));
+      throw new ForbiddenCall(refusal);
     };
   });
 }

@@ -47,11 +47,12 @@ export function pathFromPart(part: string, file: string): string {
  * Finds the helpers that some parts import, directly or through other helpers.
  *
  * @param parts the folders of the parts
+ * @param names the names of further parts, whose files are no helpers
  * @returns the files by their paths in the solution, such as `shared/keys.ts`
  */
-export function findHelpers(parts: readonly string[]): ReadonlyMap<string, string> {
+export function findHelpers(parts: readonly string[], names: readonly string[] = []): ReadonlyMap<string, string> {
   const helpers = new Map<string, string>();
-  const folders = [...PART_FOLDERS, ...parts.map((part) => basename(part))];
+  const folders = [...PART_FOLDERS, ...names, ...parts.map((part) => basename(part))];
   const isHelper = (path: string): boolean => isHelperPath(path, folders);
   for (const part of parts) {
     // The loop also visits the files that it adds.

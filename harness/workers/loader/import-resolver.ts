@@ -1,14 +1,17 @@
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 
 import { PART_FOLDERS } from '#kit/parts';
 import { findHelpers, isHelperPath, pathFromPart } from '#harness/workers/loader/helper-files';
 import {
+  START_RAFT,
   importedBy,
   laterPartRule,
+  partOfImport,
   refusalOfImport,
   refusedPath,
   show,
   standardName,
+  unlistedPartRule,
 } from '#harness/workers/loader/import-rules';
 import { filesBelow } from '#harness/workers/loader/similar-names';
 import { ForbiddenCall, SolutionError } from '#harness/workers/loader/solution-error';
@@ -74,13 +77,19 @@ export class ImportResolver {
   /** Why a file of the solution may not have this import; `undefined` if it may. */
   refusal(written: string, importer: string): string | undefined {
     const name = this.nameFor(currentImport(written), importer);
-    if (this.importsLaterPart(written, importer)) return laterPartRule(name);
+    if (this.importsLaterPart(written, importer)) return this.refusalOfPart(name);
     return name.startsWith('.') ? undefined : refusalOfImport(name);
   }
 
   importsLaterPart(written: string, importer: string): boolean {
-    const [folder, part = ''] = this.nameFor(currentImport(written), importer).split('/');
-    return folder === '#labs' && this.isPart(part) && !this.options.parts.has(part);
+    const part = partOfImport(this.nameFor(currentImport(written), importer));
+    return part !== undefined && this.isPart(part) && !this.options.parts.has(part);
+  }
+
+  /** Why a solution may not import a module that runs the code of a part which is not loaded. */
+  refusalOfPart(name: string): string {
+    const isOwnLab = [...this.options.parts.keys()].some((folder) => !PART_FOLDERS.includes(folder));
+    return isOwnLab ? unlistedPartRule(name) : laterPartRule(name);
   }
 
   private isPart(folder: string): boolean {
@@ -129,7 +138,8 @@ export class ImportResolver {
     if (name.startsWith('.')) return this.resolveRelative(name, importer);
     const refusal = this.isOfSolution(importer) ? refusalOfImport(name) : undefined;
     if (refusal !== undefined) throw new ForbiddenCall(`${show(importer)}: ${refusal}`);
-    const [, folder, path = ''] = /^#([^/]+)\/(.+)$/.exec(name) ?? [];
+    const isStartRaft = name === START_RAFT.name && this.options.parts.has(START_RAFT.part);
+    const [, folder, path = ''] = /^#([^/]+)\/(.+)$/.exec(isStartRaft ? START_RAFT.code : name) ?? [];
     if (folder === 'labs') return this.resolvePart(name, path, importer);
     const { ownFolders = OF_STORES, root } = this.options;
     if (folder !== undefined && ownFolders.includes(folder))
@@ -181,7 +191,9 @@ export class ImportResolver {
   private helpers(): ReadonlyMap<string, string> {
     return (this.foundHelpers ??= new Map(
       [...this.options.parts.values()].flatMap((part) =>
-        [...findHelpers([part]).values()].filter((file) => !this.isOfTypeKV(file, part)).map((file) => [file, part]),
+        [...findHelpers([part], this.options.courseFolders).values()]
+          .filter((file) => !this.isOfTypeKV(file, part))
+          .map((file) => [file, part]),
       ),
     ));
   }
@@ -200,7 +212,14 @@ export class ImportResolver {
   /** Whether the file is of the reference solution, and stands in for a part of another solution. */
   isAssumed(file: string): boolean {
     const reference = join(this.options.root, 'reference') + sep;
-    return file.startsWith(reference) && [...this.options.parts.values()].some((part) => !part.startsWith(reference));
+    // The reference of an own lab can also be in its author's `solution/`, or in the `reference/` of a job.
+    const ofOwnLabs = [...this.options.parts].flatMap(([name, folder]) =>
+      !PART_FOLDERS.includes(name) && (basename(folder) === 'solution' || basename(dirname(folder)) === 'reference')
+        ? folder + sep
+        : [],
+    );
+    const isReference = (path: string): boolean => [reference, ...ofOwnLabs].some((each) => path.startsWith(each));
+    return isReference(file) && [...this.options.parts.values()].some((part) => !isReference(part + sep));
   }
 
   /** The folder of the part that `file` belongs to or, for a helper, of a part beside it. */

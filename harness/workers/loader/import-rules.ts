@@ -62,6 +62,15 @@ export function refusalOfImport(name: string): string | undefined {
   );
 }
 
+/** The module of the kit that runs lab2a, and the given code that a solution gets for it. */
+export const START_RAFT = { name: '#kit/raft/start-raft', code: '#cluster/start-raft', part: 'lab2a' };
+
+/** The folder of the part whose code an import runs; `undefined` if it runs none. @param name a standard name */
+export function partOfImport(name: string): string | undefined {
+  if (name === START_RAFT.name) return START_RAFT.part;
+  return name.startsWith('#labs/') ? name.split('/')[1] : undefined;
+}
+
 /** @param name `#labs/lab2a/log` */
 export function laterPartRule(name: string): string {
   return (
@@ -70,12 +79,19 @@ export function laterPartRule(name: string): string {
   );
 }
 
+/** Like `laterPartRule`, for an instructor's own lab. */
+export function unlistedPartRule(name: string): string {
+  const part = partOfImport(name)!;
+  return `'${name}' needs ${part}, but the course file does not list ${part} under needs for this lab.`;
+}
+
 export function refusedPath(name: string, importer: string | undefined): string {
-  const [meant] = /\blab\d\w*\/[\w/-]+/i.exec(name) ?? [];
+  const ofOwnLab = /([\w-]+)\/solution(\/[\w/-]+)/.exec(name)?.slice(1).join('');
+  const meant = ofOwnLab ?? /\blab\d\w*\/[\w/-]+/i.exec(name)?.[0].toLowerCase();
   const advice =
     meant === undefined
       ? 'Put a shared helper beside the folders of the parts, as labs/util.ts.'
-      : `Import other parts by name, '#labs/${meant.toLowerCase()}'.`;
+      : `Import other parts by name, '#labs/${meant}'.`;
   return `${show(importer)} imports '${name}', which is outside of its part. ${advice}`;
 }
 

@@ -7,6 +7,7 @@ import { absentPart, forbiddenPart } from '#harness/workers/loader/absent-parts'
 import { type ModuleFunction, compileModule } from '#harness/workers/loader/compile';
 import { CAPABILITY_NAMES, MODULE_PARAMETERS } from '#harness/workers/loader/globals';
 import type { ImportResolver, ResolvedImport, ResolverOptions } from '#harness/workers/loader/import-resolver';
+import { partOfImport } from '#harness/workers/loader/import-rules';
 import { checkCompilerFolder } from '#harness/workers/loader/load-tool';
 import { isOfferedNodeModule, nodeModule } from '#harness/workers/loader/node-api/node-modules';
 import { readHelperFile, readSolutionFile } from '#harness/workers/loader/solution-files';
@@ -73,7 +74,8 @@ export class ModuleResolver {
   }
 
   private findShared({ name, isBySolution }: ResolvedImport): unknown {
-    if (name.startsWith('#labs/')) return isBySolution ? forbiddenPart(name) : absentPart(name);
+    if (partOfImport(name) !== undefined)
+      return isBySolution ? forbiddenPart(this.resolver.refusalOfPart(name)) : absentPart(name);
     if (isBySolution && isOfferedNodeModule(name)) return nodeModule(name);
     try {
       return this.shareModule(name);

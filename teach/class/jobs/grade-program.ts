@@ -86,6 +86,7 @@ function selectTests({ options, only, courseOptions: findOptions }: JobSettings)
   } = options;
   const course = new Course({
     files: readExtraTests(EXTRA_TESTS_FILE),
+    references: resolve('reference'),
     findOptions,
     hasGuesses,
     help,

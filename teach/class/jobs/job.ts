@@ -26,6 +26,8 @@ export interface JobSettings {
 interface JobData extends JobSettings {
   /** The files of the solution in base64, by path: `lab1/raw-api.ts`. */
   readonly files: Readonly<Record<string, string>>;
+  /** The same for the solutions of the own labs that are assumed. */
+  readonly assumedFiles?: Readonly<Record<string, string>> | undefined;
   /** The instructor's own tests. */
   readonly extraTests?: ExtraTestFiles | undefined;
 }

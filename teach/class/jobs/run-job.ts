@@ -29,14 +29,14 @@ export class RunningJob {
   private readonly folder = makeTemporaryFolder('typekv-grade-');
   private readonly process: GradeProcess;
 
-  constructor({ files, extraTests, ...settings }: Job, limits: GradeLimits, sandbox: Sandbox | undefined) {
+  constructor(
+    { files, assumedFiles = {}, extraTests, ...settings }: Job,
+    limits: GradeLimits,
+    sandbox: Sandbox | undefined,
+  ) {
     mkdirSync(join(this.folder, 'labs'));
-    for (const [path, bytes] of Object.entries(files)) {
-      assert(!normalize(path).startsWith('..'), 'a file of a job is outside of its folder');
-      const file = join(this.folder, 'labs', path);
-      makeFolder(dirname(file));
-      writeFileSync(file, Buffer.from(bytes, 'base64'));
-    }
+    writeFiles(join(this.folder, 'labs'), files);
+    writeFiles(join(this.folder, 'reference'), assumedFiles);
     // The tests are passed in a file, because the length of an argument is limited, and other users can see it.
     if (extraTests !== undefined) writeFileSync(join(this.folder, EXTRA_TESTS_FILE), JSON.stringify(extraTests));
     this.process = new GradeProcess(this.folder, RESULTS_FILE, settings, limits, sandbox);
@@ -68,6 +68,15 @@ export class RunningJob {
     } catch {
       return undefined;
     }
+  }
+}
+
+function writeFiles(folder: string, files: Job['files']): void {
+  for (const [path, bytes] of Object.entries(files)) {
+    assert(!normalize(path).startsWith('..'), 'a file of a job is outside of its folder');
+    const file = join(folder, path);
+    makeFolder(dirname(file));
+    writeFileSync(file, Buffer.from(bytes, 'base64'));
   }
 }
 

@@ -23,7 +23,12 @@ export function readCode(folder: string, parts: readonly string[], course = EDIT
       (name) => isSource(name) && (part.files?.includes(name.slice(part.folder.length + 1)) ?? true),
     );
   });
-  const helpers = [...findHelpers(graded.map((part) => join(folder, part.folder))).keys()].filter(isSource);
+  const helpers = [
+    ...findHelpers(
+      graded.map((part) => join(folder, part.folder)),
+      course.folders,
+    ).keys(),
+  ].filter(isSource);
   return new Map([...names, ...helpers].map((name) => [name, readTextOrEmpty(join(folder, name))]));
 }
 

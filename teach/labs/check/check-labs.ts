@@ -4,7 +4,7 @@ import { availableParallelism } from 'node:os';
 
 import { print } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
-import type { Course } from '#grader/catalogue/course';
+import { Course } from '#grader/catalogue/course';
 import type { OwnLabSource } from '#grader/catalogue/own-labs';
 import { defaultPoolSize, makePool } from '#grader/run/make-pool';
 import { UsageError } from '#grader/usage-error';
@@ -37,7 +37,8 @@ export async function checkLabs(names: readonly string[], flags: CheckFlags): Pr
   const { course } = flags;
   if (!existsSync(course)) throw new UsageError(`There is no file ${course}. Name yours with --course. ${START_ONE}`);
   const assignments = readCourse(course);
-  const labs = chooseLabs(assignments[0]!.labs ?? [], names, course);
+  const all = assignments[0]!.labs ?? [];
+  const labs = chooseLabs(all, names, course);
   const listed = assignments.flatMap(({ tests }) => tests.map(({ file }) => file));
   const loaded = loadTests(course);
   const tested = loaded instanceof UsageError ? undefined : loaded;
@@ -46,8 +47,9 @@ export async function checkLabs(names: readonly string[], flags: CheckFlags): Pr
     print(`${lab.name}: ${lab.title}`);
     showProgress(`Checking the files of ${lab.name}`);
     removeFolder(outputFolder(lab));
-    const stubs = tested && writeStubs(lab, Object.fromEntries(tested.part(lab.name)!.hintedSources()));
-    const sections = checkFolder(lab, { course, listed, stubs, tested });
+    const part = (tested ?? new Course({ sources: all })).part(lab.name)!;
+    const stubs = tested && writeStubs(lab, part);
+    const sections = checkFolder(lab, { course, part, listed, stubs, tested });
     if (stubs === undefined) sections.filter(isFailed).forEach(printSection);
     else if (!(await report(sections, runLab(lab, tested!, stubs, flags, sections.some(isFailed)))))
       failed.push(lab.name);

@@ -4,20 +4,23 @@ import { dirname, join, resolve, sep } from 'node:path';
 import ts from 'typescript';
 
 import type { Course } from '#grader/catalogue/course';
+import type { CoursePart } from '#grader/catalogue/course-part';
 import type { OwnLabSource } from '#grader/catalogue/own-labs';
 import { parse } from '#grader/exam/source';
 import { descendants } from '#grader/slips/syntax';
 import { quantity } from '#kit/quantity';
 import { isBelow } from '#server/system/paths';
 import { readLabFile, shown } from '#teach/labs/lab-folder';
-import { projectOfSolution, projectOfTests } from '#teach/labs/lab-projects';
+import { type OtherLabs, projectOfSolution, projectOfTests, solutionsOf } from '#teach/labs/lab-projects';
 import { pageProblems } from '#teach/labs/page/lab-pages';
 
+import { adviseEditorPaths, unlistedImports } from './needs';
 import { type Detail, type Section, sectionOf } from './report';
 import { TestCode, at } from './test-code';
 
 export interface Surroundings {
   readonly course: string;
+  readonly part: CoursePart;
   /** The files that assignments list as tests. */
   readonly listed: readonly string[];
   /** The folder of the generated stubs; `undefined` if the tests do not load. */
@@ -26,13 +29,17 @@ export interface Surroundings {
   readonly tested: Course | undefined;
 }
 
-export function checkFolder(lab: OwnLabSource, { course, listed, stubs, tested }: Surroundings): Section[] {
-  const solutionErrors = errorsOfSolution(lab, lab.solution);
+export function checkFolder(lab: OwnLabSource, { course, part, listed, stubs, tested }: Surroundings): Section[] {
+  const needed = part.needs!.flatMap(({ source }) => source ?? []);
+  const unlisted = unlistedImports(part);
+  // The compiler would report an unlisted import again, without its cause.
+  const solutionErrors = unlisted.length > 0 ? unlisted : errorsOfSolution(lab, lab.solution, solutionsOf(needed));
+  const neededStubs = Object.fromEntries(needed.map(({ name }) => [name, join(stubs ?? '', '..', name)]));
   // A stub would repeat each wrong type of the solution.
-  const stubErrors = stubs === undefined || solutionErrors.length > 0 ? [] : errorsOfSolution(lab, stubs);
-  const program = createProgram(projectOfTests(lab), lab.folder, listed);
+  const stubErrors = stubs === undefined || solutionErrors.length > 0 ? [] : errorsOfSolution(lab, stubs, neededStubs);
+  const program = createProgram(projectOfTests(lab, solutionsOf(needed)), lab.folder, listed);
   const home = dirname(resolve(course));
-  const code = new TestCode(program, lab, [lab.tests, ...listed], (file) => isTestFile(file, home, lab));
+  const code = new TestCode(program, lab, [lab.tests, ...listed], (file) => isTestFile(file, home, [lab, ...needed]));
   const properties = code.checkProperties(readLabFile(lab.page));
   const mistakes = [
     ...solutionErrors,
@@ -44,10 +51,10 @@ export function checkFolder(lab: OwnLabSource, { course, listed, stubs, tested }
     ...(tested === undefined ? [] : unlistedTests(code, [lab.tests, ...listed], course, tested)),
   ].sort((left, right) => left.text.localeCompare(right.text, 'en', { numeric: true }));
   const failed = `The folder has ${quantity(mistakes.length, 'mistake')}:`;
-  const section = sectionOf(mistakes, { ok: 'The files have no mistakes.', failed });
-  if (properties.unknown.length === 0) return [section];
+  const sections = [sectionOf(mistakes, { ok: 'The files have no mistakes.', failed }), ...adviseEditorPaths(part)];
+  if (properties.unknown.length === 0) return sections;
   const summary = 'These properties are computed, so check yourself that they are headings:';
-  return [section, { status: 'advice', summary, details: properties.unknown }];
+  return [...sections, { status: 'advice', summary, details: properties.unknown }];
 }
 
 function mistakesInPage({ name }: OwnLabSource, course: Course): Detail[] {
@@ -55,10 +62,10 @@ function mistakesInPage({ name }: OwnLabSource, course: Course): Detail[] {
   return problems.map(({ file, line, message }) => ({ text: `${shown(file)}:${line}: ${message}` }));
 }
 
-function isTestFile(file: string, home: string, lab: OwnLabSource): boolean {
+function isTestFile(file: string, home: string, labs: readonly OwnLabSource[]): boolean {
   const path = resolve(file);
   const isOfPackage = path.slice(home.length).split(sep).includes('node_modules');
-  return isBelow(home, path) && !isOfPackage && !isBelow(lab.solution, path);
+  return isBelow(home, path) && !isOfPackage && !labs.some(({ solution }) => isBelow(solution, path));
 }
 
 function createProgram(project: object, folder: string, moreFiles: readonly string[] = []): ts.Program {
@@ -66,8 +73,8 @@ function createProgram(project: object, folder: string, moreFiles: readonly stri
   return ts.createProgram([...fileNames, ...moreFiles], options, ts.createCompilerHost(options, true));
 }
 
-function errorsOfSolution(lab: OwnLabSource, folder: string): Detail[] {
-  const program = createProgram(projectOfSolution(lab, folder), folder);
+function errorsOfSolution(lab: OwnLabSource, folder: string, others: OtherLabs): Detail[] {
+  const program = createProgram(projectOfSolution(lab, folder, others), folder);
   const files = program.getSourceFiles().filter(({ fileName }) => isBelow(folder, resolve(fileName)));
   return typeErrors(program, files);
 }

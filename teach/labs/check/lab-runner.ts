@@ -4,6 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 
 import { showCount } from '#cli/progress/progress';
 import type { Course } from '#grader/catalogue/course';
+import { withEarlierParts } from '#grader/catalogue/course-part';
 import type { GradedTest, SimulatedTest } from '#grader/catalogue/graded-test';
 import type { OwnLabSource } from '#grader/catalogue/own-labs';
 import { testsOf } from '#grader/catalogue/suites';
@@ -52,7 +53,7 @@ export class LabRunner {
     const part = course.part(lab.name)!;
     this.tests = testsOf(part, course);
     this.simulated = this.tests.filter((test) => test.kind === 'simulated');
-    this.folders = { [lab.name]: lab.solution };
+    this.folders = Object.fromEntries(withEarlierParts([part]).map(({ folder, reference }) => [folder, reference]));
     this.trials = new Trials(pool, this.folders, part, course);
   }
 
@@ -69,7 +70,7 @@ export class LabRunner {
       const done = [...started.add(run)].reduce((sum, { seedsDone }) => sum + seedsDone, 0);
       showCount(activity, done, 'runs', total);
     };
-    return runTests(this.pool, { [this.lab.name]: folder }, planned, {
+    return runTests(this.pool, { ...this.folders, [this.lab.name]: folder }, planned, {
       course: this.course,
       confirm: false,
       progressed,
@@ -97,9 +98,11 @@ export class LabRunner {
   }
 }
 
-/** @param solution the value of `--solution` */
-export function commandToRepeat({ course }: LabRunner, run: ReplayedRun, solution = 'reference'): string {
-  return replayCommand(run, { course, solution: { name: solution, folder: solution }, assumed: new Set() });
+/** @param solution the value of `--solution`. The folder of a mutant or of the stubs has only this lab */
+export function commandToRepeat({ course, lab }: LabRunner, run: ReplayedRun, solution = 'reference'): string {
+  const earlier = solution === 'reference' ? [] : course.part(lab.name)!.buildsOn();
+  const assumed = new Set(earlier.map(({ name }) => name));
+  return replayCommand(run, { course, solution: { name: solution, folder: solution }, assumed });
 }
 
 /** The command that shows the failure of a test. @param folder the part's folder, unless it is the lab's solution */

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 
+import { type CoursePart, withEarlierParts } from '#grader/catalogue/course-part';
 import type { OwnLabSource } from '#grader/catalogue/own-labs';
 import type { TestRun } from '#grader/run/test-run';
 import { UsageError } from '#grader/usage-error';
@@ -17,9 +18,10 @@ import { type Detail, type Section, sectionOf } from './report';
 
 const MUTANT_ENDING = /(?<=.)\.ya?ml$/;
 
-/** Returns the folder of the stubs. */
-export function writeStubs(lab: OwnLabSource, stubs: Readonly<Record<string, string>>): string {
-  for (const [path, text] of Object.entries(stubs)) writeOutput(lab, join('stubs', lab.name, path), text);
+/** Returns the folder of the stubs. Those of the own labs that the lab needs are written beside it. */
+export function writeStubs(lab: OwnLabSource, part: CoursePart): string {
+  for (const each of withEarlierParts([part]).filter(({ isOwnLab }) => isOwnLab === true))
+    for (const [path, text] of each.hintedSources()) writeOutput(lab, join('stubs', each.name, path), text);
   return join(outputFolder(lab), 'stubs', lab.name);
 }
 
