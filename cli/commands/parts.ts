@@ -36,6 +36,7 @@ export const optionRules: OptionRules<PartsFlags> = {
 
 function list({ json, course: file }: PartsFlags): ExitCode {
   const course = courseFor(file);
+  for (const part of course.ownParts) course.requireUsed(part.name, [part]);
   process.stdout.write(`${json === true ? JSON.stringify(course.usedFolders) : printTable(course)}\n`);
   return EXIT.pass;
 }

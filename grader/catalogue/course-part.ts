@@ -144,6 +144,11 @@ export function withEarlierParts(graded: readonly CoursePart[]): readonly Course
   return [...new Set(graded.flatMap((part) => [...part.buildsOn(), part]))];
 }
 
+/** The first reason why one of these parts, or one that they build on, cannot be loaded. */
+export function mistakeIn(parts: readonly CoursePart[]): string | undefined {
+  return withEarlierParts(parts).find(({ source }) => source?.mistake !== undefined)?.source!.mistake;
+}
+
 const pages = new Map<string, string>();
 
 /**

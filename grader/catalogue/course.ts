@@ -11,7 +11,7 @@ import type { HelpLevel } from '#harness/report/report-data';
 import { decodeText } from '#kit/decode-text';
 import { pageFile } from '#kit/parts';
 
-import { type CoursePart, PRODUCTION, courseParts, readPage } from './course-part';
+import { type CoursePart, PRODUCTION, courseParts, mistakeIn, readPage } from './course-part';
 import type { OwnLabSource } from './own-labs';
 import { EXTRA_TESTS_FILE, EXTRA_TESTS_FOLDER, type ExtraTestFiles, readExtraTests } from './tests-of-edition';
 
@@ -118,9 +118,11 @@ export class Course implements CourseData {
 
   /**
    * @param parts the parts or suites that the user means by `name`
-   * @throws UsageError if the course does not use them
+   * @throws UsageError if the course does not use them, or they cannot be loaded
    */
   requireUsed(name: string, parts: readonly CoursePart[]): void {
+    const mistake = mistakeIn(parts);
+    if (mistake !== undefined) throw new UsageError(mistake);
     if (this.hasOnlyOwnLabs && parts.some((part) => !this.usedParts.includes(part)))
       throw new UsageError(`This course does not use ${name}. Its labs: ${this.usedFolders.join(', ')}.`);
   }

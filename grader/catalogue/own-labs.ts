@@ -27,6 +27,8 @@ export interface OwnLabSource {
   readonly solution: string;
   /** See `OwnLab.needs`. */
   readonly needs?: readonly string[] | undefined;
+  /** Why the lab cannot be loaded. Its files may then be missing. Only the commands that need the lab report it. */
+  readonly mistake?: string | undefined;
 }
 
 /** The folder in a lab that has its solution. */

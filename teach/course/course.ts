@@ -116,8 +116,10 @@ export interface StudentSettings extends NamedStudent, Omit<PersonalSettings, 'i
 
 /** A file with tests of the instructor's own. */
 export interface OwnTestFile {
-  /** An absolute path. The file exists. */
+  /** An absolute path. */
   readonly file: string;
+  /** Set if the file is missing in the folder of a lab. See `OwnLabSource.mistake`. */
+  readonly mistake?: string | undefined;
   readonly hidden: boolean;
   readonly place: Place;
 }

@@ -9,6 +9,7 @@ import type { OwnLabSource } from '#grader/catalogue/own-labs';
 import { UsageError } from '#grader/usage-error';
 import { HELP_LEVELS, type HelpLevel } from '#harness/report/report-data';
 import { readUserText } from '#grader/user-text';
+import { isBelow } from '#server/system/paths';
 
 import type { Assignment, LateBudget, NamedStudent, OwnTestFile, StudentSettings, WeightedParts } from './course';
 import { withPlainLayout, withPlainPunctuation } from './pasted-text';
@@ -198,15 +199,17 @@ function useOf(setting: Setting, { folder }: CourseFile): string {
   return existsSync(path) ? path : setting.refuse(`${path} does not exist.`);
 }
 
-function testsOf(setting: Setting, { folder }: CourseFile): readonly OwnTestFile[] {
+function testsOf(setting: Setting, { folder, labs }: CourseFile): readonly OwnTestFile[] {
   const seen = new Set<string>();
   return setting.items().map((item) => {
     const fields = item.fields(['file', 'hidden']);
     const file = resolve(folder, fields.file?.text() ?? item.refuse('file is missing.'));
-    if (!isFile(file)) fields.file!.refuse(`there is no file ${file}. Paths start at the folder of the course file.`);
+    const missing = `there is no file ${file}. Paths start at the folder of the course file.`;
+    const mistake = isFile(file) ? undefined : fields.file!.describe(missing);
+    if (mistake !== undefined && !labs.some((lab) => isBelow(lab.folder, file))) throw new UsageError(mistake);
     if (seen.has(file)) fields.file!.refuse(`${file} is in the list twice.`);
     seen.add(file);
-    return { file, hidden: fields.hidden?.oneOf(['true', 'false']) === 'true', place: item.place };
+    return { file, mistake, hidden: fields.hidden?.oneOf(['true', 'false']) === 'true', place: item.place };
   });
 }
 

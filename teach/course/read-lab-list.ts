@@ -8,7 +8,7 @@ import { UsageError } from '#grader/usage-error';
 import { isSimilar } from '#harness/workers/loader/similar-names';
 import { TYPEKV_FOLDERS } from '#kit/parts';
 import { isBelow } from '#server/system/paths';
-import { findLab } from '#teach/labs/lab-folder';
+import { findLab, labPaths, problemOfName } from '#teach/labs/lab-folder';
 
 import { type Setting, suggest } from './setting';
 
@@ -36,14 +36,16 @@ function checkName(name: string, item: Setting, earlier: readonly OwnLabSource[]
   const others = ['labs', ...TYPEKV_FOLDERS, ...earlier.map((lab) => lab.name)];
   const similar = others.find((other) => other !== name && isSimilar(other, name));
   if (similar !== undefined) item.refuse(`the name ${name} is too similar to ${similar}. Choose another.`);
+  const problem = problemOfName(name);
+  if (problem !== undefined) item.refuse(problem);
 }
 
 function labAt(path: string, item: Setting): OwnLabSource {
   try {
     return findLab(path);
   } catch (error) {
-    if (error instanceof UsageError) item.refuse(error.message);
-    throw error;
+    if (!(error instanceof UsageError)) throw error;
+    return { ...labPaths(path), title: basename(path), mistake: item.describe(error.message) };
   }
 }
 

@@ -50,7 +50,12 @@ export class Setting {
   }
 
   refuse(message: string): never {
-    throw new UsageError(visibleText(`${this.place}: ${this.key}: ${message}${this.source.hintAt(this.offset)}`));
+    throw new UsageError(this.describe(message));
+  }
+
+  /** The message with the line and the key. */
+  describe(message: string): string {
+    return visibleText(`${this.place}: ${this.key}: ${message}${this.source.hintAt(this.offset)}`);
   }
 
   text(): string {

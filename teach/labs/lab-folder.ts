@@ -28,28 +28,30 @@ export function problemOfName(name: string): string | undefined {
   return undefined;
 }
 
+/** Where a lab has its files. They may not exist. */
+export function labPaths(folder: string): Omit<OwnLabSource, 'title'> {
+  const [page, tests, solution] = [join(folder, PAGE_FILE), join(folder, TESTS_FILE), join(folder, SOLUTION_FOLDER)];
+  return { name: basename(folder), folder, page, tests, solution };
+}
+
 /**
  * @param folder the absolute path. Its last name is the name of the lab
  * @throws UsageError if a file is missing, or the page has no title
  */
 export function findLab(folder: string): OwnLabSource {
-  const name = basename(folder);
+  const { name, page, tests, solution } = labPaths(folder);
   const kindOf = (path: string): string | undefined => {
     const status = statSync(path, { throwIfNoEntry: false });
     return status && (status.isDirectory() ? 'folder' : 'file');
   };
   if (kindOf(folder) !== 'folder')
     throw new UsageError(`there is no folder ${shown(folder)}. Paths start at the folder of the course file.`);
-  const problem = problemOfName(name);
-  if (problem !== undefined) throw new UsageError(problem);
-  const existing = (entry: string, kind: string, content: string): string => {
-    const path = join(folder, entry);
+  const expectKind = (path: string, kind: string, content: string): void => {
     if (kindOf(path) !== kind) throw new UsageError(`there is no ${kind} ${shown(path)}. A lab has ${content} there.`);
-    return path;
   };
-  const page = existing(PAGE_FILE, 'file', 'its page');
-  const tests = existing(TESTS_FILE, 'file', 'its tests');
-  const solution = existing(SOLUTION_FOLDER, 'folder', 'its solution');
+  expectKind(page, 'file', 'its page');
+  expectKind(tests, 'file', 'its tests');
+  expectKind(solution, 'folder', 'its solution');
   return { name, title: titleOf(page), folder, page, tests, solution };
 }
 

@@ -2,13 +2,19 @@
 import { existsSync, lstatSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve } from 'node:path';
 
+import { bytesToSave } from '#cli/project/own-text';
+import type { OwnLabSource } from '#grader/catalogue/own-labs';
+import { isFileError } from '#grader/file-error';
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
-import { copyFiles, realPath } from '#server/system/files';
+import { readUserText } from '#grader/user-text';
+import { copyFiles, realPath, rewriteFile } from '#server/system/files';
 import { isBelow, withSlashes } from '#server/system/paths';
+import { addLab } from '#teach/course/add-lab';
+import { readCourse } from '#teach/course/read-course';
 
 import { findLab, problemOfName, readLabFile } from './lab-folder';
-import { projectOfSolution, projectOfTests } from './lab-projects';
+import { projectOfSolution, projectOfTests, solutionsOf } from './lab-projects';
 
 export const COURSE_FILE = 'course.yml';
 
@@ -29,26 +35,51 @@ export function newLab(name: string): readonly string[] {
   copyFiles(EXAMPLE, name);
   const lab = findLab(resolve(name));
   writeFileSync(lab.page, readLabFile(lab.page).replace(EXAMPLE_NAME, name));
-  writeProject(lab.folder, projectOfTests(lab));
-  writeProject(lab.solution, projectOfSolution(lab, lab.solution));
-  return [
-    `Created ${name}/, a copy of the example lab.`,
-    ...addToCourse(name),
-    '',
-    `Next, run: npx typekv lab check ${name}`,
-  ];
+  const added = addToCourse(name);
+  // The editor knows the other labs, so that this one can come to need them.
+  const others = solutionsOf(labsOfCourse());
+  writeProject(lab.folder, projectOfTests(lab, others));
+  writeProject(lab.solution, projectOfSolution(lab, lab.solution, others));
+  return [`Created ${name}/, a copy of the example lab.`, ...added, '', `Next, run: npx typekv lab check ${name}`];
 }
 
-/** An existing course file is not changed, because it is written by hand. */
 function addToCourse(name: string): readonly string[] {
   const lines = ['labs:', `  - ${name}`, 'assignments:', `  ${name}:`, `    parts: [${name}]`];
-  if (existsSync(COURSE_FILE))
-    return [`Add these entries to ${COURSE_FILE}. If it has a key already, extend that key:`, '', ...lines];
+  if (existsSync(COURSE_FILE)) {
+    try {
+      return extendCourse(name);
+    } catch (error) {
+      if (!(error instanceof UsageError) && !isFileError(error)) throw error;
+      const advice = `So ${COURSE_FILE} was not changed. Add these entries. If it has a key already, extend that key:`;
+      return [(error as Error).message, advice, '', ...lines];
+    }
+  }
   const { timeZone = '' } = Intl.DateTimeFormat().resolvedOptions() as { timeZone?: string };
   // A course file refuses abbreviations, and a machine may have no known zone.
   const zone = timeZone.includes('/') && timeZone !== 'Etc/Unknown' ? timeZone : 'UTC';
   writeFileSync(COURSE_FILE, [`timezone: ${zone}`, ...lines, ''].join('\n'));
   return [`Created ${COURSE_FILE}, with the lab and an assignment for it.`];
+}
+
+function extendCourse(name: string): readonly string[] {
+  const { text, keys } = addLab(readUserText(COURSE_FILE), COURSE_FILE, name);
+  if (keys.length > 0) rewriteFile(COURSE_FILE, bytesToSave(COURSE_FILE, text, COURSE_FILE));
+  return [
+    keys.includes('labs') ? `Added the lab to ${COURSE_FILE}.` : `${COURSE_FILE} lists the lab already.`,
+    keys.includes('assignments')
+      ? `Added the assignment ${name} for it.`
+      : `No assignment was added, because one has the name or the part ${name} already.`,
+  ];
+}
+
+/** Empty if the course file is invalid. */
+function labsOfCourse(): readonly OwnLabSource[] {
+  try {
+    return readCourse(COURSE_FILE)[0]!.labs ?? [];
+  } catch (error) {
+    if (error instanceof UsageError) return [];
+    throw error;
+  }
 }
 
 /** Writes the settings with relative paths, so that they also work on a colleague's machine. */

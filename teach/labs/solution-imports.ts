@@ -31,6 +31,8 @@ export class SolutionImports {
     const lab = this.all.find(({ solution }) => isBelow(solution, file));
     if (lab === undefined) return false;
     const imported = this.imported.get(lab);
+    if (lab.mistake !== undefined)
+      throw new UsageError(`${importer} imports the solution of ${lab.name}. ${lab.mistake}`);
     if (imported === undefined)
       throw new UsageError(
         `${importer} imports the solution of ${lab.name}, which is not a part of the assignment. List it under needs.`,
@@ -49,13 +51,11 @@ export class SolutionImports {
       throw new UsageError(`${path} belongs to the tests, but it is a file of a solution of ${lab.name}. Move it.`);
   }
 
-  readLabs(): readonly OwnLab[] {
+  readLab(lab: OwnLabSource): OwnLab {
     // Loaded only here, because the generator of stubs is large.
     // eslint-disable-next-line @typescript-eslint/no-require-imports
     const { readLab } = require('./read-lab') as typeof ReadLabFile;
-    return Array.from(this.imported, ([lab, paths]) => ({
-      ...readLab(lab, withSlashes(relative(this.folder, lab.folder)), [...paths]),
-      ...(lab.needs && { needs: lab.needs }),
-    }));
+    const data = readLab(lab, withSlashes(relative(this.folder, lab.folder)), [...this.imported.get(lab)!]);
+    return lab.needs === undefined ? data : { ...data, needs: lab.needs };
   }
 }

@@ -10,6 +10,8 @@ import { UsageError } from '#grader/usage-error';
 import { KINDS, isFaultKind } from '#harness/simulation/faults/kinds';
 import { pageFile } from '#kit/parts';
 
+import { inFile } from './mistake-in-file';
+
 /**
  * Loads the tests of an instructor, and checks their definitions. No compiler has checked their types.
  *
@@ -20,7 +22,7 @@ export function checkTests(course: Course, partsFor: (path: string) => readonly 
   const files = course.files!;
   const loader = new ExtraTestLoader(files, EXTRA_TESTS_FOLDER);
   const fileOfTest = new Map<string, string>();
-  for (const path of [...files.public, ...files.hidden]) {
+  const checkFile = (path: string): void => {
     const tests = loader.testsIn(path);
     if (tests.length === 0)
       throw new UsageError(`${path} has no tests. Import test from 'typekv/lab', and call it at the top level.`);
@@ -33,7 +35,8 @@ export function checkTests(course: Course, partsFor: (path: string) => readonly 
       if (problem !== undefined) throw new UsageError(`${place}: the test ${test.id} ${problem}`);
       fileOfTest.set(test.id, place);
     }
-  }
+  };
+  for (const path of [...files.public, ...files.hidden]) inFile(path, () => checkFile(path));
 }
 
 /** The end of a sentence that begins with the test; `undefined` if its definition is valid. */

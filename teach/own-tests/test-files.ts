@@ -13,6 +13,8 @@ import { realPath } from '#server/system/files';
 import { isBelow, withSlashes } from '#server/system/paths';
 import { SolutionImports } from '#teach/labs/solution-imports';
 
+import { MistakeInFile, inFile } from './mistake-in-file';
+
 /** The test files that a course file lists. The paths are absolute, and the files exist. */
 export type ListedTests = Pick<ExtraTestFiles, 'public' | 'hidden'>;
 
@@ -43,7 +45,8 @@ export function readTestFiles(
   secret: readonly string[],
   { all, used }: ListedLabs = { all: [], used: [] },
 ): OwnTests {
-  const pathsOf = (names: readonly string[]): string[] => names.map((name) => listedPath(folder, name));
+  const pathsOf = (names: readonly string[]): string[] =>
+    names.map((name) => inFile(name, () => listedPath(folder, name)));
   const [shown, hidden] = [pathsOf(listed.public), pathsOf(listed.hidden)];
   const solutions = new SolutionImports(folder, all, used);
   const [ofShown, ofHidden] = [withImports(folder, shown, solutions), withImports(folder, hidden, solutions)];
@@ -52,7 +55,7 @@ export function readTestFiles(
     ofShown,
     secret.map((file) => withSlashes(relative(folder, file))),
   );
-  const labs = used.length === 0 ? {} : { labs: solutions.readLabs() };
+  const labs = used.length === 0 ? {} : { labs: used.map((lab) => inFile(lab.tests, () => solutions.readLab(lab))) };
   const packed = [...ofHidden.keys()].find((path) => isBelow(realFile(PROJECT_ROOT, '.'), realFile(folder, path)));
   if (packed !== undefined)
     throw new UsageError(
@@ -69,6 +72,8 @@ interface SourceFile {
   readonly text: string;
   /** The file that imports this one; `undefined` for a listed file. */
   readonly importer: string | undefined;
+  /** The listed file whose imports have led to this one. */
+  readonly listed: string;
 }
 
 type SourceFiles = ReadonlyMap<string, SourceFile>;
@@ -88,15 +93,18 @@ function withImports(folder: string, paths: readonly string[], solutions: Soluti
     solutions.refuseAsTest(path);
     return readUserText(join(folder, path), path);
   };
-  const files = new Map<string, SourceFile>(paths.map((path) => [path, { text: read(path), importer: undefined }]));
-  // The loop also visits the entries that it adds.
-  for (const [importer, { text }] of files) {
+  const files = new Map<string, SourceFile>(
+    paths.map((path) => [path, { text: inFile(path, () => read(path)), importer: undefined, listed: path }]),
+  );
+  const addImports = (importer: string, { text, listed }: SourceFile): void => {
     const names = preProcessFile(text, true, true).importedFiles.map(({ fileName }) => fileName);
     for (const name of names.filter((each) => each.startsWith('.'))) {
       const path = importedPath(folder, importer, name);
-      if (!files.has(path) && !solutions.take(importer, path)) files.set(path, { text: read(path), importer });
+      if (!files.has(path) && !solutions.take(importer, path)) files.set(path, { text: read(path), importer, listed });
     }
-  }
+  };
+  // The loop also visits the entries that it adds.
+  for (const [importer, file] of files) inFile(file.listed, () => addImports(importer, file));
   return files;
 }
 
@@ -114,14 +122,15 @@ function importedPath(folder: string, importer: string, name: string): string {
 
 /** Compares real paths, because a link or another spelling of a name can lead to the same file. */
 function refuseHiddenFiles(folder: string, shown: SourceFiles, hidden: readonly string[]): void {
-  for (const [path, { importer }] of shown) {
+  for (const [path, { importer, listed }] of shown) {
     const secret = hidden.find((each) => realFile(folder, each) === realFile(folder, path));
     if (secret === undefined) continue;
-    throw new UsageError(
+    throw new MistakeInFile(
       importer === undefined
         ? `${path} is listed as public, and ${path === secret ? 'also' : `as ${secret}`} as hidden. Choose one.`
         : `${importer} belongs to public tests, but it imports the hidden file ${secret}. Students would get that ` +
             'file. Move the shared code into a third file.',
+      listed,
     );
   }
 }

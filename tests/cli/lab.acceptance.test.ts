@@ -112,7 +112,7 @@ test('a test that needs all steps of repeat gets a command that shows its failur
   expect((await typekv(`${command} --workers 1 --no-type-check`)).stdout).toContain('violation: Addition');
 });
 
-test('lab new writes a course file once, and never overwrites a lab', async () => {
+test('lab new writes or extends the course file, and never overwrites a lab', async () => {
   const empty = join(folder, 'empty');
   mkdirSync(empty);
   const read = (path: string): string => readFileSync(join(empty, path), 'utf8');
@@ -120,6 +120,13 @@ test('lab new writes a course file once, and never overwrites a lab', async () =
   expect(read('gossip/lab.md')).not.toMatch(/typekv grade commit|labs\/commit/);
   expect(read('gossip/lab.md')).toContain('# Atomic commit');
   expect((await typekv('lab new gossip', empty)).status).toBe(EXIT.usage);
-  expect((await typekv('lab new chain', empty)).stdout).toContain('parts: [chain]');
   expect(read('course.yml')).toMatch(/^timezone: .*parts: \[gossip\]\n$/s);
+  const asOnWindows = (lab: string, assignment: string): Buffer => {
+    const lines = ['\ufefftimezone: UTC # Zürich', `labs: [gossip${lab}]`, 'assignments:', '  a: { parts: gossip }'];
+    return Buffer.from(`${lines.join('\r\n')}\r\n${assignment}`, 'utf16le');
+  };
+  writeFileSync(join(empty, 'course.yml'), asOnWindows('', ''));
+  await typekv('lab new chain', empty);
+  expect(readFileSync(join(empty, 'course.yml'))).toEqual(asOnWindows(', chain', '  chain:\r\n    parts: [chain]\r\n'));
+  expect(read('chain/solution/tsconfig.json')).toContain('../../gossip/solution/*');
 });

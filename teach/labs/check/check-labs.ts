@@ -5,13 +5,15 @@ import { availableParallelism } from 'node:os';
 import { print } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
 import { Course } from '#grader/catalogue/course';
+import { mistakeIn } from '#grader/catalogue/course-part';
 import type { OwnLabSource } from '#grader/catalogue/own-labs';
 import { defaultPoolSize, makePool } from '#grader/run/make-pool';
 import { UsageError } from '#grader/usage-error';
 import { removeFolder } from '#server/system/files';
+import type { Assignment } from '#teach/course/course';
 import { readCourse } from '#teach/course/read-course';
 import { suggest } from '#teach/course/setting';
-import { courseToTry } from '#teach/own-tests/own-tests';
+import { courseToTry, partsOfFile } from '#teach/own-tests/own-tests';
 
 import { checkFolder } from './folder';
 import { LabRunner, outputFolder } from './lab-runner';
@@ -31,7 +33,7 @@ const START_ONE = 'To start a lab, run: npx typekv lab new NAME';
 /**
  * @param names the labs; all of the course file if it is empty
  * @returns whether no step has failed
- * @throws UsageError if the course file is wrong, or the tests do not load
+ * @throws UsageError if the course file is wrong, or after the checks if a lab cannot be loaded
  */
 export async function checkLabs(names: readonly string[], flags: CheckFlags): Promise<boolean> {
   const { course } = flags;
@@ -39,25 +41,43 @@ export async function checkLabs(names: readonly string[], flags: CheckFlags): Pr
   const assignments = readCourse(course);
   const all = assignments[0]!.labs ?? [];
   const labs = chooseLabs(all, names, course);
-  const listed = assignments.flatMap(({ tests }) => tests.map(({ file }) => file));
+  const declared = new Course({ sources: all });
   const loaded = loadTests(course);
-  const tested = loaded instanceof UsageError ? undefined : loaded;
   const failed: string[] = [];
+  const unloaded = new Set<string>();
   for (const lab of labs) {
     print(`${lab.name}: ${lab.title}`);
     showProgress(`Checking the files of ${lab.name}`);
     removeFolder(outputFolder(lab));
-    const part = (tested ?? new Course({ sources: all })).part(lab.name)!;
-    const stubs = tested && writeStubs(lab, part);
-    const sections = checkFolder(lab, { course, part, listed, stubs, tested });
-    if (stubs === undefined) sections.filter(isFailed).forEach(printSection);
-    else if (!(await report(sections, runLab(lab, tested!, stubs, flags, sections.some(isFailed)))))
+    const listed = listedFor(lab, assignments);
+    const mistake = loaded instanceof UsageError ? loaded.message : mistakeIn([loaded.part(lab.name)!]);
+    if (loaded instanceof Course && mistake === undefined) {
+      const part = loaded.part(lab.name)!;
+      const stubs = writeStubs(lab, part);
+      const sections = checkFolder(lab, { course, part, listed, stubs, tested: loaded });
+      if (!(await report(sections, runLab(lab, loaded, stubs, flags, sections.some(isFailed))))) failed.push(lab.name);
+    } else {
+      const part = declared.part(lab.name)!;
+      // The compiler can still find other mistakes, unless files are missing.
+      if (mistakeIn([part]) === undefined)
+        checkFolder(lab, { course, part, listed, stubs: undefined, tested: undefined })
+          .filter(isFailed)
+          .forEach(printSection);
+      printSection({ status: 'FAILED', summary: 'The lab cannot be loaded. The reason is at the end.' });
+      unloaded.add(mistake!);
       failed.push(lab.name);
+    }
     print('');
   }
-  if (loaded instanceof UsageError) throw loaded;
   print(failed.length === 0 ? 'All checks have passed.' : `Correct what has failed in ${failed.join(', ')}.`);
+  if (unloaded.size > 0) throw new UsageError([...unloaded].join('\n'));
   return failed.length === 0;
+}
+
+/** The existing files that assignments list as tests of this lab. */
+function listedFor({ name }: OwnLabSource, assignments: readonly Assignment[]): readonly string[] {
+  const files = assignments.flatMap(({ tests }) => tests.map(({ file }) => file));
+  return files.filter((file) => existsSync(file) && partsOfFile(assignments, file).includes(name));
 }
 
 function chooseLabs(all: readonly OwnLabSource[], names: readonly string[], course: string): readonly OwnLabSource[] {

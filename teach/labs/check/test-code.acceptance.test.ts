@@ -58,9 +58,9 @@ let found: readonly string[];
 beforeAll(() => {
   const folder = makeTemporaryFolder('typekv-lab-');
   const course = writeCourse(folder, sampleLab());
-  const lab = courseToGrade({ course }).sources![0]!;
+  const part = courseToGrade({ course }).ownParts[0]!;
   writeCourse(folder, { 'add-one/tests.ts': LINES.join('\n') });
-  const [section] = checkFolder(lab, { course, listed: [], stubs: undefined, tested: undefined });
+  const [section] = checkFolder(part.source!, { course, part, listed: [], stubs: undefined, tested: undefined });
   found = section!.details!.map(({ text }) => text);
   removeFolder(folder);
 });
