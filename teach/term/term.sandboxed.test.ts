@@ -128,6 +128,16 @@ test('an extension, a dropped test and a regrade apply without a new grade, and 
   expect(sample.term().output).toMatch(/b: ada.* Grade \S+ again\. It has no results for lab2ab/);
 });
 
+test('a dropped test without a verdict needs a new grade when it counts again', async () => {
+  course({ top: '', a: `${LATE}, drop: [lab1/put-then-get]` });
+  await sample.gradeUploads('a', [{ by: 'ada', at: march(1), fails: 'lab1/put-then-get' }]);
+  const results = sample.text('grades/a/class.json').replace('"crash"', '"unknown"');
+  sample.write({ 'grades/a/class.json': results });
+  expect(sample.term().output).not.toContain('no verdict');
+  course({ top: '' });
+  expect(sample.term().output).toMatch(/Grade \S+ again\. lab1\/put-then-get counts now, but has no verdict/);
+});
+
 function commit(name: string, files: Parameters<SampleTerm['write']>[0], time: string): void {
   sample.write(files);
   for (const words of ['init -b main', 'add .', 'commit -m work']) sample.git(name, words, time);
