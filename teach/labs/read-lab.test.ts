@@ -93,7 +93,7 @@ test.each(
     ['export function start(node): void {}', 'state the type of the parameter node'],
     ['export class Box { size = Math.random(); }', 'state the type of the field size'],
     ['export default function start(): void {}', 'export at the declaration'],
-    ['type Id = 1; export function start(id: Id): void {}', 'the stub uses Id'],
+    ['type Id = 1; export function start(id: Id): void {}', 'the stub uses Id.*To keep it private'],
     ["export type A = { SECRET(); function start(): void { 'SECRET'; }", 'syntax error'],
     ['export class Box extends mix(() => 1) {}', 'the stub would show code'],
     ['/** Starts. @hint Think. */ export function start(): void {}', 'put @hint on a line of its own'],
@@ -109,8 +109,74 @@ test.each([
   "<details class='answer'>\nSECRET\n</details>",
   '<details class="answer">\nSECRET',
   '<!-- if instructors -->\nSECRET',
+  '<!-- If Instructor -->SECRET<!-- end -->',
+  '<!-- answer -->\nSECRET\n<!-- end -->',
+  '<!-- SECRET',
+  'Text <!-- one <!-- two --> SECRET -->',
+  ...['class="answers"', 'class="solution"', 'class="anwser"', 'CLASS = “Answer”', 'clas=solutions'].map(
+    (marker) => `<details ${marker}>\n<summary>Why?</summary>\nSECRET\n</details>`,
+  ),
+  ...['Answer', '<b>SOLUTION:</b>', 'Show the model answer', 'Soluton to question 2', 'Answer: why two?'].map(
+    (summary) => `<details>\n    <summary>${summary}</summary>\nSECRET\n</details>`,
+  ),
+  '<div class="answer">SECRET</div>',
+  '<answer>SECRET</answer>',
 ])('a page is refused if students would see the secret in %j', (text) => {
   expect(() => read({ 'lab.md': `# Tiny\n\n${text}\n` })).toThrow('lab.md:3: students would see this text');
+});
+
+test('the refusal of an answer names its own line, also after removed text and similar blocks', () => {
+  const blocks = ['<details class="answer">\n</details>', '<!--\n-->', '<details>\n<summary>Hint</summary></details>'];
+  const page = ['# Tiny', ...blocks, '<details>\n<summary>Answer</summary></details>'].join('\n\n');
+  expect(() => read({ 'lab.md': page })).toThrow(/lab.md:12: .*<details class="answer">/);
+});
+
+test.each([
+  ['a <!-- SECRET --> b', 'a  b'],
+  ['a <!-- SECRET\n\n```\nSECRET --> b\n\n<!-- SECRET -->', 'a  b\n\n'],
+  ['- `a` <!-- `SECRET` -->\n\n  <p><!--SECRET--></p>', '- `a` \n\n  <p></p>'],
+  ['<!-- <details class="solution">SECRET</details> -->', ''],
+  ['<!-- if instructors --><details><summary>Answer</summary>SECRET</details><!-- end -->', ''],
+  ['`<!-- a -->` <!-- SECRET --> `<!--`', '`<!-- a -->`  `<!--`'],
+  ...[
+    '```html\n<!-- a -->\n<div class="answer">\n```',
+    '    <!-- a -->',
+    '<details><summary>Hint: who answers?</summary></details>',
+    '<details><summary>Why is there no answer?</summary></details>',
+    '<details><summary>Conflict resolution</summary></details>',
+    'A Promise<Answer> in <a href="solution/node.ts">a file</a>.',
+  ].map((text) => [text, text]),
+])('of %j, students get %j', (text, kept) => {
+  expect(read({ 'lab.md': `# Tiny\n\n${text}` }).labs![0]!.page).toBe(`# Tiny\n\n${kept}`);
+});
+
+const NODE = "import type { Node } from 'typekv/kit/node';\n";
+const MESSAGES = "export type Message = { type: 'SECRET' };\n";
+const starting = (type: string): string => `export function start(node: ${type}): void {}\n`;
+
+test.each([
+  ["type Message = { type: 'SECRET' };", 'Node<Message>'],
+  ["import type { Message } from './messages';", "Node<Message | { type: 'SECRET' }>"],
+  ["import type * as all from './messages.js';", 'Node<all.Message>'],
+  ['', "Node<import('./messages').Message>"],
+])('after %j, the stub of %s has a plain Node', (line, type) => {
+  const given = read({ 'solution/node.ts': `${NODE}${line}\n${starting(type)}`, 'solution/messages.ts': MESSAGES });
+  expect(given.labs![0]!.stubs).toEqual({ 'node.ts': expect.stringContaining('start(node: Node): void') as string });
+  expect(JSON.stringify(given)).not.toContain('SECRET');
+});
+
+test.each<[string, Record<string, string>]>([
+  ['the tests import it', { 'tests.ts': `${FILES['tests.ts']}import './solution/messages';` }],
+  ['it has a given declaration', { 'solution/messages.ts': `${MESSAGES}/** @given */\nexport const LIMIT = 1;` }],
+  [
+    'a later stub needs it',
+    { 'tests.ts': `${FILES['tests.ts']}import './solution/b';`, 'solution/b.ts': "export * from './messages';" },
+  ],
+])('the stub keeps the messages of another file if %s', (_, files) => {
+  const node = `${NODE}import type { Message } from './messages';\n${starting('Node<Message>')}`;
+  const { stubs } = read({ 'solution/node.ts': node, 'solution/messages.ts': MESSAGES, ...files }).labs![0]!;
+  expect(stubs['node.ts']).toContain('node: Node<Message>');
+  expect(stubs['messages.ts']).toContain(MESSAGES);
 });
 
 test.each(['---\ntitle: Tiny\n---\n# Tiny', '<!-- draft -->\n# Tiny'])('the page %j is refused at line 1', (page) => {

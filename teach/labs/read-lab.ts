@@ -1,17 +1,18 @@
-/** Makes the data that students get of an own lab: the page without answers, and the stubs. */
+/** Makes the data that students get of an own lab: the page without answers and comments, and the stubs. */
 import { statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 
 import { preProcessFile } from 'typescript';
 
-import { pageFor } from '#cli/docs/edition-page';
 import { pathsOfImport } from '#grader/catalogue/load-extra-tests';
 import type { OwnLab, OwnLabSource } from '#grader/catalogue/own-labs';
 import { UsageError } from '#grader/usage-error';
 import { checkedStub } from '#teach/stubs/checked-stub';
 import { UnstubbableReference, lineWith } from '#teach/stubs/errors';
+import { hasGivenDeclaration, withoutPrivateMessages } from '#teach/stubs/private-messages';
 
 import { readLabFile, shown } from './lab-folder';
+import { pageForStudents } from './page/for-students';
 
 /**
  * Students get stubs of the files that the tests import, and of those that these stubs import. The other files of the
@@ -34,19 +35,30 @@ export function readLab(source: OwnLabSource, folder: string, imported: readonly
       `${shown(join(solution, nested))}:1: the tests import this file, so move it directly into ${shown(solution)}/. ` +
         'TypeKV recognizes the work of a student by the files at the top of the folder.',
     );
-  const stubs: Record<string, string> = {};
-  // The loop also visits the paths that it adds.
-  const paths = new Set(imported);
-  for (const path of paths) {
-    stubs[path] = stubOf(name, join(solution, path));
-    for (const needed of importsOfStub(solution, path, stubs[path])) paths.add(needed);
-  }
+  const stubs = stubsOf(source, [...new Set(imported)]);
   return { name, title, folder, page: pageForStudents(source.page), stubs };
 }
 
-function stubOf(lab: string, file: string): string {
+/**
+ * A file that a stub needs only for `Node<Message>` stays private, unless it has a given declaration. If students get
+ * it for another reason, the stubs name its messages, so we make them again until no file is added.
+ */
+function stubsOf(source: OwnLabSource, given: readonly string[]): Record<string, string> {
+  const { name, solution } = source;
+  const stubs = given.map((path) => {
+    const isPrivateModule = (module: string): boolean => {
+      const found = module.startsWith('.') ? findImport(solution, path, module) : undefined;
+      return found !== undefined && !given.includes(found) && !hasGivenDeclaration(readLabFile(join(solution, found)));
+    };
+    return [path, stubOf(name, join(solution, path), isPrivateModule)] as const;
+  });
+  const needed = new Set([...given, ...stubs.flatMap(([path, stub]) => importsOfStub(solution, path, stub))]);
+  return needed.size > given.length ? stubsOf(source, [...needed]) : Object.fromEntries(stubs);
+}
+
+function stubOf(lab: string, file: string, isPrivateModule: (name: string) => boolean): string {
   try {
-    return checkedStub(lab, readLabFile(file));
+    return checkedStub(lab, withoutPrivateMessages(readLabFile(file), isPrivateModule));
   } catch (error) {
     if (!(error instanceof UnstubbableReference)) throw error;
     throw new UsageError(`${shown(file)}:${error.line}: ${error.reason}.`);
@@ -58,8 +70,7 @@ function importsOfStub(solution: string, path: string, stub: string): readonly s
   return names
     .filter((name) => name.startsWith('.'))
     .map((name) => {
-      const inside = pathsOfImport(path, name).filter((each) => !posix.normalize(each).startsWith('../'));
-      const found = inside.find((each) => statSync(join(solution, each), { throwIfNoEntry: false })?.isFile());
+      const found = findImport(solution, path, name);
       if (found !== undefined) return found;
       const file = join(solution, path);
       const line = lineWith(readLabFile(file), name);
@@ -67,18 +78,8 @@ function importsOfStub(solution: string, path: string, stub: string): readonly s
     });
 }
 
-/** A text for instructors with other markup than `pageFor` removes would reach the students. */
-function pageForStudents(file: string): string {
-  const text = readLabFile(file);
-  const page = pageFor({ kind: 'students', reference: new Set() }, text);
-  const refuse = (line: number, advice: string): never => {
-    throw new UsageError(`${shown(file)}:${line}: students would see this text. ${advice}`);
-  };
-  const [answer] = /<details\b[^>]*\banswer\b[^>]*>/i.exec(page) ?? [];
-  if (answer !== undefined)
-    refuse(lineWith(text, answer), 'Put <details class="answer"> and </details> on lines of their own.');
-  const [passage] = /<!--\s*(?:only )?if instructors?\b.*/i.exec(page) ?? [];
-  if (passage !== undefined)
-    refuse(lineWith(text, passage), 'Put it between <!-- if instructors --> and <!-- end -->.');
-  return page;
+/** The path in the solution of the file that `path` imports under this name. */
+function findImport(solution: string, path: string, name: string): string | undefined {
+  const inside = pathsOfImport(path, name).filter((each) => !posix.normalize(each).startsWith('../'));
+  return inside.find((each) => statSync(join(solution, each), { throwIfNoEntry: false })?.isFile());
 }

@@ -106,7 +106,11 @@ function refuseDropped(reference: SourceFile, draft: SourceFile): void {
   const missing = dropped.find(([name]) => used.has(name));
   if (missing !== undefined) {
     const [name, declaration] = missing;
-    throw unstubbable(declaration, `the stub uses ${name}, which is private: export it, or tag it @given`);
+    throw unstubbable(
+      declaration,
+      `the stub uses ${name}, which is private: export it, or tag it @given. To keep it private, use another type in ` +
+        'what is exported: an exported interface with only the members that the tests need, unknown, or a plain Node',
+    );
   }
 }
 
