@@ -91,7 +91,7 @@ export function replaceNode({ text, file }: Pick<Source, 'text' | 'file'>, node:
   return { file, line: firstLine(node), before: head + from + tail, after };
 }
 
-function mutation(source: Source, inside: SourceFunction, node: ts.Node, [kind, to]: Replacement): Mutation {
+export function mutation(source: Source, inside: SourceFunction, node: ts.Node, [kind, to]: Replacement): Mutation {
   const statement = ts.findAncestor(node, ts.isStatement) ?? inside.node;
   return {
     source,

@@ -9,7 +9,7 @@ import type { Part } from '#kit/parts';
 
 import { type Mutation, applyChange } from './mutations';
 
-export interface Run extends Pick<TrialTask, 'variation' | 'hasDetails'> {
+export interface Run extends Pick<TrialTask, 'variation' | 'hasDetails' | 'hashesEffects'> {
   readonly test: SimulatedTest;
   readonly seed: number;
 }
@@ -38,8 +38,10 @@ export class Trials {
     private readonly course = EDITION,
   ) {}
 
-  async run({ test, seed, variation, hasDetails }: Run, costMax: number, mutation?: Mutation): Promise<TrialResult> {
-    const task = { ...this.taskFor(test, mutation), seed, variation, hasDetails, probed: this.part.folder, costMax };
+  async run(run: Run, costMax: number, mutation?: Mutation): Promise<TrialResult> {
+    const { test, seed, variation, hasDetails, hashesEffects } = run;
+    const probed = this.part.folder;
+    const task = { ...this.taskFor(test, mutation), seed, variation, hasDetails, hashesEffects, probed, costMax };
     const end = await this.pool.submit({ kind: 'trial', ...task }, limitsFor(mutation)).end;
     const result: TrialResult =
       end?.kind === 'done' && end.result.kind === 'trial'

@@ -22,6 +22,7 @@ export interface RunInput {
   readonly test: SimulatedTest;
   readonly seed: number;
   readonly variation?: RunVariation | undefined;
+  readonly keepEvents?: boolean | undefined;
 }
 
 export interface ProbedRun {
@@ -30,7 +31,7 @@ export interface ProbedRun {
   readonly outcome: 'passed' | 'failed' | 'cut';
   /** `undefined` if the run was cut. */
   readonly result:
-    | Pick<RunResult, 'failure' | 'traceHash' | 'part' | 'faults' | 'operations' | 'sharedObject'>
+    | Pick<RunResult, 'failure' | 'trace' | 'traceHash' | 'part' | 'faults' | 'operations' | 'sharedObject'>
     | undefined;
   readonly hits: ReadonlyMap<number, Hits>;
   /** The number of checks that passed. */
@@ -65,7 +66,7 @@ export class ProbedSolution {
   }
 
   async run(input: RunInput, costMax: number, switched?: Switch): Promise<ProbedRun> {
-    const { test, seed, variation } = input;
+    const { test, seed, variation, keepEvents = false } = input;
     const { code, beats } = this;
     const recording = (this.recording = new Recording(costMax, switched));
     const afterEvent = (): boolean => recording.isOverLimit();
@@ -76,7 +77,7 @@ export class ProbedSolution {
       seed,
       variation,
       code,
-      keepEvents: false,
+      keepEvents,
       onStart,
       beats,
       afterEvent,

@@ -24,12 +24,13 @@ export function define(command: Command): Action {
       "with check: number of seeds per test that the solution must pass (default: ten times the test's own)",
       positiveInteger,
     )
+    .option('--no-changes', 'with check: skip the mechanical changes of the solution, which take most of the time')
     .addOption(workersOption());
   return lab;
 }
 
 export const optionRules: OptionRules<CheckFlags> = sameRule(
-  ['course', 'seeds', 'workers'],
+  ['course', 'seeds', 'changes', 'workers'],
   (_, [operation]) => operation === 'new' && 'with new',
 );
 

@@ -9,7 +9,7 @@ import { makeTemporaryFolder, removeFolder } from '#server/system/files';
 
 import { type Ended, ended } from './testing/run-typekv';
 
-const SOLUTION = `export function start(): { add(amount: number): number[] } {
+const SOLUTION = `export function start(..._: unknown[]): { add(amount: number): number[] } {
   const sums = [0];
   return {
     add(amount) {
@@ -44,6 +44,9 @@ test('idle', { seeds: 1 }, async (world) => {
   'weak/solution/sum.ts': SOLUTION,
   'weak/mutants/doubles.yml': 'file: sum.ts\nfind: + amount\nreplace: + 2 * amount\n',
   'weak/mutants/limit.yml': 'file: sum.ts\nfind: amount < 0\nreplace: amount < -5\n',
+  'weak/mutants/no.yml': "file: sum.ts\nfind: sums.at(-1)! + amount\nreplace: 'no'\n",
+  'weak/mutants/text.yml': 'file: sum.ts\nfind: + amount\nreplace: + (7 as Undeclared)\n',
+  'weak/mutants/typo.yml': 'file: sum.ts\nfind: sums.push\nreplace: sums.psuh\n',
   'weak/mutants/old.yml': 'file: sum.ts\nremove: total = 0;\n',
   'weak/tests.ts': `${IMPORTS}test('adds', { seeds: 2 }, async (world) => {
   const [node, client] = [world.node('a', start), world.client()];
@@ -51,6 +54,14 @@ test('idle', { seeds: 1 }, async (world) => {
     const sums = (await client.call(node, 'add', 1)) as number[];
     check('Addition', { what: 'the sum', expected: String(step), found: sums.slice(1).at(-1)!.toFixed() });
   });
+});
+const shared: string[] = [];
+test('averages', { seeds: 2, faults: ['duplication'] }, async (world) => {
+  const [node] = world.nodes(2, 'b', (node) => start(node, shared));
+  const client = world.client();
+  let steps = 0;
+  await world.underFaults({ forMs: 20 }, () => client.repeat(3, () => client.call(node!, 'add', ++steps)));
+  check('Addition', { what: 'the messages per step', expected: 0, found: world.countMessages() / steps });
 });
 `,
 };
@@ -97,6 +108,14 @@ test.each([
   'doubles.yml fails weak/adds (Addition)',
   'weak/mutants/limit.yml:1: it earns all points',
   'weak/mutants/old.yml:2: remove: weak/solution/sum.ts does not contain this text',
+  'weak/mutants/no.yml:1: the changed code does not compile. YAML removes the quotes',
+  "weak/solution/sum.ts:8: Cannot find name 'no'",
+  'The tests kill 2 mutants',
+  'text.yml fails weak/adds (Addition)',
+  "may be its cause: weak/mutants/typo.yml:1: weak/solution/sum.ts:8: Property 'psuh' does not exist",
+  'weak/tests.ts:12: in weak/averages, two nodes or two starts get this object',
+  'weak/averages fails on seed 1 with no step of repeat (Addition)',
+  'weak/averages, in 2 seeds: duplication: 0 (few)',
   'weak/solution/sum.ts:5: - if (amount < 0) { + if (amount <= 0) {',
   'weak/solution/sum.ts:6 never runs',
 ])('the report says: %s', (text) => {
@@ -110,6 +129,12 @@ test('a test that throws for a changed solution is named with its line', () => {
 test('a test that needs all steps of repeat gets a command that shows its failure', async () => {
   const [, command] = /with fewer steps.*? npx typekv (.*? --solution reference)/.exec(unwrapped(checked.stdout))!;
   expect((await typekv(`${command} --workers 1 --no-type-check`)).stdout).toContain('violation: Addition');
+});
+
+test('--no-changes leaves out the mechanical changes, and still tries the mutants', async () => {
+  const { stdout } = await typekv('lab check weak --seeds 1 --workers 1 --no-changes');
+  expect(stdout).toContain('doubles.yml fails');
+  expect(stdout).not.toContain('No test notices');
 });
 
 test('lab new writes or extends the course file, and never overwrites a lab', async () => {

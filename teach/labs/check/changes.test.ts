@@ -1,9 +1,14 @@
+import ts from 'typescript';
+
 import { changesOf } from './changes';
 
 /** The changes of the body of a function, each as its first line after the change. */
 function changed(body: string, comment = ''): string[] {
   const text = `${comment}\nexport async function start(node) {\n${body}\n}\n`;
-  const changes = changesOf({ path: '/a.ts', file: 'a.ts', shownPath: 'a.ts', text });
+  const options = { strict: true, noLib: true, types: [] };
+  const host = Object.assign(ts.createCompilerHost(options, true), { readFile: () => text });
+  const program = ts.createProgram(['/a.ts'], options, host);
+  const changes = changesOf({ path: '/a.ts', file: 'a.ts', shownPath: 'a.ts', text }, program);
   return changes.map(({ change: { line, after } }) => `${line - 2}: ${after.split('\n')[0]!}`);
 }
 
@@ -12,6 +17,10 @@ test('a send, a timer and an await are removed wherever they stand', () => {
   expect(changed('runtime.setTimer(5, () => retry());')).toEqual(['1: ', '1: runtime.setTimer(5, () => {});']);
   expect(changed('return all.map((to) => node.send(to, b));')).toEqual(['1: return all.map((to) => {});']);
   expect(changed('await node.disk.put(\nkey, value);')).toEqual(['1: ', '1: node.disk.put(']);
+});
+
+test('a field of a message loses its value, but a number is not cut', () => {
+  expect(changed('const id: number = node.id;\nreturn { id };')).toEqual(['2: return { id: 0 };']);
 });
 
 test('code that only describes or logs is not changed', () => {

@@ -1,21 +1,44 @@
-/** The mechanical changes of a lab's solution: those of exams, and more removals, which the code of protocols needs. */
+/**
+ * The mechanical changes of a lab's solution: those of exams, more removals, which the code of protocols needs, and the
+ * families of the generated mutants.
+ */
 import ts from 'typescript';
 
-import { type Mutation, type Replacement, isRemovable, mutationsWith, nameOf } from '#grader/exam/mutations';
+import { type Mutation, type Replacement, isRemovable, mutation, mutationsWith, nameOf } from '#grader/exam/mutations';
 import { type Source, firstLine, functionsIn, lastLine, parse } from '#grader/exam/source';
 import { descendants } from '#grader/slips/syntax';
+import { familyChanges, helpersOf, replacementOf } from '#teach/families/families';
 
 /** The calls that only show what a node does. */
 const REPORTING = /(?:^|\.)(?:onDescribe|runtime\.log|console\.\w+)$/;
 
-/** Leaves out the code that students get, and the code that only describes or logs. */
-export function changesOf(source: Source): Mutation[] {
+/**
+ * Leaves out the code that students get, and the code that only describes or logs.
+ *
+ * @param program has the types of the source
+ */
+export function changesOf(source: Source, program: ts.Program): Mutation[] {
   const ignored = reportingCode(parse(source.text));
   const isIgnored = ({ change: { line }, function: { node } }: Mutation): boolean =>
     ignored.some((each) => firstLine(each) <= line && line <= lastLine(each)) ||
     ts.findAncestor(node, isGiven) !== undefined;
-  const changes = mutationsWith(source, furtherRemovals).filter((change) => !isIgnored(change));
+  const changes = [...mutationsWith(source, furtherRemovals), ...ofFamilies(source, program)]
+    .filter((change) => !isIgnored(change))
+    .sort((left, right) => left.change.line - right.change.line);
   return [...new Map(changes.map((change) => [nameOf(change), change])).values()];
+}
+
+/** The family `fix` knows only TypeKV's own settings, and hardly any lab means to test numbers above 2^31. */
+function ofFamilies(source: Source, program: ts.Program): Mutation[] {
+  const file = program.getSourceFile(source.path);
+  return (file === undefined ? [] : functionsIn(file)).flatMap((inside) =>
+    familyChanges(program.getTypeChecker(), inside.node)
+      .filter(({ family, shape }) => family !== 'fix' && shape !== 'number')
+      .map((change) => {
+        const withHelpers = { ...source, text: `${source.text}\n${helpersOf(change)}` };
+        return mutation(withHelpers, inside, change.node, ['value', replacementOf(change)]);
+      }),
+  );
 }
 
 function isGiven(node: ts.Node): boolean {

@@ -13,8 +13,11 @@ import { removeFolder } from '#server/system/files';
 import type { Assignment } from '#teach/course/course';
 import { readCourse } from '#teach/course/read-course';
 import { suggest } from '#teach/course/setting';
+import { solutionsOf } from '#teach/labs/lab-projects';
 import { courseToTry, partsOfFile } from '#teach/own-tests/own-tests';
 
+import { SolutionCompiler } from './compiler';
+import { checkFaultEffects } from './fault-effects';
 import { checkFolder } from './folder';
 import { LabRunner, outputFolder } from './lab-runner';
 import { type Section, printSection } from './report';
@@ -26,6 +29,8 @@ export interface CheckFlags {
   readonly course: string;
   readonly seeds?: number;
   readonly workers?: number;
+  /** Whether to try the mechanical changes. */
+  readonly changes: boolean;
 }
 
 const START_ONE = 'To start a lab, run: npx typekv lab new NAME';
@@ -132,8 +137,11 @@ async function* runLab(
     }
     yield await checkSharing(runner, flags.seeds);
     yield await checkShrinking(runner, flags.seeds);
-    yield* await checkMutants(runner);
-    yield* await checkChanges(runner);
+    yield* await checkFaultEffects(runner);
+    const needed = course.part(lab.name)!.needs!.flatMap(({ source }) => source ?? []);
+    const compiler = new SolutionCompiler(lab, solutionsOf(needed));
+    yield* await checkMutants(runner, compiler);
+    if (flags.changes) yield* await checkChanges(runner, compiler);
   } finally {
     pool.close();
   }

@@ -11,9 +11,10 @@ import { descendants } from '#grader/slips/syntax';
 import { quantity } from '#kit/quantity';
 import { isBelow } from '#server/system/paths';
 import { readLabFile, shown } from '#teach/labs/lab-folder';
-import { type OtherLabs, projectOfSolution, projectOfTests, solutionsOf } from '#teach/labs/lab-projects';
+import { projectOfTests, solutionsOf } from '#teach/labs/lab-projects';
 import { pageProblems } from '#teach/labs/page/lab-pages';
 
+import { SolutionCompiler, compileErrors } from './compiler';
 import { adviseEditorPaths, unlistedImports } from './needs';
 import { type Detail, type Section, sectionOf } from './report';
 import { TestCode, at } from './test-code';
@@ -33,10 +34,10 @@ export function checkFolder(lab: OwnLabSource, { course, part, listed, stubs, te
   const needed = part.needs!.flatMap(({ source }) => source ?? []);
   const unlisted = unlistedImports(part);
   // The compiler would report an unlisted import again, without its cause.
-  const solutionErrors = unlisted.length > 0 ? unlisted : errorsOfSolution(lab, lab.solution, solutionsOf(needed));
+  const solutionErrors = unlisted.length > 0 ? unlisted : new SolutionCompiler(lab, solutionsOf(needed)).errors();
   const neededStubs = Object.fromEntries(needed.map(({ name }) => [name, join(stubs ?? '', '..', name)]));
   // A stub would repeat each wrong type of the solution.
-  const stubErrors = stubs === undefined || solutionErrors.length > 0 ? [] : errorsOfSolution(lab, stubs, neededStubs);
+  const stubErrors = stubs === undefined || solutionErrors.length > 0 ? [] : new SolutionCompiler(lab, neededStubs, stubs).errors();
   const program = createProgram(projectOfTests(lab, solutionsOf(needed)), lab.folder, listed);
   const home = dirname(resolve(course));
   const code = new TestCode(program, lab, [lab.tests, ...listed], (file) => isTestFile(file, home, [lab, ...needed]));
@@ -45,7 +46,7 @@ export function checkFolder(lab: OwnLabSource, { course, part, listed, stubs, te
     ...solutionErrors,
     ...stubErrors.map(({ text }) => ({ text: `${text} This file is a generated stub, so correct the solution.` })),
     ...(tested === undefined ? [] : [...lostExports(lab, tested), ...mistakesInPage(lab, tested)]),
-    ...typeErrors(program, code.files),
+    ...compileErrors(program, code.files),
     ...code.mistakes(),
     ...properties.wrong,
     ...(tested === undefined ? [] : unlistedTests(code, [lab.tests, ...listed], course, tested)),
@@ -68,28 +69,9 @@ function isTestFile(file: string, home: string, labs: readonly OwnLabSource[]): 
   return isBelow(home, path) && !isOfPackage && !labs.some(({ solution }) => isBelow(solution, path));
 }
 
-function createProgram(project: object, folder: string, moreFiles: readonly string[] = []): ts.Program {
+function createProgram(project: object, folder: string, moreFiles: readonly string[]): ts.Program {
   const { fileNames, options } = ts.parseJsonConfigFileContent(project, ts.sys, folder);
   return ts.createProgram([...fileNames, ...moreFiles], options, ts.createCompilerHost(options, true));
-}
-
-function errorsOfSolution(lab: OwnLabSource, folder: string, others: OtherLabs): Detail[] {
-  const program = createProgram(projectOfSolution(lab, folder, others), folder);
-  const files = program.getSourceFiles().filter(({ fileName }) => isBelow(folder, resolve(fileName)));
-  return typeErrors(program, files);
-}
-
-function typeErrors(program: ts.Program, files: readonly ts.SourceFile[]): Detail[] {
-  return files.flatMap((file) => {
-    const ofSyntax = program.getSyntacticDiagnostics(file);
-    const errors: readonly ts.Diagnostic[] = ofSyntax.length > 0 ? ofSyntax : program.getSemanticDiagnostics(file);
-    return errors.map(({ start = 0, messageText }) => {
-      // The second line names the property that is wrong or missing.
-      const lines = ts.flattenDiagnosticMessageText(messageText, '\n').split(/\n\s*/, 2);
-      const { line } = file.getLineAndCharacterOfPosition(start);
-      return { text: `${shown(file.fileName)}:${line + 1}: ${lines.join(' ')}` };
-    });
-  });
 }
 
 /** The generator of stubs leaves out an exported variable, because its value could reveal the solution. */

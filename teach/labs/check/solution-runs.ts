@@ -108,7 +108,9 @@ export async function checkShrinking(runner: LabRunner, seedsMax = Infinity): Pr
   const failures = await runner.map(['Trying shrunk runs', 'tests'], runner.simulated, findFailure);
   return sectionOf(failures.flat(), {
     ok: `The solution passes ${quantity(total, 'run')} of the kind that shrinking tries.`,
-    failed: 'The solution fails a run that shrinking may try, so a student could get a misleading story:',
+    failed:
+      'The solution fails a run that shrinking may try, so a student could get a misleading story. Let the test pass ' +
+      'with any subset of its faults and steps, also an empty one:',
   });
 }
 
@@ -123,6 +125,7 @@ function variationsOf(plan: NonNullable<TrialResult['plan']>, seed: number): (re
   const all: (readonly [boolean, string, RunVariation])[] = [
     [true, 'with minimal latency', { ...plan, minimalLatency }],
     [hasFaults, 'with fewer faults', { ...plan, faults: someFaults }],
+    [hasSteps && seed === 1, 'with no step of repeat', { ...plan, operations: {} }],
     [hasSteps, 'with fewer steps of repeat', { ...plan, operations: someSteps }],
     [
       hasSteps || hasFaults,

@@ -1,6 +1,6 @@
 /** Finds the mechanical changes of the solution that pass a grade. */
 import { runsThatReach } from '#grader/exam/find-cases';
-import type { Mutation } from '#grader/exam/mutations';
+import { type Mutation, applyChange } from '#grader/exam/mutations';
 import { sourcesOf } from '#grader/exam/source';
 import type { PassedRun, Run, Trials } from '#grader/exam/trials';
 import type { TrialResult } from '#grader/worker/task';
@@ -9,6 +9,7 @@ import { quantity } from '#kit/quantity';
 import { shown } from '#teach/labs/lab-folder';
 
 import { changesOf } from './changes';
+import type { SolutionCompiler } from './compiler';
 import { type LabRunner, NO_COST_LIMIT, commandToRepeat, quote } from './lab-runner';
 import type { Detail, Section } from './report';
 
@@ -25,19 +26,28 @@ interface Tried {
   readonly errors: readonly string[];
 }
 
-export async function checkChanges(runner: LabRunner): Promise<Section[]> {
+export async function checkChanges(runner: LabRunner, compiler: SolutionCompiler): Promise<Section[]> {
   const { trials } = runner;
   const runs = await recordRuns(runner);
   const failed = runs.find(({ outcome }) => outcome !== 'pass');
   if (failed !== undefined) return [describeFailed(runner, failed)];
   const passed = runs.map(({ test, seed, cost, lines }) => ({ test, seed, cost, lines: new Set(lines) }));
-  const all = sourcesOf(trials.part, runner.folders).flatMap(changesOf);
+  const program = compiler.program();
+  const all = sourcesOf(trials.part, runner.folders).flatMap((source) => changesOf(source, program));
   const unreached = all.filter((change) => runsThatReach(change, passed).length === 0);
   const reached = all.filter((change) => !unreached.includes(change));
-  const tried = await runner.map(['Changing the solution', 'changes'], sample(reached), (change) =>
-    tryChange(trials, change, runsThatReach(change, passed)),
+  const chosen = sample(reached);
+  const results = await runner.map(['Changing the solution', 'changes'], chosen, async (change) =>
+    canRun(change, compiler) ? [await tryChange(trials, change, runsThatReach(change, passed))] : [],
   );
-  return [...describeErrors(tried), describeUnnoticed(tried, reached.length), ...describeUnreached(unreached)];
+  const tried = results.flat();
+  const total = reached.length - chosen.length + tried.length;
+  return [...describeErrors(tried), describeUnnoticed(tried, total), ...describeUnreached(unreached)];
+}
+
+/** A change may use a name outside of its scope. Every test would notice that, which says nothing about the tests. */
+function canRun({ source, change }: Mutation, compiler: SolutionCompiler): boolean {
+  return !compiler.errors(new Map([[source.path, applyChange(source.text, change)]])).some(({ isFatal }) => isFatal);
 }
 
 /** The runs of a grade, with the lines that they reach. Low seeds come first, because most changes fail at once. */

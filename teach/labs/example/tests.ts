@@ -65,8 +65,13 @@ function start(world: World) {
 }
 
 test('A transaction commits if all participants vote yes', { id: 'votes', points: 20, gate: true }, async (world) => {
-  const { client, commitWithoutFaults } = start(world);
+  const { participants, client, commitWithoutFaults } = start(world);
   await client.repeat(5, (id) => commitWithoutFaults(id));
+  // Transaction 0 has never begun, so nobody has voted for it.
+  for (const at of participants) {
+    const isCommitted = at.inspect('state', 0) === 'commit';
+    check('Validity', { what: `whether ${at.name} has committed transaction 0`, expected: false, found: isCommitted });
+  }
 });
 
 test('Participants block while the coordinator is down', { id: 'blocking', points: 30 }, async (world) => {

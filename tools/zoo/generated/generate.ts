@@ -13,8 +13,7 @@ import { referenceFiles } from '#grader/zoo/inject-mutant';
 import { type Mutant, partWith } from '#grader/zoo/mutants';
 import { COURSE_PARTS, type Part } from '#kit/parts';
 import { withSlashes } from '#server/system/paths';
-
-import { type FamilyChange, HELPERS, familyChanges } from './families';
+import { type FamilyChange, familyChanges, helpersOf, replacementOf } from '#teach/families/families';
 
 /** Its `part` is the name of a part, also if several parts share the folder. */
 export interface GeneratedMutant extends Mutant {
@@ -68,13 +67,10 @@ function ownerOf(path: string, functionName: string): string {
   return COURSE_PARTS.find(owns)!.name;
 }
 
-function edit(path: string, { node, to }: FamilyChange): Pick<GeneratedMutant, 'change' | 'edits'> {
-  const { text } = node.getSourceFile();
-  // A replacement has as many lines as the code that it replaces.
-  const missingLines = node.getText().split('\n').length - to.split('\n').length;
-  const change = replaceNode({ text, file: path }, node, to + '\n'.repeat(missingLines));
-  const helpers = Object.entries(HELPERS).flatMap(([name, code]) => (to.includes(name) ? [`${code}\n`] : []));
-  const mutated = applyChange(text, change) + helpers.join('');
+function edit(path: string, ofFamily: FamilyChange): Pick<GeneratedMutant, 'change' | 'edits'> {
+  const { text } = ofFamily.node.getSourceFile();
+  const change = replaceNode({ text, file: path }, ofFamily.node, replacementOf(ofFamily));
+  const mutated = applyChange(text, change) + helpersOf(ofFamily);
   return { change, edits: makeEdits(new Map([[path, text]]), new Map([[path, mutated]])) };
 }
 

@@ -10,10 +10,12 @@ import { type Copy, type Shape, copiesIn, shapeOf } from './copies';
 
 export interface FamilyChange {
   readonly family: 'drop' | 'cut' | 'fix' | 'reuse';
+  /** The type of the copy that is cut. */
+  readonly shape?: Shape;
   /** The field or setting that is changed. */
   readonly label: string;
   readonly node: ts.Node;
-  /** The code that replaces the node. It may call the functions of `HELPERS`. */
+  /** The code that replaces the node. It may call the functions of `helpersOf`. */
   readonly to: string;
 }
 
@@ -21,7 +23,7 @@ export interface FamilyChange {
  * The code that a mutant adds to the end of its file, by the name that it declares. A value that does not change keeps
  * its identity, so that a mutant is not killed merely for making a copy.
  */
-export const HELPERS: Readonly<Record<string, string>> = {
+const HELPERS: Readonly<Record<string, string>> = {
   cutBytes: 'function cutBytes(bytes) { return bytes?.length > 32 ? Uint8Array.from(bytes).fill(0, 32) : bytes; }',
   cutNumber: 'function cutNumber(number) { return number && number | 0; }',
   cutBigint: 'function cutBigint(number) { return number && BigInt(Number(number)); }',
@@ -71,12 +73,24 @@ const SETTING_DEFAULTS: ReadonlyMap<string, unknown> = new Map(
   ),
 );
 
+/** The code that replaces the node of a change, with as many lines as that node. */
+export function replacementOf({ node, to }: FamilyChange): string {
+  return to + '\n'.repeat(node.getText().split('\n').length - to.split('\n').length);
+}
+
+/** The code that a change adds to the end of its file. */
+export function helpersOf({ to }: FamilyChange): string {
+  return Object.entries(HELPERS)
+    .map(([name, code]) => (to.includes(name) ? `${code}\n` : ''))
+    .join('');
+}
+
 /** The changes of all families in one function. */
 export function familyChanges(checker: ts.TypeChecker, root: ts.Node): FamilyChange[] {
   const copies = copiesIn(checker, root);
   return [
     ...copies.flatMap((copy) => drop(checker, copy)),
-    ...copies.flatMap((copy) => cut(checker, copy)),
+    ...copies.flatMap((copy) => cut(checker, copy).map((each) => ({ ...each, shape: shapeOf(checker, copy.type) }))),
     ...cutParameters(checker, root, copies),
     ...descendants(root).flatMap(fix),
     ...copies.flatMap((copy) => reuse(checker, copy)),
