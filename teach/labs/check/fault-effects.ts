@@ -37,7 +37,7 @@ export async function checkFaultEffects(runner: LabRunner): Promise<Section[]> {
     });
     const seeds =
       seedsOf(test) < test.seeds ? `the first ${SEEDS_MAX} of ${test.seeds} seeds` : quantity(test.seeds, 'seed');
-    const detail = { text: `${test.id}, in ${seeds}:`, quoted: [counts.map(({ text }) => text).join(', ')] };
+    const detail = { text: `${test.id}, in ${seeds}:`, quoted: counts.map(({ text }) => text) };
     return { detail, hasFew: counts.some(({ isFew }) => isFew) };
   });
   const details = rows.map(({ detail }) => detail);

@@ -37,7 +37,8 @@ export function checkFolder(lab: OwnLabSource, { course, part, listed, stubs, te
   const solutionErrors = unlisted.length > 0 ? unlisted : new SolutionCompiler(lab, solutionsOf(needed)).errors();
   const neededStubs = Object.fromEntries(needed.map(({ name }) => [name, join(stubs ?? '', '..', name)]));
   // A stub would repeat each wrong type of the solution.
-  const stubErrors = stubs === undefined || solutionErrors.length > 0 ? [] : new SolutionCompiler(lab, neededStubs, stubs).errors();
+  const stubErrors =
+    stubs === undefined || solutionErrors.length > 0 ? [] : new SolutionCompiler(lab, neededStubs, stubs).errors();
   const program = createProgram(projectOfTests(lab, solutionsOf(needed)), lab.folder, listed);
   const home = dirname(resolve(course));
   const code = new TestCode(program, lab, [lab.tests, ...listed], (file) => isTestFile(file, home, [lab, ...needed]));
