@@ -143,11 +143,16 @@ class SoakSession {
     private readonly flags: SoakFlags,
   ) {}
 
-  /** Runs one round of new seeds after another, and completes only after a round in which a test or a job failed. */
+  /** Runs one round of new seeds after another, until a test or a job fails, or no test has further seeds. */
   async runRounds(): Promise<ExitCode> {
     for (let round = 0; ; round++) {
+      const plans = planRound(this.selection.tests, this.flags.seedBase, round, this.selection.course);
+      if (plans.length === 0) {
+        print('Each test has only one seed, so there is nothing more to run.');
+        return EXIT.pass;
+      }
       showProgress(`Running round ${round + 1}`);
-      await this.rounds.run(planRound(this.selection.tests, this.flags.seedBase, round, this.selection.course));
+      await this.rounds.run(plans);
       this.addRound();
       process.stdout.write(
         `round ${round + 1}: ${this.sum((test) => test.seedsRun)} seeds, ${this.sum((test) => test.events)} ` +

@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import { EXIT } from '#cli/exit-codes';
 import { PROJECT_ROOT } from '#grader/root';
 import { makeTemporaryFolder, removeFolder } from '#server/system/files';
+import { sampleLab, writeCourse } from '#teach/own-tests/testing/sample-course';
 
 import { type Ended, ended } from './testing/run-typekv';
 
@@ -135,6 +136,13 @@ test('--no-changes leaves out the mechanical changes, and still tries the mutant
   const { stdout } = await typekv('lab check weak --seeds 1 --workers 1 --no-changes');
   expect(stdout).toContain('doubles.yml fails');
   expect(stdout).not.toContain('No test notices');
+});
+
+test('a soak of a lab whose tests have one seed ends after the first round', async () => {
+  const single = join(folder, 'single');
+  writeCourse(single, sampleLab());
+  const { status, stdout } = await typekv('soak add-one --course course.yml --solution reference --workers 1', single);
+  expect([status, stdout.match(/^round \d+/gm)]).toEqual([EXIT.pass, ['round 1']]);
 });
 
 test('lab new writes or extends the course file, and never overwrites a lab', async () => {
