@@ -88,8 +88,12 @@ export class ImportResolver {
 
   /** Why a solution may not import a module that runs the code of a part which is not loaded. */
   refusalOfPart(name: string): string {
-    const isOwnLab = [...this.options.parts.keys()].some((folder) => !PART_FOLDERS.includes(folder));
-    return isOwnLab ? unlistedPartRule(name) : laterPartRule(name);
+    const hasOwnLab = [...this.options.parts.keys()].some((folder) => this.isOwnLab(folder));
+    return hasOwnLab ? unlistedPartRule(name) : laterPartRule(name);
+  }
+
+  private isOwnLab(folder: string): boolean {
+    return this.isPart(folder) && !PART_FOLDERS.includes(folder);
   }
 
   private isPart(folder: string): boolean {
@@ -214,7 +218,7 @@ export class ImportResolver {
     const reference = join(this.options.root, 'reference') + sep;
     // The reference of an own lab can also be in its author's `solution/`, or in the `reference/` of a job.
     const ofOwnLabs = [...this.options.parts].flatMap(([name, folder]) =>
-      !PART_FOLDERS.includes(name) && (basename(folder) === 'solution' || basename(dirname(folder)) === 'reference')
+      this.isOwnLab(name) && (basename(folder) === 'solution' || basename(dirname(folder)) === 'reference')
         ? folder + sep
         : [],
     );
