@@ -167,6 +167,7 @@ test.each([
 
 test.each<[string, Record<string, string>]>([
   ['the tests import it', { 'tests.ts': `${FILES['tests.ts']}import './solution/messages';` }],
+  ['the page names it', { 'lab.md': '# Tiny\n\nUse the messages of `messages.ts`.\n' }],
   ['it has a given declaration', { 'solution/messages.ts': `${MESSAGES}/** @given */\nexport const LIMIT = 1;` }],
   [
     'a later stub needs it',
