@@ -358,8 +358,9 @@ export class Grading {
     if (results.interrupted || !this.isWhole) return [];
     const differences = results.parts.flatMap((part) => {
       const best = part.assumed ? undefined : this.saved.best(part.part);
-      // Do not report an improvement over a grade of 0 points.
-      return best === undefined || best.earned === 0 ? [] : [compareGrades(best, part)];
+      // Do not report an improvement over a grade of 0 points, or that nothing has changed in tests without a verdict.
+      const isUndecided = part.tests.some(({ verdict }) => verdict === 'unknown');
+      return best === undefined || best.earned === 0 || isUndecided ? [] : [compareGrades(best, part)];
     });
     this.saved.save(results);
     return differences;

@@ -121,10 +121,11 @@ describe('a connection', () => {
     }));
 
   test.each([
-    ['the solution', ofSolution, 'malformed message'],
-    ['the test', <Start>(start: Start) => start, 'exception'],
-  ])('a wrong request of %s is reported as a %s', async (_, from, property) => {
-    const start = from((_node: Node, server: any) => server.echo({ txt: 'a' }));
+    ['the solution', 'echo', 'malformed message', ofSolution],
+    ['the solution', 'ecco', 'malformed message', ofSolution],
+    ['the test', 'echo', 'exception', <Start>(start: Start) => start],
+  ])('a wrong request of %s to %s is reported as a %s', async (_, method, property, from) => {
+    const start = from((_node: Node, server: any) => server[method]({ txt: 'a' }));
     const { failure } = await runInWorld(async (world) => {
       const server = world.node('server', echo);
       world.node('caller', (node) => start(node, server.connect(node)));

@@ -61,6 +61,7 @@ export class LabNode {
   stop(): void {
     this.crash();
     this.simulated.staysDown = true;
+    this.noteFault(`the test keeps ${this.simulated.actor} down for good`);
   }
 
   wipe(): void {
@@ -155,10 +156,14 @@ export class LabNode {
     }
   }
 
-  /** Ends the run if the running service lacks a method. */
-  requireMethod(method: string): void {
+  /** Ends the run if the running service lacks a method. @param caller the node that calls it, if it is no client */
+  requireMethod(method: string, caller?: LabNode): void {
     const { service } = this.simulated;
     if (service === undefined || typeof service[method] === 'function') return;
+    if (caller?.runsSolution === true && !this.runsSolution) {
+      const message = `The given node ${this.name} has no method ${method}, which ${caller.name} calls.`;
+      throw violation(MALFORMED_MESSAGE, message, [], () => ({ actors: [this.name] }));
+    }
     throw crash('exception', `The object that the start of ${this.name} has returned has no method ${method}.`);
   }
 }

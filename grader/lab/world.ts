@@ -174,7 +174,7 @@ export class LabWorld {
   private add(node: LabNode, { checksResults }: { readonly checksResults: boolean }): void {
     this.byName.set(node.name, node);
     node.simulated.callListener = {
-      called: (_, { method }) => this.guard(() => node.requireMethod(method)),
+      called: (from, { method }) => this.guard(() => node.requireMethod(method, this.nodeAt(from))),
       answered: (_, { method }, response) => {
         if (checksResults) this.guard(() => node.copyResult(method, response));
       },

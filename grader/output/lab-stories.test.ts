@@ -75,6 +75,28 @@ test('a story has the message that was lost and never repeated', async () => {
   expect(steps).toContain('The test drops `copy: value 7` from primary to backup.');
 });
 
+test('a story has the dropped reply and both copies of a request that is executed twice', async () => {
+  const { steps } = await failureOf(async (world) => {
+    let sum = 0;
+    const server = world.node('server', (node: Node<Copy>) => {
+      node.onMessage((from, { value }) => node.send(from, { type: 'ack', value: (sum += value) * 0 }));
+      return { get: () => sum };
+    });
+    const clerk = world.node('clerk', (node: Node<Copy>) => ({
+      async add(value: number) {
+        let isDone = false;
+        node.onMessage(() => void (isDone = true));
+        while (!isDone) await (node.send('server', { type: 'copy', value }), node.runtime.sleep(20));
+      },
+    }));
+    const stop = world.intercept(({ type }) => (type === 'ack' ? (stop(), 'drop') : undefined));
+    await world.client().call(clerk, 'add', 7);
+    check('Once', { what: 'the sum', expected: 7, found: await world.client().call(server, 'get') });
+  });
+  const count = (text: string): number => steps.filter((step) => step.includes(text)).length;
+  expect([count('receives `copy: value 7`'), count('he test drops `ack')]).toEqual([2, 1]);
+});
+
 test('a story says that a message left before the write was durable, and shows the disk as JSON', async () => {
   const { steps, story } = await failureOf((world) =>
     pair(world, (node, value) => {

@@ -61,7 +61,11 @@ export function problemGroups(
     .filter(({ use }) => use === 'ambiguous')
     .map(({ path, reason }) => ({ subject: path, reason }));
   return [
-    { title: 'No verdict: grade again', exitCode: EXIT.internalError, problems: inState('no verdict') },
+    {
+      title: 'No verdict: remove the cause, and grade again',
+      exitCode: EXIT.internalError,
+      problems: inState('no verdict'),
+    },
     { title: 'Ambiguous: decide what counts', exitCode: EXIT.failed, problems: inState('ambiguous') },
     { title: 'Cannot be read: ask the student', exitCode: EXIT.failed, problems: inState('unreadable') },
     { title: 'Not on the roster: find out who they are', exitCode: EXIT.failed, problems: unmatched },

@@ -21,7 +21,7 @@ test.each<[SubmissionState[], FileAccount[], number]>([
 
 test('the summary names everybody without a grade', () => {
   expect(gradeSummary(sampleClass, 'index.html').lines.join('\n')).toBe(`
-No verdict: grade again (1)
+No verdict: remove the cause, and grade again (1)
   finn
     The grade took more than 30 minutes.
 

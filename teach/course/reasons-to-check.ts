@@ -27,8 +27,11 @@ export function reasonsToCheck(row: SubmissionResult, work?: ScoredWork, score =
   const hasWork = row.isUntouched !== true || (row.gradedAttempts?.length ?? row.attempt?.count ?? 1) > 1;
   if (!isZero || !hasWork) return known || undefined;
   const remedy = known || (work === undefined ? 'Look at its failures.' : CONFIRM_ZERO);
-  return `${aboutZero(work)} ${remedy}`;
+  const stopsAtStubs = row.tests.length > 0 && row.tests.every(({ failure }) => failure?.rule === 'not implemented');
+  return `${aboutZero(work)} ${stopsAtStubs ? `${AT_STUBS} ` : ''}${remedy}`;
 }
+
+const AT_STUBS = 'Each test stops at a stub. If that is in an earlier part, --assume can replace the part.';
 
 const CONFIRM_ZERO = "To confirm the 0, enter 'score: 0' with a reason in the course file.";
 

@@ -70,6 +70,19 @@ const CAUSES: Readonly<Record<string, Rule>> = {
       unanswered.ends().find((end) => end?.input !== undefined),
       NEAR_CAUSES,
     ) ?? [],
+  'the message of an update that a node has received twice, as after a retry': ({ updates, earlier }) =>
+    updates.flatMap(({ request }) => {
+      const contents = eventsOfKind(request, 'send').map(contentOf);
+      const copies = earlier.filter(
+        ({ cause, input }) => cause === 'delivery' && input && contents.includes(contentOf(input.send)),
+      );
+      const firstOf = (again: Reaction) =>
+        copies.findLast(({ node, index }) => node === again.node && index < again.index);
+      return copies
+        .filter(firstOf)
+        .slice(0, 1)
+        .flatMap((again) => [again, firstOf(again)]);
+    }),
   'the sender of the message that has caused the wrong answer': ({ focus: { request, culprit } }) =>
     request !== undefined && culprit?.cause === 'delivery' ? [culprit.input?.by] : [],
   'the last changes of the nodes': (search) => search.nodes.map((node) => search.lastChange(node)),

@@ -38,7 +38,8 @@ export function neededFaults(search: CauseSearch, chosen: readonly Reaction[]): 
   // A fault of the files often shows only much later, after a crash or two.
   const isRecent = (note: Reaction, i: number): boolean =>
     note.index > Math.min(...chosen.map(({ index }) => index)) || i === 0 || !search.subject.isScripted;
-  const drops = search.onTopic.filter((each) => eventsOfKind(each, 'drop')[0]?.data.byTest === true);
+  // A dropped reply may not name the key, and may be sent again. It is still the fault that the test is about.
+  const drops = [...search.onTopic, ...search.earlier].filter((each) => eventsOfKind(each, 'drop')[0]?.data.byTest);
   const isMissed = (drop: Reaction): boolean => focus.missed.some((value) => valuesOf(drop).has(value));
   const dropped = chosen.some(({ cause }) => cause === 'loss') ? undefined : (drops.find(isMissed) ?? drops[0]);
   return [

@@ -14,7 +14,8 @@ const SEEDS_WITH_EFFECT_MIN = 8;
 
 const ADVICE =
   'Some kinds of faults take effect in few seeds, so a bug that needs them may earn all points. Give the test more ' +
-  'seeds, or more work during underFaults, or remove a kind that cannot affect your protocol:';
+  'seeds, or more work during underFaults. A fault often hits only one link, but world.network can let all links ' +
+  'lose messages. Remove a kind that cannot affect your protocol:';
 
 export async function checkFaultEffects(runner: LabRunner): Promise<Section[]> {
   const tests = runner.simulated.filter(({ faults }) => faults.length > 0);

@@ -113,7 +113,9 @@ async function gradeMutant(
   const command = commandToShow(runner, run, folder);
   if (killer === undefined)
     return { status: 'advice', detail: { text: `${shown(file)}:1:`, quoted: [typeError!.text], command } };
-  const text = `${basename(file)} fails ${run.test.id} (${run.smallestFailure!.failure.property}):`;
+  // The public tests come first, so a hidden one is the only kind that kills the mutant.
+  const which = run.test.origin?.isHidden === true ? 'no public test, but ' : '';
+  const text = `${basename(file)} fails ${which}${run.test.id} (${run.smallestFailure!.failure.property}):`;
   return { status: 'ok', detail: { text, command } };
 }
 
