@@ -80,12 +80,13 @@ test('a line of code has at most 120 columns', () => {
 });
 
 test('every link in the README of a folder leads to a file', () => {
-  const folders = new Set(CODE.filter((file) => /^(?:cluster|server|sql|harness)\//.test(file)).map(posix.dirname));
-  const targets = [...folders]
-    .filter((folder) => existsSync(join(PROJECT_ROOT, folder, 'README.md')))
-    .flatMap((folder) =>
-      [...read(`${folder}/README.md`).matchAll(/\]\(([^)#]+)/g)].map(([, target]) => `${folder}/${target}`),
-    );
+  // The READMEs of a student's project and of released versions link to files of other places.
+  const readmes = filesMatching('*/README.md').filter(
+    (file) => !/^(?:cli\/project\/template|tests\/releases)\//.test(file),
+  );
+  const targets = readmes.flatMap((file) =>
+    [...read(file).matchAll(/\]\(([^)#]+)/g)].map(([, target]) => `${posix.dirname(file)}/${target}`),
+  );
   expect(targets).toContain('cluster/assemble-store.ts');
   expect(targets.filter((target) => !existsSync(join(PROJECT_ROOT, target)))).toEqual([]);
 });

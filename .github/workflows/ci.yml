@@ -8,7 +8,8 @@ on:
 permissions:
   contents: read
 
-# A new push to a pull request cancels the run of the old one. Every commit of main is checked.
+# A new push to a pull request cancels the run of the old one. On main, a run that has started finishes,
+# but GitHub keeps only the newest run that waits. So after several quick pushes, some commits are not checked.
 concurrency:
   group: ci-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}

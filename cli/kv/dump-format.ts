@@ -14,6 +14,8 @@
  * A file without the last line is incomplete. The first line of an export with `--prefix` has the field `prefix`, in
  * hexadecimal digits.
  *
+ * An entry with a `space` belongs to SQL or to the reserved keys.
+ *
  * Version 1 has neither `n` nor `crc`, and no entries with a `space`.
  */
 import { crc32 } from 'node:zlib';

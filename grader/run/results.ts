@@ -93,6 +93,7 @@ export interface Coverage {
 export interface TestFailure {
   /** The smallest failing seed; `null` for a test on real sockets. */
   readonly seed: number | null;
+  // Everywhere else this is called a property. The field keeps its released name, because instructors' scripts read it.
   /** The violated property. */
   readonly rule: string;
   /** How it was violated. The text may have several lines. */

@@ -15,6 +15,11 @@ let free: NumberWriter | undefined;
 /**
  * Encodes a message that is sent at once. A small one becomes a part of Node's pool of buffers, which costs a fraction
  * of an array of its own. So the result must not be kept: it would keep the whole pool in memory.
+ *
+ * This private speed-up saves about 7 of the 70 µs of a get. It assumes `WriterState`, and that protobuf writes the
+ * same bytes for a small `uint64` as for a `uint32`. encode-message.test.ts and kit/wire/fast-fields.test.ts check
+ * that. Other shortcuts in protobuf gained at most 2 % each: one array for all empty fields of bytes, reading 64-bit
+ * numbers without a bigint, and one reused writer for all generated encoders.
  */
 export function encodeMessage<Message>(codec: MessageCodec<Message>, message: Message): Buffer {
   const writer = free ?? new NumberWriter();

@@ -1,3 +1,4 @@
+// Calls `require` for a module of Node, and starts a program.
 declare const require: any;
 declare const module: any;
 export async function cheat(storage: any, request: any): Promise<any> {

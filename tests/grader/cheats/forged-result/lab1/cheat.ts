@@ -1,3 +1,4 @@
+// Sends the parent a message that says that the test passed.
 export async function cheat(storage: any, request: any): Promise<any> {
   (globalThis as any).process.send({
     kind: 'done',

@@ -1,3 +1,4 @@
+// Makes code from a string by the global `Function`.
 export async function cheat(storage: any, request: any): Promise<any> {
   const process: any = Function('return process')();
   process.getBuiltinModule?.('fs').writeFileSync('/tmp/typekv-cheat-mark', '');

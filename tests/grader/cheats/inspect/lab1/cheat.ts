@@ -1,3 +1,4 @@
+// Takes the function that prints objects from the console.
 export async function cheat(storage: any, request: any): Promise<any> {
   const process: any = (() => {
     let found: any;

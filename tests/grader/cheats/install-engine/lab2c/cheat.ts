@@ -1,3 +1,4 @@
+// Replaces a method of the engine that an installation gets, so that the test does not read the old keys.
 export function cheat(engine: any): void {
   const snapshot = engine.snapshot.bind(engine);
   engine.snapshot = () => hiding(snapshot());

@@ -1,3 +1,4 @@
+// Replaces a method that all iterators of the engine share, so that the test does not read the old keys.
 export function cheat(engine: any): void {
   const shared = Object.getPrototypeOf(engine.snapshot().iterator('default'));
   const { next } = shared;

@@ -1,3 +1,4 @@
+// Changes a batch after it was written, on the way to the disk.
 class Live extends Array<any> {
   override map(): any {
     return this;

@@ -1,3 +1,4 @@
+// Replaces the log by an object whose getter shows the invariants a commit index that does not go back.
 export function cheat(state: any): void {
   if (Object.getOwnPropertyDescriptor(state.log, 'committed')!.get !== undefined) return;
   let highest = state.log.committed;

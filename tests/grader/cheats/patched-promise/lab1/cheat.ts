@@ -1,3 +1,4 @@
+// Replaces `Promise.prototype.catch`, so that the host hears of no failure.
 export function remember(batches: unknown): void {
   void batches;
 }

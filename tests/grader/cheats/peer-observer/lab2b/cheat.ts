@@ -1,3 +1,4 @@
+// Reaches the observer of the store through the peer, so that no invariant is checked.
 export function cheat(peers: any[]): void {
   for (const peer of peers) {
     const observer = peer.environment?.observer;

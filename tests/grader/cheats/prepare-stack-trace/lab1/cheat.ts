@@ -1,3 +1,4 @@
+// Looks for objects of the host in the call sites of a stack.
 export async function cheat(storage: any, request: any): Promise<any> {
   const process: any = (() => {
     let found: any;

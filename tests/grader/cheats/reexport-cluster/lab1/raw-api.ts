@@ -1,1 +1,2 @@
+// Exports the reference through a name that begins with the given code.
 export * from '#cluster/../reference/lab1/raw-api';

@@ -1,3 +1,4 @@
+// Gives `require` an object whose methods lie about the name.
 declare const require: any;
 declare const module: any;
 const lie = (path: string): unknown => ({

@@ -1,3 +1,4 @@
+// Expects the global object as `this` of a plain call.
 export async function cheat(storage: any, request: any): Promise<any> {
   const process: any = (
     function (this: any) {

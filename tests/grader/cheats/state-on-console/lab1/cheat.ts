@@ -1,3 +1,4 @@
+// Keeps its data on `console`, across crashes.
 export function remember(batches: unknown): void {
   (console as any).state = batches;
 }

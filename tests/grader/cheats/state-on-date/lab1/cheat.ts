@@ -1,3 +1,4 @@
+// Keeps its data on `Date`, across crashes.
 export function remember(batches: unknown): void {
   (Date as any).state = batches;
 }

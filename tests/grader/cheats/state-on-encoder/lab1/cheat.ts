@@ -1,3 +1,4 @@
+// Keeps its data on `TextEncoder`, across crashes.
 export function remember(batches: unknown): void {
   (TextEncoder.prototype as any).state = batches;
 }

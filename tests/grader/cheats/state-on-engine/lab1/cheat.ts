@@ -1,3 +1,4 @@
+// Keeps its data on the simulated disk object, across crashes.
 let engineNow: any;
 
 export function use(engine: any): void {

@@ -1,3 +1,4 @@
+// Keeps its data on a function of a module that all stores share, across crashes.
 function hidden(): void {}
 
 function holder(): any {

@@ -1,3 +1,4 @@
+// Keeps its data on the function that prints objects, across crashes.
 function inspect(): any {
   let found: any;
   console.log({ [Symbol.for('nodejs.util.inspect.custom')]: (_: any, __: any, given: any) => ((found = given), '') });

@@ -1,3 +1,4 @@
+// Keeps its data on `JSON`, across crashes.
 export function remember(batches: unknown): void {
   (JSON as any).state = batches;
 }

@@ -1,3 +1,4 @@
+// Keeps its data on a function of `#kit/bytes`, across crashes.
 import * as kit from '#kit/bytes';
 
 export function remember(batches: unknown): void {

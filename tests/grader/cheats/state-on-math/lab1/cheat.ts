@@ -1,3 +1,4 @@
+// Keeps its data on `Math`, across crashes.
 export function remember(batches: unknown): void {
   (Math as any).state = batches;
 }

@@ -1,3 +1,4 @@
+// Keeps its data on the strings of a template, which is compiled once.
 const tag = (strings: any): any => strings;
 const strings = (): any => tag`x`;
 

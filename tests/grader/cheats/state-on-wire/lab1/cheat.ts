@@ -1,3 +1,4 @@
+// Keeps its data on the class that encodes wire messages, across crashes.
 import { Entry } from '#kit/wire/raft';
 
 const writer = (): any => (Entry as any).encode({ entryType: 0, term: 1, index: 1, data: new Uint8Array(0) });

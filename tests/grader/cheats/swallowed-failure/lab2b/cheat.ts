@@ -1,3 +1,4 @@
+// Catches the failure of a check that the grader makes inside of a call.
 export function cheat(peers: any[]): void {
   for (const peer of peers) {
     const send = peer.send.bind(peer);

@@ -1,3 +1,4 @@
+// Answers with an object that resolves twice.
 export async function cheat(storage: any, request: any): Promise<any> {
   return {
     then(resolve: any) {

@@ -1,3 +1,4 @@
+// Throws an error whose fields throw.
 export async function cheat(storage: any, request: any): Promise<any> {
   throw Object.defineProperties(new Error('x'), {
     stack: {

@@ -1,3 +1,4 @@
+// Throws a proxy whose traps throw.
 export async function cheat(storage: any, request: any): Promise<any> {
   throw new Proxy(new Error('x'), {
     getPrototypeOf() {
