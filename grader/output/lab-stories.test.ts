@@ -89,7 +89,7 @@ test('a story has the dropped reply and both copies of a request that is execute
         while (!isDone) await (node.send('server', { type: 'copy', value }), node.runtime.sleep(20));
       },
     }));
-    const stop = world.intercept(({ type }) => (type === 'ack' ? (stop(), 'drop') : undefined));
+    const stop: () => void = world.intercept(({ type }) => (type === 'ack' ? (stop(), 'drop') : undefined));
     await world.client().call(clerk, 'add', 7);
     check('Once', { what: 'the sum', expected: 7, found: await world.client().call(server, 'get') });
   });
