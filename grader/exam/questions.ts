@@ -19,7 +19,7 @@ export function nextStepQuestion(found: Case): NextStepQuestion {
   return {
     kind: 'next',
     part,
-    ask: `This is about your own code. ${scene.question} Which rule decides that, and what would go wrong without it?`,
+    ask: `${scene.question} Which rule decides that, and what would go wrong without it?`,
     story: scene.story,
     details: givensOf(scene),
     key: {
@@ -63,7 +63,9 @@ export function whyLineQuestion(found: Case, { listing }: Excerpt): WhyLineQuest
   return {
     kind: 'why',
     part,
-    ask: `Suppose that ${supposition(mutation)}. Describe a run that goes wrong, and the harm that it does.`,
+    ask:
+      `Suppose that ${supposition(mutation)}. Describe a run that goes wrong. ` +
+      'Which rule does the code break in that run, and what harm does that do?',
     code: listing,
     key: {
       ...keyOf(found),

@@ -6,11 +6,15 @@ import { renderCodeLine } from '#harness/story/html/render-clue';
 import { renderPaperSentences } from '#harness/story/html/render-paper';
 
 import { type Addressee, renderPage, withShortTexts } from './paper';
-import { type SheetContent, inSheetOrder, renderDetails, renderHeading } from './sheet';
+import { QUESTION_POINTS, type SheetContent, inSheetOrder, renderDetails, renderHeading } from './sheet';
 
 const INSTRUCTIONS =
-  'Tick what the student mentions; other words are fine. Each test below passes with the student’s code, and fails ' +
-  'with the change. Its command repeats the failing run.';
+  'Tick each part that the student says or writes; other words are fine. Give half of its points if it is ' +
+  'incomplete or needed a hint. Each test below passes with the student’s code, and fails with the change. Its ' +
+  'command repeats the failing run.';
+
+/** The points of the first part of an answer. The other parts share the rest of the question's points equally. */
+const FIRST_PART_POINTS = 4;
 
 /** @param commands for each question in the order of the sheet, the command that repeats its run */
 export function renderKey(addressee: Addressee, content: SheetContent, commands: readonly string[]): string {
@@ -18,19 +22,20 @@ export function renderKey(addressee: Addressee, content: SheetContent, commands:
   const body =
     shown.kind === 'none'
       ? `<h2>The sheet has no questions</h2><p class="notice">${sentence(shown.reason)}</p>`
-      : `<p>${INSTRUCTIONS}</p>${inSheetOrder(shown)
+      : `<div class="marking"><p>${INSTRUCTIONS}</p>\
+<b>Score: ______ of ${shown.questions.length * QUESTION_POINTS}</b></div>${inSheetOrder(shown)
           .map((question, i) => renderAnswer(question, i, commands[i]!))
           .join('')}`;
   return renderPage('key', addressee, 'TypeKV exam: the key', body);
 }
 
 function renderAnswer(question: ExamQuestion, index: number, command: string): string {
-  const { answer, mentions, place, property, rule, report, story, givens, run } = question.key;
+  const { answer, place, property, rule, report, story, givens, run } = question.key;
   const where = `${place.file}:${place.line}${place.function === '' ? '' : `, in ${place.function}`}`;
   const words = command.split(/ (?=--)/).map((part) => `<span>${escapeMarkup(part)}</span>`);
   const rows = [
     ['Answer', `<b>${sentence(answer)}</b>`],
-    ['Listen for', `<ul>${mentions.map((mention) => `<li>${sentence(mention)}</li>`).join('')}</ul>`],
+    ['Points', renderMarkingScheme(question)],
     ['The line', `${escapeMarkup(where)}${renderChange(run.change)}`],
     ['Found by', `The test “${sentence(rule)}”, in its check of <b>${sentence(property)}</b>.`],
     ...(report === undefined ? [] : [['Its message', escapeMarkup(report)]]),
@@ -42,6 +47,16 @@ function renderAnswer(question: ExamQuestion, index: number, command: string): s
   ];
   return `<section>${renderHeading(question, index)}\
 <dl>${rows.map(([label, value]) => `<dt>${label}</dt><dd>${value}</dd>`).join('')}</dl></section>`;
+}
+
+function renderMarkingScheme({ kind, key: { mentions } }: ExamQuestion): string {
+  // Many runs can show why a line is there, so the first mention of that question says which answers are right.
+  const parts = kind === 'why' ? mentions : ['The answer above.', ...mentions];
+  const share = (QUESTION_POINTS - FIRST_PART_POINTS) / (parts.length - 1);
+  const items = parts.map(
+    (part, i) => `<li><b>${i === 0 ? FIRST_PART_POINTS : share} points:</b> ${sentence(part)}</li>`,
+  );
+  return `<ul>${items.join('')}</ul>`;
 }
 
 function renderChange({ before, after }: LineChange): string {

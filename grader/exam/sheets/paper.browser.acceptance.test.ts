@@ -43,6 +43,16 @@ describeInBrowser('on paper', () => {
     expect(await page.evaluate(overflows)).toBe(0);
   });
 
+  test('each answer has a box of at least 40 mm, also on a page that is scaled down', async () => {
+    await page.goto('about:blank');
+    await page.setContent(paperDocument('Exam', [sheets[0]!]));
+    await page.emulateMedia({ media: 'print' });
+    const millimetres = `[...document.querySelectorAll('.answer')].map((box) =>
+      Math.round((box.getBoundingClientRect().height * 25.4) / 96))`;
+    const heights = await page.evaluate<number[]>(millimetres);
+    expect(heights.map((height) => Math.min(height, 40))).toEqual([40, 40, 40]);
+  });
+
   test('for two-sided printing, an empty page follows each key', async () => {
     await page.goto('about:blank');
     await page.setContent(paperDocument('Keys', [keys[1]!, keys[1]!], DUPLEX_NOTE));

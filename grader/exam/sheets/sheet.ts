@@ -17,8 +17,11 @@ const TITLES: Readonly<Record<ExamQuestion['kind'], string>> = {
 };
 
 const INSTRUCTIONS =
-  'You have ten minutes for three questions about your own code. Two or three sentences per answer are enough. ' +
-  'The code is shown without its comments.';
+  'These three questions are about your own code, which is shown without its comments. Answer every part of a ' +
+  'question, because each part has its own points. Three or four sentences per question are enough.';
+
+/** All questions have the same points, so that all sheets have the same highest score. */
+export const QUESTION_POINTS = 10;
 
 /** The questions in the order of the sheet. "Find the bug" has both a story and code, so it gets the second page. */
 export function inSheetOrder({ questions: [next, bug, why] }: ExamWithQuestions): readonly ExamQuestion[] {
@@ -27,7 +30,7 @@ export function inSheetOrder({ questions: [next, bug, why] }: ExamWithQuestions)
 
 /** @param index the position of the question on the sheet, from 0 */
 export function renderHeading({ kind, part }: ExamQuestion, index: number): string {
-  return `<h2>${index + 1}. ${TITLES[kind]} <small>${escapeMarkup(part)}</small></h2>`;
+  return `<h2>${index + 1}. ${TITLES[kind]} <small>${escapeMarkup(part)}, ${QUESTION_POINTS} points</small></h2>`;
 }
 
 /** A sheet without questions has two pages, too, so that each sheet of a class begins on its own piece of paper. */

@@ -37,11 +37,14 @@ section { display: flex; flex-direction: column; gap: 6px; }
 .details { padding-left: 10px; border-left: 2px solid var(--edge); }
 .details figcaption { color: var(--soft); font-size: 12px; }
 .details p { padding-left: 4ch; font: 11px/13.5px var(--mono); text-indent: -4ch; white-space: pre-wrap; }
-.answer { flex: 1 0 20mm; padding: 4px 10px; border: 1px dashed var(--edge); border-radius: var(--radius-box);
-  color: var(--soft); font-size: 12px; }
+/* Handwriting does not shrink with a page that is scaled down, so the box keeps its height on paper. */
+.answer { flex: 1 0 calc(40mm / var(--zoom, 1)); padding: 4px 10px; border: 1px dashed var(--edge);
+  border-radius: var(--radius-box); color: var(--soft); font-size: 12px; }
 .notice { font-size: 16px; }
 
 .key .content { font-size: 12px; }
+.marking { display: flex; align-items: end; gap: 24px; }
+.marking b { flex: none; font-size: 15px; }
 .key section + section { padding-top: 8px; border-top: 1px solid var(--edge); }
 .key dl { display: grid; grid-template-columns: 76px minmax(0, 1fr); gap: 4px 10px; }
 .key dt { color: var(--soft); }
@@ -58,7 +61,8 @@ section { display: flex; flex-direction: column; gap: 6px; }
   html:not(.measured) .leaf { width: auto; margin-inline: 6px; padding: 12px; }
   html:not(.measured) .page { width: auto; height: auto; contain: none; }
   html:not(.measured) .content { font-size: 15px; zoom: 1; }
-  html:not(.measured) header { flex-wrap: wrap; gap: 2px 16px; }
+  html:not(.measured) .answer { flex-basis: 40mm; }
+  html:not(.measured) :is(header, .marking) { flex-wrap: wrap; gap: 2px 16px; }
   html:not(.measured) .key dl { grid-template-columns: minmax(0, 1fr); }
 }
 @media print {
