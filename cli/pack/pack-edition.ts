@@ -164,9 +164,7 @@ function packageFile({ guided = false, course = EDITION }: PackOptions): string 
     ...kept,
     ...(guided && { guided }),
     ...(course.hasOnlyOwnLabs && { onlyOwnLabs: true }),
-    ...(!course.hasGuesses && { guesses: false }),
-    ...(course.help !== 'full' && { help: course.help }),
-    ...(!course.hasAlgorithmHints && { algorithmHints: false }),
+    ...course.helpSettings,
   };
   const packed = {
     ...file,

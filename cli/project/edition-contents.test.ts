@@ -16,6 +16,12 @@ test('an update names each test, reference and setting that the new edition lack
   expect(describeLosses(less, full)).toEqual([]);
 });
 
+test('an update says that an edition has lost its AGENTS.md, and nothing if it has gained one', () => {
+  const withFile = { ...full, agentsFile: true };
+  expect(describeLosses(withFile, full).slice(1, -1)).toEqual([expect.stringContaining('AGENTS.md')]);
+  expect(describeLosses(full, withFile)).toEqual([]);
+});
+
 test('the edition of a project is the recorded one, or else the installed one', () => {
   const project = mkdtempSync(join(tmpdir(), 'typekv-test-'));
   const installed = join(project, 'node_modules', 'typekv');

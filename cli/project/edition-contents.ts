@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { readEdition } from '#grader/catalogue/course';
+import { type HelpSettings, readEdition } from '#grader/catalogue/course';
 import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
 import { EXTRA_TESTS_FOLDER, type ExtraTestFiles } from '#grader/catalogue/tests-of-edition';
 import { UsageError } from '#grader/usage-error';
@@ -13,7 +13,8 @@ import { OWN_FOLDER } from './saved-base';
 
 const RECORD = `${OWN_FOLDER}/edition.json`;
 
-export interface EditionContents {
+/** A setting for help is missing if it has its default. Only `guesses` is always recorded, as `hasGuesses`. */
+export interface EditionContents extends Omit<HelpSettings, 'guesses'> {
   /** The ids of the instructor's tests. */
   readonly tests: readonly string[];
   /** The names of the instructor's own labs; `undefined` if there are none. */
@@ -21,24 +22,20 @@ export interface EditionContents {
   /** The folders of the parts whose reference it has. */
   readonly reference: readonly string[];
   readonly hasGuesses: boolean;
-  /** `undefined` with full help. */
-  readonly help?: 'symptom-first' | undefined;
-  /** `undefined` if it has them. */
-  readonly algorithmHints?: false | undefined;
   /** `undefined` if the course uses TypeKV's parts. */
   readonly onlyOwnLabs?: boolean | undefined;
 }
 
 /** @param root the folder of a TypeKV */
 export function contentsOf(root: string): EditionContents {
-  const { files, folders, hasGuesses, help, hasAlgorithmHints, hasOnlyOwnLabs } = readEdition(root);
+  const { files, folders, helpSettings, hasOnlyOwnLabs } = readEdition(root);
+  const { guesses: hasGuesses = true, ...otherSettings } = helpSettings;
   return {
     tests: files === undefined ? [] : testsIn(files),
     labs: files?.labs?.map(({ name }) => name),
     reference: folders.filter((folder) => existsSync(join(root, 'reference', folder))),
     hasGuesses,
-    help: help === 'full' ? undefined : help,
-    algorithmHints: hasAlgorithmHints ? undefined : false,
+    ...otherSettings,
     onlyOwnLabs: hasOnlyOwnLabs || undefined,
   };
 }
@@ -90,6 +87,9 @@ export function describeLosses(before: EditionContents, now: EditionContents): r
     before.algorithmHints === false &&
       now.algorithmHints !== false &&
       'Its hints give the algorithms, which your instructor had left out.',
+    before.agentsFile === true &&
+      now.agentsFile !== true &&
+      'It lacks the AGENTS.md that your instructor had added. Your copy was not changed.',
   ].filter((line) => line !== false);
   if (losses.length === 0) return [];
   return [

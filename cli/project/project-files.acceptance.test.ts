@@ -21,6 +21,10 @@ test('a project has the versions of TypeKV of what both need, so npm installs it
   });
 });
 
+test('a project has no AGENTS.md unless the course asks for one', async () => {
+  expect((await projectFiles('my-kv', 'file:.typekv/typekv.tgz')).has('AGENTS.md')).toBe(false);
+});
+
 test("the compiler leaves a student's JavaScript files alone, although it checks ours", async () => {
   const files = await projectFiles('my-kv', 'file:.typekv/typekv.tgz');
   expect(JSON.parse(files.get('tsconfig.json')!)).not.toHaveProperty('compilerOptions.checkJs');

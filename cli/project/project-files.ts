@@ -24,6 +24,9 @@ export const COPIED: Readonly<Record<string, string>> = {
   'labs/lab2b/partition.test.ts': 'docs/examples/partition.test.ts',
 };
 
+/** It is not named `AGENTS.md`, because an assistant would then follow it in a checkout of TypeKV, too. */
+const AGENTS_TEMPLATE = 'cli/project/template/for-assistants.md';
+
 const CONTAINER = '.devcontainer/devcontainer.json';
 
 interface PackageFile {
@@ -49,6 +52,7 @@ export async function projectFiles(
   return new Map([
     ...given.filter(([path]) => !isOfUnusedPart(path)),
     ...(EDITION.hasOnlyOwnLabs ? filesForOwnLabs() : []),
+    ...(EDITION.hasAgentsFile ? [['AGENTS.md', readProjectFile(AGENTS_TEMPLATE)] as const] : []),
     ['package.json', json(packageFile(name, dependency))],
     ['pnpm-workspace.yaml', PNPM_SETTINGS],
     ['tsconfig.json', json(compilerSettings())],

@@ -15,8 +15,30 @@ import { type CoursePart, PRODUCTION, courseParts, mistakeIn, readPage } from '.
 import type { OwnLabSource } from './own-labs';
 import { EXTRA_TESTS_FILE, EXTRA_TESTS_FOLDER, type ExtraTestFiles, readExtraTests } from './tests-of-edition';
 
+/**
+ * The settings for help. They go as one value from the course file into an edition and into the jobs of `class`. The
+ * names of the fields are stored: under `typekv` in an edition's `package.json`, and in the options of `class.json`.
+ */
+export interface HelpSettings {
+  /** Whether a failing grade may guess the faulty line. Default: true. */
+  readonly guesses?: boolean | undefined;
+  /** Default: `full`. */
+  readonly help?: HelpLevel | undefined;
+  /** Whether students get the hints that give an algorithm, of the pages and of the doc comments. Default: true. */
+  readonly algorithmHints?: boolean | undefined;
+  /** Whether projects get an `AGENTS.md`, which asks coding assistants not to write the solution. Default: false. */
+  readonly agentsFile?: boolean | undefined;
+}
+
+/** The settings for help that change what a grade prints. Each is present only if it differs from its default. */
+interface GradeSettings {
+  readonly guesses?: false;
+  readonly help?: 'symptom-first';
+  readonly algorithmHints?: false;
+}
+
 /** What an instructor, or a student with `--file`, has added to TypeKV or changed in it. */
-export interface CourseData {
+export interface CourseData extends HelpSettings {
   /** The extra tests, with the pages and the stubs of the own labs. This is all that a worker needs. */
   readonly files?: ExtraTestFiles | undefined;
   /** The own labs that the course file names, if the command has read one. */
@@ -25,24 +47,22 @@ export interface CourseData {
   readonly references?: string | undefined;
   /** The options of `grade` with which the reader of the output finds the extra tests. A project needs none. */
   readonly findOptions?: readonly string[] | undefined;
-  /** Whether a failing grade may guess the faulty line. Default: true. */
-  readonly hasGuesses?: boolean | undefined;
-  /** Default: `full`. */
-  readonly help?: HelpLevel | undefined;
-  /** Whether students get the hints that give an algorithm, of the pages and of the doc comments. Default: true. */
-  readonly hasAlgorithmHints?: boolean | undefined;
   /** Whether the course uses none of TypeKV's parts. Default: false. */
   readonly hasOnlyOwnLabs?: boolean | undefined;
 }
 
 /** The parts, the extra tests and the settings of a course. A command builds it once, and it never changes. */
-export class Course implements CourseData {
+export class Course {
   readonly files: CourseData['files'];
   readonly sources: CourseData['sources'];
   readonly findOptions: CourseData['findOptions'];
   readonly hasGuesses: boolean;
   readonly help: HelpLevel;
   readonly hasAlgorithmHints: boolean;
+  readonly hasAgentsFile: boolean;
+  readonly gradeSettings: GradeSettings;
+  /** All settings for help that differ from their defaults. */
+  readonly helpSettings: HelpSettings;
   readonly hasOnlyOwnLabs: boolean;
   /** TypeKV's parts in their order, and then the own labs. */
   readonly parts: readonly CoursePart[];
@@ -61,11 +81,18 @@ export class Course implements CourseData {
   readonly commandOptions: readonly string[];
 
   constructor(private readonly data: CourseData = {}) {
-    const { files, sources, findOptions, hasGuesses = true, hasOnlyOwnLabs = false } = data;
+    const { files, sources, findOptions, guesses = true, hasOnlyOwnLabs = false } = data;
     [this.files, this.sources, this.findOptions] = [files, sources, findOptions];
-    [this.hasGuesses, this.hasOnlyOwnLabs] = [hasGuesses, hasOnlyOwnLabs];
+    [this.hasGuesses, this.hasOnlyOwnLabs] = [guesses, hasOnlyOwnLabs];
     this.help = data.help === 'symptom-first' ? data.help : 'full';
-    this.hasAlgorithmHints = data.hasAlgorithmHints ?? true;
+    this.hasAlgorithmHints = data.algorithmHints ?? true;
+    this.hasAgentsFile = data.agentsFile ?? false;
+    this.gradeSettings = {
+      ...(!this.hasGuesses && { guesses: false }),
+      ...(this.help !== 'full' && { help: this.help }),
+      ...(!this.hasAlgorithmHints && { algorithmHints: false }),
+    };
+    this.helpSettings = { ...this.gradeSettings, ...(this.hasAgentsFile && { agentsFile: true }) };
     this.parts = Object.freeze(courseParts(files?.labs, sources, data.references));
     this.suites = [...this.parts, PRODUCTION];
     this.folders = foldersOf(this.parts);
@@ -136,17 +163,9 @@ function foldersOf(parts: readonly CoursePart[]): readonly string[] {
 export function readEdition(root: string): Course {
   const file = join(root, 'package.json');
   const manifest = existsSync(file) ? decodeText(readFileSync(file)) : '{}';
-  const { typekv } = JSON.parse(manifest) as {
-    typekv?: { guesses?: boolean; help?: HelpLevel; algorithmHints?: boolean; onlyOwnLabs?: boolean };
-  };
+  const { typekv } = JSON.parse(manifest) as { typekv?: HelpSettings & { onlyOwnLabs?: boolean } };
   const files = readExtraTests(join(root, EXTRA_TESTS_FOLDER, EXTRA_TESTS_FILE));
-  return new Course({
-    files,
-    hasGuesses: typekv?.guesses,
-    help: typekv?.help,
-    hasAlgorithmHints: typekv?.algorithmHints,
-    hasOnlyOwnLabs: typekv?.onlyOwnLabs,
-  });
+  return new Course({ ...typekv, files, hasOnlyOwnLabs: typekv?.onlyOwnLabs });
 }
 
 /** The course of a command without `--course` and `--file`. In a checkout, it has only TypeKV's parts and tests. */

@@ -30,7 +30,7 @@ async function grade(course = EDITION): Promise<TestRun> {
 test('the guess names the function with the wrong comparison, and changes nothing else', async () => {
   const guessed = await grade();
   expect(guessed.guess).toMatchObject({ kind: 'guess', place: { function: 'scan' } });
-  const plain = await grade(EDITION.with({ hasGuesses: false }));
+  const plain = await grade(EDITION.with({ guesses: false }));
   expect(plain.guess).toBeUndefined();
   expect([guessed.summary(), guessed.smallestFailure]).toEqual([plain.summary(), plain.smallestFailure]);
 });

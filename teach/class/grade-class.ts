@@ -106,9 +106,7 @@ class ClassGrading {
       parts: graded.map(({ name }) => name),
       assumed: [...selection.assumed],
       ...seeds,
-      ...(!selection.course.hasGuesses && { guesses: false }),
-      ...(selection.course.help !== 'full' && { help: selection.course.help }),
-      ...(!selection.course.hasAlgorithmHints && { algorithmHints: false }),
+      ...selection.course.gradeSettings,
     };
     const assumed = assumedFiles(selection);
     this.assumedFiles = assumed.size === 0 ? undefined : encodeFiles(assumed);

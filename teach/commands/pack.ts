@@ -18,7 +18,7 @@ import { describeOwnFiles } from '#teach/pack/describe-own-files';
 import { assignsOnlyOwnLabs, checkOnlyOwnLabs } from '#teach/pack/only-own-labs';
 import { openPartWarnings } from '#teach/pack/open-parts';
 import { askWitness } from '#teach/own-tests/ask-witness';
-import { courseToGrade, hasDefaultHelp, publicCourse } from '#teach/own-tests/own-tests';
+import { courseToGrade, publicCourse } from '#teach/own-tests/own-tests';
 
 interface PackFlags extends CourseFlags {
   readonly out: string;
@@ -72,11 +72,12 @@ async function pack(flags: PackFlags): Promise<ExitCode> {
   const witness = await askWitness(allOwnTests(flags), flags, NO_VERDICT);
   await packEdition(out, { reference, course: witness.marking(packed), guided });
   if (tests !== undefined) for (const line of describeOwnFiles(course!, tests, reference)) print(line);
-  else if (course !== undefined && hasDefaultHelp(packed))
+  else if (course !== undefined && Object.keys(packed.helpSettings).length === 0)
     print(`${course} lists no public tests, so the edition has nothing of it.`);
   if (!packed.hasGuesses) print('The grades of this edition make no guesses.');
   if (packed.help === 'symptom-first') print('The failures of this edition show the symptom first.');
   if (!packed.hasAlgorithmHints) print('This edition lacks the hints that give an algorithm.');
+  if (packed.hasAgentsFile) print('Projects of this edition get an AGENTS.md for coding assistants.');
   const solutions = !withoutSolutions
     ? 'with the reference'
     : revealed.size === 0

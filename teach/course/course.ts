@@ -1,5 +1,5 @@
 /** An assignment of the course file, as `readAssignment` returns it. `docs/course-file.md` describes the keys. */
-import type { HelpLevel } from '#harness/report/report-data';
+import type { HelpSettings } from '#grader/catalogue/course';
 import type { OwnLabSource } from '#grader/catalogue/own-labs';
 
 /** Where something is written, for messages: `course.yml:12`. */
@@ -10,11 +10,8 @@ export interface Assignment {
   readonly place: Place;
   /** The IANA name of the time zone of all times without an offset. */
   readonly zone: string;
-  /** Whether a failing grade may guess the faulty line. It is the same for all assignments of a file. */
-  readonly hasGuesses: boolean;
-  /** These two are the same for all assignments of a file, too. */
-  readonly help: HelpLevel;
-  readonly hasAlgorithmHints: boolean;
+  /** They are the same for all assignments of a file. */
+  readonly helpSettings: HelpSettings;
   /** The late time that a student can spend in the term. It is the same for all assignments of a file. */
   readonly lateBudget?: LateBudget;
   /** The students who have left the course. They are the same for all assignments of a file. */

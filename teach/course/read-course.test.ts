@@ -3,6 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
+import { Course } from '#grader/catalogue/course';
+
 import { partsToGrade } from './course-options';
 import { parseCourse, readCourse } from './read-course';
 import { DUE, assignmentWith } from './testing/sample-assignment';
@@ -41,25 +43,31 @@ test('unknown parts, overlapping parts and abbreviations of time zones are refus
   expect(() => parseCourse('timezone: EST', 'course.yml')).toThrow("course.yml:1: timezone: unknown time zone 'EST'");
 });
 
+function courseWithLine(line: string): Course {
+  const [first] = parseCourse(`timezone: UTC\n${line}\nassignments: { a: { parts: lab1 } }`, 'course.yml');
+  return new Course(first!.helpSettings);
+}
+
 test('help is full unless the course file chooses the symptom first', () => {
-  const help = (line: string): string =>
-    parseCourse(`timezone: UTC\n${line}\nassignments: { a: { parts: lab1 } }`, 'course.yml')[0]!.help;
+  const help = (line: string): string => courseWithLine(line).help;
   expect(['', 'help: full', 'help: symptom-first'].map(help)).toEqual(['full', 'full', 'symptom-first']);
   expect(() => help('help: none')).toThrow("course.yml:2: help: unknown value 'none'");
 });
 
-test('hints give algorithms unless the course file switches that off', () => {
-  const has = (line: string): boolean =>
-    parseCourse(`timezone: UTC\n${line}\nassignments: { a: { parts: lab1 } }`, 'course.yml')[0]!.hasAlgorithmHints;
-  expect(['', 'algorithm-hints: true', 'algorithm-hints: false'].map(has)).toEqual([true, true, false]);
-  expect(() => has('algorithm-hints: few')).toThrow("course.yml:2: algorithm-hints: unknown value 'few'");
+test.each([
+  ['algorithm-hints', 'hasAlgorithmHints', true],
+  ['guesses', 'hasGuesses', true],
+  ['agents-file', 'hasAgentsFile', false],
+] as const)('%s sets %s, which is %s by default', (key, field, byDefault) => {
+  const has = (line: string): boolean => courseWithLine(line)[field];
+  expect(['', `${key}: true`, `${key}: false`].map(has)).toEqual([byDefault, true, false]);
+  expect(() => has(`${key}: few`)).toThrow(`course.yml:2: ${key}: unknown value 'few'`);
 });
 
-test('guesses are on unless the course file switches them off', () => {
-  const hasGuesses = (line: string): boolean =>
-    parseCourse(`timezone: UTC\n${line}\nassignments: { a: { parts: lab1 } }`, 'course.yml')[0]!.hasGuesses;
-  expect(['', 'guesses: true', 'guesses: false'].map(hasGuesses)).toEqual([true, true, false]);
-  expect(() => hasGuesses('guesses: never')).toThrow("course.yml:2: guesses: unknown value 'never'");
+test('an edition stores the settings that differ from the default, and a grade gets only those that change it', () => {
+  const course = courseWithLine('guesses: false\nhelp: full\nalgorithm-hints: true\nagents-file: true');
+  expect(course.helpSettings).toStrictEqual({ guesses: false, agentsFile: true });
+  expect(course.gradeSettings).toStrictEqual({ guesses: false });
 });
 
 test('a late budget that no assignment can use is refused', () => {

@@ -4,10 +4,10 @@ import { dirname, resolve } from 'node:path';
 
 import { IANAZone } from 'luxon';
 
-import { Course } from '#grader/catalogue/course';
+import { Course, type HelpSettings } from '#grader/catalogue/course';
 import type { OwnLabSource } from '#grader/catalogue/own-labs';
 import { UsageError } from '#grader/usage-error';
-import { HELP_LEVELS, type HelpLevel } from '#harness/report/report-data';
+import { HELP_LEVELS } from '#harness/report/report-data';
 import { readUserText } from '#grader/user-text';
 import { isBelow } from '#server/system/paths';
 
@@ -21,9 +21,7 @@ import { endOf, instantsOf, plusDays, timeText } from './times';
 
 interface CourseFile {
   readonly zone: string;
-  readonly hasGuesses: boolean;
-  readonly help: HelpLevel;
-  readonly hasAlgorithmHints: boolean;
+  readonly helpSettings: HelpSettings;
   readonly lateBudget?: LateBudget;
   readonly withdrawn: readonly NamedStudent[];
   readonly labs: readonly OwnLabSource[];
@@ -53,32 +51,41 @@ function assignmentsOf(root: Setting, file: string): readonly Assignment[] {
     'guesses',
     'help',
     'algorithm-hints',
+    'agents-file',
     'late-budget',
     'students',
     'labs',
     'assignments',
   ]);
-  const { timezone, guesses, assignments } = fields;
+  const { timezone, assignments } = fields;
   const zone = timezone?.text() ?? root.refuse("timezone is missing. Add a line such as 'timezone: Europe/Berlin'.");
   // Abbreviations are refused, because they have several meanings or ignore daylight saving time.
   if (!IANAZone.isValidZone(zone) || !(zone.includes('/') || zone === 'UTC'))
     timezone!.refuse(`unknown time zone '${zone}'. Use a name such as Europe/Berlin, America/New_York or UTC.`);
   const entries = assignments?.entries() ?? [];
   if (entries.length === 0) root.refuse('it has no assignments. Add one below the key assignments.');
-  const hasGuesses = guesses?.oneOf(['true', 'false']) !== 'false';
-  const help = fields.help?.oneOf(HELP_LEVELS) ?? 'full';
-  const hasAlgorithmHints = fields['algorithm-hints']?.oneOf(['true', 'false']) !== 'false';
+  const helpSettings = {
+    guesses: isOn(fields.guesses),
+    help: fields.help?.oneOf(HELP_LEVELS),
+    algorithmHints: isOn(fields['algorithm-hints']),
+    agentsFile: isOn(fields['agents-file']),
+  };
   const students = fields.students?.entries().map(termStudentOf) ?? [];
   const budgets = students.flatMap(({ id, place, budget }) => (budget === undefined ? [] : [{ id, place, budget }]));
   const lateBudget = budgetOf(fields['late-budget'], budgets);
   const withdrawn = students.filter(({ isWithdrawn }) => isWithdrawn).map(({ id, place }) => ({ id, place }));
   const folder = dirname(resolve(file));
   const labs = readLabList(fields.labs, folder);
-  const course = { zone, hasGuesses, help, hasAlgorithmHints, lateBudget, withdrawn, labs, folder };
+  const course = { zone, helpSettings, lateBudget, withdrawn, labs, folder };
   const all = entries.map((entry) => assignmentOf(entry, course));
   if (all.every(({ late }) => late.budget === undefined))
     fields['late-budget']?.refuse("no assignment can use it. Add 'late: { penalty: 10%, last-day: 3 }' to one.");
   return all;
+}
+
+/** `undefined` if the file lacks the key, so that its default applies. */
+function isOn(setting: Setting | undefined): boolean | undefined {
+  return setting && setting.oneOf(['true', 'false']) === 'true';
 }
 
 /** An entry of `students` at the top level. */
@@ -105,18 +112,8 @@ const KEYS = [
 
 function assignmentOf(setting: Setting, course: CourseFile): Assignment {
   const fields = setting.fields(KEYS);
-  const { zone, hasGuesses, help, hasAlgorithmHints, lateBudget, withdrawn, labs } = course;
-  const common = {
-    name: setting.key,
-    place: setting.place,
-    zone,
-    hasGuesses,
-    help,
-    hasAlgorithmHints,
-    lateBudget,
-    withdrawn,
-    labs,
-  };
+  const { zone, helpSettings, lateBudget, withdrawn, labs } = course;
+  const common = { name: setting.key, place: setting.place, zone, helpSettings, lateBudget, withdrawn, labs };
   if (fields.parts === undefined && fields['out-of'] !== undefined) return { ...common, ...examOf(setting) };
   const parts = partsOf(fields.parts ?? setting.refuse(NEEDS_PARTS), new Course({ sources: labs }));
   (fields['out-of'] ?? fields.reason)?.refuse('this key is only for an assignment without parts, such as an exam.');

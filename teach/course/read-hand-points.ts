@@ -24,9 +24,7 @@ function handPointsOf({ score, add, reason }: HandFields, commonReason?: Setting
   };
 }
 
-export function examOf(
-  setting: Setting,
-): Omit<Assignment, 'name' | 'place' | 'zone' | 'hasGuesses' | 'help' | 'hasAlgorithmHints'> {
+export function examOf(setting: Setting): Omit<Assignment, 'name' | 'place' | 'zone' | 'helpSettings'> {
   const fields = setting.fields(['out-of', 'reason', 'students']);
   const outOf = scoreIn(fields['out-of']!);
   const students = (fields.students?.entries() ?? []).map((entry): StudentSettings => {

@@ -80,6 +80,16 @@ test('the example test of a new project is no work of the student', async () => 
   expect(outcome(await folder.handIn({ ...fresh, ...lab1('kv/labs/lab1 - Copy', 'new') }))).toBe('ambiguous');
 });
 
+test('the AGENTS.md of a project is not graded, and is no work of the student', async () => {
+  const agentsFile = readFileSync(join(PROJECT_ROOT, 'cli', 'project', 'template', 'for-assistants.md'));
+  const { notes, account } = await folder.handIn({ ...project('kv', 'stubs'), 'kv/AGENTS.md': agentsFile });
+  expect(notes).toEqual(['The files of lab1 are untouched stubs.']);
+  expect(account.filter(({ use }) => use !== 'ignored').map(({ path }) => path)).toEqual([
+    `kv/labs/lab1/${API}`,
+    `kv/labs/lab1/${STORAGE}`,
+  ]);
+});
+
 test('a renamed copy of a file is named in a note, and can be chosen', async () => {
   const version = (name: string): string => `${work(name)}export function rawGet() {}`;
   const files = {

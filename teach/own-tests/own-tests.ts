@@ -31,9 +31,9 @@ export function publicCourse(flags: CourseFlags): Course {
  */
 export function courseToTry(file: string): Course {
   const course = loadableCourse(file, readAssignments({ course: file })[0]!.labs ?? []);
-  if (course.files === undefined && course.ownParts.length === 0 && hasDefaultHelp(course))
+  if (course.files === undefined && course.ownParts.length === 0 && Object.keys(course.gradeSettings).length === 0)
     throw new UsageError(
-      `--course ${file}: it lists no tests or labs, and does not limit the help. ` +
+      `--course ${file}: it lists no tests or labs, and does not limit the help of a grade. ` +
         'This command uses nothing else of a course file.',
     );
   return course.with({ findOptions: ['--course', file] });
@@ -54,14 +54,9 @@ function loadableCourse(file: string, sources: readonly OwnLabSource[]): Course 
   }
 }
 
-export function hasDefaultHelp({ hasGuesses, help, hasAlgorithmHints }: Course): boolean {
-  return hasGuesses && help === 'full' && hasAlgorithmHints;
-}
-
 function courseWith(flags: CourseFlags, files: ExtraTestFiles | undefined): Course {
   const [first] = readAssignments(flags);
-  const { labs: sources, hasGuesses, help, hasAlgorithmHints } = first ?? {};
-  return new Course({ files, sources, hasGuesses, help, hasAlgorithmHints });
+  return new Course({ ...first?.helpSettings, files, sources: first?.labs });
 }
 
 /**

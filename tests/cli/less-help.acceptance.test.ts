@@ -1,4 +1,4 @@
-/** Packs an edition with the symptom first and without algorithms, unpacks it, and uses it as a student does. */
+/** Packs an edition with the symptom first, without algorithms and with AGENTS.md, and uses it as a student does. */
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,16 +19,17 @@ const project = user.folder('my-kv');
 const home = join(project.path, 'node_modules', 'typekv');
 const TYPEKV = 'node node_modules/typekv/typekv';
 const OF_OWN_LAB = 'Take the number from the request and return its successor';
+let outputOfPack: string;
 
 beforeAll(async () => {
   const course = sampleLab();
   const hint = `<details class="algorithm">\n<summary>Hint</summary>\n\n${OF_OWN_LAB}\n\n</details>\n`;
   writeCourse(join(user.path, 'course'), {
     ...course,
-    'course.yml': `help: symptom-first\nalgorithm-hints: false\n${course['course.yml']!}`,
+    'course.yml': `help: symptom-first\nalgorithm-hints: false\nagents-file: true\n${course['course.yml']!}`,
     'add-one/lab.md': `${course['add-one/lab.md']!}\n${hint}`,
   });
-  await user.output(`${TYPEKV_OF_CHECKOUT} pack --course course/course.yml --out typekv.tgz`);
+  outputOfPack = await user.output(`${TYPEKV_OF_CHECKOUT} pack --course course/course.yml --out typekv.tgz`);
   await project.folder('node_modules').folder('typekv').output('tar xzf ../../../typekv.tgz --strip-components=1');
   symlinkSync(join(PROJECT_ROOT, 'node_modules'), join(user.path, 'node_modules'));
 });
@@ -77,6 +78,26 @@ test('a failure names the wrong call only on request, and the hints that follow 
   expect(await run('next --more')).toMatch(/^Hint 1 of 3:\n.*rawScan/m);
   expect(await run('next --more')).toMatch(/^Hint 2 of 3:\n[^]*\?$/m);
   expect(await run('next --more')).toMatch(/^Hint 3 of 3:\n[^]*This is the last hint/m);
+});
+
+test("init writes AGENTS.md, and update adds it and refreshes it, but keeps a student's own", async () => {
+  expect(outputOfPack).toContain('Projects of this edition get an AGENTS.md');
+  await project.output(`${TYPEKV} init assisted --no-install`);
+  const assisted = project.folder('assisted');
+  const given = assisted.read('AGENTS.md');
+  expect(given).toContain('npx typekv next');
+  const base = JSON.parse(assisted.read('.typekv/given-files.json')) as object;
+  const update = async (earlier: string | undefined, own: string | undefined): Promise<string> => {
+    assisted.write('.typekv/given-files.json', JSON.stringify({ ...base, 'AGENTS.md': earlier }));
+    if (own === undefined) rmSync(join(assisted.path, 'AGENTS.md'));
+    else assisted.write('AGENTS.md', own);
+    await assisted.output('node ../node_modules/typekv/typekv update --no-install');
+    return assisted.read('AGENTS.md');
+  };
+  expect(await update(undefined, undefined)).toBe(given);
+  expect(await update('Earlier.\n', 'Earlier.\n')).toBe(given);
+  expect(await update('Earlier.\n', 'Changed.\n')).toBe('Changed.\n');
+  expect(await update(undefined, 'My own.\n')).toBe('My own.\n');
 });
 
 test('guided stubs are refused', async () => {

@@ -74,23 +74,12 @@ async function examine(job: JobSettings, examOptions: ExamOptions): Promise<Exam
 }
 
 function selectTests({ options, only, courseOptions: findOptions }: JobSettings): Selection {
-  const {
-    parts,
-    assumed,
-    seeds,
-    seedBase,
-    test,
-    guesses: hasGuesses,
-    help,
-    algorithmHints: hasAlgorithmHints,
-  } = options;
+  const { parts, assumed, seeds, seedBase, test, ...gradeSettings } = options;
   const course = new Course({
+    ...gradeSettings,
     files: readExtraTests(EXTRA_TESTS_FILE),
     references: resolve('reference'),
     findOptions,
-    hasGuesses,
-    help,
-    hasAlgorithmHints,
   });
   const assume = assumed.join(',');
   const selection = select({ parts, assume, test: only?.test ?? test, seeds: seeds ?? undefined, seedBase }, course);
