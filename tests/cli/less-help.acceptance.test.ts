@@ -80,24 +80,17 @@ test('a failure names the wrong call only on request, and the hints that follow 
   expect(await run('next --more')).toMatch(/^Hint 3 of 3:\n[^]*This is the last hint/m);
 });
 
-test("init writes AGENTS.md, and update adds it and refreshes it, but keeps a student's own", async () => {
+test('init writes AGENTS.md, and update adds it to a project of an edition without it', async () => {
   expect(outputOfPack).toContain('Projects of this edition get an AGENTS.md');
   await project.output(`${TYPEKV} init assisted --no-install`);
   const assisted = project.folder('assisted');
   const given = assisted.read('AGENTS.md');
   expect(given).toContain('npx typekv next');
   const base = JSON.parse(assisted.read('.typekv/given-files.json')) as object;
-  const update = async (earlier: string | undefined, own: string | undefined): Promise<string> => {
-    assisted.write('.typekv/given-files.json', JSON.stringify({ ...base, 'AGENTS.md': earlier }));
-    if (own === undefined) rmSync(join(assisted.path, 'AGENTS.md'));
-    else assisted.write('AGENTS.md', own);
-    await assisted.output('node ../node_modules/typekv/typekv update --no-install');
-    return assisted.read('AGENTS.md');
-  };
-  expect(await update(undefined, undefined)).toBe(given);
-  expect(await update('Earlier.\n', 'Earlier.\n')).toBe(given);
-  expect(await update('Earlier.\n', 'Changed.\n')).toBe('Changed.\n');
-  expect(await update(undefined, 'My own.\n')).toBe('My own.\n');
+  assisted.write('.typekv/given-files.json', JSON.stringify({ ...base, 'AGENTS.md': undefined }));
+  rmSync(join(assisted.path, 'AGENTS.md'));
+  await assisted.output('node ../node_modules/typekv/typekv update --no-install');
+  expect(assisted.read('AGENTS.md')).toBe(given);
 });
 
 test('guided stubs are refused', async () => {

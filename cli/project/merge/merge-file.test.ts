@@ -136,3 +136,12 @@ test('a file that the student has not changed is updated, a deleted file stays d
     conflicts: [{ now: 'new' }],
   });
 });
+
+test("a newer AGENTS.md replaces the given one, but not a student's own, changed or deleted one", () => {
+  const merged = (base: string | undefined, own: string | undefined): string | undefined =>
+    mergeFile('AGENTS.md', { base, own, given: 'Newer.\n' }).text;
+  expect(merged('Earlier.\n', 'Earlier.\n')).toBe('Newer.\n');
+  expect(merged(undefined, 'My own.\n')).toBe('My own.\n');
+  expect(merged('Earlier.\n', 'Changed.\n')).toBe('Changed.\n');
+  expect(merged('Earlier.\n', undefined)).toBeUndefined();
+});
