@@ -15,7 +15,7 @@ interface BenchFlags {
 
 export function define(command: Command): Action {
   command
-    .addOption(new Option('--only <name>', 'only these figures').choices(['engines']))
+    .addOption(new Option('--only <name>', 'only these measurements').choices(['engines']))
     .addOption(benchedSolutionOption());
   return bench;
 }

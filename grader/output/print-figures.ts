@@ -10,7 +10,7 @@ export function printFigures({ parts }: GradeResults, columns: number): string[]
     const figures = compareFigures(tests);
     if (figures.length === 0) return [];
     const rows = [
-      [`figures of ${part} (less is better)`, 'yours', 'reference'],
+      [`measurements of ${part} (less is better)`, 'yours', 'reference'],
       ...figures.map(({ name, value, reference }) => [`  ${name}`, printFigure(value), printFigure(reference)]),
     ];
     const width = Math.min(Math.max(...rows.map(([name]) => name!.length)), Math.max(10, columns - 2 * NUMBER_COLUMNS));

@@ -73,7 +73,7 @@ export interface TestResult {
   readonly gate?: true;
   /** The ids of the failed gates that withhold the points of this test. Present only if the test itself passed. */
   readonly withheldBy?: readonly string[];
-  /** The mean of each figure over the seeds. Present only if the test measures figures, and passed. */
+  /** The mean of each measurement over the seeds. Present only if the test takes measurements, and passed. */
   readonly figures?: FigureValues;
   /** The coverage points that were reached. Present only for a suite that has no score. */
   readonly coverage?: Coverage;

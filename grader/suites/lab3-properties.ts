@@ -4,12 +4,14 @@ export const LAB3 = {
   'campaigns of members': explainedAt('lab3a#elections-after-a-change', {
     topic: 'members',
     harm:
-      'A node must campaign only as a member, and among the current members. With outdated ones, its majority need ' +
-      'not overlap the real one, and a term can have two leaders.',
+      'Only a member may campaign, and it must ask the current members. A majority of outdated members need not ' +
+      'overlap the real majority, so a term can have two leaders.',
   }),
   'commit through a removal': explainedAt('lab3a#applying-a-change', {
     topic: 'commit',
-    harm: 'The smaller majority has the entry already, so no response may come: its client hangs.',
+    harm:
+      'A majority of the remaining members already has the entry. If the leader waits for another response, the ' +
+      'client may wait forever.',
   }),
   'end of a transfer': explainedAt('lab3a#the-end-of-a-transfer', {
     topic: 'transfer',
@@ -118,7 +120,7 @@ export const LAB3 = {
       'peer that cannot serve them. If it refuses the real leader, its picture is stale too.',
   }),
   'peers that move': explainedAt('lab3c#peers-that-move', {
-    harm: 'A pending peer is cheapest to move, and a leader dearest: its move interrupts the clients.',
+    harm: 'Moving a pending peer costs least. Moving a leader costs most, because it interrupts the clients.',
   }),
   'region heartbeats': explainedAt('lab3c#accepted-heartbeats', {
     harm:
@@ -130,13 +132,13 @@ export const LAB3 = {
   }),
   'source and target': explainedAt('lab3c#source-and-target', {
     harm:
-      'A move must relieve the fullest store, and fill a live one without a peer of the region. Otherwise it does ' +
-      'not balance, or one failure takes two replicas.',
+      'A move must go from the fullest store to a live store that has no peer of the region. Otherwise the stores ' +
+      'stay unbalanced, or one failure loses two replicas.',
   }),
   'stale heartbeats': explainedAt('lab3c#stale-heartbeats', {
     harm:
-      'Heartbeats arrive late and out of order. An old one that is accepted undoes a split or a change of peers in ' +
-      'the scheduler, which then routes clients and orders by a region that no longer exists.',
+      'Heartbeats arrive late and out of order. If the scheduler accepts an old one, it forgets a split or a change ' +
+      'of peers. It then sends clients and orders to a region that no longer exists.',
   }),
   'store counters': explainedAt('lab3c#store-counters', {
     harm: 'Balancing decides by these sums. If they drift, it moves regions to stores that are already full.',

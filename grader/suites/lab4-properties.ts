@@ -37,8 +37,8 @@ export const LAB4 = {
   'visible version': explainedAt('lab4a#the-visible-version', {
     topic: 'read',
     harm:
-      'A transaction must read the last put or delete that was committed up to its start. Otherwise it sees the ' +
-      'future, a deleted value, or nothing behind a rollback, and its snapshot is inconsistent.',
+      'A transaction must read the last put or delete that was committed up to its start. Otherwise it sees a later ' +
+      'write or a deleted value, or a rollback hides a value. Its snapshot is then inconsistent.',
   }),
   'all or nothing': explainedAt('lab4b#all-or-nothing', { topic: 'written' }),
   'commit of a transaction': explainedAt('lab4b#commit', { topic: 'written' }),
@@ -76,8 +76,8 @@ export const LAB4 = {
   'resolving locks': explainedAt('lab4c#resolving-locks', {
     topic: 'written',
     harm:
-      'All locks of a transaction must end as its primary key did, and no other lock. Otherwise it is committed in ' +
-      'part or at a wrong time, or another transaction loses its lock.',
+      'Each lock of a transaction must get the outcome of its primary key, and other locks must stay. Otherwise the ' +
+      'transaction commits in part or at a wrong time, or another transaction loses its lock.',
   }),
   rollback: explainedAt('lab4c#rollback', {
     topic: 'written',

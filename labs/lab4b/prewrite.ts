@@ -14,7 +14,9 @@ import type { PrewriteRequest, PrewriteResponse } from '#kit/wire/kvrpc';
  * The rules are in "Prewrite", "Write conflicts", "All or nothing" and
  * "Repeated requests": `npx typekv docs lab4b#prewrite`. `writeKindOf` comes
  * from `#kit/mvcc/write`, and `locked` and `writeConflict` from
- * `#kit/mvcc/key-errors`.
+ * `#kit/mvcc/key-errors`. Build the response with
+ * `PrewriteResponse.create({ errors })`, which fills in its other fields. For
+ * that, import `PrewriteResponse` without `type`.
  */
 export function kvPrewrite(
   store: MvccStore,

@@ -11,7 +11,8 @@ import { type KeyError, type Mutation, type PrewriteRequest, PrewriteResponse } 
  *
  * The rules are in "Prewrite", "Write conflicts", "All or nothing" and "Repeated requests":
  * `npx typekv docs lab4b#prewrite`. `writeKindOf` comes from `#kit/mvcc/write`, and `locked` and `writeConflict` from
- * `#kit/mvcc/key-errors`.
+ * `#kit/mvcc/key-errors`. Build the response with `PrewriteResponse.create({ errors })`, which fills in its other
+ * fields. For that, import `PrewriteResponse` without `type`.
  *
  * @hint
  * Work inside one `store.update` with all keys. For each key, look for your own lock first, then for another lock, and

@@ -114,7 +114,7 @@ function usedBy(...benchmarks: string[]): OptionRule<BenchFlags> {
 
 /** The option `--only`. It offers the current names, and also accepts those of earlier releases. */
 function onlyOption(): Option {
-  const only = new Option('--only <name>', 'only these figures').choices(BENCHMARKS.map(({ name }) => name));
+  const only = new Option('--only <name>', 'only these measurements').choices(BENCHMARKS.map(({ name }) => name));
   const choose = only.parseArg!;
   return only.argParser((name, previous) => choose(currentBenchmark(name), previous));
 }

@@ -20,7 +20,7 @@ import { quantity } from '#kit/quantity';
 const FILE = 'grader/catalogue/reference-figures.json';
 
 export function define(command: Command): Action {
-  command.argument('<parts...>', 'the labs or parts whose figures to record');
+  command.argument('<parts...>', 'the labs or parts whose measurements to record');
   return recordFigures;
 }
 
@@ -40,6 +40,6 @@ async function recordFigures(names: readonly string[]): Promise<ExitCode> {
   const measured = new Map(runs.map((run) => [run.test.id, run.figures()]));
   const all = CATALOGUE.map(({ id }) => [id, measured.has(id) ? measured.get(id) : REFERENCE_FIGURES[id]]);
   writeFileSync(join(PROJECT_ROOT, FILE), asJson(Object.fromEntries(all)));
-  print(`Recorded the figures of ${quantity([...measured.values()].filter(Boolean).length, 'test')} in ${FILE}.`);
+  print(`Recorded the measurements of ${quantity([...measured.values()].filter(Boolean).length, 'test')} in ${FILE}.`);
   return EXIT.pass;
 }

@@ -24,15 +24,15 @@ const STORES_RECORDS: Clause = {
   hint: 'After a restart, the store knows only its disk. Which records must show the result of this command?',
 };
 const STORES_NOTHING_ELSE: Clause = {
-  broken: 'added an operation to the batch that does not belong there',
+  broken: 'added an unexpected operation to the batch',
   hint: 'Which records does this command change on this store, and which must stay as they are?',
 };
 const RESPONDS: Clause = {
   broken: 'did not return a response of the right type',
-  hint: 'How does the sender see which admin command a response is for?',
+  hint: 'Which field tells the sender the type of an admin response?',
 };
 const CALLS_NOTHING_ELSE: Clause = {
-  broken: 'returned an `afterWrite` that starts or discards too much',
+  broken: 'returned an `afterWrite` that starts or discards too many peers',
   hint: 'Which peer, if any, does this command create or remove on this store?',
 };
 

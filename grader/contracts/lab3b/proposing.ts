@@ -22,16 +22,16 @@ const PROPOSES_NOTHING: Clause = {
   hint: 'Which commands does this function answer itself, at once? Can your code still reach a proposal for them?',
 };
 const PROPOSES_COMMAND: Clause = {
-  broken: 'gave Raft other data than the encoded command',
+  broken: "did not give Raft the encoded command as the entry's data",
   hint: "Each peer checks and applies the command from the entry's data alone. What does it need to find there?",
 };
 const ADDS_PROPOSAL: Clause = {
-  broken: 'did not add exactly the new entry to `peer.proposals`',
-  hint: 'How will lab2b find the callback when the entry is applied, and the callbacks that were waiting already?',
+  broken: 'did not add the new entry, and nothing else, to `peer.proposals`',
+  hint: 'How will lab2b find this callback when the entry is applied? Can it still find the earlier callbacks?',
 };
 const LEAVES_ANSWER: Clause = {
-  broken: 'answered a command that it has proposed',
-  hint: 'When is it known whether a proposed command takes effect, and who answers the callback then?',
+  broken: 'answered a proposed command before it was applied',
+  hint: 'When does the peer learn the outcome of a proposed command? Who answers the callback then?',
 };
 const ANSWERS_ONCE: Clause = {
   broken: 'answered a command more than once',

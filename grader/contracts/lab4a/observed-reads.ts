@@ -11,7 +11,7 @@ import { intersection } from '#kit/store/key-range';
 
 const CLOSES_ITERATORS: Clause = {
   broken: 'left an iterator open',
-  hint: 'In which ways can the function end after it has opened the iterator? Does each of them close it?',
+  hint: 'Follow each path on which the function returns or throws. Does every path close the iterator?',
 };
 
 const KEEPS_READER: Clause = {

@@ -15,12 +15,12 @@ import { type CommittedWrite, WriteKind } from '#kit/mvcc/write';
 import type { CommitResponse, KeyError } from '#kit/wire/kvrpc';
 
 const WRITES_ONLY_CHANGES: Clause = {
-  broken: 'wrote something that changes nothing',
+  broken: 'made a write that changes nothing',
   hint: 'A request can arrive twice. What does the region have already, and what is left to write?',
 };
 
 export const FAILS_WITHOUT_WRITES: Clause = {
-  broken: 'wrote something although it failed',
+  broken: 'wrote something although the request failed',
   hint: 'What does the batch contain at the moment when a key fails, and what happens to it afterwards?',
   exam: {
     rule: 'If one key of a request fails, the request writes nothing for any key.',

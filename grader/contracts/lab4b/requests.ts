@@ -13,7 +13,7 @@ import { decodeUserKey } from '#kit/mvcc/keys';
 import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 
 const HOLDS_LATCHES: Clause = {
-  broken: 'wrote a key without its latch',
+  broken: 'wrote a key without holding its latch',
   hint: 'Which method of the store acquires latches, and which keys does it need to know?',
   exam: {
     rule: 'A request holds the latch of each key that it writes, from its read until its write.',
@@ -23,7 +23,7 @@ const HOLDS_LATCHES: Clause = {
 
 const AWAITS_STORE: Clause = {
   broken: 'answered before its update was done',
-  hint: 'From which moment on may a client rely on the response?',
+  hint: 'A client relies on the response at once. What must be on disk by then?',
   exam: notes.ANSWERS_AFTER_WRITE,
 };
 
@@ -39,12 +39,12 @@ const READS_INSIDE: Clause = {
 
 const USES_STORE: Clause = {
   broken: 'answered without reading the store',
-  hint: 'Can the right response to this request be known without the data as it is now?',
+  hint: 'Can you know the right response without reading the current data?',
 };
 
 const ONE_BATCH: Clause = {
   broken: 'wrote more than one batch',
-  hint: 'What does another request see between your batches, and what does a crash there leave?',
+  hint: 'What does another request see between your batches? What if the store crashes between them?',
 };
 
 const ONE_MOMENT: Clause = {

@@ -15,9 +15,7 @@ import { GROUP_SETTINGS } from './settings';
 const PROPERTY = 'membership';
 
 export const adding = gradedTest('lab3a', 'add-member', {
-  title:
-    'A member that is added counts from when the change is applied, and not before; ' +
-    'it counts as having no entries, and as active',
+  title: 'A new member counts only after the change is applied; it starts as active, with no entries',
   points: 2,
   settings: [...GROUP_SETTINGS, ID_OFFSET],
   references: paper('section 6'),

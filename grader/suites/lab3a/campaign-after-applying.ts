@@ -20,8 +20,7 @@ import { OFFSETS } from './settings';
 const PROPERTY = 'campaigns of members';
 
 export const campaignAfterApplying = gradedTest('lab3a', 'campaign-after-applying', {
-  title:
-    'A node with a committed change that it has not applied starts no election; afterwards it asks the new members',
+  title: 'A node applies all committed changes before it campaigns, and then asks the new members for votes',
   points: 2,
   settings: [...OFFSETS, ...APPEND_LIMITS, MANY_ITEMS],
   references: thesis('section 4.1'),

@@ -12,9 +12,7 @@ import { OFFSETS } from './settings';
 const PROPERTY = 'commit through a removal';
 
 export const commitByRemoval = gradedTest('lab3a', 'commit-through-removal', {
-  title:
-    'An entry that a majority has only after a removal is committed when the removal is applied, without a ' +
-    'further response',
+  title: 'If a removal gives an entry a majority, the leader commits that entry at once',
   points: 2,
   settings: OFFSETS,
   references: paper('sections 5.3 and 6'),

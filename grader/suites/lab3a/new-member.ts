@@ -13,8 +13,8 @@ const PROPERTY = 'new members';
 
 export const newMember = gradedTest('lab3a', 'new-member', {
   title:
-    'A new member starts empty, does not campaign, is caught up by a snapshot, also if the first is lost, and ' +
-    'can then lead',
+    'A new member does not campaign while it is empty; it catches up from a snapshot, even if the first snapshot is ' +
+    'lost',
   points: 2,
   settings: GROUP_SETTINGS,
   references: thesis('section 4.2.1'),

@@ -18,8 +18,8 @@ const PROPERTY = 'one change at a time';
 
 export const oneAtATime = gradedTest('lab3a', 'one-change-at-a-time', {
   title:
-    'A second change is refused until the first is applied, also by a new leader; ' +
-    'other proposals are accepted meanwhile',
+    'A leader, even a new one, refuses a second change until it has applied the first; it still accepts other ' +
+    'proposals',
   points: 3,
   settings: [...GROUP_SETTINGS, MANY_ITEMS],
   references: thesis('section 4.1'),

@@ -21,9 +21,7 @@ import { GROUP_SETTINGS } from './settings';
 const PROPERTY = 'proposing a change';
 
 export const proposing = gradedTest('lab3a', 'propose-change', {
-  title:
-    'A change is an entry of its own type with the data of the host, which only a leader appends; ' +
-    'without effect it is refused',
+  title: "Only a leader appends a change, with the host's data; a change that has no effect is refused",
   points: 2,
   settings: [...GROUP_SETTINGS, ID_OFFSET, CONGRUENT_NUMBERS, MANY_ITEMS],
   references: thesis('section 4.1'),

@@ -16,9 +16,7 @@ import { GROUP_SETTINGS } from './settings';
 const PROPERTY = 'membership';
 
 export const removing = gradedTest('lab3a', 'remove-member', {
-  title:
-    'A removed member is sent nothing, and counts for no commit, no election and no quorum check; ' +
-    'the majority of the others decides',
+  title: 'A removed member gets no messages, and does not count for commits, elections or quorum checks',
   points: 2,
   settings: [...GROUP_SETTINGS, ID_OFFSET, CONGRUENT_NUMBERS],
   references: paper('section 6'),

@@ -16,9 +16,7 @@ import { GROUP_SETTINGS } from './settings';
 const PROPERTY = 'timeout now';
 
 export const timeoutNow = gradedTest('lab3a', 'timeout-now', {
-  title:
-    'A follower that is told to campaign starts an election at once; ' +
-    'a leader and a node that is not a member ignore it, as of an old term',
+  title: 'MsgTimeoutNow makes a follower campaign at once, unless its term is old; leaders and non-members ignore it',
   points: 2,
   settings: GROUP_SETTINGS,
   references: thesis('section 3.10'),

@@ -22,9 +22,7 @@ import { endsTransferWithExtremeTimeouts } from './extremes';
 const PROPERTY = 'end of a transfer';
 
 export const transferPauses = gradedTest('lab3a', 'transfer-pauses-proposals', {
-  title:
-    'Proposals are refused during a transfer, and accepted again after the election timeout, a removal of the ' +
-    'target, or a lost term',
+  title: 'A leader refuses proposals during a transfer, and accepts them again if the transfer fails',
   points: 2,
   settings: [...GROUP_SETTINGS, { ...ALL_FIELDS, values: [true, false] }],
   references: thesis('section 3.10'),

@@ -16,8 +16,8 @@ const PART_TICKS = 6;
 
 export const transferTargets = gradedTest('lab3a', 'transfer-targets', {
   title:
-    'No transfer starts to the leader itself, to a node that is not a member, on a follower, or to the same target ' +
-    'again; another target replaces',
+    'A leader starts a transfer only to another member; a new target replaces the old one, and a repeated request ' +
+    'changes nothing',
   points: 2,
   settings: [...GROUP_SETTINGS, CONGRUENT_NUMBERS],
   references: thesis('section 3.10'),

@@ -18,9 +18,7 @@ import { GROUP_SETTINGS } from './settings';
 const PROPERTY = 'leader transfer';
 
 export const transferring = gradedTest('lab3a', 'transfer-leader', {
-  title:
-    'A target that has the whole log becomes leader at once, without a timeout; ' +
-    'a lagging target is brought up to date first',
+  title: 'A transfer first brings the target up to date, and then makes it the leader at once',
   points: 2,
   settings: [...GROUP_SETTINGS, ID_OFFSET, MANY_ITEMS],
   references: thesis('section 3.10'),

@@ -28,8 +28,8 @@ export const applyingChanges = gradedTest('lab3b', 'apply-change-peer', {
   ...VARIED_DEFAULTS,
   settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, MANY_ITEMS],
   title:
-    'Region, record and members of Raft change together when a change of peers is applied; ' +
-    'the confVer increases, the version stays',
+    "A change of peers updates the region, its record and Raft's members together; it increases confVer, but not " +
+    'version',
   points: 2,
   references: thesis('section 4.1'),
   docsAnchor: 'applying-a-change-of-peers',

@@ -33,9 +33,7 @@ const PROPERTY = 'splitting';
 export const applyingSplits = gradedTest('lab3b', 'apply-split', {
   ...VARIED_DEFAULTS,
   settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, MANY_ITEMS],
-  title:
-    'A split makes two regions of the next version out of one, all records in one batch; ' +
-    'the new peer starts after the write',
+  title: 'A split writes both halves in one batch, with the next version; the new peer starts after the write',
   points: 2,
   references: '',
   docsAnchor: 'applying-a-split',

@@ -11,9 +11,7 @@ const PROPERTY = 'leader of two peers';
 
 export const groupOfTwo = gradedTest('lab3b', 'leader-of-two', {
   ...VARIED_DEFAULTS,
-  title:
-    'The leader of two peers is not removed: it transfers its leadership to the other peer, and its answer ' +
-    'names that peer',
+  title: 'If the leader of two peers is asked to remove itself, it hands over to the other peer instead',
   points: 1,
   references: thesis('section 4.2.2'),
   docsAnchor: 'the-leader-of-two-peers',

@@ -26,9 +26,7 @@ const MANY = 2_000;
 export const keysInRegion = gradedTest('lab3b', 'keys-in-region', {
   ...VARIED_DEFAULTS,
   settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, MANY_ITEMS],
-  title:
-    'Each key that a command writes, and the key of a split, is in the region: ' +
-    'from the start key on, before the end key',
+  title: 'A command is refused if it writes or splits at a key outside the region',
   points: 2,
   references: '',
   docsAnchor: 'keys',

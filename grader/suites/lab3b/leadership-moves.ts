@@ -17,9 +17,7 @@ const ANSWERED_WITHIN_MS = 1_000;
 
 export const leadershipMoves = gradedTest('lab3b', 'leadership-moves', {
   ...STORE_DEFAULTS,
-  title:
-    'The leadership of a region moves to the peer that a command names, again and again, and clients find the ' +
-    'new leader at once',
+  title: 'Each transfer command makes the named peer the leader, and clients find it at once',
   points: 1,
   seeds: 4,
   settings: [ELECTION_TIMEOUT],

@@ -21,9 +21,7 @@ const PROPERTY = 'proposing a split';
 export const proposingSplits = gradedTest('lab3b', 'propose-split', {
   ...VARIED_DEFAULTS,
   settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS],
-  title:
-    'A split is proposed like a put; at the start key, or without exactly one new id per peer, it is refused and ' +
-    'nothing is proposed',
+  title: 'A split is proposed like a put, but is refused at the start key or with the wrong number of new ids',
   points: 1,
   references: '',
   docsAnchor: 'proposing-a-split',

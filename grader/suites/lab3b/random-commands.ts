@@ -40,9 +40,7 @@ const STORES_MAX = 5;
 export const randomCommands = gradedTest('lab3b', 'random-commands', {
   ...SCRIPTED_DEFAULTS,
   seeds: 20,
-  title:
-    'After any sequence of commands and changes, region, records, data and answers are those of a model, also ' +
-    'after a restart',
+  title: 'After random commands and a restart, the region, records, data and answers match a simple model',
   points: 2,
   references: '',
   docsAnchor: 'region-changes',

@@ -20,9 +20,7 @@ const PROPERTY = 'removed right half';
 export const removedRightHalf = gradedTest('lab3b', 'removed-right-half', {
   ...VARIED_DEFAULTS,
   settings: [...VARIED_DEFAULTS.settings, ALL_FIELDS],
-  title:
-    'If the peer of the right half was removed before the split, it is not created again: ' +
-    'a tombstone remains, its range is discarded',
+  title: "If the right half's peer was already removed, a split leaves a tombstone and discards the keys of that half",
   points: 1,
   references: '',
   docsAnchor: 'a-right-half-that-was-removed',

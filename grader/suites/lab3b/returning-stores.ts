@@ -93,8 +93,7 @@ function peerOn({ peers }: Region, { id }: KvStore): Peer | undefined {
 
 export const sleepsThroughRemoval = returningTest('sleeps-through-removal', {
   title:
-    'A peer that was away while it was removed disappears with its data, never votes again, and can be replaced ' +
-    'by a new one',
+    'If a peer is removed while its store is away, it loses its data and never votes again; a new peer can replace it',
   points: 2,
   seeds: 10,
   docsAnchor: 'removing-this-peer',
@@ -128,7 +127,7 @@ export const sleepsThroughRemoval = returningTest('sleeps-through-removal', {
 });
 
 export const awayDuringSplits = returningTest('away-during-splits', {
-  title: 'A store that was away while a region was split twice has all three regions and their data when it returns',
+  title: 'If a store misses two splits of a region, it gets all three regions and their data when it returns',
   points: 2,
   seeds: 10,
   docsAnchor: 'a-right-half-that-is-there-already',

@@ -63,7 +63,7 @@ export const splitting = regionsTest(
 export const everything = regionsTest(
   'everything',
   {
-    title: 'Requests are linearizable while regions are split, peers and leaders move, and all faults occur',
+    title: 'Requests are linearizable under all faults, while regions split and peers and leaders move',
     points: 6,
     ...withFurtherFaults(20, 4),
     faults: ALL_FAULTS,

@@ -26,9 +26,7 @@ const PROPERTY = 'stale commands';
 
 export const staleWhenApplied = gradedTest('lab3b', 'stale-when-applied', {
   ...SCRIPTED_DEFAULTS,
-  title:
-    'A command that was valid when it was proposed, and is not when it is applied, has no effect and gets the ' +
-    'region as it is then',
+  title: 'If a command becomes stale before it is applied, it has no effect, and its error has the current region',
   points: 2,
   references: '',
   docsAnchor: 'checked-twice',

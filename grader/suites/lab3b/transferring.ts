@@ -14,9 +14,7 @@ const PROPERTY = 'transfer command';
 
 export const transferring = gradedTest('lab3b', 'transfer-command', {
   ...VARIED_DEFAULTS,
-  title:
-    'A transfer is answered at once and not proposed; ' +
-    'if the region does not have the named peer, the leadership stays',
+  title: 'A transfer command is answered at once, without a proposal; if it names an unknown peer, the leader stays',
   points: 1,
   references: thesis('section 3.10'),
   docsAnchor: 'the-transfer-command',

@@ -9,7 +9,7 @@ import { ReportedCluster } from './reported-cluster';
 const PROPERTY = 'region heartbeats';
 
 export const anyOrder = gradedTest('lab3c', 'any-order', {
-  title: 'Heartbeats that arrive in any order, also repeated, end in the same state: that of the newest ones',
+  title: 'The newest heartbeats win, even if heartbeats arrive out of order or twice',
   points: 1,
   seeds: 1,
   recordsName: true,

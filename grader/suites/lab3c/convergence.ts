@@ -32,9 +32,7 @@ const QUIET_ROUNDS = 5;
 const STEPS_UNTIL_DOWN = 60;
 
 export const convergence = gradedTest('lab3c', 'convergence', {
-  title:
-    'In a cluster that follows the orders, the sizes and leaders of the stores get balanced within bounded ' +
-    'orders, and then there are no more',
+  title: 'The scheduler balances sizes and leaders with a limited number of orders, and then stops',
   points: 3,
   seeds: 12,
   recordsName: true,

@@ -8,8 +8,7 @@ const PROPERTY = 'peers that move';
 
 export const orderOfPeers = gradedTest('lab3c', 'order-of-peers', {
   title:
-    'Of the source, a pending peer moves before a follower, and a follower before the leader; ' +
-    'if none can move, the next store is the source',
+    'Pending peers move first, then followers, then leaders; if no peer of a store can move, the next store is tried',
   points: 1,
   recordsName: true,
   references: tidb('section 3.1'),

@@ -26,7 +26,7 @@ const STORES = [1, 2, 3, 4, 5, 6];
 const CALLS = 60;
 
 export const randomBalance = gradedTest('lab3c', 'random-balance', {
-  title: 'For any stores and regions, the move is the one that the rules say, and the input is not modified',
+  title: 'In random clusters, balanceRegion follows the rules and does not modify its input',
   points: 1,
   seeds: 20,
   recordsName: true,
@@ -47,8 +47,7 @@ export const randomBalance = gradedTest('lab3c', 'random-balance', {
 });
 
 export const noBackAndForth = gradedTest('lab3c', 'no-back-and-forth', {
-  title:
-    'A cluster that executes the moves gets balanced, no move is undone by the next, and then nothing moves any more',
+  title: 'The moves balance the cluster and then stop; no move undoes the previous one',
   points: 1,
   seeds: 20,
   recordsName: true,

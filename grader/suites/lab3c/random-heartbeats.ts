@@ -22,9 +22,7 @@ const HEARTBEATS = purpose('random heartbeats');
 const STEPS = 120;
 
 export const randomHeartbeats = gradedTest('lab3c', 'random-heartbeats', {
-  title:
-    'After any delayed and repeated heartbeats, the regions are those of the newest ones, and the counters are ' +
-    'the sums over them',
+  title: 'After late and repeated heartbeats, the scheduler has the newest regions and the right counters',
   points: 1,
   seeds: 20,
   recordsName: true,

@@ -22,9 +22,7 @@ const UNTIL_MS = 3_000;
 
 export const mixed = gradedTest('lab3c', 'everything', {
   ...STORE_DEFAULTS,
-  title:
-    'Requests are linearizable while the scheduler moves regions that are split by size, and all faults hit ' +
-    'stores and scheduler',
+  title: 'Requests are linearizable while regions split and move, and the stores and the scheduler suffer all faults',
   points: 4,
   ...withFurtherFaults(10, 1),
   faults: ALL_FAULTS,
@@ -59,8 +57,7 @@ const STILL_MS = 3_000;
 
 export const newStore = gradedTest('lab3c', 'new-store', {
   ...STORE_DEFAULTS,
-  title:
-    'A store that joins empty gets its share of the regions in as few moves as possible, then nothing moves any more',
+  title: 'A new store gets its share of the regions with as few moves as possible, and then the moves stop',
   points: 2,
   seeds: 4,
   settings: [KEY_PREFIX, FIRST_ID],
@@ -104,7 +101,7 @@ const DOWN_MS = 6_000;
 
 export const downStore = gradedTest('lab3c', 'down-store', {
   ...STORE_DEFAULTS,
-  title: 'The peers of a store that is down for long are replaced on other stores, and clients notice nothing',
+  title: 'If a store stays down, other stores get new peers in its place, and clients notice nothing',
   points: 2,
   seeds: 4,
   settings: [KEY_PREFIX, FIRST_ID],

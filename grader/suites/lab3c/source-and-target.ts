@@ -9,7 +9,7 @@ import { lastOfThousands, oneMoveAmongMany } from './large-clusters';
 const PROPERTY = 'source and target';
 
 export const sourceAndTarget = gradedTest('lab3c', 'source-and-target', {
-  title: 'A region moves from the fullest store to the emptiest one that has no peer of it; both are up',
+  title: 'A region moves from the fullest live store to the emptiest live store that does not have it yet',
   points: 2,
   settings: [MANY_ITEMS],
   recordsName: true,

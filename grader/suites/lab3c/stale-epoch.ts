@@ -7,9 +7,7 @@ import { ReportedCluster } from './reported-cluster';
 const PROPERTY = 'stale heartbeats';
 
 export const staleEpoch = gradedTest('lab3c', 'stale-epoch', {
-  title:
-    'A heartbeat with a lower version than its region has, or the same version and a lower confVer, is refused ' +
-    'and changes nothing',
+  title: 'A heartbeat with an older epoch than the known one is refused, and changes nothing',
   points: 2,
   recordsName: true,
   references: tidb('section 3.1'),

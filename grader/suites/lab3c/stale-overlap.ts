@@ -8,9 +8,7 @@ import { ReportedCluster } from './reported-cluster';
 const PROPERTY = 'stale heartbeats';
 
 export const staleOverlap = gradedTest('lab3c', 'stale-overlap', {
-  title:
-    'A heartbeat with a lower version than any region that it overlaps is refused, also if the scheduler does not ' +
-    'know its region',
+  title: 'A heartbeat is refused if it overlaps a region with a higher version, even if its own region is unknown',
   points: 2,
   recordsName: true,
   references: tidb('section 3.1'),

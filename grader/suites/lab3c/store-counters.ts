@@ -8,9 +8,7 @@ import { ReportedCluster } from './reported-cluster';
 const PROPERTY = 'store counters';
 
 export const storeCounters = gradedTest('lab3c', 'store-counters', {
-  title:
-    'After a heartbeat, the counters of a store are the sums over its peers: ' +
-    'also if it has lost a peer, or the leader or the size changed',
+  title: "A store's counters stay correct when a heartbeat changes a region's peers, leader or size",
   points: 2,
   recordsName: true,
   settings: [KNOWN_REGIONS],

@@ -8,9 +8,7 @@ import { BalanceDecisions, inputOf, moveOf, storesOf } from './balance-decisions
 const PROPERTY = 'tolerance';
 
 export const tolerance = gradedTest('lab3c', 'tolerance', {
-  title:
-    'A region moves if the source is larger than the target by twice the size of the region or more, and ' +
-    'not if by less',
+  title: 'A region moves if the two stores differ by at least twice its size, and not otherwise',
   points: 1,
   settings: [ALL_FIELDS],
   recordsName: true,

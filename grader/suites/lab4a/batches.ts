@@ -101,9 +101,7 @@ const CALLS: readonly Call[] = [
 ];
 
 export const bytesOnDisk = gradedTest('lab4a', 'bytes-on-disk', {
-  title:
-    'Each function that writes adds exactly one operation to the batch, with the documented key and value, ' +
-    'byte for byte',
+  title: 'Each function that writes adds one operation to the batch, with exactly the documented bytes',
   points: 3,
   settings: [...DATA_SETTINGS, VARIED_FIELDS, ...EXTREME_SETTINGS],
   recordsName: true,
@@ -192,7 +190,7 @@ function fieldsToWrite(
 }
 
 export const onlyTheBatch = gradedTest('lab4a', 'only-the-batch', {
-  title: 'The functions that read do not see the batch, and those that write keep the operations that it has',
+  title: "Reads do not see the batch, and writes keep the batch's earlier operations",
   points: 1,
   seeds: 1,
   recordsName: true,

@@ -30,7 +30,7 @@ export function optionalFields(position: number): Pick<Lock, 'asyncCommit' | 'or
 }
 
 export const locks = gradedTest('lab4a', 'locks', {
-  title: 'getLock returns the lock of a key, whichever transaction has it, and undefined for a key that is not locked',
+  title: "getLock returns the key's lock, whoever holds it, or undefined if there is none",
   points: 2,
   settings: [VARIED_FIELDS],
   recordsName: true,

@@ -13,8 +13,7 @@ import { committed, committedPut, rolledBack } from '#grader/scenarios/mvcc/reco
 import { ScriptedTransaction } from './scripted-transaction';
 
 export const openIterators = gradedTest('lab4a', 'open-iterators', {
-  title:
-    'Every function closes its iterators, whether it finds something or not, and leaves the reader of the request open',
+  title: "Every function closes its iterators, and leaves the request's reader open",
   points: 1,
   seeds: 1,
   recordsName: true,

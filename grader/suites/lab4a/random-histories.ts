@@ -44,7 +44,7 @@ const KEYS = [
 ];
 
 export const randomHistories = gradedTest('lab4a', 'random-histories', {
-  title: 'After any history of transactions, each function returns for each key what a plain model returns',
+  title: 'After random transactions, every function returns the same as a simple model',
   points: 2,
   seeds: 20,
   settings: DATA_SETTINGS_WITH_ZERO_TTL,

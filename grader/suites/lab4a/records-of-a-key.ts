@@ -10,9 +10,7 @@ import { ScriptedTransaction } from './scripted-transaction';
 import { LARGE } from '#grader/scenarios/mvcc/timestamps';
 
 export const newestRecord = gradedTest('lab4a', 'newest-record', {
-  title:
-    'mostRecentWrite returns the newest record of a key, of any transaction and any kind, also if it is later ' +
-    'than the transaction',
+  title: "mostRecentWrite returns the key's newest record, whatever its transaction, kind or timestamp",
   points: 1,
   recordsName: true,
   references: percolator('section 2.2'),
@@ -43,7 +41,7 @@ export const newestRecord = gradedTest('lab4a', 'newest-record', {
 });
 
 export const ownRecord = gradedTest('lab4a', 'own-record', {
-  title: 'currentWrite returns the record of this transaction, whatever its kind, and no record of another transaction',
+  title: "currentWrite returns only this transaction's record, whatever its kind",
   points: 3,
   recordsName: true,
   references: percolator('section 2.2'),

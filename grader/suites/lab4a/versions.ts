@@ -14,7 +14,7 @@ import { ScriptedTransaction } from './scripted-transaction';
 import { LARGE } from '#grader/scenarios/mvcc/timestamps';
 
 export const readByTimestamp = gradedTest('lab4a', 'read-by-timestamp', {
-  title: 'getValue returns the newest version that was committed up to the start timestamp',
+  title: 'getValue returns the newest version that was committed at or before the start timestamp',
   points: 3,
   settings: EXTREME_SETTINGS,
   recordsName: true,
@@ -83,7 +83,7 @@ async function anyBytes(context: ScenarioContext): Promise<void> {
 }
 
 export const deletesAreVersions = gradedTest('lab4a', 'deletes-are-versions', {
-  title: 'A delete is a version: later transactions read nothing, earlier ones still read the value before it',
+  title: 'After a delete, later transactions read nothing, but earlier ones still read the old value',
   points: 1,
   recordsName: true,
   references: percolator('section 2.2'),
@@ -107,7 +107,7 @@ export const deletesAreVersions = gradedTest('lab4a', 'deletes-are-versions', {
 });
 
 export const rollbacksAndLocks = gradedTest('lab4a', 'rollbacks-and-locks', {
-  title: 'getValue looks behind the records of rollbacks and of locked keys, however many there are',
+  title: 'getValue skips any number of records of the kinds Rollback and Lock',
   points: 3,
   recordsName: true,
   references: '',

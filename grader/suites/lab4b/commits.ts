@@ -25,8 +25,7 @@ import { commitsEveryKey, writesNearVersions } from './extreme-cases';
 const REFERENCES = percolator('figure 6');
 
 export const commitWrites = gradedTest('lab4b', 'commit-writes', {
-  title:
-    'kvCommit replaces each lock by a record at the commit timestamp, and from this timestamp on reads see the writes',
+  title: 'kvCommit replaces each lock with a record, which makes the write visible from the commit timestamp on',
   points: 3,
   settings: EXTREME_SETTINGS,
   recordsName: true,
@@ -91,8 +90,7 @@ async function anyBytes(context: ScenarioContext): Promise<void> {
 
 export const commitRefused = gradedTest('lab4b', 'commit-refused', {
   title:
-    'kvCommit fails with abort if the transaction was rolled back or has no lock, and leaves the lock of ' +
-    'another transaction',
+    'kvCommit answers abort if the transaction was rolled back or has no lock; other transactions keep their locks',
   points: 3,
   recordsName: true,
   references: REFERENCES,
@@ -123,7 +121,7 @@ export const commitRefused = gradedTest('lab4b', 'commit-refused', {
 });
 
 export const commitRepeated = gradedTest('lab4b', 'commit-repeated', {
-  title: 'A repeated kvCommit succeeds and writes nothing, also if others have locked or written the key since',
+  title: 'A repeated kvCommit succeeds and writes nothing, even if others have used the key since then',
   points: 2,
   settings: DATA_SETTINGS,
   recordsName: true,
@@ -150,7 +148,7 @@ export const commitRepeated = gradedTest('lab4b', 'commit-repeated', {
 });
 
 export const commitAllOrNothing = gradedTest('lab4b', 'commit-all-or-nothing', {
-  title: 'If one key of a kvCommit cannot be committed, the request commits none',
+  title: 'If kvCommit cannot commit one of its keys, it commits none of them',
   points: 1,
   recordsName: true,
   references: '',

@@ -21,8 +21,7 @@ const TRANSACTIONS: readonly (readonly [start: bigint, keys: readonly string[]])
 ];
 
 export const concurrentPrewrites = gradedTest('lab4b', 'concurrent-prewrites', {
-  title:
-    'Of transactions that prewrite common keys at the same time, one gets all of its locks, and the others get none',
+  title: 'If transactions prewrite the same keys at once, one gets all its locks and the others get none',
   points: 2,
   seeds: 20,
   faults: ['slow disk'],

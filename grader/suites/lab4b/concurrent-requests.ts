@@ -80,9 +80,7 @@ function describeOutput({ kind }: Input, { found }: Output): string {
 }
 
 export const concurrentRequests = gradedTest('lab4b', 'concurrent-requests', {
-  title:
-    'Requests of several clients at the same time have the effect and the responses of the same requests one ' +
-    'after another',
+  title: 'Concurrent requests behave as if they ran one after another',
   points: 1,
   seeds: 40,
   faults: ['slow disk'],

@@ -18,7 +18,7 @@ import { prewritesEveryKey } from './extreme-cases';
 const REFERENCES = percolator('figure 6');
 
 export const prewriteLocks = gradedTest('lab4b', 'prewrite-locks', {
-  title: 'kvPrewrite locks all keys of the request and stores the values, and no read returns them yet',
+  title: 'kvPrewrite locks all its keys and stores the values, but reads do not see them yet',
   points: 3,
   settings: EXTREME_SETTINGS,
   recordsName: true,
@@ -80,9 +80,7 @@ function conflict(key: Data, start: bigint, commit: bigint): KeyError {
 }
 
 export const prewriteConflicts = gradedTest('lab4b', 'prewrite-conflicts', {
-  title:
-    'kvPrewrite refuses a key that has a record at or after the start of the transaction, and accepts one with ' +
-    'older records',
+  title: 'kvPrewrite refuses a key that has a record at or after the start timestamp; older records are no conflict',
   points: 4,
   recordsName: true,
   references: REFERENCES,
@@ -125,7 +123,7 @@ async function conflicts(context: ScenarioContext, base: bigint): Promise<void> 
 }
 
 export const prewriteLocked = gradedTest('lab4b', 'prewrite-locked', {
-  title: 'kvPrewrite refuses a key that another transaction has locked, whether that one is earlier or later',
+  title: 'kvPrewrite refuses a key that another transaction has locked, whichever started first',
   points: 2,
   recordsName: true,
   references: REFERENCES,
@@ -151,7 +149,7 @@ export const prewriteLocked = gradedTest('lab4b', 'prewrite-locked', {
 });
 
 export const prewriteAllOrNothing = gradedTest('lab4b', 'prewrite-all-or-nothing', {
-  title: 'If kvPrewrite fails for some keys, it reports their errors, and writes nothing for the others either',
+  title: 'If some keys of a kvPrewrite fail, it reports their errors and writes nothing',
   points: 2,
   recordsName: true,
   references: REFERENCES,
@@ -188,8 +186,7 @@ export const prewriteAllOrNothing = gradedTest('lab4b', 'prewrite-all-or-nothing
 });
 
 export const prewriteRepeated = gradedTest('lab4b', 'prewrite-repeated', {
-  title:
-    'A repeated kvPrewrite succeeds and leaves the locks that it finds as they are; after the commit it is refused',
+  title: 'A repeated kvPrewrite succeeds and leaves its locks unchanged, but fails after the commit',
   points: 1,
   recordsName: true,
   references: '',

@@ -48,9 +48,7 @@ function propertyOf(before: RegionModel, { kind }: AnyRequest, expected: Execute
 }
 
 export const randomRequests = gradedTest('lab4b', 'random-requests', {
-  title:
-    'After any sequence of requests, also repeated and late ones, the next one does what a plain model of ' +
-    'Percolator does',
+  title: 'Random requests, including repeated and late ones, behave as in a simple model of Percolator',
   points: 2,
   seeds: 30,
   settings: DATA_SETTINGS_WITH_ZERO_TTL,

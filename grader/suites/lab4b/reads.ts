@@ -13,8 +13,7 @@ import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import { readsEveryKey } from './extreme-cases';
 
 export const getVersions = gradedTest('lab4b', 'get-versions', {
-  title:
-    'kvGet returns the value that was committed last up to its timestamp, and tells an empty value from a missing key',
+  title: 'kvGet returns the newest committed value at its timestamp; an empty value is not a missing key',
   points: 2,
   settings: EXTREME_SETTINGS,
   recordsName: true,
@@ -64,7 +63,7 @@ async function versions(context: ScenarioContext, base: bigint): Promise<void> {
 }
 
 export const getLocked = gradedTest('lab4b', 'get-locked', {
-  title: 'kvGet answers with the lock if it is not later than the timestamp of the read, and reads past a later lock',
+  title: 'kvGet reports a lock that started at or before its timestamp, and ignores a later lock',
   points: 3,
   recordsName: true,
   references: percolator('section 2.2'),

@@ -11,7 +11,7 @@ import { Bank } from './bank';
 const CLIENTS = 3;
 
 export const transfers = gradedTest('lab4b', 'transfers', {
-  title: 'Transfers between accounts at the same time keep the total at every timestamp, and none of them is lost',
+  title: 'Concurrent money transfers never change the total, and no transfer is lost',
   points: 2,
   seeds: 30,
   faults: ['slow disk'],

@@ -11,7 +11,7 @@ import { WriteKind } from '#kit/mvcc/write';
 import { expectRequest } from './expect-request';
 
 export const committedStays = gradedTest('lab4c', 'committed-stays', {
-  title: 'A rollback of a transaction that has committed one of the keys is refused, and writes nothing',
+  title: 'If the transaction has committed one of the keys, a rollback fails and writes nothing',
   points: 1,
   recordsName: true,
   references: percolator('section 2.2'),

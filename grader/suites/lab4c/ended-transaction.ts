@@ -38,8 +38,7 @@ const CASES: readonly (readonly [records: WriteBatch, response: object, why: str
 ];
 
 export const endedTransaction = gradedTest('lab4c', 'ended-transaction', {
-  title:
-    'The status of a transaction that has ended is its commit timestamp, or zeros after a rollback; nothing changes',
+  title: 'After a commit or a rollback, a status check reports that outcome and changes nothing',
   points: 2,
   settings: DATA_SETTINGS,
   recordsName: true,

@@ -17,7 +17,7 @@ const LAST = LOGICAL_LIMIT - 1;
 const NOW_MS = 1_767_225_600_000;
 
 export const expiredLock = gradedTest('lab4c', 'expired-lock', {
-  title: 'A transaction is rolled back when the TTL of its primary lock has passed, and not before',
+  title: 'A status check rolls a transaction back when its primary lock has expired, and not before',
   points: 2,
   settings: [TIMESTAMP_OFFSET, TTL_UNIT, ALL_FIELDS],
   recordsName: true,

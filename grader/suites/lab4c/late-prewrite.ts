@@ -14,7 +14,7 @@ import { expectRequest } from './expect-request';
 const KEY = bytesOf('a');
 
 export const latePrewrite = gradedTest('lab4c', 'late-prewrite', {
-  title: 'After a rollback, a prewrite or commit of the transaction that arrives late fails',
+  title: 'After a rollback, a late prewrite or commit of that transaction fails',
   points: 1,
   recordsName: true,
   references: percolator('section 2.2'),

@@ -31,9 +31,7 @@ const CASES: readonly (readonly [records: WriteBatch, why: string])[] = [
 ];
 
 export const missingLock = gradedTest('lab4c', 'missing-lock', {
-  title:
-    'A transaction that has left nothing on its primary key is rolled back there, also if the key has the lock ' +
-    'of another one',
+  title: 'If a transaction has no lock or record on its primary key, a status check rolls it back',
   points: 2,
   settings: [EXTREME_KEYS],
   recordsName: true,

@@ -39,7 +39,7 @@ const CALLS: readonly Call[] = [
 ];
 
 export const openIterators = gradedTest('lab4c', 'open-iterators', {
-  title: 'Scans and the requests of recovery close their iterators, also if an iterator has no entry',
+  title: 'Scans, rollbacks, status checks and kvResolveLock close their iterators, even empty ones',
   points: 1,
   seeds: 1,
   recordsName: true,

@@ -21,7 +21,7 @@ const KEYS = ['', 'a', 'aa', 'ab', 'b', 'c'] as const;
 const TIMESTAMPS_PER_RECORD = 20;
 
 export const randomScans = gradedTest('lab4c', 'random-scans', {
-  title: 'On random histories, a scan finds what kvGet finds for each key at the same timestamp',
+  title: 'After random transactions, a scan agrees with kvGet on every key',
   points: 2,
   seeds: 20,
   settings: [...DATA_SETTINGS, HISTORY_LENGTH, LIMIT_OFFSET],

@@ -57,7 +57,7 @@ const COMMITS: WriteBatch = [
 ];
 
 export const resolveLocks = gradedTest('lab4c', 'resolve-locks', {
-  title: 'Resolving commits or rolls back all locks of one transaction in the region, and no others',
+  title: 'kvResolveLock commits or rolls back all locks of one transaction in the region, and no others',
   points: 2,
   settings: EXTREME_SETTINGS,
   recordsName: true,

@@ -26,9 +26,7 @@ import type { ResolveLockRequest, ResolveLockResponse } from '#kit/wire/kvrpc';
 import { expectRequest } from './expect-request';
 
 export const resolveMeanwhile = gradedTest('lab4c', 'resolve-meanwhile', {
-  title:
-    'Resolving changes nothing on a key that another request has ended after the locks were read, nor the ' +
-    'next lock there',
+  title: 'If another request resolves a key first, kvResolveLock leaves that key alone, even if it has a new lock',
   points: 2,
   recordsName: true,
   references: percolator('section 2.2'),

@@ -14,9 +14,7 @@ import { expectRequest } from './expect-request';
 import { rollsBackEveryKey } from './extreme-cases';
 
 export const rollback = gradedTest('lab4c', 'rollback', {
-  title:
-    'A rollback deletes the lock and the value of its transaction, and leaves a record; ' +
-    'locks and values of others stay',
+  title: "A rollback deletes only its own transaction's lock and value, and leaves a record",
   points: 2,
   settings: EXTREME_SETTINGS,
   recordsName: true,

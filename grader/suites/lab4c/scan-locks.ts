@@ -90,7 +90,7 @@ const SCANS: readonly Scan[] = [
 ];
 
 export const scanLocks = gradedTest('lab4c', 'scan-locks', {
-  title: 'A scan returns an error for each key that kvGet finds locked, and continues after it',
+  title: 'If kvGet would report a lock on a key, a scan reports it too, and continues',
   points: 2,
   recordsName: true,
   references: percolator('section 2.2'),

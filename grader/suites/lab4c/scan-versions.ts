@@ -72,7 +72,7 @@ const SCANS: readonly Scan[] = [
 ];
 
 export const scanVersions = gradedTest('lab4c', 'scan-versions', {
-  title: 'A scan returns each key with its value at the timestamp, and leaves out keys that do not exist then',
+  title: 'A scan returns the values at its timestamp, and skips keys that do not exist then',
   points: 2,
   recordsName: true,
   references: percolator('section 2.2'),

@@ -96,9 +96,7 @@ export const concurrentTransactions = transactionsTest(
 export const crashedClients = transactionsTest(
   'crashed-clients',
   {
-    title:
-      'If clients crash between any two steps of a transaction, others finish it or roll it back, and see all of ' +
-      'it or nothing',
+    title: 'If a client crashes, other clients finish its transaction or roll it back; nobody sees half of it',
     points: 3,
     seeds: 6,
     coveragePoints: ['a client crashed during a transaction', 'a transaction was aborted'],
@@ -109,9 +107,7 @@ export const crashedClients = transactionsTest(
 export const everything = transactionsTest(
   'everything',
   {
-    title:
-      'Transactions have snapshot isolation while clients, stores and the scheduler crash, regions are split and ' +
-      'moved, and all faults occur',
+    title: 'Transactions have snapshot isolation under all faults, while regions split and move',
     points: 6,
     ...withFurtherFaults(16, 2),
     faults: ALL_FAULTS,

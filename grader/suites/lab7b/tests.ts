@@ -311,7 +311,7 @@ export const tests: readonly GradedTest[] = [
     title: 'One client and 16 clients make progress, also on one key',
     points: 2,
     seeds: 1,
-    docsAnchor: 'figures',
+    docsAnchor: 'measurements',
     run: figures,
   }),
 ];

@@ -8,7 +8,7 @@ import { linkTo, nameMarkup } from './frame';
 export function figuresSection({ options, submissions }: ClassResults): string | undefined {
   const tables = options.parts.flatMap((part) => tableOfPart(part, submissions) ?? []);
   if (tables.length === 0) return undefined;
-  return `<p>The figures do not depend on the machine, and less is better. A test that fails has none. \
+  return `<p>The measurements do not depend on the machine, and less is better. A test that fails has none. \
 A submission that fails a gate is left out, because it does not solve the problem.</p>
 ${tables.join('\n')}`;
 }
@@ -33,7 +33,7 @@ function tableOfPart(part: string, submissions: readonly SubmissionResult[]): st
   );
   const heads = columns.map(({ test, name }) => `<th scope="col" title="${text(test)}">${text(name)}</th>`);
   return `<h3>${text(part)}</h3>
-<div class="wide" role="region" aria-label="Figures of ${text(part)}" tabindex="0"><table class="figures">
+<div class="wide" role="region" aria-label="Measurements of ${text(part)}" tabindex="0"><table class="figures">
 <thead><tr><th scope="col">Student</th>${heads.join('')}</tr></thead>
 <tbody>
 ${[
