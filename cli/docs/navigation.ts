@@ -43,6 +43,7 @@ export const NAVIGATION: readonly NavigationGroup[] = [
       'docs/results.md',
       'docs/glossary.md',
       'docs/instructors.md',
+      'docs/plans.md',
       'docs/submissions.md',
       'docs/course-file.md',
       'docs/gradebook.md',
@@ -82,7 +83,7 @@ export const NAVIGATION: readonly NavigationGroup[] = [
 const FOR_CHECKOUTS =
   /^(?:docs\/(?:architecture|contributor-commands|performance|decisions\/.*)|CONTRIBUTING|SECURITY)\.md$/;
 const FOR_INSTRUCTORS =
-  /^docs\/(?:course-file|exam|gradebook|instructor-commands|instructors|submissions|write-a-lab)\.md$/;
+  /^docs\/(?:course-file|exam|gradebook|instructor-commands|instructors|plans|submissions|write-a-lab)\.md$/;
 
 /** Whether an edition has a file, as far as the pages decide that. */
 export function hasPage(kind: EditionKind, file: string): boolean {
