@@ -88,6 +88,7 @@ export interface World {
   /**
    * Calls `decide` before each message leaves a node, until the returned function is called. It can check the
    * message, drop, delay or replace it, or crash a node. If it crashes the sender, the message does not leave.
+   * With several interceptors, each sees the message that the one before has left, and the longest delay applies.
    */
   intercept<Message extends TypedMessage>(
     decide: (
