@@ -13,7 +13,7 @@ export const anyOrder = gradedTest('lab3c', 'any-order', {
   points: 1,
   seeds: 1,
   recordsName: true,
-  references: tidb('section 3.1'),
+  references: tidb('section 4.1.3'),
   docsAnchor: 'accepted-heartbeats',
   async run(context) {
     const code = await loadCode(context);

@@ -37,7 +37,7 @@ export const convergence = gradedTest('lab3c', 'convergence', {
   seeds: 12,
   recordsName: true,
   settings: [SIZE_FACTOR],
-  references: tidb('section 3.1'),
+  references: tidb('section 4.1.3'),
   docsAnchor: 'convergence',
   async run(context) {
     for (const part of [randomPlacement, addedStore, downAndBack]) await context.part(part);

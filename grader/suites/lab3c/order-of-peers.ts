@@ -11,7 +11,7 @@ export const orderOfPeers = gradedTest('lab3c', 'order-of-peers', {
     'Pending peers move first, then followers, then leaders; if no peer of a store can move, the next store is tried',
   points: 1,
   recordsName: true,
-  references: tidb('section 3.1'),
+  references: tidb('section 4.1.3'),
   docsAnchor: 'peers-that-move',
   async run(context) {
     for (const part of [groups, pendingElsewhere, inputOrder, nextRegion, nextStore, replicas])

@@ -15,7 +15,7 @@ export const overlappingRegions = gradedTest('lab3c', 'overlapping-regions', {
   points: 2,
   settings: [EXTREME_KEYS, MANY_ITEMS],
   recordsName: true,
-  references: tidb('section 3.1'),
+  references: tidb('section 4.1.3'),
   docsAnchor: 'accepted-heartbeats',
   async run(context) {
     for (const part of [split, wider, partly, similarBounds, unknownRegions, manyReplaced])

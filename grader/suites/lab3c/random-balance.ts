@@ -32,7 +32,7 @@ export const randomBalance = gradedTest('lab3c', 'random-balance', {
   recordsName: true,
   settings: [ID_FACTOR, SIZE_FACTOR, { ...MAX_REPLICAS, values: [1, 2, 4, 5] }, REPORTS_SNAPSHOTS, ALL_FIELDS],
   coveragePoints: ['a move', 'no move'],
-  references: tidb('section 3.1'),
+  references: tidb('section 4.1.3'),
   docsAnchor: 'source-and-target',
   async run(context) {
     const draws = new Draws(context, INPUTS);
@@ -52,7 +52,7 @@ export const noBackAndForth = gradedTest('lab3c', 'no-back-and-forth', {
   seeds: 20,
   recordsName: true,
   settings: [SIZE_FACTOR, MAX_REPLICAS],
-  references: tidb('section 3.1'),
+  references: tidb('section 4.1.3'),
   docsAnchor: 'tolerance',
   async run(context) {
     const draws = new Draws(context, CLUSTERS);

@@ -36,7 +36,7 @@ export const randomHeartbeats = gradedTest('lab3c', 'random-heartbeats', {
     REPORTS_SNAPSHOTS,
   ],
   coveragePoints: ['a delayed heartbeat of a region that was split', 'a heartbeat of a deposed leader'],
-  references: tidb('section 3.1'),
+  references: tidb('section 4.1.3'),
   docsAnchor: 'store-counters',
   async run(context) {
     const draws = new Draws(context, HEARTBEATS);

@@ -15,7 +15,7 @@ export const sameEpoch = gradedTest('lab3c', 'same-epoch', {
   points: 1,
   settings: [ALL_FIELDS],
   recordsName: true,
-  references: tidb('section 3.1'),
+  references: tidb('section 4.1.3'),
   docsAnchor: 'accepted-heartbeats',
   async run(context) {
     for (const part of [eachField, repeated]) await context.part(part);

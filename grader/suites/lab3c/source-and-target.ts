@@ -13,7 +13,7 @@ export const sourceAndTarget = gradedTest('lab3c', 'source-and-target', {
   points: 2,
   settings: [MANY_ITEMS],
   recordsName: true,
-  references: tidb('section 3.1'),
+  references: tidb('section 4.1.3'),
   docsAnchor: 'source-and-target',
   async run(context) {
     for (const part of [fullestToEmptiest, onlyUp, sameSize, sizesOfTheInput, nothingToMove, oneMoveAmongMany])

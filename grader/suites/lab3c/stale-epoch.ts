@@ -10,7 +10,7 @@ export const staleEpoch = gradedTest('lab3c', 'stale-epoch', {
   title: 'A heartbeat with an older epoch than the known one is refused, and changes nothing',
   points: 2,
   recordsName: true,
-  references: tidb('section 3.1'),
+  references: tidb('section 4.1.3'),
   docsAnchor: 'stale-heartbeats',
   async run(context) {
     for (const part of [lowerVersion, lowerConfVer, elsewhere, notLower]) await context.part(part);

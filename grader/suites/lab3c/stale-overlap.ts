@@ -11,7 +11,7 @@ export const staleOverlap = gradedTest('lab3c', 'stale-overlap', {
   title: 'A heartbeat is refused if it overlaps a region with a higher version, even if its own region is unknown',
   points: 2,
   recordsName: true,
-  references: tidb('section 3.1'),
+  references: tidb('section 4.1.3'),
   docsAnchor: 'stale-heartbeats',
   async run(context) {
     for (const part of [beforeSplit, everyNeighbour, ownRegionToo, noOverlap, orderOfBytes, similarBounds])

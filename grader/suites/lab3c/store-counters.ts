@@ -12,7 +12,7 @@ export const storeCounters = gradedTest('lab3c', 'store-counters', {
   points: 2,
   recordsName: true,
   settings: [KNOWN_REGIONS],
-  references: tidb('section 3.1'),
+  references: tidb('section 4.1.3'),
   docsAnchor: 'store-counters',
   async run(context) {
     for (const part of [oneRegion, lostPeers, splitSizes, replacedRegions]) await context.part(part);

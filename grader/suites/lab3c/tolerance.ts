@@ -12,7 +12,7 @@ export const tolerance = gradedTest('lab3c', 'tolerance', {
   points: 1,
   settings: [ALL_FIELDS],
   recordsName: true,
-  references: tidb('section 3.1'),
+  references: tidb('section 4.1.3'),
   docsAnchor: 'tolerance',
   async run(context) {
     for (const part of [atTheBorder, balanced]) await context.part(part);
