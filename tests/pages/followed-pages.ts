@@ -21,12 +21,16 @@ const AUTOGRADER = 'tests/cli/package.acceptance.test.ts makes the archive, and 
 const LABS_1_TO_3 = ['lab1', 'lab2a', 'lab2b', 'lab2c', 'lab3a', 'lab3b', 'lab3c'];
 const SITES = 'sql/sites.acceptance.test.ts installs WordPress, and writes a post';
 
+/** The number of the line that a failure marks. It depends on the length of the comments in the reader's file. */
+const MARKED_LINE = [/(?<=\.ts:)\d+(?=, in )/g, /^\d+(?= \| )/g];
+
 /** What `pages.acceptance.test.ts` follows, each entry in a fresh folder. */
 export const WALKS: readonly Walk[] = [
   {
     page: 'README.md',
-    skipped: { 'npm ci && npm test': 'CI runs it', 'npm ci && npx typekv grade': 'CI grades the whole reference' },
+    skipped: { 'npm ci && npm test': 'CI runs it', 'npm ci && npm run grade': 'CI grades the whole reference' },
     before: { 'npx typekv grade lab1': ({ home }) => writeUnsyncedLab1(home) },
+    varying: MARKED_LINE,
   },
   {
     page: 'docs/lab2b.md',
@@ -93,6 +97,7 @@ export const WALKS: readonly Walk[] = [
       'cd my-kv': (reader) => reader.type('mkdir my-kv && mv labs my-kv'),
       'npx typekv grade lab1 --test reader': ({ home }) => writeUnsyncedLab1(join(home, 'my-kv')),
     },
+    varying: MARKED_LINE,
   },
   {
     page: 'docs/debugging.md',
