@@ -25,6 +25,12 @@ test('a project has no AGENTS.md unless the course asks for one', async () => {
   expect((await projectFiles('my-kv', 'file:.typekv/typekv.tgz')).has('AGENTS.md')).toBe(false);
 });
 
+test('the README of a project explains each of its files and folders', async () => {
+  const files = await projectFiles('my-kv', 'file:.typekv/typekv.tgz');
+  const names = new Set([...files.keys()].map((path) => path.replace(/\/.*/, '/')));
+  expect([...names].filter((name) => !files.get('README.md')!.includes(`\`${name}\``))).toEqual(['README.md']);
+});
+
 test("the compiler leaves a student's JavaScript files alone, although it checks ours", async () => {
   const files = await projectFiles('my-kv', 'file:.typekv/typekv.tgz');
   expect(JSON.parse(files.get('tsconfig.json')!)).not.toHaveProperty('compilerOptions.checkJs');
