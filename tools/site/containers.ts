@@ -107,5 +107,5 @@ function renamedExportsTable(): string {
   const rows = Object.entries(RENAMED_EXPORTS).flatMap(([module, names]) =>
     Object.entries(names).map(([released, current]) => [module, released, current].map(codeCell)),
   );
-  return htmlTable({ label: 'Renamed exports', columns: ['Module', 'First release', 'Current name'], rows });
+  return htmlTable({ label: 'Renamed exports', columns: ['Module', 'Old name', 'Current name'], rows });
 }
