@@ -79,11 +79,14 @@ test('every npm script that is mentioned exists in a checkout or in a project', 
   expect(wrong).toEqual([]);
 });
 
-test('npm scripts are mentioned without options, except to explain that npm takes options for its own', () => {
+test('npm scripts are mentioned without options, except in a warning, and after -- in the README', () => {
   const ours = mentions(/npm run [a-z]/).filter(
     (mention) => scripts[words(mention)[2]!]?.startsWith('node typekv ') === true,
   );
-  expect(ours.map(({ text }) => text).filter((text) => text.includes(' --'))).toEqual(['npm run grade lab1 --seed 7']);
+  expect(ours.map(({ text }) => text).filter((text) => text.includes(' --'))).toEqual([
+    'npm run grade lab1 --seed 7',
+    'npm run grade lab2b -- --solution reference',
+  ]);
 });
 
 /** The HTML of the pages for students, without highlighting. */
