@@ -9,10 +9,11 @@ import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { LastFailure } from '#cli/grade/last-failure';
+import { tasksOfCourse } from '#cli/next/course-walk';
 import { printEarlierPart } from '#cli/next/earlier-part';
 import { explainAgain, findNext } from '#cli/next/find-next';
 import { printHint } from '#cli/next/print-hint';
-import { describeTest, printAllPass, printMatchingPass, printNext, printSlips } from '#cli/next/print-next';
+import { describeTest, printAllPass, printDone, printMatchingPass, printNext, printSlips } from '#cli/next/print-next';
 import { ShownHints } from '#cli/next/shown-hints';
 import type * as WatchFile from '#cli/next/watch-course';
 import { assumeOption, solutionOption, testOption, courseOption, workersOption } from '#cli/options';
@@ -85,6 +86,7 @@ async function next(
     const earlier = await printEarlierPart(test, { ...code, folders, graded, tests, workers, columns, isWhole: true });
     process.stdout.write(earlier);
     if (earlier !== '') return EXIT.pointsLost;
+    process.stdout.write(printDone(test.id, tasksOfCourse(graded, tests, course), columns));
   }
   const plan = tests.find((each) => each.test.id === test.id)!;
   const needsStory = course.help === 'symptom-first' && test.failure!.rule !== 'not implemented';

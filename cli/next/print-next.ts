@@ -21,6 +21,8 @@ import type { Part } from '#kit/parts';
 import { visibleTexts } from '#kit/visible-text';
 import { withSlashes } from '#server/system/paths';
 
+import type { Task } from './course-walk';
+
 /** Everything that `next` shows about a failing test. */
 export interface NextTest extends NextStep {
   readonly test: TestResult;
@@ -72,6 +74,15 @@ export async function printSlips(
   const findings = { typeErrors: [], ...(await check.findings()) };
   const lines = printFindings(findings, { colors: createColors(style.color), columns: style.columns });
   return lines.map((line) => `${line}\n`).join('');
+}
+
+/** Names the task before that of the failing test, if the part has one: all of its tests pass. */
+export function printDone(testId: string, tasks: readonly Task[], columns: number): string {
+  const at = tasks.findIndex(({ tests }) => tests.some(({ test }) => test.id === testId));
+  const done = tasks[at - 1];
+  if (done === undefined || done.part !== tasks[at]!.part) return '';
+  const passed = quantity(done.tests.length, 'test passes', 'tests pass');
+  return `${paragraph('Done', `${done.title} (${passed})`, columns).join('\n')}\n`;
 }
 
 export function printNext(next: NextTest): string {

@@ -94,8 +94,8 @@ export const LAB1 = {
   'named errors': explainedAt('lab1#errors', {
     concern: 'chore',
     harm:
-      'Exactly the requests that cannot be served must fail, without an effect and with an error that the client can ' +
-      'act on. Otherwise bad data are stored, a valid request is refused, or a bug passes for an ordinary error.',
+      'An invalid request must fail with a named error, and have no effect. A valid one must succeed. Otherwise ' +
+      'bad data are stored, a valid request is refused, or a bug looks like an ordinary error.',
   }),
   'changes of a batch': explainedAt('lab1#atomicity', {
     topic: 'written',
@@ -103,7 +103,7 @@ export const LAB1 = {
   }),
   'ordered map': explainedAt('lab1#scans', {
     topic: 'read',
-    harm: 'A client gets an answer that does not follow from the writes before it.',
+    harm: 'A client gets an answer that the earlier writes do not explain.',
   }),
   scan: explainedAt('lab1#scans', {
     topic: 'read',

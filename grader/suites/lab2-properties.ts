@@ -45,7 +45,9 @@ export const LAB2 = {
   }),
   'log matching': explainedAt(ofRaft('lab2ab#conflicts'), {
     topic: 'log',
-    harm: 'Index and term must identify an entry and all before it. Otherwise stores diverge unnoticed.',
+    harm:
+      'An index and a term must identify an entry and all entries before it. Otherwise stores diverge, and ' +
+      'nobody notices.',
   }),
   'messages unchanged': explainedAt('lab2ab#log', { concern: 'sharing' }),
   'monotonic commit index': explainedAt(ofRaft('lab2ab#commit'), {
@@ -150,8 +152,9 @@ export const LAB2 = {
     {
       topic: 'applied',
       harm:
-        'All stores must apply the same commands once, in order, and record that with the data. Otherwise they ' +
-        'diverge, a restart repeats or skips a command, or a client gets an answer that the data do not bear out.',
+        'All stores must apply the same commands once, in order, and store the applied index with the data. ' +
+        'Otherwise they diverge, a restart repeats or skips a command, or a client gets an answer that does not ' +
+        'match the data.',
     },
   ),
   'complete answers': explainedAt('lab2b#requests', {
@@ -204,7 +207,7 @@ export const LAB2 = {
   }),
   'catching up': explainedAt('lab2c#catching-up', {
     topic: 'flow',
-    harm: 'A follower that never catches up counts for no majority, so one more failure stops the region.',
+    harm: 'A follower that never catches up cannot help to form a majority, so one more failure stops the region.',
   }),
   compaction: explainedAt('lab2c#compaction', {
     topic: 'applied',

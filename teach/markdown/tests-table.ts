@@ -1,5 +1,5 @@
 import type { GradedTest, SimulatedTest } from '#grader/catalogue/graded-test';
-import { isTactic } from '#harness/simulation/faults/kinds';
+import { type FaultKind, descriptionOf, isTactic } from '#harness/simulation/faults/kinds';
 import { escapeMarkup } from '#harness/story/html/escape';
 
 import { cell, htmlTable, numberCell } from './html-table';
@@ -20,10 +20,16 @@ export function testsTable(part: string, tests: readonly GradedTest[], top?: str
   });
 }
 
+/** The name that reports use, too. */
+function faultName(kind: FaultKind): string {
+  return descriptionOf(kind).name ?? kind;
+}
+
 function describeFaults({ faults, furtherFaults }: SimulatedTest): string {
-  if (furtherFaults === undefined) return faults.join(', ');
-  const names = new Set(furtherFaults.kinds.map((kind) => (isTactic(kind) ? 'tactics' : kind)));
-  return `${faults.join(', ')}; some seeds also ${[...names].join(', ')}`;
+  const always = faults.map(faultName).join(', ');
+  if (furtherFaults === undefined) return always;
+  const names = new Set(furtherFaults.kinds.map((kind) => (isTactic(kind) ? 'tactics' : faultName(kind))));
+  return `${always}; some seeds also ${[...names].join(', ')}`;
 }
 
 function testRow(test: GradedTest): string[] {

@@ -1,5 +1,6 @@
 /** Goal: `next` shows the most basic test that fails, and a grade shows how it differs from the best grade so far. */
-import { copyFileSync, readdirSync } from 'node:fs';
+import { copyFileSync, cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
@@ -95,6 +96,21 @@ test('next stays at the first task that fails, also if a later task has a more b
     expect(stdout).toMatch(/^1 slip of JavaScript [^]*\nNext test: [^]*\(lab1\/scan-/);
   } finally {
     solution.discard();
+  }
+});
+
+test('after the first file of lab2b, next shows a test that passes, and then the next function to write', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'typekv-first-file-'));
+  try {
+    cpSync(join(PROJECT_ROOT, 'reference'), folder, { recursive: true });
+    cpSync(join(PROJECT_ROOT, 'labs', 'lab2b'), join(folder, 'lab2b'), { recursive: true });
+    const next = async (): Promise<string> => (await runTypekv('next', 'lab2b', '--solution', folder)).stdout;
+    expect(await next()).toMatch(/^Write persistReady in [^]*\(lab2b\/persist-ready, 0 points\)/);
+    const file = join('lab2b', 'peer-storage.ts');
+    copyFileSync(join(PROJECT_ROOT, 'reference', file), join(folder, file));
+    expect(await next()).toMatch(/^Done: lab2b, Task 1: persisting the log \(1 test passes\)\n\nWrite \w+ in /);
+  } finally {
+    rmSync(folder, { recursive: true });
   }
 });
 

@@ -9,7 +9,7 @@ import type { Storage, StorageIterator, StorageReader } from '#kit/storage';
 import { type Slot, isFamily, showError } from './operations';
 
 const READS_FAMILY: Clause = {
-  broken: 'read from another column family than the requested one',
+  broken: 'read from the wrong column family',
   hint: 'Which column family does the request mean? What does an empty `cf` stand for?',
   exam: {
     rule: 'Each column family is a key space of its own, and an empty name means the default family.',
@@ -19,7 +19,7 @@ const READS_FAMILY: Clause = {
 
 const CLOSES_READER: Clause = {
   broken: 'left a reader open',
-  hint: 'In which ways can the request end after it has opened the reader? Does each of them close it?',
+  hint: 'How can the request end after it has opened the reader? Do you close the reader in each case?',
 };
 
 const READS_BEFORE_CLOSING: Clause = {
@@ -37,24 +37,24 @@ const REPORTS_ERRORS: Clause = {
 };
 
 const PASSES_BUGS: Clause = {
-  broken: 'did not pass on an exception that is no `TypeKVError`',
+  broken: 'did not rethrow an exception that is not a `TypeKVError`',
   hint: 'Which exceptions can a client act on? What should happen to the others?',
   exam: {
-    rule: 'Only a `TypeKVError` becomes the `error` of a response. Any other exception is a bug, and is thrown on.',
+    rule: 'Only a `TypeKVError` becomes the `error` of a response. Any other exception is a bug, and is rethrown.',
     harm:
-      'A bug passes for an ordinary refusal: the client retries, and the store continues with data that may ' +
-      'be wrong.',
+      'A bug looks like an ordinary refusal: the client retries, and the store continues with ' +
+      'data that may be wrong.',
   },
 };
 
 const REFUSES_INVALID: Clause = {
-  broken: 'did not answer an invalid request with its error',
+  broken: 'did not return the right error for an invalid request',
   hint: 'Who notices that the request is invalid? Does every request get that far?',
 };
 
 const HAS_NO_ERROR: Clause = {
-  broken: 'did not answer with an empty `error`, although nothing had failed',
-  hint: 'Which requests are invalid according to the page? What is the field `error` for all others?',
+  broken: 'did not leave `error` empty, although nothing had failed',
+  hint: 'Which requests are invalid according to the page? What must `error` be for a valid request?',
 };
 
 /** One iterator, and what it has returned. */

@@ -14,8 +14,8 @@ import { type Slot, describeBatch, hasCode, isFamily, showError, showSlot } from
 import type { StorageWrite, StoredData } from './stored-data';
 
 const IS_SNAPSHOT: Clause = {
-  broken: 'returned a reader that does not show the data at the moment of the call',
-  hint: 'When does the reader get its snapshot? Does it pass each key, range and result on unchanged, and unshared?',
+  broken: 'returned a reader that does not show the data as they were when it was opened',
+  hint: 'When does the reader get its snapshot? Does it change a key, a range or a result, or share a buffer?',
 };
 
 const REFUSES_READS: Clause = {
@@ -29,13 +29,13 @@ const ACCEPTS_READS: Clause = {
 };
 
 const STORES_BATCH: Clause = {
-  broken: 'did not store what its batch says',
-  hint: 'Does each operation reach the engine, unchanged and in its order? Does anything else?',
+  broken: 'did not store exactly the changes of its batch',
+  hint: 'Does each operation reach the engine, unchanged and in order? Does the engine get any other operation?',
 };
 
 const COPIES_BUFFERS: Clause = {
   broken: 'used the buffers of its batch after the caller had changed them',
-  hint: 'From which moment on may the caller change its buffers? Who has copied them by then?',
+  hint: 'How soon may the caller change its buffers? Who has copied them by then?',
 };
 
 const REFUSED_CHANGES_NOTHING: Clause = {

@@ -11,7 +11,7 @@ const KEEPS_COMMITTED: Clause = {
   hint: 'What must happen to a committed entry, whatever an append says?',
 };
 const KEEPS_ENTRIES: Clause = {
-  broken: 'changed the log, although the append brought nothing to store',
+  broken: 'changed the log, although the append had nothing to store',
   hint: 'An append can be rejected, late or a duplicate. Which entries may a follower delete?',
   exam: {
     rule:
@@ -25,7 +25,7 @@ const KEEPS_ENTRIES: Clause = {
 };
 const STORES_ENTRIES: Clause = {
   broken: 'left the wrong entries in the log',
-  hint: 'Which entries of the append does the log have already, and what happens from the first one that it lacks?',
+  hint: 'Which entries of the append does the log have already? What must happen at the first entry that it lacks?',
   exam: {
     rule: 'A follower keeps the entries that match, and replaces everything from the first conflict on.',
     harm:
@@ -36,7 +36,7 @@ const STORES_ENTRIES: Clause = {
 };
 const MOVES_STABLE: Clause = {
   broken: 'left a wrong `stable` index',
-  hint: 'Up to which index are the entries of the log, as it is now, on the disk?',
+  hint: 'The log has changed. Up to which index does the disk still have the same entries?',
   exam: {
     rule: '`stable` falls to just before the first replaced entry, and an append never raises it.',
     harm:

@@ -11,10 +11,12 @@ import { type Before, describeReceived, expectSent, isLeading, isMajority, onNod
 import { ROLE_CHANGE, expectFollower, watchTimer } from './roles';
 
 const CHECKS_QUORUM: Clause = {
-  broken: 'stepped down at the wrong moment, or failed to',
-  hint: 'When is a quorum check due, who counts in it, and how many must that be?',
+  broken: 'stepped down at the wrong moment, or did not step down when it had to',
+  hint: 'When is a quorum check due? Which members count in it, and how many are needed?',
   exam: {
-    rule: 'At a quorum check, and only then, a leader steps down unless it and its active followers are a majority.',
+    rule:
+      'A leader steps down only at a quorum check. It stays if it forms a majority together with its active ' +
+      'followers.',
     harm:
       'If a cut-off leader stays, its clients wait in vain. If a healthy one steps down, they wait for a needless ' +
       'election.',
@@ -54,7 +56,7 @@ const SAFE_COMMIT: Clause = {
   },
 };
 const LEADS: Clause = {
-  broken: 'called `broadcastHeartbeat` without a record in `progress` for each follower',
+  broken: 'called `broadcastHeartbeat` before `progress` had every follower',
   hint: 'At which moment does `progress` have what the heartbeats need?',
 };
 const FOLLOWS_COMMIT: Clause = {

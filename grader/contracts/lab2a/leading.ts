@@ -18,7 +18,7 @@ import {
 
 const COMMITS_SAFELY: Clause = {
   broken: 'committed an entry that is not safe yet',
-  hint: 'On how many of the current members is this entry, and of which term must it be?',
+  hint: 'How many of the current members have this entry? Which term must the entry have?',
   exam: {
     rule:
       'A leader commits an entry only if a majority has it and it is of the leader’s own term. Earlier entries ' +
@@ -46,7 +46,7 @@ const NAMES_PREVIOUS: Clause = {
 };
 const FILLS_APPEND: Clause = {
   broken: 'sent an append with the wrong entries',
-  hint: 'Which entries follow the previous one, and how many of them does `maxAppendBytes` allow?',
+  hint: "Which entries come after the append's previous entry? How many of them does `maxAppendBytes` allow?",
 };
 const CARRIES_COMMIT: Clause = {
   broken: "sent an append without the leader's commit index",
@@ -62,7 +62,7 @@ const MOVES_NEXT: Clause = {
 };
 const TRACKS_INFLIGHT: Clause = {
   broken: 'left a wrong `inflight`',
-  hint: 'Which appends still wait for a response, and by which index is each of them recorded?',
+  hint: 'Which appends still wait for a response? Which index stands for each of them in `inflight`?',
 };
 const KEEPS_LIMIT: Clause = {
   broken: 'left too many appends in flight',

@@ -62,21 +62,24 @@ const KEEPS = {
     hint: 'Which events restart the timer of a follower, and what does a leader count in `electionElapsed`?',
   },
   heartbeat: { broken: 'changed the heartbeat interval', hint: 'What may postpone the next heartbeats?' },
-  transfer: { broken: 'changed the running transfer', hint: 'Which events start a transfer, and which end it?' },
+  transfer: {
+    broken: 'changed the leader transfer that is in progress',
+    hint: 'Which events start a transfer, and which end it?',
+  },
   pendingChange: {
     broken: 'changed `pendingConfIndex`',
-    hint: 'Which entries could be a change of the members, and so must delay the next one?',
+    hint: 'Which entries could be a change of the members? The next change must wait for them.',
   },
   match: {
-    broken: 'changed what a follower has acknowledged',
+    broken: "changed a follower's `match`",
     hint: 'Which message proves that a follower has an entry?',
   },
   active: {
-    broken: 'changed whether a follower counts as active',
+    broken: "changed a follower's `active` mark",
     hint: 'Which events show that a follower is alive, and when does the leader forget that?',
   },
   window: {
-    broken: 'changed the record of the appends to a follower',
+    broken: "changed a follower's `next`, `probing` or `inflight`",
     hint: 'Has this call sent an append to this follower, or learned anything about one?',
   },
   messages: {

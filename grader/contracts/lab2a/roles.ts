@@ -19,11 +19,11 @@ const DRAWS_TIMEOUT: Clause = {
 };
 const TAKES_ROLE: Clause = {
   broken: 'left the wrong role, term or leader',
-  hint: 'What is this node after the event, in which term, and which leader can it know?',
+  hint: 'After the event, which role and which term does this node have? Can it know the leader?',
   exam: {
     rule:
-      'A node follows in any later term, and knows a leader only from that leader’s messages. It leads only with a ' +
-      'majority, and while it is a member.',
+      'In a later term, a node becomes a follower. It learns the leader only from that leader’s messages. It ' +
+      'leads only with a majority, and while it is a member.',
     harm:
       'Otherwise a node acts in a role or term that is over, names a wrong leader to clients, or gives up its role ' +
       'without need.',
@@ -42,18 +42,18 @@ const ONE_VOTE_PER_TERM: Clause = {
 };
 const FORGETS_ROLE: Clause = {
   broken: 'kept state of the previous role',
-  hint: 'Which fields have a meaning only for one candidacy, or for one leadership?',
+  hint: 'Which fields are valid only during one election, or only while the node is the leader?',
 };
 const COUNTS_FROM_ZERO: Clause = {
-  broken: 'did not start the tick counters of the leader at 0',
+  broken: "did not reset the new leader's tick counters to 0",
   hint: 'When are the first heartbeats and the first quorum check of a new leader due?',
 };
 const HAS_RECORDS: Clause = {
-  broken: 'did not create one record in `progress` per member',
+  broken: 'did not create one `Progress` per member',
   hint: 'Whose copies of an entry count toward a majority?',
 };
 const STARTS_PROGRESS: Clause = {
-  broken: 'started with a wrong record in `progress`',
+  broken: 'started with wrong values in `progress`',
   hint: 'What does a new leader know about the log of this member, and what does it have to guess?',
 };
 const REQUESTS_VOTES: Clause = {
@@ -65,7 +65,7 @@ const NAMES_LAST_ENTRY: Clause = {
   hint: 'What does a voter need in order to compare the two logs?',
 };
 const RECORDS_OWN_VOTE: Clause = {
-  broken: 'did not record the own vote in `votes`, so it was not counted later',
+  broken: 'did not put its own vote into `votes`, so that vote was not counted later',
   hint: 'Where does your code look when it counts the votes?',
 };
 

@@ -3,16 +3,16 @@ import type { Clause } from '#grader/contracts/contract';
 import * as notes from '#grader/contracts/exam-notes';
 
 export const ASKS_FIRST: Clause = {
-  broken: 'did not ask `checkApply` about a command at its turn',
+  broken: 'did not call `checkApply` for a command just before applying it',
   hint: 'An admin command can change the region at any entry. Which commands have to be checked, and when?',
 };
 export const APPLIES_ADMIN: Clause = {
-  broken: 'did not call `applyAdmin` once for exactly the accepted admin commands',
-  hint: 'Does every peer pass each admin command on, with its own entry, unless `checkApply` has returned an error?',
+  broken: 'did not call `applyAdmin` once per accepted admin command, or called it for another command',
+  hint: 'If `checkApply` accepts an admin command, does every peer pass it to `applyAdmin`, with the right entry?',
 };
 export const INDEX_IS_CURRENT: Clause = {
   broken: 'called `applyAdmin` with a wrong applied index',
-  hint: 'An admin command reads `peer.applyState`. What does that say in the middle of your list of entries?',
+  hint: 'An admin command reads `peer.applyState`. What is its applied index in the middle of your list of entries?',
 };
 export const WRITES_ONCE: Clause = {
   broken: 'did not apply the entries with exactly one write',
@@ -20,18 +20,18 @@ export const WRITES_ONCE: Clause = {
 };
 export const DOES_NOT_SYNC: Clause = {
   broken: 'synced its write',
-  hint: 'If a crash loses this batch, what does the store still have to compute it again?',
+  hint: 'Suppose that a crash loses this batch. Can the store compute it again, and from what?',
 };
 export const STORES_INDEX: Clause = {
   broken: 'did not put the new apply state into its batch',
-  hint: 'After a restart, where does each peer continue? Does that count every entry, even one without an effect?',
+  hint: 'After a restart, where does each peer continue? Do you count every entry, even one without an effect?',
   exam: {
     rule: 'The applied index is written in the same batch as the effects of its entries.',
     harm: 'After a crash, the store repeats or skips commands, and differs from the others.',
   },
 };
 export const SKIPS_IDLE_PEER: Clause = {
-  broken: 'wrote the apply state of a peer without entries',
+  broken: 'wrote the apply state of a peer that had no entries to apply',
   hint: 'Which peers have an apply state that differs from the one on disk?',
 };
 export const UPDATES_STATE: Clause = {
@@ -39,27 +39,27 @@ export const UPDATES_STATE: Clause = {
   hint: 'Which entries count as applied, and who else changes `peer.applyState` while you apply them?',
 };
 export const HAS_EFFECTS: Clause = {
-  broken: 'wrote a batch that is not the effect of its entries',
+  broken: 'wrote a batch that does not match the commands of its entries',
   hint: 'Go through the entries by hand, request by request. Which change of this key is the last one that counts?',
 };
 export const SKIPS_REFUSED: Clause = {
-  broken: 'let a command take effect that `checkApply` had refused',
+  broken: 'applied a command although `checkApply` had refused it',
   hint: 'What does a refusal promise to the client, and what do the other peers do with this entry?',
   exam: {
     rule:
-      'A committed command that `checkApply` refuses has no effect, because the region has changed since its ' +
-      'proposal.',
+      'If `checkApply` refuses a committed command, the command has no effect, because the region has changed ' +
+      'since it was proposed.',
     harm: 'It writes keys that may belong to another region now, although its client is told that it failed.',
   },
 };
 export const WAITS_FOR_WRITE: Clause = {
-  broken: 'completed before its write did',
+  broken: 'completed before its write had completed',
   hint: 'What does your caller assume about the disk when your promise resolves?',
   exam: notes.ANSWERS_AFTER_WRITE,
 };
 export const RUNS_AFTER_WRITE: Clause = {
   broken: 'did not run `afterWrite` once, between the write and the answer',
-  hint: '`afterWrite` completes an admin command on this store. Which peers need that, and what must be true by then?',
+  hint: '`afterWrite` completes an admin command on this store. Which peers must call it, and when?',
 };
 export const ANSWERS_AFTER_WRITE: Clause = {
   broken: 'answered before its write had succeeded',
@@ -67,18 +67,20 @@ export const ANSWERS_AFTER_WRITE: Clause = {
   exam: notes.ANSWERS_AFTER_WRITE,
 };
 export const ANSWERS_DECIDED: Clause = {
-  broken: 'did not answer a proposal that its entries decide',
-  hint: 'Any entry can decide a proposal, even a no-op or one at another index. Can this one still take effect?',
+  broken: 'did not answer a proposal, although the applied entries decide its outcome',
+  hint:
+    'Any entry can decide a proposal, even a no-op or an entry at another index. Can this proposal still take ' +
+    'effect?',
   exam: {
     rule:
-      'A proposal is answered once its index is applied, or an entry of a later term, after which it can never ' +
-      'commit.',
+      'A proposal is answered once its index is applied. An applied entry of a later term also decides it: it ' +
+      'can never commit.',
     harm: 'The client hangs although the outcome is decided, instead of continuing or retrying.',
     question: 'Which answer does the proposal get now, if any?',
   },
 };
 export const ANSWERS_ONLY_DECIDED: Clause = {
-  broken: 'answered a proposal that its entries do not decide',
+  broken: 'answered a proposal before the applied entries had decided its outcome',
   hint: 'Can another store still have the entry of this proposal, and commit it?',
   exam: {
     rule:
@@ -92,7 +94,7 @@ export const ANSWERS_ONLY_DECIDED: Clause = {
 };
 export const ANSWERS_TRULY: Clause = {
   broken: 'gave a proposal the wrong answer',
-  hint: 'What identifies the entry of a proposal, and what do these entries prove about its command?',
+  hint: 'What identifies the entry of a proposal? What do the applied entries prove about its command?',
   exam: {
     rule:
       'A proposal gets the result of the entry with its index and term, which can be a refusal. It is stale if ' +
@@ -112,6 +114,6 @@ export const ANSWERS_COMPLETELY: Clause = {
   hint: 'What belongs in the answer to a write, to a read and to an admin command, and what does not?',
 };
 export const GIVES_FRESH_READER: Clause = {
-  broken: 'did not give a read an open reader of its own that sees the earlier entries',
-  hint: 'A reader shows the data of the moment when it was opened, and its receiver closes it. When do you open it?',
+  broken: 'did not give a read its own open reader, which must see all earlier entries',
+  hint: 'A reader shows the data as they were when it was opened. When do you open it, and who closes it?',
 };

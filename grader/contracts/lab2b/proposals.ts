@@ -32,11 +32,11 @@ export const ANSWERS_ONCE: Clause = {
   hint: 'After you have called a callback, can your code reach it again, in this call or in a later one?',
 };
 const REMOVES_DECIDED: Clause = {
-  broken: 'kept a proposal whose outcome is decided',
-  hint: 'Which proposals does this call decide? Is each of them out of `peer.proposals`, wherever it was in the list?',
+  broken: 'kept a proposal in `peer.proposals`, although its outcome is decided',
+  hint: 'Which proposals does this call decide? Do you remove each of them, even from the middle of `peer.proposals`?',
 };
 const KEEPS_WAITING: Clause = {
-  broken: 'dropped a proposal that still waits',
+  broken: 'dropped a proposal that is still waiting for its answer',
   hint: 'Which proposals can still take effect? Remember that new ones can arrive while you wait for the disk.',
 };
 

@@ -6,10 +6,12 @@ export const TAKES_ONE_READY: Clause = {
   hint: 'Raft hands out its work only once, and keeps changing while you wait. Which readies belong to this round?',
 };
 export const INSTALLS_FIRST: Clause = {
-  broken: 'did not install the snapshot of a ready before the rest',
+  broken: "did not install a ready's snapshot before it handled the rest of that ready",
   hint: 'A snapshot replaces the whole log, and installing it takes time. What has to wait until it is in the batch?',
   exam: {
-    rule: 'A snapshot is installed completely before the rest of its ready, whose entries continue it.',
+    rule:
+      "A snapshot is installed completely before the rest of its ready, because the ready's entries come after " +
+      'the snapshot.',
     harm:
       'The batch lacks the snapshot, or the snapshot wipes out later entries, so the store differs from ' +
       'the others.',
@@ -48,11 +50,11 @@ export const SENDS_WHEN_DURABLE: Clause = {
 };
 export const SENDS_ALL: Clause = {
   broken: 'did not send exactly the messages of a ready, in their order',
-  hint: 'Does each message of each ready reach `send` of its own peer once, whatever else the ready has?',
+  hint: 'Do you pass each message to `send` of its own peer, exactly once? What if the ready has nothing else?',
 };
 export const APPLIES_COMMITTED: Clause = {
   broken: 'did not apply exactly the committed entries of its readies',
-  hint: 'Which field of a ready has the entries to apply? Do those of all peers reach one call, in every round?',
+  hint: 'Which field of a ready has the entries to apply? Does every round apply them for all peers, in one call?',
 };
 export const APPLIES_WHEN_STORED: Clause = {
   broken: 'applied an entry before it was in the stored log',
@@ -63,7 +65,7 @@ export const APPLIES_WHEN_STORED: Clause = {
   },
 };
 export const LEAVES_WAITING: Clause = {
-  broken: 'answered a proposal that no applied entry decides',
+  broken: 'answered a proposal before an applied entry had decided its outcome',
   hint: 'Can another store still have the entry of this proposal, and commit it?',
 };
 export const ADVANCES_LAST: Clause = {
@@ -77,10 +79,10 @@ export const ADVANCES_LAST: Clause = {
   },
 };
 export const ADVANCES_ONCE: Clause = {
-  broken: 'did not call `advance` exactly once with the ready that it took',
+  broken: "did not call `advance` exactly once, with the peer's ready",
   hint: 'How does each Raft node learn which work is done, even if its ready had little to do?',
 };
 export const STORES_COMMIT: Clause = {
   broken: 'did not store the hard state of a ready',
-  hint: 'A hard state has three fields. Does it reach the disk whichever of them has changed?',
+  hint: 'A hard state has three fields. Does it reach the disk if just one of them has changed?',
 };

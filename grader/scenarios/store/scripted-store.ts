@@ -5,6 +5,8 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import type { SimulatedDisk } from '#harness/simulation/disk/disk';
 import type { Simulation } from '#harness/simulation/simulation';
 import { frozen, share } from '#harness/simulation/own-data';
+import { summarizeReady } from '#harness/trace/describe-ready';
+import type { WriteOperation } from '#kit/engine';
 import type { Region } from '#kit/wire/meta';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
@@ -81,6 +83,23 @@ export class ScriptedStore {
     this.codeFor(peer).load('#labs/lab2b/propose').proposeCommand(peer.view, command, callback.view());
     checkBytes('proposeCommand');
     this.notes.returned([peer], 'proposeCommand');
+  }
+
+  /** Passes the peer's ready to `persistReady`, and writes the batch with a sync. It sends and applies nothing. */
+  async persist(peer: FakePeer): Promise<void> {
+    const ready = peer.raft.ready();
+    const batch: WriteOperation[] = [];
+    this.notes.calls(
+      peer,
+      () => 'persistReady',
+      () => ({ input: summarizeReady(ready), method: 'persistReady' }),
+    );
+    const checkBytes = share({ 'peer.region': peer.region, ready });
+    this.codeFor(peer).load('#labs/lab2b/peer-storage').persistReady(peer.view, ready, batch);
+    checkBytes('persistReady');
+    this.notes.returned([peer], 'persistReady');
+    await this.engine.write(batch, { sync: true });
+    peer.raft.advance(ready);
   }
 
   /** Calls `handleReadies` with the peers that have a ready. */

@@ -18,9 +18,7 @@ import { startedNode } from '#grader/scenarios/store/raw-store';
 import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 
 export const batchInOrder = gradedTest('lab1', 'batch-in-order', {
-  title:
-    'If a batch changes a key several times, the last change takes effect, and changes of different keys ' +
-    'all take effect',
+  title: 'All changes of a batch take effect in order, so the last change of each key wins',
   points: 3,
   seeds: 5,
   settings: [manyItemsOnce(5)],

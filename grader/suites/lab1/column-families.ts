@@ -38,7 +38,7 @@ const BOUNDARY_KEYS = sortedDistinct([
 ]);
 
 export const scanStaysInFamily = gradedTest('lab1', 'scan-stays-in-family', {
-  title: 'A scan returns all entries of its column family and none of another',
+  title: 'A scan returns all entries of its column family, and no entries of other families',
   points: 4,
   seeds: 5,
   references: REFERENCES,

@@ -38,7 +38,7 @@ export const concurrentRequests = gradedTest('lab1', 'concurrent-requests', {
 });
 
 export const concurrentRequestsInCrashes = gradedTest('lab1', 'concurrent-requests-in-crashes', {
-  title: 'Concurrent puts, deletes, gets and scans are linearizable, also when the store crashes and restarts',
+  title: 'Concurrent puts, deletes, gets and scans are linearizable, even if the store crashes and restarts',
   points: 10,
   seeds: 240,
   settings: [KEY_PREFIX, VALUE_PREFIX],

@@ -152,7 +152,7 @@ function sameValue(expected: string | undefined, got: Uint8Array | null): boolea
 }
 
 export const batchAtomic = gradedTest('lab1', 'batch-atomic-in-crash', {
-  title: 'A batch over several column families is atomic: all of its changes are visible or none, also after a crash',
+  title: 'A batch is atomic across column families: all or none of its changes are visible, even after a crash',
   points: 10,
   seeds: 200,
   faults: ['crash', 'slow disk'],

@@ -15,9 +15,7 @@ import { valueIn } from '#grader/scenarios/store/simulated-raw-client';
 const REFERENCES = '';
 
 export const refusalsChangeNothing = gradedTest('lab1', 'refusals-change-nothing', {
-  title:
-    'A request with an unknown column family or with a key that is too large fails with a named error and ' +
-    'changes nothing',
+  title: 'If the column family is unknown or the key is too large, a request returns an error and changes nothing',
   points: 4,
   seeds: 5,
   references: REFERENCES,

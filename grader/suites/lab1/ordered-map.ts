@@ -24,7 +24,7 @@ const PREFIX_LENGTHS = [0, 0, 0, 300] as const;
 const EMPTY_EVERY = 5;
 
 export const likeAnOrderedMap = gradedTest('lab1', 'like-an-ordered-map', {
-  title: 'Any sequence of requests gets the answers that an ordered map gives',
+  title: 'For any sequence of requests, the store gives the same answers as an ordered map',
   points: 5,
   seeds: 80,
   references: '',

@@ -13,9 +13,7 @@ import { BrokenStorage, type Place } from './broken-storage';
 import { PROPERTY, checkRejected, put } from './expect-error';
 
 export const otherErrorsPassThrough = gradedTest('lab1', 'other-errors-pass-through', {
-  title:
-    'Only a TypeKVError becomes an error in the answer; any other exception is rethrown; ' +
-    'the reader is closed in both cases',
+  title: 'A request returns a TypeKVError in its answer, and rethrows other errors. It always closes its reader',
   points: 2,
   seeds: 5,
   references: '',

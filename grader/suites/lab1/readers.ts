@@ -20,8 +20,7 @@ const PROPERTY = 'snapshot';
 const SNAPSHOTS = 'Berenson et al., A Critique of ANSI SQL Isolation Levels (1995), section 4.2';
 
 export const readerIsSnapshot = gradedTest('lab1', 'reader-is-a-snapshot', {
-  title:
-    'A reader is a snapshot: its gets and iterators never return anything that was written after the reader was opened',
+  title: 'A reader is a snapshot: it does not see writes that happen after it was opened',
   points: 6,
   seeds: 5,
   settings: [KEY_PREFIX, VALUE_PREFIX],
@@ -103,7 +102,7 @@ export const closedReader = gradedTest('lab1', 'closed-reader', {
 });
 
 export const buffersAreCopies = gradedTest('lab1', 'buffers-are-copies', {
-  title: 'Stored data do not change when a caller changes the buffers that it passed in or received',
+  title: 'If a caller changes a buffer after a write or a read, the stored data stay the same',
   points: 4,
   seeds: 5,
   settings: [manyItemsOnce(5)],

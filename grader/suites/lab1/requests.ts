@@ -26,7 +26,7 @@ export const putThenGet = gradedTest('lab1', 'put-then-get', {
 });
 
 export const missingAndEmpty = gradedTest('lab1', 'missing-and-empty', {
-  title: 'A get of a missing key answers notFound, and a get of an empty value does not',
+  title: 'A get answers notFound for a missing key, but not for an empty value',
   points: 3,
   seeds: 5,
   references: REFERENCES,
@@ -44,7 +44,7 @@ export const missingAndEmpty = gradedTest('lab1', 'missing-and-empty', {
 });
 
 export const deletes = gradedTest('lab1', 'delete', {
-  title: 'A deleted key is missing, and a delete of a missing key succeeds',
+  title: 'A delete removes the key. It succeeds even if the key is missing',
   points: 3,
   seeds: 5,
   references: REFERENCES,
@@ -68,7 +68,7 @@ export const deletes = gradedTest('lab1', 'delete', {
 const VALUE_LENGTHS = [4_097, 65_536, 1_048_577];
 
 export const binaryData = gradedTest('lab1', 'binary-data', {
-  title: 'Keys and values of arbitrary bytes, and values of any length, are returned unchanged',
+  title: 'Keys and values can be any bytes, and values can have any length. The store returns them unchanged',
   points: 3,
   seeds: 5,
   settings: [{ ...EXTREME_KEYS, values: [false, true] }],

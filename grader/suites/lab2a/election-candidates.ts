@@ -13,9 +13,7 @@ import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 const PROPERTY = 'elections';
 
 export const majorityOfVotes = gradedTest('lab2aa', 'majority-of-votes', {
-  title:
-    'A candidate becomes leader with votes from a majority of the members, each counted once, and becomes ' +
-    'follower of a leader of its term',
+  title: 'A candidate wins with the votes of a majority. If another node wins the term, the candidate follows it',
   points: 1,
   settings: [CONGRUENT_NUMBERS],
   references: paper('section 5.2'),

@@ -52,8 +52,7 @@ const LAST_ENTRIES = [
 ] as const;
 
 export const electionRules = gradedTest('lab2aa', 'election-rules', {
-  title:
-    'After any messages, ticks and restarts, the term, role, vote, leader and responses of a node follow the contract',
+  title: 'A node follows the rules of elections in any sequence of messages, ticks and restarts',
   points: 1,
   seeds: 15,
   settings: [...TIMEOUTS, ID_OFFSET, INDEX_OFFSET, TERM_OFFSET, ...APPEND_LIMITS],

@@ -15,9 +15,7 @@ import { ScriptedMember } from '#grader/scenarios/raft/scripted-member';
 const PROPERTY = 'elections';
 
 export const startsAsFollower = gradedTest('lab2aa', 'starts-as-follower', {
-  title:
-    'A node starts as a follower, a new node in term 0. ' +
-    'It becomes leader without votes of others only if it is the only member',
+  title: 'A new node starts as a follower in term 0. To become leader, it needs other votes, unless it is alone',
   points: 1,
   settings: TIMEOUTS,
   references: paper('section 5.2'),

@@ -36,7 +36,7 @@ const MESSAGES: readonly ((envelope: Envelope) => Message)[] = [
 ];
 
 export const higherTerm = gradedTest('lab2aa', 'higher-term', {
-  title: 'A higher term in any message makes a node of any role a follower in that term, with no vote in it yet',
+  title: 'If a message has a higher term, the node becomes a follower in that term, and clears its vote',
   points: 1,
   settings: [LATER_PARTS],
   references: paper('section 5.1'),
@@ -79,7 +79,7 @@ function expectFollower(role: Role, message: Message, { role: now, term, vote: v
 }
 
 export const lowerTerm = gradedTest('lab2aa', 'lower-term', {
-  title: 'A message of a lower term changes nothing, and the response to a request has the higher term',
+  title: 'A message with a lower term changes nothing. If it is a request, the node responds with its own term',
   points: 1,
   settings: TIMEOUTS,
   references: paper('section 5.1'),

@@ -13,9 +13,7 @@ import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 const PROPERTY = 'election timeout';
 
 export const electionTimer = gradedTest('lab2aa', 'election-timer', {
-  title:
-    'The election timer restarts when a leader steps down, and when a node repeats its vote. ' +
-    'A rejected vote request in its own or an earlier term does not restart it',
+  title: 'Stepping down or repeating a vote restarts the election timer. Rejecting a vote request does not',
   points: 1,
   settings: TIMEOUTS,
   references: paper('section 5.2'),

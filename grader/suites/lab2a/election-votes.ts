@@ -16,7 +16,7 @@ import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 const PROPERTY = 'votes';
 
 export const oneVote = gradedTest('lab2aa', 'one-vote', {
-  title: 'A node grants one vote per term, also after a restart',
+  title: 'A node votes for at most one candidate per term, even if it restarts',
   points: 1,
   settings: [CONGRUENT_NUMBERS],
   references: paper('section 5.2'),
@@ -108,9 +108,7 @@ const CANDIDATES: readonly (readonly [number, number, boolean])[] = [
 ];
 
 export const upToDate = gradedTest('lab2aa', 'up-to-date', {
-  title:
-    'A node votes only for a candidate whose log is at least as up to date as its own, by its last term and ' +
-    'then its length',
+  title: "A node votes only if the candidate's log is at least as up to date as its own log",
   points: 1,
   settings: [...TIMEOUTS, INDEX_OFFSET, TERM_OFFSET, CONGRUENT_NUMBERS, MANY_ITEMS],
   references: paper('section 5.4.1'),

@@ -14,7 +14,7 @@ export const EXPLORED_ELECTIONS: readonly ExploredGroup[] = [
 
 export const allElections = gradedTest('lab2aa', 'explored-elections', {
   method: 'exploration',
-  title: 'No two of three nodes are leader in the same term, in any order of all inputs within eight steps',
+  title: 'Among three nodes, no term has two leaders. The test tries every order of up to eight steps',
   points: 1,
   seeds: 1,
   coveragePoints: ['a node was leader'],
@@ -38,8 +38,7 @@ export const EXPLORED_REPLICATION: readonly ExploredGroup[] = [
 
 export const allReplication = gradedTest('lab2ab', 'explored-replication', {
   method: 'exploration',
-  title:
-    'Three nodes keep all committed entries when the leader changes, in any order of all inputs within thirteen steps',
+  title: 'Among three nodes, a new leader loses no committed entry. The test tries every order of up to 13 steps',
   points: 1,
   seeds: 1,
   coveragePoints: ['an entry was committed'],

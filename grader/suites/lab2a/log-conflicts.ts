@@ -77,7 +77,7 @@ const STEPS: readonly Step[] = [
 ];
 
 export const conflicts = gradedTest('lab2ab', 'conflicts', {
-  title: 'A follower appends entries only after a matching one, and deletes its own only from the first conflict on',
+  title: 'A follower accepts an append only if the previous entry matches. It deletes entries only after a conflict',
   points: 1,
   references: paper('section 5.3 and figure 2, AppendEntries'),
   docsAnchor: 'conflicts',

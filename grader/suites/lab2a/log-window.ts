@@ -21,7 +21,7 @@ import { returns } from '#harness/trace/facts';
 const PROPERTY = 'log window';
 
 export const logWindow = gradedTest('lab2ab', 'log-window', {
-  title: 'A compacted log, and a log that begins after a snapshot, behave like any other log',
+  title: 'A log works as usual after a compaction, and after a snapshot',
   points: 1,
   references: paper('section 7'),
   docsAnchor: 'log',

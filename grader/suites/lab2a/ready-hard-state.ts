@@ -6,7 +6,7 @@ import { ScriptedNode } from '#grader/scenarios/raft/scripted-node';
 
 export const hardStateWhenChanged = gradedTest('lab2ac', 'hard-state-when-changed', {
   ...READY_TEST,
-  title: 'A ready has the hard state exactly if term, vote or commit index changed, and then all three of them',
+  title: 'If the term, the vote or the commit index has changed, a ready has all three. Otherwise it has no hard state',
   async run(context) {
     const node = await ScriptedNode.start(context);
     node.append(3, [0, 0], entries(3, 1, 2));

@@ -8,7 +8,7 @@ import { ScriptedNode, loadCode } from '#grader/scenarios/raft/scripted-node';
 
 export const restartFromStorage = gradedTest('lab2ac', 'ready-after-restart', {
   ...READY_TEST,
-  title: 'After a restart, readies have only what the storage lacks, and applying continues after the applied index',
+  title: 'After a restart, readies do not repeat what is already stored or applied',
   async run(context) {
     const code = await loadCode(context);
     const storage = new MemoryRaftStorage();

@@ -51,7 +51,7 @@ export const snapshotInReady = gradedTest('lab2ac', 'ready-with-snapshot', {
     CONGRUENT_NUMBERS,
     MANY_ITEMS,
   ],
-  title: 'A pending snapshot is in one ready, and entries after it are applied only then',
+  title: 'A ready hands out a pending snapshot once. Later entries are applied only after the snapshot',
   async run(context) {
     const code = await loadCode(context);
     const start = (state: RaftState): [ReadyFunctions, RaftState] => {

@@ -44,7 +44,7 @@ const LOGS: readonly Logs[] = [
 ];
 
 export const backtracking = gradedTest('lab2ab', 'backtracking', {
-  title: `A follower with 1,000 entries that conflict, or 1,000 too few, catches up with ${BUDGET} messages`,
+  title: `If a follower has 1,000 conflicting or missing entries, it catches up within ${BUDGET} messages`,
   points: 1,
   references: paper('section 5.3, the last paragraphs'),
   docsAnchor: 'backtracking',

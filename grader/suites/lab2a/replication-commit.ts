@@ -16,8 +16,7 @@ import { ELECTION_TICKS, HEARTBEAT_TICKS, ScriptedGroup } from '#grader/scenario
 const PROPERTY = 'commit';
 
 export const commitBounds = gradedTest('lab2ab', 'commit-bounds', {
-  title:
-    "A follower's commit index never goes back, and never beyond the entries that are known to match the leader's log",
+  title: "A follower's commit index never decreases. It covers only entries that are known to match the leader's log",
   points: 1,
   settings: [CONGRUENT_NUMBERS, MANY_ITEMS],
   references: paper('section 5.3 and figure 2, AppendEntries, rule 5'),

@@ -13,9 +13,7 @@ const PROPERTY = 'commit';
 const FROM_LEADER: readonly MessageType[] = [MessageType.MsgAppend, MessageType.MsgHeartbeat];
 
 export const figure8 = gradedTest('lab2ab', 'figure-8', {
-  title:
-    'A leader commits by counting replicas only entries of its own term; ' +
-    'earlier entries are committed with them, never alone',
+  title: 'A leader counts copies only for entries of its own term. Earlier entries are committed together with them',
   points: 1,
   references: paper('section 5.4.2 and figure 8'),
   docsAnchor: 'commit',

@@ -20,9 +20,7 @@ const PROPOSALS = 40;
 const HEARTBEATS = 10;
 
 export const losses = gradedTest('lab2ab', 'losses', {
-  title:
-    'A follower that does not respond costs no append per proposal; ' +
-    'after lost messages, one response continues replication at once',
+  title: 'A leader does not flood a silent follower with appends. When the follower responds, replication resumes',
   points: 1,
   references: thesis('section 10.2.2'),
   docsAnchor: 'pipelining',

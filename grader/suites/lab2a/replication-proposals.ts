@@ -18,9 +18,7 @@ import { loadCode } from '#grader/scenarios/raft/scripted-node';
 const PROPERTY = 'proposals';
 
 export const proposals = gradedTest('lab2ab', 'proposals', {
-  title:
-    'A new leader begins its term with an entry without data, and so commits earlier entries; ' +
-    'only a leader accepts proposals',
+  title: 'Only a leader accepts proposals. A new leader appends a no-op, which commits the earlier entries',
   points: 1,
   references: paper('section 8'),
   docsAnchor: 'proposals',

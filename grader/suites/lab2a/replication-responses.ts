@@ -18,10 +18,7 @@ const PROGRESS = purpose('progress between quorum checks');
 const RANDOM_RUNS = 6;
 
 export const responses = gradedTest('lab2ab', 'responses', {
-  title:
-    'An append restarts the election timer, and each response to one counts for the quorum check. ' +
-    'A late one takes back nothing that a ' +
-    'follower acknowledged',
+  title: 'Appends restart the election timer. Responses count for the quorum check, and a late one never lowers match',
   points: 1,
   settings: [TICKS_BEFORE_RESTART],
   references: paper('section 5.3 and figure 2, matchIndex'),

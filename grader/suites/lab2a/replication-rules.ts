@@ -31,9 +31,7 @@ const STRIDE = 16;
 const BATCH_BYTES = { ...APPEND_BYTES, default: 12, values: [100, 700] };
 
 export const replicationRules = gradedTest('lab2ab', 'replication-rules', {
-  title:
-    'After each message, the appends, heartbeats and responses, and the commit indexes of all nodes, follow ' +
-    'the contract',
+  title: 'After each message, all nodes follow the rules for appends, heartbeats, responses and commits',
   points: 1,
   seeds: 20,
   settings: [HEARTBEAT_INTERVAL, BATCH_BYTES, INFLIGHT_APPENDS, ...LOG_SETTINGS, ID_OFFSET],

@@ -110,7 +110,7 @@ async function expectEverywhere(
 }
 
 export const replicationOnUnreliableNetwork = simulated('simulated-network', 'lab2ab', {
-  title: 'On a network that loses, duplicates, delays and reorders messages, logs match, and committed entries stay',
+  title: 'Logs match and no committed entry is lost, even if messages are lost, duplicated, delayed or reordered',
   points: 1,
   seeds: 100,
   faults: NETWORK_FAULTS,
@@ -129,16 +129,13 @@ const ALL_FAULTS = {
 } as const;
 
 export const replicationUnderFaults = simulated('simulated-replication', 'lab2ab', {
-  title:
-    'Logs match and committed entries stay also under partitions, pauses and restarts; ' +
-    'after healing, proposals are committed on all nodes',
+  title: 'Logs match despite partitions, pauses and restarts. When the faults end, all nodes commit new proposals',
   points: 1,
   ...ALL_FAULTS,
 });
 
 export const readyUnderFaults = simulated('simulated-host', 'lab2ac', {
-  title:
-    'A host that handles readies loses nothing, in whatever step it crashes, and applies each entry once and in order',
+  title: 'The host can crash at any step and lose nothing. It applies each entry once, and in order',
   points: 2,
   ...ALL_FAULTS,
 });

@@ -51,9 +51,7 @@ const LARGE = Array.from({ length: 1_100 }, (_, i) => putOperation('moon', `oper
 
 export const appliedWithIndex = gradedTest('lab2b', 'applied-with-index', {
   ...SCRIPTED_DEFAULTS,
-  title:
-    'Committed entries are applied in log order, in one batch with the applied index, and answered when new ' +
-    'readers see the result',
+  title: 'Entries are applied in order, in one batch with the applied index. Clients are answered after that write',
   points: 2,
   settings: [ALL_FIELDS, EXTREME_KEYS, manyItemsOnce(SCRIPTED_DEFAULTS.seeds)],
   references: paper('sections 5.3 and 8'),

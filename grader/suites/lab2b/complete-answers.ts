@@ -21,7 +21,7 @@ const PROPERTY = 'complete answers';
 
 export const completeAnswers = gradedTest('lab2b', 'complete-answers', {
   ...SCRIPTED_DEFAULTS,
-  title: 'An answer has the term of its entry and a response per request, and only the answer to a read has a reader',
+  title: 'An answer has the term of its entry, and one response per request. Only a read gets a reader',
   points: 1,
   settings: FIELD_SETTINGS,
   references: paper('section 8'),

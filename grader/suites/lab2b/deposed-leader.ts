@@ -13,9 +13,7 @@ import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 
 export const deposedLeader = gradedTest('lab2b', 'deposed-leader-waits', {
   ...SCRIPTED_DEFAULTS,
-  title:
-    'A command that waits on a deposed leader is answered as soon as an applied entry decides its outcome, ' +
-    'and not before',
+  title: 'When a leader steps down, its commands keep waiting until an applied entry decides their outcome',
   points: 1,
   references: paper('sections 5.3 and 5.4.2, figure 8'),
   docsAnchor: 'callbacks',

@@ -20,7 +20,7 @@ const DOWN = purpose('durability: how long');
 
 export const sentBeforeDurable = gradedTest('lab2b', 'nothing-sent-before-durable', {
   ...STORE_DEFAULTS,
-  title: 'A store sends no message that depends on state that is not yet durable, however slow its disk is',
+  title: 'If a message depends on new state, the store makes that state durable first, even on a slow disk',
   points: 1,
   seeds: 8,
   faults: ['slow disk', 'partition', 'cut'],
@@ -53,9 +53,7 @@ const CALLS_MAX = 24;
 export const crashPoints = gradedTest('lab2b', 'crash-at-every-step', {
   ...STORE_DEFAULTS,
   method: 'simulation',
-  title:
-    'After a crash at any step, a store has the data of exactly the entries up to its applied index, and its ' +
-    'log has no gap',
+  title: "After a crash at any step, a store's data match its applied index, and its log has no gap",
   points: 1,
   seeds: 14,
   settings: CLUSTER_SETTINGS,

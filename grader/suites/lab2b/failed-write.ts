@@ -20,7 +20,7 @@ const PROPERTY = 'number of writes';
 
 export const failedWrite = gradedTest('lab2b', 'no-needless-write', {
   ...SCRIPTED_DEFAULTS,
-  title: 'A write that failed is not repeated, and a round that has nothing to persist makes no synced write',
+  title: 'A failed write is not repeated. If a round has nothing to persist, it does not sync',
   points: 1,
   settings: [ALL_FIELDS],
   references: paper('figure 2'),

@@ -25,7 +25,7 @@ const PROPERTY = 'not leader';
 
 export const followerRefuses = gradedTest('lab2b', 'follower-refuses', {
   ...STORE_DEFAULTS,
-  title: 'A peer that is not the leader answers NotLeader, names the leader if it knows it, and proposes nothing',
+  title: 'If a peer is not the leader, it proposes nothing. It answers NotLeader, and names the leader if it can',
   points: 1,
   settings: FIELD_SETTINGS,
   references: paper('section 8'),

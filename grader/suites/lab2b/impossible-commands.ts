@@ -20,9 +20,7 @@ const TOO_LONG = 'k'.repeat(MAX_KEY_BYTES + 1);
 
 export const impossibleCommands = gradedTest('lab2b', 'impossible-commands', {
   ...STORE_DEFAULTS,
-  title:
-    'A command with an unknown column family, the family "raft", or a key that is too large fails with a named ' +
-    'error and enters no log',
+  title: 'If a command has an invalid column family or too large a key, it fails and never enters the log',
   points: 1,
   references: '',
   docsAnchor: 'command-validation',

@@ -24,11 +24,28 @@ import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 
 const PROPERTY = 'log on disk';
 
+/** An early check for students: it needs no other function of the part. `log-on-disk` has the points for this work. */
+export const persistReadyAlone = gradedTest('lab2b', 'persist-ready', {
+  ...SCRIPTED_DEFAULTS,
+  title: 'persistReady adds the new entries and the hard state to a batch, and deletes replaced entries',
+  points: 0,
+  seeds: 1,
+  references: paper('figure 2 and section 5.3'),
+  docsAnchor: 'disk-layout',
+  async run(context) {
+    const store = await ScriptedStore.start(context);
+    const peer = new FakePeer(7);
+    for (const { what, change } of STEPS) {
+      change(peer);
+      await store.persist(peer);
+      expectOnDisk(store, peer, what);
+    }
+  },
+});
+
 export const logOnDisk = gradedTest('lab2b', 'log-on-disk', {
   ...SCRIPTED_DEFAULTS,
-  title:
-    'The disk has exactly the entries and the hard state that the readies contained, and the last index and ' +
-    'term of that log',
+  title: "After each round, the disk has exactly Raft's log and hard state, with the last index and term",
   points: 2,
   settings: FIELD_SETTINGS,
   references: paper('figure 2 and section 5.3'),

@@ -6,7 +6,7 @@ import { STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 
 export const oneStore = gradedTest('lab2b', 'one-store', {
   ...STORE_DEFAULTS,
-  title: 'A group of one store serves requests, also after a crash and a restart',
+  title: 'A group with one store serves requests, even after a crash and a restart',
   points: 1,
   references: paper('section 5.3'),
   docsAnchor: 'requests',

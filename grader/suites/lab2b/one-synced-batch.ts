@@ -25,9 +25,7 @@ const REGIONS = 10;
 
 export const oneSyncedBatch = gradedTest('lab2b', 'one-synced-batch', {
   ...SCRIPTED_DEFAULTS,
-  title:
-    'All peers persist in one synced batch, messages leave after it is durable, and a failed write stops all ' +
-    'messages and answers',
+  title: 'All peers share one synced batch, and send messages only after it is durable. If it fails, nothing is sent',
   points: 1,
   settings: FIELD_SETTINGS,
   references: paper('figure 2'),

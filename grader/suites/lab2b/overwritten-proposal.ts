@@ -19,9 +19,7 @@ import { STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 
 export const overwrittenProposal = gradedTest('lab2b', 'overwritten-proposal', {
   ...STORE_DEFAULTS,
-  title:
-    'A command whose log entry another leader overwrote is answered once with StaleCommand, and a command that ' +
-    'stayed is answered as done',
+  title: "If a new leader overwrites a command's entry, the answer is StaleCommand. If the entry stays, it is success",
   points: 1,
   references: paper('section 5.3'),
   docsAnchor: 'callbacks',

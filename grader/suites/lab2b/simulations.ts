@@ -49,7 +49,7 @@ export const unreliableNetwork = linearizabilityTest(
 );
 
 export const partitions = linearizabilityTest('partitions', {
-  title: 'Requests are linearizable while stores and clients are partitioned, also in one direction only',
+  title: 'Requests are linearizable during partitions of stores and clients, including one-way partitions',
   points: 2,
   seeds: 10,
   faults: ['partition', 'cut'],
@@ -65,9 +65,7 @@ export const crashes = linearizabilityTest('crashes', {
 });
 
 export const allFaults = linearizabilityTest('everything', {
-  title:
-    'Requests are linearizable under network faults, crashes, disk errors, slow and paused stores and wrong ' +
-    'clocks together',
+  title: 'Requests are linearizable under all faults at once: network faults, crashes, bad disks, pauses, wrong clocks',
   points: 3,
   ...withFurtherFaults(14, 3),
   faults: ALL_FAULTS,

@@ -21,9 +21,7 @@ const CAUGHT_UP_WITHIN_MS = 4_000;
 
 export const slowDisk = gradedTest('lab2b', 'slow-disk', {
   ...STORE_DEFAULTS,
-  title:
-    'A follower with a slow disk does not slow down clients, and it keeps up because it persists all waiting ' +
-    'entries in one batch',
+  title: "A follower's slow disk does not delay clients. The follower keeps up by writing many entries per batch",
   points: 1,
   seeds: 2,
   references: paper('section 5.3'),

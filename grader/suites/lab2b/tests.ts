@@ -8,7 +8,7 @@ import { crashPoints, diskErrors, powerFailures, sentBeforeDurable } from './dur
 import { failedWrite } from './failed-write';
 import { followerRefuses } from './follower-refuses';
 import { impossibleCommands } from './impossible-commands';
-import { logOnDisk } from './log-on-disk';
+import { logOnDisk, persistReadyAlone } from './log-on-disk';
 import { manyRegions } from './many-regions';
 import { oneStore } from './one-store';
 import { oneSyncedBatch } from './one-synced-batch';
@@ -21,6 +21,7 @@ import { slowDisk } from './slow-disk';
 
 /** lab2b: 35 points. The tests that call one function or send one request come first. */
 export const tests: readonly GradedTest[] = [
+  persistReadyAlone,
   basicRequests,
   oneStore,
   followerRefuses,

@@ -19,9 +19,7 @@ const [SLOW, DOWN] = [2, 5] as const;
 
 export const appendsInFlight = gradedTest('lab2c', 'no-snapshot-for-a-slow-follower', {
   ...SNAPSHOT_DEFAULTS,
-  title:
-    'A follower is not sent a snapshot while the appends with the discarded entries are in flight to it, and ' +
-    'then needs none',
+  title: 'If the discarded entries are already in flight to a follower, the leader sends it no snapshot',
   points: 1,
   docsAnchor: 'sending',
   async run(context) {

@@ -97,9 +97,7 @@ function absence({ simulation }: ScenarioContext, { id }: KvStore): FaultPlan {
 }
 
 export const catchesUp = awayTest('catches-up', {
-  title:
-    'A store that was partitioned or down for long receives a snapshot and has the data of the other ' +
-    'stores within 10 s',
+  title: 'After a long partition or outage, a store receives a snapshot and catches up within 10 s',
   points: 2,
   seeds: 6,
   docsAnchor: 'catching-up',
@@ -120,9 +118,7 @@ const CRASHES_MAX = 3;
 const DOWN_MS = 100;
 
 export const crashWhileInstalling = awayTest('crash-while-installing', {
-  title:
-    'A store that crashes at any step of an installation has either its complete old state or the complete state ' +
-    'of the snapshot',
+  title: 'If a store crashes while it installs a snapshot, it has either all of the old state or all of the new state',
   points: 2,
   seeds: 12,
   docsAnchor: 'atomicity',
@@ -143,9 +139,7 @@ export const crashWhileInstalling = awayTest('crash-while-installing', {
 const DELAY_MS = 1_600;
 
 export const twoLeaders = awayTest('two-leaders', {
-  title:
-    'A store that receives snapshots from two leaders ends with the data of the later leader, in whatever ' +
-    'order they arrive',
+  title: 'If two leaders send snapshots, in any order, the store ends with the data of the later leader',
   points: 1,
   seeds: 6,
   docsAnchor: 'stale-snapshots',

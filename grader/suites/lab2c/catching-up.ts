@@ -18,9 +18,7 @@ const CAUGHT_UP_WITHIN_MS = 5_000;
 
 export const slowFollowerServed = gradedTest('lab2c', 'slow-follower-served', {
   ...SNAPSHOT_DEFAULTS,
-  title:
-    'A store that was down until the entries it needs were discarded catches up, and a majority with it can ' +
-    'commit and read',
+  title: 'A store returns after the entries that it needs were discarded. It catches up, and counts for the majority',
   points: 1,
   seeds: 5,
   docsAnchor: 'catching-up',

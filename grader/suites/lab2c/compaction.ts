@@ -32,9 +32,7 @@ const PROPERTY = 'compaction';
 
 export const compactLog = gradedTest('lab2c', 'compact-log', {
   ...SNAPSHOT_DEFAULTS,
-  title:
-    'Compaction discards applied entries in memory and on disk of every store, never an entry that is not ' +
-    'applied, and never moves back',
+  title: 'Compaction discards only applied entries, in memory and on disk. The truncated index never decreases',
   points: 2,
   seeds: 5,
   settings: [ALL_FIELDS, INDEX_OFFSET, TERM_OFFSET, ID_OFFSET, manyItemsOnce(5)],

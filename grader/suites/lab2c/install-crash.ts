@@ -21,9 +21,7 @@ const CALLS_MAX = 500;
 
 export const installCrash = gradedTest('lab2c', 'install-crash', {
   ...SNAPSHOT_DEFAULTS,
-  title:
-    'After a crash at any step of an installation the peer has its old state or that of the snapshot, and the ' +
-    'leader gets an answer only once it is durable',
+  title: 'Installing a snapshot is atomic in a crash. The leader gets a response only when the snapshot is durable',
   points: 2,
   seeds: 5,
   references: 'Haerder & Reuter, Principles of Transaction-Oriented Database Recovery (1983), section 1',

@@ -33,7 +33,7 @@ const PROPERTY = 'installing a snapshot';
 
 export const installBytes = gradedTest('lab2c', 'install-any-bytes', {
   ...SNAPSHOT_DEFAULTS,
-  title: 'An installation treats keys and values as bytes, and closes its reader also when reading the disk fails',
+  title: 'Installing a snapshot works for any bytes in keys and values. It closes its reader even if the disk fails',
   points: 1,
   settings: [{ ...EXTREME_KEYS, values: [false, true] }, MANY_ITEMS],
   docsAnchor: 'installing',

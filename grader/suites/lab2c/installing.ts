@@ -31,9 +31,7 @@ const PROPERTY = 'installing a snapshot';
 
 export const installReplaces = gradedTest('lab2c', 'install-replaces', {
   ...SNAPSHOT_DEFAULTS,
-  title:
-    'Installing a snapshot replaces the log of its region and the data in all column families, and changes no ' +
-    'other region',
+  title: 'Installing a snapshot replaces the log and all data of its region. Other regions do not change',
   points: 1,
   settings: PEER_SETTINGS,
   docsAnchor: 'installing',
@@ -127,9 +125,7 @@ async function restart(
 
 export const readersKeepTheirView = gradedTest('lab2c', 'readers-keep-their-view', {
   ...SNAPSHOT_DEFAULTS,
-  title:
-    'A reader that was opened before an installation still returns the old data, and the installation leaves ' +
-    'no reader open',
+  title: 'Installing a snapshot does not change what older readers see, and leaves no new reader open',
   points: 1,
   references: 'Berenson et al., A Critique of ANSI SQL Isolation Levels (1995), section 4.2',
   docsAnchor: 'installing',

@@ -18,9 +18,7 @@ const PROPERTY = 'receiving snapshots';
 
 export const snapshotRestores = gradedTest('lab2c', 'snapshot-restores', {
   ...SNAPSHOT_DEFAULTS,
-  title:
-    'A snapshot replaces the log: the node takes its index, term and members, counts its entries as committed ' +
-    'and applied, and hands it out once',
+  title: "A snapshot replaces a follower's log and members. Its entries count as committed and applied",
   points: 2,
   settings: RECEIVING_SETTINGS,
   docsAnchor: 'receiving',

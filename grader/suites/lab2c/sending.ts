@@ -23,9 +23,7 @@ const APPLIED = 11;
 
 export const snapshotWhenLogIsGone = gradedTest('lab2c', 'snapshot-when-log-is-gone', {
   ...SNAPSHOT_DEFAULTS,
-  title:
-    'The leader sends a snapshot, one at a time, exactly to followers whose next entry was discarded, and then ' +
-    'the entries after it',
+  title: "If a follower's next entry was discarded, the leader sends it one snapshot, and then the later entries",
   points: 1,
   settings: SENDING_SETTINGS,
   docsAnchor: 'sending',

@@ -97,9 +97,7 @@ class LogSize implements RaftInvariant {
 }
 
 export const shortLogs = compactingTest('short-logs', {
-  title:
-    'A store keeps at most twice the limit of applied entries, also while other stores are partitioned, slow, ' +
-    'paused or down',
+  title: 'A log keeps at most 2 · logEntriesLimit applied entries, even if other stores are slow or unreachable',
   points: 2,
   seeds: 8,
   faults: ['crash', 'pause', 'partition', 'slow disk', 'slow store'],
@@ -110,9 +108,7 @@ export const shortLogs = compactingTest('short-logs', {
 export const unreliableSnapshots = compactingTest(
   'unreliable-network',
   {
-    title:
-      'Requests are linearizable when pieces of snapshots are lost, duplicated, or overtaken by appends and ' +
-      'newer snapshots',
+    title: 'Requests are linearizable even if pieces of snapshots are lost, duplicated or late',
     points: 2,
     seeds: 16,
     faults: [...UNRELIABLE, 'cut', 'partition'],
@@ -123,7 +119,7 @@ export const unreliableSnapshots = compactingTest(
 );
 
 export const compactedLogs = compactingTest('everything', {
-  title: 'Gets, puts, deletes and scans are linearizable under all faults together while logs are compacted',
+  title: 'Requests are linearizable under all faults at once, while logs are compacted',
   points: 2,
   ...withFurtherFaults(14, 2),
   faults: ALL_FAULTS,

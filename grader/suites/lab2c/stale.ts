@@ -20,9 +20,7 @@ const UNCHANGED = { lastIndex: 13, commit: 12, applied: 12, members: [1, 2, 3] }
 
 export const staleSnapshots = gradedTest('lab2c', 'stale-snapshots', {
   ...SNAPSHOT_DEFAULTS,
-  title:
-    'A snapshot without new entries changes nothing and is answered; ' +
-    'one whose entry the log has only advances the commit index',
+  title: "A stale snapshot changes nothing. If the log has a snapshot's last entry, only the commit index moves",
   points: 2,
   docsAnchor: 'stale-snapshots',
   async run(context) {

@@ -27,6 +27,7 @@ interface DatabaseModules extends StoreModules {
   '#labs/lab2a/ready': typeof import('#labs/lab2a/ready');
   '#labs/lab2a/replication': typeof import('#labs/lab2a/replication');
   '#labs/lab2b/handle-readies': typeof import('#labs/lab2b/handle-readies');
+  '#labs/lab2b/peer-storage': typeof import('#labs/lab2b/peer-storage');
   '#labs/lab2b/propose': typeof import('#labs/lab2b/propose');
   '#labs/lab2c/compact-log': typeof import('#labs/lab2c/compact-log');
   '#labs/lab2c/install-snapshot': typeof import('#labs/lab2c/install-snapshot');
