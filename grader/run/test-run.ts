@@ -121,8 +121,8 @@ export class TestRun {
   }
 
   /**
-   * The mean of each figure over the seeds that have recorded it, with three significant digits. `undefined` if there
-   * is no figure, or if the test failed: a wrong solution may be cheap.
+   * The mean of each measurement over the seeds that have recorded it, with three significant digits. `undefined` if
+   * there is none, or if the test failed: a wrong solution may be cheap.
    */
   figures(): FigureValues | undefined {
     if (this.failure !== undefined) return undefined;

@@ -16,7 +16,8 @@ import { GROUP_SETTINGS } from './settings';
 const PROPERTY = 'timeout now';
 
 export const timeoutNow = gradedTest('lab3a', 'timeout-now', {
-  title: 'MsgTimeoutNow makes a follower campaign at once, unless its term is old; leaders and non-members ignore it',
+  title:
+    'MsgTimeoutNow makes a follower campaign at once, unless the message is stale; leaders and non-members ignore it',
   points: 2,
   settings: GROUP_SETTINGS,
   references: thesis('section 3.10'),
