@@ -35,7 +35,7 @@ const STORES_ENTRIES: Clause = {
   },
 };
 const MOVES_STABLE: Clause = {
-  broken: 'left a wrong `stable` index',
+  broken: 'left a wrong value in `stable`',
   hint: 'The log has changed. Up to which index does the disk still have the same entries?',
   exam: {
     rule: '`stable` falls to just before the first replaced entry, and an append never raises it.',

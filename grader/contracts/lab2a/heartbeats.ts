@@ -69,7 +69,7 @@ const ANSWERS_HEARTBEAT: Clause = {
   hint: 'How does the leader learn that this follower is alive?',
 };
 const MARKS_ACTIVE: Clause = {
-  broken: 'left a wrong `active` mark',
+  broken: 'left a wrong value in `active`',
   hint: 'What does any response, even a rejection, prove for the next quorum check?',
 };
 

@@ -57,11 +57,11 @@ const STARTS_AT_NEXT: Clause = {
   hint: 'Which entries has this follower acknowledged, and which are on their way to it?',
 };
 const MOVES_NEXT: Clause = {
-  broken: 'left a wrong `next`',
+  broken: 'left a wrong value in `next`',
   hint: 'Which entry should this follower get next? The answer differs between probing and pipelining.',
 };
 const TRACKS_INFLIGHT: Clause = {
-  broken: 'left a wrong `inflight`',
+  broken: 'left a wrong value in `inflight`',
   hint: 'Which appends still wait for a response? Which index stands for each of them in `inflight`?',
 };
 const KEEPS_LIMIT: Clause = {
@@ -81,7 +81,7 @@ const KEEPS_MODE: Clause = {
   hint: 'Which response ends probing, and which one starts it again?',
 };
 const KEEPS_MATCH: Clause = {
-  broken: 'left a wrong `match`',
+  broken: 'left a wrong value in `match`',
   hint: 'What is the highest index that this member has acknowledged? Responses can arrive in any order.',
   exam: {
     rule:

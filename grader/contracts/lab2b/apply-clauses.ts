@@ -35,7 +35,7 @@ export const SKIPS_IDLE_PEER: Clause = {
   hint: 'Which peers have an apply state that differs from the one on disk?',
 };
 export const UPDATES_STATE: Clause = {
-  broken: 'left a wrong `peer.applyState`',
+  broken: 'left a wrong value in `peer.applyState`',
   hint: 'Which entries count as applied, and who else changes `peer.applyState` while you apply them?',
 };
 export const HAS_EFFECTS: Clause = {
