@@ -9,7 +9,7 @@ import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { LastFailure } from '#cli/grade/last-failure';
-import { tasksOfCourse } from '#cli/next/course-walk';
+import { taskBefore, tasksOfCourse } from '#cli/next/course-walk';
 import { printEarlierPart } from '#cli/next/earlier-part';
 import { explainAgain, findNext } from '#cli/next/find-next';
 import { printHint } from '#cli/next/print-hint';
@@ -86,7 +86,8 @@ async function next(
     const earlier = await printEarlierPart(test, { ...code, folders, graded, tests, workers, columns, isWhole: true });
     process.stdout.write(earlier);
     if (earlier !== '') return EXIT.pointsLost;
-    process.stdout.write(printDone(test.id, tasksOfCourse(graded, tests, course), columns));
+    const done = taskBefore(test.id, tasksOfCourse(graded, tests, course));
+    if (done !== undefined) process.stdout.write(printDone(done.title, done.tests.length, columns));
   }
   const plan = tests.find((each) => each.test.id === test.id)!;
   const needsStory = course.help === 'symptom-first' && test.failure!.rule !== 'not implemented';

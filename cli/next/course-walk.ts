@@ -33,6 +33,12 @@ export function tasksOfCourse(
   );
 }
 
+/** The task before the one that has this test, if both belong to the same part. */
+export function taskBefore(testId: string, tasks: readonly Task[]): Task | undefined {
+  const at = tasks.findIndex(({ tests }) => tests.some(({ test }) => test.id === testId));
+  return tasks[at - 1]?.part === tasks[at]!.part ? tasks[at - 1] : undefined;
+}
+
 /** Runs tests. After the signal is aborted, its methods need not return. */
 export interface TaskGrader {
   grade(task: Task, signal: AbortSignal): Promise<Graded>;

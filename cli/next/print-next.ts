@@ -21,8 +21,6 @@ import type { Part } from '#kit/parts';
 import { visibleTexts } from '#kit/visible-text';
 import { withSlashes } from '#server/system/paths';
 
-import type { Task } from './course-walk';
-
 /** Everything that `next` shows about a failing test. */
 export interface NextTest extends NextStep {
   readonly test: TestResult;
@@ -76,13 +74,9 @@ export async function printSlips(
   return lines.map((line) => `${line}\n`).join('');
 }
 
-/** Names the task before that of the failing test, if the part has one: all of its tests pass. */
-export function printDone(testId: string, tasks: readonly Task[], columns: number): string {
-  const at = tasks.findIndex(({ tests }) => tests.some(({ test }) => test.id === testId));
-  const done = tasks[at - 1];
-  if (done === undefined || done.part !== tasks[at]!.part) return '';
-  const passed = quantity(done.tests.length, 'test passes', 'tests pass');
-  return `${paragraph('Done', `${done.title} (${passed})`, columns).join('\n')}\n`;
+/** Says that all tests of a task pass. */
+export function printDone(title: string, tests: number, columns: number): string {
+  return `${paragraph('Done', `${title} (${quantity(tests, 'test passes', 'tests pass')})`, columns).join('\n')}\n`;
 }
 
 export function printNext(next: NextTest): string {
