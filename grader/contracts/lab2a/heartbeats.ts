@@ -15,8 +15,8 @@ const CHECKS_QUORUM: Clause = {
   hint: 'When is a quorum check due? Which members count in it, and how many are needed?',
   exam: {
     rule:
-      'A leader steps down only at a quorum check. It stays if it forms a majority together with its active ' +
-      'followers.',
+      'At a quorum check, a leader steps down unless it forms a majority with its active followers. Between two ' +
+      'checks, a tick does not make it step down.',
     harm:
       'If a cut-off leader stays, its clients wait in vain. If a healthy one steps down, they wait for a needless ' +
       'election.',
