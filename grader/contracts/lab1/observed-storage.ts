@@ -53,7 +53,7 @@ const REFUSES_INVALID: Clause = {
 };
 
 const HAS_NO_ERROR: Clause = {
-  broken: 'did not leave `error` empty, although nothing had failed',
+  broken: 'did not leave `error` empty after a success',
   hint: 'Which requests are invalid according to the page? What must `error` be for a valid request?',
 };
 

@@ -26,7 +26,7 @@ const PROPOSES_COMMAND: Clause = {
   hint: "Each peer checks and applies the command from the entry's data alone. What does it need to find there?",
 };
 const ADDS_PROPOSAL: Clause = {
-  broken: 'did not add the new entry, and nothing else, to `peer.proposals`',
+  broken: 'did not add exactly the new entry to `peer.proposals`',
   hint: 'How will lab2b find this callback when the entry is applied? Can it still find the earlier callbacks?',
 };
 const LEAVES_ANSWER: Clause = {

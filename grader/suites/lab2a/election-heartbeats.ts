@@ -14,7 +14,7 @@ import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 const PROPERTY = 'heartbeats';
 
 export const heartbeats = gradedTest('lab2aa', 'heartbeats', {
-  title: 'A leader sends heartbeats regularly, and they prevent elections. When they stop, a follower campaigns',
+  title: 'A leader sends heartbeats regularly, and they prevent elections. When heartbeats stop, a follower campaigns',
   points: 1,
   settings: [...TIMEOUTS, ID_OFFSET, INDEX_OFFSET, LATER_PARTS],
   references: paper('section 5.2'),

@@ -13,7 +13,8 @@ import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 const PROPERTY = 'election timeout';
 
 export const electionTimer = gradedTest('lab2aa', 'election-timer', {
-  title: 'Stepping down or repeating a vote restarts the election timer. A rejection in the same term does not',
+  title:
+    'Stepping down or repeating a vote restarts the election timer. A rejection in the same term does not restart it',
   points: 1,
   settings: TIMEOUTS,
   references: paper('section 5.2'),

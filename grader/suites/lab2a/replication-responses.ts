@@ -18,7 +18,7 @@ const PROGRESS = purpose('progress between quorum checks');
 const RANDOM_RUNS = 6;
 
 export const responses = gradedTest('lab2ab', 'responses', {
-  title: 'Appends restart the election timer. Responses count for the quorum check, and a late one never lowers match',
+  title: 'Appends and their responses show that the sender is alive. A late response never lowers the match index',
   points: 1,
   settings: [TICKS_BEFORE_RESTART],
   references: paper('section 5.3 and figure 2, matchIndex'),

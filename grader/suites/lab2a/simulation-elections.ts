@@ -15,7 +15,8 @@ import {
 const STABLE_MS = 2000;
 
 export const electionsUnderFaults = gradedTest('lab2aa', 'simulated-elections', {
-  title: 'A term has at most one leader, despite network faults and crashes. When they end, a stable leader is elected',
+  title:
+    'A term has at most one leader, despite network faults and crashes. After the faults, a stable leader is elected',
   points: 2,
   ...withFurtherFaults(120, 30, RAFT_TACTICS),
   faults: ['crash', 'pause', 'slow store', 'loss', 'duplication', 'reordering', 'delay', 'clog', 'cut', 'partition'],

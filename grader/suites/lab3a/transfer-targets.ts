@@ -16,7 +16,7 @@ const PART_TICKS = 6;
 
 export const transferTargets = gradedTest('lab3a', 'transfer-targets', {
   title:
-    'A leader starts a transfer only to another member; a new target replaces the old one, and a repeated request ' +
+    'A leader starts a transfer only to another member; a new target replaces the old target, and a repeated request ' +
     'changes nothing',
   points: 2,
   settings: [...GROUP_SETTINGS, CONGRUENT_NUMBERS],

@@ -47,7 +47,7 @@ export const randomBalance = gradedTest('lab3c', 'random-balance', {
 });
 
 export const noBackAndForth = gradedTest('lab3c', 'no-back-and-forth', {
-  title: 'The moves balance the cluster and then stop; no move undoes the previous one',
+  title: 'The moves balance the cluster and then stop; no move undoes the previous move',
   points: 1,
   seeds: 20,
   recordsName: true,

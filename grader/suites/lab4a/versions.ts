@@ -83,7 +83,7 @@ async function anyBytes(context: ScenarioContext): Promise<void> {
 }
 
 export const deletesAreVersions = gradedTest('lab4a', 'deletes-are-versions', {
-  title: 'After a delete, later transactions read nothing, but earlier ones still read the old value',
+  title: 'After a delete, later transactions read nothing, but earlier transactions still read the old value',
   points: 1,
   recordsName: true,
   references: percolator('section 2.2'),

@@ -121,7 +121,7 @@ export const commitRefused = gradedTest('lab4b', 'commit-refused', {
 });
 
 export const commitRepeated = gradedTest('lab4b', 'commit-repeated', {
-  title: 'A repeated kvCommit succeeds and writes nothing, even if others have used the key since then',
+  title: 'A repeated kvCommit succeeds and writes nothing, even if other transactions have used the key since',
   points: 2,
   settings: DATA_SETTINGS,
   recordsName: true,

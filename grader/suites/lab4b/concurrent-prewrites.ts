@@ -21,7 +21,8 @@ const TRANSACTIONS: readonly (readonly [start: bigint, keys: readonly string[]])
 ];
 
 export const concurrentPrewrites = gradedTest('lab4b', 'concurrent-prewrites', {
-  title: 'If transactions prewrite the same keys at once, one gets all its locks and the others get none',
+  title:
+    'If transactions prewrite the same keys at once, one transaction gets all its locks and the others get no lock',
   points: 2,
   seeds: 20,
   faults: ['slow disk'],

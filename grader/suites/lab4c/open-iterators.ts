@@ -39,7 +39,7 @@ const CALLS: readonly Call[] = [
 ];
 
 export const openIterators = gradedTest('lab4c', 'open-iterators', {
-  title: 'Scans, rollbacks, status checks and kvResolveLock close their iterators, even empty ones',
+  title: 'Scans, rollbacks, status checks and kvResolveLock close their iterators, even empty iterators',
   points: 1,
   seeds: 1,
   recordsName: true,
