@@ -44,7 +44,7 @@ const GROUPS = {
   },
   contributors: {
     zoo: 'Inject known bugs (mutants), and report which test kills each.',
-    figures: "Record the reference's measurements, with which a grade compares others.",
+    figures: "Record the reference's measurements for comparison in a grade.",
     stubs: 'Generate labs/ from reference/.',
     proto: 'Generate the code of the wire messages and services.',
   },
