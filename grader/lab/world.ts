@@ -1,9 +1,6 @@
 import type { ScenarioContext } from '#harness/scenario/context';
-import { NodeDescription } from '#harness/scenario/node-description';
 import { clientAddress } from '#harness/simulation/address';
 import { purpose } from '#harness/simulation/choices/choices';
-import { stackOf } from '#harness/simulation/failure-from';
-import type { NodeInterfaces, SimulatedNode } from '#harness/simulation/simulated-node';
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
 
 import type { Actor, Expectation, FaultPeriod, Model, Start, World } from './api';
@@ -19,39 +16,30 @@ import {
   requireThat,
   requireWait,
 } from './arguments';
-import { Sharing, errorsOfCrashes } from './boundary';
+import { errorsOfCrashes } from './boundary';
 import { LabClient } from './client';
-import { printData } from './data';
 import { checkExpectation, isAsExpected, noteInspection, requireExpectation, setClockOfRun } from './expectation';
-import { type Neighbours, nodeFor } from './incarnation';
-import { type Decide, Interceptors } from './interceptors';
+import type { Decide } from './interceptors';
 import { CallLog } from './linearizability';
 import { linksFor } from './network';
 import { LabNode, type Methods } from './node';
+import { NodeTable } from './node-table';
 import type * as ReadyMadeFile from './ready-made-group';
 import { refuseRealTimeDuring } from './real-time';
-import { type ScopeHost, setScopeOfRun, startInScope } from './solution-module';
+import { setScopeOfRun } from './solution-module';
 
 const RANDOM = purpose('lab: a random number of the test');
 
-const NODES_MAX = 100;
-
 /** How often `eventually` asks for the value again. */
 const POLLS = 20;
-
-/** Reports give these names to other actors. */
-const RESERVED_NAMES = /^(?:client|(?:world|simulation|test)$)/;
 
 const ONLY_NODES = 'a world with raftNodes, stores or standaloneStore can have no other nodes';
 
 /** Implements `World` with the `ScenarioContext` of one run. */
 export class LabWorld {
   private readonly simulation: Simulation;
-  private readonly byName = new Map<string, LabNode>();
+  private readonly table: NodeTable;
   private readonly calls = new CallLog();
-  private readonly descriptions = new Map<string, NodeDescription>();
-  private readonly interceptors: Interceptors;
-  private readonly sharing = new Sharing();
   /** The functions that end the scripted partitions. */
   private readonly partitions = new Set<() => void>();
   private readonly unfinished = new Unfinished();
@@ -69,10 +57,8 @@ export class LabWorld {
     private readonly part: string,
   ) {
     this.simulation = context.simulation;
-    this.interceptors = new Interceptors(context, (name) => this.byName.get(name)?.simulated.id);
+    this.table = new NodeTable(context);
     context.describe = () => this.calls.print();
-    if (this.simulation.trace.keepsEvents)
-      this.simulation.invariant(() => this.descriptions.forEach((description) => description.note()));
   }
 
   async run(test: (world: World) => Promise<void> | void): Promise<void> {
@@ -98,88 +84,23 @@ export class LabWorld {
   }
 
   node(name: string, start: Start<Methods>): LabNode {
-    this.requireRoomFor(1);
+    this.table.requireRoomFor(1);
     return this.createGroup([name], start)[0]!;
   }
 
   nodes(count: number, name: string, start: Start<Methods>): LabNode[] {
-    this.requireRoomFor(count);
+    this.table.requireRoomFor(count);
     requireText('the name of the nodes', name);
     const names = Array.from({ length: count }, (_, i) => `${name} ${i + 1}`);
     return this.createGroup(names, start);
   }
 
-  private requireRoomFor(count: number): void {
-    requireInteger('the number of nodes', count, 1);
-    const total = this.byName.size + count;
-    requireThat(total <= NODES_MAX, 'the number of nodes', `at most ${NODES_MAX}`, total);
-  }
-
   private createGroup(group: readonly string[], start: Start<Methods>): LabNode[] {
     requireFunction('the function that starts a node', start);
     if (this.readyMade !== undefined) throw misuse(ONLY_NODES);
-    const nodes = group.map((name) => this.createNode(name, group, start));
+    const nodes = group.map((name) => this.table.create(name, group, start));
     for (const node of nodes) node.firstStart = node.restart();
     return nodes;
-  }
-
-  private createNode(name: string, group: readonly string[], start: Start<Methods>): LabNode {
-    requireText('the name of a node', name);
-    const isFree = !RESERVED_NAMES.test(name) && !this.byName.has(name);
-    requireThat(isFree, 'the name of a node', 'unique, and not client…, world, simulation or test', name);
-    const neighbours: Neighbours = {
-      group,
-      nodes: this.byName,
-      nameOf: (address) => this.nodeAt(address)!.name,
-      isIntercepted: () => !this.interceptors.isEmpty,
-      intercept: (message, from, to) => this.interceptors.ask(message, from, to),
-      fail: (error, from, message) => node.failOn(error, this.byName.get(from), printData(message)),
-    };
-    const simulated: SimulatedNode<Methods> = this.context.store<Methods>(async (interfaces, code) => {
-      const description = new NodeDescription(this.simulation, interfaces);
-      this.descriptions.set(name, description);
-      const given = nodeFor(name, interfaces, description, neighbours);
-      await interfaces.engine.open();
-      const methods = await startInScope(given, code, this.hostOf(node, interfaces), start);
-      description.note();
-      if (interfaces.isAlive()) this.simulation.note(simulated.actor, 'started', () => ({}));
-      return methods ?? {};
-    });
-    simulated.disk.keepsOrder = true;
-    const node: LabNode = new LabNode(name, simulated, this.context);
-    this.simulation.note(simulated.actor, 'subject', () => ({ name, kind: 'shared', isLabNode: true }));
-    this.simulation.names.set(simulated.actor, name);
-    this.add(node, { checksResults: true });
-    return node;
-  }
-
-  private nodeAt(address: number): LabNode | undefined {
-    return [...this.byName.values()].find(({ simulated }) => simulated.id === address);
-  }
-
-  private hostOf(node: LabNode, incarnation: NodeInterfaces): ScopeHost {
-    const { isAlive, runtime } = incarnation;
-    return {
-      isAlive,
-      whenRunning: (run) => void (isAlive() && (node.simulated.isPaused ? runtime.setTimer(0, run) : run())),
-      expectError: (error) => this.simulation.expectError(error, () => undefined),
-      callsSolution: () => void (node.runsSolution = true),
-      given: (value, origin) => {
-        if (!this.sharing.isShared(value, incarnation)) return;
-        this.context.sharedObject ??= { value: printData(value), stack: stackOf(origin) };
-      },
-    };
-  }
-
-  private add(node: LabNode, { checksResults }: { readonly checksResults: boolean }): void {
-    this.byName.set(node.name, node);
-    node.simulated.callListener = {
-      called: (from, { method }) => this.guard(() => node.requireMethod(method, this.nodeAt(from))),
-      answered: (_, { method }, response) => {
-        if (checksResults) this.guard(() => node.copyResult(method, response));
-      },
-      failed: (from, { name }, error) => node.failOn(error, this.nodeAt(from), name),
-    };
   }
 
   raftNodes(count: number): LabNode[] {
@@ -195,16 +116,16 @@ export class LabWorld {
   }
 
   private createReadyMade(kind: ReadyMadeFile.GroupKind, count: number): LabNode[] {
-    if (this.byName.size > 0) throw misuse(ONLY_NODES);
-    this.requireRoomFor(count);
+    if (this.table.all.length > 0) throw misuse(ONLY_NODES);
+    this.table.requireRoomFor(count);
     // Loaded only when it is needed, so that the tests of other labs start fast.
     // eslint-disable-next-line @typescript-eslint/no-require-imports
     const { ReadyMadeGroup } = require('./ready-made-group') as typeof ReadyMadeFile;
     this.readyMade = new ReadyMadeGroup(this.context, { kind, part: this.part, count }, (...sent) =>
-      this.interceptors.ask(...sent),
+      this.table.interceptors.ask(...sent),
     );
     for (const node of this.readyMade.nodes) {
-      this.add(node, { checksResults: false });
+      this.table.add(node, { checksResults: false });
       node.firstStart = node.restart();
     }
     return [...this.readyMade.nodes];
@@ -214,7 +135,7 @@ export class LabWorld {
     const { readyMade } = this;
     if (readyMade === undefined) throw misuse('elect needs a node of raftNodes or stores');
     await this.unfinished.during('elect', async () => {
-      await this.nodesStarted();
+      await this.table.started();
       await readyMade.elect(node);
     });
   }
@@ -223,17 +144,12 @@ export class LabWorld {
     requireKeys('the options of client', options, ['timeoutMs']);
     const { timeoutMs = DEFAULT_TIMEOUT_MS } = options;
     requireDuration('timeoutMs', timeoutMs);
-    return new LabClient(this.context, this.calls, timeoutMs, () => this.nodesStarted(), this.unfinished);
-  }
-
-  /** It does not wait for a paused node, because the test could never resume it. */
-  private nodesStarted(): Promise<unknown> {
-    return Promise.all([...this.byName.values()].flatMap((node) => (node.simulated.isPaused ? [] : [node.firstStart])));
+    return new LabClient(this.context, this.calls, timeoutMs, () => this.table.started(), this.unfinished);
   }
 
   async sleep(milliseconds: number): Promise<void> {
     requireWait('the argument of sleep', milliseconds);
-    await this.nodesStarted();
+    await this.table.started();
     await this.simulation.sleep(milliseconds);
   }
 
@@ -253,38 +169,28 @@ export class LabWorld {
 
   intercept(decide: Decide): () => void {
     requireFunction('the argument of intercept', decide);
-    return this.interceptors.add(decide);
+    return this.table.interceptors.add(decide);
   }
 
   countMessages(type?: string): number {
     if (type !== undefined) requireText('the argument of countMessages', type);
-    return this.interceptors.count(type);
+    return this.table.interceptors.count(type);
   }
 
   network(options: unknown): void {
     this.context.network.betweenNodes = linksFor(options);
   }
 
-  /** Runs code of the test inside of an event. Its error ends the run, and never reaches the solution. */
-  private guard<Result>(run: () => Result): Result | undefined {
-    try {
-      return run();
-    } catch (error) {
-      this.simulation.failWith(error);
-      return undefined;
-    }
-  }
-
   async heal(): Promise<void> {
     for (const end of this.partitions) end();
-    const nodes = [...this.byName.values()].filter(({ simulated }) => !simulated.staysDown);
+    const nodes = this.table.all.filter(({ simulated }) => !simulated.staysDown);
     for (const node of nodes) node.resume();
     await Promise.all(nodes.map((node) => (node.isUp ? node.started : node.restart())));
   }
 
   async underFaults(period: FaultPeriod, work: () => Promise<unknown>): Promise<void> {
     requireKeys('the period of underFaults', period, ['forMs', 'longestMs', 'nodes']);
-    const { forMs, longestMs = Math.ceil(forMs / 4), nodes = [...this.byName.values()] } = period;
+    const { forMs, longestMs = Math.ceil(forMs / 4), nodes = this.table.all } = period;
     requireInteger('forMs', forMs, 1);
     requireWait('forMs', forMs);
     requireInteger('longestMs', longestMs, 1);
@@ -295,7 +201,7 @@ export class LabWorld {
     this.hasInjectedFaults = true;
     const injectAndHeal = async (): Promise<void> => {
       const fromMs = Math.ceil(this.now);
-      const stores = Array.from(this.byName.values(), ({ simulated }) => simulated.id);
+      const stores = this.table.all.map(({ simulated }) => simulated.id);
       this.context.injectFaults(victims, { stores, fromMs, untilMs: fromMs + forMs, longestMs });
       await this.simulation.sleep(forMs);
       const healed = this.heal();
@@ -303,7 +209,7 @@ export class LabWorld {
       await healed;
     };
     await this.unfinished.during('underFaults', async () => {
-      await this.nodesStarted();
+      await this.table.started();
       // `work` begins first, so that faults also hit the clients that it creates at once.
       await Promise.all([work(), injectAndHeal()]);
     });
@@ -329,7 +235,7 @@ export class LabWorld {
     requireFunction('found', find);
     requireWait('withinMs', withinMs);
     await this.unfinished.during('eventually', async () => {
-      await this.nodesStarted();
+      await this.table.started();
       const deadline = this.simulation.now + Math.round(withinMs * MICROSECONDS_PER_MILLISECOND);
       const leftMs = (): number => (deadline - this.simulation.now) / MICROSECONDS_PER_MILLISECOND;
       let found = await find();
