@@ -21,7 +21,7 @@ import { commitOf, prewriteOf, put } from '#grader/scenarios/transactions/reques
 const BETWEEN_MS = 0.3;
 
 export const concurrentCommits = gradedTest('lab4b', 'concurrent-commits', {
-  title: 'A repeated commit does not remove a newer lock of another transaction',
+  title: 'A commit that arrives twice does not remove a newer lock of another transaction',
   points: 2,
   seeds: 30,
   faults: ['slow disk'],
