@@ -108,7 +108,7 @@ describeInBrowser('the site', () => {
 
   test('a link from a task to a hidden section opens the whole lesson there, and Back returns', async () => {
     await open('lab2aa.html?sitting=3');
-    await page.getByRole('link', { name: 'record of a follower' }).click();
+    await page.getByRole('link', { name: "follower's Progress" }).click();
     await page.waitForURL(/lab2aa\.html#what-a-leader-knows-about-its-followers$/);
     await page.goBack();
     await page.getByText('You are reading: Task 2').waitFor();
