@@ -45,7 +45,9 @@ export function requireWait(what: string, value: number): void {
 }
 
 export function requireAwaited(what: string, whole: unknown): void {
-  const parts = new Set([whole]);
+  // An invariant checks after every event, and mostly a text or a number.
+  if (typeof whole !== 'object' || whole === null) return;
+  const parts = new Set<unknown>([whole]);
   // The loop also visits the parts that it adds.
   for (const part of parts) {
     if (typeof part !== 'object' || part === null) continue;
