@@ -89,7 +89,8 @@ function selectRun(part: string | undefined, flags: DebugFlags): Selection | Pro
   const course = flags.file === undefined ? named : withTestFile(named, flags.file);
   // A replay file names its part. The solution need not have the later ones.
   const name = part ?? (replay === undefined ? undefined : readReplay(replay).test.split('/')[0]);
-  const selection = select({ ...flags, parts: name === undefined ? [] : [name] }, course, course.suites);
+  const parts = name === undefined ? [] : [name];
+  const selection = select({ ...flags, parts, includesEarlyChecks: true }, course, course.suites);
   if (stores !== undefined) return withFreeRun(selection, stores, clients, seed);
   return seed === undefined && replay === undefined ? withFailingRun(selection, solution) : selection;
 }

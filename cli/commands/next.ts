@@ -55,7 +55,7 @@ async function next(
   { solution: name, assume, course: courseFile, workers, test: text, more = false, watch = false }: NextFlags,
 ): Promise<ExitCode> {
   const course = courseFor(courseFile);
-  const { parts: selected, tests, assumed } = select({ parts, assume, test: text }, course);
+  const { parts: selected, tests, assumed } = select({ parts, assume, test: text, includesEarlyChecks: true }, course);
   const solution = findSolution(name, course);
   const code = { course, solution, assumed };
   const graded = selected.filter((part) => !assumed.has(part.name));

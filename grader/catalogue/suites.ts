@@ -11,6 +11,11 @@ interface SuiteFile {
   /** The tests of the parts in that folder, in the order of the parts. */
   readonly tests: readonly GradedTest[];
   /**
+   * Tests without points, which a student can pass before any graded test. They are not part of a grade, because a
+   * solution can earn all points without passing them. Default: none.
+   */
+  readonly earlyChecks?: readonly GradedTest[];
+  /**
    * The ungraded scenario that the debugger runs for `typekv debug PART --stores 3`. A part defines one only if the
    * default scenario does not fit it.
    */
@@ -38,6 +43,17 @@ export function testsOf({ name }: Pick<Part, 'name'>, course = EDITION): readonl
   return [...(suite === undefined ? [] : suiteOf(suite)), ...extraTestsOf(course)].filter(({ part }) => part === name);
 }
 
+/** The early checks of a part, and then its tests. */
+export function earlyChecksAndTestsOf(part: Pick<Part, 'name'>, course = EDITION): readonly GradedTest[] {
+  const suite = course.suites.find(({ name }) => name === part.name)?.suite;
+  const checks = suite === undefined ? [] : earlyChecksOf(suite);
+  return [...checks.filter((check) => check.part === part.name), ...testsOf(part, course)];
+}
+
+function earlyChecksOf(folder: string): readonly GradedTest[] {
+  return loadSuite(folder).earlyChecks ?? [];
+}
+
 /**
  * Returns the free run with this id, if any. A free run is the debugger's ungraded scenario, in which the user decides
  * what happens. It can be replayed like a test.
@@ -56,8 +72,10 @@ function freeRun(id: string, folder: string): GradedTest | undefined {
  */
 export function testById(id: string, course = EDITION): GradedTest {
   const suite = course.suiteOfTest(id)?.suite;
-  const ours = suite === undefined ? undefined : (suiteOf(suite).find((test) => test.id === id) ?? freeRun(id, suite));
-  const test = ours ?? extraTestsOf(course).find((each) => each.id === id);
+  const hasId = (test: GradedTest): boolean => test.id === id;
+  const ours =
+    suite === undefined ? undefined : ([...suiteOf(suite), ...earlyChecksOf(suite)].find(hasId) ?? freeRun(id, suite));
+  const test = ours ?? extraTestsOf(course).find(hasId);
   if (test === undefined) throw new Error(`unknown graded test ${id}`);
   return test;
 }

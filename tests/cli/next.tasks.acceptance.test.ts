@@ -79,7 +79,8 @@ function stubsAfterTasks(part: Part): readonly (readonly Stub[])[] {
 const NAMED_PARTS = TYPEKV_PARTS.map((part) => [part.name, part] as const);
 
 test.each(NAMED_PARTS)('the tasks of %s end in order', async (_, part) => {
-  const tests = select({ parts: [part.name], seed: 1 }).tests.filter(({ test }) => test.kind === 'simulated');
+  const selection = select({ parts: [part.name], seed: 1, includesEarlyChecks: true });
+  const tests = selection.tests.filter(({ test }) => test.kind === 'simulated');
   const positions = tests.map(({ test }) => taskOfTest(test.id, EDITION));
   const states = stubsAfterTasks(part);
   const folder = mkdtempSync(join(tmpdir(), 'typekv-tasks-'));

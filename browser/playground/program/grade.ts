@@ -36,7 +36,7 @@ export async function gradePart(
   events: GradeEvents,
 ): Promise<GradeOutcome> {
   const begun = performance.now();
-  const selection = select({ parts: [part], assume: assumed.join(','), test: only });
+  const selection = select({ parts: [part], assume: assumed.join(','), test: only, includesEarlyChecks: true });
   const simulated = { ...selection, tests: selection.tests.filter(({ test }) => test.kind === 'simulated') };
   const code = { course: selection.course.with({ help }), solution: findSolution('labs'), assumed: selection.assumed };
   const resultOf = (run: TestRun): TestResult => testResult(run, { code, reportOf: () => null });

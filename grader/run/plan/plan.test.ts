@@ -42,3 +42,17 @@ describe('several texts', () => {
   test('can name tests of optional parts and of others', () =>
     expect(idsOf(['lab5a/ask-first', 'lab1/binary-data'], [])).toEqual(['lab1/binary-data', 'lab5a/ask-first']));
 });
+
+describe('an early check', () => {
+  const isSelected = (options: Partial<Parameters<typeof select>[0]>): boolean =>
+    select({ parts: ['lab2b'], ...options }).tests.some(({ test }) => test.id === 'lab2b/persist-ready');
+
+  test('is not in a grade of its part, so it changes neither the exit code nor the results of a class', () => {
+    expect(isSelected({})).toBe(false);
+  });
+
+  test('is selected by its name, and for next', () => {
+    expect(isSelected({ test: 'persist-ready' })).toBe(true);
+    expect(isSelected({ includesEarlyChecks: true })).toBe(true);
+  });
+});

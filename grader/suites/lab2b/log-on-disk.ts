@@ -24,7 +24,7 @@ import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 
 const PROPERTY = 'log on disk';
 
-/** An early check for students: it needs no other function of the part. `log-on-disk` has the points for this work. */
+/** This early check needs no other function of the part. `log-on-disk` has the points for this work. */
 export const persistReadyAlone = gradedTest('lab2b', 'persist-ready', {
   ...SCRIPTED_DEFAULTS,
   title: 'persistReady adds the new entries and the hard state to a batch, and deletes replaced entries',

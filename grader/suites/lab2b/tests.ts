@@ -19,9 +19,10 @@ import { sameCommandTwice } from './same-command-twice';
 import { allFaults, answersAfterHealing, crashes, partitions, steadyClients, unreliableNetwork } from './simulations';
 import { slowDisk } from './slow-disk';
 
+export const earlyChecks: readonly GradedTest[] = [persistReadyAlone];
+
 /** lab2b: 35 points. The tests that call one function or send one request come first. */
 export const tests: readonly GradedTest[] = [
-  persistReadyAlone,
   basicRequests,
   oneStore,
   followerRefuses,
