@@ -24,13 +24,16 @@ export const FAULTS = [
 export interface TestOptions {
   /** The name in commands and results: lower-case letters, digits and `-`. Default: the words of the title. */
   readonly id?: string;
-  /** A whole number. A solution earns all of them or none. Default: 1. */
+  /** A whole number. A solution earns them only if it passes with every seed. Default: 1. */
   readonly points?: number;
-  /** The heading of the page to read after a failure that no check has reported, such as an exception. */
+  /**
+   * The heading of the page to read after a failure that no check has reported, such as an exception. Default: the
+   * title of the page.
+   */
   readonly section?: string;
   /** The number of runs, each with other latencies, random numbers and faults. Default: 20. */
   readonly seeds?: number;
-  /** The kinds of faults that `World.underFaults` injects. */
+  /** The kinds of faults that `World.underFaults` injects, which the test must then call. Default: none. */
   readonly faults?: readonly (typeof FAULTS)[number][];
   /** While a gate fails, the other tests of its lab earn nothing. Default: false. */
   readonly gate?: boolean;

@@ -1,4 +1,14 @@
-/** The four families of generated mutants. Each turns a copy, or the read of a setting, into changes of the code. */
+/**
+ * The four families of generated mutants. Each turns a copy, or the read of a setting, into changes of the code.
+ *
+ * - `drop`: a copied field is absent, or has the zero value of its type.
+ * - `cut`: bytes are zero after the 32nd, a number keeps 32 bits, a bigint goes through `Number`, and a list keeps its
+ *   first items. Enums, booleans and counters are not cut.
+ * - `fix`: a setting is read as its default.
+ * - `reuse`: bytes that a function produces are in a buffer that the next call overwrites.
+ *
+ * Constants are not changed.
+ */
 import ts from 'typescript';
 
 import { schedulerConfigWithDefaults } from '#cluster/scheduler/scheduler-config';
