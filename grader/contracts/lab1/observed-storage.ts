@@ -9,7 +9,7 @@ import type { Storage, StorageIterator, StorageReader } from '#kit/storage';
 import { type Slot, isFamily, showError } from './operations';
 
 const READS_FAMILY: Clause = {
-  broken: 'read from the wrong column family',
+  broken: 'used the wrong column family for reading',
   hint: 'Which column family does the request mean? What does an empty `cf` stand for?',
   exam: {
     rule: 'Each column family is a key space of its own, and an empty name means the default family.',
@@ -32,12 +32,12 @@ const READS_BEFORE_CLOSING: Clause = {
 };
 
 const REPORTS_ERRORS: Clause = {
-  broken: 'did not answer with the `TypeKVError` of its storage',
+  broken: "did not report the storage's `TypeKVError` correctly in the response",
   hint: 'Which calls of the storage can throw, and which can reject? What must the response contain then?',
 };
 
 const PASSES_BUGS: Clause = {
-  broken: 'did not rethrow an exception that is not a `TypeKVError`',
+  broken: 'caught an exception other than `TypeKVError`, and did not rethrow it',
   hint: 'Which exceptions can a client act on? What should happen to the others?',
   exam: {
     rule: 'Only a `TypeKVError` becomes the `error` of a response. Any other exception is a bug, and is rethrown.',
@@ -53,7 +53,7 @@ const REFUSES_INVALID: Clause = {
 };
 
 const HAS_NO_ERROR: Clause = {
-  broken: 'did not leave `error` empty after a success',
+  broken: "succeeded, but the response's `error` was not the empty string",
   hint: 'Which requests are invalid according to the page? What must `error` be for a valid request?',
 };
 

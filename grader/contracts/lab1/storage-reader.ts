@@ -14,12 +14,12 @@ import { type Slot, describeBatch, hasCode, isFamily, showError, showSlot } from
 import type { StorageWrite, StoredData } from './stored-data';
 
 const IS_SNAPSHOT: Clause = {
-  broken: 'returned a reader that does not show the data of the moment when it was opened',
+  broken: 'returned a reader whose data differ from the data at the time of this call',
   hint: 'When does the reader get its snapshot? Does it change a key, a range or a result, or share a buffer?',
 };
 
 const REFUSES_READS: Clause = {
-  broken: 'returned a reader that does not refuse an invalid call',
+  broken: 'returned a reader that does not refuse an invalid call with the right error',
   hint: 'What must a reader and its iterators do after `close`, and for an unknown column family?',
 };
 
@@ -34,7 +34,7 @@ const STORES_BATCH: Clause = {
 };
 
 const COPIES_BUFFERS: Clause = {
-  broken: 'used the buffers of its batch after the caller had changed them',
+  broken: "used the batch's buffers after the caller had changed those buffers",
   hint: 'How soon may the caller change its buffers? Who has copied them by then?',
 };
 
@@ -44,7 +44,7 @@ const REFUSED_CHANGES_NOTHING: Clause = {
 };
 
 const SHOWS_ONLY_DURABLE: Clause = {
-  broken: 'let a reader see a change that was not durable yet',
+  broken: 'made a change visible to a reader before the change was durable',
   hint: 'A client has read the new value, and then the store crashes. What will the same client read afterwards?',
 };
 

@@ -24,11 +24,11 @@ const CHECKS_QUORUM: Clause = {
   },
 };
 const COUNTS_TO_CHECK: Clause = {
-  broken: 'miscounted the ticks since the last quorum check',
+  broken: 'left a wrong number of ticks since the last quorum check in `electionElapsed`',
   hint: 'How many ticks lie between two checks, and what happens to the counter at a check?',
 };
 const CLEARS_ACTIVE: Clause = {
-  broken: 'did not clear the `active` marks at a quorum check',
+  broken: "did not reset each follower's `active` to false at a quorum check",
   hint: 'Which responses may count for the next check?',
   exam: {
     rule: 'Each quorum check counts only the responses since the previous one.',
@@ -36,15 +36,15 @@ const CLEARS_ACTIVE: Clause = {
   },
 };
 const SENDS_HEARTBEATS: Clause = {
-  broken: 'did not send one heartbeat to each other member',
+  broken: 'did not send exactly one heartbeat to each of the other members',
   hint: 'When are heartbeats due, and who would start an election without one?',
 };
 const COUNTS_TO_HEARTBEAT: Clause = {
-  broken: 'miscounted the ticks since the last heartbeats',
+  broken: 'left a wrong number of ticks in `heartbeatElapsed`',
   hint: 'How many ticks lie between two heartbeats, and what happens to the counter when they are sent?',
 };
 const SAFE_COMMIT: Clause = {
-  broken: 'put the wrong commit index into a heartbeat',
+  broken: 'sent a heartbeat with the wrong commit index',
   hint: "The follower cannot check this number. Which committed entries are known to be the same as the leader's?",
   exam: {
     rule:
@@ -56,20 +56,20 @@ const SAFE_COMMIT: Clause = {
   },
 };
 const LEADS: Clause = {
-  broken: 'called `broadcastHeartbeat` before `progress` had every follower',
+  broken: 'called `broadcastHeartbeat` before every follower was in `progress`',
   hint: 'At which moment does `progress` have what the heartbeats need?',
 };
 const FOLLOWS_COMMIT: Clause = {
-  broken: 'left the wrong commit index',
+  broken: 'left a wrong value in the commit index',
   hint: "What does a heartbeat's `commit` allow, and what if the heartbeat is an old one?",
   exam: notes.COMMIT_BOUNDS,
 };
 const ANSWERS_HEARTBEAT: Clause = {
-  broken: 'did not send one heartbeat response to the leader',
+  broken: 'did not send exactly one heartbeat response to the leader',
   hint: 'How does the leader learn that this follower is alive?',
 };
 const MARKS_ACTIVE: Clause = {
-  broken: 'left a wrong value in `active`',
+  broken: "left a wrong value in a follower's `active`",
   hint: 'What does any response, even a rejection, prove for the next quorum check?',
 };
 
@@ -145,7 +145,7 @@ export const HEARTBEATS: Contracts<typeof Election> = {
   },
 
   broadcastHeartbeat(call, state) {
-    const values = () => ({ 'progress of': [state.members, [...state.progress.keys()]] as const });
+    const values = () => ({ 'ids in progress': [state.members, [...state.progress.keys()]] as const });
     if (!requiresUnlessTolerated(call, isLeading(state), LEADS, values)) return;
     onNode(call, state, {
       got: ({ log }) => `Its commit index was ${log.committed}.`,

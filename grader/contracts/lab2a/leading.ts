@@ -17,7 +17,7 @@ import {
 } from './node-call';
 
 const COMMITS_SAFELY: Clause = {
-  broken: 'committed an entry that is not safe yet',
+  broken: 'committed an entry before it was safe to commit that entry',
   hint: 'How many of the current members have this entry? Which term must the entry have?',
   exam: {
     rule:
@@ -28,7 +28,7 @@ const COMMITS_SAFELY: Clause = {
   },
 };
 const COMMITS_AT_ONCE: Clause = {
-  broken: 'left the commit index too low',
+  broken: 'did not raise the commit index far enough',
   hint: 'Which entry of this term does a majority have now, the leader included? Another response may never come.',
   exam: {
     rule: 'A leader commits an entry of its term as soon as a majority of the current members has it.',
@@ -41,7 +41,7 @@ const SENDS_TO_FOLLOWERS: Clause = {
   hint: 'Who needs the entries of this leader?',
 };
 const NAMES_PREVIOUS: Clause = {
-  broken: 'sent an append that names the wrong previous entry',
+  broken: 'sent an append with the wrong index or term for the previous entry',
   hint: 'Which entry does the follower compare with its log, and what if the leader has discarded it?',
 };
 const FILLS_APPEND: Clause = {
@@ -57,11 +57,11 @@ const STARTS_AT_NEXT: Clause = {
   hint: 'Which entries has this follower acknowledged, and which are on their way to it?',
 };
 const MOVES_NEXT: Clause = {
-  broken: 'left a wrong value in `next`',
+  broken: "left a wrong value in a follower's `next`",
   hint: 'Which entry should this follower get next? The answer differs between probing and pipelining.',
 };
 const TRACKS_INFLIGHT: Clause = {
-  broken: 'left a wrong value in `inflight`',
+  broken: "left a wrong value in a follower's `inflight`",
   hint: 'Which appends still wait for a response? Which index stands for each of them in `inflight`?',
 };
 const KEEPS_LIMIT: Clause = {
@@ -73,7 +73,7 @@ const KEEPS_LIMIT: Clause = {
   },
 };
 const SENDS_WAITING: Clause = {
-  broken: 'did not send entries that were waiting',
+  broken: 'did not send the waiting entries, although the limit allowed another append',
   hint: 'This follower lacks entries, and the limit allows another append. What else would send them?',
 };
 const KEEPS_MODE: Clause = {
@@ -81,7 +81,7 @@ const KEEPS_MODE: Clause = {
   hint: 'Which response ends probing, and which one starts it again?',
 };
 const KEEPS_MATCH: Clause = {
-  broken: 'left a wrong value in `match`',
+  broken: "left a wrong value in a member's `match`",
   hint: 'What is the highest index that this member has acknowledged? Responses can arrive in any order.',
   exam: {
     rule:
@@ -220,7 +220,7 @@ export function expectWindow(
   const withEntries = appends.filter(({ entries }) => probing || entries.length > 0);
   if (starts.some((start) => fits(start, appends) || fits(start, withEntries))) return;
   const first = outcome(starts[0]!, appends);
-  call.expect(STARTS_AT_NEXT, { [`first entry for ${id}`]: first.first });
+  call.expect(STARTS_AT_NEXT, { [`first index sent to ${id}`]: first.first });
   call.expect(MOVES_NEXT, { [`next of ${id}`]: first.next });
   call.expect(TRACKS_INFLIGHT, { [`inflight of ${id}`]: first.inflight });
 }
@@ -236,6 +236,6 @@ export function expectNothingWaits(call: Call, state: RaftState, id: number): vo
   const hasRoom = inflight.length < (probing ? 1 : state.config.maxInflightAppends);
   const last = lastPosition(state.log).index;
   call.check(!hasRoom || next > last || !isReachable(state, id), SENDS_WAITING, () => ({
-    [`unsent for ${id}`]: ['no entry', next === last ? `entry ${next}` : `entries ${next} to ${last}`],
+    [`not yet sent to ${id}`]: ['no entry', next === last ? `entry ${next}` : `entries ${next} to ${last}`],
   }));
 }

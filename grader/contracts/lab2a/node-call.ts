@@ -61,7 +61,7 @@ const KEEPS = {
     broken: 'changed the election timer',
     hint: 'Which events restart the timer of a follower, and what does a leader count in `electionElapsed`?',
   },
-  heartbeat: { broken: 'changed the heartbeat interval', hint: 'What may postpone the next heartbeats?' },
+  heartbeat: { broken: 'changed `heartbeatElapsed`', hint: 'What may postpone the next heartbeats?' },
   transfer: {
     broken: 'changed the leader transfer that is in progress',
     hint: 'Which events start a transfer, and which end it?',
@@ -75,7 +75,7 @@ const KEEPS = {
     hint: 'Which message proves that a follower has an entry?',
   },
   active: {
-    broken: "changed a follower's `active` mark",
+    broken: "changed a follower's `active`",
     hint: 'Which events show that a follower is alive, and when does the leader forget that?',
   },
   window: {
@@ -83,7 +83,7 @@ const KEEPS = {
     hint: 'Has this call sent an append to this follower, or learned anything about one?',
   },
   messages: {
-    broken: 'sent a message that it must not send',
+    broken: 'sent a message that is not allowed in this situation',
     hint: 'Which messages does this event call for, if any?',
   },
   queue: {
@@ -163,7 +163,7 @@ function keepLeadership(keep: Keep, before: Before, state: RaftState): void {
   keep('transfer', 'transferTarget', before.transferTarget, state.transferTarget);
   if (state.transferTarget !== 0) keep('transfer', 'transferElapsed', before.transferElapsed, state.transferElapsed);
   keep('pendingChange', 'pendingConfIndex', before.pendingConfIndex, state.pendingConfIndex);
-  keep('members', 'records in progress', before.progress.size, state.progress.size);
+  keep('members', 'progress.size', before.progress.size, state.progress.size);
   for (const [id, old] of before.progress) {
     const now = state.progress.get(id);
     if (id === state.config.id || now === undefined || equalValues(old, now)) continue;

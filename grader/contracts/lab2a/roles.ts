@@ -10,15 +10,15 @@ const RESTARTS_TIMER: Clause = {
   hint: 'How long should this node wait from now on before it starts an election?',
 };
 const TIMEOUT_IN_RANGE: Clause = {
-  broken: 'left an election timeout outside of its range',
+  broken: 'left a value in `electionTimeout` that is outside the allowed range',
   hint: 'What are the shortest and the longest timeout, and which values does `random` return?',
 };
 const DRAWS_TIMEOUT: Clause = {
-  broken: 'kept the old election timeout',
+  broken: 'kept the old election timeout instead of drawing a new timeout',
   hint: 'Two nodes have drawn the same timeout. What keeps them from splitting the vote again and again?',
 };
 const TAKES_ROLE: Clause = {
-  broken: 'left the wrong role, term or leader',
+  broken: 'left a wrong value in `role`, `term` or `leader`',
   hint: 'After the event, which role and which term does this node have? Can it know the leader?',
   exam: {
     rule:
@@ -30,7 +30,7 @@ const TAKES_ROLE: Clause = {
   },
 };
 const ONE_VOTE_PER_TERM: Clause = {
-  broken: 'left the wrong vote',
+  broken: 'left a wrong value in `vote`',
   hint: 'A vote belongs to one term. For whom has this node voted in the term that it is in now?',
   exam: {
     rule: 'A vote lasts exactly as long as its term, whatever happens to the role. A candidate votes for itself.',
@@ -41,31 +41,31 @@ const ONE_VOTE_PER_TERM: Clause = {
   },
 };
 const FORGETS_ROLE: Clause = {
-  broken: 'kept state of the previous role',
+  broken: 'did not clear `votes`, `progress` or `transferTarget` when the role changed',
   hint: 'Which fields are valid only during one election, or only while the node is the leader?',
 };
 const COUNTS_FROM_ZERO: Clause = {
-  broken: "did not reset the new leader's tick counters to 0",
+  broken: "did not reset the new leader's `heartbeatElapsed` or `electionElapsed` to 0",
   hint: 'When are the first heartbeats and the first quorum check of a new leader due?',
 };
 const HAS_RECORDS: Clause = {
-  broken: 'did not create one `Progress` per member',
+  broken: 'did not create exactly one separate `Progress` for each member',
   hint: 'Whose copies of an entry count toward a majority?',
 };
 const STARTS_PROGRESS: Clause = {
-  broken: 'started with wrong values in `progress`',
+  broken: 'gave the new leader wrong initial values in `progress`',
   hint: 'What does a new leader know about the log of this member, and what does it have to guess?',
 };
 const REQUESTS_VOTES: Clause = {
-  broken: 'did not send one vote request to each other member',
+  broken: 'did not send exactly one vote request to each of the other members',
   hint: 'Whose votes does a candidate have to ask for?',
 };
 const NAMES_LAST_ENTRY: Clause = {
-  broken: 'did not name the last entry in a vote request',
+  broken: 'sent a vote request without the index and term of its last entry',
   hint: 'What does a voter need in order to compare the two logs?',
 };
 const RECORDS_OWN_VOTE: Clause = {
-  broken: 'did not put its own vote into `votes`, so that vote was not counted later',
+  broken: 'did not record its own vote in `votes`, so the later count missed this vote',
   hint: 'Where does your code look when it counts the votes?',
 };
 
@@ -125,8 +125,8 @@ function expectStanding(call: Call, state: RaftState, before: Before, expected: 
 function expectForgotten(call: Call, state: RaftState): void {
   const { votes, progress, role, config } = state;
   call.expect(FORGETS_ROLE, {
-    'votes of': [[], [...votes.keys()].filter((voter) => role !== 'candidate' || voter !== config.id)],
-    'progress of': [[], role === 'leader' ? [] : [...progress.keys()]],
+    'ids in votes': [[], [...votes.keys()].filter((voter) => role !== 'candidate' || voter !== config.id)],
+    'ids in progress': [[], role === 'leader' ? [] : [...progress.keys()]],
     transferTarget: [0, state.transferTarget],
   });
 }
@@ -152,7 +152,7 @@ export function expectLeader(call: Call, state: RaftState, before: Before, term:
     heartbeatElapsed: [0, state.heartbeatElapsed],
     ...(checkQuorum && { electionElapsed: [0, state.electionElapsed] }),
   });
-  call.expect(HAS_RECORDS, { 'progress of': [state.members, [...state.progress.keys()].sort((a, b) => a - b)] });
+  call.expect(HAS_RECORDS, { 'ids in progress': [state.members, [...state.progress.keys()].sort((a, b) => a - b)] });
   const last = before.log.lastIndex;
   for (const [member, { match, next, probing, inflight, active }] of state.progress)
     call.expect(STARTS_PROGRESS, {

@@ -18,7 +18,7 @@ import { startedNode } from '#grader/scenarios/store/raw-store';
 import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 
 export const batchInOrder = gradedTest('lab1', 'batch-in-order', {
-  title: 'All changes of a batch take effect in order, so the last change of each key wins',
+  title: 'The changes in a batch take effect in order. If a batch changes a key twice, the last change wins',
   points: 3,
   seeds: 5,
   settings: [manyItemsOnce(5)],

@@ -28,7 +28,7 @@ const FAULTS_UNTIL_MS = 20;
 const LINEARIZABILITY = 'Herlihy & Wing, Linearizability (1990), section 2';
 
 export const concurrentRequests = gradedTest('lab1', 'concurrent-requests', {
-  title: 'Concurrent puts, deletes, gets and scans are linearizable',
+  title: 'Concurrent requests (put, delete, get and scan) are linearizable',
   points: 7,
   seeds: 100,
   faults: ['slow disk'],
@@ -38,7 +38,7 @@ export const concurrentRequests = gradedTest('lab1', 'concurrent-requests', {
 });
 
 export const concurrentRequestsInCrashes = gradedTest('lab1', 'concurrent-requests-in-crashes', {
-  title: 'Concurrent puts, deletes, gets and scans are linearizable, even if the store crashes and restarts',
+  title: 'Concurrent requests (put, delete, get and scan) are linearizable, even if the store crashes and restarts',
   points: 10,
   seeds: 240,
   settings: [KEY_PREFIX, VALUE_PREFIX],

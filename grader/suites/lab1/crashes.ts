@@ -25,7 +25,7 @@ const ACID = 'Haerder & Reuter, Principles of Transaction-Oriented Database Reco
 const COVERAGE_POINTS = ['a store crashed', 'a batch in flight survived a crash'];
 
 export const acknowledgedSurvives = gradedTest('lab1', 'acknowledged-survives-crash', {
-  title: 'The effect of an acknowledged put, delete or batch survives a crash, in every column family',
+  title: 'An acknowledged write survives a crash. This holds for a put, a delete and a batch, in every column family',
   points: 10,
   seeds: 200,
   faults: ['crash', 'slow disk'],
@@ -152,7 +152,7 @@ function sameValue(expected: string | undefined, got: Uint8Array | null): boolea
 }
 
 export const batchAtomic = gradedTest('lab1', 'batch-atomic-in-crash', {
-  title: 'A batch is atomic across column families: all or none of its changes are visible, even after a crash',
+  title: "All or none of a batch's changes are visible, even after a crash, and even in different column families",
   points: 10,
   seeds: 200,
   faults: ['crash', 'slow disk'],

@@ -6,7 +6,7 @@ export const realGrpc: RealTest = {
   kind: 'real',
   id: 'lab1/real-grpc',
   part: 'lab1',
-  title: 'A gRPC client over a real connection gets the same answers as a client in the simulation',
+  title: 'A client with a real gRPC connection gets the same answers as a client in the simulation',
   points: 4,
   maxMilliseconds: 10_000,
   references: '',

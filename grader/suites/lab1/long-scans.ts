@@ -21,7 +21,7 @@ const CHANGES_BETWEEN = 24;
  * A writer updates the same keys in batch after batch. Concurrent scans of all keys each span many of these batches.
  */
 export const scanIsOneMoment = gradedTest('lab1', 'scan-is-one-moment', {
-  title: 'A scan returns the data of one moment, even if other requests write while it runs',
+  title: 'A scan returns the data of one moment, even if other requests change the data during the scan',
   points: 4,
   seeds: 10,
   references: '',

@@ -13,7 +13,8 @@ import { BrokenStorage, type Place } from './broken-storage';
 import { PROPERTY, checkRejected, put } from './expect-error';
 
 export const otherErrorsPassThrough = gradedTest('lab1', 'other-errors-pass-through', {
-  title: 'A request returns a TypeKVError in its answer, and rethrows other errors. It always closes its reader',
+  title:
+    'A request reports a TypeKVError in its response, and rethrows any other error. A request always closes its reader',
   points: 2,
   seeds: 5,
   references: '',

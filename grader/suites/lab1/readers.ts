@@ -20,7 +20,7 @@ const PROPERTY = 'snapshot';
 const SNAPSHOTS = 'Berenson et al., A Critique of ANSI SQL Isolation Levels (1995), section 4.2';
 
 export const readerIsSnapshot = gradedTest('lab1', 'reader-is-a-snapshot', {
-  title: 'A reader is a snapshot: it does not see writes that happen after it was opened',
+  title: 'A reader is a snapshot: it does not see changes that are written after the reader was opened',
   points: 6,
   seeds: 5,
   settings: [KEY_PREFIX, VALUE_PREFIX],

@@ -26,7 +26,7 @@ export const putThenGet = gradedTest('lab1', 'put-then-get', {
 });
 
 export const missingAndEmpty = gradedTest('lab1', 'missing-and-empty', {
-  title: 'A get answers notFound for a missing key, but not for an empty value',
+  title: 'A get answers notFound if the key is missing, but not if the value is empty',
   points: 3,
   seeds: 5,
   references: REFERENCES,

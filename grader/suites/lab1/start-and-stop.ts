@@ -15,7 +15,7 @@ import { stopsDuringLargeWrite } from './many-items';
 import { type RawStore, makeRawNode, rawService, tracedNode } from '#grader/scenarios/store/raw-store';
 
 export const beforeStartAfterStop = gradedTest('lab1', 'before-start-after-stop', {
-  title: 'Requests fail before start and after stop. A stop waits for the writes in flight, and closes the engine',
+  title: 'Requests fail before start() and after stop(). stop() waits for the writes in flight, and closes the engine',
   points: 4,
   seeds: 5,
   settings: [manyItemsOnce(5)],

@@ -13,7 +13,9 @@ import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 const PROPERTY = 'elections';
 
 export const majorityOfVotes = gradedTest('lab2aa', 'majority-of-votes', {
-  title: 'A candidate wins with the votes of a majority. If another node wins the term, the candidate follows it',
+  title:
+    'A candidate wins with the votes of a majority. If another node wins the election, the candidate ' +
+    'becomes a follower',
   points: 1,
   settings: [CONGRUENT_NUMBERS],
   references: paper('section 5.2'),

@@ -12,7 +12,7 @@ const PROPERTY = 'elected leader';
 const ENOUGH_TIMEOUTS = 40;
 
 export const electionsEnd = gradedTest('lab2aa', 'elections-end', {
-  title: 'The group elects a stable leader after a split vote, and after a node returns with a higher term',
+  title: 'The group elects a stable leader, even after a split vote or after a node comes back with a higher term',
   points: 1,
   seeds: 20,
   settings: TIMEOUTS,

@@ -14,7 +14,9 @@ import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 const PROPERTY = 'heartbeats';
 
 export const heartbeats = gradedTest('lab2aa', 'heartbeats', {
-  title: 'A leader sends heartbeats regularly, and they prevent elections. When heartbeats stop, a follower campaigns',
+  title:
+    'A leader sends regular heartbeats, which prevent elections. When the heartbeats stop, a follower ' +
+    'starts an election',
   points: 1,
   settings: [...TIMEOUTS, ID_OFFSET, INDEX_OFFSET, LATER_PARTS],
   references: paper('section 5.2'),

@@ -18,7 +18,7 @@ const PROPERTY = 'quorum check';
 const GROUPS = 4;
 
 export const quorumCheck = gradedTest('lab2aa', 'quorum-check', {
-  title: 'With checkQuorum, a leader steps down if no majority responds within an election timeout',
+  title: 'If checkQuorum is on, a leader steps down when no majority responds within an election timeout',
   points: 1,
   settings: [...TIMEOUTS, CONGRUENT_NUMBERS, { ...ALL_FIELDS, values: [true, false] }],
   references: thesis('section 6.2'),

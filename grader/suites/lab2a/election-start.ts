@@ -15,7 +15,9 @@ import { ScriptedMember } from '#grader/scenarios/raft/scripted-member';
 const PROPERTY = 'elections';
 
 export const startsAsFollower = gradedTest('lab2aa', 'starts-as-follower', {
-  title: 'A new node starts as a follower in term 0. To become leader, it needs other votes, unless it is alone',
+  title:
+    'A new node is a follower in term 0. It needs votes from other nodes to become leader, unless it is ' +
+    'the only member',
   points: 1,
   settings: TIMEOUTS,
   references: paper('section 5.2'),

@@ -36,7 +36,8 @@ const MESSAGES: readonly ((envelope: Envelope) => Message)[] = [
 ];
 
 export const higherTerm = gradedTest('lab2aa', 'higher-term', {
-  title: 'If a message has a higher term, the node becomes a follower in that term, and clears its vote',
+  title:
+    'If a node receives a message with a higher term, the node becomes a follower in that term and clears its vote',
   points: 1,
   settings: [LATER_PARTS],
   references: paper('section 5.1'),
@@ -79,7 +80,8 @@ function expectFollower(role: Role, message: Message, { role: now, term, vote: v
 }
 
 export const lowerTerm = gradedTest('lab2aa', 'lower-term', {
-  title: 'A message with a lower term changes nothing. If it is a request, the node responds with its own term',
+  title:
+    'A message with a lower term changes nothing. If the message is a request, the node responds with its current term',
   points: 1,
   settings: TIMEOUTS,
   references: paper('section 5.1'),

@@ -18,7 +18,7 @@ const MANY_NODES = 60;
 const MANY_TIMES = 30;
 
 export const timeouts = gradedTest('lab2aa', 'timeouts', {
-  title: 'Each election draws a new random timeout, from electionTicks to 2 · electionTicks - 1',
+  title: 'For each election, a node draws a new random timeout between electionTicks and 2 · electionTicks - 1',
   points: 1,
   seeds: 5,
   settings: [...TIMEOUTS, TICKS_BEFORE_RESTART, LATER_PARTS, { ...ALL_FIELDS, values: [true, false, false] }],

@@ -14,7 +14,8 @@ const PROPERTY = 'election timeout';
 
 export const electionTimer = gradedTest('lab2aa', 'election-timer', {
   title:
-    'Stepping down or repeating a vote restarts the election timer. A rejection in the same term does not restart it',
+    'The election timer restarts when a leader steps down or a node repeats its vote, but not after a ' +
+    'rejection in the same term',
   points: 1,
   settings: TIMEOUTS,
   references: paper('section 5.2'),

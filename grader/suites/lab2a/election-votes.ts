@@ -108,7 +108,7 @@ const CANDIDATES: readonly (readonly [number, number, boolean])[] = [
 ];
 
 export const upToDate = gradedTest('lab2aa', 'up-to-date', {
-  title: "A node votes only if the candidate's log is at least as up to date as its own log",
+  title: "A node grants its vote only if the candidate's log is at least as up to date as the node's own log",
   points: 1,
   settings: [...TIMEOUTS, INDEX_OFFSET, TERM_OFFSET, CONGRUENT_NUMBERS, MANY_ITEMS],
   references: paper('section 5.4.1'),

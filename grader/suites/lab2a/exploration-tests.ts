@@ -14,7 +14,7 @@ export const EXPLORED_ELECTIONS: readonly ExploredGroup[] = [
 
 export const allElections = gradedTest('lab2aa', 'explored-elections', {
   method: 'exploration',
-  title: 'Among three nodes, no term has two leaders. The test tries every order of up to eight steps',
+  title: 'No term has two leaders. The test tries every sequence of up to eight steps among three nodes',
   points: 1,
   seeds: 1,
   coveragePoints: ['a node was leader'],
@@ -38,7 +38,7 @@ export const EXPLORED_REPLICATION: readonly ExploredGroup[] = [
 
 export const allReplication = gradedTest('lab2ab', 'explored-replication', {
   method: 'exploration',
-  title: 'Among three nodes, a new leader loses no committed entry. The test tries every order of up to 13 steps',
+  title: 'A new leader loses no committed entry. The test tries every sequence of up to 13 steps among three nodes',
   points: 1,
   seeds: 1,
   coveragePoints: ['an entry was committed'],

@@ -77,7 +77,8 @@ const STEPS: readonly Step[] = [
 ];
 
 export const conflicts = gradedTest('lab2ab', 'conflicts', {
-  title: 'A follower accepts an append only if the previous entry matches. It deletes entries only after a conflict',
+  title:
+    'A follower accepts an append only if it has the previous entry. It deletes entries only if there is a conflict',
   points: 1,
   references: paper('section 5.3 and figure 2, AppendEntries'),
   docsAnchor: 'conflicts',

@@ -10,7 +10,7 @@ import { checkSameLog, readLog } from './read-log';
 const SIZE = 5;
 
 export const logMatching = gradedTest('lab2ab', 'log-matching', {
-  title: "A leader never overwrites its own log. It repairs each follower's log until the two are equal",
+  title: "A leader never overwrites its own log. It repairs each follower's log until that log equals the leader's log",
   points: 1,
   seeds: 25,
   settings: [HEARTBEAT_INTERVAL, { ...APPEND_BYTES, values: [8, APPEND_BYTES.default] }, INFLIGHT_APPENDS],

@@ -21,7 +21,7 @@ import { returns } from '#harness/trace/facts';
 const PROPERTY = 'log window';
 
 export const logWindow = gradedTest('lab2ab', 'log-window', {
-  title: 'A log works as usual after a compaction, and after a snapshot',
+  title: 'A log still works correctly after a compaction, and after a snapshot',
   points: 1,
   references: paper('section 7'),
   docsAnchor: 'log',

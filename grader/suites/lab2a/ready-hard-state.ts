@@ -6,7 +6,7 @@ import { ScriptedNode } from '#grader/scenarios/raft/scripted-node';
 
 export const hardStateWhenChanged = gradedTest('lab2ac', 'hard-state-when-changed', {
   ...READY_TEST,
-  title: 'If the term, the vote or the commit index has changed, a ready has all three. Otherwise it has no hard state',
+  title: 'A ready has a hard state (term, vote and commit index) if one of these values has changed, and only then',
   async run(context) {
     const node = await ScriptedNode.start(context);
     node.append(3, [0, 0], entries(3, 1, 2));

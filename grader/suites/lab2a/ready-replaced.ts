@@ -11,7 +11,7 @@ export const changesBeforeAdvance = gradedTest('lab2ac', 'changes-between-ready-
   ...READY_TEST,
   seeds: 20,
   settings: [...LOG_SETTINGS, ID_OFFSET],
-  title: 'If the state changes between ready and advance, the next ready contains the changes',
+  title: 'If the state changes between ready() and advance(), the next ready contains the changes',
   async run(context) {
     await moreEntries(await ScriptedNode.start(context));
     await replaced(await ScriptedNode.start(context), 2);

@@ -8,7 +8,7 @@ import { ScriptedNode, loadCode } from '#grader/scenarios/raft/scripted-node';
 
 export const restartFromStorage = gradedTest('lab2ac', 'ready-after-restart', {
   ...READY_TEST,
-  title: 'After a restart, readies do not repeat what is already stored or applied',
+  title: 'After a restart, a ready does not ask the host to store or apply anything a second time',
   async run(context) {
     const code = await loadCode(context);
     const storage = new MemoryRaftStorage();

@@ -16,7 +16,9 @@ import { ELECTION_TICKS, HEARTBEAT_TICKS, ScriptedGroup } from '#grader/scenario
 const PROPERTY = 'commit';
 
 export const commitBounds = gradedTest('lab2ab', 'commit-bounds', {
-  title: "A follower's commit index never decreases. It covers only entries that are known to match the leader's log",
+  title:
+    "A follower's commit index never decreases. A follower commits an entry only if it knows that the " +
+    'leader has the same entry',
   points: 1,
   settings: [CONGRUENT_NUMBERS, MANY_ITEMS],
   references: paper('section 5.3 and figure 2, AppendEntries, rule 5'),
@@ -119,7 +121,7 @@ const PROPOSALS = 50;
 
 export const commitSpreads = gradedTest('lab2ab', 'commit-spreads', {
   title:
-    `Followers learn the commit index from their next message, and an entry takes at most ${MESSAGES_PER_ENTRY} ` +
+    `The leader's next message tells a follower the commit index. An entry costs at most ${MESSAGES_PER_ENTRY} ` +
     'messages per follower',
   points: 1,
   references: paper('section 5.3'),

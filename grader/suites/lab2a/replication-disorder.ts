@@ -17,7 +17,7 @@ const REPLACED = 'a leader was replaced that had committed a proposal';
 
 export const disorder = gradedTest('lab2ab', 'disorder', {
   title:
-    'Delayed, reordered and duplicated messages do no harm: committed entries stay, and all nodes have the same log',
+    'Even if messages are delayed, reordered or duplicated, no committed entry is lost, and all nodes get the same log',
   points: 1,
   seeds: 40,
   settings: [ELECTION_TIMEOUT, HEARTBEAT_INTERVAL, { ...APPEND_BYTES, values: [4, APPEND_BYTES.default] }],

@@ -13,7 +13,7 @@ const PROPERTY = 'commit';
 const FROM_LEADER: readonly MessageType[] = [MessageType.MsgAppend, MessageType.MsgHeartbeat];
 
 export const figure8 = gradedTest('lab2ab', 'figure-8', {
-  title: 'A leader counts copies only for entries of its own term. Earlier entries are committed together with them',
+  title: 'A leader commits an entry of an earlier term only together with an entry of its own term',
   points: 1,
   references: paper('section 5.4.2 and figure 8'),
   docsAnchor: 'commit',

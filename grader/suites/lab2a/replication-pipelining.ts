@@ -23,7 +23,8 @@ const BATCH_BYTES = { ...APPEND_BYTES, default: 100, values: [99, 600] };
 const WINDOW = { ...INFLIGHT_APPENDS, default: 4, values: [1, 70] };
 
 export const pipelining = gradedTest('lab2ab', 'pipelining', {
-  title: 'A leader limits the size and number of appends. It resends lost entries, but not acknowledged entries',
+  title:
+    'A leader limits the size and number of appends. It resends lost entries, but does not resend acknowledged entries',
   points: 1,
   settings: [BATCH_BYTES, WINDOW, MANY_ITEMS],
   references: thesis('section 10.2.2'),

@@ -18,7 +18,7 @@ import { loadCode } from '#grader/scenarios/raft/scripted-node';
 const PROPERTY = 'proposals';
 
 export const proposals = gradedTest('lab2ab', 'proposals', {
-  title: 'Only a leader accepts proposals. A new leader appends a no-op, which commits the earlier entries',
+  title: 'Only a leader accepts proposals. A new leader appends a no-op entry in order to commit the earlier entries',
   points: 1,
   references: paper('section 8'),
   docsAnchor: 'proposals',

@@ -16,7 +16,8 @@ import { ELECTION_TICKS, ScriptedGroup } from '#grader/scenarios/raft/scripted-g
 const PROPERTY = 'quorum';
 
 export const commitQuorum = gradedTest('lab2ab', 'commit-quorum', {
-  title: 'An entry is committed when more than half of the current members have it. Other nodes do not count',
+  title:
+    'An entry is committed when more than half of the current members have it. Nodes that are not members do not count',
   points: 1,
   settings: [CONGRUENT_NUMBERS],
   references: paper('sections 5.3 and 6'),

@@ -18,7 +18,8 @@ const PROGRESS = purpose('progress between quorum checks');
 const RANDOM_RUNS = 6;
 
 export const responses = gradedTest('lab2ab', 'responses', {
-  title: 'Appends and their responses show that the sender is alive. A late response never lowers the match index',
+  title:
+    "An append or its response shows that the sender is alive. A late response never lowers a follower's match index",
   points: 1,
   settings: [TICKS_BEFORE_RESTART],
   references: paper('section 5.3 and figure 2, matchIndex'),

@@ -110,7 +110,7 @@ async function expectEverywhere(
 }
 
 export const replicationOnUnreliableNetwork = simulated('simulated-network', 'lab2ab', {
-  title: 'Logs match and no committed entry is lost, even if messages are lost, duplicated, delayed or reordered',
+  title: 'Even if messages are lost, duplicated, delayed or reordered, the logs match and no committed entry is lost',
   points: 1,
   seeds: 100,
   faults: NETWORK_FAULTS,
@@ -129,13 +129,14 @@ const ALL_FAULTS = {
 } as const;
 
 export const replicationUnderFaults = simulated('simulated-replication', 'lab2ab', {
-  title: 'Logs match despite partitions, pauses and restarts. When the faults end, all nodes commit new proposals',
+  title:
+    'The logs match even with partitions, pauses and restarts. When the faults end, all nodes commit new proposals',
   points: 1,
   ...ALL_FAULTS,
 });
 
 export const readyUnderFaults = simulated('simulated-host', 'lab2ac', {
-  title: 'The host can crash at any step and lose nothing. It applies each entry once, and in order',
+  title: 'The host loses nothing, even if it crashes at any step. It applies each entry once, and in order',
   points: 2,
   ...ALL_FAULTS,
 });
