@@ -141,7 +141,7 @@ export class AppliedPeer {
       const { write, hasReturned } = this.progress;
       // If the function has returned without a write, its caller writes.
       if (write !== 'done' && !hasReturned)
-        this.check(false, clauses.RUNS_AFTER_WRITE, () => ({ 'the write': ['done', write] }), { step });
+        this.check(false, clauses.RUNS_AFTER_WRITE, () => ({ 'state of the write': ['done', write] }), { step });
       admin.afterWrites!++;
       const resume = this.proposals.yieldToHost();
       this.isInAdmin = true;
@@ -158,7 +158,7 @@ export class AppliedPeer {
   }
 
   private checkAsked(step: Step): void {
-    this.check(step.isChecked, clauses.ASKS_FIRST, () => ({ checkApply: ['asked', 'not asked'] }), { step });
+    this.check(step.isChecked, clauses.ASKS_FIRST, () => ({ checkApply: ['called', 'not called'] }), { step });
   }
 
   /**
@@ -171,7 +171,9 @@ export class AppliedPeer {
       const values = stateValues(this.expectedState(), storedApplyState(written, peer.regionId), before);
       this.check(isEqual(values), clauses.STORES_INDEX, () => values);
     }
-    this.check(steps.length > 0 || records <= 0, clauses.SKIPS_IDLE_PEER, () => ({ records: [0, records] }));
+    this.check(steps.length > 0 || records <= 0, clauses.SKIPS_IDLE_PEER, () => ({
+      'apply state records': [0, records],
+    }));
     for (const step of steps) {
       this.checkAsked(step);
       const isMissing = step.command?.adminRequest && !step.refusal && !step.admin;

@@ -61,7 +61,7 @@ export class AppliedProposals {
     const mayDiffer = isOwn && SHARED_READS.has(proposal.callback) && ![STALE, UNKNOWN].includes(answer.outcome);
     check(outcome === answer.outcome || mayDiffer, clauses.ANSWERS_TRULY, outcomes);
     const { write } = this.shared.progress;
-    check(write === 'done', clauses.ANSWERS_AFTER_WRITE, () => ({ 'the write': ['done', write] }));
+    check(write === 'done', clauses.ANSWERS_AFTER_WRITE, () => ({ 'state of the write': ['done', write] }));
     if (outcome !== UNKNOWN) this.checkOrder(proposal, step, check);
     if (isOwn) this.applied.checkAfterWrite(step);
     if (answer.outcome === SUCCESS) this.checkSuccess(proposal, step, answer, check);
@@ -119,12 +119,12 @@ export class AppliedProposals {
   private checkReader(step: Step, reader: EngineSnapshot, check: Check): void {
     const { readers, openedEarly } = this.shared;
     const isOwn = readers.owned.delete(reader);
-    check(isOwn, clauses.GIVES_FRESH_READER, () => ({ reader: ['a new one', 'one that is closed or shared'] }));
+    check(isOwn, clauses.GIVES_FRESH_READER, () => ({ reader: ['a new reader', 'a closed or shared reader'] }));
     const { steps } = this.applied;
     const isStale =
       openedEarly.has(reader) &&
       steps.slice(0, steps.indexOf(step)).some((each) => !each.refusal && operationsOf(each).length > 0);
-    check(!isStale, clauses.GIVES_FRESH_READER, () => ({ 'reader opened': ['after the write', 'before it'] }));
+    check(!isStale, clauses.GIVES_FRESH_READER, () => ({ 'reader opened': ['after the write', 'before the write'] }));
   }
 
   /** The caller may give the answers, so they are missing only when it tells Raft that the work is done. */

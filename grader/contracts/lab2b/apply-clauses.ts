@@ -3,27 +3,27 @@ import type { Clause } from '#grader/contracts/contract';
 import * as notes from '#grader/contracts/exam-notes';
 
 export const ASKS_FIRST: Clause = {
-  broken: 'did not call `checkApply` for a command just before applying it',
+  broken: 'did not call `checkApply` for a command just before applying that command',
   hint: 'An admin command can change the region at any entry. Which commands have to be checked, and when?',
 };
 export const APPLIES_ADMIN: Clause = {
-  broken: 'did not call `applyAdmin` once per accepted admin command, or called it for another command',
+  broken: 'called `applyAdmin` too many times, too few times, or with the wrong command',
   hint: 'If `checkApply` accepts an admin command, does every peer pass it to `applyAdmin`, with the right entry?',
 };
 export const INDEX_IS_CURRENT: Clause = {
-  broken: 'called `applyAdmin` with a wrong applied index',
+  broken: 'called `applyAdmin` while `peer.applyState` had a wrong applied index',
   hint: 'An admin command reads `peer.applyState`. What is its applied index in the middle of your list of entries?',
 };
 export const WRITES_ONCE: Clause = {
-  broken: 'did not apply the entries with exactly one write',
+  broken: 'did not use exactly one disk write to apply the entries',
   hint: 'What does a crash leave if the effects and the applied indexes are not all in one batch?',
 };
 export const DOES_NOT_SYNC: Clause = {
-  broken: 'synced its write',
+  broken: 'synced the batch that applies the entries, although this batch must be unsynced',
   hint: 'Suppose that a crash loses this batch. Can the store compute it again, and from what?',
 };
 export const STORES_INDEX: Clause = {
-  broken: 'did not put the new apply state into its batch',
+  broken: 'did not add the correct new apply state to the batch',
   hint: 'After a restart, where does each peer continue? Do you count every entry, even one without an effect?',
   exam: {
     rule: 'The applied index is written in the same batch as the effects of its entries.',
@@ -39,7 +39,7 @@ export const UPDATES_STATE: Clause = {
   hint: 'Which entries count as applied, and who else changes `peer.applyState` while you apply them?',
 };
 export const HAS_EFFECTS: Clause = {
-  broken: 'wrote a batch that does not match the commands of its entries',
+  broken: 'wrote a batch whose changes differ from the commands in the committed entries',
   hint: 'Go through the entries by hand, request by request. Which change of this key is the last one that counts?',
 };
 export const SKIPS_REFUSED: Clause = {
@@ -53,21 +53,21 @@ export const SKIPS_REFUSED: Clause = {
   },
 };
 export const WAITS_FOR_WRITE: Clause = {
-  broken: 'completed before its write had completed',
+  broken: 'returned before the engine had finished writing the batch',
   hint: 'What does your caller assume about the disk when your promise resolves?',
   exam: notes.ANSWERS_AFTER_WRITE,
 };
 export const RUNS_AFTER_WRITE: Clause = {
-  broken: 'did not run `afterWrite` once, between the write and the answer',
+  broken: 'did not call `afterWrite` exactly once, after writing the batch and before answering',
   hint: '`afterWrite` completes an admin command on this store. Which peers must call it, and when?',
 };
 export const ANSWERS_AFTER_WRITE: Clause = {
-  broken: 'answered before its write had succeeded',
+  broken: 'answered a proposal before the batch was written successfully',
   hint: 'What would a client read right after this answer? And what if the write fails?',
   exam: notes.ANSWERS_AFTER_WRITE,
 };
 export const ANSWERS_DECIDED: Clause = {
-  broken: 'did not answer a proposal, although the applied entries decide its outcome',
+  broken: 'did not answer a proposal, although the applied entries have decided its outcome',
   hint:
     'Any entry can decide a proposal, even a no-op or an entry at another index. Can this proposal still take ' +
     'effect?',
@@ -106,7 +106,7 @@ export const ANSWERS_TRULY: Clause = {
   },
 };
 export const ANSWERS_IN_ORDER: Clause = {
-  broken: 'did not answer in the order of the entries',
+  broken: 'did not answer the proposals in the order of their log entries',
   hint: 'Which entry decides each of these proposals? Do refusals and reads wait for their turn too?',
 };
 export const ANSWERS_COMPLETELY: Clause = {
@@ -114,6 +114,6 @@ export const ANSWERS_COMPLETELY: Clause = {
   hint: 'What belongs in the answer to a write, to a read and to an admin command, and what does not?',
 };
 export const GIVES_FRESH_READER: Clause = {
-  broken: 'did not give a read its own open reader, which must see all earlier entries',
+  broken: 'did not answer a read with a new, open reader that sees the effects of all earlier entries',
   hint: 'A reader shows the data as they were when it was opened. When do you open it, and who closes it?',
 };

@@ -34,7 +34,7 @@ export function showCommand(data: Uint8Array): string {
 }
 
 const KEEPS_BATCH: Clause = {
-  broken: 'changed operations that were in the batch already',
+  broken: 'changed operations that were already in the batch before the call',
   hint: 'Who else has added to this batch before your function got it?',
 };
 
@@ -43,7 +43,7 @@ export function watchBatch(call: Call, batch: readonly WriteOperation[]): () => 
   const before = [...batch];
   return () => {
     const kept = before.filter((operation, i) => operation === batch[i]).length;
-    call.expect(KEEPS_BATCH, { 'earlier operations': [before.length, kept] });
+    call.expect(KEEPS_BATCH, { 'unchanged operations': [before.length, kept] });
     return batch.slice(before.length);
   };
 }

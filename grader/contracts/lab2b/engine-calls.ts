@@ -8,12 +8,12 @@ const LEAVES_NO_READER: Clause = {
   hint: 'Who closes this reader, on every path through your function, even after an error?',
 };
 const STOPS_AT_FAILURE: Clause = {
-  broken: 'continued after the disk had failed',
+  broken: 'continued to work after a disk error, instead of throwing that error',
   hint: 'After a failed write, nobody knows what the disk contains. What may the store still do?',
   exam: notes.PASSES_DISK_ERROR,
 };
 const PASSES_FAILURE: Clause = {
-  broken: 'did not pass on the error of the disk',
+  broken: 'got an error from the disk, but did not throw the same error to its caller',
   hint: 'Who has to stop the store when the disk fails, and how does that code find out?',
   exam: notes.PASSES_DISK_ERROR,
 };
@@ -61,6 +61,7 @@ export class WatchedFailure {
 
   /** @param step what the call is about to do: `writes` */
   checkNone(step: string, effect?: Effect): void {
-    if (this.errors.length > 0) this.call.expect(STOPS_AT_FAILURE, { 'after the error': ['throws it', step] }, effect);
+    if (this.errors.length > 0)
+      this.call.expect(STOPS_AT_FAILURE, { 'after the error': ['throws the error', step] }, effect);
   }
 }

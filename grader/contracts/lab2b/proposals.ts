@@ -32,7 +32,7 @@ export const ANSWERS_ONCE: Clause = {
   hint: 'After you have called a callback, can your code reach it again, in this call or in a later one?',
 };
 const REMOVES_DECIDED: Clause = {
-  broken: 'kept a proposal in `peer.proposals`, although its outcome is decided',
+  broken: 'kept a proposal in `peer.proposals`, although the proposal was already answered',
   hint: 'Which proposals does this call decide? Do you remove each of them, even from the middle of `peer.proposals`?',
 };
 const KEEPS_WAITING: Clause = {

@@ -6,7 +6,7 @@ export const TAKES_ONE_READY: Clause = {
   hint: 'Raft hands out its work only once, and keeps changing while you wait. Which readies belong to this round?',
 };
 export const INSTALLS_FIRST: Clause = {
-  broken: "did not install a ready's snapshot before it handled the rest of that ready",
+  broken: 'did not install the snapshot of a ready before handling the rest of that ready',
   hint: 'A snapshot replaces the whole log, and installing it takes time. What has to wait until it is in the batch?',
   exam: {
     rule:
@@ -18,7 +18,7 @@ export const INSTALLS_FIRST: Clause = {
   },
 };
 export const PERSISTS_ALL: Clause = {
-  broken: 'left a part of a ready out of the synced batch',
+  broken: 'wrote a synced batch in which a part of a ready is missing',
   hint: 'Imagine a crash after this write. Does the disk have the snapshot, entries and hard state of each ready?',
 };
 export const SYNCS: Clause = {
@@ -35,11 +35,11 @@ export const SYNCS: Clause = {
   },
 };
 export const SYNCS_ONCE: Clause = {
-  broken: 'made a synced write that the round does not need',
+  broken: 'wrote more synced batches than the round needs',
   hint: 'A sync is slow. How many does a round need for all of its peers, and when does it need none?',
 };
 export const SENDS_WHEN_DURABLE: Clause = {
-  broken: 'sent a message before the readies were durable',
+  broken: 'sent a message before all readies of the round were durable',
   hint: 'If the power fails right after this message has left, what does the restarted store still know?',
   exam: {
     rule: 'A message is a promise about the sender’s disk, so it leaves only when term, vote and entries are durable.',
@@ -49,15 +49,15 @@ export const SENDS_WHEN_DURABLE: Clause = {
   },
 };
 export const SENDS_ALL: Clause = {
-  broken: 'did not send exactly the messages of a ready, in their order',
+  broken: 'did not send exactly the messages of a ready, in the same order as in the ready',
   hint: 'Do you pass each message to `send` of its own peer, exactly once? What if the ready has nothing else?',
 };
 export const APPLIES_COMMITTED: Clause = {
-  broken: 'did not apply exactly the committed entries of its readies',
+  broken: 'did not apply all committed entries of the readies, or applied other entries',
   hint: 'Which field of a ready has the entries to apply? Does every round apply them for all peers, in one call?',
 };
 export const APPLIES_WHEN_STORED: Clause = {
-  broken: 'applied an entry before it was in the stored log',
+  broken: 'applied an entry before that entry was in the log on disk',
   hint: 'An entry can be new and committed in the same ready. What does a crash between your two writes leave?',
   exam: {
     rule: 'An entry is applied only when it is durable in the stored log.',

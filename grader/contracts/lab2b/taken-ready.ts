@@ -73,7 +73,12 @@ export class TakenReady {
 
   onInstall(effect: Effect, batch: WriteBatch): void {
     const isFirst = equalValues(this.peer.raftState, this.before);
-    this.check(isFirst, clauses.INSTALLS_FIRST, () => ({ first: ['the snapshot', 'the rest of the ready'] }), effect);
+    this.check(
+      isFirst,
+      clauses.INSTALLS_FIRST,
+      () => ({ 'handled first': ['the snapshot', 'the rest of the ready'] }),
+      effect,
+    );
     const { length } = batch;
     this.installing = 'still running';
     effect.onReturn(() => {
@@ -101,7 +106,7 @@ export class TakenReady {
       term: [expected.hardState.term, yours.hardState.term],
       vote: [expected.hardState.vote, yours.hardState.vote],
       'last entry': [last(expected), last(yours)],
-      ...(leftOut.length > 0 && { 'left out': ['none', showOperations(leftOut)] }),
+      ...(leftOut.length > 0 && { 'missing operations': ['none', showOperations(leftOut)] }),
     };
     const hasAll = this.isReplacedBySplit(disk) || Object.values(values).every(([left, right]) => left === right);
     if (mustHaveAll) {
@@ -137,7 +142,7 @@ export class TakenReady {
   checkDurable(effect: Effect, message: Message): void {
     if (this.stored === 'durable') return;
     this.describe(` Your code sends "${describeInput(message)}".`);
-    this.call.expect(clauses.SENDS_WHEN_DURABLE, { 'the ready': ['durable', this.stored] }, effect);
+    this.call.expect(clauses.SENDS_WHEN_DURABLE, { 'state of the ready': ['durable', this.stored] }, effect);
   }
 
   onSend(effect: Effect, message: Message): void {
@@ -184,7 +189,10 @@ export class TakenReady {
     let applying = ready.committedEntries.length === 0 ? 'done' : this.applying;
     // The solution may apply the entries in a function that has no contract.
     if (applying === 'not started' && this.hasApplied) applying = isWriting ? 'still running' : 'done';
-    const values = (): Values => ({ 'log and hard state': ['durable', stored], applying: ['done', applying] });
+    const values = (): Values => ({
+      'log and hard state': ['durable', stored],
+      'applying entries': ['done', applying],
+    });
     this.check(stored === 'durable' && applying === 'done', clauses.ADVANCES_LAST, values, effect);
     for (const check of this.atAdvance) check();
   }
@@ -198,7 +206,7 @@ export class TakenReady {
     if (hardState === undefined || equalValues(hardState, this.before.hardState) || this.isReplacedBySplit(disk))
       return;
     const stored = storedRaftState(disk, this.peer.regionId).hardState;
-    const values = (): Values => ({ 'on disk': [describeHardState(hardState), describeHardState(stored)] });
+    const values = (): Values => ({ 'hard state on disk': [describeHardState(hardState), describeHardState(stored)] });
     this.check(equalValues(hardState, stored), clauses.STORES_COMMIT, values);
   }
 

@@ -51,7 +51,9 @@ const LARGE = Array.from({ length: 1_100 }, (_, i) => putOperation('moon', `oper
 
 export const appliedWithIndex = gradedTest('lab2b', 'applied-with-index', {
   ...SCRIPTED_DEFAULTS,
-  title: 'Entries are applied in order, in one batch with the applied index. Clients are answered after that write',
+  title:
+    'Entries are applied in order. One batch has their effects and the applied index. Answers wait ' +
+    'until that batch is written',
   points: 2,
   settings: [ALL_FIELDS, EXTREME_KEYS, manyItemsOnce(SCRIPTED_DEFAULTS.seeds)],
   references: paper('sections 5.3 and 8'),

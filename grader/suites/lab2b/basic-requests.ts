@@ -13,7 +13,9 @@ const SIZE = purpose('requests: size of the group');
 
 export const basicRequests = gradedTest('lab2b', 'basic-requests', {
   ...STORE_DEFAULTS,
-  title: 'Get, put, delete and scan work on three and on five stores. In the end, all stores have the same data',
+  title:
+    'The requests get, put, delete and scan work with three and with five stores. In the end, all ' +
+    'stores have the same data',
   points: 1,
   seeds: 4,
   coveragePoints: ['a group of 3 stores', 'a group of 5 stores'],

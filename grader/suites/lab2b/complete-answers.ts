@@ -21,7 +21,8 @@ const PROPERTY = 'complete answers';
 
 export const completeAnswers = gradedTest('lab2b', 'complete-answers', {
   ...SCRIPTED_DEFAULTS,
-  title: 'An answer has the term of its entry, and one response per request. Only a read gets a reader',
+  title:
+    'An answer has the term of its entry, and one response per request. Only the answer to a read comes with a reader',
   points: 1,
   settings: FIELD_SETTINGS,
   references: paper('section 8'),

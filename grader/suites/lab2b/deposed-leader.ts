@@ -13,7 +13,9 @@ import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 
 export const deposedLeader = gradedTest('lab2b', 'deposed-leader-waits', {
   ...SCRIPTED_DEFAULTS,
-  title: 'When a leader steps down, its commands keep waiting until an applied entry decides their outcome',
+  title:
+    'When a leader steps down, each of its proposals keeps waiting until an applied entry decides ' +
+    "the proposal's outcome",
   points: 1,
   references: paper('sections 5.3 and 5.4.2, figure 8'),
   docsAnchor: 'callbacks',

@@ -20,7 +20,9 @@ const DOWN = purpose('durability: how long');
 
 export const sentBeforeDurable = gradedTest('lab2b', 'nothing-sent-before-durable', {
   ...STORE_DEFAULTS,
-  title: 'If a message depends on new state, the store makes that state durable first, even on a slow disk',
+  title:
+    'If a message depends on new state, the store sends the message only after that state is ' +
+    'durable, even on a slow disk',
   points: 1,
   seeds: 8,
   faults: ['slow disk', 'partition', 'cut'],
@@ -34,7 +36,9 @@ export const sentBeforeDurable = gradedTest('lab2b', 'nothing-sent-before-durabl
 
 export const diskErrors = gradedTest('lab2b', 'disk-errors', {
   ...STORE_DEFAULTS,
-  title: 'A store stops answering when a disk write fails, and after its restart no acknowledged write is lost',
+  title:
+    'When writing to the disk fails, the store stops answering. After the store restarts, no ' +
+    'acknowledged write is lost',
   points: 1,
   seeds: 8,
   faults: ['disk error', 'crash', 'slow disk'],
@@ -53,7 +57,7 @@ const CALLS_MAX = 24;
 export const crashPoints = gradedTest('lab2b', 'crash-at-every-step', {
   ...STORE_DEFAULTS,
   method: 'simulation',
-  title: "After a crash at any step, a store's data match its applied index, and its log has no gap",
+  title: 'A store can crash at any step. Afterwards its data agree with its applied index, and its log has no gap',
   points: 1,
   seeds: 14,
   settings: CLUSTER_SETTINGS,

@@ -20,7 +20,8 @@ const PROPERTY = 'number of writes';
 
 export const failedWrite = gradedTest('lab2b', 'no-needless-write', {
   ...SCRIPTED_DEFAULTS,
-  title: 'A failed write is not repeated. If a round has nothing to persist, it does not sync',
+  title:
+    'A failed disk write is not repeated. If a round has nothing to persist, the round does not write a synced batch',
   points: 1,
   settings: [ALL_FIELDS],
   references: paper('figure 2'),

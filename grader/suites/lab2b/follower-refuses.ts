@@ -25,7 +25,8 @@ const PROPERTY = 'not leader';
 
 export const followerRefuses = gradedTest('lab2b', 'follower-refuses', {
   ...STORE_DEFAULTS,
-  title: 'If a peer is not the leader, it proposes nothing. It answers NotLeader, and names the leader if it can',
+  title:
+    'If a peer is not the leader, it proposes nothing and answers NotLeader. The answer contains the leader, if known',
   points: 1,
   settings: FIELD_SETTINGS,
   references: paper('section 8'),

@@ -20,7 +20,7 @@ const TOO_LONG = 'k'.repeat(MAX_KEY_BYTES + 1);
 
 export const impossibleCommands = gradedTest('lab2b', 'impossible-commands', {
   ...STORE_DEFAULTS,
-  title: 'If a command has an invalid column family or too large a key, it fails and never enters the log',
+  title: 'If a column family is invalid or a key is too large, the command fails and never enters the log',
   points: 1,
   references: '',
   docsAnchor: 'command-validation',

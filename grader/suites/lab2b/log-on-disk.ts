@@ -45,7 +45,9 @@ export const persistReadyAlone = gradedTest('lab2b', 'persist-ready', {
 
 export const logOnDisk = gradedTest('lab2b', 'log-on-disk', {
   ...SCRIPTED_DEFAULTS,
-  title: "After each round, the disk has exactly Raft's log and hard state, with the last index and term",
+  title:
+    'After each round, the log and the hard state on disk are the same as in Raft. lastIndex and ' +
+    'lastTerm are correct too',
   points: 2,
   settings: FIELD_SETTINGS,
   references: paper('figure 2 and section 5.3'),

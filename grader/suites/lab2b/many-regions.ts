@@ -32,7 +32,7 @@ interface RegionUnderTest {
 
 export const manyRegions = gradedTest('lab2b', 'many-regions', {
   ...SCRIPTED_DEFAULTS,
-  title: 'A store handles fifty regions with just two writes, and each command gets its own answer',
+  title: 'A store needs just two disk writes for a round with fifty regions. Each command gets its own answer',
   points: 1,
   references: '',
   docsAnchor: 'group-commit',

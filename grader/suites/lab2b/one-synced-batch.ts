@@ -25,7 +25,8 @@ const REGIONS = 10;
 
 export const oneSyncedBatch = gradedTest('lab2b', 'one-synced-batch', {
   ...SCRIPTED_DEFAULTS,
-  title: 'All peers share one synced batch, and send messages only after it is durable. If it fails, nothing is sent',
+  title:
+    'All peers use one synced batch. Messages are sent only after that batch is durable, and never if writing it fails',
   points: 1,
   settings: FIELD_SETTINGS,
   references: paper('figure 2'),

@@ -19,7 +19,9 @@ import { STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 
 export const overwrittenProposal = gradedTest('lab2b', 'overwritten-proposal', {
   ...STORE_DEFAULTS,
-  title: 'A command gets StaleCommand if a new leader overwrites its entry, and success if the entry stays',
+  title:
+    "If a new leader overwrites a command's entry, the answer is StaleCommand. If the entry is " +
+    'kept, the command succeeds',
   points: 1,
   references: paper('section 5.3'),
   docsAnchor: 'callbacks',

@@ -28,7 +28,7 @@ function linearizabilityTest(
 }
 
 export const steadyClients = linearizabilityTest('steady-clients', {
-  title: 'Concurrent gets, puts, deletes and scans on shared keys are linearizable when no faults occur',
+  title: 'When no faults occur, concurrent requests (get, put, delete, scan) for the same keys are linearizable',
   points: 1,
   seeds: 4,
   faults: [],
@@ -49,7 +49,9 @@ export const unreliableNetwork = linearizabilityTest(
 );
 
 export const partitions = linearizabilityTest('partitions', {
-  title: 'Requests are linearizable during partitions of stores and clients, including one-way partitions',
+  title:
+    'Requests are linearizable while network partitions separate stores and clients. Some ' +
+    'partitions block only one direction',
   points: 2,
   seeds: 10,
   faults: ['partition', 'cut'],
@@ -57,7 +59,7 @@ export const partitions = linearizabilityTest('partitions', {
 });
 
 export const crashes = linearizabilityTest('crashes', {
-  title: 'Requests are linearizable while stores crash at any moment and restart',
+  title: 'Requests are linearizable even if stores crash at any moment and then restart',
   points: 2,
   seeds: 5,
   faults: ['crash', 'slow disk'],
@@ -79,7 +81,7 @@ const LONG_FAULT_MS = 6_000;
 
 export const answersAfterHealing = gradedTest('lab2b', 'answers-after-healing', {
   ...STORE_DEFAULTS,
-  title: 'Every client gets an answer within 10 s after all faults have ended, whatever the faults were',
+  title: 'After all faults have ended, every client gets an answer within 10 s. This holds for every kind of fault',
   points: 1,
   seeds: 12,
   settings: CLUSTER_SETTINGS,

@@ -21,7 +21,9 @@ const CAUGHT_UP_WITHIN_MS = 4_000;
 
 export const slowDisk = gradedTest('lab2b', 'slow-disk', {
   ...STORE_DEFAULTS,
-  title: "A follower's slow disk does not delay clients. The follower keeps up by writing many entries per batch",
+  title:
+    "A follower's slow disk does not delay clients. The follower writes many entries per batch, so " +
+    'it does not stay behind',
   points: 1,
   seeds: 2,
   references: paper('section 5.3'),

@@ -118,7 +118,9 @@ const CRASHES_MAX = 3;
 const DOWN_MS = 100;
 
 export const crashWhileInstalling = awayTest('crash-while-installing', {
-  title: 'If a store crashes while it installs a snapshot, it has either all of the old state or all of the new state',
+  title:
+    'If a store crashes while it installs a snapshot, the store restarts with either all of the old ' +
+    'state or all of the new state',
   points: 2,
   seeds: 12,
   docsAnchor: 'atomicity',
@@ -139,7 +141,9 @@ export const crashWhileInstalling = awayTest('crash-while-installing', {
 const DELAY_MS = 1_600;
 
 export const twoLeaders = awayTest('two-leaders', {
-  title: 'If two leaders send snapshots, in any order, the store ends with the data of the later leader',
+  title:
+    'An old and a new leader send snapshots to one store, in any order. In the end, that store has ' +
+    "the new leader's data",
   points: 1,
   seeds: 6,
   docsAnchor: 'stale-snapshots',

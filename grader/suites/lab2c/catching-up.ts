@@ -18,7 +18,9 @@ const CAUGHT_UP_WITHIN_MS = 5_000;
 
 export const slowFollowerServed = gradedTest('lab2c', 'slow-follower-served', {
   ...SNAPSHOT_DEFAULTS,
-  title: 'A store returns after the entries that it needs were discarded. It catches up, and counts for the majority',
+  title:
+    'While a store is down, the other stores discard entries that it needs. Later it catches up, ' +
+    'and helps to form a majority',
   points: 1,
   seeds: 5,
   docsAnchor: 'catching-up',

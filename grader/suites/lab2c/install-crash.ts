@@ -21,7 +21,9 @@ const CALLS_MAX = 500;
 
 export const installCrash = gradedTest('lab2c', 'install-crash', {
   ...SNAPSHOT_DEFAULTS,
-  title: 'Installing a snapshot is atomic in a crash. The leader gets a response only when the snapshot is durable',
+  title:
+    'Installing a snapshot is atomic, even in a crash. The leader gets a response only ' +
+    'after the snapshot is durable',
   points: 2,
   seeds: 5,
   references: 'Haerder & Reuter, Principles of Transaction-Oriented Database Recovery (1983), section 1',

@@ -33,7 +33,8 @@ const PROPERTY = 'installing a snapshot';
 
 export const installBytes = gradedTest('lab2c', 'install-any-bytes', {
   ...SNAPSHOT_DEFAULTS,
-  title: 'Installing a snapshot works for any bytes in keys and values. It closes its reader even if the disk fails',
+  title:
+    'installSnapshot works for keys and values with any bytes. The function closes its reader even if the disk fails',
   points: 1,
   settings: [{ ...EXTREME_KEYS, values: [false, true] }, MANY_ITEMS],
   docsAnchor: 'installing',

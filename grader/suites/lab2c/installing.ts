@@ -125,7 +125,9 @@ async function restart(
 
 export const readersKeepTheirView = gradedTest('lab2c', 'readers-keep-their-view', {
   ...SNAPSHOT_DEFAULTS,
-  title: 'Installing a snapshot does not change what older readers see, and leaves no new reader open',
+  title:
+    'Older readers still see the old data after a snapshot is installed. The installation closes ' +
+    'every reader that it opens',
   points: 1,
   references: 'Berenson et al., A Critique of ANSI SQL Isolation Levels (1995), section 4.2',
   docsAnchor: 'installing',

@@ -18,7 +18,9 @@ const PROPERTY = 'receiving snapshots';
 
 export const snapshotRestores = gradedTest('lab2c', 'snapshot-restores', {
   ...SNAPSHOT_DEFAULTS,
-  title: "A snapshot replaces a follower's log and members. Its entries count as committed and applied",
+  title:
+    "A snapshot replaces a follower's log and members. All entries up to the snapshot's index count " +
+    'as committed and applied',
   points: 2,
   settings: RECEIVING_SETTINGS,
   docsAnchor: 'receiving',

@@ -23,7 +23,8 @@ const APPLIED = 11;
 
 export const snapshotWhenLogIsGone = gradedTest('lab2c', 'snapshot-when-log-is-gone', {
   ...SNAPSHOT_DEFAULTS,
-  title: "If a follower's next entry was discarded, the leader sends it one snapshot, and then the later entries",
+  title:
+    "If the leader has discarded a follower's next entry, the follower gets one snapshot, and then the later entries",
   points: 1,
   settings: SENDING_SETTINGS,
   docsAnchor: 'sending',

@@ -97,7 +97,7 @@ class LogSize implements RaftInvariant {
 }
 
 export const shortLogs = compactingTest('short-logs', {
-  title: 'A log keeps at most 2 · logEntriesLimit applied entries, even if other stores are slow or unreachable',
+  title: 'A log keeps at most 2 × logEntriesLimit applied entries, even if other stores are slow or unreachable',
   points: 2,
   seeds: 8,
   faults: ['crash', 'pause', 'partition', 'slow disk', 'slow store'],

@@ -20,7 +20,9 @@ const UNCHANGED = { lastIndex: 13, commit: 12, applied: 12, members: [1, 2, 3] }
 
 export const staleSnapshots = gradedTest('lab2c', 'stale-snapshots', {
   ...SNAPSHOT_DEFAULTS,
-  title: "A stale snapshot changes nothing. If the log has a snapshot's last entry, only the commit index moves",
+  title:
+    'A stale snapshot changes nothing. If the log already has the last entry of a newer snapshot, ' +
+    'only the commit index rises',
   points: 2,
   docsAnchor: 'stale-snapshots',
   async run(context) {
