@@ -16,11 +16,11 @@ const WAITS_FOR_WRITE: Clause = {
   hint: 'Which records are on disk if the store crashes right after this call? When is the batch written?',
 };
 const KEEPS_OLD_REGION: Clause = {
-  broken: 'modified the old region',
+  broken: 'modified the old region object instead of building a new object',
   hint: 'Who else still holds the old region object, its epoch or its list of peers?',
 };
 const STORES_RECORDS: Clause = {
-  broken: 'did not add a record to the batch',
+  broken: 'did not add a required record to the batch',
   hint: 'After a restart, the store knows only its disk. Which records must show the result of this command?',
 };
 const STORES_NOTHING_ELSE: Clause = {
@@ -104,7 +104,7 @@ export class Applying {
       this.call.expect(expected.clause, { afterWrite: [`calls ${expected.method}`, undefined] });
     this.call.follow(applied, 'afterWrite', (later) => {
       const calls: string[] = [];
-      const values = (): Values => ({ 'afterWrite calls': [wanted, calls] });
+      const values = (): Values => ({ 'calls in afterWrite': [wanted, calls] });
       watchHost(later, this.peer, (effect) => {
         calls.push(effect.method);
         later.check(calls.length === 1 && effect.method === expected?.method, CALLS_NOTHING_ELSE, values, effect);

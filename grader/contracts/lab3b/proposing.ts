@@ -26,11 +26,11 @@ const PROPOSES_COMMAND: Clause = {
   hint: "Each peer checks and applies the command from the entry's data alone. What does it need to find there?",
 };
 const ADDS_PROPOSAL: Clause = {
-  broken: 'did not add exactly the new entry to `peer.proposals`',
+  broken: 'did not add exactly one proposal, for the new entry, to `peer.proposals`',
   hint: 'How will lab2b find this callback when the entry is applied? Can it still find the earlier callbacks?',
 };
 const LEAVES_ANSWER: Clause = {
-  broken: 'answered a proposed command before it was applied',
+  broken: 'answered a proposed command before its entry was applied',
   hint: 'When does the peer learn the outcome of a proposed command? Who answers the callback then?',
 };
 const ANSWERS_ONCE: Clause = {
@@ -38,7 +38,7 @@ const ANSWERS_ONCE: Clause = {
   hint: 'What does your function do after it has answered?',
 };
 const ANSWERS_REFUSAL: Clause = {
-  broken: "did not turn Raft's refusal into the right answer",
+  broken: 'did not give the right answer after Raft refused the proposal',
   hint: 'Raft refuses a proposal by throwing an error. Which answer does the sender need for this error?',
 };
 const FILLS_ANSWER: Clause = {
@@ -46,11 +46,11 @@ const FILLS_ANSWER: Clause = {
   hint: "The sender relies on these numbers. Where do you get the peer's current term and its region's id?",
 };
 const STARTS_NO_TRANSFER: Clause = {
-  broken: 'started a transfer that this command does not need',
+  broken: 'started a leader transfer, although this command needs no transfer',
   hint: 'In exactly which case does this function hand over the leadership?',
 };
 const CHANGES_NOTHING: Clause = {
-  broken: "changed the region or Raft's members",
+  broken: "changed the region or Raft's members, although no entry was applied",
   hint: 'A command can still be lost after this function has returned. When may a region change?',
 };
 
@@ -140,7 +140,7 @@ export class Proposing {
   expectProposal(clause: Clause, method: keyof RegionRaft): void {
     const { call, answers, waiting } = this;
     call.check(equalValues(this.attempts, [method]), clause, () => ({
-      'calls of Raft': [[method], this.attempts],
+      'Raft methods called': [[method], this.attempts],
       ...(this.attempts.length === 0 && { answer: [[], answers] }),
     }));
     if (this.refusal !== undefined) return this.expectAnswer(ANSWERS_REFUSAL, REFUSALS[this.refusal]!);
@@ -154,7 +154,7 @@ export class Proposing {
   }
 
   expectNoTransfer(): void {
-    this.call.expect(STARTS_NO_TRANSFER, { 'transfer to': [[], this.transfers] });
+    this.call.expect(STARTS_NO_TRANSFER, { 'transfer targets': [[], this.transfers] });
   }
 }
 

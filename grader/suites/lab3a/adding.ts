@@ -15,7 +15,9 @@ import { GROUP_SETTINGS } from './settings';
 const PROPERTY = 'membership';
 
 export const adding = gradedTest('lab3a', 'add-member', {
-  title: 'A new member counts only after the change is applied; it starts as active, with no entries',
+  title:
+    'A new member counts for majorities only after the change is applied. It starts as active, with no ' +
+    'acknowledged entries',
   points: 2,
   settings: [...GROUP_SETTINGS, ID_OFFSET],
   references: paper('section 6'),

@@ -20,7 +20,9 @@ import { OFFSETS } from './settings';
 const PROPERTY = 'campaigns of members';
 
 export const campaignAfterApplying = gradedTest('lab3a', 'campaign-after-applying', {
-  title: 'A node applies all committed changes before it campaigns, and then asks the new members for votes',
+  title:
+    'A node applies all committed changes before it starts an election. It then uses the new list of members to ' +
+    'ask for votes',
   points: 2,
   settings: [...OFFSETS, ...APPEND_LIMITS, MANY_ITEMS],
   references: thesis('section 4.1'),

@@ -12,7 +12,7 @@ import { OFFSETS } from './settings';
 const PROPERTY = 'commit through a removal';
 
 export const commitByRemoval = gradedTest('lab3a', 'commit-through-removal', {
-  title: 'If a removal gives an entry a majority, the leader commits that entry at once',
+  title: 'If a majority of the remaining members has an entry after a removal, the leader commits that entry at once',
   points: 2,
   settings: OFFSETS,
   references: paper('sections 5.3 and 6'),

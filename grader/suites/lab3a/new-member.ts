@@ -13,8 +13,8 @@ const PROPERTY = 'new members';
 
 export const newMember = gradedTest('lab3a', 'new-member', {
   title:
-    'A new member does not campaign while it is empty; it catches up from a snapshot, even if the first snapshot is ' +
-    'lost',
+    'A new member with an empty log does not campaign. It catches up from a snapshot, even if the first snapshot ' +
+    'is lost',
   points: 2,
   settings: GROUP_SETTINGS,
   references: thesis('section 4.2.1'),

@@ -21,7 +21,9 @@ import { GROUP_SETTINGS } from './settings';
 const PROPERTY = 'proposing a change';
 
 export const proposing = gradedTest('lab3a', 'propose-change', {
-  title: "Only a leader appends a change, with the host's data; a change that has no effect is refused",
+  title:
+    "Only a leader appends a membership change, and the entry holds the host's data. A change without effect is " +
+    'refused',
   points: 2,
   settings: [...GROUP_SETTINGS, ID_OFFSET, CONGRUENT_NUMBERS, MANY_ITEMS],
   references: thesis('section 4.1'),

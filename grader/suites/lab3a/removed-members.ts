@@ -25,7 +25,7 @@ function longLog({ context }: MemberGroup): { index: number; logTerm: number } {
 }
 
 export const removedMembers = gradedTest('lab3a', 'removed-member-campaigns', {
-  title: 'While a group has a leader, it ignores vote requests from removed members, but not from current members',
+  title: 'While a node has a leader, the node ignores vote requests from removed members, but not from current members',
   points: 2,
   settings: [...GROUP_SETTINGS, ID_OFFSET, { ...ALL_FIELDS, values: [true, false] }],
   references: thesis('section 4.2.3'),

@@ -11,7 +11,9 @@ import { paper } from '#grader/suites/references';
 import { PendingChanges } from '#harness/checkers/raft/invariants/pending-changes';
 
 export const simulatedMembership = gradedTest('lab3a', 'simulated-membership', {
-  title: 'Raft stays safe during changes, transfers, faults and crashes; afterwards the members elect a leader',
+  title:
+    'Raft stays safe during membership changes, leader transfers, faults and crashes. Afterwards the members ' +
+    'elect a leader',
   points: 3,
   ...withFurtherFaults(70, 30, RAFT_TACTICS),
   faults: MEMBERSHIP_FAULTS,

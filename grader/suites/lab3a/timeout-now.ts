@@ -17,7 +17,8 @@ const PROPERTY = 'timeout now';
 
 export const timeoutNow = gradedTest('lab3a', 'timeout-now', {
   title:
-    'MsgTimeoutNow makes a follower campaign at once, unless the message is stale; leaders and non-members ignore it',
+    'A follower starts an election at once on MsgTimeoutNow, unless the message is stale. Leaders and non-members ' +
+    'ignore the message',
   points: 2,
   settings: GROUP_SETTINGS,
   references: thesis('section 3.10'),

@@ -22,7 +22,7 @@ import { endsTransferWithExtremeTimeouts } from './extremes';
 const PROPERTY = 'end of a transfer';
 
 export const transferPauses = gradedTest('lab3a', 'transfer-pauses-proposals', {
-  title: 'A leader refuses proposals during a transfer, and accepts them again if the transfer fails',
+  title: 'A leader refuses proposals during a transfer, and accepts proposals again if the transfer fails',
   points: 2,
   settings: [...GROUP_SETTINGS, { ...ALL_FIELDS, values: [true, false] }],
   references: thesis('section 3.10'),

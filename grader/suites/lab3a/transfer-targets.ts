@@ -16,8 +16,8 @@ const PART_TICKS = 6;
 
 export const transferTargets = gradedTest('lab3a', 'transfer-targets', {
   title:
-    'A leader starts a transfer only to another member; a new target replaces the old target, and a repeated request ' +
-    'changes nothing',
+    'The target of a transfer must be another member. A request for a new target replaces the transfer; a ' +
+    'repeated request does not',
   points: 2,
   settings: [...GROUP_SETTINGS, CONGRUENT_NUMBERS],
   references: thesis('section 3.10'),

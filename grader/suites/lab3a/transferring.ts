@@ -18,7 +18,7 @@ import { GROUP_SETTINGS } from './settings';
 const PROPERTY = 'leader transfer';
 
 export const transferring = gradedTest('lab3a', 'transfer-leader', {
-  title: 'A transfer first brings the target up to date, and then makes it the leader at once',
+  title: 'In a transfer, the target first gets all missing entries, and then becomes the leader at once',
   points: 2,
   settings: [...GROUP_SETTINGS, ID_OFFSET, MANY_ITEMS],
   references: thesis('section 3.10'),

@@ -28,8 +28,8 @@ export const applyingChanges = gradedTest('lab3b', 'apply-change-peer', {
   ...VARIED_DEFAULTS,
   settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, MANY_ITEMS],
   title:
-    "A change of peers updates the region, its record and Raft's members together; it increases confVer, but not " +
-    'version',
+    "A change of peers updates the region, its record and Raft's members together. The confVer grows, and the " +
+    'version stays the same',
   points: 2,
   references: thesis('section 4.1'),
   docsAnchor: 'applying-a-change-of-peers',

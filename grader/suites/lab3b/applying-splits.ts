@@ -33,7 +33,9 @@ const PROPERTY = 'splitting';
 export const applyingSplits = gradedTest('lab3b', 'apply-split', {
   ...VARIED_DEFAULTS,
   settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, MANY_ITEMS],
-  title: 'A split writes both halves in one batch, with the next version; the new peer starts after the write',
+  title:
+    'A split gives both halves the next version, and writes them in one batch. The new peer starts after the ' +
+    'batch is written',
   points: 2,
   references: '',
   docsAnchor: 'applying-a-split',

@@ -56,7 +56,7 @@ const CASES: readonly {
 export const earlyRightHalf = gradedTest('lab3b', 'early-right-half', {
   ...VARIED_DEFAULTS,
   title:
-    "If the right half's peer already has a term and a vote, a split keeps them, and gives that peer the initial log",
+    "If the right half's peer already has a term and a vote, a split keeps both. That peer still gets the initial log",
   points: 2,
   references: paper('section 5.2'),
   docsAnchor: 'a-right-half-that-is-there-already',

@@ -11,7 +11,9 @@ const PROPERTY = 'leader of two peers';
 
 export const groupOfTwo = gradedTest('lab3b', 'leader-of-two', {
   ...VARIED_DEFAULTS,
-  title: 'If the leader of two peers is asked to remove itself, it hands over to the other peer instead',
+  title:
+    'In a region with two peers, a leader that is asked to remove itself transfers the leadership to the other ' +
+    'peer instead',
   points: 1,
   references: thesis('section 4.2.2'),
   docsAnchor: 'the-leader-of-two-peers',

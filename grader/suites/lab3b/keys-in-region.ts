@@ -26,7 +26,7 @@ const MANY = 2_000;
 export const keysInRegion = gradedTest('lab3b', 'keys-in-region', {
   ...VARIED_DEFAULTS,
   settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, MANY_ITEMS],
-  title: 'A command is refused if it writes or splits at a key outside the region',
+  title: 'A put, a delete or a split is refused if its key is outside the region',
   points: 2,
   references: '',
   docsAnchor: 'keys',

@@ -17,7 +17,7 @@ const ANSWERED_WITHIN_MS = 1_000;
 
 export const leadershipMoves = gradedTest('lab3b', 'leadership-moves', {
   ...STORE_DEFAULTS,
-  title: 'Each transfer command makes the named peer the leader, and clients find it at once',
+  title: 'After each transfer command, the target peer becomes the leader, and clients find the new leader at once',
   points: 1,
   seeds: 4,
   settings: [ELECTION_TIMEOUT],

@@ -20,7 +20,7 @@ const PROPERTY = 'proposing a change of peers';
 export const proposingChanges = gradedTest('lab3b', 'propose-change-peer', {
   ...VARIED_DEFAULTS,
   settings: [...VARIED_DEFAULTS.settings, INDEX_OFFSET],
-  title: 'A valid change of peers is proposed to Raft as a membership change; an invalid change is refused at once',
+  title: 'A valid change of peers is proposed to Raft as a membership change. An invalid change is refused at once',
   points: 2,
   references: thesis('section 4.1'),
   docsAnchor: 'proposing-a-change-of-peers',

@@ -21,7 +21,9 @@ const PROPERTY = 'proposing a split';
 export const proposingSplits = gradedTest('lab3b', 'propose-split', {
   ...VARIED_DEFAULTS,
   settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS],
-  title: 'A split is proposed like a put, but is refused at the start key or with the wrong number of new ids',
+  title:
+    'A valid split is proposed like a put. A split at the start key, or with the wrong number of new peer ids, is ' +
+    'refused',
   points: 1,
   references: '',
   docsAnchor: 'proposing-a-split',

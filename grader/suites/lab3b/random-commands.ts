@@ -40,7 +40,9 @@ const STORES_MAX = 5;
 export const randomCommands = gradedTest('lab3b', 'random-commands', {
   ...SCRIPTED_DEFAULTS,
   seeds: 20,
-  title: 'After random commands and a restart, the region, records, data and answers match a simple model',
+  title:
+    'After random commands and a restart, the region, the records, the data and the answers are the same as in a ' +
+    'simple model',
   points: 2,
   references: '',
   docsAnchor: 'region-changes',

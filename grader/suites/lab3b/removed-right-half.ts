@@ -20,7 +20,7 @@ const PROPERTY = 'removed right half';
 export const removedRightHalf = gradedTest('lab3b', 'removed-right-half', {
   ...VARIED_DEFAULTS,
   settings: [...VARIED_DEFAULTS.settings, ALL_FIELDS],
-  title: "If the right half's peer was already removed, a split leaves a tombstone and discards the keys of that half",
+  title: "If the right half's peer was already removed, a split writes a tombstone and discards the right half's keys",
   points: 1,
   references: '',
   docsAnchor: 'a-right-half-that-was-removed',

@@ -93,7 +93,8 @@ function peerOn({ peers }: Region, { id }: KvStore): Peer | undefined {
 
 export const sleepsThroughRemoval = returningTest('sleeps-through-removal', {
   title:
-    'If a peer is removed while its store is away, it loses its data and never votes again; a new peer can replace it',
+    'A peer that is removed while its store is away loses its data and never votes again. The store can get a new ' +
+    'peer later',
   points: 2,
   seeds: 10,
   docsAnchor: 'removing-this-peer',
@@ -127,7 +128,8 @@ export const sleepsThroughRemoval = returningTest('sleeps-through-removal', {
 });
 
 export const awayDuringSplits = returningTest('away-during-splits', {
-  title: 'If a store misses two splits of a region, it gets all three regions and their data when it returns',
+  title:
+    'A store is away while a region is split twice. When the store returns, it gets all three regions and their data',
   points: 2,
   seeds: 10,
   docsAnchor: 'a-right-half-that-is-there-already',

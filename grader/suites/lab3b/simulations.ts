@@ -28,7 +28,7 @@ export const movingPeers = regionsTest(
   'moving-peers',
   {
     title:
-      'Requests are linearizable while peers are added and removed, with restarts, partitions and an ' +
+      'Requests are linearizable while peers are added and removed, despite restarts, partitions and an ' +
       'unreliable network',
     points: 3,
     seeds: 16,
@@ -46,7 +46,7 @@ export const movingPeers = regionsTest(
 export const splitting = regionsTest(
   'splitting',
   {
-    title: 'Requests are linearizable while regions are split, with crashes, partitions and slow disks',
+    title: 'Requests are linearizable while regions are split, despite crashes, partitions and slow disks',
     points: 3,
     seeds: 16,
     faults: ['crash', 'partition', 'cut', 'slow disk', 'slow store', 'delay'],
@@ -63,7 +63,9 @@ export const splitting = regionsTest(
 export const everything = regionsTest(
   'everything',
   {
-    title: 'Requests are linearizable under all faults, while regions split and peers and leaders move',
+    title:
+      'Requests are linearizable under all kinds of faults, while regions are split, peers are moved, and leaders ' +
+      'change',
     points: 6,
     ...withFurtherFaults(20, 4),
     faults: ALL_FAULTS,

@@ -28,7 +28,7 @@ const REGIONS_MIN = 4;
 
 export const splitsBySize = gradedTest('lab3b', 'splits-by-size', {
   ...STORE_DEFAULTS,
-  title: 'Large regions split while clients write, and a scan still finds every key once',
+  title: 'Large regions are split while clients are writing. A scan still finds every key exactly once',
   points: 1,
   seeds: 8,
   settings: [ELECTION_TIMEOUT, HEARTBEAT_INTERVAL, { ...KEY_PREFIX, values: [40] }, REGION_MAX_BYTES],

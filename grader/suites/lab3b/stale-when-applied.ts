@@ -26,7 +26,8 @@ const PROPERTY = 'stale commands';
 
 export const staleWhenApplied = gradedTest('lab3b', 'stale-when-applied', {
   ...SCRIPTED_DEFAULTS,
-  title: 'If a command becomes stale before it is applied, it has no effect, and its error has the current region',
+  title:
+    "A command that becomes stale before it is applied has no effect. The command's error contains the current region",
   points: 2,
   references: '',
   docsAnchor: 'checked-twice',

@@ -14,7 +14,8 @@ const PROPERTY = 'transfer command';
 
 export const transferring = gradedTest('lab3b', 'transfer-command', {
   ...VARIED_DEFAULTS,
-  title: 'A transfer command is answered at once, without a proposal; if it names an unknown peer, the leader stays',
+  title:
+    'A transfer command is answered at once, without a proposal. If the target is unknown, the leader does not change',
   points: 1,
   references: thesis('section 3.10'),
   docsAnchor: 'the-transfer-command',

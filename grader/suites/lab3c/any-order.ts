@@ -9,7 +9,7 @@ import { ReportedCluster } from './reported-cluster';
 const PROPERTY = 'region heartbeats';
 
 export const anyOrder = gradedTest('lab3c', 'any-order', {
-  title: 'The newest heartbeats win, even if heartbeats arrive out of order or twice',
+  title: 'The scheduler keeps the newest heartbeats, even if heartbeats arrive twice or in the wrong order',
   points: 1,
   seeds: 1,
   recordsName: true,

@@ -32,7 +32,9 @@ const QUIET_ROUNDS = 5;
 const STEPS_UNTIL_DOWN = 60;
 
 export const convergence = gradedTest('lab3c', 'convergence', {
-  title: 'The scheduler balances sizes and leaders with a limited number of orders, and then stops',
+  title:
+    'The scheduler spreads data and leaders evenly over the stores. It needs a limited number of orders, and then ' +
+    'stops',
   points: 3,
   seeds: 12,
   recordsName: true,

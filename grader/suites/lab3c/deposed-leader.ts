@@ -7,7 +7,7 @@ import { ReportedCluster } from './reported-cluster';
 const PROPERTY = 'deposed leaders';
 
 export const deposedLeader = gradedTest('lab3c', 'deposed-leader', {
-  title: 'A heartbeat with a lower term than the known term is refused, and changes nothing',
+  title: 'If the scheduler already knows a higher term for the region, it refuses the heartbeat and changes nothing',
   points: 2,
   recordsName: true,
   references: paper('section 5.1'),

@@ -8,7 +8,8 @@ const PROPERTY = 'peers that move';
 
 export const orderOfPeers = gradedTest('lab3c', 'order-of-peers', {
   title:
-    'Pending peers move first, then followers, then leaders; if no peer of a store can move, the next store is tried',
+    'Pending peers are moved first, then followers, then leaders. If a store has no peer that can move, the next ' +
+    'store is tried',
   points: 1,
   recordsName: true,
   references: tidb('section 4.1.3'),

@@ -11,7 +11,7 @@ import { type HeartbeatOptions, ReportedCluster, heartbeatOf } from './reported-
 const PROPERTY = 'region heartbeats';
 
 export const overlappingRegions = gradedTest('lab3c', 'overlapping-regions', {
-  title: 'An accepted heartbeat replaces every region that it overlaps, and no other region',
+  title: 'The region of an accepted heartbeat replaces all known regions that overlap it. Other regions stay',
   points: 2,
   settings: [EXTREME_KEYS, MANY_ITEMS],
   recordsName: true,

@@ -47,7 +47,8 @@ export const randomBalance = gradedTest('lab3c', 'random-balance', {
 });
 
 export const noBackAndForth = gradedTest('lab3c', 'no-back-and-forth', {
-  title: 'The moves balance the cluster and then stop; no move undoes the previous move',
+  title:
+    'Regions are moved until the cluster is balanced, and then the moves stop. A move never undoes the previous move',
   points: 1,
   seeds: 20,
   recordsName: true,

@@ -11,7 +11,7 @@ import { ReportedCluster } from './reported-cluster';
 const PROPERTY = 'region heartbeats';
 
 export const sameEpoch = gradedTest('lab3c', 'same-epoch', {
-  title: 'A heartbeat with the same epoch updates the leader, term, pending peers and size',
+  title: "Even if the epoch is unchanged, a heartbeat updates the region's leader, term, pending peers and size",
   points: 1,
   settings: [ALL_FIELDS],
   recordsName: true,

@@ -22,7 +22,9 @@ const UNTIL_MS = 3_000;
 
 export const mixed = gradedTest('lab3c', 'everything', {
   ...STORE_DEFAULTS,
-  title: 'Requests are linearizable while regions split and move, and the stores and the scheduler suffer all faults',
+  title:
+    'Requests are linearizable while regions are split and moved, despite all kinds of faults in the stores and ' +
+    'the scheduler',
   points: 4,
   ...withFurtherFaults(10, 1),
   faults: ALL_FAULTS,
@@ -101,7 +103,7 @@ const DOWN_MS = 6_000;
 
 export const downStore = gradedTest('lab3c', 'down-store', {
   ...STORE_DEFAULTS,
-  title: 'If a store stays down, other stores get new peers in its place, and clients notice nothing',
+  title: 'If a store stays down, its peers are replaced with new peers on other stores. Clients notice nothing',
   points: 2,
   seeds: 4,
   settings: [KEY_PREFIX, FIRST_ID],

@@ -9,7 +9,9 @@ import { lastOfThousands, oneMoveAmongMany } from './large-clusters';
 const PROPERTY = 'source and target';
 
 export const sourceAndTarget = gradedTest('lab3c', 'source-and-target', {
-  title: 'A region moves from the fullest live store to the emptiest live store that does not have it yet',
+  title:
+    'A region moves from the fullest store to the emptiest store that has no peer of the region. Both stores must ' +
+    'be up',
   points: 2,
   settings: [MANY_ITEMS],
   recordsName: true,

@@ -7,7 +7,7 @@ import { ReportedCluster } from './reported-cluster';
 const PROPERTY = 'stale heartbeats';
 
 export const staleEpoch = gradedTest('lab3c', 'stale-epoch', {
-  title: 'A heartbeat with an older epoch than the known epoch is refused, and changes nothing',
+  title: 'If the scheduler already knows a newer epoch, it refuses the heartbeat and changes nothing',
   points: 2,
   recordsName: true,
   references: tidb('section 4.1.3'),

@@ -8,7 +8,8 @@ import { ReportedCluster } from './reported-cluster';
 const PROPERTY = 'stale heartbeats';
 
 export const staleOverlap = gradedTest('lab3c', 'stale-overlap', {
-  title: 'A heartbeat is refused if it overlaps a region with a higher version, even if its own region is unknown',
+  title:
+    'Even the heartbeat of an unknown region is refused if that region overlaps a known region with a higher version',
   points: 2,
   recordsName: true,
   references: tidb('section 4.1.3'),
