@@ -15,12 +15,12 @@ const CLOSES_ITERATORS: Clause = {
 };
 
 const KEEPS_READER: Clause = {
-  broken: 'closed the reader of its transaction',
+  broken: "closed the transaction's reader, which must stay open",
   hint: 'Who has opened this reader, and who needs it after this call?',
 };
 
 const READS_BEFORE_CLOSING: Clause = {
-  broken: 'closed an iterator or a reader before it had finished reading',
+  broken: 'closed an iterator or a reader, and then tried to read from it',
   hint: 'When does a `finally` block run if the function returns a promise without awaiting it?',
 };
 

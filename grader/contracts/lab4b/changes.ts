@@ -15,7 +15,7 @@ import { type CommittedWrite, WriteKind } from '#kit/mvcc/write';
 import type { CommitResponse, KeyError } from '#kit/wire/kvrpc';
 
 const WRITES_ONLY_CHANGES: Clause = {
-  broken: 'made a write that changes nothing',
+  broken: 'added an operation to the batch that does not change the stored data',
   hint: 'A request can arrive twice. What does the region have already, and what is left to write?',
 };
 

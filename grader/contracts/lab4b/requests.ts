@@ -22,18 +22,18 @@ const HOLDS_LATCHES: Clause = {
 };
 
 const AWAITS_STORE: Clause = {
-  broken: 'answered before its update was done',
+  broken: 'answered before its call of `store.update` had finished',
   hint: 'A client relies on the response at once. What must be on disk by then?',
   exam: notes.ANSWERS_AFTER_WRITE,
 };
 
 const PASSES_ERRORS: Clause = {
-  broken: 'answered although the store had failed',
+  broken: 'returned a response, although the store had thrown an error',
   hint: 'If the store throws, what do you know about the batch? What will the client conclude from your response?',
 };
 
 const READS_INSIDE: Clause = {
-  broken: 'used a transaction after `read` or `update` had ended',
+  broken: 'used a transaction after its `store.read` or `store.update` had ended',
   hint: 'For how long is the snapshot of a transaction open?',
 };
 
@@ -43,12 +43,12 @@ const USES_STORE: Clause = {
 };
 
 const ONE_BATCH: Clause = {
-  broken: 'wrote more than one batch',
+  broken: 'wrote more than one batch for a single request',
   hint: 'What does another request see between your batches? What if the store crashes between them?',
 };
 
 const ONE_MOMENT: Clause = {
-  broken: 'relied on an earlier snapshot, which was out of date',
+  broken: 'used data from an earlier snapshot, although the data had changed',
   hint: 'Each call of `read` or `update` opens a new snapshot. What can other requests do between two of them?',
 };
 

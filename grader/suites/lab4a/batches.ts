@@ -101,7 +101,7 @@ const CALLS: readonly Call[] = [
 ];
 
 export const bytesOnDisk = gradedTest('lab4a', 'bytes-on-disk', {
-  title: 'Each function that writes adds one operation to the batch, with exactly the documented bytes',
+  title: 'Each writing function adds one operation to the batch. The operation has exactly the documented bytes',
   points: 3,
   settings: [...DATA_SETTINGS, VARIED_FIELDS, ...EXTREME_SETTINGS],
   recordsName: true,
@@ -190,7 +190,7 @@ function fieldsToWrite(
 }
 
 export const onlyTheBatch = gradedTest('lab4a', 'only-the-batch', {
-  title: "Reads do not see the batch, and writes keep the batch's earlier operations",
+  title: 'A reading function does not see the batch. A writing function keeps the earlier operations in the batch',
   points: 1,
   seeds: 1,
   recordsName: true,

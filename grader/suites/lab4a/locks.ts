@@ -30,7 +30,7 @@ export function optionalFields(position: number): Pick<Lock, 'asyncCommit' | 'or
 }
 
 export const locks = gradedTest('lab4a', 'locks', {
-  title: "getLock returns the key's lock, whoever holds it, or undefined if there is none",
+  title: "getLock returns the key's lock, no matter which transaction holds it. Without a lock, it returns undefined",
   points: 2,
   settings: [VARIED_FIELDS],
   recordsName: true,

@@ -44,7 +44,7 @@ const KEYS = [
 ];
 
 export const randomHistories = gradedTest('lab4a', 'random-histories', {
-  title: 'After random transactions, every function returns the same as a simple model',
+  title: 'After random transactions, every function returns the same result as a simple model',
   points: 2,
   seeds: 20,
   settings: DATA_SETTINGS_WITH_ZERO_TTL,

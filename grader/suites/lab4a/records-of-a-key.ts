@@ -10,7 +10,7 @@ import { ScriptedTransaction } from './scripted-transaction';
 import { LARGE } from '#grader/scenarios/mvcc/timestamps';
 
 export const newestRecord = gradedTest('lab4a', 'newest-record', {
-  title: "mostRecentWrite returns the key's newest record, whatever its transaction, kind or timestamp",
+  title: "mostRecentWrite returns the key's newest record. The record can have any transaction, kind and timestamp",
   points: 1,
   recordsName: true,
   references: percolator('section 2.2'),
@@ -41,7 +41,7 @@ export const newestRecord = gradedTest('lab4a', 'newest-record', {
 });
 
 export const ownRecord = gradedTest('lab4a', 'own-record', {
-  title: "currentWrite returns only this transaction's record, whatever its kind",
+  title: "currentWrite returns only the transaction's own record. The record can have any kind",
   points: 3,
   recordsName: true,
   references: percolator('section 2.2'),

@@ -83,7 +83,7 @@ async function anyBytes(context: ScenarioContext): Promise<void> {
 }
 
 export const deletesAreVersions = gradedTest('lab4a', 'deletes-are-versions', {
-  title: 'After a delete, later transactions read nothing, but earlier transactions still read the old value',
+  title: 'After a key is deleted, later transactions find no value. Earlier transactions still read the old value',
   points: 1,
   recordsName: true,
   references: percolator('section 2.2'),
@@ -107,7 +107,7 @@ export const deletesAreVersions = gradedTest('lab4a', 'deletes-are-versions', {
 });
 
 export const rollbacksAndLocks = gradedTest('lab4a', 'rollbacks-and-locks', {
-  title: 'getValue skips any number of records of the kinds Rollback and Lock',
+  title: 'getValue skips records of the kinds Rollback and Lock, even if a key has many of them',
   points: 3,
   recordsName: true,
   references: '',

@@ -25,7 +25,7 @@ import { commitsEveryKey, writesNearVersions } from './extreme-cases';
 const REFERENCES = percolator('figure 6');
 
 export const commitWrites = gradedTest('lab4b', 'commit-writes', {
-  title: 'kvCommit replaces each lock with a record, which makes the write visible from the commit timestamp on',
+  title: 'kvCommit replaces each lock with a record. The write is then visible at the commit timestamp and later',
   points: 3,
   settings: EXTREME_SETTINGS,
   recordsName: true,
@@ -90,7 +90,8 @@ async function anyBytes(context: ScenarioContext): Promise<void> {
 
 export const commitRefused = gradedTest('lab4b', 'commit-refused', {
   title:
-    'kvCommit answers abort if the transaction was rolled back or has no lock; other transactions keep their locks',
+    'kvCommit returns the error abort if the transaction was rolled back or has no lock. ' +
+    'Other transactions keep their locks',
   points: 3,
   recordsName: true,
   references: REFERENCES,
@@ -121,7 +122,8 @@ export const commitRefused = gradedTest('lab4b', 'commit-refused', {
 });
 
 export const commitRepeated = gradedTest('lab4b', 'commit-repeated', {
-  title: 'A repeated kvCommit succeeds and writes nothing, even if other transactions have used the key since',
+  title:
+    'A repeated kvCommit succeeds and writes nothing, even if other transactions used the key after the first commit',
   points: 2,
   settings: DATA_SETTINGS,
   recordsName: true,

@@ -21,8 +21,7 @@ const TRANSACTIONS: readonly (readonly [start: bigint, keys: readonly string[]])
 ];
 
 export const concurrentPrewrites = gradedTest('lab4b', 'concurrent-prewrites', {
-  title:
-    'If transactions prewrite the same keys at once, one transaction gets all its locks and the others get no lock',
+  title: 'If transactions prewrite the same keys at the same time, exactly one of them succeeds and gets all its locks',
   points: 2,
   seeds: 20,
   faults: ['slow disk'],

@@ -18,7 +18,7 @@ import { prewritesEveryKey } from './extreme-cases';
 const REFERENCES = percolator('figure 6');
 
 export const prewriteLocks = gradedTest('lab4b', 'prewrite-locks', {
-  title: 'kvPrewrite locks all its keys and stores the values, but reads do not see them yet',
+  title: 'kvPrewrite locks all its keys and stores the values. A reader does not see the new values yet',
   points: 3,
   settings: EXTREME_SETTINGS,
   recordsName: true,
@@ -80,7 +80,8 @@ function conflict(key: Data, start: bigint, commit: bigint): KeyError {
 }
 
 export const prewriteConflicts = gradedTest('lab4b', 'prewrite-conflicts', {
-  title: 'kvPrewrite refuses a key that has a record at or after the start timestamp; older records are no conflict',
+  title:
+    'kvPrewrite refuses a key that has a record at or after the start timestamp. An older record is not a conflict',
   points: 4,
   recordsName: true,
   references: REFERENCES,
@@ -123,7 +124,7 @@ async function conflicts(context: ScenarioContext, base: bigint): Promise<void> 
 }
 
 export const prewriteLocked = gradedTest('lab4b', 'prewrite-locked', {
-  title: 'kvPrewrite refuses a key that another transaction has locked, whichever started first',
+  title: 'kvPrewrite refuses a key that is locked by another transaction, no matter which transaction started first',
   points: 2,
   recordsName: true,
   references: REFERENCES,
@@ -149,7 +150,7 @@ export const prewriteLocked = gradedTest('lab4b', 'prewrite-locked', {
 });
 
 export const prewriteAllOrNothing = gradedTest('lab4b', 'prewrite-all-or-nothing', {
-  title: 'If some keys of a kvPrewrite fail, it reports their errors and writes nothing',
+  title: 'If kvPrewrite fails on some keys, it reports the errors of those keys and writes nothing',
   points: 2,
   recordsName: true,
   references: REFERENCES,
@@ -186,7 +187,9 @@ export const prewriteAllOrNothing = gradedTest('lab4b', 'prewrite-all-or-nothing
 });
 
 export const prewriteRepeated = gradedTest('lab4b', 'prewrite-repeated', {
-  title: 'A repeated kvPrewrite succeeds and leaves its locks unchanged, but fails after the commit',
+  title:
+    'A repeated kvPrewrite succeeds and does not change the existing locks. ' +
+    'After the commit, a repeated kvPrewrite fails',
   points: 1,
   recordsName: true,
   references: '',

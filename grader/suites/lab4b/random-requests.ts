@@ -48,7 +48,7 @@ function propertyOf(before: RegionModel, { kind }: AnyRequest, expected: Execute
 }
 
 export const randomRequests = gradedTest('lab4b', 'random-requests', {
-  title: 'Random requests, including repeated and late ones, behave as in a simple model of Percolator',
+  title: 'Random requests have the same results as in a simple model of Percolator. Some requests are repeated or late',
   points: 2,
   seeds: 30,
   settings: DATA_SETTINGS_WITH_ZERO_TTL,

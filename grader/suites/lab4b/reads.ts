@@ -13,7 +13,7 @@ import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import { readsEveryKey } from './extreme-cases';
 
 export const getVersions = gradedTest('lab4b', 'get-versions', {
-  title: 'kvGet returns the newest committed value at its timestamp; an empty value is not a missing key',
+  title: "kvGet returns the newest value committed at or before the read's timestamp. A key with an empty value exists",
   points: 2,
   settings: EXTREME_SETTINGS,
   recordsName: true,
@@ -63,7 +63,7 @@ async function versions(context: ScenarioContext, base: bigint): Promise<void> {
 }
 
 export const getLocked = gradedTest('lab4b', 'get-locked', {
-  title: 'kvGet reports a lock that started at or before its timestamp, and ignores a later lock',
+  title: "kvGet reports a lock that started at or before the read's timestamp. It ignores a lock that started later",
   points: 3,
   recordsName: true,
   references: percolator('section 2.2'),

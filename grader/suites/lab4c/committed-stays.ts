@@ -11,7 +11,7 @@ import { WriteKind } from '#kit/mvcc/write';
 import { expectRequest } from './expect-request';
 
 export const committedStays = gradedTest('lab4c', 'committed-stays', {
-  title: 'If the transaction has committed one of the keys, a rollback fails and writes nothing',
+  title: "A rollback fails and writes nothing if the transaction has already committed one of the request's keys",
   points: 1,
   recordsName: true,
   references: percolator('section 2.2'),

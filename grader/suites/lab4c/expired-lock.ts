@@ -17,7 +17,9 @@ const LAST = LOGICAL_LIMIT - 1;
 const NOW_MS = 1_767_225_600_000;
 
 export const expiredLock = gradedTest('lab4c', 'expired-lock', {
-  title: 'A status check rolls a transaction back when its primary lock has expired, and not before',
+  title:
+    'A status check rolls back a transaction whose primary lock has expired. ' +
+    'It does not roll back before the lock expires',
   points: 2,
   settings: [TIMESTAMP_OFFSET, TTL_UNIT, ALL_FIELDS],
   recordsName: true,

@@ -14,7 +14,7 @@ import { expectRequest } from './expect-request';
 const KEY = bytesOf('a');
 
 export const latePrewrite = gradedTest('lab4c', 'late-prewrite', {
-  title: 'After a rollback, a late prewrite or commit of that transaction fails',
+  title: 'After the rollback of a transaction, its late prewrite fails, and its late commit fails too',
   points: 1,
   recordsName: true,
   references: percolator('section 2.2'),

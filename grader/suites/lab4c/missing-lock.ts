@@ -31,7 +31,7 @@ const CASES: readonly (readonly [records: WriteBatch, why: string])[] = [
 ];
 
 export const missingLock = gradedTest('lab4c', 'missing-lock', {
-  title: 'If a transaction has no lock or record on its primary key, a status check rolls it back',
+  title: 'If a transaction has no lock and no record on its primary key, a status check rolls the transaction back',
   points: 2,
   settings: [EXTREME_KEYS],
   recordsName: true,

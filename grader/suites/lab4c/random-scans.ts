@@ -21,7 +21,7 @@ const KEYS = ['', 'a', 'aa', 'ab', 'b', 'c'] as const;
 const TIMESTAMPS_PER_RECORD = 20;
 
 export const randomScans = gradedTest('lab4c', 'random-scans', {
-  title: 'After random transactions, a scan agrees with kvGet on every key',
+  title: 'After random transactions, a scan gives the same result as kvGet for every key',
   points: 2,
   seeds: 20,
   settings: [...DATA_SETTINGS, HISTORY_LENGTH, LIMIT_OFFSET],

@@ -57,7 +57,9 @@ const COMMITS: WriteBatch = [
 ];
 
 export const resolveLocks = gradedTest('lab4c', 'resolve-locks', {
-  title: 'kvResolveLock commits or rolls back all locks of one transaction in the region, and no others',
+  title:
+    'kvResolveLock commits or rolls back all locks of one transaction in the region. ' +
+    'Other transactions keep their locks',
   points: 2,
   settings: EXTREME_SETTINGS,
   recordsName: true,

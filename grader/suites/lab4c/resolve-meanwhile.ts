@@ -26,7 +26,8 @@ import type { ResolveLockRequest, ResolveLockResponse } from '#kit/wire/kvrpc';
 import { expectRequest } from './expect-request';
 
 export const resolveMeanwhile = gradedTest('lab4c', 'resolve-meanwhile', {
-  title: 'If another request resolves a key first, kvResolveLock leaves that key alone, even if it has a new lock',
+  title:
+    'If another request resolves a key first, kvResolveLock does not change that key, even if the key has a new lock',
   points: 2,
   recordsName: true,
   references: percolator('section 2.2'),

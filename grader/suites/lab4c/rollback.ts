@@ -14,7 +14,7 @@ import { expectRequest } from './expect-request';
 import { rollsBackEveryKey } from './extreme-cases';
 
 export const rollback = gradedTest('lab4c', 'rollback', {
-  title: "A rollback deletes only its own transaction's lock and value, and leaves a record",
+  title: "A rollback deletes only its own transaction's lock and value. It also writes a rollback record",
   points: 2,
   settings: EXTREME_SETTINGS,
   recordsName: true,

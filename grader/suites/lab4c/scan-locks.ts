@@ -90,7 +90,7 @@ const SCANS: readonly Scan[] = [
 ];
 
 export const scanLocks = gradedTest('lab4c', 'scan-locks', {
-  title: 'If kvGet would report a lock on a key, a scan reports it too, and continues',
+  title: 'A scan reports the same locks as kvGet, and continues after a locked key',
   points: 2,
   recordsName: true,
   references: percolator('section 2.2'),

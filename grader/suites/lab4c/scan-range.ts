@@ -19,7 +19,7 @@ const KEYS = ENTRIES.map(({ key }) => key);
 const OTHER_STARTS = ['\0\0\0', 'aa', 'abcdefg', 'c', Uint8Array.of(0xff, 0xff, 0)] as const;
 
 export const scanRange = gradedTest('lab4c', 'scan-range', {
-  title: 'A scan begins at the start key, and returns keys in ascending order up to the limit',
+  title: 'A scan begins at the start key and returns keys in ascending order, until it reaches the limit',
   points: 2,
   settings: EXTREME_SETTINGS,
   recordsName: true,

@@ -72,7 +72,8 @@ const SCANS: readonly Scan[] = [
 ];
 
 export const scanVersions = gradedTest('lab4c', 'scan-versions', {
-  title: 'A scan returns the values at its timestamp, and skips keys that do not exist then',
+  title:
+    'A scan returns the values that are visible at its timestamp. It skips keys that do not exist at that timestamp',
   points: 2,
   recordsName: true,
   references: percolator('section 2.2'),

@@ -85,7 +85,7 @@ export async function runTransactions(
 export const concurrentTransactions = transactionsTest(
   'concurrent-transactions',
   {
-    title: 'Concurrent transactions on several regions have snapshot isolation, and write skew is possible',
+    title: 'Concurrent transactions on several regions have snapshot isolation. Write skew is still possible',
     points: 4,
     seeds: 10,
     coveragePoints: ['a transaction was aborted', 'write skew'],
@@ -96,7 +96,8 @@ export const concurrentTransactions = transactionsTest(
 export const crashedClients = transactionsTest(
   'crashed-clients',
   {
-    title: 'If a client crashes, other clients finish its transaction or roll it back; nobody sees half of it',
+    title:
+      'If a client crashes, other clients finish or roll back its transaction. No reader sees half of a transaction',
     points: 3,
     seeds: 6,
     coveragePoints: ['a client crashed during a transaction', 'a transaction was aborted'],
