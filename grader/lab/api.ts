@@ -24,7 +24,7 @@ export const FAULTS = [
 export interface TestOptions {
   /** The name in commands and results: lower-case letters, digits and `-`. Default: the words of the title. */
   readonly id?: string;
-  /** A whole number. A solution earns them only if it passes with every seed. Default: 1. */
+  /** A whole number. A solution earns these points only if it passes with every seed. Default: 1. */
   readonly points?: number;
   /**
    * The heading of the page to read after a failure that no check has reported, such as an exception. Default: the
