@@ -1,6 +1,6 @@
 /** The network of a world, without its faults. */
 import type { NetworkOptions, NodeLinks } from '#harness/simulation/network/simulated-network';
-import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
+import { toMicroseconds } from '#harness/simulation/simulation';
 
 import type { World } from './api';
 import { requireKeys, requireThat, requireWait } from './arguments';
@@ -27,6 +27,5 @@ export function linksFor(options: unknown): NodeLinks {
 }
 
 function latencyBetween(minMs: number, maxMs: number): NetworkOptions {
-  const inMicroseconds = (ms: number): number => Math.round(ms * MICROSECONDS_PER_MILLISECOND);
-  return { latencyMin: inMicroseconds(minMs), latencyMax: inMicroseconds(maxMs) };
+  return { latencyMin: toMicroseconds(minMs), latencyMax: toMicroseconds(maxMs) };
 }

@@ -1,7 +1,7 @@
 import type { ScenarioContext } from '#harness/scenario/context';
 import { clientAddress } from '#harness/simulation/address';
 import { purpose } from '#harness/simulation/choices/choices';
-import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
+import { MICROSECONDS_PER_MILLISECOND, type Simulation, toMicroseconds } from '#harness/simulation/simulation';
 
 import type { Actor, Expectation, FaultPeriod, Model, Start, World } from './api';
 import {
@@ -236,7 +236,7 @@ export class LabWorld {
     requireWait('withinMs', withinMs);
     await this.unfinished.during('eventually', async () => {
       await this.table.started();
-      const deadline = this.simulation.now + Math.round(withinMs * MICROSECONDS_PER_MILLISECOND);
+      const deadline = this.simulation.now + toMicroseconds(withinMs);
       const leftMs = (): number => (deadline - this.simulation.now) / MICROSECONDS_PER_MILLISECOND;
       let found = await find();
       while (!isAsExpected(expectation, found) && leftMs() > 0) {

@@ -1,7 +1,7 @@
 import type { EventSubject } from '#harness/simulation/event-queue';
 import type { HeldWaits, Wait } from '#harness/simulation/held-waits';
 import type { Simulation } from '#harness/simulation/simulation';
-import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
+import { toMicroseconds } from '#harness/simulation/simulation';
 
 /** What an incarnation (a store's life from one start to the next crash) needs from its store. */
 export interface IncarnationHost {
@@ -164,7 +164,7 @@ export class Incarnation {
   }
 
   private slowness(): number {
-    return Math.round(this.host.delayMs() * MICROSECONDS_PER_MILLISECOND);
+    return toMicroseconds(this.host.delayMs());
   }
 
   /**

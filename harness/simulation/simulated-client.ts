@@ -12,7 +12,7 @@ import type { ClientOperation } from '#harness/verdict/verdict';
 import { requestMessage } from './network/request-message';
 import type { SimulatedNetwork } from './network/simulated-network';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
-import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
+import { type Simulation, toMicroseconds } from '#harness/simulation/simulation';
 import type { AnswerFacts, RequestFacts } from '#harness/trace/facts';
 
 /** The texts and the facts with which reports describe an operation and its result. They are not hashed. */
@@ -45,7 +45,7 @@ export class SimulatedClient {
       nextNumber: () => ++requests,
       send: (to, call) => network.send(address, to, requestMessage(call, simulation.printers)),
       schedule: (milliseconds, run) => {
-        const event = simulation.schedule(Math.round(milliseconds * MICROSECONDS_PER_MILLISECOND), run, timers);
+        const event = simulation.schedule(toMicroseconds(milliseconds), run, timers);
         return { cancel: () => (event.run = undefined) };
       },
     });

@@ -13,7 +13,7 @@ import { timestampScheduler } from '#harness/scenario/scheduler/model-scheduler'
 import { clientRuntime } from '#harness/scenario/store/client-runtime';
 import { SimulatedConnection } from '#harness/scenario/store/simulated-connection';
 import { StoreGroup } from '#harness/scenario/store/store-group';
-import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
+import { toMicroseconds } from '#harness/simulation/simulation';
 
 import { SteppedSimulation } from './stepped-simulation';
 
@@ -72,7 +72,7 @@ export class SteppedTransactions implements StoreConnection {
     this.clock = {
       ...clientRuntime(simulation, client.id),
       setTimer: (delayMs, callback) => {
-        const event = simulation.schedule(Math.round(delayMs * MICROSECONDS_PER_MILLISECOND), callback);
+        const event = simulation.schedule(toMicroseconds(delayMs), callback);
         return { cancel: () => (event.run = undefined) };
       },
     };

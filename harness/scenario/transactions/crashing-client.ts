@@ -1,5 +1,5 @@
 import type { StoreConnection } from '#cluster/client/store-connection';
-import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
+import { type Simulation, toMicroseconds } from '#harness/simulation/simulation';
 import type { Runtime } from '#kit/runtime';
 
 /** When a client crashes: at its `atCall`-th request to a node, counted from now. */
@@ -68,10 +68,7 @@ export class CrashingClient {
       random,
       sleep: (ms) => this.whileAlive(() => sleep(ms)),
       setTimer: (delayMs, callback) => {
-        const event = this.simulation.schedule(
-          Math.round(delayMs * MICROSECONDS_PER_MILLISECOND),
-          () => this.isCrashed || callback(),
-        );
+        const event = this.simulation.schedule(toMicroseconds(delayMs), () => this.isCrashed || callback());
         return { cancel: () => (event.run = undefined) };
       },
     };

@@ -4,7 +4,7 @@ import type { ScheduledEvent } from '#harness/simulation/event-queue';
 import type { Address } from '#harness/simulation/address';
 import type { Flight, SimulatedNetwork } from '#harness/simulation/network/simulated-network';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
-import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
+import { type Simulation, toMicroseconds } from '#harness/simulation/simulation';
 
 export interface DecisionEnvironment {
   readonly simulation: Simulation;
@@ -40,7 +40,7 @@ export class NodeDecisions implements DecisionEffects {
     const arriveIn = (microseconds: number): void => void simulation.schedule(microseconds, event.run!, flight);
     const wait = Math.max(0, event.at - simulation.now);
     if (decision.do === 'drop') network.loseOnArrival(flight);
-    else if (decision.do === 'delay') arriveIn(wait + Math.round(decision.ms * MICROSECONDS_PER_MILLISECOND));
+    else if (decision.do === 'delay') arriveIn(wait + toMicroseconds(decision.ms));
     else {
       network.duplicate(flight);
       arriveIn(wait);

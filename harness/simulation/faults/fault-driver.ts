@@ -4,7 +4,7 @@ import { TacticPlayer } from '#harness/simulation/faults/tactics/player';
 import type { TacticEnvironment } from '#harness/simulation/faults/tactics/tactic';
 import type { SimulatedNetwork } from '#harness/simulation/network/simulated-network';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
-import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
+import { type Simulation, toMicroseconds } from '#harness/simulation/simulation';
 import { SIMULATION_ACTOR } from '#harness/trace/vocabulary';
 
 type AnyStore = SimulatedNode<unknown>;
@@ -51,7 +51,7 @@ export class FaultDriver implements TacticEnvironment {
   }
 
   at(milliseconds: number, action: () => void): void {
-    const delay = Math.max(0, Math.round(milliseconds * MICROSECONDS_PER_MILLISECOND) - this.simulation.now);
+    const delay = Math.max(0, toMicroseconds(milliseconds) - this.simulation.now);
     this.simulation.schedule(delay, () => {
       if (!this.healed) action();
     });

@@ -8,7 +8,7 @@ import type { MessagesInFlight } from '#harness/simulation/event-queue';
 import { SentMessages } from './flood';
 import { PastMessages } from './past-messages';
 import type { NodeCall } from '#harness/simulation/node-call';
-import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
+import { MICROSECONDS_PER_MILLISECOND, type Simulation, toMicroseconds } from '#harness/simulation/simulation';
 import { type MessageNote, asMessageNote } from '#harness/trace/facts';
 
 const LATENCY = latencyPurpose('network: latency');
@@ -380,8 +380,4 @@ function isOnConnection({ link, messages: [first] }: Flight): boolean {
 function copyOf(message: Message): Message {
   const { body, call } = copyMessage({ body: message.body, call: message.call }, new RunningHash());
   return { ...message, body, call };
-}
-
-function toMicroseconds(milliseconds: number): number {
-  return Math.round(milliseconds * MICROSECONDS_PER_MILLISECOND);
 }
