@@ -43,15 +43,10 @@ export function testsOf({ name }: Pick<Part, 'name'>, course = EDITION): readonl
   return [...(suite === undefined ? [] : suiteOf(suite)), ...extraTestsOf(course)].filter(({ part }) => part === name);
 }
 
-/** The early checks of a part, and then its tests. */
-export function earlyChecksAndTestsOf(part: Pick<Part, 'name'>, course = EDITION): readonly GradedTest[] {
-  const suite = course.suites.find(({ name }) => name === part.name)?.suite;
-  const checks = suite === undefined ? [] : earlyChecksOf(suite);
-  return [...checks.filter((check) => check.part === part.name), ...testsOf(part, course)];
-}
-
-function earlyChecksOf(folder: string): readonly GradedTest[] {
-  return loadSuite(folder).earlyChecks ?? [];
+/** The tests without points that precede the tests of a part: see `SuiteFile.earlyChecks`. */
+export function earlyChecksOf({ name }: Pick<Part, 'name'>, course = EDITION): readonly GradedTest[] {
+  const suite = course.suites.find((each) => each.name === name)?.suite;
+  return (suite === undefined ? [] : (loadSuite(suite).earlyChecks ?? [])).filter(({ part }) => part === name);
 }
 
 /**
@@ -71,10 +66,12 @@ function freeRun(id: string, folder: string): GradedTest | undefined {
  * @throws Error for an id that is not in the catalogue
  */
 export function testById(id: string, course = EDITION): GradedTest {
-  const suite = course.suiteOfTest(id)?.suite;
+  const part = course.suiteOfTest(id);
   const hasId = (test: GradedTest): boolean => test.id === id;
   const ours =
-    suite === undefined ? undefined : ([...suiteOf(suite), ...earlyChecksOf(suite)].find(hasId) ?? freeRun(id, suite));
+    part?.suite === undefined
+      ? undefined
+      : ([...suiteOf(part.suite), ...earlyChecksOf(part, course)].find(hasId) ?? freeRun(id, part.suite));
   const test = ours ?? extraTestsOf(course).find(hasId);
   if (test === undefined) throw new Error(`unknown graded test ${id}`);
   return test;

@@ -49,6 +49,7 @@ describe('an early check', () => {
 
   test('is not in a grade of its part, so it changes neither the exit code nor the results of a class', () => {
     expect(isSelected({})).toBe(false);
+    expect(isSelected({ test: 'batch' })).toBe(false);
   });
 
   test('is selected by its name, and for next', () => {

@@ -2,7 +2,7 @@ import { type Course, EDITION } from '#grader/catalogue/course';
 import type { CoursePart } from '#grader/catalogue/course-part';
 import { extraTestsOf } from '#grader/catalogue/extra-tests';
 import { type GradedTest, settingsOf } from '#grader/catalogue/graded-test';
-import { earlyChecksAndTestsOf, testById, testsOf } from '#grader/catalogue/suites';
+import { earlyChecksOf, testById, testsOf } from '#grader/catalogue/suites';
 import { UsageError } from '#grader/usage-error';
 import type { RunVariation } from '#harness/scenario/context';
 import { PARTS, type Part } from '#kit/parts';
@@ -55,7 +55,7 @@ export interface SelectOptions {
   /** Comma-separated names of parts. */
   readonly assume?: string;
   readonly test?: TestTexts;
-  /** Whether the parts' early checks can be selected. Default: only by `test` or `replay`. */
+  /** Whether the parts' early checks can be selected. Default: only by `replay`, or by their whole name in `test`. */
   readonly includesEarlyChecks?: boolean;
   readonly seed?: number;
   readonly seeds?: number;
@@ -77,9 +77,12 @@ export function select(options: SelectOptions, course = EDITION, available = cou
   if (alone !== undefined && parts.length > 1)
     throw new UsageError(`The suite ${alone.name} has no points, so it cannot run together with parts. Run it alone.`);
   const assumed = assumedParts(options.assume, course);
-  const { includesEarlyChecks = options.test !== undefined || replayed !== undefined } = options;
-  const candidatesOf = includesEarlyChecks ? earlyChecksAndTestsOf : testsOf;
-  const inParts = parts.filter((part) => !assumed.has(part.name)).flatMap((part) => candidatesOf(part, course));
+  const names = [replayed?.test, options.test].flat();
+  const isIncluded = ({ id }: GradedTest): boolean =>
+    options.includesEarlyChecks === true || names.includes(id) || names.includes(id.split('/')[1]);
+  const inParts = parts
+    .filter((part) => !assumed.has(part.name))
+    .flatMap((part) => [...earlyChecksOf(part, course).filter(isIncluded), ...testsOf(part, course)]);
   return { course, parts, assumed, tests: planTests(inParts, options, replayed, course) };
 }
 
