@@ -1,4 +1,7 @@
-/** Finds the **copies** of a function: the places where it stores a value in a record or list, or hands it on. */
+/**
+ * Finds the **copies** of a function: the places where it stores a value in a record or list, or passes it to the kit
+ * or to an earlier part.
+ */
 import { dirname } from 'node:path';
 
 import ts from 'typescript';

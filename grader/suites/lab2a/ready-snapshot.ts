@@ -51,7 +51,7 @@ export const snapshotInReady = gradedTest('lab2ac', 'ready-with-snapshot', {
     CONGRUENT_NUMBERS,
     MANY_ITEMS,
   ],
-  title: 'The host gets a pending snapshot once, in a ready. Later entries are applied only after the snapshot',
+  title: 'Exactly one ready contains a pending snapshot. Later entries are applied only after the snapshot',
   async run(context) {
     const code = await loadCode(context);
     const start = (state: RaftState): [ReadyFunctions, RaftState] => {

@@ -19,7 +19,8 @@ const RANDOM_RUNS = 6;
 
 export const responses = gradedTest('lab2ab', 'responses', {
   title:
-    "An append or its response shows that the sender is alive. A late response never lowers a follower's match index",
+    'An append shows that the leader is alive, and a response shows that the follower is alive. ' +
+    'A late response never lowers match',
   points: 1,
   settings: [TICKS_BEFORE_RESTART],
   references: paper('section 5.3 and figure 2, matchIndex'),

@@ -34,8 +34,8 @@ export const applyingSplits = gradedTest('lab3b', 'apply-split', {
   ...VARIED_DEFAULTS,
   settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, MANY_ITEMS],
   title:
-    'A split gives both halves the next version, and writes them in one batch. The new peer starts after the ' +
-    'batch is written',
+    'A split increases the version of both halves, and writes both halves in one batch. The new peer starts after ' +
+    'the batch is written',
   points: 2,
   references: '',
   docsAnchor: 'applying-a-split',
