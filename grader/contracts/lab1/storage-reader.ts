@@ -14,7 +14,7 @@ import { type Slot, describeBatch, hasCode, isFamily, showError, showSlot } from
 import type { StorageWrite, StoredData } from './stored-data';
 
 const IS_SNAPSHOT: Clause = {
-  broken: 'returned a reader whose data differ from the data at the time of this call',
+  broken: 'returned a reader that does not show the data as they were when the reader was opened',
   hint: 'When does the reader get its snapshot? Does it change a key, a range or a result, or share a buffer?',
 };
 

@@ -152,7 +152,7 @@ function sameValue(expected: string | undefined, got: Uint8Array | null): boolea
 }
 
 export const batchAtomic = gradedTest('lab1', 'batch-atomic-in-crash', {
-  title: "All or none of a batch's changes are visible, even after a crash, and even in different column families",
+  title: 'A batch is visible completely or not at all, even after a crash. This also holds across column families',
   points: 10,
   seeds: 200,
   faults: ['crash', 'slow disk'],

@@ -14,8 +14,8 @@ const PROPERTY = 'election timeout';
 
 export const electionTimer = gradedTest('lab2aa', 'election-timer', {
   title:
-    'The election timer restarts when a leader steps down or a node repeats its vote, but not after a ' +
-    'rejection in the same term',
+    'A rejection in the current term does not restart the election timer. Repeating a vote and stepping down as ' +
+    'leader both restart it',
   points: 1,
   settings: TIMEOUTS,
   references: paper('section 5.2'),

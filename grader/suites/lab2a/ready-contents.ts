@@ -10,7 +10,7 @@ import { ScriptedNode } from '#grader/scenarios/raft/scripted-node';
 
 export const readyHoldsWhatIsNew = gradedTest('lab2ac', 'ready-holds-what-is-new', {
   ...READY_TEST,
-  title: 'A ready contains all new entries and messages, but no old ones. If nothing is new, there is no ready',
+  title: 'A ready contains all new entries and messages, and repeats none. If nothing is new, there is no ready',
   async run(context) {
     await asFollower(await ScriptedNode.start(context));
     await asLeader(await ScriptedNode.start(context, { members: [1] }));

@@ -51,7 +51,7 @@ export const snapshotInReady = gradedTest('lab2ac', 'ready-with-snapshot', {
     CONGRUENT_NUMBERS,
     MANY_ITEMS,
   ],
-  title: 'Exactly one ready contains a pending snapshot. Later entries are applied only after the snapshot',
+  title: 'A pending snapshot appears in exactly one ready. The entries that follow the snapshot are applied after it',
   async run(context) {
     const code = await loadCode(context);
     const start = (state: RaftState): [ReadyFunctions, RaftState] => {

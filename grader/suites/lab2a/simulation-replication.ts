@@ -136,7 +136,7 @@ export const replicationUnderFaults = simulated('simulated-replication', 'lab2ab
 });
 
 export const readyUnderFaults = simulated('simulated-host', 'lab2ac', {
-  title: 'The host loses nothing, even if it crashes at any step. It applies each entry once, and in order',
+  title: 'No committed entry is lost, even if the host crashes at any step. Each entry is applied once, and in order',
   points: 2,
   ...ALL_FAULTS,
 });
