@@ -11,7 +11,7 @@ const KEEPS_COMMITTED: Clause = {
   hint: 'What must happen to a committed entry, whatever an append says?',
 };
 const KEEPS_ENTRIES: Clause = {
-  broken: 'changed the log, although the append was rejected or had no new entries',
+  broken: 'changed the log, although this append must leave the log unchanged',
   hint: 'An append can be rejected, late or a duplicate. Which entries may a follower delete?',
   exam: {
     rule:

@@ -11,7 +11,7 @@ import { type Before, describeReceived, expectSent, isLeading, isMajority, onNod
 import { ROLE_CHANGE, expectFollower, watchTimer } from './roles';
 
 const CHECKS_QUORUM: Clause = {
-  broken: 'stepped down at the wrong moment, or did not step down when it had to',
+  broken: 'decided wrongly whether the leader must step down at this tick',
   hint: 'When is a quorum check due? Which members count in it, and how many are needed?',
   exam: {
     rule:
@@ -24,7 +24,7 @@ const CHECKS_QUORUM: Clause = {
   },
 };
 const COUNTS_TO_CHECK: Clause = {
-  broken: 'left a wrong number of ticks since the last quorum check in `electionElapsed`',
+  broken: 'left a wrong value in `electionElapsed`, which counts the ticks between quorum checks',
   hint: 'How many ticks lie between two checks, and what happens to the counter at a check?',
 };
 const CLEARS_ACTIVE: Clause = {

@@ -37,7 +37,7 @@ const COMMITS_AT_ONCE: Clause = {
   },
 };
 const SENDS_TO_FOLLOWERS: Clause = {
-  broken: 'sent an append to a node that is not a follower',
+  broken: "sent an append to a node that is not one of the leader's followers",
   hint: 'Who needs the entries of this leader?',
 };
 const NAMES_PREVIOUS: Clause = {
@@ -49,7 +49,7 @@ const FILLS_APPEND: Clause = {
   hint: "Which entries come after the append's previous entry? How many of them does `maxAppendBytes` allow?",
 };
 const CARRIES_COMMIT: Clause = {
-  broken: "sent an append without the leader's commit index",
+  broken: "sent an append whose `commit` is not the leader's commit index",
   hint: 'How does a follower learn which entries it may apply?',
 };
 const STARTS_AT_NEXT: Clause = {

@@ -41,11 +41,11 @@ const ONE_VOTE_PER_TERM: Clause = {
   },
 };
 const FORGETS_ROLE: Clause = {
-  broken: 'did not clear `votes`, `progress` or `transferTarget` when the role changed',
+  broken: 'left an old value in `votes`, `progress` or `transferTarget` when the role changed',
   hint: 'Which fields are valid only during one election, or only while the node is the leader?',
 };
 const COUNTS_FROM_ZERO: Clause = {
-  broken: "did not reset the new leader's `heartbeatElapsed` or `electionElapsed` to 0",
+  broken: "left a value other than 0 in the new leader's `heartbeatElapsed` or `electionElapsed`",
   hint: 'When are the first heartbeats and the first quorum check of a new leader due?',
 };
 const HAS_RECORDS: Clause = {
@@ -61,11 +61,11 @@ const REQUESTS_VOTES: Clause = {
   hint: 'Whose votes does a candidate have to ask for?',
 };
 const NAMES_LAST_ENTRY: Clause = {
-  broken: 'sent a vote request without the index and term of its last entry',
+  broken: "sent a vote request without the index and term of the candidate's last entry",
   hint: 'What does a voter need in order to compare the two logs?',
 };
 const RECORDS_OWN_VOTE: Clause = {
-  broken: 'did not record its own vote in `votes`, so the later count missed this vote',
+  broken: "did not record the candidate's own vote in `votes`, so this vote was not counted",
   hint: 'Where does your code look when it counts the votes?',
 };
 

@@ -121,7 +121,7 @@ const PROPOSALS = 50;
 
 export const commitSpreads = gradedTest('lab2ab', 'commit-spreads', {
   title:
-    `The leader's next message tells a follower the commit index. An entry costs at most ${MESSAGES_PER_ENTRY} ` +
+    `The leader's next message tells a follower the commit index. An entry needs at most ${MESSAGES_PER_ENTRY} ` +
     'messages per follower',
   points: 1,
   references: paper('section 5.3'),

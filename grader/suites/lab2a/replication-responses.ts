@@ -19,8 +19,8 @@ const RANDOM_RUNS = 6;
 
 export const responses = gradedTest('lab2ab', 'responses', {
   title:
-    'An append shows that the leader is alive, and a response shows that the follower is alive. ' +
-    'A late response never lowers match',
+    'Appends show that the leader is alive, and responses show that the follower is alive. ' +
+    'A late response never lowers the match index',
   points: 1,
   settings: [TICKS_BEFORE_RESTART],
   references: paper('section 5.3 and figure 2, matchIndex'),
