@@ -58,7 +58,7 @@ export const WAITS_FOR_WRITE: Clause = {
   exam: notes.ANSWERS_AFTER_WRITE,
 };
 export const RUNS_AFTER_WRITE: Clause = {
-  broken: 'did not call `afterWrite` exactly once, after writing the batch and before answering',
+  broken: 'did not call `afterWrite` exactly once between the disk write and the answer',
   hint: '`afterWrite` completes an admin command on this store. Which peers must call it, and when?',
 };
 export const ANSWERS_AFTER_WRITE: Clause = {

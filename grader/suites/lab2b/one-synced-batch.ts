@@ -26,7 +26,8 @@ const REGIONS = 10;
 export const oneSyncedBatch = gradedTest('lab2b', 'one-synced-batch', {
   ...SCRIPTED_DEFAULTS,
   title:
-    'All peers use one synced batch. Messages are sent only after that batch is durable, and never if writing it fails',
+    'All peers use one synced batch. Messages wait until that batch is durable. If the write fails, ' +
+    'no message is sent',
   points: 1,
   settings: FIELD_SETTINGS,
   references: paper('figure 2'),

@@ -19,7 +19,7 @@ const [SLOW, DOWN] = [2, 5] as const;
 
 export const appendsInFlight = gradedTest('lab2c', 'no-snapshot-for-a-slow-follower', {
   ...SNAPSHOT_DEFAULTS,
-  title: 'If the discarded entries are already in flight to a follower, the leader sends no snapshot to that follower',
+  title: 'A follower gets no snapshot if the leader discards entries that are already in flight to that follower',
   points: 1,
   docsAnchor: 'sending',
   async run(context) {

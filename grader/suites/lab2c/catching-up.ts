@@ -19,7 +19,7 @@ const CAUGHT_UP_WITHIN_MS = 5_000;
 export const slowFollowerServed = gradedTest('lab2c', 'slow-follower-served', {
   ...SNAPSHOT_DEFAULTS,
   title:
-    'While a store is down, the other stores discard entries that it needs. Later it catches up, ' +
+    'A store is down, and misses entries that are then discarded. Later the store catches up, ' +
     'and helps to form a majority',
   points: 1,
   seeds: 5,

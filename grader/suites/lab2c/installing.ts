@@ -126,7 +126,7 @@ async function restart(
 export const readersKeepTheirView = gradedTest('lab2c', 'readers-keep-their-view', {
   ...SNAPSHOT_DEFAULTS,
   title:
-    'Older readers still see the old data after a snapshot is installed. The installation closes ' +
+    'A reader that was opened before an installation still sees the old data. The installation closes ' +
     'every reader that it opens',
   points: 1,
   references: 'Berenson et al., A Critique of ANSI SQL Isolation Levels (1995), section 4.2',

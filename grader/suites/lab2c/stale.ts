@@ -21,7 +21,7 @@ const UNCHANGED = { lastIndex: 13, commit: 12, applied: 12, members: [1, 2, 3] }
 export const staleSnapshots = gradedTest('lab2c', 'stale-snapshots', {
   ...SNAPSHOT_DEFAULTS,
   title:
-    'A stale snapshot changes nothing. If the log already has the last entry of a newer snapshot, ' +
+    "A stale snapshot changes nothing. If a snapshot's last entry is in the log but not yet committed, " +
     'only the commit index rises',
   points: 2,
   docsAnchor: 'stale-snapshots',
