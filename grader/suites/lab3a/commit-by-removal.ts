@@ -12,7 +12,9 @@ import { OFFSETS } from './settings';
 const PROPERTY = 'commit through a removal';
 
 export const commitByRemoval = gradedTest('lab3a', 'commit-through-removal', {
-  title: 'If a majority of the remaining members has an entry after a removal, the leader commits that entry at once',
+  title:
+    'After a removal, the leader immediately commits the entries that are stored on a majority of the remaining ' +
+    'members',
   points: 2,
   settings: OFFSETS,
   references: paper('sections 5.3 and 6'),

@@ -18,8 +18,8 @@ const PROPERTY = 'one change at a time';
 
 export const oneAtATime = gradedTest('lab3a', 'one-change-at-a-time', {
   title:
-    'Even a new leader refuses a second change until the first change is applied. Ordinary proposals are still ' +
-    'accepted',
+    'Every leader, even a new leader, refuses a change until the previous change is applied. Ordinary proposals are ' +
+    'still accepted',
   points: 3,
   settings: [...GROUP_SETTINGS, MANY_ITEMS],
   references: thesis('section 4.1'),

@@ -16,8 +16,8 @@ const PART_TICKS = 6;
 
 export const transferTargets = gradedTest('lab3a', 'transfer-targets', {
   title:
-    'The target of a transfer must be another member. A request for a new target replaces the transfer; a ' +
-    'repeated request does not',
+    'The target of a transfer must be another member. A request for a new target replaces the transfer. A ' +
+    'repeated request is ignored',
   points: 2,
   settings: [...GROUP_SETTINGS, CONGRUENT_NUMBERS],
   references: thesis('section 3.10'),

@@ -8,8 +8,7 @@ import { BalanceDecisions, inputOf, moveOf, storesOf } from './balance-decisions
 const PROPERTY = 'tolerance';
 
 export const tolerance = gradedTest('lab3c', 'tolerance', {
-  title:
-    "A region moves if and only if the sizes of the source and the target differ by at least twice the region's size",
+  title: "A region moves if and only if the source is fuller than the target by at least twice the region's size",
   points: 1,
   settings: [ALL_FIELDS],
   recordsName: true,
