@@ -41,7 +41,7 @@ export const randomCommands = gradedTest('lab3b', 'random-commands', {
   ...SCRIPTED_DEFAULTS,
   seeds: 20,
   title:
-    'After random commands and a restart, the region, the records, the data and the answers are the same as in a ' +
+    'A store applies random commands and restarts. Its region, records, data and answers are the same as in a ' +
     'simple model',
   points: 2,
   references: '',
