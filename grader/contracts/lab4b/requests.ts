@@ -33,7 +33,7 @@ const PASSES_ERRORS: Clause = {
 };
 
 const READS_INSIDE: Clause = {
-  broken: 'used a transaction after its `store.read` or `store.update` had ended',
+  broken: 'used an `MvccTransaction` after the call of `store.read` or `store.update` had ended',
   hint: 'For how long is the snapshot of a transaction open?',
 };
 
@@ -48,7 +48,7 @@ const ONE_BATCH: Clause = {
 };
 
 const ONE_MOMENT: Clause = {
-  broken: 'used data from an earlier snapshot, although the data had changed',
+  broken: 'used data from an old snapshot, although a newer snapshot had different data',
   hint: 'Each call of `read` or `update` opens a new snapshot. What can other requests do between two of them?',
 };
 

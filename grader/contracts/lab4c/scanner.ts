@@ -5,7 +5,7 @@ import { printBytes } from '#kit/bytes';
 import type * as Scanner from '#labs/lab4c/scanner';
 
 const FINDS_FIRST: Clause = {
-  broken: 'did not return the first key with a lock or a record, at or after the start key',
+  broken: 'did not return the first key at or after `start` that has a lock or a record',
   hint: 'In which column families can a key appear? Which of your keys are user keys, and which are stored keys?',
   exam: {
     rule: 'The next key is the smallest one that has a lock or a record. A key that is being inserted has only a lock.',

@@ -10,7 +10,9 @@ import { ScriptedTransaction } from './scripted-transaction';
 import { LARGE } from '#grader/scenarios/mvcc/timestamps';
 
 export const newestRecord = gradedTest('lab4a', 'newest-record', {
-  title: "mostRecentWrite returns the key's newest record. The record can have any transaction, kind and timestamp",
+  title:
+    "mostRecentWrite returns the key's newest record. " +
+    'The record can have any kind and timestamp, and can belong to any transaction',
   points: 1,
   recordsName: true,
   references: percolator('section 2.2'),

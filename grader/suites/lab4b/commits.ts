@@ -90,7 +90,7 @@ async function anyBytes(context: ScenarioContext): Promise<void> {
 
 export const commitRefused = gradedTest('lab4b', 'commit-refused', {
   title:
-    'kvCommit returns the error abort if the transaction was rolled back or has no lock. ' +
+    'kvCommit returns the error abort if the transaction has no lock and no commit record. ' +
     'Other transactions keep their locks',
   points: 3,
   recordsName: true,

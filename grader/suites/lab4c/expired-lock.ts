@@ -17,9 +17,7 @@ const LAST = LOGICAL_LIMIT - 1;
 const NOW_MS = 1_767_225_600_000;
 
 export const expiredLock = gradedTest('lab4c', 'expired-lock', {
-  title:
-    'A status check rolls back a transaction whose primary lock has expired. ' +
-    'It does not roll back before the lock expires',
+  title: 'A status check rolls back a transaction whose primary lock has expired. The lock stays until it expires',
   points: 2,
   settings: [TIMESTAMP_OFFSET, TTL_UNIT, ALL_FIELDS],
   recordsName: true,

@@ -44,7 +44,7 @@ export async function explorePair(
 
 export const exploredTransactions = gradedTest('lab4c', 'explored', {
   method: 'exploration',
-  title: 'Snapshot isolation holds for every order of the steps of two transactions, even if their clients crash',
+  title: 'Two transactions have snapshot isolation in every order of their steps, even if their clients crash',
   points: 3,
   seeds: 1,
   coveragePoints: ['write skew'],

@@ -26,8 +26,7 @@ import type { ResolveLockRequest, ResolveLockResponse } from '#kit/wire/kvrpc';
 import { expectRequest } from './expect-request';
 
 export const resolveMeanwhile = gradedTest('lab4c', 'resolve-meanwhile', {
-  title:
-    'If another request resolves a key first, kvResolveLock does not change that key, even if the key has a new lock',
+  title: 'kvResolveLock does not change a key that another request has just resolved. A new lock on that key stays',
   points: 2,
   recordsName: true,
   references: percolator('section 2.2'),
