@@ -1,9 +1,8 @@
 import { type Fault, descriptionOf } from '#harness/simulation/faults/kinds';
 import type { ReportFault } from '#harness/report/report-data';
 import { type Address, actorName } from '#harness/simulation/address';
+import { toMicroseconds } from '#harness/simulation/simulation';
 import { withNames } from '#harness/trace/renamed';
-
-const MICROSECONDS_PER_MILLISECOND = 1000;
 
 /**
  * Converts a fault of the run's fault plan into the data from which the report draws it.
@@ -18,7 +17,7 @@ export function reportFault(fault: Fault, names: ReadonlyMap<string, string> = n
     kind: definition.name ?? fault.kind,
     actors: definition.addresses(fault).map(nameOf),
     ...(fault.kind === 'partition' && fault.border !== 'stall' && { others: (fault.from ?? []).map(nameOf) }),
-    fromMicros: Math.round(fromMs * MICROSECONDS_PER_MILLISECOND),
-    toMicros: toMs === Infinity ? null : Math.round(toMs * MICROSECONDS_PER_MILLISECOND),
+    fromMicros: toMicroseconds(fromMs),
+    toMicros: toMs === Infinity ? null : toMicroseconds(toMs),
   };
 }
