@@ -20,6 +20,7 @@ import { SolutionCompiler } from './compiler';
 import { checkFaultEffects } from './fault-effects';
 import { checkFolder } from './folder';
 import { LabRunner, outputFolder } from './lab-runner';
+import { neededLabs } from './needs';
 import { type Section, printSection } from './report';
 import { checkSharing, checkShrinking, checkSolution } from './solution-runs';
 import { checkChanges } from './unnoticed';
@@ -138,8 +139,7 @@ async function* runLab(
     yield await checkSharing(runner, flags.seeds);
     yield await checkShrinking(runner, flags.seeds);
     yield* await checkFaultEffects(runner);
-    const needed = course.part(lab.name)!.needs!.flatMap(({ source }) => source ?? []);
-    const compiler = new SolutionCompiler(lab, solutionsOf(needed));
+    const compiler = new SolutionCompiler(lab, solutionsOf(neededLabs(course.part(lab.name)!)));
     yield* await checkMutants(runner, compiler);
     if (flags.changes) yield* await checkChanges(runner, compiler);
   } finally {

@@ -15,7 +15,7 @@ import { projectOfTests, solutionsOf } from '#teach/labs/lab-projects';
 import { pageProblems } from '#teach/labs/page/lab-pages';
 
 import { SolutionCompiler, compileErrors } from './compiler';
-import { adviseEditorPaths, unlistedImports } from './needs';
+import { adviseEditorPaths, neededLabs, unlistedImports } from './needs';
 import { type Detail, type Section, sectionOf } from './report';
 import { TestCode, at } from './test-code';
 
@@ -31,7 +31,7 @@ export interface Surroundings {
 }
 
 export function checkFolder(lab: OwnLabSource, { course, part, listed, stubs, tested }: Surroundings): Section[] {
-  const needed = part.needs!.flatMap(({ source }) => source ?? []);
+  const needed = neededLabs(part);
   const unlisted = unlistedImports(part);
   // The compiler would report an unlisted import again, without its cause.
   const solutionErrors = unlisted.length > 0 ? unlisted : new SolutionCompiler(lab, solutionsOf(needed)).errors();

@@ -6,11 +6,17 @@ import ts from 'typescript';
 
 import { sourcesIn } from '#cli/debug/solution-files';
 import { type CoursePart, withEarlierParts } from '#grader/catalogue/course-part';
+import type { OwnLabSource } from '#grader/catalogue/own-labs';
 import { partOfImport, standardName, unlistedPartRule } from '#harness/workers/loader/import-rules';
 import { withSlashes } from '#server/system/paths';
 import { readLabFile, shown } from '#teach/labs/lab-folder';
 
 import type { Detail, Section } from './report';
+
+/** The own labs among the parts that the lab needs. */
+export function neededLabs(part: CoursePart): readonly OwnLabSource[] {
+  return part.needs!.flatMap(({ source }) => source ?? []);
+}
 
 /** The imports of parts that the lab does not build on. Imports of types count, because a project may lack the part. */
 export function unlistedImports(part: CoursePart): Detail[] {
