@@ -3,7 +3,7 @@ import type * as FreeRunFile from '#grader/scenarios/free-run/free-run';
 import type { FreeRun } from '#grader/scenarios/free-run/free-run-size';
 import type { Part } from '#kit/parts';
 
-import { EDITION } from './course';
+import { type Course, EDITION } from './course';
 import { extraTestsOf } from './extra-tests';
 
 /** The exports of `grader/suites/<folder>/tests.ts`. */
@@ -43,8 +43,17 @@ export function testsOf({ name }: Pick<Part, 'name'>, course = EDITION): readonl
   return [...(suite === undefined ? [] : suiteOf(suite)), ...extraTestsOf(course)].filter(({ part }) => part === name);
 }
 
-/** The tests without points that precede the tests of a part: see `SuiteFile.earlyChecks`. */
-export function earlyChecksOf({ name }: Pick<Part, 'name'>, course = EDITION): readonly GradedTest[] {
+/** The early checks of a part, and then its tests. */
+export function testsWithEarlyChecks(part: Pick<Part, 'name'>, course = EDITION): readonly GradedTest[] {
+  return [...earlyChecksOf(part, course), ...testsOf(part, course)];
+}
+
+/** See `SuiteFile.earlyChecks`. */
+export function isEarlyCheck(test: GradedTest, course = EDITION): boolean {
+  return earlyChecksOf({ name: test.part }, course).some(({ id }) => id === test.id);
+}
+
+function earlyChecksOf({ name }: Pick<Part, 'name'>, course: Course): readonly GradedTest[] {
   const suite = course.suites.find((each) => each.name === name)?.suite;
   return (suite === undefined ? [] : (loadSuite(suite).earlyChecks ?? [])).filter(({ part }) => part === name);
 }

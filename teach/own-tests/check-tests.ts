@@ -2,7 +2,7 @@ import type { Course } from '#grader/catalogue/course';
 import type { CoursePart } from '#grader/catalogue/course-part';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
-import { earlyChecksOf, testsOf } from '#grader/catalogue/suites';
+import { testsOf, testsWithEarlyChecks } from '#grader/catalogue/suites';
 import { EXTRA_TESTS_FOLDER } from '#grader/catalogue/tests-of-edition';
 import { findPageWith } from '#grader/next/lesson-page';
 import { pagePaths } from '#grader/output/page-path';
@@ -49,7 +49,7 @@ function problemOf(test: GradedTest, parts: readonly string[], course: Course): 
   // The name becomes a word of commands, and a part of the file names of reports.
   if (!new RegExp(`^${part.name}/[a-z0-9][a-z0-9-]{0,79}$`).test(test.id))
     return "needs a name of at most 80 lower-case letters, digits and '-', such as 'large-values'.";
-  if ([...earlyChecksOf(part), ...testsOf(part)].some(({ id }) => id === test.id))
+  if (testsWithEarlyChecks(part).some(({ id }) => id === test.id))
     return 'has the id of a test of TypeKV. Choose another name.';
   return problemOfFields(test) ?? problemOfAnchor(test, part, course);
 }

@@ -1,5 +1,5 @@
 import { type GradedTest, settingsOf } from '#grader/catalogue/graded-test';
-import { earlyChecksOf, suiteOf } from '#grader/catalogue/suites';
+import { suiteOf, testsWithEarlyChecks } from '#grader/catalogue/suites';
 import type { SettingValue } from '#harness/scenario/settings';
 import { escapeMarkup } from '#harness/story/html/escape';
 import { COURSE_PARTS, TYPEKV_PARTS, type Part } from '#kit/parts';
@@ -48,7 +48,7 @@ function partRow({ name, title, page }: Part): string[] {
 
 /** The fields of a part's tests that the playground's tasks need. */
 export function listTests(part: string): readonly Pick<GradedTest, 'id' | 'title' | 'kind'>[] {
-  return [...earlyChecksOf({ name: part }), ...testsOf(part)].map(({ id, title, kind }) => ({ id, title, kind }));
+  return testsWithEarlyChecks({ name: part }).map(({ id, title, kind }) => ({ id, title, kind }));
 }
 
 /** Loads a suite only when a table needs it, because `parts --check` imports this file while one may be missing. */

@@ -1,6 +1,6 @@
 import type { Course } from '#grader/catalogue/course';
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { testById, testsOf } from '#grader/catalogue/suites';
+import { testById, testsWithEarlyChecks } from '#grader/catalogue/suites';
 import { taskOfTest } from '#grader/next/task-order';
 
 import { type FailureKind, levelOf } from './basic-first';
@@ -69,7 +69,7 @@ function placeOf(failure: Found, unfinished: ReadonlySet<string>, shown: Readonl
     test.kind === 'real' ? 1 : 0,
     levelOf(failure, test),
     isShownBetter ? 1 : 0,
-    testsOf(course.suites[part]!, course).indexOf(test),
+    testsWithEarlyChecks(course.suites[part]!, course).indexOf(test),
   ];
 }
 

@@ -1,3 +1,4 @@
+import { testById } from '#grader/catalogue/suites';
 import { COURSE_PARTS, PARTS } from '#kit/parts';
 
 import { select } from './plan';
@@ -52,8 +53,9 @@ describe('an early check', () => {
     expect(isSelected({ test: 'batch' })).toBe(false);
   });
 
-  test('is selected by its name, and for next', () => {
+  test('is selected by its name or its title, and for next', () => {
     expect(isSelected({ test: 'persist-ready' })).toBe(true);
+    expect(isSelected({ test: testById('lab2b/persist-ready').title })).toBe(true);
     expect(isSelected({ includesEarlyChecks: true })).toBe(true);
   });
 });

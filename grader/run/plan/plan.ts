@@ -2,7 +2,7 @@ import { type Course, EDITION } from '#grader/catalogue/course';
 import type { CoursePart } from '#grader/catalogue/course-part';
 import { extraTestsOf } from '#grader/catalogue/extra-tests';
 import { type GradedTest, settingsOf } from '#grader/catalogue/graded-test';
-import { earlyChecksOf, testById, testsOf } from '#grader/catalogue/suites';
+import { isEarlyCheck, testById, testsOf, testsWithEarlyChecks } from '#grader/catalogue/suites';
 import { UsageError } from '#grader/usage-error';
 import type { RunVariation } from '#harness/scenario/context';
 import { PARTS, type Part } from '#kit/parts';
@@ -77,12 +77,12 @@ export function select(options: SelectOptions, course = EDITION, available = cou
   if (alone !== undefined && parts.length > 1)
     throw new UsageError(`The suite ${alone.name} has no points, so it cannot run together with parts. Run it alone.`);
   const assumed = assumedParts(options.assume, course);
-  const names = [replayed?.test, options.test].flat();
-  const isIncluded = ({ id }: GradedTest): boolean =>
-    options.includesEarlyChecks === true || names.includes(id) || names.includes(id.split('/')[1]);
+  const texts = [replayed?.test ?? [], options.test ?? []].flat();
+  const isIncluded = (test: GradedTest): boolean =>
+    options.includesEarlyChecks === true || !isEarlyCheck(test, course) || texts.some((text) => isNamed(test, text));
   const inParts = parts
     .filter((part) => !assumed.has(part.name))
-    .flatMap((part) => [...earlyChecksOf(part, course).filter(isIncluded), ...testsOf(part, course)]);
+    .flatMap((part) => testsWithEarlyChecks(part, course).filter(isIncluded));
   return { course, parts, assumed, tests: planTests(inParts, options, replayed, course) };
 }
 
@@ -141,9 +141,9 @@ function partsWith(texts: readonly string[], course: Course, available: readonly
   for (const part of available)
     if (texts.some((text) => text.startsWith(`${part.name}/`))) course.requireUsed(part.name, [part]);
   const { defaultParts } = course;
-  const isNamed = (part: Part, text: string): boolean => part.optional === true && text.startsWith(`${part.name}/`);
-  const optional = available.filter((part) => texts.some((text) => isNamed(part, text)));
-  const needsOthers = texts.some((text) => !available.some((part) => isNamed(part, text)));
+  const isIdOf = (part: Part, text: string): boolean => part.optional === true && text.startsWith(`${part.name}/`);
+  const optional = available.filter((part) => texts.some((text) => isIdOf(part, text)));
+  const needsOthers = texts.some((text) => !available.some((part) => isIdOf(part, text)));
   return optional.length > 0 ? [...new Set([...(needsOthers ? defaultParts : []), ...optional])] : defaultParts;
 }
 
@@ -179,9 +179,14 @@ function matching(tests: readonly GradedTest[], texts: TestTexts | undefined, co
   return tests.filter((test) => found.has(test));
 }
 
+/** Whether `text` is the whole name, id or title of the test. */
+function isNamed({ id, title }: GradedTest, text: string): boolean {
+  return [id, id.split('/')[1], title].includes(text);
+}
+
 function withText(tests: readonly GradedTest[], text: string, course: Course): readonly GradedTest[] {
   const lower = text.toLowerCase();
-  const exact = tests.filter((test) => [test.id, test.id.split('/')[1], test.title].includes(text));
+  const exact = tests.filter((test) => isNamed(test, text));
   const found =
     exact.length > 0 ? exact : tests.filter((test) => `${test.id} ${test.title}`.toLowerCase().includes(lower));
   if (found.length > 0) return found;

@@ -4,7 +4,7 @@ import { tabPaths } from '#browser/playground/page/files/solution-paths';
 import type { Tasks } from '#browser/playground/page/tasks/task';
 import { sourcesIn } from '#cli/debug/solution-files';
 import { outputPath } from '#cli/docs/output-path';
-import { earlyChecksOf, testsOf } from '#grader/catalogue/suites';
+import { testsWithEarlyChecks } from '#grader/catalogue/suites';
 import { PROJECT_ROOT } from '#grader/root';
 import { COURSE_PARTS, PARTS } from '#kit/parts';
 import type { Library } from '#tools/site/read-documents';
@@ -51,7 +51,7 @@ test.each(COURSE_PARTS.map((part) => [part.name, part] as const))(
 test.each(PARTS.map((part) => [part.name, part] as const))(
   'each test of %s that a browser can run belongs to one of its tasks',
   (name, part) => {
-    const simulated = [...earlyChecksOf(part), ...testsOf(part)].filter(({ kind }) => kind === 'simulated');
+    const simulated = testsWithEarlyChecks(part).filter(({ kind }) => kind === 'simulated');
     const listed = tasks[name]!.flatMap(({ tests }) => tests);
     expect(listed.map(({ id }) => id).sort()).toEqual(simulated.map(({ id }) => id).sort());
   },
