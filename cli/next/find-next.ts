@@ -1,5 +1,6 @@
 import type { Course } from '#grader/catalogue/course';
 import type { CoursePart } from '#grader/catalogue/course-part';
+import { isEarlyCheck } from '#grader/catalogue/suites';
 import { guesser } from '#grader/guess/guesser';
 import { taskOfTest } from '#grader/next/task-order';
 import type { Explanation } from '#grader/output/failure-facts';
@@ -100,15 +101,26 @@ class PartGrading {
 
   async firstFailure(): Promise<TestResult | undefined> {
     const tests = this.options.tests.filter(({ test }) => test.part === this.part.name);
-    for (const task of stepsOf(tests, this.options.course)) {
-      const [first] = reasonsOf(await this.resultsOf(task), this.options.course);
-      if (first !== undefined) return this.shrunk(first[0]!, task);
+    const steps = stepsOf(tests, this.options.course);
+    for (const [i, task] of steps.entries()) {
+      const failure = await this.mostBasicFailure(task);
+      if (failure !== undefined && !(await this.canSkip(task, steps[i + 1]))) return this.shrunk(failure, task);
     }
     return undefined;
   }
 
   close(): void {
     this.pool?.close();
+  }
+
+  private async mostBasicFailure(task: readonly PlannedTest[]): Promise<TestResult | undefined> {
+    return reasonsOf(await this.resultsOf(task), this.options.course)[0]?.[0];
+  }
+
+  /** Early checks only prepare the following task. If that passes, the solution does their work in another function. */
+  private async canSkip(task: readonly PlannedTest[], following: readonly PlannedTest[] | undefined): Promise<boolean> {
+    if (following === undefined || !task.every(({ test }) => isEarlyCheck(test, this.options.course))) return false;
+    return (await this.mostBasicFailure(following)) === undefined;
   }
 
   /** A failure that came after another one in its grade was not shrunk, so its test runs again, alone. */

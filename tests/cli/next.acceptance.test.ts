@@ -1,5 +1,14 @@
 /** Goal: `next` shows the most basic test that fails, and a grade shows how it differs from the best grade so far. */
-import { copyFileSync, cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import {
+  copyFileSync,
+  cpSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -109,6 +118,23 @@ test('after the first file of lab2b, next shows a test that passes, and then the
     const file = join('lab2b', 'peer-storage.ts');
     copyFileSync(join(PROJECT_ROOT, 'reference', file), join(folder, file));
     expect(await next()).toMatch(/^Done: lab2b, Task 1: persisting the log \(1 test passes\)\n\nWrite \w+ in /);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});
+
+test('next does not ask for a function that only an early check calls, if the following task passes', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'typekv-own-function-'));
+  try {
+    cpSync(join(PROJECT_ROOT, 'reference'), folder, { recursive: true });
+    const [storage, caller] = [join(folder, 'lab2b', 'peer-storage.ts'), join(folder, 'lab2b', 'handle-readies.ts')];
+    renameSync(storage, join(folder, 'lab2b', 'my-storage.ts'));
+    copyFileSync(join(PROJECT_ROOT, 'labs', 'lab2b', 'peer-storage.ts'), storage);
+    writeFileSync(caller, readFileSync(caller, 'utf8').replace('./peer-storage', './my-storage'));
+    const next = async (...tests: string[]): Promise<number | null> =>
+      (await runTypekv('next', 'lab2b', '--solution', folder, ...tests.flatMap((name) => ['--test', name]))).status;
+    expect(await next('persist-ready')).toBe(EXIT.pointsLost);
+    expect(await next('persist-ready', 'log-on-disk')).toBe(EXIT.pass);
   } finally {
     rmSync(folder, { recursive: true });
   }
