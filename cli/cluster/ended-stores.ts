@@ -74,7 +74,7 @@ export class EndedStores {
   }
 
   private reportMajority(): void {
-    const all = this.environment.cluster.addresses.size;
+    const all = this.environment.cluster.storeCount;
     const running = all - this.down.size;
     if (running * 2 <= all)
       print(

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { ClusterError } from '#server/system/cluster-error';
-import { concernsOneStore, explainStart, noMajority, type StartFailed, StoreUnusable } from './start-failures';
+import { concernsOneStore, explainStart, fatalError, type StartFailed, type StoreUnusable } from './start-failures';
 import type { ClusterFile, SchedulerRecord, StoreAddresses } from '#server/directory/cluster-record';
 import { clusterStatus, type ClusterStatus, type KnownStore } from './cluster-status';
 import { raftFeatures, type RaftKind } from '#cluster/profiles';
@@ -79,6 +79,11 @@ export class LocalCluster {
     return this.recorded.others;
   }
 
+  /** The number of stores on all machines. */
+  get storeCount(): number {
+    return this.addresses.size + this.others.addresses.size;
+  }
+
   /** The cluster as its directory records it. */
   get record(): ClusterFile {
     return this.recorded.file;
@@ -105,11 +110,10 @@ export class LocalCluster {
     );
     const ends = await Promise.allSettled([...this.addresses.keys()].map((storeId) => this.startStore(storeId)));
     const errors = ends.flatMap((end) => (end.status === 'rejected' ? [end.reason as Error] : []));
-    const isMajority = errors.length * 2 < this.addresses.size;
-    const fatal = errors.find((error) => !(isMajority && concernsOneStore(error)));
+    const fatal = fatalError(errors, { local: this.addresses.size, all: this.storeCount });
     if (fatal !== undefined) {
       await this.stop();
-      throw errors.every((error) => error instanceof StoreUnusable) ? noMajority(errors, this.addresses.size) : fatal;
+      throw fatal;
     }
     for (const error of errors.filter(concernsOneStore)) this.options.events?.notStarted?.(error);
     this.recorded.savePlaces();

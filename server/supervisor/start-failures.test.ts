@@ -1,5 +1,5 @@
 /** Goal: a start that the machine prevents names the remedy, and never advises a step that discards intact data. */
-import { explainStart, noMajority, type StoreUnusable } from './start-failures';
+import { explainStart, fatalError, type StoreUnusable } from './start-failures';
 
 function diskError(storeId: number, message: string): StoreUnusable {
   const failure = { name: 'TypeKVError', code: 'DiskError', message, stack: undefined };
@@ -22,17 +22,27 @@ test.each([
   ["EMFILE: too many open files, open 'store/CURRENT'", 'ulimit -n'],
   ['IO error: store/LOCK: Too many open files in system', 'ulimit -n'],
 ])('after "%s", the advice has "%s", and neither a replacement nor a recovery', (cause, remedy) => {
-  const { message } = noMajority([diskError(1, cause), diskError(2, cause)], 3);
+  const { message } = fatalError([diskError(1, cause), diskError(2, cause)], { local: 3, all: 3 })!;
   expect(message).toContain(remedy);
   expect(message).not.toMatch(/recover|replace/);
 });
 
 test('a recovery is advised only if the intact stores are no majority', () => {
   const advice = (...causes: string[]): string =>
-    noMajority(
+    fatalError(
       causes.map((cause, i) => diskError(i + 1, cause)),
-      3,
-    ).message;
+      { local: 3, all: 3 },
+    )!.message;
   expect(advice(DAMAGED, FULL)).not.toContain('cluster recover');
   expect(advice(DAMAGED, DAMAGED, FULL)).toContain('cluster recover');
+});
+
+test('a machine starts without one of its two stores if the stores of other machines complete the majority', () => {
+  expect(fatalError([diskError(1, DAMAGED)], { local: 2, all: 4 })).toBeUndefined();
+  expect(fatalError([diskError(1, DAMAGED)], { local: 2, all: 2 })!.message).toContain('cluster recover');
+});
+
+test('if the only store of a machine is damaged, the advice is to replace it, and not to recover the cluster', () => {
+  const damaged = diskError(1, DAMAGED);
+  expect(fatalError([damaged], { local: 1, all: 3 })).toBe(damaged);
 });

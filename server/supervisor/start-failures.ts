@@ -63,8 +63,21 @@ export function explainStart(
   return new StartFailed(`store ${storeId} cannot start: ${what}`, storeId, failure);
 }
 
+/**
+ * Decides whether a machine can run although some of its stores have not started.
+ * @param stores the number of stores on this machine, and in the whole cluster
+ * @returns the error that ends the start, if there is one
+ */
+export function fatalError(errors: readonly Error[], stores: { local: number; all: number }): Error | undefined {
+  const hasMajority = errors.length * 2 < stores.all;
+  if (hasMajority && errors.length < stores.local) return errors.find((error) => !concernsOneStore(error));
+  return !hasMajority && errors.every((error) => error instanceof StoreUnusable)
+    ? noMajority(errors, stores.all)
+    : errors[0];
+}
+
 /** The error for a cluster in which too few stores start. A recovery can lose writes, so it is the last resort. */
-export function noMajority(errors: readonly StoreUnusable[], stores: number): ClusterError {
+function noMajority(errors: readonly StoreUnusable[], stores: number): ClusterError {
   const reasons = errors.map(({ message }) => message);
   const lost = reasons.filter((reason) => diskRemedy(reason) === undefined).length;
   const advice =
