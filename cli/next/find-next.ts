@@ -1,6 +1,6 @@
 import type { Course } from '#grader/catalogue/course';
 import type { CoursePart } from '#grader/catalogue/course-part';
-import { isEarlyCheck } from '#grader/catalogue/suites';
+import { isEarlyCheck, testsOf } from '#grader/catalogue/suites';
 import { guesser } from '#grader/guess/guesser';
 import { taskOfTest } from '#grader/next/task-order';
 import type { Explanation } from '#grader/output/failure-facts';
@@ -34,8 +34,8 @@ export interface FindNextOptions {
 }
 
 /**
- * Finds the failure to work on now: the most basic one of the first task that has a failing test. The tests of later
- * tasks do not run, and a test is not rerun if its inputs are unchanged.
+ * Finds the failure to work on now: the most basic one of the first task that has a failing test. The search ends at
+ * that task, and a test is not rerun if its inputs are unchanged.
  *
  * @returns `undefined` if all tests pass
  */
@@ -117,10 +117,16 @@ class PartGrading {
     return reasonsOf(await this.resultsOf(task), this.options.course)[0]?.[0];
   }
 
-  /** Early checks only prepare the following task. If that passes, the solution does their work in another function. */
+  /**
+   * Early checks only prepare the following task. If that passes, the solution does their work in another function.
+   * Tests that the user has chosen with `--test` are not skipped.
+   */
   private async canSkip(task: readonly PlannedTest[], following: readonly PlannedTest[] | undefined): Promise<boolean> {
-    if (following === undefined || !task.every(({ test }) => isEarlyCheck(test, this.options.course))) return false;
-    return (await this.mostBasicFailure(following)) === undefined;
+    const { course, tests } = this.options;
+    if (following === undefined || !task.every(({ test }) => isEarlyCheck(test, course))) return false;
+    const selected = new Set(tests.map(({ test }) => test.id));
+    const isWholePart = testsOf(this.part, course).every(({ id, kind }) => kind === 'real' || selected.has(id));
+    return isWholePart && (await this.mostBasicFailure(following)) === undefined;
   }
 
   /** A failure that came after another one in its grade was not shrunk, so its test runs again, alone. */

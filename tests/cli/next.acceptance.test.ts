@@ -133,8 +133,8 @@ test('next does not ask for a function that only an early check calls, if the fo
     writeFileSync(caller, readFileSync(caller, 'utf8').replace('./peer-storage', './my-storage'));
     const next = async (...tests: string[]): Promise<number | null> =>
       (await runTypekv('next', 'lab2b', '--solution', folder, ...tests.flatMap((name) => ['--test', name]))).status;
-    expect(await next('persist-ready')).toBe(EXIT.pointsLost);
-    expect(await next('persist-ready', 'log-on-disk')).toBe(EXIT.pass);
+    expect(await next()).toBe(EXIT.pass);
+    expect(await next('persist-ready', 'log-on-disk')).toBe(EXIT.pointsLost);
   } finally {
     rmSync(folder, { recursive: true });
   }
