@@ -53,7 +53,7 @@ export const SENDS_ALL: Clause = {
   hint: 'Do you pass each message to `send` of its own peer, exactly once? What if the ready has nothing else?',
 };
 export const APPLIES_COMMITTED: Clause = {
-  broken: 'did not apply exactly the committed entries of the readies',
+  broken: 'applied a list of entries that differs from the committed entries of the ready',
   hint: 'Which field of a ready has the entries to apply? Does every round apply them for all peers, in one call?',
 };
 export const APPLIES_WHEN_STORED: Clause = {

@@ -52,7 +52,7 @@ const LARGE = Array.from({ length: 1_100 }, (_, i) => putOperation('moon', `oper
 export const appliedWithIndex = gradedTest('lab2b', 'applied-with-index', {
   ...SCRIPTED_DEFAULTS,
   title:
-    'Entries are applied in order. One batch has their effects and the applied index. Answers wait ' +
+    'Entries are applied in order. Their effects and the applied index are in the same batch. Answers wait ' +
     'until that batch is written',
   points: 2,
   settings: [ALL_FIELDS, EXTREME_KEYS, manyItemsOnce(SCRIPTED_DEFAULTS.seeds)],

@@ -33,8 +33,8 @@ const STEPS_UNTIL_DOWN = 60;
 
 export const convergence = gradedTest('lab3c', 'convergence', {
   title:
-    'The scheduler spreads data and leaders evenly over the stores. It needs a limited number of orders, and then ' +
-    'stops',
+    'The scheduler spreads data and leaders evenly over the stores. It gives a limited number of orders, and then ' +
+    'no more',
   points: 3,
   seeds: 12,
   recordsName: true,
