@@ -42,6 +42,15 @@ test('followed-pages.ts names only commands that its pages have', () => {
   expect(unknown).toEqual([]);
 });
 
+test('a page has told its reader to save each script that it runs', () => {
+  const unsaved = WALKS.flatMap(({ page, sections }) => {
+    const steps = readSteps(readFileSync(join(PROJECT_ROOT, page), 'utf8'), sections);
+    const scripts = commands(page, sections).flatMap(({ text }) => /^npx ts-node (\S+)/.exec(text)?.[1] ?? []);
+    return scripts.filter((script) => !steps.some((step) => step.kind === 'file' && step.name === script));
+  });
+  expect(unsaved).toEqual([]);
+});
+
 test('a section has its commands with their continued lines, its files, and its subsections', () => {
   const page = [
     '## One\n\nSave it as `a.ts`:\n\n```ts\nrun();\n```',
