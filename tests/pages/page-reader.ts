@@ -34,8 +34,13 @@ export interface Walk {
   readonly varying?: readonly RegExp[];
 }
 
-/** How long one step may take. It is shorter than the timeout of a test, so that the failure names the step. */
-const STEP_MS = 150_000;
+/**
+ * The timeout of a walk's test. A walk that installs TypeKV also builds the package, packs editions, and runs commands
+ * that take minutes, such as `lab check`.
+ */
+export function timeoutOf({ installs }: Partial<Walk>): number {
+  return installs === true ? 900_000 : 300_000;
+}
 
 /** The process ids that pages use in `kill`: the leader first. */
 const PROCESSES = ['4712', '4711', '4713'];
@@ -51,11 +56,15 @@ export class PageReader {
   /** The directory of the last cluster that was started, and the ids of the stores that `PROCESSES` stand for. */
   private cluster: { readonly directory: string; storeIds?: readonly number[] } | undefined;
 
-  /** @param home the folder in which the reader runs TypeKV */
+  /**
+   * @param home the folder in which the reader runs TypeKV
+   * @param stepMs how long one step may take
+   */
   private constructor(
     private readonly root: string,
     readonly home: string,
     readonly here: CommandsHere,
+    private readonly stepMs: number,
     start = home,
   ) {
     const variables = Object.entries(withoutNpm()).filter(([name]) => !name.startsWith('TYPEKV_'));
@@ -63,15 +72,19 @@ export class PageReader {
     this.shell = { ...Object.fromEntries(variables), PATH, PWD: start };
   }
 
-  static async arrive({ written = ['.'], installs }: Partial<Walk> = {}): Promise<PageReader> {
+  static async arrive(walk: Partial<Walk> = {}): Promise<PageReader> {
+    const { written = ['.'], installs } = walk;
+    // A step fails before the test times out, so that the failure names the step.
+    const stepMs = timeoutOf(walk) / 2;
     if (installs === true) {
       const course = mkdtempSync(join(tmpdir(), 'typekv course '));
-      return new PageReader(course, join(course, 'teaching'), await CommandsHere.withFreePorts('npx typekv'), course);
+      const here = await CommandsHere.withFreePorts('npx typekv');
+      return new PageReader(course, join(course, 'teaching'), here, stepMs, course);
     }
     // Inside of the checkout, a script finds the packages and the settings of TypeScript.
     mkdirSync(join(PROJECT_ROOT, '.cache'), { recursive: true });
     const root = mkdtempSync(join(PROJECT_ROOT, '.cache', 'page-'));
-    const reader = new PageReader(root, join(root, 'typekv'), await CommandsHere.withFreePorts());
+    const reader = new PageReader(root, join(root, 'typekv'), await CommandsHere.withFreePorts(), stepMs);
     const labs = join(reader.home, 'labs');
     cpSync(join(PROJECT_ROOT, 'labs'), labs, { recursive: true });
     for (const part of written) cpSync(join(PROJECT_ROOT, 'reference', part), join(labs, part), { recursive: true });
@@ -94,11 +107,11 @@ export class PageReader {
 
   /** Runs a command as if a page had it, with the lines `shown` below it. Returns its output. */
   async type(command: string, shown: readonly string[] = [], varying: readonly RegExp[] = []): Promise<string> {
-    const deadline = AbortSignal.timeout(STEP_MS);
+    const deadline = AbortSignal.timeout(this.stepMs);
     const text = /^kill /.test(command) ? await this.withProcesses(command) : command;
     if (/typekv cluster(?: --|$)/.test(text))
       this.cluster = { directory: resolve(this.shell.PWD, /--directory (\S+)/.exec(text)?.[1] ?? '.cluster') };
-    const lastLook = Date.now() + STEP_MS / 2;
+    const lastLook = Date.now() + this.stepMs / 2;
     const isServer = keepsRunning(text);
     const expected = shown.some((line) => line.trim() !== '') ? shown : ['…'];
     const compare = (printed: string): string | undefined =>
@@ -147,7 +160,7 @@ export class PageReader {
         // The news of several processes can arrive in any order.
         for (const line of step.shown) {
           const compare = (): string | undefined => difference([line], this.here.output(server.printed), { varying });
-          await server.until(() => compare() === undefined, AbortSignal.timeout(STEP_MS));
+          await server.until(() => compare() === undefined, AbortSignal.timeout(this.stepMs));
           const problem = compare();
           if (problem !== undefined) throw this.failure(server, problem);
         }
