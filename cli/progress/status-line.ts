@@ -33,6 +33,7 @@ function draw() {
   [drawn, state[AT.drawnColumns]] = [line, line.length];
 }
 setInterval(() => {
+  Atomics.wait(state, AT.textBytes, 0);
   if (Atomics.compareExchange(state, AT.lock, 0, 1) !== 0) return;
   try {
     draw();
@@ -66,6 +67,8 @@ export class StatusLine {
       const encoded = Buffer.from(text ?? '').subarray(0, TEXT_BYTES_MAX);
       this.bytes.set(encoded);
       this.state[AT.textBytes] = encoded.length;
+      // The thread sleeps while there is no text.
+      Atomics.notify(this.state, AT.textBytes);
       // A line that wraps could not be erased. Some terminals report 0 columns.
       this.state[AT.columns] = Math.min(this.terminal.columns || COLUMNS_MAX, COLUMNS_MAX) - 1 - ECHO_COLUMNS;
       if (text === undefined) this.erase();

@@ -1,14 +1,22 @@
 /**
- * Watches files by polling, which is cheap for the few files of a solution. Notifications of the system are not
- * reliable: an editor can use up Linux's limit of watches, and a folder that is shared with a container may send none.
+ * Watches the few files of a solution. The system's notifications only say when to look, because they are not reliable:
+ * an editor can use up Linux's limit of watches, and a folder that is shared with a container may send none. Polling
+ * finds the changes that they miss.
  */
-import { statSync } from 'node:fs';
-import { join } from 'node:path';
+import { type FSWatcher, statSync, watch } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { treeFiles } from './list-files';
 
-const POLL_MS = 150;
+/** The time between two looks: while notifications arrive, and after a change has come without one. */
+const POLL_MS = { notified: 2_000, silent: 150 };
+
+/** Editors save in several steps, so a change counts when two looks at this distance agree. */
+const SETTLE_MS = 25;
+
+/** The folders whose last change came without a notification. */
+const silentFolders = new Set<string>();
 
 /**
  * Remembers the state of the files below `folder` whose paths match `pattern`.
@@ -18,13 +26,61 @@ const POLL_MS = 150;
 export function watchFiles(folder: string, pattern: RegExp): (signal?: AbortSignal) => Promise<void> {
   const first = describeFiles(folder, pattern);
   return async (signal) => {
-    for (let previous = first; ; await sleep(POLL_MS, undefined, { signal })) {
-      const current = describeFiles(folder, pattern);
-      // Editors save in several steps, so wait until two polls agree.
-      if (current !== first && current === previous) return;
-      previous = current;
+    const notifications = new Notifications(folder);
+    try {
+      for (let previous = first; ;) {
+        const current = describeFiles(folder, pattern);
+        if (current !== first && current === previous) break;
+        previous = current;
+        const isSilent = silentFolders.has(folder) || !notifications.isComplete;
+        if (current === first) await notifications.next(isSilent ? POLL_MS.silent : POLL_MS.notified, signal);
+        else await sleep(SETTLE_MS, undefined, { signal });
+      }
+      if (notifications.hasArrived) silentFolders.delete(folder);
+      else silentFolders.add(folder);
+    } finally {
+      notifications.close();
     }
   };
+}
+
+class Notifications {
+  /** Whether the system watches all folders. */
+  isComplete = true;
+  hasArrived = false;
+  private readonly watchers: FSWatcher[] = [];
+  private waiting = new AbortController();
+
+  constructor(root: string) {
+    // Linux has no recursive watch. Node would imitate it with one watch per file.
+    const recursive = process.platform !== 'linux';
+    const below = recursive ? [] : treeFiles(root, '.', { skipsUnreadable: true }).map(dirname);
+    const notify = (): void => {
+      this.hasArrived = true;
+      this.waiting.abort();
+    };
+    try {
+      for (const folder of new Set(['.', ...below]))
+        this.watchers.push(watch(join(root, folder), { recursive }, notify).on('error', notify));
+    } catch {
+      this.isComplete = false;
+    }
+  }
+
+  /** Waits for the next notification, but at most `ms`. Rejects if `signal` is aborted. */
+  async next(ms: number, signal: AbortSignal | undefined): Promise<void> {
+    signal?.throwIfAborted();
+    const waiting = (this.waiting = new AbortController());
+    const end = (): void => waiting.abort();
+    signal?.addEventListener('abort', end);
+    await sleep(ms, undefined, { signal: waiting.signal }).catch(() => undefined);
+    signal?.removeEventListener('abort', end);
+    signal?.throwIfAborted();
+  }
+
+  close(): void {
+    for (const watcher of this.watchers) watcher.close();
+  }
 }
 
 function describeFiles(folder: string, pattern: RegExp): string {

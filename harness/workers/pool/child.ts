@@ -22,9 +22,13 @@ export interface TaskControl<Progress> {
   report(progress: Progress): void;
 }
 
-/** Runs in a child of the pool: executes tasks one at a time until the parent exits. */
+/**
+ * Runs in a child of the pool: executes tasks one at a time until the parent exits.
+ * @param onAbandon is called when the answer of the running task is no longer needed
+ */
 export function serveTasks<Task, Progress, Result>(
   run: (task: Task, control: TaskControl<Progress>) => Promise<Result>,
+  onAbandon: () => void = () => undefined,
 ): void {
   const beats = startWatchdog();
   writeAtOnce(process.stdout);
@@ -37,6 +41,7 @@ export function serveTasks<Task, Progress, Result>(
     // Set the CPU time after which the watchdog reports an endless loop. Disable this limit under a debugger, which may
     // pause the process for any length of time.
     beats[1] = debuggerUrl() === undefined ? spinCpuSeconds : 0;
+    Atomics.notify(beats, 1);
     try {
       const result = await run(task, {
         beats,
@@ -53,8 +58,9 @@ export function serveTasks<Task, Progress, Result>(
   };
 
   process.on('message', (message: ToChild<Task>) => {
-    if (message.kind === 'abandon') abandoned = true;
-    else void serve(message.task, message.spinCpuSeconds);
+    if (message.kind === 'task') return void serve(message.task, message.spinCpuSeconds);
+    abandoned = true;
+    onAbandon();
   });
   process.on('disconnect', () => process.exit(0));
   // The parent handles interrupts from the terminal.

@@ -27,6 +27,8 @@ const spinLimitMicroseconds = () => Atomics.load(counters, 1) * 1e6;
 const SAMPLE_MS = 250;
 const SAMPLES_PER_SIGN = 4;
 const MEMORY_SAMPLE_MS = 50;
+/** Without a task, the thread sleeps this long after each sample, so that an idle pool uses no processor time. */
+const IDLE_SLEEP_MS = 2_000;
 /** A heartbeat is due early if the memory of the process has grown by this factor since the last one. */
 const GROWTH = 1.2;
 /** The main thread counts as idle if it uses less CPU time than this between two samples, and wants no more. */
@@ -93,6 +95,8 @@ setInterval(() => {
   cpuAtLastSample = cpu;
   if (idleSamples >= BLOCKED_SAMPLES) return report({ kind: 'blocked' });
   if (state === 'watching' && spinLimit > 0 && cpu - cpuAtLastBeat >= spinLimit) reportStack();
+  // The next task wakes the thread.
+  if (state === 'watching' && spinLimit === 0) Atomics.wait(counters, 1, 0, IDLE_SLEEP_MS);
 }, SAMPLE_MS);
 
 // Report memory growth immediately: in a small container, the operating system may kill the process before the next
