@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 
 import { type GradePool, makePool } from '#grader/run/make-pool';
+import { WarmPool } from '#grader/run/warm-pool';
 import { UsageError } from '#grader/usage-error';
 import type { Action } from '#cli/commands';
 import type { ExitCode } from '#cli/exit-codes';
@@ -81,14 +82,16 @@ export const optionRules: OptionRules<GradingFile.GradeFlags> = {
 async function grade(parts: readonly string[], flags: GradingFile.GradeFlags): Promise<ExitCode> {
   if (flags.inProcess === true && flags.seed === undefined && flags.replay === undefined && flags.lastFailure !== true)
     throw new UsageError('--in-process runs one seed: add --seed N or --replay FILE, for example --seed 1.');
-  const makePoolFor = (): GradePool => (flags.inProcess === true ? loadInProcessPool() : makePool(flags.workers));
+  if (flags.inProcess === true) return loadGrading().gradeParts(parts, flags, loadInProcessPool);
   // Start a worker now, so that it boots while this process loads the rest of the program and the tests.
-  let started: GradePool | undefined = makePoolFor();
-  return loadGrading().gradeParts(parts, flags, () => {
-    const pool = started ?? makePoolFor();
-    started = undefined;
-    return pool;
-  });
+  if (flags.watch !== true) {
+    const pool = makePool(flags.workers);
+    return loadGrading().gradeParts(parts, flags, () => pool);
+  }
+  const warm = new WarmPool(flags.workers);
+  return loadGrading()
+    .gradeParts(parts, flags, () => warm.nextRound())
+    .finally(() => warm.close());
 }
 
 /** Loads the grading code lazily, so that the first worker can start before it. */

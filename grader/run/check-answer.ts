@@ -106,10 +106,12 @@ function isEmpty(record: object): boolean {
   return Object.keys(record).length === 0;
 }
 
+const MAX_PRINTED = 100;
+
 function isExplained(explained: unknown): boolean {
   if (explained === undefined) return true;
   if (!isFailure(explained) || !isRecord(explained)) return false;
-  const { seed, eventsShrunk, variation, faults, part, description, anomaly, clue } = explained;
+  const { seed, eventsShrunk, variation, faults, part, description, anomaly, clue, printed } = explained;
   return (
     [seed, eventsShrunk].every(Number.isSafeInteger) &&
     isRecord(variation) &&
@@ -117,6 +119,9 @@ function isExplained(explained: unknown): boolean {
     [faults, part.events].every(Array.isArray) &&
     part.names instanceof Map &&
     isText(description) &&
+    Array.isArray(printed) &&
+    printed.length <= MAX_PRINTED &&
+    Array.from(printed).every(isShortText) &&
     areCheckedCalls(explained.checked) &&
     isAnomaly(anomaly) &&
     (clue === undefined || isLineClue(clue, 'fact'))

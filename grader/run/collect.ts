@@ -96,6 +96,8 @@ function failureOf(run: TestRun, { code, replayed, reportOf }: AboutRun): TestFa
   const clause = failedClause(run);
   const seed = test.kind === 'real' ? null : smallest.seed;
   const { property, message, cause, stack } = smallest.failure;
+  // A solution could print the inputs of a hidden test.
+  const printed = test.origin?.isHidden === true ? [] : (run.explanation?.printed ?? []);
   return {
     seed,
     rule: property,
@@ -110,6 +112,7 @@ function failureOf(run: TestRun, { code, replayed, reportOf }: AboutRun): TestFa
     ...(run.effort !== 'full' && { unshrunk: true as const }),
     ...(clause !== undefined && { clause }),
     ...(earlierTest !== undefined && { earlierTest }),
+    ...(printed.length > 0 && { printed }),
   };
 }
 

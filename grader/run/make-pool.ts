@@ -15,7 +15,7 @@ export type GradePool = Pick<WorkerPool<GradeTask, number, TaskResult>, 'submit'
 /** @param size the number of workers; default: one per core, if the memory suffices */
 export function makePool(
   size: number = defaultPoolSize(availableParallelism(), process.constrainedMemory()),
-): GradePool {
+): WorkerPool<GradeTask, number, TaskResult> {
   const options: WorkerOptions<GradeTask, number, TaskResult> = {
     script: join(PROJECT_ROOT, 'grader', 'worker', 'worker.ts'),
     execArgv: ['-r', TYPESCRIPT_HOOK, '--disallow-code-generation-from-strings'],

@@ -4,16 +4,17 @@ import type * as GuessFile from '#grader/guess/guess';
 import { lockDown } from '#harness/workers/lockdown';
 import { serveTasks } from '#harness/workers/pool/child';
 
-import { runTask, uncaughtException, unhandledRejection } from './run-task';
+import { abandonTask, beginTask, runTask, uncaughtException, unhandledRejection } from './run-task';
 import type { GradeTask, TaskResult } from './task';
 
 lockDown();
 process.on('unhandledRejection', unhandledRejection);
 process.on('uncaughtException', uncaughtException);
 serveTasks<GradeTask, number, TaskResult>((task, control) => {
+  beginTask(task);
   if (task.kind === 'trial') return loadTrial().runTrial(task, control.beats);
   return task.kind === 'guess' ? loadGuess().guess(task, control.beats) : runTask(task, control);
-});
+}, abandonTask);
 
 /** Loads the guess lazily, because a passing grade does not need it. */
 function loadGuess(): typeof GuessFile {

@@ -72,7 +72,11 @@ function causeOf(thrown: unknown): Cause | undefined {
   }
   if (name === 'SolutionError')
     return attempt(() => {
-      const { missing } = thrown as Error & { readonly missing?: Pick<Cause, 'folder' | 'name'> };
+      const { missing, syntaxErrorAt } = thrown as Error & {
+        readonly missing?: Pick<Cause, 'folder' | 'name'>;
+        readonly syntaxErrorAt?: string;
+      };
+      if (syntaxErrorAt !== undefined) return { kind: 'syntax error', name: shorten(`${syntaxErrorAt}`) };
       return (
         missing && { kind: 'missing file', folder: shorten(`${missing.folder}`), name: shorten(`${missing.name}`) }
       );

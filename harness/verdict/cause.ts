@@ -16,6 +16,7 @@ import type { PrintedFrame } from '#harness/trace/stack-frame';
  */
 export type CauseKind =
   | 'stub'
+  | 'syntax error'
   | 'missing file'
   | 'missing export'
   | 'misspelled name'
@@ -39,7 +40,7 @@ export interface Cause {
   readonly kind: CauseKind;
   /**
    * What the mistake is about: the name of a function, class or file, the code of an error, the wrong part of a
-   * response, the `file:line` of a loop, or what an endless run waits for.
+   * response, the `file:line` of a loop or a syntax error, or what an endless run waits for.
    */
   readonly name?: string;
   /** The folder of the part with the stub or the missing file, for example `lab1`. */

@@ -2,14 +2,13 @@ import { SourceMap, type SourceMapPayload } from 'node:module';
 import { stripVTControlCharacters } from 'node:util';
 import { Script } from 'node:vm';
 
-import { install } from '@cspotcode/source-map-support';
+import { install, wrapCallSite } from '@cspotcode/source-map-support';
 
 import type { CodePlace } from '#harness/workers/loader/code-place';
 import { CompiledFiles } from '#harness/workers/loader/compiled-files';
 import { loadCompiler } from '#harness/typescript/load-compiler';
 import { loadTool } from '#harness/workers/loader/load-tool';
-import { showPath } from '#harness/workers/loader/show-path';
-import { SolutionError } from '#harness/workers/loader/solution-error';
+import { doesNotCompile } from '#harness/workers/loader/solution-error';
 import { cached, keepValuesIn } from '#harness/workers/loader/source-cache';
 import type * as TranspileFile from '#harness/workers/loader/transpile';
 
@@ -32,8 +31,13 @@ keepValuesIn(new CompiledFiles());
 /** The compiled code of each file. Its source map translates stack traces to source lines. */
 const compiledCode = new Map<string, string>();
 
+/** Whether a file was evaluated with another source map since a stack was last formatted. */
+let hasNewMaps = false;
+
 /** Evaluates an expression. Stack traces attribute it to `file`. */
 export function evaluate(file: string, expression: string): unknown {
+  const before = compiledCode.get(file);
+  hasNewMaps ||= before !== undefined && inlineMapOf(before) !== inlineMapOf(expression);
   compiledCode.set(file, expression);
   return new Script(expression, { filename: file }).runInThisContext() as unknown;
 }
@@ -48,13 +52,18 @@ export function originalLine(code: string, line: number, column: number): number
 
 /** Maps places in the code that `toJavaScript` made to places in the TypeScript file. */
 export function originalPlaces(code: string): (place: CodePlace) => CodePlace | undefined {
-  const [, map] = /sourceMappingURL=data:application\/json[^,]*;base64,([\w+/=]+)\s*(?:\}\))?$/.exec(code) ?? [];
+  const map = inlineMapOf(code);
   if (map === undefined) return () => undefined;
   const places = new SourceMap(JSON.parse(Buffer.from(map, 'base64').toString()) as SourceMapPayload);
   return ({ line, column }) => {
     const entry = places.findEntry(line - 1, column);
     return 'originalLine' in entry ? { line: entry.originalLine + 1, column: entry.originalColumn } : undefined;
   };
+}
+
+/** The source map at the end of compiled code, in Base64. */
+function inlineMapOf(code: string): string | undefined {
+  return /sourceMappingURL=data:application\/json[^,]*;base64,([\w+/=]+)\s*(?:\}\))?$/.exec(code)?.[1];
 }
 
 /**
@@ -114,16 +123,47 @@ function transform(file: string, source: string, type: 'commonjs' | 'es6'): Comp
     });
     return { code, map: JSON.parse(map!) as SourceMapPayload };
   } catch (error) {
-    throw new SolutionError(`${showPath(file)} does not compile:\n${messageOf(error)}`);
+    const message = messageOf(error);
+    // swc gives the place only in the heading of its excerpt: `,-[FILE:LINE:COLUMN]`.
+    const [, line] = /^ *,-\[.*:(\d+):\d+\]$/m.exec(message) ?? [];
+    throw doesNotCompile(file, line === undefined ? undefined : Number(line), message);
   }
 }
 
 /**
- * Makes stack traces of compiled files show source positions. Call it once per process; it extends the mapping that the
- * compiler hook installed.
+ * Makes stack traces of compiled files show source positions. Call it once per process, before `Error` is frozen. It
+ * extends the mapping that the compiler hook installed.
+ *
+ * The library caches one source map per path, which is wrong after an edit. It can empty its cache only before every
+ * stack that it formats, which would parse several maps for each error. So its formatter is called only to empty the
+ * cache, and the stacks are formatted here, frame by frame.
  */
 export function mapStacks(): void {
-  install({ environment: 'node', retrieveFile: (path) => compiledCode.get(path) ?? '' });
+  const retrieveFile = (path: string): string => compiledCode.get(path) ?? '';
+  install({ environment: 'node', retrieveFile, emptyCacheBetweenOperations: true });
+  const emptyCache = Error.prepareStackTrace.bind(Error);
+  Error.prepareStackTrace = (error, frames) => {
+    if (hasNewMaps) emptyCache(error, []);
+    hasNewMaps = false;
+    return [Error.prototype.toString.call(error), ...mapFrames(frames)].join('\n    at ');
+  };
+}
+
+/** The library names a function as its caller does, so it needs the position of the next outer frame. */
+interface MappingState {
+  nextPosition: unknown;
+  curPosition: unknown;
+}
+
+function mapFrames(frames: readonly NodeJS.CallSite[]): string[] {
+  const mapFrame = wrapCallSite as (frame: NodeJS.CallSite, state: MappingState) => { toString(): string };
+  const state: MappingState = { nextPosition: null, curPosition: null };
+  const texts = frames.toReversed().map((frame) => {
+    const text = mapFrame(frame, state).toString();
+    state.nextPosition = state.curPosition;
+    return text;
+  });
+  return texts.reverse();
 }
 
 /** The message of a compiler error from swc, without color codes, the `Caused by` section and the stack trace. */

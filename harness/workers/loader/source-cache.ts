@@ -10,7 +10,7 @@ interface Entry {
 }
 
 let store: TextStore | undefined;
-const values = new Map<string, unknown>();
+const entries = new Map<string, Entry>();
 
 /** Sets the persistent store of the cache. Without one, as in a browser, values are cached only in memory. */
 export function keepValuesIn(newStore: TextStore): void {
@@ -18,8 +18,8 @@ export function keepValuesIn(newStore: TextStore): void {
 }
 
 /**
- * The maximum number of versions of one source file whose results are kept in the persistent cache, for each `purpose`
- * of `cached`.
+ * The maximum number of versions of one source file whose results are kept, in memory and in the persistent store, for
+ * each `purpose` of `cached`.
  */
 const TEXTS_PER_FILE = 16;
 
@@ -32,13 +32,10 @@ const TEXTS_PER_FILE = 16;
  * @param make a pure function of `text`, whose result can be serialized as JSON
  */
 export function cached<Value>(purpose: string, file: string, text: string, make: () => Value): Value {
-  const key = `${purpose}\n${text}`;
-  if (!values.has(key)) {
-    const [name = '', folder = ''] = file.split(/[\\/]/).reverse();
-    const entry = `${encodeURIComponent(`${folder}/${name}`)}.${purpose}-${text.length % TEXTS_PER_FILE}`;
-    values.set(key, read(entry, text) ?? write(entry, text, make()));
-  }
-  return values.get(key) as Value;
+  const [name = '', folder = ''] = file.split(/[\\/]/).reverse();
+  const key = `${encodeURIComponent(`${folder}/${name}`)}.${purpose}-${text.length % TEXTS_PER_FILE}`;
+  if (entries.get(key)?.text !== text) entries.set(key, { text, value: read(key, text) ?? write(key, text, make()) });
+  return entries.get(key)!.value as Value;
 }
 
 function read(name: string, text: string): unknown {

@@ -155,3 +155,36 @@ test('a task that uses up its budget is ended, and the next one of the budget do
   expect([used > 1, used < 20, budget.usedSeconds === used]).toEqual([true, true, true]);
   expect(await end({ kind: 'answer', value: 'here' })).toEqual({ kind: 'done', result: 'here' });
 });
+
+describe('abandonAll', () => {
+  /** Abandons a running task and a waiting one. Returns the process ids before and after, and the tasks that ended. */
+  async function abandon(order: Order, { isLate }: { isLate: boolean }) {
+    const before = await end({ kind: 'process id' });
+    const ended: unknown[] = [];
+    await new Promise((onProgress) => void pool.submit(order, { onProgress }).end.then((each) => ended.push(each)));
+    void end({ kind: 'answer', value: 'waiting' }).then((each) => ended.push(each));
+    // The time limit is virtual, so that a busy machine does not matter.
+    const timer = jest.spyOn(globalThis, 'setTimeout').mockReturnValue(0 as never);
+    pool.abandonAll();
+    const [expire] = timer.mock.calls[0]!;
+    timer.mockRestore();
+    if (isLate) expire();
+    return { before, after: await end({ kind: 'process id' }), ended };
+  }
+
+  test('keeps a worker that stops its task, and no dropped task ends', async () => {
+    const { before, after, ended } = await abandon({ kind: 'count' }, { isLate: false });
+    expect([after, ended]).toEqual([before, []]);
+  });
+
+  test('replaces a worker in an endless loop, and does not run its task again', async () => {
+    const { before, after, ended } = await abandon({ kind: 'spin' }, { isLate: true });
+    expect([after!.kind, ended]).toEqual(['done', []]);
+    expect(after).not.toEqual(before);
+  });
+});
+
+test('a worker is replaced after a result that spoils it', async () => {
+  const before = await pool.submit({ kind: 'process id' }, { spoilsWorker: () => true }).end;
+  expect(await end({ kind: 'process id' })).not.toEqual(before);
+});

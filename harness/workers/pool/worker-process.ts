@@ -39,7 +39,7 @@ export interface WorkerOptions<Task, Progress, Result> {
 const MAX_OUTPUT_BYTES = 4_000_000;
 const KEPT_STDERR_CHARACTERS = 20_000;
 
-/** The interval at which the parent checks for heartbeats. A child's watchdog sends one per second. */
+/** The interval at which the parent checks for heartbeats. A busy child's watchdog sends one per second. */
 const CHECK_MS = 1_000;
 const DEFAULT_SILENT_CHECKS_MAX = 120;
 
@@ -135,9 +135,9 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
     return this.cpuSeconds - this.cpuSecondsBefore;
   }
 
-  /** Whether the process has ended. */
+  /** Whether the process has ended, or has been killed and will end. */
   get gone(): boolean {
-    return this.child.exitCode !== null || this.child.signalCode !== null;
+    return this.child.killed || this.child.exitCode !== null || this.child.signalCode !== null;
   }
 
   /** Asks the child to stop its task early, because the result is no longer needed. */

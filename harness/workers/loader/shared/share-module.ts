@@ -22,11 +22,11 @@ type Instantiate = (
   ...capabilities: unknown[]
 ) => void;
 
-/** The instances of each text of a file. Each graded part has its own loader, but most imports are the same in all. */
-const instances = new Map<string, readonly SharedInstance[]>();
+/** The instances of each file's last text. Each graded part has its own loader, but most imports are the same in all. */
+const instances = new Map<string, { readonly source: string; readonly known: readonly SharedInstance[] }>();
 
-/** A process that grades the zoo loads many solutions. It forgets the oldest texts and instances beyond these. */
-const [MAX_TEXTS, MAX_INSTANCES] = [1_000, 8];
+/** A process that grades the zoo loads many solutions. It forgets the oldest files and instances beyond these. */
+const [MAX_FILES, MAX_INSTANCES] = [1_000, 8];
 
 /** The only state of this module is the run to which it reports. No store can read that. */
 const COVERAGE = '#cluster/coverage';
@@ -43,13 +43,13 @@ export const shareModule: ShareModule = ({ file, source, givenName }, importShar
     imported.push(importShared(name));
     if (imported.at(-1) === undefined) return undefined;
   }
-  const key = `${file}\n${source}`;
-  const known = instances.get(key) ?? [];
+  const last = instances.get(file);
+  const known = last?.source === source ? last.known : [];
   const same = known.find((instance) => instance.imported.every((each, i) => each === imported[i]));
   if (same !== undefined) return same.exports;
   const exports = frozenInstance(file, source, stateless, imported);
-  instances.set(key, [...known, { imported, exports }].slice(-MAX_INSTANCES));
-  if (instances.size > MAX_TEXTS) instances.delete(instances.keys().next().value!);
+  instances.set(file, { source, known: [...known, { imported, exports }].slice(-MAX_INSTANCES) });
+  if (instances.size > MAX_FILES) instances.delete(instances.keys().next().value!);
   return exports;
 };
 

@@ -11,6 +11,8 @@ export type Order =
   | { readonly kind: 'flood'; readonly bytes: number }
   /** Uses CPU time, and signals an event at regular intervals. */
   | { readonly kind: 'work'; readonly cpuSeconds: number }
+  /** Reports once, and then never yields. */
+  | { readonly kind: 'spin' }
   /** Counts until the pool abandons the task. */
   | { readonly kind: 'count' };
 
@@ -38,6 +40,10 @@ serveTasks<Order, number, string>(async (order, { abandoned, report, beats }) =>
       while (process.cpuUsage(begun).user < order.cpuSeconds * 1e6) beats[0]!++;
       return 'worked';
     }
+    case 'spin':
+      report(1);
+      await new Promise((resolve) => setTimeout(resolve, SOON_MS));
+      for (;;);
     case 'count':
       for (let count = 1; !abandoned(); count++) {
         report(count);
