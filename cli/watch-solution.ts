@@ -74,8 +74,10 @@ export function explain(error: unknown): string {
   throw error;
 }
 
-export function clearScreen(): void {
-  if (canRedraw(process.stdout)) process.stdout.write('\x1b[2J\x1b[H');
+export const CLEAR_SCREEN = '\x1b[2J\x1b[H';
+
+function clearScreen(): void {
+  if (canRedraw(process.stdout)) process.stdout.write(CLEAR_SCREEN);
 }
 
 export function waitingFor(folder: string): string {

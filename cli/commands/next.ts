@@ -9,12 +9,12 @@ import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { LastFailure } from '#cli/grade/last-failure';
-import { taskBefore, tasksOfCourse } from '#cli/next/course-walk';
 import { printEarlierPart } from '#cli/next/earlier-part';
 import { explainAgain, findNext } from '#cli/next/find-next';
 import { printHint } from '#cli/next/print-hint';
 import { describeTest, printAllPass, printDone, printMatchingPass, printNext, printSlips } from '#cli/next/print-next';
 import { ShownHints } from '#cli/next/shown-hints';
+import { taskBefore, tasksOfCourse } from '#cli/next/tasks';
 import type * as WatchFile from '#cli/next/watch-course';
 import { assumeOption, solutionOption, testOption, courseOption, workersOption } from '#cli/options';
 import { printOwnLabs } from '#cli/parts/print-own-labs';
@@ -25,6 +25,7 @@ interface NextFlags {
   readonly test?: TestTexts;
   readonly more?: boolean;
   readonly watch?: boolean;
+  readonly problems?: boolean;
   readonly solution: string;
   readonly assume?: string;
   readonly course?: string;
@@ -37,6 +38,7 @@ export function define(command: Command): Action {
     .addOption(testOption())
     .option('--more', 'show the next hint for the same test')
     .option('--watch', 'grade the current task after each save, and move on when it passes')
+    .option('--problems', 'with --watch, also print the places that an editor should underline')
     .addOption(solutionOption('labs'))
     .addOption(assumeOption())
     .addOption(courseOption())
@@ -47,13 +49,12 @@ export function define(command: Command): Action {
 export const optionRules: OptionRules<NextFlags> = {
   ...always('test', 'watch', 'solution', 'assume', 'course', 'workers'),
   more: ({ watch }) => watch === true && 'with --watch, which shows a hint when you press h',
+  problems: ({ watch }) => watch !== true && 'without --watch',
 };
 
 /** Shows the one test to work on now. */
-async function next(
-  parts: readonly string[],
-  { solution: name, assume, course: courseFile, workers, test: text, more = false, watch = false }: NextFlags,
-): Promise<ExitCode> {
+async function next(parts: readonly string[], flags: NextFlags): Promise<ExitCode> {
+  const { solution: name, assume, course: courseFile, workers, test: text, more = false } = flags;
   const course = courseFor(courseFile);
   const { parts: selected, tests, assumed } = select({ parts, assume, test: text, includesEarlyChecks: true }, course);
   const solution = findSolution(name, course);
@@ -61,7 +62,11 @@ async function next(
   const graded = selected.filter((part) => !assumed.has(part.name));
   if (graded.length === 0) throw new UsageError(`--assume ${assume}: no part is left to work on.`);
   const ownLabs = parts.length === 0 && text === undefined ? printOwnLabs('next', code) : '';
-  if (watch) return loadWatch().watchCourse({ ...code, parts: graded, tests, text, workers, courseFile, ownLabs });
+  if (flags.watch === true)
+    return loadWatch().watchCourse(
+      { ...code, parts: graded, tests, courseFile },
+      { text, workers, ownLabs, printsProblems: flags.problems === true },
+    );
   const folders = foldersFor(solution, graded, assumed);
   warnAboutEncodings(folders);
   const test = await findNext(solution, graded, {

@@ -18,6 +18,7 @@ import { guesser } from '#grader/guess/guesser';
 import { OldReports } from '#grader/output/old-reports';
 import { printDifference } from '#grader/output/print-difference';
 import type { Explanation } from '#grader/output/failure-facts';
+import { failedTests, reasonsOf } from '#grader/output/failure-reasons';
 import { type PrintOptions, printResults } from '#grader/output/print-results';
 import { printRun } from '#grader/output/print-run';
 import { type GradeProgress, makeProgress } from '#grader/output/progress';
@@ -140,7 +141,7 @@ To debug the smaller run, replace --seed by --replay and the .replay.json file t
 `;
 
 /** The results of a grade, with everything that explains them. */
-export interface Graded extends Omit<PrintOptions, keyof TextStyle | keyof GradedCode> {
+interface Graded extends Omit<PrintOptions, keyof TextStyle | keyof GradedCode> {
   readonly results: GradeResults;
   readonly explanations: ReadonlyMap<string, Explanation>;
   /** Why reports are missing. */
@@ -148,7 +149,7 @@ export interface Graded extends Omit<PrintOptions, keyof TextStyle | keyof Grade
 }
 
 /** One grade, from the first test to the final table of points. */
-export class Grading {
+class Grading {
   private readonly begun = process.hrtime.bigint();
   private readonly code: GradedCode;
   private readonly folders: PartFolders;
@@ -321,7 +322,10 @@ export class Grading {
     const { columns } = styleFor(process.stdout);
     if (this.flags.file === undefined)
       process.stdout.write(printWhatNext(results, { ...this.code, folders, isWhole, columns }));
-    if (this.flags.problems === true) process.stdout.write(printProblems(results, folders, options, this.code.course));
+    if (this.flags.problems === true) {
+      const { course } = this.code;
+      process.stdout.write(printProblems(reasonsOf(failedTests(results), course)[0]?.[0], folders, options, course));
+    }
     const problems = [...ofReports, ...writeResults(results, this.flags)];
     for (const problem of problems) printError(problem);
     return problems.length > 0 && !results.interrupted ? EXIT.internalError : exitCode(results);

@@ -5,9 +5,8 @@ import { basename, relative, resolve, sep } from 'node:path';
 import type { Course } from '#grader/catalogue/course';
 import { findStub } from '#grader/next/find-stub';
 import { type Explanation, resultFacts } from '#grader/output/failure-facts';
-import { failedTests, reasonsOf } from '#grader/output/failure-reasons';
 import type { Solution } from '#grader/run/plan/solution';
-import type { GradeResults, TestResult } from '#grader/run/results';
+import type { TestResult } from '#grader/run/results';
 import type { Slip } from '#grader/slips/slip';
 import { UsageError } from '#grader/usage-error';
 import type { PartFolders } from '#grader/worker/task';
@@ -51,15 +50,16 @@ interface Problem {
 
 /**
  * Prints one line per problem, for the problem matchers of `.vscode/tasks.json`. Type errors keep the compiler's
- * format. Slips and the first failure have the format `FILE:LINE: error: MESSAGE`.
+ * format. Slips and the failure have the format `FILE:LINE: error: MESSAGE`.
+ *
+ * @param first the failure that is shown first
  */
 export function printProblems(
-  results: GradeResults,
+  first: TestResult | undefined,
   folders: PartFolders,
   sources: ProblemSources,
   course: Course,
 ): string {
-  const first = reasonsOf(failedTests(results), course)[0]?.[0];
   const problems: readonly Problem[] = [
     ...(sources.slips ?? []).map((slip) => ({ ...slip, severity: 'warning' as const })),
     ...(first === undefined ? [] : problemOf(first, sources.explanations.get(first.id), folders, course.help)),

@@ -1,34 +1,25 @@
 import { select } from '#grader/run/plan/plan';
-import type { Graded } from '#cli/grade/grading';
 
-import { CourseWalk, type Task, tasksOfCourse } from './course-walk';
+import { CourseWalk } from './course-walk';
+import { type Task, tasksOfCourse } from './tasks';
 
 const { parts, tests } = select({ parts: ['lab1', 'lab2aa', 'lab2ab'] });
 const tasks = tasksOfCourse(parts, tests);
 const [first, second] = tasks as [Task, Task];
 const [elections, replication] = ['lab2aa', 'lab2ab'].map((name) => tasks.find(({ part }) => part.name === name)!);
 
-/** A student whose tasks in `failing` fail. `save` returns the position, and what was run to find it. */
+/** A student whose tasks in `failing` fail. `save` returns the position, and the tasks that were graded to find it. */
 function student(...failing: Task[]) {
   const code = { failing, lab1: 'first version' };
-  let runs: string[] = [];
-  const walk = new CourseWalk(tasks, {
-    async grade(task) {
-      runs.push(task.title);
-      const failed = code.failing.includes(task) ? [{ failure: {} }] : [];
-      return { results: { parts: [{ tests: failed }] } } as unknown as Graded;
-    },
-    async findNext(searched) {
-      runs.push(searched.map(({ name }) => name).join());
-      return code.failing.find(({ part }) => searched.includes(part))?.tests[0]!.test.id;
-    },
-    fingerprints: () => new Map(parts.map((part) => [part, code.lab1])),
-  });
+  const walk = new CourseWalk(tasks);
   return async (changes: Partial<typeof code> = {}) => {
     Object.assign(code, changes);
-    runs = [];
-    const { failing: now, completed } = await walk.advance(new AbortController().signal);
-    return { task: now?.task, completed, runs };
+    const runs: Task[] = [];
+    const position = await walk.advance({
+      fails: async (task) => runs.push(task) > 0 && code.failing.includes(task),
+      fingerprint: () => code.lab1,
+    });
+    return { ...position, runs };
   };
 }
 
@@ -40,7 +31,7 @@ test('each test is in one task, which has the heading of the lesson', () => {
 test('while a task fails, a save runs only its tests', async () => {
   const save = student(second, elections!);
   await save();
-  expect(await save()).toEqual({ task: second, completed: undefined, runs: [second.title] });
+  expect(await save()).toEqual({ task: second, completed: undefined, runs: [second] });
 });
 
 test('a task that passes leads to the next task, the next part, and the end', async () => {
@@ -54,6 +45,6 @@ test('a task that passes leads to the next task, the next part, and the end', as
 test('an earlier part is graded again only if its code has changed', async () => {
   const save = student(elections!, replication!);
   await save();
-  expect((await save({ failing: [replication!] })).runs).toContain('lab2aa,lab2ab');
+  expect((await save({ failing: [replication!] })).runs).not.toContain(first);
   expect(await save({ failing: [first], lab1: 'second version' })).toMatchObject({ task: first });
 });

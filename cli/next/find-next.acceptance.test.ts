@@ -3,7 +3,7 @@ import { EDITION } from '#grader/catalogue/course';
 import { RememberedResults } from '#grader/remembered/remembered-results';
 import { select } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
-import { inDelete } from '#grader/run/testing/broken-solution';
+import { breakReference, inDelete } from '#grader/run/testing/broken-solution';
 
 import { findNext } from './find-next';
 
@@ -31,4 +31,18 @@ test('a remembered failure that was not shrunk runs again, once', async () => {
   const [second, again] = [await next(others), await next(others)];
   expect([first, second, again].map((result) => result!.failure!.unshrunk)).toEqual([undefined, undefined, undefined]);
   expect(grades).toBe(2);
+});
+
+test('if a scripted test fails, no simulation of its task runs, and the failure has what the code printed', async () => {
+  const solution = breakReference({
+    'raw-api.ts': (text) =>
+      text.replace(/function rawPut.*\n/, "$&console.log(request.key); throw new Error('mine');\n"),
+  });
+  const save = jest.spyOn(RememberedResults.prototype, 'save').mockImplementation(() => undefined);
+  jest.spyOn(RememberedResults.prototype, 'of').mockReturnValue(undefined);
+  const { parts, tests } = select({ parts: ['lab1'], test: ['acknowledged-survives-crash', 'put-then-get'] });
+  const options = { course: EDITION, tests, workers: 1, grading: () => undefined };
+  const first = await findNext({ name: 'labs', folder: solution.folder }, parts, options).finally(solution.discard);
+  expect(save.mock.lastCall![1].map(({ id }) => id)).toEqual(['lab1/put-then-get']);
+  expect(first!.failure!.printed).toEqual([expect.stringMatching(/^".*"$/)]);
 });

@@ -1,57 +1,48 @@
 /** `next --watch`: connects the saves, the grades, the screen and the keys. */
-import { dirname, join } from 'node:path';
 import { type Key as Keypress, emitKeypressEvents } from 'node:readline';
 
-import type { CoursePart } from '#grader/catalogue/course-part';
-import { failedTests, reasonsOf } from '#grader/output/failure-reasons';
-import { canRedraw, styleFor } from '#grader/output/terminal';
-import { partState } from '#grader/remembered/files-state';
-import type { GradedCode } from '#grader/run/explain/replay-command';
-import { PROJECT_ROOT } from '#grader/root';
-import { makePool } from '#grader/run/make-pool';
-import { foldersUpTo } from '#grader/run/plan/folders-up-to';
-import type { PlannedTest, TestTexts } from '#grader/run/plan/plan';
+import { styleFor } from '#grader/output/terminal';
+import type { TestTexts } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
+import type { TestResult } from '#grader/run/results';
+import { WarmPool } from '#grader/run/warm-pool';
 import { visibleText } from '#kit/visible-text';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
-import { Grading } from '#cli/grade/grading';
-import { guidedStubs, stubTexts } from '#cli/pack/stub-texts';
+import { printProblems } from '#cli/grade/problems';
 import { print } from '#cli/print';
 import { hideProgress } from '#cli/progress/progress';
-import { chooseGuidance } from '#cli/project/guidance';
-import { SolutionWatch, clearScreen, explain, waitingFor } from '#cli/watch-solution';
+import { SolutionWatch, explain, waitingFor } from '#cli/watch-solution';
 
-import { CourseWalk, type Position, type Task, type TaskGrader, tasksOfCourse } from './course-walk';
-import type * as DeletedStubFile from './deleted-stub';
-import { findNext } from './find-next';
-import { REPORTS, openDebugger, openLesson, openReport } from './open-help';
+import { CourseWalk } from './course-walk';
+import { openDebugger, openLesson, openReport } from './open-help';
 import { type NextTest, describeTest, printAllPass, printMatchingPass } from './print-next';
 import { ShownHints } from './shown-hints';
-import { KEYS, type Key, type Screen, printKeys, printScreen, whyUnavailable } from './watch-screen';
+import { type Task, tasksOfCourse } from './tasks';
+import { WatchOutput } from './watch-output';
+import { type Failing, type RoundListener, WatchRound, type WatchedCourse } from './watch-round';
+import { KEYS, type Key, type PrintedScreen, type Screen, printScreen, whyUnavailable } from './watch-screen';
 
-export interface WatchedCourse extends GradedCode {
-  /** The parts to work on, without the assumed ones. */
-  readonly parts: readonly CoursePart[];
-  readonly tests: readonly PlannedTest[];
+export interface WatchOptions {
   /** The value of `--test`. */
   readonly text: TestTexts | undefined;
   readonly workers: number | undefined;
-  /** The value of `--course`. */
-  readonly courseFile: string | undefined;
   /** A text about the own labs of the course, for a student who has named no part. */
   readonly ownLabs: string;
+  /** Whether to print the places that an editor underlines. */
+  readonly printsProblems: boolean;
 }
 
 /** Runs until the user quits. */
-export function watchCourse(watched: WatchedCourse): Promise<ExitCode> {
+export function watchCourse(watched: WatchedCourse, options: WatchOptions): Promise<ExitCode> {
   // Refuse a wrong `--assume` or `--solution` at once, as without `--watch`.
   foldersFor(watched.solution, watched.parts, watched.assumed);
-  return new CourseWatch(watched).run();
+  const pool = new WarmPool(options.workers);
+  return new CourseWatch(watched, options, pool).run().finally(() => pool.close());
 }
 
-class CourseWatch {
+class CourseWatch implements RoundListener {
+  private readonly output = new WatchOutput();
   private readonly hasKeys = process.stdin.isTTY && process.stdout.isTTY;
-  private readonly tasks: readonly Task[];
   private readonly walk: CourseWalk;
   private readonly watch: SolutionWatch;
   /** Ends the processes that write pages. */
@@ -59,24 +50,24 @@ class CourseWatch {
   /** The keys whose pages are being written. */
   private readonly opening = new Set<Key>();
   private screen: Screen = {};
-  /** While tests run, their progress has the terminal. */
-  private isGrading = true;
+  private isIdle = false;
   private code: ExitCode = EXIT.pass;
 
-  constructor(private readonly watched: WatchedCourse) {
-    this.tasks = tasksOfCourse(watched.parts, watched.tests, watched.course);
-    this.walk = new CourseWalk(
-      this.tasks,
-      taskGrader(watched, (activity) => this.announce(activity)),
-    );
-    this.watch = new SolutionWatch(watched.solution.folder, (text) => this.show({ text }));
+  constructor(
+    private readonly watched: WatchedCourse,
+    private readonly options: WatchOptions,
+    private readonly pool: WarmPool,
+  ) {
+    this.walk = new CourseWalk(tasksOfCourse(watched.parts, watched.tests, watched.course));
+    this.watch = new SolutionWatch(watched.solution.folder, (text) => this.showProblem(text));
   }
 
   async run(): Promise<ExitCode> {
     const { stdin, stdout } = process;
     const interrupt = (): void => this.quit(EXIT.interrupted);
     process.on('SIGINT', interrupt).on('SIGTERM', interrupt).on('SIGHUP', interrupt);
-    if (canRedraw(stdout)) stdout.on('resize', () => this.draw());
+    hideProgress();
+    if (this.output.redraws) stdout.on('resize', () => this.redraw());
     if (this.hasKeys) {
       emitKeypressEvents(stdin);
       stdin.setRawMode(true).on('keypress', (_, key: Keypress) => this.press(key));
@@ -88,6 +79,7 @@ class CourseWatch {
       return this.code;
     } finally {
       this.ended.abort();
+      this.output.leave();
       if (this.hasKeys) stdin.setRawMode(false).pause();
     }
   }
@@ -98,60 +90,110 @@ class CourseWatch {
   }
 
   private async grade(signal: AbortSignal): Promise<void> {
-    this.isGrading = true;
-    const screen = this.screenAt(await this.walk.advance(signal));
-    const deleted = await deletedStubOf(screen, this.watched);
-    if (!signal.aborted) this.show({ ...screen, deleted });
-  }
-
-  private show(screen: Screen): void {
-    [this.screen, this.isGrading] = [screen, false];
-    hideProgress();
+    this.isIdle = false;
+    if (!this.output.redraws) this.output.invalidate();
+    await new WatchRound(this.watched, this.pool.nextRound(), this, signal).run(this.walk);
+    if (signal.aborted) return;
+    this.isIdle = true;
     this.draw();
   }
 
-  private screenAt(position: Position): Screen {
-    const { course, parts, text, ownLabs } = this.watched;
-    const { columns } = styleFor(process.stdout);
-    if (position.failing === undefined) {
-      const options = { parts: course.parts, code: this.watched, columns };
-      return {
-        ...position,
-        text: text === undefined ? printAllPass(parts, options) + ownLabs : printMatchingPass(text),
-      };
-    }
-    const { results, explanations } = position.failing.graded;
-    const test = reasonsOf(failedTests(results), course)[0]![0]!;
-    const next = describeTest(test, this.watched, columns, explanations.get(test.id));
-    // A hint stays on the screen while the student works on the failure that it is about.
-    const { next: before, hint } = this.screen;
-    const isSame = hint !== undefined && before!.hints[hint - 1] === next.hints[hint - 1];
-    // Only the first screen names the own labs, because a screen has few lines.
-    const note = before === undefined && ownLabs !== '' ? ownLabs.trim() : undefined;
-    return { ...position, next, hint: isSame ? hint : undefined, note };
+  running({ title }: Task): void {
+    const activity = `Grading ${title}`;
+    if (!this.output.redraws && activity !== this.screen.activity) print(`${activity} …`);
+    this.draw({ activity, isPreview: false, page: undefined, note: undefined });
   }
 
-  private announce(activity: string): void {
-    hideProgress();
-    clearScreen();
-    print(`${activity} …`);
-    if (this.hasKeys) process.stdout.write(`${printKeys(['r', 'q'], styleFor(process.stdout)).join('\n')}\n`);
+  /** The mark of a corrected mistake goes at once, although the simulations of the task may run much longer. */
+  finished({ id, verdict }: TestResult): void {
+    if (verdict === 'pass' && id === this.screen.failing?.test.id) this.underline(undefined);
+  }
+
+  preview(failing: Failing): void {
+    if (!this.output.redraws) return;
+    this.screen = { ...this.about(failing), isPreview: true };
+    this.underline(failing);
+    this.draw();
+  }
+
+  show(failing: Failing | undefined, completed: Task | undefined): void {
+    // An editor may save while the student types, and marks syntax errors itself. Without keys, nothing may be hidden.
+    const isTyping = this.hasKeys && this.output.redraws && failing?.test.failure!.cause?.kind === 'syntax error';
+    this.underline(failing);
+    if (isTyping) return this.draw({ syntaxError: failing, activity: undefined });
+    const { ownLabs } = this.options;
+    // Only the first screen names the own labs, because a screen has few lines.
+    const note = this.screen.next === undefined && ownLabs !== '' ? ownLabs.trim() : undefined;
+    this.screen = {
+      completed,
+      ...(failing === undefined ? { text: this.allPass() } : { ...this.about(failing), note }),
+    };
+    this.draw();
+  }
+
+  add(failing: Failing): void {
+    this.underline(failing);
+    this.draw(this.about(failing));
+  }
+
+  private showProblem(text: string): void {
+    [this.screen, this.isIdle] = [{ text }, true];
+    this.underline(undefined);
+    this.draw();
+  }
+
+  private allPass(): string {
+    const { course, parts } = this.watched;
+    const { text, ownLabs } = this.options;
+    const options = { parts: course.parts, code: this.watched, columns: styleFor(process.stdout).columns };
+    return text === undefined ? printAllPass(parts, options) + ownLabs : printMatchingPass(text);
+  }
+
+  private about(failing: Failing): Screen {
+    const { failing: shown, next: before, hint } = this.screen;
+    if (failing.test === shown?.test) return { failing };
+    const next = describeTest(failing.test, this.watched, styleFor(process.stdout).columns, failing.explanation);
+    // A hint stays on the screen while the student works on the failure that it is about.
+    const isSame = hint !== undefined && before!.hints[hint - 1] === next.hints[hint - 1];
+    return { failing, next, hint: isSame ? hint : undefined };
+  }
+
+  /** The editor marks type errors itself. */
+  private underline(failing: Failing | undefined): void {
+    if (!this.options.printsProblems) return;
+    if (failing === undefined) this.output.underline('');
+    else {
+      const { course, solution, assumed } = this.watched;
+      const { task, test, explanation, slips } = failing;
+      const explanations = new Map(explanation === undefined ? [] : [[test.id, explanation]]);
+      const folders = foldersFor(solution, [task.part], assumed);
+      this.output.underline(printProblems(test, folders, { typeErrors: [], slips, explanations }, course));
+    }
+    if (this.output.redraws) this.draw();
+  }
+
+  private redraw(): void {
+    this.output.invalidate();
+    this.draw();
   }
 
   private draw(changes: Screen = {}): void {
     this.screen = { ...this.screen, ...changes };
-    if (this.isGrading || this.ended.signal.aborted) return;
+    // A log has the old result already.
+    const isRepetition = !this.output.redraws && this.screen.activity !== undefined;
+    if (!this.ended.signal.aborted && !isRepetition) this.output.draw(this.print(), this.isIdle);
+  }
+
+  private print(): PrintedScreen {
     const { stdout } = process;
-    const withoutKeys = this.hasKeys ? undefined : visibleText(waitingFor(this.watched.solution.folder));
-    clearScreen();
-    stdout.write(
-      printScreen(this.screen, this.tasks, {
-        ...this.watched,
-        ...styleFor(stdout),
-        rows: stdout.rows || Infinity,
-        withoutKeys,
-      }),
-    );
+    const style = styleFor(stdout);
+    return printScreen(this.screen, this.walk.tasks, {
+      ...this.watched,
+      ...style,
+      rows: (this.output.redraws && stdout.rows) || Infinity,
+      width: stdout.columns || style.columns,
+      withoutKeys: this.hasKeys ? undefined : visibleText(waitingFor(this.watched.solution.folder)),
+    });
   }
 
   private press({ name = '', ctrl = false, meta = false }: Keypress): void {
@@ -161,8 +203,8 @@ class CourseWatch {
     if (name === 'q' || (ctrl && name === 'd')) return this.quit(EXIT.pass);
     if (ctrl || meta || !Object.hasOwn(KEYS, name)) return;
     if (name === 'r') return this.watch.restart();
-    if (this.isGrading) return;
     const key = name as Key;
+    if (key === 'm') return this.showMore();
     const note = whyUnavailable(key, this.screen);
     if (note !== undefined) this.draw({ note });
     else if (key === 'h') this.showHint(this.screen.next!);
@@ -172,7 +214,7 @@ class CourseWatch {
 
   /** Stops the whole process group, as the terminal would: the shell waits for `npx`, and not for this process. */
   private suspend(): void {
-    hideProgress();
+    this.output.leave();
     process.stdin.setRawMode(false);
     process.kill(0, 'SIGTSTP');
     // The system ignores this signal if there is no shell that could resume the job.
@@ -183,12 +225,19 @@ class CourseWatch {
   private resume(): void {
     if (this.ended.signal.aborted) return;
     process.stdin.setRawMode(false).setRawMode(true);
-    this.draw();
+    this.redraw();
+  }
+
+  /** After the last page comes the first screen again. */
+  private showMore(): void {
+    this.screen = { ...this.screen, note: undefined };
+    const page = (this.screen.page ?? 0) + 1;
+    this.draw({ page: page <= this.print().pages ? page : undefined });
   }
 
   private restoreStub(): void {
     try {
-      this.screen.deleted!.restore();
+      this.screen.failing!.deleted!.restore();
       this.watch.restart();
     } catch (error) {
       this.draw({ note: explain(error) });
@@ -201,7 +250,7 @@ class CourseWatch {
     const { hint: before } = this.screen;
     const hint = before === undefined ? Math.min(shown.count || 1, hints.length) : (before % hints.length) + 1;
     shown.save(hint);
-    this.draw({ hint, note: undefined });
+    this.draw({ hint, page: undefined, note: undefined });
   }
 
   private async open(key: Key, next: NextTest): Promise<void> {
@@ -222,51 +271,4 @@ class CourseWatch {
       this.opening.delete(key);
     }
   }
-}
-
-/** Deleted code makes a test crash, or keeps the solution from loading. */
-async function deletedStubOf(
-  { failing, next }: Screen,
-  { course, solution, assumed }: GradedCode,
-): Promise<DeletedStubFile.DeletedStub | undefined> {
-  if (failing === undefined || next!.test.verdict !== 'crash' || next!.stub !== undefined) return undefined;
-  // The stubs of a checkout are made from its reference, which is not possible while that is broken.
-  if (solution.folder === join(PROJECT_ROOT, 'reference')) return undefined;
-  const loaded = Object.entries(foldersFor(solution, [failing.task.part], assumed));
-  const own = Object.fromEntries(loaded.filter(([, folder]) => dirname(folder) === solution.folder));
-  const stubs = await (chooseGuidance(dirname(solution.folder), undefined) === true
-    ? guidedStubs(course)
-    : stubTexts(course));
-  // Loaded lazily, because it imports the compiler.
-  // eslint-disable-next-line @typescript-eslint/no-require-imports
-  const { findDeletedStub } = require('./deleted-stub') as typeof DeletedStubFile;
-  return findDeletedStub(stubs, own, next!.test.failure!.cause);
-}
-
-/** Grades with the code of `grade` and `next`. */
-function taskGrader(watched: WatchedCourse, announce: (activity: string) => void): TaskGrader {
-  const { course, solution, assumed, workers } = watched;
-  return {
-    grade({ part, title, tests }, signal) {
-      announce(`Grading ${title}`);
-      const flags = { solution: solution.name, course: watched.courseFile, report: REPORTS, typeCheck: true };
-      const pool = makePool(workers);
-      const grading = new Grading({ course, parts: [part], assumed, tests }, solution, flags, pool);
-      return grading.run(signal).finally(() => pool.close());
-    },
-    async findNext(parts, signal) {
-      announce('Looking for your next task');
-      return (await findNext(solution, parts, { ...watched, signal, grading: () => undefined }))?.id;
-    },
-    fingerprints() {
-      const folders = foldersFor(solution, watched.parts, assumed);
-      const hashes = new Map(Object.values(folders).map((folder) => [folder, partState(folder)?.hash]));
-      return new Map(
-        watched.parts.map((part) => {
-          const loaded = Object.values(foldersUpTo(part.name, folders, course)).map((folder) => hashes.get(folder));
-          return [part, loaded.includes(undefined) ? undefined : loaded.join()];
-        }),
-      );
-    },
-  };
 }

@@ -1,43 +1,104 @@
 import { EDITION } from '#grader/catalogue/course';
-import type { TestFailure } from '#grader/run/results';
+import { select } from '#grader/run/plan/plan';
+import type { TestFailure, TestResult } from '#grader/run/results';
 
+import { rowsOf } from './fit-lines';
 import type { NextTest } from './print-next';
+import { tasksOfCourse } from './tasks';
 import { type Screen, type ScreenStyle, printScreen } from './watch-screen';
 
 const CODE = { course: EDITION, solution: { name: 'labs', folder: '' }, assumed: new Set<string>() };
+const { parts, tests } = select({ parts: ['lab1'] });
+const tasks = tasksOfCourse(parts, tests);
 
-function failing(failure: Partial<TestFailure>, next: Partial<NextTest> = {}): Screen {
-  const test = { failure: { seed: 1, report: 'reports/a.html', rule: 'durability', ...failure } };
-  return { next: { test, hints: ['Why?', 'Because.\x1b[2J'], ...next } as NextTest };
+const CLAUSE = {
+  text: `rawPut did not pass the requested operation to the storage${', and more'.repeat(12)}`,
+  function: 'rawPut',
+  file: 'labs/lab1/raw-api.ts',
+  line: 50,
+  hint: 'Which key?',
+  given: 'It got a key. '.repeat(12),
+  values: [
+    { label: 'cf', expected: 'same', yours: 'same' },
+    { label: 'key', before: 'old', expected: `${'k'.repeat(100)}RIGHT`, yours: `${'k'.repeat(100)}WRONG` },
+  ],
+};
+
+function failing(changes: Partial<TestFailure> = {}, next: Partial<NextTest> = {}): Screen {
+  const common = { seed: 1, report: 'reports/a.html', rule: 'durability', docs: 'docs/lab1.md#durability' };
+  const failure = { ...common, message: 'Expected 1, found 2.', replay: 'npx typekv grade', ...changes };
+  const test = { id: 'lab1/put-then-get', name: 'A title', points: 1, verdict: 'violation', failure } as TestResult;
+  return {
+    failing: { task: tasks[1]!, test, explanation: undefined, results: [test], typeErrors: [], problems: [] },
+    next: { test, hints: ['Why?', 'Because.\x1b[2J'], ...next } as NextTest,
+  };
 }
 
-function print(screen: Screen, style: Partial<ScreenStyle> = {}): string {
-  return printScreen(screen, [], { ...CODE, color: false, columns: 80, rows: 24, ...style }).trim();
+function print(screen: Screen, style: Partial<ScreenStyle> = {}) {
+  const { width = 80, rows = 40 } = style;
+  const printed = printScreen(screen, tasks, { ...CODE, color: false, columns: Math.min(80, width), width, rows });
+  const lines = [...printed.body, ...printed.footer];
+  return { ...printed, text: lines.join('\n'), rows: rowsOf(lines, width) };
 }
 
 test.each([
-  ['a failing run', failing({}), 'h hint   l lesson   o report   d debugger   '],
+  ['a failing run', failing(), 'h hint   l lesson   o report   d debugger   '],
   ['a failure without hints', failing({}, { hints: [] }), 'l lesson   o report   d debugger   '],
   ['a test on real sockets', failing({ seed: null, report: null }), 'h hint   l lesson   '],
-  ['a syntax error', failing({ rule: 'does not load' }), 'h hint   l lesson   '],
-  ['a stub', failing({}, { stub: { name: 'rawGet', file: 'raw-api.ts', line: 1 } }), 'h hint   l lesson   '],
+  ['code that does not load', failing({ rule: 'does not load' }), 'h hint   l lesson   '],
   ['the end of the course', {}, ''],
 ])('for %s, only the keys that work are listed', (_, screen, keys) => {
-  expect(print(screen)).toBe(`${keys}r run again   q quit`);
+  expect(print(screen).footer.at(-1)).toBe(`${keys}r run again   q quit`);
 });
 
 test('a narrow terminal breaks the list between two keys', () => {
-  expect(print(failing({}), { columns: 40 })).toBe('h hint   l lesson   o report\nd debugger   r run again   q quit');
-});
-
-test('a text that is longer than the terminal says that its beginning is above', () => {
-  const text = 'line\n'.repeat(30);
-  expect(print({ text })).toMatch(/\nScroll up to see the beginning\.\nr run again {3}q quit$/);
-  expect(print({ text }, { rows: 40 })).not.toContain('Scroll');
+  const keys = print(failing(), { width: 40 }).footer.slice(-2);
+  expect(keys).toEqual(['h hint   l lesson   o report', 'd debugger   r run again   q quit']);
 });
 
 test('a hint cannot control the terminal', () => {
-  const screen = print({ ...failing({}), hint: 2 });
-  expect(screen).toContain('Hint 2 of 2:\n  Because.');
-  expect(screen).not.toContain('\x1b');
+  const { text } = print({ ...failing(), hint: 2 });
+  expect(text).toContain('Hint 2 of 2:\n  Because.');
+  expect(text).not.toContain('\x1b');
+});
+
+const SIZES = [10, 11, 12, 16, 24, 30].flatMap((rows) => [60, 80, 120, 200].map((width) => ({ rows, width })));
+
+test.each(SIZES)('a terminal of $rows rows and $width columns shows the verdict, the place and the values', (size) => {
+  const screen = failing({ clause: CLAUSE, printed: ['first', '界'.repeat(70), 'last'] });
+  const slips = [{ file: 'labs/lab1/raw-api.ts', line: 3, message: 'A slip. '.repeat(30), anchor: 'bytes' }];
+  const crowded = { ...screen, failing: { ...screen.failing!, slips }, completed: tasks[0], hint: 1 };
+  for (const each of [screen, crowded, { ...crowded, activity: 'Grading' }, { ...crowded, note: 'Opening …' }]) {
+    const { text, rows } = print(each, size);
+    expect(rows).toBeLessThanOrEqual(size.rows);
+    expect(text).toMatch(/FAILED {2}lab1\/put-then-get[^]*RIGHT[^]*WRONG/);
+    expect(text).toContain('labs/lab1/raw-api.ts:50');
+  }
+  expect(print(screen, size).text).toMatch(/last$/m);
+});
+
+test('the pages of the key m fit, and have each line of the whole failure', () => {
+  const screen = failing({ clause: CLAUSE, printed: ['first', 'last'] });
+  const { pages } = print(screen, { rows: 10 });
+  const shown = Array.from({ length: pages }, (_, i) => print({ ...screen, page: i + 1 }, { rows: 10 }));
+  expect(Math.max(...shown.map(({ rows }) => rows))).toBe(10);
+  expect(shown.flatMap(({ body }) => body)).toEqual(expect.arrayContaining(print(screen).body.filter(Boolean)));
+});
+
+test('a text that is longer than the terminal keeps its beginning, and offers the rest', () => {
+  const { body, footer } = print({ text: `first\n${'line\n'.repeat(30)}` }, { rows: 10 });
+  expect([body[0], body.length, footer]).toEqual(['first', 9, ['m more   r run again   q quit']]);
+});
+
+test.each([10, 40])('in %d rows, a save and a syntax error keep the last result, and change one line', (rows) => {
+  const screen = failing({ clause: CLAUSE });
+  const syntaxError = failing({ cause: { kind: 'syntax error', name: 'labs/a.ts:3' } }).failing;
+  const { body } = print(screen, { rows });
+  expect([
+    print({ ...screen, activity: 'Grading' }, { rows }),
+    print({ ...screen, syntaxError }, { rows }),
+  ]).toMatchObject([
+    { body, footer: expect.arrayContaining(['Old result. Grading …']) as unknown },
+    { body, footer: expect.arrayContaining(['Old result. labs/a.ts:3 does not compile yet.']) as unknown },
+  ]);
 });

@@ -1,24 +1,27 @@
-/** The text that `next --watch` shows after a grade. */
+/** The text that `next --watch` shows. It never has more rows than the terminal. */
 import { stripVTControlCharacters } from 'node:util';
 
 import { createColors } from 'picocolors';
 
-import { failedTests } from '#grader/output/failure-reasons';
+import { reasonsOf } from '#grader/output/failure-reasons';
 import type { GradedCode } from '#grader/run/explain/replay-command';
-import type { FailureStyle } from '#grader/output/print-failure';
-import { printReasons } from '#grader/output/print-reasons';
+import { type FailureStyle, printFailure } from '#grader/output/print-failure';
+import { describeOthers } from '#grader/output/print-reasons';
 import { printFindings } from '#grader/output/print-results';
 import type { TextStyle } from '#grader/output/terminal';
-import { wrap } from '#harness/report/text/wrap';
+import { wrap, wrapCell } from '#harness/report/text/wrap';
 import { quantity } from '#kit/quantity';
 import { visibleText, visibleTexts } from '#kit/visible-text';
 
-import type { Position, Task } from './course-walk';
-import type { DeletedStub } from './deleted-stub';
+import { type Block, fitBlocks, growing, pagesOf, rowsOf } from './fit-lines';
 import { hintLines } from './print-hint';
 import { type NextTest, printAssignment } from './print-next';
+import { RANK, shortFailure, verdictLines } from './short-failure';
+import type { Task } from './tasks';
+import type { Failing } from './watch-round';
 
 export const KEYS = {
+  m: 'more',
   h: 'hint',
   l: 'lesson',
   o: 'report',
@@ -30,96 +33,202 @@ export const KEYS = {
 
 export type Key = keyof typeof KEYS;
 
-export interface Screen extends Partial<Position> {
-  /** The failure that the keys are about. */
+export interface Screen {
+  /** The task to work on, and its failure. */
+  readonly failing?: Failing | undefined;
+  /** The help for that failure. */
   readonly next?: NextTest | undefined;
-  /** The deleted code that may explain the failure. */
-  readonly deleted?: DeletedStub | undefined;
+  /** The task that the last save has completed. */
+  readonly completed?: Task | undefined;
   /** Is shown if no task fails: the end of the course, or why nothing could be graded. */
   readonly text?: string;
+  /** What runs since the last save. The rest of the screen is then old. */
+  readonly activity?: string | undefined;
+  /** The failure of the last save, if a file does not compile. The rest of the screen is then old. */
+  readonly syntaxError?: Failing | undefined;
+  /** Whether a more basic failure may still replace this one. */
+  readonly isPreview?: boolean;
   /** The 1-based number of the hint that is shown. */
   readonly hint?: number | undefined;
+  /** The 1-based page of the whole text that is shown. Default: as much as fits on one screen. */
+  readonly page?: number | undefined;
   /** The answer to the last key. */
   readonly note?: string | undefined;
 }
 
 export interface ScreenStyle extends TextStyle, GradedCode {
-  /** The height of the terminal; `Infinity` if the output does not scroll out of view. */
+  /** The size of the terminal. `columns` is less than `width` if the terminal is wider than text should be. */
   readonly rows: number;
+  readonly width: number;
   /** The last line, if keys cannot be read. */
   readonly withoutKeys?: string | undefined;
 }
 
+type Style = ScreenStyle & FailureStyle;
+
+export interface PrintedScreen {
+  readonly body: readonly string[];
+  /** The progress and the keys. */
+  readonly footer: readonly string[];
+  /** The number of pages that the key `m` shows; 0 if the screen has everything. */
+  readonly pages: number;
+}
+
 /** Why a key does nothing on this screen; `undefined` if it works. */
-export function whyUnavailable(key: Key, { next, deleted }: Screen): string | undefined {
+export function whyUnavailable(key: Exclude<Key, 'm'>, { next, failing, isPreview }: Screen): string | undefined {
   if (key === 'r' || key === 'q') return undefined;
-  if (key === 's') return deleted === undefined ? 'No file or function of this task is missing.' : undefined;
+  if (key === 's') return failing?.deleted === undefined ? 'No file or function of this task is missing.' : undefined;
   if (next === undefined) return `There is no ${KEYS[key]} to show, because no failure is shown.`;
   const { report, seed, rule } = next.test.failure!;
   if (key === 'l') return undefined;
   if (key === 'h') return next.hints.length > 0 ? undefined : 'The lesson has no hint about this failure.';
   if (next.stub !== undefined) return `Write ${next.stub.name} first: the test stops when it calls this stub.`;
   if (rule === 'does not load') return 'Correct the error above first: your code has not run.';
+  if (key === 'o' && isPreview === true) return 'The report is written when all tests have run.';
   if (key === 'o') return report === null ? 'This failure has no report.' : undefined;
   return seed === null ? 'The debugger cannot show a test on real sockets.' : undefined;
 }
 
-/** The progress and the keys come last, so that they stay in view below a long failure. */
-export function printScreen(screen: Screen, tasks: readonly Task[], style: ScreenStyle): string {
-  const { columns, rows, withoutKeys } = style;
-  const colors = createColors(style.color);
-  const { completed, next, deleted, hint, note } = screen;
-  const offer = `To restore the stub, ${withoutKeys === undefined ? '' : 'run this in a terminal, and '}press s.`;
-  const keys = (Object.keys(KEYS) as Key[]).filter((key) => whyUnavailable(key, screen) === undefined);
-  const below = [
-    ...(hint === undefined ? [] : [...hintLines(visibleTexts(next!.hints), hint, columns), '']),
-    ...(deleted === undefined ? [] : [...wrap(visibleText(`${deleted.message} ${offer}`), columns), '']),
-    ...(note === undefined ? [] : [visibleText(note), '']),
-    ...(completed === undefined ? [] : wrap(`Done: ${completed.title}`, columns).map(colors.green)),
-    ...printProgress(screen, tasks, columns),
-    ...(withoutKeys === undefined ? printKeys(keys, style) : [withoutKeys]),
-  ];
-  const above = printBody(screen, rows - 1 - below.length, { ...style, colors });
-  const height = stripVTControlCharacters([...above, ...below].join('\n')).split('\n').length;
-  const scroll = height < rows ? [] : [colors.dim('Scroll up to see the beginning.')];
-  return [...above, ...scroll, ...below, ''].join('\n');
+export function printScreen(screen: Screen, tasks: readonly Task[], given: ScreenStyle): PrintedScreen {
+  const style = { ...given, colors: createColors(given.color) };
+  const { rows, width } = style;
+  const { syntaxError, page } = screen;
+  const roomy = printFooter(screen, tasks, style, { isRoomy: true, hasMore: syntaxError !== undefined });
+  const complete = printBody(screen, rows - rowsOf(roomy, width), style);
+  const fits = rowsOf([...complete, ...roomy], width) <= rows;
+  if (fits && syntaxError === undefined) return { body: markedIfOld(complete, screen, style), footer: roomy, pages: 0 };
+  const footer = printFooter(screen, tasks, style, { isRoomy: fits, hasMore: true });
+  const room = Math.max(1, rows - rowsOf(footer, width));
+  const pages = printPages(syntaxError === undefined ? screen : { failing: syntaxError }, room, style);
+  const summary = (): string[] => (fits ? complete : fitBlocks(shortBody(screen, style), room, width));
+  const body = page === undefined ? markedIfOld(summary(), screen, style) : pages[Math.min(page, pages.length) - 1];
+  return { body: body ?? [], footer, pages: pages.length };
 }
 
-function printBody({ failing, next, text = '' }: Screen, room: number, style: FailureStyle): string[] {
-  if (failing === undefined) return [visibleText(text).trimEnd(), ''];
-  const { graded } = failing;
-  const findings = printFindings(graded, style);
-  const lines = room - findings.length;
+function isOld({ activity, syntaxError }: Screen): boolean {
+  return activity !== undefined || syntaxError !== undefined;
+}
+
+function markedIfOld(lines: string[], screen: Screen, { colors }: Style): string[] {
+  return isOld(screen) ? lines.map((line) => line && colors.dim(stripVTControlCharacters(line))) : lines;
+}
+
+/** Everything but the footer, in `room` lines if possible. */
+function printBody(screen: Screen, room: number, style: Style): string[] {
+  const spaced = (lines: readonly string[]): string[] => (lines.length === 0 ? [] : [...lines, '']);
+  const above = spaced(printDone(screen, style));
+  const below = [...spaced(printDeleted(screen, style)), ...spaced(printHint(screen, style))];
+  return [...above, ...printResult(screen, room - above.length - below.length, style), ...below];
+}
+
+function printResult({ failing, next, text }: Screen, room: number, style: Style): string[] {
+  if (failing === undefined) return text === undefined ? [] : [...visibleText(text).trimEnd().split('\n'), ''];
+  const { course, columns } = style;
+  const findings = printFindings(failing, style);
+  const problems = failing.problems.flatMap((problem) => wrap(visibleText(problem), columns));
+  if (next?.stub !== undefined) return [...findings, ...printAssignment({ ...next, columns }), ...problems];
+  const others = reasonsOf(visibleTexts(failing.results), course).flatMap((tests) =>
+    tests.filter(({ id }) => id !== failing.test.id),
+  );
+  const below = [...(others.length === 0 ? [] : wrap(describeOthers(others, course.help), columns)), ...problems];
+  const left = room - findings.length - below.length - 1;
+  return [...findings, ...printFailure(visibleTexts(failing.test), failing.explanation, left, style), '', ...below];
+}
+
+function printDone({ completed }: Screen, { colors, columns }: Style): string[] {
+  return completed === undefined ? [] : wrap(`Done: ${completed.title}`, columns).map(colors.green);
+}
+
+function printDeleted({ failing }: Screen, { columns, withoutKeys }: Style): string[] {
+  const offer = `To restore the stub, ${withoutKeys === undefined ? '' : 'run this in a terminal, and '}press s.`;
+  return failing?.deleted === undefined ? [] : wrap(visibleText(`${failing.deleted.message} ${offer}`), columns);
+}
+
+function printHint({ hint, next }: Screen, { columns }: Style): string[] {
+  return hint === undefined ? [] : hintLines(visibleTexts(next!.hints), hint, columns);
+}
+
+/** A small terminal is often wide, and longer lines save rows. */
+const SHORT_COLUMNS_MAX = 120;
+
+function shortBody(screen: Screen, given: Style): readonly Block[] {
+  const { failing, next } = screen;
+  const style = { ...given, columns: Math.min(given.width, SHORT_COLUMNS_MAX) };
+  // `growing` needs two columns for its mark.
+  const narrower = { ...style, columns: style.columns - 2 };
+  const text = (): Block => {
+    const lines = printResult({ ...screen, failing: failing && { ...failing, ...NO_FINDINGS } }, Infinity, narrower);
+    return growing(lines.filter(Boolean), (count) => (count === 1 ? RANK.verdict : RANK.details));
+  };
   return [
-    ...findings,
-    ...(next!.stub === undefined
-      ? printReasons(failedTests(visibleTexts(graded.results)), graded.explanations, lines, style)
-      : printAssignment({ ...next!, columns: style.columns })),
-    ...graded.problems.map(visibleText),
+    [{ lines: printDone(screen, style), rank: RANK.done }],
+    ...(failing === undefined || next!.stub !== undefined ? [text()] : shortFailure(failing, narrower)),
+    [{ lines: printDeleted(screen, style), rank: RANK.sentence }],
+    growing(printHint(screen, narrower), () => RANK.sentence),
+  ];
+}
+
+const NO_FINDINGS = { typeErrors: [], slips: [], encodings: [], slipsSkipped: undefined };
+
+/** The whole text. The hint comes first, because the student has just asked for it. */
+function printPages(screen: Screen, room: number, style: Style): string[][] {
+  const { failing, next } = screen;
+  const hint = printHint(screen, style);
+  const lines = [...hint, '', ...printResult(screen, Infinity, style), ...printDeleted(screen, style)];
+  const verdict = failing === undefined || next?.stub !== undefined ? [] : verdictLines(failing, style);
+  return pagesOf(lines, room - rowsOf(verdict, style.width), style.width).map((page) => [...verdict, ...page]);
+}
+
+interface FooterOptions {
+  /** Whether the terminal has room for a bar. */
+  readonly isRoomy: boolean;
+  readonly hasMore: boolean;
+}
+
+function printFooter(screen: Screen, tasks: readonly Task[], style: Style, options: FooterOptions): string[] {
+  const { note } = screen;
+  const keys = (Object.keys(KEYS) as Key[]).filter((key) =>
+    key === 'm' ? options.hasMore : whyUnavailable(key, screen) === undefined,
+  );
+  return [
+    ...(note === undefined ? [] : visibleText(note).split('\n')),
+    ...printStatus(screen, tasks, style, options.isRoomy),
+    ...(style.withoutKeys === undefined ? printKeys(keys, style) : [style.withoutKeys]),
   ];
 }
 
 const BAR_WIDTH = 20;
 
-function printProgress({ failing }: Screen, tasks: readonly Task[], columns: number): string[] {
-  if (failing === undefined) return [];
-  const { task, graded } = failing;
+const ABOUT_PREVIEW = 'The first failure that was found. A simpler one may replace it …';
+
+/** The progress, or why the screen is old. Both have the same number of lines, so that a save moves no text. */
+function printStatus(screen: Screen, tasks: readonly Task[], { colors, width }: Style, isRoomy: boolean): string[] {
+  const { failing, text, activity, syntaxError } = screen;
+  const oneLine = (line: string, room = width): string => wrapCell(line, room, 1).join('');
+  const old = failing === undefined && text === undefined ? '' : 'Old result. ';
+  const place = syntaxError?.test.failure!.cause!.name;
+  const why = activity === undefined ? place && `${place} does not compile yet.` : `${activity} …`;
+  const status = screen.isPreview === true ? oneLine(ABOUT_PREVIEW) : why && oneLine(`${old}${why}`);
+  if (failing === undefined) return status === undefined ? [] : [status];
+  const { task, results } = failing;
   const at = tasks.indexOf(task);
+  const step = `step ${at + 1} of ${tasks.length}`;
+  const passed = results.filter(({ verdict }) => verdict === 'pass').length;
+  const waiting = results.length < task.tests.length ? ' so far' : '';
+  const count = `(passed${waiting}: ${passed} of ${quantity(task.tests.length, 'test')})`;
+  const titled = (rest: string): string => `${oneLine(task.title, width - rest.length - 1)} ${rest}`;
+  if (!isRoomy) return [status ?? titled(`${count}, ${step}`)];
   const bar = '='.repeat(Math.round((at / tasks.length) * BAR_WIDTH)).padEnd(BAR_WIDTH, '-');
-  const passed = task.tests.length - failedTests(graded.results).length;
-  return [
-    ...wrap(`${task.title} (passed: ${passed} of ${quantity(task.tests.length, 'test')})`, columns),
-    `[${bar}] step ${at + 1} of ${tasks.length}`,
-  ];
+  const progress = `[${bar}] ${step}`;
+  return status === undefined ? [titled(count), progress] : [status, colors.dim(progress)];
 }
 
-export function printKeys(keys: readonly Key[], { color, columns }: TextStyle): string[] {
-  const { bold } = createColors(color);
+function printKeys(keys: readonly Key[], { colors, width }: Style): string[] {
   const lines: string[] = [];
   for (const key of keys) {
-    const item = `${bold(key)} ${KEYS[key]}`;
+    const item = `${colors.bold(key)} ${KEYS[key]}`;
     const longer = `${lines.at(-1)}   ${item}`;
-    if (lines.length > 0 && stripVTControlCharacters(longer).length <= columns) lines[lines.length - 1] = longer;
+    if (lines.length > 0 && rowsOf([longer], width) === 1) lines[lines.length - 1] = longer;
     else lines.push(item);
   }
   return lines;

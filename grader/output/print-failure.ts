@@ -8,7 +8,7 @@ import type { TestResult } from '#grader/run/results';
 import { breakCommand } from '#grader/shell-command';
 import { type Action, type FailureFacts, type FailureView, failureView } from '#harness/report/failure-view';
 import { viewParagraphs } from '#harness/report/text/view-lines';
-import { wrap } from '#harness/report/text/wrap';
+import { wrap, wrapCell } from '#harness/report/text/wrap';
 import { STEPS_MAX } from '#harness/story/story';
 import { quantity } from '#kit/quantity';
 
@@ -33,6 +33,9 @@ const LABEL_WIDTH = 8;
 /** A shorter story would not lead from the wrong call to its harm. */
 const STEPS_MIN = 4;
 
+/** The number of lines of the solution's own output that a screen shows. */
+export const PRINTED_LINES = 4;
+
 /** Prints a failure. If it needs more than `room` lines, it loses the context of its story, then its empty lines. */
 export function printFailure(
   test: TestResult,
@@ -42,12 +45,14 @@ export function printFailure(
 ): string[] {
   const rest = test.failure!.report === null ? 'in the results of --json' : 'in the report';
   const facts = failureFacts(test, explanation, style);
+  const printed = printPrinted(test, room === Infinity ? Infinity : PRINTED_LINES, style);
   const print = (view: FailureView): string[] => [
     ...printHeading(test, view, style),
     // The notices belong to the heading.
     ...viewParagraphs(view, { ...style, rest }).flatMap((lines, i) =>
       i === 0 && view.notices.length > 0 ? lines : ['', ...lines],
     ),
+    ...(printed.length === 0 ? [] : ['', ...printed]),
     '',
     ...view.actions.flatMap((action) => printAction(action, style)),
   ];
@@ -60,7 +65,7 @@ export function printFailure(
 }
 
 /** The facts with the hints and the commands. */
-function failureFacts(test: TestResult, explanation: Explanation | undefined, code: GradedCode): FailureFacts {
+export function failureFacts(test: TestResult, explanation: Explanation | undefined, code: GradedCode): FailureFacts {
   const { id, failure } = test;
   const { course } = code;
   // A breakpoint must stop in the run that the story tells, which may be a shrunk one.
@@ -104,6 +109,14 @@ function fitted<Lines extends string[] | string[][]>(
     if (lines.flat().length < best.flat().length) best = lines;
   }
   return best;
+}
+
+/** Prints the last `count` lines that the solution has printed. Unless all are asked for, long lines are cut. */
+export function printPrinted({ failure }: TestResult, count: number, style: Omit<PreviewStyle, 'course'>): string[] {
+  const lines = (failure!.printed ?? [])
+    .slice(-count)
+    .flatMap((line) => wrapCell(line, style.columns - LABEL_WIDTH, count === Infinity ? Infinity : 1));
+  return labelled(style.colors.bold('Printed'.padEnd(LABEL_WIDTH)), lines);
 }
 
 function printHeading({ id, points, failure }: TestResult, view: FailureView, style: PreviewStyle): string[] {

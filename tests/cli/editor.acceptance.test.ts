@@ -28,9 +28,9 @@ interface Launch {
 }
 
 const files = editorFiles(readProjectFile);
-const [task] = (
+const [, task] = (
   files['.vscode/tasks.json'] as {
-    tasks: [{ args: string[]; problemMatcher: [string, { pattern: { regexp: string } }] }];
+    tasks: [unknown, { args: string[]; problemMatcher: [string, { pattern: { regexp: string } }] }];
   }
 ).tasks;
 const [launch, ...otherLaunches] = (files['.vscode/launch.json'] as { configurations: [Launch, ...Launch[]] })

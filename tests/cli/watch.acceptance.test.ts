@@ -11,7 +11,7 @@ import { stripVTControlCharacters } from 'node:util';
 
 import { EXIT } from '#cli/exit-codes';
 import { PROJECT_ROOT } from '#grader/root';
-import { breakReference } from '#grader/run/testing/broken-solution';
+import { breakReference, inDelete } from '#grader/run/testing/broken-solution';
 import { needing } from '#harness/testing/missing-programs';
 
 import { runTypekv, startTypekv, withoutNpm } from './testing/run-typekv';
@@ -51,7 +51,9 @@ needing('script of util-linux (Debian: bsdutils)', hasScript).test(
     const child = spawn('script', ['-qc', command, '/dev/null'], { cwd: solution.folder, env });
     const until = reader(child);
     try {
-      await until(/FAILED[^]*lab1, Task 3: scans \(passed: 0 of 1 test\)\n.* step 2 of 2\nh hint .* d debugger .*\n/);
+      await until(
+        /FAILED[^]*lab1, Task 3: scans \(passed: 0 of 1 test\)\n.* step 2 of 2\nh hint .* d debugger .* q quit/,
+      );
       child.stdin.write('hh');
       await until(/Hint 2 of \d:/);
       child.stdin.write('o');
@@ -63,12 +65,12 @@ needing('script of util-linux (Debian: bsdutils)', hasScript).test(
       writeFileSync(file, `${wrong}\nfor (;;);`);
       await until(/Grading lab1, Task 3/);
       writeFileSync(file, `${wrong}\nconst = ;`);
-      expect(await until(/does not load[^]*step 2 of 2/)).not.toContain('endless loop');
-      child.stdin.write('d');
-      await until(/Correct the error above first/);
+      expect(await until(/Old result\. lab1\/raw-api\.ts:\d+ does not compile yet/)).not.toContain('endless loop');
+      child.stdin.write('m');
+      await until(/does not load[^]*Unexpected token/);
 
       writeFileSync(file, wrong.replace('length <= request', 'length < request'));
-      await until(/All tests that match .* pass\.\n\nDone: lab1, Task 3: scans\nr run again {3}q quit/);
+      await until(/Done: lab1, Task 3: scans\n\nAll tests that match .* pass\.\n\nr run again {3}q quit/);
       child.stdin.write('q');
       await until(/code 0\n[^]* icanon .* echo /);
     } finally {
@@ -127,6 +129,68 @@ test(
   },
   2 * WAIT_MS,
 );
+
+/** The processes that a process has started, and that run a script with this name. */
+function childrenOf(pid: number, script: string): string[] {
+  return spawnSync('pgrep', ['-P', String(pid), '-f', script], { encoding: 'utf8' })
+    .stdout.split('\n')
+    .filter(Boolean);
+}
+
+const hasPgrep = spawnSync('pgrep', ['-V']).status === 0;
+
+needing('pgrep (Debian: procps)', hasPgrep).test.each(['next', 'grade'])(
+  'the workers of %s --watch outlive a save, read the new files, and end with the watch',
+  async (command) => {
+    const shown = /FAILED[^]*?Waiting for a change/;
+    const solution = inDelete("throw new Error('mine');");
+    const file = solution.file('raw-api.ts');
+    const line = readFileSync(file, 'utf8').split('\n').indexOf("throw new Error('mine');") + 1;
+    const options = ['--solution', solution.folder, '--workers', '1'];
+    const child = startTypekv(command, 'lab1', '--watch', '--test', 'lab1/delete', ...options);
+    const until = reader(child);
+    try {
+      expect(await until(shown)).toContain(`raw-api.ts:${line}`);
+      const workers = childrenOf(child.pid!, 'worker.ts');
+      writeFileSync(file, `\n\n\n${readFileSync(file, 'utf8')}`);
+      expect(await until(shown)).toContain(`raw-api.ts:${line + 3}`);
+      expect([workers.length, childrenOf(child.pid!, 'worker.ts')]).toEqual([2, workers]);
+      child.kill('SIGKILL');
+      while (workers.some((pid) => /^[^Z]/.test(spawnSync('ps', ['-o', 'stat=', pid], { encoding: 'utf8' }).stdout)))
+        await sleep(50);
+    } finally {
+      child.kill();
+      solution.discard();
+    }
+  },
+);
+
+test("the editor's background task underlines a mistake after a save, and clears the mark after its correction", async () => {
+  const { tasks } = JSON.parse(readFileSync(join(PROJECT_ROOT, '.vscode', 'tasks.json'), 'utf8')) as {
+    tasks: [{ args: string[]; problemMatcher: { pattern: { regexp: string }; background: Record<string, string> } }];
+  };
+  const [{ args, problemMatcher }] = tasks;
+  const { beginsPattern, endsPattern } = problemMatcher.background;
+  const solution = inDelete("throw new Error('mine');");
+  const file = solution.file('raw-api.ts');
+  const code = readFileSync(file, 'utf8');
+  const child = startTypekv(...args.slice(1), 'lab1', '--test', 'lab1/delete', '--solution', solution.folder);
+  const until = reader(child);
+  const marks = async (): Promise<string[][]> => {
+    const text = await until(new RegExp(`${beginsPattern}[^]*?${endsPattern}`, 'm'));
+    return [...text.matchAll(new RegExp(problemMatcher.pattern.regexp, 'gm'))].map((match) => match.slice(1, 4));
+  };
+  try {
+    const line = code.split('\n').indexOf("throw new Error('mine');") + 1;
+    expect(await marks()).toEqual([[file, String(line), 'error']]);
+    await until(/Waiting for a change/);
+    writeFileSync(file, code.replace("throw new Error('mine');", ''));
+    expect(await marks()).toEqual([]);
+  } finally {
+    child.kill();
+    solution.discard();
+  }
+});
 
 test('--more is refused with --watch', async () => {
   const { status, stderr } = await runTypekv('next', '--watch', '--more');

@@ -18,7 +18,10 @@ export interface ViewStyle {
 const NO_COLORS = { red: String, yellow: String, cyan: String, bold: String, dim: String };
 
 /** Prints the notices, the symptom, and the clause with the marked line. Each paragraph is a list of lines. */
-export function viewParagraphs(view: FailureView, { columns, colors = NO_COLORS, rest }: ViewStyle): string[][] {
+export function viewParagraphs(
+  view: Pointer & Pick<FailureView, 'notices' | 'symptom' | 'isStub'>,
+  { columns, colors = NO_COLORS, rest }: ViewStyle,
+): string[][] {
   const { notices, symptom } = view;
   const style = { columns, colors, rest };
   return [

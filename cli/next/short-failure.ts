@@ -1,0 +1,132 @@
+/** A failure for a terminal that has no room for all of it, such as the panel of an editor. */
+import { type FailureStyle, failureFacts, printPrinted } from '#grader/output/print-failure';
+import { type FailureView, failureView } from '#harness/report/failure-view';
+import { comparisonLines } from '#harness/report/text/comparison-table';
+import { pointerLines, viewParagraphs } from '#harness/report/text/view-lines';
+import { wrap, wrapCell } from '#harness/report/text/wrap';
+import { showPath } from '#harness/workers/loader/show-path';
+import { type Comparison, aroundDifference, differs, firstDifference } from '#harness/story/comparison';
+import { visibleText, visibleTexts } from '#kit/visible-text';
+
+import { type Block, growing } from './fit-lines';
+import type { Failing } from './watch-round';
+
+/** The order in which the parts of a screen get their rows. */
+export const RANK = {
+  verdict: 0,
+  values: 1,
+  /** What went wrong in words, the last printed line, and a hint that the student has asked for. */
+  sentence: 2,
+  moreValues: 3,
+  done: 4,
+  cause: 5,
+  details: 6,
+  context: 7,
+} as const;
+
+export function shortFailure(failing: Failing, style: FailureStyle): readonly Block[] {
+  const { colors, columns } = style;
+  const test = visibleTexts(failing.test);
+  const view = failureView(failureFacts(test, failing.explanation, style));
+  const { clause, line, suspect, notices } = view;
+  const said = clause && wrapCell(clause.claim.replaceAll('`', ''), columns, Infinity).map(colors.bold);
+  const one = (rank: number, lines: readonly string[]): Block => [{ rank, lines }];
+  const hint = view.actions.find(({ label, isCommand }) => label === 'Hint' && !isCommand);
+  return [
+    one(RANK.verdict, verdictLines(failing, style)),
+    one(RANK.context, wrap(view.title, columns).map(colors.bold)),
+    growing(notices.flatMap((notice) => wrap(notice, columns)).map(colors.yellow), () => RANK.cause),
+    symptomBlock(view, style),
+    growing(said ?? [], (count) => (count <= 2 ? RANK.sentence : RANK.details)),
+    one(RANK.details, clause?.given ? indented(clause.given.replaceAll('`', ''), columns) : []),
+    valuesBlock(clause === undefined ? (view.symptom?.comparison ?? []) : clause.comparison, style),
+    markBlock(pointerLines({ line }, style), pointerLines({ suspect }, style)),
+    ...findingBlocks(failing, style),
+    [1, 2, 3, 4].map((count) => ({
+      lines: printPrinted(test, count, style),
+      rank: [RANK.sentence, RANK.moreValues][count - 1] ?? RANK.details,
+    })),
+    one(RANK.context, hint === undefined ? [] : wrap(`Hint: ${hint.text}`, columns)),
+  ];
+}
+
+/** The test that has failed, and the place that an editor underlines. */
+export function verdictLines({ test: given, explanation }: Failing, style: FailureStyle): string[] {
+  const { colors, columns } = style;
+  const test = visibleTexts(given);
+  const { underlined, isStub } = failureView(failureFacts(test, explanation, style));
+  const label = isStub ? colors.yellow(colors.bold('TO DO ')) : colors.red(colors.bold('FAILED'));
+  if (underlined === undefined) return [`${label}  ${test.id}`];
+  const place = `${underlined.isGuess ? 'a guess: ' : ''}${underlined.file}:${underlined.line}`;
+  const fits = `FAILED  ${test.id}  ${place}`.length <= columns;
+  return fits ? [`${label}  ${test.id}  ${colors.cyan(place)}`] : [`${label}  ${test.id}`, colors.cyan(place)];
+}
+
+function indented(text: string, columns: number): string[] {
+  return wrapCell(text, columns - 2, Infinity).map((line) => `  ${line}`);
+}
+
+/** Without a clause, the message has the values. The story that leads to it needs more room. */
+function symptomBlock({ symptom, clause }: FailureView, style: FailureStyle): Block {
+  if (symptom === undefined) return [];
+  const { message, story } = symptom;
+  // A story with a summary tells the violation in its own words, which are shorter.
+  const text = story?.summary === undefined ? message : story.steps.at(-1)!.say;
+  const lines = text.split('\n').flatMap((line) => wrapCell(line, style.columns - 2, Infinity));
+  const [whole = []] = viewParagraphs(
+    { symptom: { ...symptom, comparison: undefined }, notices: [], isStub: false },
+    { ...style, rest: 'in the report' },
+  );
+  const rankOf = (count: number): number => {
+    if (clause !== undefined) return count === 1 ? RANK.details : RANK.context;
+    return count <= 3 ? RANK.sentence : RANK.cause;
+  };
+  return [...growing(lines.map(style.colors.red), rankOf), { lines: whole, rank: RANK.context }];
+}
+
+function valuesBlock(comparison: Comparison, { colors, columns }: FailureStyle): Block {
+  const different = comparison.filter(differs).map(({ before: _, ...value }) => aroundDifference(value));
+  if (different.length === 0) return [];
+  const forms = [
+    { lines: firstValue(different[0]!, columns), rank: RANK.values },
+    { lines: comparisonLines(different, columns).filter((line) => !/^[ ^]*$/.test(line)), rank: RANK.moreValues },
+    { lines: comparisonLines(comparison, columns), rank: RANK.details },
+  ];
+  return forms.map(({ lines, rank }) => ({ lines: lines.map(colors.yellow), rank }));
+}
+
+/** Prints a value in two lines, which contain its first difference. */
+function firstValue(value: Comparison[number], columns: number): string[] {
+  const label = value.label === '' ? '' : `${wrapCell(value.label, columns / 3, 1).join('')}: `;
+  const room = columns - `  expected  ${label}`.length;
+  const isLong = Math.max(value.expected.length, value.yours.length) > room;
+  const from = isLong ? Math.max(0, firstDifference(value) - Math.floor(room / 2)) : 0;
+  const part = (text: string): string => {
+    const rest = from === 0 ? text : `…${text.slice(from)}`;
+    return rest.length > room ? `${rest.slice(0, room - 1)}…` : rest;
+  };
+  return [`  expected  ${label}${part(value.expected)}`, `  yours     ${label}${part(value.yours)}`];
+}
+
+/** The verdict has named the place already, so the marked line is shown only as a whole. */
+function markBlock(line: readonly string[], suspect: readonly string[]): Block {
+  return [
+    { lines: suspect, rank: RANK.cause },
+    { lines: [...line, ...suspect], rank: RANK.details },
+  ];
+}
+
+/** The first slip, type error and unreadable file. Each may be the cause. */
+function findingBlocks({ slips = [], typeErrors, encodings = [] }: Failing, style: FailureStyle): Block[] {
+  const [slip] = slips;
+  const firsts = [
+    slip && `Slip: ${showPath(slip.file)}:${slip.line}: ${slip.message}`,
+    typeErrors[0] && `Type error: ${typeErrors[0]}`,
+    encodings[0],
+  ].flatMap((text) => text ?? []);
+  return firsts.map((text) =>
+    growing(wrap(visibleText(text), style.columns - 2).map(style.colors.yellow), (count) =>
+      count === 1 ? RANK.cause : RANK.details,
+    ),
+  );
+}

@@ -1,0 +1,47 @@
+/** Writes the screens of `next --watch` to a terminal, or to a pipe or a file. */
+import { canRedraw } from '#grader/output/terminal';
+import { CLEAR_SCREEN } from '#cli/watch-solution';
+
+import type { PrintedScreen } from './watch-screen';
+
+/** The lines around a list of problems. The background task in `.vscode/tasks.json` waits for them. */
+const [PROBLEMS_BEGIN, PROBLEMS_END] = ['TypeKV: problems begin', 'TypeKV: problems end'];
+
+export class WatchOutput {
+  readonly redraws = canRedraw(process.stdout);
+  private drawn: string | undefined;
+  private problems: string | undefined;
+
+  /**
+   * Replaces the screen. A log gets only the news: the body whenever it changes, and the footer at the end of a round.
+   * @param isFinal whether nothing runs any more
+   */
+  draw({ body, footer }: PrintedScreen, isFinal: boolean): void {
+    const text = (this.redraws ? [...body, ...footer] : body).join('\n');
+    if (text !== this.drawn) process.stdout.write(this.redraws ? `${CLEAR_SCREEN}${text}` : `${text}\n`);
+    this.drawn = text;
+    if (isFinal && !this.redraws) process.stdout.write(`${footer.join('\n')}\n`);
+  }
+
+  /** Makes the next `draw` write its screen, even if that is the same. */
+  invalidate(): void {
+    this.drawn = undefined;
+  }
+
+  /** Replaces the marks of the editor. The next screen covers these lines, but the editor has read them by then. */
+  underline(problems: string): void {
+    if (problems === this.problems) return;
+    this.problems = problems;
+    const lines = `${PROBLEMS_BEGIN}\n${problems}${PROBLEMS_END}\n`;
+    if (!this.redraws) return void process.stdout.write(lines);
+    // A console of Windows passes a line on only if it is still on the screen, or scrolls out of it.
+    process.stdout.write(`${CLEAR_SCREEN}${lines}${'\n'.repeat(process.stdout.rows ?? 0)}`);
+    this.invalidate();
+  }
+
+  /** Moves the cursor below the screen, for the shell's prompt. */
+  leave(): void {
+    if (this.redraws && this.drawn !== undefined) process.stdout.write('\n');
+    this.invalidate();
+  }
+}

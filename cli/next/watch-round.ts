@@ -1,0 +1,225 @@
+/**
+ * The work of `next --watch` after one save. It shows a failure as soon as that is confirmed. Everything else follows
+ * and only adds to it: the guess, the slips, the type errors and the other tests.
+ */
+import { dirname, join } from 'node:path';
+
+import type { CoursePart } from '#grader/catalogue/course-part';
+import { isFileError } from '#grader/file-error';
+import { guesser } from '#grader/guess/guesser';
+import type { Explanation } from '#grader/output/failure-facts';
+import { OldReports } from '#grader/output/old-reports';
+import type { PrintOptions } from '#grader/output/print-results';
+import { reportSource } from '#grader/output/report-source';
+import { Reports, explanationOf } from '#grader/output/write-report';
+import { partState } from '#grader/remembered/files-state';
+import { PROJECT_ROOT } from '#grader/root';
+import { failedClause, testResult } from '#grader/run/collect';
+import { encodingWarnings } from '#grader/run/encoding-warnings';
+import type { PlannedRun } from '#grader/run/explain/confirm';
+import { EarlierParts } from '#grader/run/explain/earlier-parts';
+import type { GradedCode } from '#grader/run/explain/replay-command';
+import type { GradePool } from '#grader/run/make-pool';
+import { foldersUpTo } from '#grader/run/plan/folders-up-to';
+import type { PlannedTest } from '#grader/run/plan/plan';
+import { foldersFor } from '#grader/run/plan/solution';
+import type { TestResult } from '#grader/run/results';
+import type { TestRun } from '#grader/run/test-run';
+import { startTypeCheck } from '#grader/run/type-check';
+import { Witness } from '#grader/run/witness';
+import { SlipCheck } from '#grader/slips/slip-check';
+import type { PartFolders } from '#grader/worker/task';
+import type { CauseKind } from '#harness/verdict/cause';
+import { LastFailure } from '#cli/grade/last-failure';
+import { guidedStubs, stubTexts } from '#cli/pack/stub-texts';
+import { chooseGuidance } from '#cli/project/guidance';
+
+import type { CourseWalk } from './course-walk';
+import type * as DeletedStubFile from './deleted-stub';
+import { FailureSearch } from './failure-search';
+import { REPORTS } from './open-help';
+import type { Task } from './tasks';
+
+export interface WatchedCourse extends GradedCode {
+  /** The parts to work on, without the assumed ones. */
+  readonly parts: readonly CoursePart[];
+  readonly tests: readonly PlannedTest[];
+  /** The value of `--course`. */
+  readonly courseFile: string | undefined;
+}
+
+/** A task that fails, with all that is known so far. */
+export interface Failing extends Pick<PrintOptions, 'typeErrors' | 'encodings' | 'slips' | 'slipsSkipped'> {
+  readonly task: Task;
+  /** The failure to work on. */
+  readonly test: TestResult;
+  readonly explanation: Explanation | undefined;
+  /** The results of the task's tests that have finished. */
+  readonly results: readonly TestResult[];
+  /** Why the report is missing. */
+  readonly problems: readonly string[];
+  /** The deleted code that may explain the failure. */
+  readonly deleted?: DeletedStubFile.DeletedStub | undefined;
+}
+
+export interface RoundListener {
+  /** Tests of this task are about to run, and no result has been shown yet. */
+  running(task: Task): void;
+  /** A test has a result. */
+  finished(result: TestResult): void;
+  /** A slow test has failed. A more basic failure may replace this one, which has no report. */
+  preview(failing: Failing): void;
+  /**
+   * @param failing `undefined` if all tests pass
+   * @param completed the task that this save has completed
+   */
+  show(failing: Failing | undefined, completed: Task | undefined): void;
+  /** More is known about the failure that was shown. */
+  add(failing: Failing): void;
+}
+
+/** The causes that deleted code can have. Looking for it loads the compiler, which would delay the next save. */
+const MISSED_NAMES: readonly CauseKind[] = ['missing file', 'missing export', 'missing function', 'programming error'];
+
+export class WatchRound {
+  private readonly search: FailureSearch;
+  private failing: Failing | undefined;
+
+  /** @param signal ends the round: its processes stop, it saves nothing more, and `run` may never return */
+  constructor(
+    private readonly watched: WatchedCourse,
+    private readonly pool: GradePool,
+    private readonly listener: RoundListener,
+    private readonly signal: AbortSignal,
+  ) {
+    const { course, solution, parts } = watched;
+    signal.addEventListener('abort', () => pool.close());
+    // Only an instructor, who names the course file, has the solution.
+    const hasWitness = course.commandOptions.length > 0 && solution.name !== 'reference';
+    this.search = new FailureSearch(watched, parts, {
+      takePool: () => pool,
+      usesFailures: false,
+      witness: hasWitness ? new Witness(course, () => pool) : undefined,
+      running: (task) => (this.failing === undefined ? listener.running(task) : undefined),
+      finished: (result) => (this.failing === undefined ? listener.finished(result) : this.add({})),
+      previewed: (task, run) => this.preview(task, run),
+    });
+  }
+
+  async run(walk: CourseWalk): Promise<void> {
+    const { task, completed } = await walk.advance({
+      fails: (each) => this.fails(each),
+      fingerprint: (part) => this.fingerprint(part),
+    });
+    if (task === undefined) return this.listener.show(undefined, completed);
+    const failed = this.search.runOf((await this.search.firstFailure(task))!.id)!;
+    const folders = foldersFor(this.watched.solution, [task.part], this.watched.assumed);
+    const earlierParts = new EarlierParts(this.pool, folders, this.watched, this.search.remembered);
+    // A broken clause is a known mistake. Any other mark misleads if an earlier part fails, so it waits for that answer.
+    if (failedClause(failed.run) === undefined) await earlierParts.blame([failed.run]);
+    this.signal.throwIfAborted();
+    const results = this.search.resultsOf(task.tests);
+    this.failing = { task, results, typeErrors: [], encodings: encodingWarnings(folders), ...this.report(failed) };
+    this.listener.show(this.failing, completed);
+    if (this.failing.test.failure!.cause?.kind === 'syntax error') return;
+    this.search.remember();
+    await Promise.all([
+      this.addGuess(failed, earlierParts),
+      this.addDeletedStub(this.failing, folders),
+      this.addSlips(failed, folders),
+      this.addTypeErrors(task, folders),
+      this.search.complete(task),
+    ]);
+    this.remember(task);
+  }
+
+  private async fails(task: Task): Promise<boolean> {
+    const fails = await this.search.fails(task);
+    this.signal.throwIfAborted();
+    if (!fails) this.remember(task);
+    return fails;
+  }
+
+  private preview(task: Task, run: TestRun): void {
+    if (this.failing !== undefined) return;
+    const test = testResult(run, { code: this.watched, reportOf: () => null });
+    const explanation = explanationOf(reportSource(REPORTS, run, this.watched)!);
+    const results = this.search.resultsOf(task.tests);
+    this.listener.preview({ task, test, explanation, results, typeErrors: [], problems: [] });
+  }
+
+  private fingerprint(part: CoursePart): string | undefined {
+    const { course, solution, assumed } = this.watched;
+    const loaded = Object.values(foldersUpTo(part.name, foldersFor(solution, [part], assumed), course));
+    const hashes = loaded.map((folder) => partState(folder)?.hash);
+    return hashes.includes(undefined) ? undefined : hashes.join();
+  }
+
+  /** Saves the results of a task, and removes what is left of failures that pass now. */
+  private remember(task: Task): void {
+    const { course, solution, assumed } = this.watched;
+    const results = this.search.resultsOf(task.tests);
+    this.search.remember();
+    if (task.tests.every(({ test }) => this.search.runOf(test.id) === undefined)) return;
+    new OldReports(solution, assumed).update(results);
+    new LastFailure(solution, course).forgetIfPassed(results);
+  }
+
+  /** Writes the report of the failure, and leaves the failure for the editor's debugger. */
+  private report({ run }: PlannedRun): Pick<Failing, 'test' | 'explanation' | 'problems'> {
+    const { course, solution, assumed, courseFile } = this.watched;
+    const reports = new Reports(REPORTS, this.watched);
+    reports.write(run);
+    const test = testResult(run, { code: this.watched, reportOf: () => reports.pathOf(run) });
+    new OldReports(solution, assumed).update([test]);
+    new LastFailure(solution, course).save([test], assumed, courseFile);
+    return { test, explanation: reports.explanations.get(test.id), problems: reports.problems };
+  }
+
+  private add(known: Partial<Failing>): void {
+    if (this.signal.aborted) return;
+    const results = this.search.resultsOf(this.failing!.task.tests);
+    this.listener.add((this.failing = { ...this.failing!, ...known, results }));
+  }
+
+  private async addGuess(failed: PlannedRun, earlierParts: EarlierParts): Promise<void> {
+    const blamed = earlierParts.blame([failed.run]);
+    await Promise.all([blamed, guesser(this.pool, this.watched.course)?.([failed], blamed)]);
+    const { guess, earlierTest } = failed.run;
+    const hasNews = guess !== undefined || earlierTest !== this.failing!.test.failure!.earlierTest;
+    if (hasNews && !this.signal.aborted) this.add(this.report(failed));
+  }
+
+  private async addSlips({ run }: PlannedRun, folders: PartFolders): Promise<void> {
+    const check = new SlipCheck(this.watched.solution.folder, folders);
+    this.signal.addEventListener('abort', () => check.cancel());
+    check.testFinished(run);
+    this.add(await check.findings());
+  }
+
+  private async addTypeErrors({ part }: Task, folders: PartFolders): Promise<void> {
+    try {
+      const check = startTypeCheck(folders, [part]);
+      this.signal.addEventListener('abort', () => check.cancel());
+      this.add({ typeErrors: await check.errors() });
+    } catch (error) {
+      // Type errors cost no points, so the watch does not depend on the files of the type check.
+      if (!isFileError(error)) throw error;
+    }
+  }
+
+  private async addDeletedStub({ test: { failure } }: Failing, folders: PartFolders): Promise<void> {
+    const { course, solution } = this.watched;
+    const { cause } = failure!;
+    if (cause?.name === undefined || !MISSED_NAMES.includes(cause.kind)) return;
+    // The stubs of a checkout are made from its reference, which is not possible while that is broken.
+    if (solution.folder === join(PROJECT_ROOT, 'reference')) return;
+    const own = Object.fromEntries(Object.entries(folders).filter(([, folder]) => dirname(folder) === solution.folder));
+    const isGuided = chooseGuidance(dirname(solution.folder), undefined) === true;
+    const stubs = await (isGuided ? guidedStubs(course) : stubTexts(course));
+    // Loaded lazily, because it imports the compiler.
+    // eslint-disable-next-line @typescript-eslint/no-require-imports
+    const { findDeletedStub } = require('./deleted-stub') as typeof DeletedStubFile;
+    this.add({ deleted: findDeletedStub(stubs, own, cause) });
+  }
+}
