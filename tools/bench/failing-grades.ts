@@ -1,6 +1,5 @@
 /** Compares the processor time of grades that fail with that of the reference's grade. It needs Linux. */
 import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
@@ -8,10 +7,11 @@ import { PROJECT_ROOT } from '#grader/root';
 import { injectMutant } from '#grader/zoo/inject-mutant';
 import { type Mutant, findMutants } from '#grader/zoo/mutants';
 import { assert } from '#kit/assert';
-import { decodeText } from '#kit/decode-text';
 import { COURSE_PARTS } from '#kit/parts';
 import { makeTemporaryFolder, removeFolder } from '#server/system/files';
 import { evenSample } from '#tools/zoo/explanations/choose-mutants';
+
+import { TICKS_PER_SECOND, sampleTree } from './process-tree';
 
 export interface FailingGrade {
   /** The id of the mutant. */
@@ -22,20 +22,26 @@ export interface FailingGrade {
 }
 
 /** A mutant, and the part that is graded: that of the test that kills it. */
-interface GradedMutant {
+export interface GradedMutant {
   readonly mutant: Mutant;
   readonly part: string;
 }
 
-/** Chooses mutants of labs 1 to 4 at equal distances. Each lab gets a quarter, however many mutants it has. */
-export function chooseMutants(count: number): readonly GradedMutant[] {
+/**
+ * Chooses mutants of labs 1 to 4. Each lab gets a quarter, however many mutants it has.
+ * @param sample chooses among the mutants of a lab. Default: at equal distances
+ */
+export function chooseMutants(
+  count: number,
+  sample: (mutants: readonly GradedMutant[], size: number) => readonly GradedMutant[] = evenSample,
+): readonly GradedMutant[] {
   const all = findMutants().flatMap((mutant) => {
     const part = COURSE_PARTS.find(({ name }) => mutant.kill?.test.startsWith(`${name}/`));
     return part === undefined ? [] : { mutant, part: part.name };
   });
   const labs = ['lab1', 'lab2', 'lab3', 'lab4'];
   return labs.flatMap((lab, i) =>
-    evenSample(
+    sample(
       all.filter(({ part }) => part.startsWith(lab)),
       Math.floor((count + i) / labs.length),
     ),
@@ -102,26 +108,3 @@ export class FailingGradesBench {
 }
 
 const SAMPLE_MS = 25;
-
-/** The unit of the times in `/proc/PID/stat`. */
-const TICKS_PER_SECOND = 100;
-
-/** Notes the user and system time of a process and of its descendants, by their ids. See `proc_pid_stat(5)`. */
-function sampleTree(pid: number, ticks: Map<number, number>): void {
-  const stat = readOfProcess(pid, 'stat');
-  if (stat === '') return;
-  // The second field is the program's name in parentheses, and can contain spaces. The times are fields 14 and 15.
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  ticks.set(pid, Number(fields[11]) + Number(fields[12]));
-  for (const child of readOfProcess(pid, `task/${pid}/children`).split(' '))
-    if (child !== '') sampleTree(Number(child), ticks);
-}
-
-/** Empty if the process has ended. */
-function readOfProcess(pid: number, file: string): string {
-  try {
-    return decodeText(readFileSync(`/proc/${pid}/${file}`));
-  } catch {
-    return '';
-  }
-}

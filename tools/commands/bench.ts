@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
-import { join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 
 import { type Command, Option } from 'commander';
 
@@ -15,6 +16,7 @@ import { IdleBench } from '#tools/bench/cluster/idle-bench';
 import { OverloadBench } from '#tools/bench/cluster/overload-bench';
 import { type ComparedFigure, comparisonRows, median, ROUNDS } from '#tools/bench/comparison';
 import { type FailingGrade, FailingGradesBench } from '#tools/bench/failing-grades';
+import { type SaveTime, SavesBench } from '#tools/bench/saves';
 import { isInstalled } from '#tools/bench/programs';
 import { BulkBench, type BulkWork, COUNT_AND_SUM, CREATE_INDEX } from '#tools/bench/sql/bulk-bench';
 import { SqlLatencyBench } from '#tools/bench/sql/sql-latency-bench';
@@ -36,13 +38,17 @@ import { TypeKVError } from '#kit/errors';
 interface BenchFlags {
   /** A folder of published histories with known verdicts. */
   readonly histories?: string;
-  /** The number of mutants of `failing`. */
+  /** Another checkout, with which `saves` takes turns. */
+  readonly beside?: string;
+  /** The number of mutants of `failing` and `saves`. */
   readonly mutants?: string;
   readonly only?: string;
   /** The size of the table of `count` and `index`. */
   readonly rows?: string;
   /** The duration of the overwrites of `growth`, and of a window of `overload` or `sysbench`. */
   readonly seconds?: string;
+  /** The seed that draws the mutants of `saves`. */
+  readonly seed?: string;
   /** Whose engine `engines` measures. */
   readonly solution?: string;
 }
@@ -72,9 +78,11 @@ const BENCHMARKS: readonly Benchmark[] = [
   { name: 'linearizability', run: benchHistories },
   { name: 'snapshot-isolation', run: async () => benchSnapshotIsolation() },
   { name: 'failing', run: benchFailingGrades },
+  { name: 'saves', run: benchSaves },
 ];
 
 const FAILING_MUTANTS = 8;
+const SAVED_MUTANTS = 20;
 const GROWTH_SECONDS = 30;
 const OVERLOAD_SECONDS = 5;
 const SYSBENCH_SECONDS = 2;
@@ -92,7 +100,12 @@ export function define(command: Command): Action {
       '--rows <n>',
       `the rows of count (default: ${COUNT_AND_SUM.defaultRows}) or index (default: ${CREATE_INDEX.defaultRows})`,
     )
-    .option('--mutants <n>', `the number of mutants for failing (default: ${FAILING_MUTANTS})`)
+    .option(
+      '--mutants <n>',
+      `the number of mutants for failing (default: ${FAILING_MUTANTS}) or saves (default: ${SAVED_MUTANTS})`,
+    )
+    .option('--seed <n>', 'the seed that draws the mutants of saves (default: 1)')
+    .option('--beside <dir>', 'another installed checkout, with which saves takes turns')
     .addOption(benchedSolutionOption());
   return bench;
 }
@@ -102,7 +115,9 @@ export const optionRules: OptionRules<BenchFlags> = {
   histories: usedBy('linearizability'),
   seconds: usedBy('growth', 'overload', 'sysbench'),
   rows: usedBy('count', 'index'),
-  mutants: usedBy('failing'),
+  mutants: usedBy('failing', 'saves'),
+  seed: usedBy('saves'),
+  beside: usedBy('saves'),
   solution: usedBy('engines'),
 };
 
@@ -124,6 +139,9 @@ async function bench(flags: BenchFlags): Promise<ExitCode> {
   checkNumber(flags, 'seconds');
   checkNumber(flags, 'rows');
   checkNumber(flags, 'mutants');
+  checkNumber(flags, 'seed');
+  if (flags.beside !== undefined && !existsSync(join(flags.beside, 'typekv')))
+    throw new UsageError(`--beside ${flags.beside}: this is not a checkout of TypeKV.`);
   try {
     for (const { name, run } of BENCHMARKS.filter((each) => flags.only === undefined || flags.only === each.name)) {
       showProgress(`Measuring ${name}`);
@@ -136,7 +154,7 @@ async function bench(flags: BenchFlags): Promise<ExitCode> {
   }
 }
 
-function checkNumber(flags: BenchFlags, option: 'seconds' | 'rows' | 'mutants'): void {
+function checkNumber(flags: BenchFlags, option: 'seconds' | 'rows' | 'mutants' | 'seed'): void {
   const value = flags[option];
   if (value !== undefined && !/^[1-9]\d*$/.test(value))
     throw new UsageError(`--${option} must be a whole number from 1 on, not '${value}'.`);
@@ -184,8 +202,8 @@ function timeGrade(words: readonly string[]): Promise<{ firstResult: number; tot
   });
   let firstResult: number | undefined;
   child.stdout.on('data', () => (firstResult ??= seconds()));
-  return new Promise((resolve) =>
-    child.on('close', () => resolve({ firstResult: firstResult ?? seconds(), total: seconds() })),
+  return new Promise((done) =>
+    child.on('close', () => done({ firstResult: firstResult ?? seconds(), total: seconds() })),
   );
 }
 
@@ -207,6 +225,24 @@ async function benchFailingGrades(flags: BenchFlags): Promise<void> {
   const slow = grades.filter((grade) => ratio(grade) > SLOW_RATIO);
   print(`failing: mutants above ${SLOW_RATIO} times`, `${slow.length} of ${grades.length}`);
   for (const grade of slow) printGrade(grade);
+}
+
+/** A mutant whose failure appears later than this after a save is named. */
+const SLOW_SAVE_SECONDS = 3;
+
+async function benchSaves({ beside, mutants, seed = '1' }: BenchFlags): Promise<void> {
+  if (process.platform !== 'linux') return print('saves: from a save to the failure', 'measured only on Linux');
+  const printSeconds = (what: string, seconds: readonly number[]): void =>
+    print(`saves: ${what}`, seconds.map((each) => `${each.toFixed(2)} s`).join(' beside '));
+  const printTime = ({ id, seconds }: SaveTime): void => printSeconds(id, seconds);
+  const saves = new SavesBench([PROJECT_ROOT, ...(beside === undefined ? [] : [resolve(beside)])]);
+  const measured = saves.run(Number(mutants ?? SAVED_MUTANTS), Number(seed), printTime);
+  const times = await unlessInterrupted(measured, () => saves.cleanUp());
+  const medians = times[0]!.seconds.map((_, i) => median(times.map(({ seconds }) => seconds[i]!)));
+  printSeconds('from a save to the failure, median', medians);
+  const slow = times.filter(({ seconds }) => seconds[0]! > SLOW_SAVE_SECONDS);
+  print(`saves: mutants above ${SLOW_SAVE_SECONDS} s`, `${slow.length} of ${times.length}`);
+  slow.forEach(printTime);
 }
 
 const MESSAGES = 300_000;
