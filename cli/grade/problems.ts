@@ -60,8 +60,10 @@ export function printProblems(
   sources: ProblemSources,
   course: Course,
 ): string {
+  // With the symptom first, a mark must not lead the student to the function.
+  const slips = course.help === 'full' ? (sources.slips ?? []) : [];
   const problems: readonly Problem[] = [
-    ...(sources.slips ?? []).map((slip) => ({ ...slip, severity: 'warning' as const })),
+    ...slips.map((slip) => ({ ...slip, severity: 'warning' as const })),
     ...(first === undefined ? [] : problemOf(first, sources.explanations.get(first.id), folders, course.help)),
   ];
   const lines = problems.map(
