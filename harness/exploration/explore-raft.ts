@@ -96,7 +96,7 @@ class RaftSearch {
   constructor({ group, led = false, bounds, onlyPath }: ExploreRaftOptions) {
     this.bounds = bounds;
     this.onlyPath = onlyPath;
-    this.locals = new LocalHistories(group, this.messages);
+    this.locals = new LocalHistories(group, this.messages, onlyPath !== undefined);
     const first = group.members.map((node) => this.locals.first(node));
     const [one, two, three] = led ? this.elected(first) : first;
     this.add([one!.id, two!.id, three!.id], -1);

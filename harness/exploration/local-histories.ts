@@ -44,10 +44,17 @@ const NO_INPUTS = { deliver: 0, campaign: 0, propose: 0, change: 0, heartbeat: 0
  */
 export class LocalHistories {
   private readonly all: LocalState[] = [];
+  /** The runs that have stopped in these states. Empty unless `keepsRuns`. */
+  private readonly runs = new Map<LocalState | undefined, LocalRun>();
 
+  /**
+   * @param keepsRuns whether a node continues with its next input instead of replaying the earlier ones, so that a
+   *   debugger sees each step of a path once. A whole search has too many states for this
+   */
   constructor(
     private readonly group: GroupCode,
     private readonly messages: MessageTable,
+    private readonly keepsRuns = false,
   ) {}
 
   get(id: number): LocalState {
@@ -71,8 +78,8 @@ export class LocalHistories {
   }
 
   private add(node: number, parent: LocalState | undefined, input: Input | undefined): LocalState {
-    const run = new LocalRun(this.group, node, this.messages);
-    for (const earlier of historyOf(parent)) run.take(earlier);
+    const run = this.runs.get(parent) ?? this.replay(node, parent);
+    this.runs.delete(parent);
     const persisted = run.persisted();
     const sent = input === undefined ? [] : run.take(input).map((message) => this.messages.number(message));
     const change = viewNode(run.inspect(), run.incarnations, parent?.view);
@@ -84,7 +91,14 @@ export class LocalHistories {
       property.check(change);
     const state = stateAfter(this.all.length, parent, input, change, sent);
     this.all.push(state);
+    if (this.keepsRuns) this.runs.set(state, run);
     return state;
+  }
+
+  private replay(node: number, state: LocalState | undefined): LocalRun {
+    const run = new LocalRun(this.group, node, this.messages);
+    for (const input of historyOf(state)) run.take(input);
+    return run;
   }
 }
 
