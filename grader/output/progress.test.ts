@@ -20,7 +20,7 @@ function failingRun(id: string, seed: number, message: string, property = 'reque
 }
 
 /** Starts a progress display on a terminal of 40 columns. `screen` returns the lines that are visible. */
-function start(showsFailuresAtOnce: boolean, isTTY = true) {
+function start(showsFailuresAtOnce: boolean, isTTY = true, isDebugged = false) {
   const lines = [''];
   const write = (text: string): void => {
     // eslint-disable-next-line no-control-regex
@@ -32,13 +32,20 @@ function start(showsFailuresAtOnce: boolean, isTTY = true) {
     }
   };
   const out = { isTTY, columns: 40, rows: 12, write } as unknown as WriteStream;
-  const progress = makeProgress({ course: EDITION, tests: [], remembered: [], showsFailuresAtOnce }, out);
+  const progress = makeProgress({ course: EDITION, tests: [], remembered: [], showsFailuresAtOnce, isDebugged }, out);
   return { progress, screen: () => lines.filter((line) => line !== '') };
 }
 
 const MESSAGE = 'get "a": expected "1", found nothing, which is wrong.\nMore about it.';
 const runs = ['lab1/delete', 'lab1/binary-data'].map((id) => failingRun(id, 21, MESSAGE));
 const FIRST_FAILURE = ['failed: lab1/delete', '  get "a": expected "1", found nothing…'];
+
+test('under a debugger, a terminal gets no status line', () => {
+  const { progress, screen } = start(true, true, true);
+  const lines = screen();
+  progress.stop();
+  expect(lines).toEqual([]);
+});
 
 test('a terminal shows the first failure as soon as one seed fails, and erases it before the results', () => {
   const { progress, screen } = start(true);

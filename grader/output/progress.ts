@@ -40,10 +40,12 @@ export interface ProgressPlan extends Pick<Selection, 'course' | 'tests'> {
    * Whether a terminal shows a test's failure as soon as any seed fails, although smaller seeds may still be running.
    */
   readonly showsFailuresAtOnce: boolean;
+  /** A debugged run has no status line, because it would stand still at each pause. Default: false. */
+  readonly isDebugged?: boolean | undefined;
 }
 
 export function makeProgress(plan: ProgressPlan, out: NodeJS.WriteStream): GradeProgress {
-  return canRedraw(out) ? new TerminalProgress(plan, out) : new PlainProgress(plan, out);
+  return canRedraw(out) && plan.isDebugged !== true ? new TerminalProgress(plan, out) : new PlainProgress(plan, out);
 }
 
 /** A test that calls a stub has not found a mistake: the student has not written that function yet. */
