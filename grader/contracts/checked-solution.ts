@@ -16,12 +16,15 @@ import { isOfFirstRelease } from '#releases/first-release';
 
 import { CONTRACTS } from './catalogue';
 import { OTHER_FUNCTIONS } from './contract';
-import { HOOKS, type Hooks, instrument } from './instrument';
-import { type AnyContract, Monitor } from './monitor';
+import { HOOKS, type Hooks, type InstrumentOptions, instrument } from './instrument';
+import { type AnyContract, Monitor, textOfFunction } from './monitor';
+import type { SolutionCall } from './solution-calls';
 
 export interface CheckedRun extends CheckedCalls {
   /** See `Monitor.errors`. */
   readonly errors: readonly unknown[];
+  /** See `Monitor.brokenCall`, and `InstrumentOptions.countsCalls`. */
+  readonly brokenCall: SolutionCall | undefined;
   /** If no clause is broken, it equals the hash of the run without contracts. */
   readonly traceHash: string;
   /** Empty unless events are kept. A note of the kind `clause` says where the clause broke. */
@@ -30,7 +33,8 @@ export interface CheckedRun extends CheckedCalls {
 
 type Members = Record<string, unknown>;
 type Class = new (...args: unknown[]) => object;
-type Wrap = (name: string, contract: unknown, original: unknown) => unknown;
+/** @param written the function or class of the solution, if `original` only calls it */
+type Wrap = (name: string, contract: unknown, original: unknown, written?: unknown) => unknown;
 
 /** Runs tests on a solution whose calls are checked against the contracts. */
 export class CheckedSolution {
@@ -47,6 +51,7 @@ export class CheckedSolution {
   constructor(
     private readonly folders: PartFolders,
     newLoader: (compile: typeof compileModule) => CodeSource,
+    private readonly options: InstrumentOptions = {},
   ) {
     const loader = newLoader((options) => this.compile(options));
     this.code = {
@@ -83,8 +88,8 @@ export class CheckedSolution {
       code: this.code,
       afterEvent,
     });
-    const { clues, examNote, errors } = monitor;
-    return { clues, examNote, used: [...used], errors, traceHash, trace };
+    const { clues, examNote, errors, brokenCall } = monitor;
+    return { clues, examNote, used: [...used], errors, brokenCall, traceHash, trace };
   }
 
   private compile(options: CompileOptions): CompiledModule {
@@ -100,7 +105,7 @@ export class CheckedSolution {
       return { file: showPath(file).replaceAll('\\', '/'), line, function: by };
     };
     const wrappers = new WeakSet<object>();
-    const wrap = (name: string, contract: unknown, original: unknown): unknown => {
+    const wrap: Wrap = (name, contract, original, written = original) => {
       if (
         !this.hasContracts ||
         typeof original !== 'function' ||
@@ -113,7 +118,8 @@ export class CheckedSolution {
         ...placeAt(namedFunctions(code).find((each) => each.name === own)?.start),
         function: own,
       });
-      const checked = { name, contract: contract as AnyContract, place, watcher: this.watcher };
+      const text = textOfFunction(written);
+      const checked = { name, contract: contract as AnyContract, place, text, watcher: this.watcher };
       const wrapper = this.monitor.checked(checked, original as never);
       wrappers.add(wrapper);
       return wrapper;
@@ -124,8 +130,9 @@ export class CheckedSolution {
         if (folder !== undefined && this.loading === 0 && !this.monitor.isDone) this.used.add(folder);
         return this.monitor.member(target, () => placeAt({ line, column }));
       },
+      started: (offset) => this.monitor.started(file, offset),
     } satisfies Hooks);
-    const body = instrument(code, Object.keys(contracts));
+    const body = instrument(code, Object.keys(contracts), this.options);
     const text = `(${HOOKS} => function (${plain.parameters.join(', ')}) {'use strict';${body}\n})`;
     const run = (evaluate(file, text) as (hooks: Hooks) => CompiledModule['run'])(hooks);
     return {
@@ -177,8 +184,9 @@ function wrapClass(name: string, original: Class, { construct, ...methods }: Mem
   wrapMethods(original.prototype as Members);
   if (construct === undefined) return original;
   // An instance can have methods of its own: fields whose values are arrow functions.
-  const create = wrap(`${name}.constructor`, construct, function (this: Class, ...args: unknown[]) {
+  function instantiate(this: Class, ...args: unknown[]): object {
     return wrapMethods(Reflect.construct(original, args, this) as Members);
-  }) as (this: unknown, ...args: unknown[]) => object;
-  return new Proxy(original, { construct: (_, args, newTarget) => create.apply(newTarget, args) });
+  }
+  const create = wrap(`${name}.constructor`, construct, instantiate, original) as typeof instantiate;
+  return new Proxy(original, { construct: (_, args, newTarget) => create.apply(newTarget as Class, args) });
 }

@@ -4,6 +4,8 @@ import { type AnyNode, type Program, parse } from 'acorn';
 import type { CodePlace } from '#harness/workers/loader/code-place';
 import { type Insertion, childrenOf, withInsertions } from '#harness/workers/loader/syntax-tree';
 
+import { isFunction } from './solution-calls';
+
 /** The name under which instrumented code finds its `Hooks`. */
 export const HOOKS = '__contracts';
 
@@ -12,6 +14,18 @@ export interface Hooks {
   checked(name: string, original: unknown): unknown;
   /** Returns the object from which a member is read instead of `target`. The result is used for nothing else. */
   member(target: unknown, line: number, column: number): unknown;
+  /** With `countsCalls`, each function calls this first. See `SolutionCall.offset`. */
+  started(offset: number): void;
+}
+
+export interface InstrumentOptions {
+  /** Whether to find the `SolutionCall` that breaks a clause. Default: false. */
+  readonly countsCalls?: boolean;
+}
+
+/** The call of `Hooks.started` in the text of the function at `offset`. */
+export function startHook(offset: number): string {
+  return `${HOOKS}.started(${offset})`;
 }
 
 /**
@@ -21,15 +35,20 @@ export interface Hooks {
  * @param code the result of `toJavaScript`
  * @param names the functions that have a contract
  */
-export function instrument(code: string, names: readonly string[]): string {
+export function instrument(code: string, names: readonly string[], { countsCalls }: InstrumentOptions = {}): string {
   const program = parse(code, { ecmaVersion: 'latest', locations: true });
   const insertions: Insertion[] = [];
   const constants = new Map(names.flatMap((name) => initializerOf(program, name) ?? []));
   const visit = (node: AnyNode, parent: AnyNode): void => {
     const around = constants.has(node) ? [`${HOOKS}.checked('${constants.get(node)}',`, ')'] : memberHook(node, parent);
+    const isCounted = countsCalls === true && isFunction(parent) && parent.body === node;
+    const isBlock = node.type === 'BlockStatement';
+    if (isCounted && isBlock) insertions.push({ at: node.start + 1, text: `${startHook(parent.start)};` });
+    if (isCounted && !isBlock) insertions.push({ at: node.start, text: `(${startHook(parent.start)},` });
     if (around !== undefined) insertions.push({ at: node.start, text: around[0]! });
     for (const child of childrenOf(node)) visit(child, node);
     if (around !== undefined) insertions.push({ at: node.end, text: around[1]! });
+    if (isCounted && !isBlock) insertions.push({ at: node.end, text: ')' });
   };
   for (const node of program.body) visit(node, program);
   // Function declarations are hoisted, so they can be replaced before the first statement.

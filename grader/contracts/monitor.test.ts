@@ -18,6 +18,7 @@ function load(code: string, contracts: TestContracts) {
     checked: (name, original) =>
       monitor.checked({ name, contract: contracts[name]!, place: at(name, 1) }, original as never),
     member: (target, line) => monitor.member(target, at('f', line)),
+    started: () => undefined,
   };
   const f = new Function(HOOKS, `'use strict';${instrument(code, Object.keys(contracts))}\nreturn f;`)(hooks);
   return { f, monitor };
