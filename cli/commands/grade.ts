@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 
-import { type GradePool, makePool } from '#grader/run/make-pool';
+import { makePool } from '#grader/run/make-pool';
 import { WarmPool } from '#grader/run/warm-pool';
 import { UsageError } from '#grader/usage-error';
 import type { Action } from '#cli/commands';
@@ -8,6 +8,7 @@ import type { ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { seedRule } from '#cli/grade/seed-rule';
 import type * as GradingFile from '#cli/grade/grading';
+import type * as InProcessFile from '#cli/in-process-pool';
 import {
   assumeOption,
   courseOption,
@@ -82,7 +83,8 @@ export const optionRules: OptionRules<GradingFile.GradeFlags> = {
 async function grade(parts: readonly string[], flags: GradingFile.GradeFlags): Promise<ExitCode> {
   if (flags.inProcess === true && flags.seed === undefined && flags.replay === undefined && flags.lastFailure !== true)
     throw new UsageError('--in-process runs one seed: add --seed N or --replay FILE, for example --seed 1.');
-  if (flags.inProcess === true) return loadGrading().gradeParts(parts, flags, loadInProcessPool);
+  if (flags.inProcess === true)
+    return loadGrading().gradeParts(parts, flags, (last) => loadInProcessPool().inProcessPool(last?.stop()));
   // Start a worker now, so that it boots while this process loads the rest of the program and the tests.
   if (flags.watch !== true) {
     const pool = makePool(flags.workers);
@@ -104,7 +106,7 @@ function loadGrading(): typeof GradingFile {
  * Loads the in-process pool lazily, because it imports the whole simulation and is needed only for grading under a
  * JavaScript debugger.
  */
-function loadInProcessPool(): GradePool {
+function loadInProcessPool(): typeof InProcessFile {
   // eslint-disable-next-line @typescript-eslint/no-require-imports
-  return (require('#cli/in-process-pool') as { inProcessPool(): GradePool }).inProcessPool();
+  return require('#cli/in-process-pool') as typeof InProcessFile;
 }

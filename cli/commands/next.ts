@@ -8,7 +8,7 @@ import { courseFor } from '#cli/checkout';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
-import { LastFailure } from '#cli/grade/last-failure';
+import { LastFailure, hashParts } from '#cli/grade/last-failure';
 import { printEarlierPart } from '#cli/next/earlier-part';
 import { explainAgain, findNext } from '#cli/next/find-next';
 import { printHint } from '#cli/next/print-hint';
@@ -69,6 +69,7 @@ async function next(parts: readonly string[], flags: NextFlags): Promise<ExitCod
     );
   const folders = foldersFor(solution, graded, assumed);
   warnAboutEncodings(folders);
+  const files = hashParts(folders);
   const test = await findNext(solution, graded, {
     course,
     tests,
@@ -85,7 +86,7 @@ async function next(parts: readonly string[], flags: NextFlags): Promise<ExitCod
     process.stdout.write(printAllPass(graded, { parts: course.parts, code, columns }) + ownLabs);
     return EXIT.pass;
   }
-  new LastFailure(solution, course).save([test], assumed, courseFile);
+  new LastFailure(solution, course).save([test], assumed, courseFile, undefined, files);
   if (text === undefined && !more && test.failure!.cause?.kind === 'stub') {
     const { columns } = styleFor(process.stdout);
     const earlier = await printEarlierPart(test, { ...code, folders, graded, tests, workers, columns, isWhole: true });

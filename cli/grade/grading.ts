@@ -2,7 +2,7 @@ import { courseFor } from '#cli/checkout';
 import { endCommand } from '#cli/end-command';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { KnownResults, isForPerson } from '#cli/grade/known-results';
-import { LastFailure } from '#cli/grade/last-failure';
+import { LastFailure, type PartHashes, hashParts } from '#cli/grade/last-failure';
 import { hasOnlyStubFailures, printWhatNext } from '#cli/grade/print-what-next';
 import { partsOfFile, printProblems } from '#cli/grade/problems';
 import type * as TestFile from '#cli/grade/test-file';
@@ -73,13 +73,14 @@ export interface GradeFlags {
 /**
  * Grades once, or with `--watch` after each change.
  *
- * @param takePool returns the worker pool for one grade. The grade closes the pool
+ * @param takePool returns the worker pool for one grade. The grade closes the pool. It gets the failure that the grade
+ *   repeats, if any
  * @throws UsageError for an invalid name or file
  */
 export async function gradeParts(
   named: readonly string[],
   given: GradeFlags,
-  takePool: () => GradePool,
+  takePool: (repeated?: LastFailure) => GradePool,
 ): Promise<ExitCode> {
   const base = courseFor(given.course);
   const solution = findSolution(given.solution, base);
@@ -89,7 +90,8 @@ export async function gradeParts(
   checkWritable(flags);
   const isDefault = parts.length === 0 && (flags.test ?? flags.replay ?? flags.file) === undefined;
   const run = async (signal?: AbortSignal): Promise<ExitCode> => {
-    const grading = new Grading(selection, solution, flags, takePool());
+    const repeated = flags.lastFailure === true ? new LastFailure(solution, course) : undefined;
+    const grading = new Grading(selection, solution, flags, takePool(repeated));
     const interrupt = (): void => grading.interrupt();
     const stopListening = (): void => void process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
     // Use `on`, not `once`: Ctrl-C arrives twice, from the terminal and from npm. The second signal must not kill the
@@ -153,6 +155,7 @@ class Grading {
   private readonly begun = process.hrtime.bigint();
   private readonly code: GradedCode;
   private readonly folders: PartFolders;
+  private readonly graded: PartHashes;
   /**
    * The background type check. `undefined` with `--no-type-check`, and under a debugger, which would attach to that
    * process, too.
@@ -183,6 +186,7 @@ class Grading {
     const { course } = selection;
     this.code = { course, solution, assumed: selection.assumed };
     this.folders = foldersFor(solution, selection.parts, selection.assumed);
+    this.graded = hashParts(this.folders);
     if (flags.typeCheck && flags.inProcess !== true) this.slips = new SlipCheck(solution.folder, this.folders);
     this.known = new KnownResults(solution, this.folders, selection, flags);
     if (course.commandOptions.length > 0 && solution.name !== 'reference' && flags.inProcess !== true)
@@ -192,7 +196,7 @@ class Grading {
     this.budget = gradeBudget(selection.tests);
     const { plans: tests, results: remembered } = this.known;
     this.progress = makeProgress(
-      { course, tests, remembered, showsFailuresAtOnce: isForPerson(flags) },
+      { course, tests, remembered, showsFailuresAtOnce: isForPerson(flags), isDebugged: flags.inProcess },
       process.stdout,
     );
   }
@@ -326,6 +330,8 @@ class Grading {
       const { course } = this.code;
       process.stdout.write(printProblems(reasonsOf(failedTests(results), course)[0]?.[0], folders, options, course));
     }
+    const note = this.pool.note?.();
+    if (note !== undefined) print(note);
     const problems = [...ofReports, ...writeResults(results, this.flags)];
     for (const problem of problems) printError(problem);
     return problems.length > 0 && !results.interrupted ? EXIT.internalError : exitCode(results);
@@ -341,7 +347,7 @@ class Grading {
     }
     // A run under a debugger has no report, so it must not replace the shrunk run.
     if (results.interrupted || this.flags.inProcess === true) return;
-    last.save(tests, this.selection.assumed, this.flags.course, this.flags.file);
+    last.save(tests, this.selection.assumed, this.flags.course, this.flags.file, this.graded);
   }
 
   /** Whether all tests of the parts run, with their default seeds. */

@@ -3,11 +3,14 @@ import { resolve } from 'node:path';
 
 import type { Course } from '#grader/catalogue/course';
 import { reasonsOf } from '#grader/output/failure-reasons';
+import { partState } from '#grader/remembered/files-state';
 import { SolutionCache } from '#grader/remembered/solution-cache';
 import { commandFor } from '#grader/run/explain/replay-command';
-import type { Solution } from '#grader/run/plan/solution';
+import { foldersUpTo } from '#grader/run/plan/folders-up-to';
+import { type Solution, foldersFor } from '#grader/run/plan/solution';
 import type { TestResult } from '#grader/run/results';
 import { UsageError } from '#grader/usage-error';
+import type { PartFolders } from '#grader/worker/task';
 
 /** The options of `grade` that repeat a failing run. */
 export interface FailingRun {
@@ -21,6 +24,25 @@ export interface FailingRun {
   readonly file?: string;
 }
 
+/** The hash of each part's files, by the path of its folder; empty if they cannot be read. */
+export type PartHashes = Readonly<Record<string, string>>;
+
+interface SavedRun extends FailingRun {
+  /** The files that the test could load. Present only if the failure has a broken clause. */
+  readonly filesOfClause?: PartHashes;
+}
+
+/** Why a debugger does not stop at the call that broke a clause. */
+export type NoStop = 'symptom first' | 'no clause' | 'changed files';
+
+export function hashParts(folders: PartFolders): PartHashes {
+  return Object.fromEntries(Object.values(folders).map((folder) => [folder, hashPart(folder)]));
+}
+
+function hashPart(folder: string): string {
+  return partState(folder)?.hash ?? '';
+}
+
 /** The absolute path of the replay file beside a report; `undefined` if there is none. */
 export function findReplayFile(report: string | null): string | undefined {
   const file = report?.replace(/\.html$/, '.replay.json');
@@ -29,7 +51,7 @@ export function findReplayFile(report: string | null): string | undefined {
 
 /** Remembers the failure that was last shown for a solution, so that an editor can debug it without questions. */
 export class LastFailure {
-  private readonly cache: SolutionCache<FailingRun>;
+  private readonly cache: SolutionCache<SavedRun>;
 
   constructor(
     private readonly solution: Solution,
@@ -42,20 +64,42 @@ export class LastFailure {
    * Remembers the failure that a grade with these results shows first. Does nothing if there is none.
    * @param course the value of `--course`
    * @param file the value of `--file`
+   * @param graded the result of `hashParts` from before the tests started. Default: the files as they are now
    */
-  save(results: readonly TestResult[], assumed: ReadonlySet<string>, course?: string, file?: string): void {
+  save(
+    results: readonly TestResult[],
+    assumed: ReadonlySet<string>,
+    course?: string,
+    file?: string,
+    graded: PartHashes = {},
+  ): void {
     const first = reasonsOf(results, this.course)[0]?.[0];
     if (first === undefined) return;
-    const { seed, report } = first.failure!;
-    const run: FailingRun = {
+    const { seed, report, clause } = first.failure!;
+    const run: SavedRun = {
       test: first.id,
       seed: seed ?? undefined,
       replay: findReplayFile(report),
       assume: [...assumed].join(','),
       course: course && resolve(course),
       file: file && resolve(file),
+      filesOfClause: clause && this.filesOfTest(first.id, assumed, graded),
     };
     this.cache.write({ run });
+  }
+
+  private filesOfTest(id: string, assumed: ReadonlySet<string>, graded: PartHashes): PartHashes {
+    const part = this.course.suiteOfTest(id)!;
+    const folders = foldersUpTo(part.name, foldersFor(this.solution, [part], assumed), this.course);
+    return Object.fromEntries(Object.values(folders).map((folder) => [folder, graded[folder] ?? hashPart(folder)]));
+  }
+
+  /** Whether a debugger stops at the call that broke the failure's clause, or why not. */
+  stop(): 'wrong call' | NoStop {
+    if (this.course.help === 'symptom-first') return 'symptom first';
+    const files = this.cache.read()['run']?.filesOfClause;
+    if (files === undefined) return 'no clause';
+    return Object.entries(files).every(([folder, hash]) => hashPart(folder) === hash) ? 'wrong call' : 'changed files';
   }
 
   /** Forgets the failure if its test is among these results, and passes. */

@@ -12,7 +12,6 @@ import { OldReports } from '#grader/output/old-reports';
 import type { PrintOptions } from '#grader/output/print-results';
 import { reportSource } from '#grader/output/report-source';
 import { Reports, explanationOf } from '#grader/output/write-report';
-import { partState } from '#grader/remembered/files-state';
 import { PROJECT_ROOT } from '#grader/root';
 import { failedClause, testResult } from '#grader/run/collect';
 import { encodingWarnings } from '#grader/run/encoding-warnings';
@@ -30,7 +29,7 @@ import { Witness } from '#grader/run/witness';
 import { SlipCheck } from '#grader/slips/slip-check';
 import type { PartFolders } from '#grader/worker/task';
 import type { CauseKind } from '#harness/verdict/cause';
-import { LastFailure } from '#cli/grade/last-failure';
+import { LastFailure, type PartHashes, hashParts } from '#cli/grade/last-failure';
 import { guidedStubs, stubTexts } from '#cli/pack/stub-texts';
 import { chooseGuidance } from '#cli/project/guidance';
 
@@ -83,6 +82,8 @@ const MISSED_NAMES: readonly CauseKind[] = ['missing file', 'missing export', 'm
 
 export class WatchRound {
   private readonly search: FailureSearch;
+  /** The files at the beginning of the round. */
+  private readonly files: PartHashes;
   private failing: Failing | undefined;
 
   /** @param signal ends the round: its processes stop, it saves nothing more, and `run` may never return */
@@ -92,7 +93,8 @@ export class WatchRound {
     private readonly listener: RoundListener,
     private readonly signal: AbortSignal,
   ) {
-    const { course, solution, parts } = watched;
+    const { course, solution, parts, assumed } = watched;
+    this.files = hashParts(foldersFor(solution, parts, assumed));
     signal.addEventListener('abort', () => pool.close());
     // Only an instructor, who names the course file, has the solution.
     const hasWitness = course.commandOptions.length > 0 && solution.name !== 'reference';
@@ -151,8 +153,8 @@ export class WatchRound {
   private fingerprint(part: CoursePart): string | undefined {
     const { course, solution, assumed } = this.watched;
     const loaded = Object.values(foldersUpTo(part.name, foldersFor(solution, [part], assumed), course));
-    const hashes = loaded.map((folder) => partState(folder)?.hash);
-    return hashes.includes(undefined) ? undefined : hashes.join();
+    const hashes = loaded.map((folder) => this.files[folder] ?? '');
+    return hashes.includes('') ? undefined : hashes.join();
   }
 
   /** Saves the results of a task, and removes what is left of failures that pass now. */
@@ -172,7 +174,7 @@ export class WatchRound {
     reports.write(run);
     const test = testResult(run, { code: this.watched, reportOf: () => reports.pathOf(run) });
     new OldReports(solution, assumed).update([test]);
-    new LastFailure(solution, course).save([test], assumed, courseFile);
+    new LastFailure(solution, course).save([test], assumed, courseFile, undefined, this.files);
     return { test, explanation: reports.explanations.get(test.id), problems: reports.problems };
   }
 

@@ -10,6 +10,7 @@ export function isTaskResult(value: unknown, task: GradeTask): value is TaskResu
   if (!isRecord(value) || value.kind !== task.kind) return false;
   if (task.kind === 'guess') return value.guess === undefined || isLineClue(value.guess, 'guess');
   if (task.kind === 'trial') return isTrial(value);
+  if (task.kind === 'call') return value.found === undefined || isFoundCall(value.found);
   if (task.kind === 'explain')
     return (
       isHash(value.traceHash) &&
@@ -17,7 +18,7 @@ export function isTaskResult(value: unknown, task: GradeTask): value is TaskResu
       isExplained(value.explained) &&
       (value.checked === undefined || areCheckedCalls(value.checked))
     );
-  const { runs, failure, covered, output, overlaid = [] } = value;
+  const { runs, failure, covered, output, overlaid = [], failingPath = [] } = value;
   if (!Array.isArray(runs) || runs.length > task.seeds || !runs.every((run, i) => isRun(run, task.firstSeed + i)))
     return false;
   return (
@@ -26,6 +27,8 @@ export function isTaskResult(value: unknown, task: GradeTask): value is TaskResu
     covered.every(isShortText) &&
     Array.isArray(overlaid) &&
     overlaid.every(isShortText) &&
+    Array.isArray(failingPath) &&
+    failingPath.every(isText) &&
     isOutput(output)
   );
 }
@@ -135,6 +138,12 @@ function isTrial({ outcome, cost, lines, failure, plan, shared }: Record<string,
   if (plan !== undefined && !(isRecord(plan) && Array.isArray(plan.faults) && isRecord(plan.operations))) return false;
   const isOutcome = ['pass', 'cut', ...VERDICTS].includes(outcome);
   return isOutcome && typeof cost === 'number' && cost > 0 && Array.isArray(lines) && lines.every(isShortText);
+}
+
+function isFoundCall(found: unknown): boolean {
+  if (!isRecord(found) || !isRecord(found.call)) return false;
+  const { file, offset, number } = found.call;
+  return isText(file) && [offset, number].every(Number.isSafeInteger) && isClause(found.clause);
 }
 
 function isLineClue(clue: unknown, kind: string): boolean {

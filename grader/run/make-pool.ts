@@ -10,7 +10,13 @@ import { isTaskResult, isSeedCount } from './check-answer';
 import { CPU_SECONDS_PER_TASK, MAX_MEMORY_MEGABYTES } from './worker-limits';
 
 /** The worker processes, or one process for a debugger. */
-export type GradePool = Pick<WorkerPool<GradeTask, number, TaskResult>, 'submit' | 'runApart' | 'runFresh' | 'close'>;
+export type GradePool = Pick<
+  WorkerPool<GradeTask, number, TaskResult>,
+  'submit' | 'runApart' | 'runFresh' | 'close'
+> & {
+  /** A sentence about how the tasks have run. It is printed after the results, so that a small terminal shows it. */
+  readonly note?: () => string | undefined;
+};
 
 /** @param size the number of workers; default: one per core, if the memory suffices */
 export function makePool(

@@ -1,4 +1,5 @@
 /** The entry point of the grader's worker processes. */
+import type * as CallFile from '#grader/contracts/find-call';
 import type * as TrialFile from '#grader/exam/run-trial';
 import type * as GuessFile from '#grader/guess/guess';
 import { lockDown } from '#harness/workers/lockdown';
@@ -13,6 +14,7 @@ process.on('uncaughtException', uncaughtException);
 serveTasks<GradeTask, number, TaskResult>((task, control) => {
   beginTask(task);
   if (task.kind === 'trial') return loadTrial().runTrial(task, control.beats);
+  if (task.kind === 'call') return loadFindCall().findCall(task, control.beats);
   return task.kind === 'guess' ? loadGuess().guess(task, control.beats) : runTask(task, control);
 }, abandonTask);
 
@@ -20,6 +22,11 @@ serveTasks<GradeTask, number, TaskResult>((task, control) => {
 function loadGuess(): typeof GuessFile {
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   return require('#grader/guess/guess') as typeof GuessFile;
+}
+
+function loadFindCall(): typeof CallFile {
+  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  return require('#grader/contracts/find-call') as typeof CallFile;
 }
 
 function loadTrial(): typeof TrialFile {

@@ -27,6 +27,25 @@ export function runTypekvWithProbe(breakpoint: string, ...words: string[]): Prom
   );
 }
 
+export interface Pause {
+  /** The line of the source: `raw-api.ts:12`. */
+  readonly place: string;
+  /** The number of scripts that the debugger has for this file. */
+  readonly copies: number;
+  /** The value of the expression, or the error that it throws. */
+  readonly value: unknown;
+}
+
+/** Runs `node typekv …` under a debugger that evaluates an expression at each pause. See `pause-probe.js`. */
+export async function debugTypekv(expression: string, ...words: string[]): Promise<Ended & { pauses: Pause[] }> {
+  const probe = join(__dirname, 'pause-probe.js');
+  const env = { ...withoutNpm(), EXPRESSION: expression };
+  const end = await ended(
+    spawn(process.execPath, ['-r', probe, join(PROJECT_ROOT, 'typekv'), ...words], { cwd: PROJECT_ROOT, env }),
+  );
+  return { ...end, pauses: [...end.stdout.matchAll(/^paused (.*)$/gm)].map(([, json]) => JSON.parse(json!) as Pause) };
+}
+
 /** Runs `npm run …` in the folder of the project, as a user types it. */
 export function runNpm(...words: string[]): Promise<Ended> {
   return ended(spawn('npm', ['run', ...words], { cwd: PROJECT_ROOT, env: withoutNpm() }));

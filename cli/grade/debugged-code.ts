@@ -1,0 +1,89 @@
+/** Compiles a solution for a JavaScript debugger. The code does the same as in a worker. */
+import type { ImportDeclaration } from '@swc/core';
+
+import { type SolutionCall, withStatementAtStart } from '#grader/contracts/solution-calls';
+import { loadCompiler } from '#harness/typescript/load-compiler';
+import {
+  type CompileOptions,
+  type CompiledModule,
+  type ModuleFunction,
+  compileModule,
+  moduleCode,
+} from '#harness/workers/loader/compile';
+import { dependenciesOf } from '#harness/workers/loader/findings';
+import { evaluate } from '#harness/workers/loader/javascript';
+import { loadTool } from '#harness/workers/loader/load-tool';
+import { SourceLines } from '#harness/workers/loader/source-lines';
+
+type Require = (name: string) => Record<string, unknown>;
+
+interface ImportedName {
+  readonly local: string;
+  readonly from: string;
+  /** The name of the export; `undefined` for `import * as local`. */
+  readonly exported: string | undefined;
+}
+
+/**
+ * Returns a compiler that evaluates each file once. If a debugger sees a second script of a file, it shows that one as
+ * JavaScript.
+ *
+ * @param stop the call at whose start the debugger pauses
+ */
+export function compilerForDebugger(stop?: SolutionCall): typeof compileModule {
+  const modules = new Map<string, CompiledModule>();
+  return (options) => {
+    const { file, restricted } = options;
+    if (!restricted) return compileModule(options);
+    if (!modules.has(file)) modules.set(file, compileDebugged(options, stop?.file === file ? stop : undefined));
+    return modules.get(file)!;
+  };
+}
+
+/**
+ * The compiler turns an imported name into a member, such as `_limits.MAX_KEY_BYTES`. But a debugger evaluates the text
+ * that the student types. So a `with` statement surrounds the module, and its object has a getter for each import.
+ */
+function compileDebugged(options: CompileOptions, stop: SolutionCall | undefined): CompiledModule {
+  const { file, source } = options;
+  const { code, parameters } = moduleCode(options);
+  const body = stop ? withStatementAtStart(code, stop.offset, `if (++__calls === ${stop.number}) debugger;`) : code;
+  // As in `compileModule`, the wrappers share the code's first line.
+  const module = `function (${parameters.join(', ')}) {'use strict';${body}\n}`;
+  const text = `((__calls) => (__imports) => { with (__imports) return ${module} })(0)`;
+  const withImports = evaluate(file, text) as (imports: object) => ModuleFunction;
+  const names = importedNames(file, source);
+  const run: ModuleFunction = (exports, require, ...others) => {
+    // Stack traces show the name of this variable, as in `ModuleLoader`.
+    const topLevel = withImports(importsObject(names, require as Require));
+    topLevel(exports, require, ...others);
+  };
+  return { run, parameters, lines: new SourceLines(file, code) };
+}
+
+function importedNames(file: string, source: string): readonly ImportedName[] {
+  const { body } = loadTool(loadCompiler).parseSync(source, { syntax: 'typescript', decorators: true });
+  // The compiler drops the import of a type. If the code uses that name as a value, it must fail as it does in a grade.
+  const globals = dependenciesOf(file, source).flatMap(({ kind, name }) => (kind === 'import' ? [] : [name]));
+  return body
+    .flatMap((node) => (node.type === 'ImportDeclaration' ? namesOfImport(node) : []))
+    .filter(({ local }) => !globals.includes(local));
+}
+
+function namesOfImport({ specifiers, source }: ImportDeclaration): readonly ImportedName[] {
+  return specifiers.map((specifier) => {
+    const name = { local: specifier.local.value, from: source.value };
+    if (specifier.type === 'ImportSpecifier') return { ...name, exported: specifier.imported?.value ?? name.local };
+    return { ...name, exported: specifier.type === 'ImportDefaultSpecifier' ? 'default' : undefined };
+  });
+}
+
+/** Only a debugger calls the getters. They read the export each time, because it may be a variable. */
+function importsObject(names: readonly ImportedName[], require: Require): object {
+  const imports = Object.create(null) as object;
+  for (const { local, from, exported } of names) {
+    const get = (): unknown => (exported === undefined ? require(from) : require(from)[exported]);
+    Object.defineProperty(imports, local, { get, enumerable: true, configurable: true });
+  }
+  return imports;
+}

@@ -1,0 +1,22 @@
+import { testById } from '#grader/catalogue/suites';
+import { FEW_EVENTS, courseOfTask, newLoader, onStart } from '#grader/worker/run-task';
+import type { CallResult, CallTask } from '#grader/worker/task';
+import { assert } from '#kit/assert';
+
+import { CheckedSolution } from './checked-solution';
+
+/** Repeats a run with contracts, and finds the call that breaks the first clause. It runs in a worker. */
+export async function findCall(task: CallTask, beats: Record<number, number>): Promise<CallResult> {
+  const { testId, folders, firstSeed: seed, variation, onlyPath, keepsOutput: keepEvents = false } = task;
+  const course = courseOfTask(task);
+  const test = testById(testId, course);
+  assert(test.kind === 'simulated', 'only a simulated test has contracts');
+  const solution = new CheckedSolution(folders, (compile) => newLoader(folders, compile, undefined, course), {
+    countsCalls: true,
+  });
+  // These are the options of the run that the debugger sees, because describing an event can call the solution.
+  const options = { seed, variation, onlyPath, keepEvents, keptMax: FEW_EVENTS, onStart, beats };
+  const { brokenCall: call, clues } = await solution.run(test, options);
+  const [clause] = clues;
+  return { kind: 'call', found: call !== undefined && clause?.kind === 'clause' ? { call, clause } : undefined };
+}
