@@ -77,6 +77,19 @@ test('after next, F5 stops at the one wrong call of an async method among many',
   expect(hashOf(debugged)).toBe(hashOf(await solution.grade('--last-failure')));
 });
 
+test('F5 stops in a constructor that is blamed later, and not in a function that computes a field', async () => {
+  const solution = solutionWith(
+    'lab1/standalone-storage.ts',
+    ['export class', 'const zero = () => 0;\nexport class'],
+    ['private readonly engine: Engine;', '$&\nreadonly field = zero();\nreadonly opening: Promise<void>;'],
+    ['this.engine = engine;', '$&\nthis.opening = engine.open();'],
+    ['await this.engine.open();', 'await this.opening;'],
+  );
+  await solution.grade('lab1', '--test', 'before-start-after-stop');
+  const { pauses } = await solution.pressF5('this.field');
+  expect(pauses).toEqual([{ place: solution.placeOf('constructor('), copies: 1, value: '0' }]);
+});
+
 // The failing path of the exploration has two campaigns, and then the request of one candidate reaches the other.
 test.each([
   ['one-vote', 'handleRequestVote(state: RaftState, message: Message): void {', ['2 asks 1', '3 asks 1']],
