@@ -20,7 +20,7 @@ export const HEAD_SCRIPT = `'use strict';${THEME_SCRIPT}${COPY_SCRIPT}`;
 export function topBar({ home, content = '' }: TopBar): string {
   const logo =
     home === undefined ? `<span class="logo">${LOGO}TypeKV</span>` : `<a class="logo" href="${home}">${LOGO}TypeKV</a>`;
-  return `<nav class="top" aria-label="TypeKV">${logo}\n${content}\n${THEME_SWITCH}</nav>`;
+  return `<nav class="top" aria-label="TypeKV">${logo}\n${content}${THEME_SWITCH}</nav>`;
 }
 
 /**

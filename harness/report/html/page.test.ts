@@ -2,6 +2,8 @@
  * Goal: the page never interprets text from a solution as markup, and sends no requests. Method: put markup into every
  * field of a report and search for it in the page. `page.browser.acceptance.test.ts` opens the same page in a browser.
  */
+import MarkdownIt from 'markdown-it';
+
 import { hostileReport } from '#harness/report/testing/hostile-report';
 import { sampleReport } from '#harness/report/testing/sample-report';
 
@@ -75,4 +77,14 @@ test('escapes', () => {
   expect(escapeMarkup(`<a b="c" d='e'>&</a>`)).toBe('&lt;a b=&quot;c&quot; d=&#39;e&#39;&gt;&amp;&lt;/a&gt;');
   expect(jsonForScript('</script><!--&\u2028\u2029')).toBe('"\\u003c/script\\u003e\\u003c!--\\u0026\\u2028\\u2029"');
   expect(codeForScript('"</script>"; "</SCRIPT>"; "<!--"')).toBe('"<\\/script>"; "<\\/SCRIPT>"; "<\\!--"');
+});
+
+// A project opens reports in VS Code's preview of Markdown, which uses this library.
+test('a renderer of Markdown leaves the page as it is', () => {
+  const message = 'first\n\n    *second*\n \n# third';
+  const withoutBlankLines = (html: string): string => html.replaceAll(/\n\s*\n/g, '\n');
+  for (const report of [hostileReport(), { ...sampleReport(), message }]) {
+    const page = renderReport(report, 'first();\n\n    second();');
+    expect(withoutBlankLines(new MarkdownIt({ html: true }).render(page))).toBe(withoutBlankLines(page));
+  }
 });

@@ -24,10 +24,18 @@ export function renderReport(report: FailureReport, bundle: string): string {
   return standalonePage({
     title: `${report.verdict}: ${report.title}`,
     style: STYLE,
-    body: reportBody(report, data),
+    body: withoutBlankLines(reportBody(report, data)),
     foreign: data,
     script: bundle,
   });
+}
+
+/**
+ * VS Code's preview would read the text after a blank line as Markdown. A character reference takes the place of the
+ * line break, so preformatted text looks the same.
+ */
+function withoutBlankLines(html: string): string {
+  return html.replaceAll(/\n(?=[ \t]*\n)/g, '&#10;');
 }
 
 /**
@@ -44,6 +52,7 @@ ${renderRest(report, view)}
 <details id="trace"><summary><b>Raw trace</b> <span>All ${quantity(report.events.length, 'event')}</span></summary>
 ${notes(omission(report))}
 ${renderPowerFailures(powerFailuresOf(report.events))}
+<p class="note without-script">This preview cannot draw the diagram. To see it, open this file in a browser.</p>
 ${trace(report)}
 </details>
 </main>

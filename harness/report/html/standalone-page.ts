@@ -21,12 +21,17 @@ export interface StandalonePage {
   readonly compilesCode?: boolean;
 }
 
-/** A self-contained page that opens from disk and sends no requests. */
+/**
+ * A self-contained page that opens from disk and sends no requests.
+ *
+ * VS Code shows a report in its preview of Markdown, where a blank line ends a block of HTML. The blank lines here
+ * give the style and the scripts blocks of their own, which end only at their closing tags.
+ */
 export function standalonePage(page: StandalonePage): string {
   const { title, style, tools, body, foreign, script, compilesCode = false } = page;
   const nonce = nonceOf(foreign);
   const workers = compilesCode ? " blob: 'unsafe-eval'; worker-src blob:" : '';
-  return `<!doctype html>
+  return `<!DOCTYPE html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
@@ -36,12 +41,14 @@ content="default-src 'none'; script-src 'nonce-${nonce}'${workers}; style-src 'n
 <meta name="color-scheme" content="light dark">
 <title>${text(title)}</title>
 ${FAVICON}
+
 <style nonce="${nonce}">${style}</style>
 <script nonce="${nonce}">${HEAD_SCRIPT}</script>
 </head>
 <body>
 ${topBar({ content: tools })}
 ${body}
+
 ${script === undefined ? '' : `<script nonce="${nonce}">${codeForScript(script)}</script>`}
 </body>
 </html>

@@ -45,6 +45,9 @@ aside > .note { padding: 4px 16px; border-top: 1px solid var(--line); font-size:
 #trace > summary span::before { content: '▸ ' / ''; }
 #trace[open] > summary span::before { content: '▾ ' / ''; }
 #trace > .note { padding: 0 20px 8px; }
+/* VS Code's preview gives the body this class. It runs no scripts, and has its own colours for code. */
+body:not(.vscode-body) .without-script, .vscode-body .without-script ~ * { display: none !important; }
+:where(.vscode-body) :is(code, pre) { background: none; color: inherit; }
 
 #files { padding: 6px 20px; background: var(--card); border-top: 1px solid var(--line); font-size: 13px; }
 #files summary { padding: 2px 0; }
@@ -147,7 +150,7 @@ tr.current td { background: var(--blue-soft); }
 .around button:hover { background: var(--paper); }
 .around button[aria-current='true'] { background: var(--blue-soft); }
 .around span { display: -webkit-box; overflow: hidden; overflow-wrap: anywhere; -webkit-box-orient: vertical;
-  -webkit-line-clamp: 3; }
+  -webkit-line-clamp: 3; line-clamp: 3; }
 
 @media (max-width: 700px) {
   main { gap: 14px; }
