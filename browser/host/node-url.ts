@@ -2,3 +2,7 @@
 export function fileURLToPath(url: string): string {
   return decodeURIComponent(new URL(url).pathname);
 }
+
+export function pathToFileURL(path: string): URL {
+  return new URL(encodeURI(path), 'file://');
+}

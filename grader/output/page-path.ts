@@ -1,18 +1,48 @@
-import { relative } from 'node:path';
+import { join, relative, sep } from 'node:path';
+import { pathToFileURL } from 'node:url';
 
 import { EDITION } from '#grader/catalogue/course';
-import { IS_INSTALLED } from '#grader/root';
+import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { withSlashes } from '#server/system/paths';
+
+import type { TextOutput } from './terminal';
+
+export interface PageReader {
+  readonly isInstalled: boolean;
+  /** See `linkedPages`. */
+  readonly linked?: string | undefined;
+}
+
+/** The reader of a file, such as a report, which may be opened on another machine. */
+export const FILE_READER: PageReader = { isInstalled: IS_INSTALLED };
+
+const OUTPUT_READER: PageReader = IS_INSTALLED
+  ? { isInstalled: true, linked: linkedPages(PROJECT_ROOT, process.stdout, process.env) }
+  : FILE_READER;
 
 /**
  * Rewrites page names in a text (`docs/lab1.md#durability`) so that the user can open them. A checkout has these files;
- * a project that uses the npm package gets a command instead: `npx typekv docs lab1#durability`. The author of a lab
- * gets the path of its page.
+ * a project that uses the npm package gets a command instead: `npx typekv docs lab1#durability`, or a link in VS Code's
+ * terminal. The author of a lab gets the path of its page.
  */
-export function pagePaths(text: string, course = EDITION, isInstalled = IS_INSTALLED): string {
+export function pagePaths(text: string, course = EDITION, { isInstalled, linked } = OUTPUT_READER): string {
   return text.replaceAll(/(?<![\w/])docs\/([\w-]+)\.md/g, (path, name: string) => {
     const own = course.partOfPage(path)?.source;
     if (own !== undefined) return withSlashes(relative('.', own.page));
+    if (linked !== undefined) return `${linked}/${name}.md`;
     return isInstalled ? `npx typekv docs ${name}` : path;
   });
+}
+
+/**
+ * The URL of the folder with the pages, if the output goes to VS Code's terminal. Only a URL opens a rendered page at a
+ * section: VS Code ignores the line after a path, and cannot follow a terminal's hyperlink on a remote machine.
+ *
+ * @param root the folder of the installed package
+ */
+export function linkedPages(root: string, out: TextOutput, { TERM_PROGRAM }: NodeJS.ProcessEnv): string | undefined {
+  if (out.isTTY !== true || TERM_PROGRAM !== 'vscode') return undefined;
+  // pnpm keeps the package in a deeper folder, from which the links of the pages would not reach the student's files.
+  const [project] = root.split(`${sep}node_modules${sep}.pnpm${sep}`);
+  return pathToFileURL(join(project === root ? root : join(project!, 'node_modules', 'typekv'), 'docs')).href;
 }

@@ -3,7 +3,7 @@ import type * as PageTestsFile from '#grader/catalogue/page-tests';
 import { recordOf } from '#grader/catalogue/properties';
 import { firstHint, offersHints } from '#grader/next/first-hint';
 import { withExcerpt } from '#grader/output/excerpt';
-import { pagePaths } from '#grader/output/page-path';
+import { FILE_READER, pagePaths } from '#grader/output/page-path';
 import { failedClause } from '#grader/run/collect';
 import {
   type GradedCode,
@@ -54,7 +54,7 @@ export function reportData(
     cause: explained.cause,
     stack: explained.stack,
     references: [explained.subject?.references, test.references].filter(Boolean).join('; '),
-    docs: pagePaths(docsOf(test, property, course), course),
+    docs: pagePaths(docsOf(test, property, course), course, FILE_READER),
     replay,
     // The debugger can show only simulated stores, and only in the tests that a page can load.
     debug:
