@@ -13,7 +13,7 @@ import { UsageError } from '#grader/usage-error';
 import type { PartFolders } from '#grader/worker/task';
 import type { Part } from '#kit/parts';
 
-import type { LabPage } from './docs/lab-pages';
+import type { LabPage, PackedLabPage } from './docs/lab-pages';
 import type { ExamFlags } from './exam/exam-flags';
 import type { ExitCode } from './exit-codes';
 import { withHelpOfProject } from './project/help-level';
@@ -37,7 +37,7 @@ export interface Teach {
   examineClass(folder: string, flags: ExamFlags): Promise<ExitCode>;
   labPagesOfCourse(course: string, hasAnswers: boolean): readonly LabPage[];
   queuedRounds(url: string, code: SoakedCode): Promise<Rounds>;
-  renderLabPages(course: Course): readonly LabPage[];
+  renderLabPages(course: Course): readonly PackedLabPage[];
 }
 
 type Functions = Checkout & Teach;

@@ -27,6 +27,11 @@ export interface LabPage {
   readonly stubs: Readonly<Record<string, string>>;
 }
 
+export interface PackedLabPage extends LabPage {
+  /** The students' text for `docs/` of an edition, with links and images that work there. */
+  readonly markdown: string;
+}
+
 /** The file of an edition that has its `LabPage`s as JSON. */
 export const LAB_PAGES_FILE = `${EXTRA_TESTS_FOLDER}/pages.json`;
 

@@ -65,8 +65,10 @@ async function pack(file: string, options: PackOptions): Promise<void> {
     choosePassages(join(folder, 'dist', SITES.students), reference);
     for (const [path, text] of stubs) write(join(folder, path), text);
     if (extraTests !== undefined) writeExtraTests(join(folder, EXTRA_TESTS_FOLDER), extraTests);
-    for (const { name } of extraTests?.labs ?? []) writeOwnLab(folder, course.part(name)!, reference.has(name));
-    if (pages !== undefined) write(join(folder, LAB_PAGES_FILE), JSON.stringify(pages));
+    for (const { name, markdown } of pages ?? [])
+      writeOwnLab(folder, course.part(name)!, markdown, reference.has(name));
+    if (pages !== undefined)
+      write(join(folder, LAB_PAGES_FILE), JSON.stringify(pages.map(({ markdown: _, ...page }) => page)));
     if (!course.hasAlgorithmHints) removeAlgorithms(folder);
     writeFileSync(join(folder, 'package.json'), packageFile(options));
     showProgress('Compressing the package');
@@ -98,8 +100,8 @@ function writeExtraTests(folder: string, files: ExtraTestFiles): void {
 }
 
 /** A grade takes the page from the data of the lab, and the copy is for readers. */
-function writeOwnLab(edition: string, part: CoursePart, hasSolution: boolean): void {
-  write(join(edition, pageFile(part)), part.readPage());
+function writeOwnLab(edition: string, part: CoursePart, page: string, hasSolution: boolean): void {
+  write(join(edition, pageFile(part)), page);
   if (!hasSolution) return;
   for (const [path, text] of Object.entries(sourcesIn(part.reference, decodeExactly)))
     write(join(edition, 'reference', part.folder, path), text);
@@ -186,6 +188,7 @@ function isIncluded(path: string, { kind, reference }: Edition): boolean {
 /** Files are read and written, because a copy would keep the mode of a read-only installation. */
 function contentOf(path: string, edition: Edition): string | Uint8Array {
   if (path === 'README.md') return readProjectFile('cli/pack/package-readme.md');
+  if (path === 'tsconfig.json') return settingsOfGivenCode();
   if (/^docs\/.*\.md$/.test(path)) return withLinksToProject(pageFor(edition, readProjectFile(path)));
   return readFileSync(join(PROJECT_ROOT, path));
 }
@@ -196,6 +199,30 @@ function contentOf(path: string, edition: Edition): string | Uint8Array {
  */
 function withLinksToProject(page: string): string {
   return page.replaceAll('](../labs/', '](../../../labs/');
+}
+
+/** The project's `labs/`, as seen from the folder in which npm installs the package, and from that of pnpm. */
+const PROJECT_LABS = ['../../labs', '../../../../../labs'];
+
+/**
+ * The `tsconfig.json` of the package, which an editor uses for the given code. Its imports of `#labs/…` lead to the
+ * student's files. The stubs, the reference and the graded tests are left out, so that no list of references has them.
+ */
+function settingsOfGivenCode(): string {
+  const file = JSON.parse(readProjectFile('tsconfig.json')) as { compilerOptions: { paths: object } };
+  const paths = {
+    ...file.compilerOptions.paths,
+    // The student's files then share the types of the given code, instead of those in `dist/`.
+    '#kit/*': ['./kit/*.ts'],
+    '#labs/*': PROJECT_LABS.map((folder) => `${folder}/*.ts`),
+  };
+  const settings = {
+    ...file,
+    compilerOptions: { ...file.compilerOptions, rootDir: undefined, paths },
+    include: ['harness/language/library.d.ts', 'kit', 'cluster', 'server', 'sql', PROJECT_LABS[0]],
+    exclude: ['*.test.ts', '*.spec.ts', 'testing'].map((name) => `${PROJECT_LABS[0]!}/**/${name}`),
+  };
+  return `${JSON.stringify(settings, null, 2)}\n`;
 }
 
 function write(file: string, content: string | Uint8Array): void {

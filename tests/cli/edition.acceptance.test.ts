@@ -315,6 +315,30 @@ describe('a project with a complete solution', () => {
     }
   });
 
+  test("a click leads to the source of given code and to the student's files, never to a copy", async () => {
+    const editor = new LanguageServer(project.path);
+    const given = (path: string): string => `node_modules/typekv/${path}`;
+    const caller = given('cluster/raft/handle-message.ts');
+    try {
+      const definitions = [
+        ['labs/lab1/raw-api.ts', 'Storage }', given('kit/storage.ts')],
+        ['labs/lab2b/partition.test.ts', 'check', given('grader/lab/index.ts')],
+        [caller, 'handleAppend(', 'labs/lab2a/replication.ts'],
+      ] as const;
+      for (const [path, word, target] of definitions)
+        expect(await editor.targets('definition', path, word)).toEqual([target]);
+      expect(await editor.errors(caller, project.read(caller))).toEqual([]);
+      expect(await editor.targets('references', 'labs/lab2a/replication.ts', 'handleAppend(')).toContain(caller);
+      for (const click of ['implementation', 'references'] as const) {
+        const files = await editor.targets(click, given('kit/storage.ts'), 'Storage {');
+        expect(files).toContain('labs/lab1/standalone-storage.ts');
+        expect(files.filter((file) => /typekv\/(?:labs|reference|dist|grader)\//.test(file))).toEqual([]);
+      }
+    } finally {
+      editor.close();
+    }
+  });
+
   test("the student's tests and scripts run the language of solutions", async () => {
     const files = {
       'labs/lab1/modern.ts': `import { TypeKVError } from '#kit/errors'; import * as errors from 'typekv/kit/errors';

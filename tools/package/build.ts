@@ -10,8 +10,8 @@
  * checkout.
  */
 import { spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
 
 import { type BuildOptions, buildSync } from 'esbuild';
 
@@ -20,6 +20,7 @@ import { htmlBundle } from '#grader/output/html-bundle';
 import { withLicences } from '#grader/output/licence-notices';
 import { bundleProgram } from '#harness/typescript/bundled-program';
 import { compilerCommand } from '#grader/run/compiler';
+import { decodeText } from '#kit/decode-text';
 import { treeFiles } from '#server/system/list-files';
 
 const ROOT = join(__dirname, '..', '..');
@@ -48,15 +49,29 @@ function compileKit(output: string): void {
 }
 
 /** Writes the declarations of `kit/`, the client and the Raft node, and of all that they import. */
-export function writeTypes(output: string): void {
+export function writeTypes(output: string, ...options: readonly string[]): void {
   const [program, ...first] = compilerCommand();
-  const { status } = spawnSync(program, [...first, '-p', __dirname, '--outDir', output], { stdio: 'inherit' });
+  const words = [...first, '-p', __dirname, '--outDir', output, ...options];
+  const { status } = spawnSync(program, words, { stdio: 'inherit' });
   if (status !== 0) throw new Error('the types of the package were not written: see the errors above');
+}
+
+/**
+ * A declaration map leads an editor from a declaration to its source. The compiler names the source in the checkout,
+ * but the package has its own beside `dist/`.
+ */
+function writeTypesWithMaps(output: string): void {
+  writeTypes(output, '--declarationMap');
+  for (const path of treeFiles(output, '.').filter((each) => each.endsWith('.d.ts.map'))) {
+    const map = JSON.parse(decodeText(readFileSync(join(output, path)))) as object;
+    const source = posix.relative(posix.dirname(`/dist/${path}`), `/${path.replace(/\.d\.ts\.map$/, '.ts')}`);
+    writeFileSync(join(output, path), JSON.stringify({ ...map, sources: [source] }));
+  }
 }
 
 /** @param output the folder `dist/` of the package, as an absolute path */
 export function compilePrograms(output: string): void {
-  writeTypes(output);
+  writeTypesWithMaps(output);
   writeFileSync(join(output, 'package.json'), `${JSON.stringify({ imports: IMPORTS }, null, 2)}\n`);
   compileKit(output);
   const client = { entryPoints: [`${CLIENT_MODULE}.ts`], outfile: join(output, 'index.js') };

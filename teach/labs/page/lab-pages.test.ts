@@ -40,6 +40,19 @@ function render(text: string, hasAnswers = false): LabPage {
   return renderLabPages(courseWith(text), hasAnswers)[0]!;
 }
 
+test.each([
+  ['[`node.ts`](solution/node.ts "The node")', '[`node.ts`](../../../labs/gossip/node.ts "The node")'],
+  ['[a][b]\n\n[b]: ../docs/grading.md#docs', '[a][b]\n\n[b]: grading.md#docs'],
+  ['[a](lab.md) [b](#gossip)', '[a](gossip.md) [b](#gossip)'],
+  ['[a](solution/helper.ts) [b](solution/plan.svg)', '[a](#) [b](#)'],
+  ['![a](<a ring.svg>)', '![a](data:image/svg+xml;base64,PHN2Zy8+)'],
+  ['<img src="a ring.svg">', '<img src="data:image/svg+xml;base64,PHN2Zy8+">'],
+  ['[a](https://example.org/a.html)', '[a](https://example.org/a.html)'],
+  ['`[a](lab.md)`\n\n~~~\n[a](lab.md)\n~~~', '`[a](lab.md)`\n\n~~~\n[a](lab.md)\n~~~'],
+])('in the Markdown of an edition, %j becomes %j', (text, expected) => {
+  expect(renderLabPages(courseWith(text))[0]!.markdown).toBe(`# Gossip\n\n${expected}\n`);
+});
+
 test('the page ends with its public tests', () => {
   const { body, headings } = render('The graded tests\n---');
   expect(headings.map(({ anchor }) => anchor)).toEqual(['gossip', 'the-graded-tests', 'the-graded-tests-1']);

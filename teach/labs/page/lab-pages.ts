@@ -1,5 +1,5 @@
 /** Makes the pages of the own labs of a course file: for an edition, for `docs --course`, and for a check. */
-import type { LabPage } from '#cli/docs/lab-pages';
+import type { LabPage, PackedLabPage } from '#cli/docs/lab-pages';
 import type { Course } from '#grader/catalogue/course';
 import { extraTestsOf } from '#grader/catalogue/extra-tests';
 import { UsageError } from '#grader/usage-error';
@@ -7,6 +7,7 @@ import { publicCourse } from '#teach/own-tests/own-tests';
 
 import { readLabFile, shown } from '../lab-folder';
 import type { LinkedLab } from './addresses';
+import { markdownCopy } from './markdown-copy';
 import { type LineProblem, renderPage } from './render-page';
 
 export interface PageProblem extends LineProblem {
@@ -41,7 +42,7 @@ export function pageProblems(name: string, course: Course): readonly PageProblem
  *
  * @throws UsageError that lists the problems of all pages
  */
-export function renderLabPages(course: Course, hasAnswers = false): readonly LabPage[] {
+export function renderLabPages(course: Course, hasAnswers = false): readonly PackedLabPage[] {
   const labs = course.files?.labs ?? [];
   const problems = labs.flatMap((lab) => pageProblems(lab.name, course));
   if (problems.length > 0)
@@ -51,7 +52,7 @@ export function renderLabPages(course: Course, hasAnswers = false): readonly Lab
     const linked = linkedLab(lab.name, course);
     const page = hasAnswers ? readLabFile(linked.source.page) : lab.page;
     const ofLab = tests.filter(({ part }) => part === lab.name);
-    return renderPage({ ...linked, lab: { ...lab, page } }, ofLab).page;
+    return { ...renderPage({ ...linked, lab: { ...lab, page } }, ofLab).page, markdown: markdownCopy(linked) };
   });
 }
 

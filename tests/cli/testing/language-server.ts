@@ -1,11 +1,12 @@
 import { fork } from 'node:child_process';
 import { on } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 
 import type ts from 'typescript';
 
 import { decodeText } from '#kit/decode-text';
+import { withSlashes } from '#server/system/paths';
 
 /** TypeScript's language server, with the settings of VS Code, in a student's project. */
 export class LanguageServer {
@@ -40,6 +41,20 @@ export class LanguageServer {
     const position = { file: await this.open(path, 'export {};\n'), line: 2, offset: 1 };
     const { entries } = await this.ask<ts.server.protocol.CompletionInfo>('completionInfo', position);
     return [...new Set(entries.flatMap(({ source }) => source ?? []))].sort();
+  }
+
+  /**
+   * The files of the project to which a click leads, each once.
+   * @param word the click is on its first occurrence in the file
+   */
+  async targets(click: 'definition' | 'implementation' | 'references', path: string, word: string): Promise<string[]> {
+    const text = decodeText(readFileSync(join(this.project, path)));
+    const lines = text.slice(0, text.indexOf(word)).split('\n');
+    const position = { file: await this.open(path, text), line: lines.length, offset: lines.at(-1)!.length + 1 };
+    type Spans = readonly ts.server.protocol.FileSpan[];
+    const found = await this.ask<Spans | { refs: Spans }>(click, position);
+    const files = ('refs' in found ? found.refs : found).map(({ file }) => withSlashes(relative(this.project, file)));
+    return [...new Set(files)].sort();
   }
 
   private async open(path: string, fileContent: string): Promise<string> {
