@@ -46,6 +46,8 @@ function debuggerSettings(launch: LaunchFile, course: Course): object {
   };
 }
 
+const PREVIEW = 'vscode.markdown.preview.editor';
+
 const EDITOR_SETTINGS = {
   'typescript.tsdk': 'node_modules/typescript/lib',
   // Never suggest an import that a solution may not have. TypeScript ignores the `null`s of `exports` when it suggests.
@@ -66,7 +68,17 @@ const EDITOR_SETTINGS = {
   // The sticky command would cover the first line of `next --watch`.
   'terminal.integrated.stickyScroll.enabled': false,
   'files.exclude': { '.typekv': true },
-  'search.exclude': { reports: true, site: true, 'package-lock.json': true },
+  // The file `.ignore` hides all of `node_modules` except the lessons. These patterns cannot have an exception.
+  'search.exclude': { reports: true, site: true, 'package-lock.json': true, '**/node_modules': false },
+  'search.useIgnoreFiles': true,
+  // A change of the package would not be graded, and the next installation would remove it.
+  'files.readonlyInclude': { '**/node_modules/typekv/**': true },
+  // The preview also shows HTML, but without scripts, which the debugger's page needs. The longest pattern decides.
+  'workbench.editorAssociations': {
+    '**/node_modules/typekv/docs/**/*.md': PREVIEW,
+    '**/reports/*.html': PREVIEW,
+    '**/reports/debug-*.html': 'default',
+  },
 };
 
 /** This file is outside of `labs/`, so `npm test` does not run it. */

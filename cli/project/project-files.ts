@@ -16,6 +16,7 @@ import { isOfUnusedPart } from './saved-base';
 export const COPIED: Readonly<Record<string, string>> = {
   'README.md': 'cli/project/template/README.md',
   '.gitignore': 'cli/project/template/gitignore',
+  '.ignore': 'cli/project/template/ignore',
   // Prettier looks for this name last, so a configuration of the student's own takes precedence.
   '.prettierrc.toml': 'cli/project/template/prettierrc.toml',
   '.github/workflows/grade.yml': 'cli/project/template/grade.yml',
@@ -145,7 +146,7 @@ function packageFile(name: string, dependency: string): object {
 }
 
 /** Compiler options that apply only to the files of TypeKV itself. */
-const CHECKOUT_OPTIONS = ['paths', 'checkJs', 'incremental', 'tsBuildInfoFile'];
+const CHECKOUT_OPTIONS = ['rootDir', 'paths', 'checkJs', 'incremental', 'tsBuildInfoFile'];
 
 /**
  * Matches the paths of all packages except TypeKV, which has TypeScript files. pnpm installs TypeKV in
@@ -160,9 +161,10 @@ function compilerSettings(): object {
     'ts-node': object;
   };
   return {
-    compilerOptions: Object.fromEntries(
-      Object.entries(compilerOptions).filter(([name]) => !CHECKOUT_OPTIONS.includes(name)),
-    ),
+    compilerOptions: {
+      ...Object.fromEntries(Object.entries(compilerOptions).filter(([name]) => !CHECKOUT_OPTIONS.includes(name))),
+      rootDir: '.',
+    },
     files: ['node_modules/typekv/harness/language/library.d.ts'],
     include: ['labs', 'scripts'],
     'ts-node': { ...tsNode, require: ['typekv/ts-node'], ignore: [OTHER_PACKAGES] },

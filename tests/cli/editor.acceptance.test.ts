@@ -2,8 +2,10 @@
  * Goal: the files in a project's `.vscode/` work with the grader. Method: run their commands as VS Code would, and
  * apply their patterns and settings to the real output and the real stubs.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, posix, resolve } from 'node:path';
 import { runInNewContext } from 'node:vm';
 
 import * as ts from 'typescript';
@@ -12,7 +14,7 @@ import { EXIT } from '#cli/exit-codes';
 import { partsOfFile } from '#cli/grade/problems';
 import { guidedStubs, stubTexts } from '#cli/pack/stub-texts';
 import { editorFiles } from '#cli/project/editor-files';
-import { readProjectFile } from '#cli/project/project-files';
+import { COPIED, readProjectFile } from '#cli/project/project-files';
 import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import { findSolution } from '#grader/run/plan/solution';
@@ -21,6 +23,7 @@ import { isForSolutions } from '#harness/workers/loader/import-rules';
 import { bytesOf } from '#kit/bytes';
 
 import { type Ended, runTypekv } from './testing/run-typekv';
+import { UserFolder } from './testing/user-folder';
 
 interface Launch {
   readonly args: string[];
@@ -140,5 +143,41 @@ test("VS Code's formatter changes no stub", async () => {
       const changes = edits.filter(({ span, newText }) => text.slice(span.start, span.start + span.length) !== newText);
       expect([path, changes]).toEqual([path, []]);
     }
+  }
+});
+
+test.each([
+  ['node_modules/typekv/docs/lab2b.md', 'vscode.markdown.preview.editor', true],
+  ['node_modules/typekv/docs/cheatsheets/lab2b.md', 'vscode.markdown.preview.editor', true],
+  ['reports/lab1-delete-1.html', 'vscode.markdown.preview.editor', false],
+  ['reports/debug-lab1-delete-1.html', 'default', false],
+  ['node_modules/typekv/labs/lab1/raw-api.ts', 'default', true],
+  ['labs/lab1/raw-api.ts', 'default', false],
+  ['README.md', 'default', false],
+])('%s opens in the editor %s; read-only: %s', (path, editor, isReadOnly) => {
+  const settings = files['.vscode/settings.json'] as Record<string, Record<string, unknown> | undefined>;
+  // If several patterns match, VS Code takes the longest.
+  const valueIn = (name: string): unknown =>
+    Object.entries(settings[name] ?? {})
+      .sort(([one], [other]) => other.length - one.length)
+      .find(([pattern]) => posix.matchesGlob(`/home/kv/${path}`, pattern))?.[1];
+  const found = [valueIn('workbench.editorAssociations') ?? 'default', valueIn('files.readonlyInclude') ?? false];
+  expect(found).toEqual([editor, isReadOnly]);
+});
+
+// VS Code's search reads `.ignore` with the rules of git, after `.gitignore`.
+test('the search finds the lessons, and no other file of node_modules', () => {
+  const lessons = ['cheatsheets/lab2b.md', 'lab2b.md'].map((name) => `node_modules/typekv/docs/${name}`);
+  const others = ['typekv/labs/lab1/raw-api.ts', 'typekv/docs/examples/a.test.ts', 'typekv/README.md', 'jest/a.md'];
+  const project = new UserFolder(mkdtempSync(join(tmpdir(), 'typekv-test-')));
+  try {
+    for (const path of [...lessons, ...others.map((each) => `node_modules/${each}`)]) project.write(path, '');
+    project.write('.gitignore', ['.gitignore', '.ignore'].map((name) => readProjectFile(COPIED[name]!)).join(''));
+    const git = (...words: string[]): string => execFileSync('git', words, { cwd: project.path, encoding: 'utf8' });
+    git('init', '--quiet');
+    expect(git('ls-files', '--others', '--exclude-standard').trim().split('\n')).toEqual(['.gitignore', ...lessons]);
+    expect(files['.vscode/settings.json']).toMatchObject({ 'search.exclude': { '**/node_modules': false } });
+  } finally {
+    rmSync(project.path, { recursive: true });
   }
 });
