@@ -321,7 +321,7 @@ describe('a project with a complete solution', () => {
     const caller = given('cluster/raft/handle-message.ts');
     try {
       const definitions = [
-        ['labs/lab1/raw-api.ts', 'Storage }', given('kit/storage.ts')],
+        ['labs/lab1/raw-api.ts', 'Storage,', given('kit/storage.ts')],
         ['labs/lab2b/partition.test.ts', 'check', given('grader/lab/index.ts')],
         [caller, 'handleAppend(', 'labs/lab2a/replication.ts'],
       ] as const;
