@@ -39,7 +39,7 @@ import { runTests } from '#grader/run/run-tests';
 import { SavedGrades } from '#grader/run/saved-grades';
 import type { TestRun } from '#grader/run/test-run';
 import { type TypeCheck, startTypeCheck } from '#grader/run/type-check';
-import { Witness } from '#grader/run/witness';
+import { Witness, hasWitness } from '#grader/run/witness';
 import { SlipCheck } from '#grader/slips/slip-check';
 import type { PartFolders } from '#grader/worker/task';
 import { wrap } from '#harness/report/text/wrap';
@@ -169,7 +169,7 @@ class Grading {
   private readonly budget: CpuBudget;
   private readonly saved: SavedGrades;
   private readonly known: KnownResults;
-  /** Only an instructor, who names the course file, has the solution. A debugger would stop in its run, too. */
+  /** Missing under a debugger, which would stop in its run, too. */
   private readonly witness: Witness | undefined;
   private state: 'running' | 'complete' | 'interrupted' = 'running';
   /** Ends the wait for the tests. */
@@ -189,8 +189,7 @@ class Grading {
     this.graded = hashParts(this.folders);
     if (flags.typeCheck && flags.inProcess !== true) this.slips = new SlipCheck(solution.folder, this.folders);
     this.known = new KnownResults(solution, this.folders, selection, flags);
-    if (course.commandOptions.length > 0 && solution.name !== 'reference' && flags.inProcess !== true)
-      this.witness = new Witness(course, () => pool, flags.fresh);
+    if (hasWitness(this.code) && flags.inProcess !== true) this.witness = new Witness(course, () => pool, flags.fresh);
     this.saved = new SavedGrades(solution, selection.assumed);
     this.reports = new Reports(flags.report, this.code);
     this.budget = gradeBudget(selection.tests);

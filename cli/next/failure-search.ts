@@ -141,7 +141,7 @@ export class FailureSearch {
     return testResult(run, { code: this.code, reportOf: () => null });
   }
 
-  /** @param plan the test, if the result is new */
+  /** @param plan is given if the test has run now, so that `remember` saves its result */
   private add(result: TestResult, plan?: PlannedTest): void {
     this.results.set(result.id, result);
     if (plan !== undefined) this.unsaved.add(plan);

@@ -54,12 +54,13 @@ export async function findNext(
     for (const part of parts)
       for (const task of tasksOfCourse([part], tests, course)) {
         const failure = (await search.fails(task)) ? await search.firstFailure(task) : undefined;
+        // Ctrl-C must not lose the tasks that have passed.
+        search.remember();
         if (failure !== undefined) return failure;
       }
     return undefined;
   } finally {
     pool?.close();
-    search.remember();
   }
 }
 

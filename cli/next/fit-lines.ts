@@ -15,9 +15,14 @@ export type Block = readonly Form[];
 const WIDE =
   /[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60]|\p{Emoji_Presentation}/gu;
 
+/** The width of a tab depends on the terminal. */
+export function withoutTabs(line: string): string {
+  return line.replaceAll('\t', '  ');
+}
+
 /** The number of rows that lines need in a terminal, which breaks those that are too long. */
 export function rowsOf(lines: readonly string[], columns: number): number {
-  const widthOf = (line: string): number => stripVTControlCharacters(line).replace(WIDE, '  ').length;
+  const widthOf = (line: string): number => stripVTControlCharacters(withoutTabs(line)).replace(WIDE, '  ').length;
   return lines.reduce((rows, line) => rows + Math.max(1, Math.ceil(widthOf(line) / columns)), 0);
 }
 

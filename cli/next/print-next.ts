@@ -7,7 +7,7 @@ import { hintsOfPart } from '#grader/next/hints-of-part';
 import { type NextStep, nextStep } from '#grader/next/next-step';
 import { type Explanation, resultFacts } from '#grader/output/failure-facts';
 import { pagePaths } from '#grader/output/page-path';
-import { PRINTED_LINES, printPrinted } from '#grader/output/print-failure';
+import { printPrinted } from '#grader/output/print-failure';
 import { printFindings } from '#grader/output/print-results';
 import type { TextStyle } from '#grader/output/terminal';
 import { type GradedCode, commandForPart, hintCommand, replayCommand } from '#grader/run/explain/replay-command';
@@ -96,7 +96,7 @@ export function printAssignment(next: NextTest): string[] {
   const shown = visibleTexts(next);
   const { test, view, stub, columns } = shown;
   const { id, points } = test;
-  const printed = printPrinted(test, PRINTED_LINES, { colors: createColors(false), columns });
+  const printed = printPrinted(test, { colors: createColors(false), columns });
   const title = [
     view.title,
     `(${id}, ${quantity(points, 'point')})${view.isShrunk && !view.isStub ? ', in a shrunk run' : ''}`,

@@ -1,5 +1,6 @@
 /** A failure for a terminal that has no room for all of it, such as the panel of an editor. */
-import { type FailureStyle, failureFacts, printPrinted } from '#grader/output/print-failure';
+import { type FailureStyle, SHORT_PRINTED, failureFacts, printPrinted } from '#grader/output/print-failure';
+import type { TestResult } from '#grader/run/results';
 import { type FailureView, failureView } from '#harness/report/failure-view';
 import { comparisonLines } from '#harness/report/text/comparison-table';
 import { pointerLines, viewParagraphs } from '#harness/report/text/view-lines';
@@ -15,13 +16,17 @@ import type { Failing } from './watch-round';
 export const RANK = {
   verdict: 0,
   values: 1,
-  /** What went wrong in words, the last printed line, and a hint that the student has asked for. */
+  /** The message of a failure that has no table of values. */
+  message: 1,
+  /** What went wrong in words, and the last printed line. */
   sentence: 2,
-  moreValues: 3,
-  done: 4,
-  cause: 5,
-  details: 6,
-  context: 7,
+  /** The answer to a key. */
+  asked: 3,
+  moreValues: 4,
+  done: 5,
+  cause: 6,
+  details: 7,
+  context: 8,
 } as const;
 
 export function shortFailure(failing: Failing, style: FailureStyle): readonly Block[] {
@@ -42,10 +47,7 @@ export function shortFailure(failing: Failing, style: FailureStyle): readonly Bl
     valuesBlock(clause === undefined ? (view.symptom?.comparison ?? []) : clause.comparison, style),
     markBlock(pointerLines({ line }, style), pointerLines({ suspect }, style)),
     ...findingBlocks(failing, style),
-    [1, 2, 3, 4].map((count) => ({
-      lines: printPrinted(test, count, style),
-      rank: [RANK.sentence, RANK.moreValues][count - 1] ?? RANK.details,
-    })),
+    printedBlock(test, style),
     one(RANK.context, hint === undefined ? [] : wrap(`Hint: ${hint.text}`, columns)),
   ];
 }
@@ -66,6 +68,9 @@ function indented(text: string, columns: number): string[] {
   return wrapCell(text, columns - 2, Infinity).map((line) => `  ${line}`);
 }
 
+/** In a terminal of ten rows, this leaves one row for a printed line. */
+const MESSAGE_LINES = 6;
+
 /** Without a clause, the message has the values. The story that leads to it needs more room. */
 function symptomBlock({ symptom, clause }: FailureView, style: FailureStyle): Block {
   if (symptom === undefined) return [];
@@ -79,7 +84,7 @@ function symptomBlock({ symptom, clause }: FailureView, style: FailureStyle): Bl
   );
   const rankOf = (count: number): number => {
     if (clause !== undefined) return count === 1 ? RANK.details : RANK.context;
-    return count <= 3 ? RANK.sentence : RANK.cause;
+    return count <= MESSAGE_LINES && symptom.comparison === undefined ? RANK.message : RANK.moreValues;
   };
   return [...growing(lines.map(style.colors.red), rankOf), { lines: whole, rank: RANK.context }];
 }
@@ -106,6 +111,15 @@ function firstValue(value: Comparison[number], columns: number): string[] {
     return rest.length > room ? `${rest.slice(0, room - 1)}…` : rest;
   };
   return [`  expected  ${label}${part(value.expected)}`, `  yours     ${label}${part(value.yours)}`];
+}
+
+function printedBlock(test: TestResult, style: FailureStyle): Block {
+  const last = (count: number): string[] => printPrinted(test, { ...style, printed: { ...SHORT_PRINTED, count } });
+  return [
+    { lines: last(1), rank: RANK.sentence },
+    { lines: last(2), rank: RANK.moreValues },
+    { lines: last(SHORT_PRINTED.count), rank: RANK.details },
+  ];
 }
 
 /** The verdict has named the place already, so the marked line is shown only as a whole. */

@@ -43,6 +43,8 @@ export function watchCourse(watched: WatchedCourse, options: WatchOptions): Prom
 class CourseWatch implements RoundListener {
   private readonly output = new WatchOutput();
   private readonly hasKeys = process.stdin.isTTY && process.stdout.isTTY;
+  /** Whether text may be left out. It must then be possible to ask for it. */
+  private readonly hasPages = this.hasKeys && this.output.redraws;
   private readonly walk: CourseWalk;
   private readonly watch: SolutionWatch;
   /** Ends the processes that write pages. */
@@ -50,6 +52,8 @@ class CourseWatch implements RoundListener {
   /** The keys whose pages are being written. */
   private readonly opening = new Set<Key>();
   private screen: Screen = {};
+  /** The task of the last failure that was shown in full. */
+  private shownTask: Task | undefined;
   private isIdle = false;
   private code: ExitCode = EXIT.pass;
 
@@ -106,7 +110,9 @@ class CourseWatch implements RoundListener {
 
   /** The mark of a corrected mistake goes at once, although the simulations of the task may run much longer. */
   finished({ id, verdict }: TestResult): void {
-    if (verdict === 'pass' && id === this.screen.failing?.test.id) this.underline(undefined);
+    if (verdict !== 'pass' || id !== this.screen.failing?.test.id) return;
+    this.underline(undefined);
+    if (this.output.redraws) this.draw();
   }
 
   preview(failing: Failing): void {
@@ -116,11 +122,14 @@ class CourseWatch implements RoundListener {
     this.draw();
   }
 
-  show(failing: Failing | undefined, completed: Task | undefined): void {
-    // An editor may save while the student types, and marks syntax errors itself. Without keys, nothing may be hidden.
-    const isTyping = this.hasKeys && this.output.redraws && failing?.test.failure!.cause?.kind === 'syntax error';
+  show(failing: Failing | undefined, passed: Task | undefined): void {
+    // An editor may save while the student types, and marks syntax errors itself.
+    const isTyping = this.hasPages && failing?.test.failure!.cause?.kind === 'syntax error';
     this.underline(failing);
     if (isTyping) return this.draw({ syntaxError: failing, activity: undefined });
+    // A syntax error leads the walk to a task that the student has never seen fail.
+    const completed = passed === this.shownTask ? passed : undefined;
+    this.shownTask = failing?.task;
     const { ownLabs } = this.options;
     // Only the first screen names the own labs, because a screen has few lines.
     const note = this.screen.next === undefined && ownLabs !== '' ? ownLabs.trim() : undefined;
@@ -138,6 +147,7 @@ class CourseWatch implements RoundListener {
 
   private showProblem(text: string): void {
     [this.screen, this.isIdle] = [{ text }, true];
+    this.output.invalidate();
     this.underline(undefined);
     this.draw();
   }
@@ -161,15 +171,12 @@ class CourseWatch implements RoundListener {
   /** The editor marks type errors itself. */
   private underline(failing: Failing | undefined): void {
     if (!this.options.printsProblems) return;
-    if (failing === undefined) this.output.underline('');
-    else {
-      const { course, solution, assumed } = this.watched;
-      const { task, test, explanation, slips } = failing;
-      const explanations = new Map(explanation === undefined ? [] : [[test.id, explanation]]);
-      const folders = foldersFor(solution, [task.part], assumed);
-      this.output.underline(printProblems(test, folders, { typeErrors: [], slips, explanations }, course));
-    }
-    if (this.output.redraws) this.draw();
+    if (failing === undefined) return this.output.underline('');
+    const { course, solution, assumed } = this.watched;
+    const { task, test, explanation, slips } = failing;
+    const explanations = new Map(explanation === undefined ? [] : [[test.id, explanation]]);
+    const folders = foldersFor(solution, [task.part], assumed);
+    this.output.underline(printProblems(test, folders, { typeErrors: [], slips, explanations }, course));
   }
 
   private redraw(): void {
@@ -190,7 +197,7 @@ class CourseWatch implements RoundListener {
     return printScreen(this.screen, this.walk.tasks, {
       ...this.watched,
       ...style,
-      rows: (this.output.redraws && stdout.rows) || Infinity,
+      rows: (this.hasPages && stdout.rows) || Infinity,
       width: stdout.columns || style.columns,
       withoutKeys: this.hasKeys ? undefined : visibleText(waitingFor(this.watched.solution.folder)),
     });
@@ -206,7 +213,7 @@ class CourseWatch implements RoundListener {
     const key = name as Key;
     if (key === 'm') return this.showMore();
     const note = whyUnavailable(key, this.screen);
-    if (note !== undefined) this.draw({ note });
+    if (note !== undefined) this.draw({ note, page: undefined });
     else if (key === 'h') this.showHint(this.screen.next!);
     else if (key === 's') this.restoreStub();
     else if (!this.opening.has(key)) void this.open(key, this.screen.next!);
@@ -230,7 +237,6 @@ class CourseWatch implements RoundListener {
 
   /** After the last page comes the first screen again. */
   private showMore(): void {
-    this.screen = { ...this.screen, note: undefined };
     const page = (this.screen.page ?? 0) + 1;
     this.draw({ page: page <= this.print().pages ? page : undefined });
   }
@@ -256,7 +262,7 @@ class CourseWatch implements RoundListener {
   private async open(key: Key, next: NextTest): Promise<void> {
     const { signal } = this.ended;
     this.opening.add(key);
-    this.draw({ note: `Opening the ${KEYS[key]} …` });
+    this.draw({ note: `Opening the ${KEYS[key]} …`, page: undefined });
     try {
       if (key === 'o') this.draw({ note: openReport(next) });
       else

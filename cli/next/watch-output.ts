@@ -1,5 +1,8 @@
 /** Writes the screens of `next --watch` to a terminal, or to a pipe or a file. */
+import { isDeepStrictEqual } from 'node:util';
+
 import { canRedraw } from '#grader/output/terminal';
+import { print } from '#cli/print';
 import { CLEAR_SCREEN } from '#cli/watch-solution';
 
 import type { PrintedScreen } from './watch-screen';
@@ -9,18 +12,22 @@ const [PROBLEMS_BEGIN, PROBLEMS_END] = ['TypeKV: problems begin', 'TypeKV: probl
 
 export class WatchOutput {
   readonly redraws = canRedraw(process.stdout);
-  private drawn: string | undefined;
+  private drawn: readonly string[] | undefined;
   private problems: string | undefined;
 
   /**
-   * Replaces the screen. A log gets only the news: the body whenever it changes, and the footer at the end of a round.
+   * Replaces the screen. A log gets the first result of a round at once, and what was added to it at the round's end.
    * @param isFinal whether nothing runs any more
    */
   draw({ body, footer }: PrintedScreen, isFinal: boolean): void {
-    const text = (this.redraws ? [...body, ...footer] : body).join('\n');
-    if (text !== this.drawn) process.stdout.write(this.redraws ? `${CLEAR_SCREEN}${text}` : `${text}\n`);
-    this.drawn = text;
-    if (isFinal && !this.redraws) process.stdout.write(`${footer.join('\n')}\n`);
+    if (this.redraws) {
+      const lines = [...body, ...footer];
+      if (!isDeepStrictEqual(lines, this.drawn)) process.stdout.write(`${CLEAR_SCREEN}${lines.join('\n')}`);
+      this.drawn = lines;
+      return;
+    }
+    if (this.drawn === undefined) print((this.drawn = body).join('\n'));
+    if (isFinal) print([...body.filter((line) => !this.drawn!.includes(line)), ...footer].join('\n'));
   }
 
   /** Makes the next `draw` write its screen, even if that is the same. */

@@ -25,7 +25,7 @@ import { foldersFor } from '#grader/run/plan/solution';
 import type { TestResult } from '#grader/run/results';
 import type { TestRun } from '#grader/run/test-run';
 import { startTypeCheck } from '#grader/run/type-check';
-import { Witness } from '#grader/run/witness';
+import { Witness, hasWitness } from '#grader/run/witness';
 import { SlipCheck } from '#grader/slips/slip-check';
 import type { PartFolders } from '#grader/worker/task';
 import type { CauseKind } from '#harness/verdict/cause';
@@ -96,12 +96,10 @@ export class WatchRound {
     const { course, solution, parts, assumed } = watched;
     this.files = hashParts(foldersFor(solution, parts, assumed));
     signal.addEventListener('abort', () => pool.close());
-    // Only an instructor, who names the course file, has the solution.
-    const hasWitness = course.commandOptions.length > 0 && solution.name !== 'reference';
     this.search = new FailureSearch(watched, parts, {
       takePool: () => pool,
       usesFailures: false,
-      witness: hasWitness ? new Witness(course, () => pool) : undefined,
+      witness: hasWitness(watched) ? new Witness(course, () => pool) : undefined,
       running: (task) => (this.failing === undefined ? listener.running(task) : undefined),
       finished: (result) => (this.failing === undefined ? listener.finished(result) : this.add({})),
       previewed: (task, run) => this.preview(task, run),
@@ -109,15 +107,19 @@ export class WatchRound {
   }
 
   async run(walk: CourseWalk): Promise<void> {
-    const { task, completed } = await walk.advance({
+    const { task, completed: left } = await walk.advance({
       fails: (each) => this.fails(each),
       fingerprint: (part) => this.fingerprint(part),
     });
+    // The walk also leaves a task whose early checks fail. See `Task.prepares`.
+    const completed =
+      left && this.search.resultsOf(left.tests).every(({ verdict }) => verdict === 'pass') ? left : undefined;
     if (task === undefined) return this.listener.show(undefined, completed);
     const failed = this.search.runOf((await this.search.firstFailure(task))!.id)!;
     const folders = foldersFor(this.watched.solution, [task.part], this.watched.assumed);
     const earlierParts = new EarlierParts(this.pool, folders, this.watched, this.search.remembered);
-    // A broken clause is a known mistake. Any other mark misleads if an earlier part fails, so it waits for that answer.
+    // If an earlier part fails, a marked line may be correct code. So the earlier parts are tested before the failure is
+    // shown, unless a broken clause proves the mistake.
     if (failedClause(failed.run) === undefined) await earlierParts.blame([failed.run]);
     this.signal.throwIfAborted();
     const results = this.search.resultsOf(task.tests);
@@ -132,6 +134,7 @@ export class WatchRound {
       this.addTypeErrors(task, folders),
       this.search.complete(task),
     ]);
+    this.signal.throwIfAborted();
     this.remember(task);
   }
 

@@ -68,13 +68,27 @@ test.each(SIZES)('a terminal of $rows rows and $width columns shows the verdict,
   const screen = failing({ clause: CLAUSE, printed: ['first', '界'.repeat(70), 'last'] });
   const slips = [{ file: 'labs/lab1/raw-api.ts', line: 3, message: 'A slip. '.repeat(30), anchor: 'bytes' }];
   const crowded = { ...screen, failing: { ...screen.failing!, slips }, completed: tasks[0], hint: 1 };
-  for (const each of [screen, crowded, { ...crowded, activity: 'Grading' }, { ...crowded, note: 'Opening …' }]) {
+  for (const each of [
+    screen,
+    crowded,
+    { ...crowded, activity: 'Grading' },
+    { ...crowded, note: 'A long note.\n'.repeat(9) },
+  ]) {
     const { text, rows } = print(each, size);
     expect(rows).toBeLessThanOrEqual(size.rows);
     expect(text).toMatch(/FAILED {2}lab1\/put-then-get[^]*RIGHT[^]*WRONG/);
     expect(text).toContain('labs/lab1/raw-api.ts:50');
   }
   expect(print(screen, size).text).toMatch(/last$/m);
+});
+
+test('without a clause, a hint does not displace the lines of the message, and a tab takes no more room', () => {
+  const screen = {
+    ...failing({ message: 'one\ntwo\nthree\nExpected\t1, found 2.' }, { hints: ['Why?\n'.repeat(9)] }),
+    hint: 1,
+  };
+  expect(print(screen, { rows: 10 }).body).toContain('Expected 1, found 2.');
+  expect(print(screen).text).not.toContain('\t');
 });
 
 test('the pages of the key m fit, and have each line of the whole failure', () => {

@@ -13,7 +13,7 @@ import { wrap, wrapCell } from '#harness/report/text/wrap';
 import { quantity } from '#kit/quantity';
 import { visibleText, visibleTexts } from '#kit/visible-text';
 
-import { type Block, fitBlocks, growing, pagesOf, rowsOf } from './fit-lines';
+import { type Block, fitBlocks, growing, pagesOf, rowsOf, withoutTabs } from './fit-lines';
 import { hintLines } from './print-hint';
 import { type NextTest, printAssignment } from './print-next';
 import { RANK, shortFailure, verdictLines } from './short-failure';
@@ -93,16 +93,18 @@ export function printScreen(screen: Screen, tasks: readonly Task[], given: Scree
   const style = { ...given, colors: createColors(given.color) };
   const { rows, width } = style;
   const { syntaxError, page } = screen;
-  const roomy = printFooter(screen, tasks, style, { isRoomy: true, hasMore: syntaxError !== undefined });
-  const complete = printBody(screen, rows - rowsOf(roomy, width), style);
-  const fits = rowsOf([...complete, ...roomy], width) <= rows;
-  if (fits && syntaxError === undefined) return { body: markedIfOld(complete, screen, style), footer: roomy, pages: 0 };
-  const footer = printFooter(screen, tasks, style, { isRoomy: fits, hasMore: true });
+  const roomyFooter = (hasMore: boolean): string[] => printFooter(screen, tasks, style, { isRoomy: true, hasMore });
+  const roomForAll = rows - rowsOf(roomyFooter(true), width);
+  const all = printBody(screen, roomForAll, style);
+  const fits = rowsOf(all, width) <= roomForAll;
+  const hasMore = !fits || syntaxError !== undefined;
+  const footer = fits ? roomyFooter(hasMore) : printFooter(screen, tasks, style, { isRoomy: false, hasMore });
   const room = Math.max(1, rows - rowsOf(footer, width));
-  const pages = printPages(syntaxError === undefined ? screen : { failing: syntaxError }, room, style);
-  const summary = (): string[] => (fits ? complete : fitBlocks(shortBody(screen, style), room, width));
-  const body = page === undefined ? markedIfOld(summary(), screen, style) : pages[Math.min(page, pages.length) - 1];
-  return { body: body ?? [], footer, pages: pages.length };
+  const pages = hasMore ? printPages(syntaxError === undefined ? screen : { failing: syntaxError }, room, style) : [];
+  const body =
+    (page === undefined ? undefined : pages[page - 1]) ??
+    markedIfOld(fits ? all : fitBlocks(shortBody(screen, style), room, width), screen, style);
+  return { body: body.map(withoutTabs), footer, pages: pages.length };
 }
 
 function isOld({ activity, syntaxError }: Screen): boolean {
@@ -117,7 +119,11 @@ function markedIfOld(lines: string[], screen: Screen, { colors }: Style): string
 function printBody(screen: Screen, room: number, style: Style): string[] {
   const spaced = (lines: readonly string[]): string[] => (lines.length === 0 ? [] : [...lines, '']);
   const above = spaced(printDone(screen, style));
-  const below = [...spaced(printDeleted(screen, style)), ...spaced(printHint(screen, style))];
+  const below = [
+    ...spaced(printDeleted(screen, style)),
+    ...spaced(printHint(screen, style)),
+    ...spaced(printNote(screen)),
+  ];
   return [...above, ...printResult(screen, room - above.length - below.length, style), ...below];
 }
 
@@ -144,6 +150,10 @@ function printDeleted({ failing }: Screen, { columns, withoutKeys }: Style): str
   return failing?.deleted === undefined ? [] : wrap(visibleText(`${failing.deleted.message} ${offer}`), columns);
 }
 
+function printNote({ note }: Screen): string[] {
+  return note === undefined ? [] : visibleText(note).split('\n');
+}
+
 function printHint({ hint, next }: Screen, { columns }: Style): string[] {
   return hint === undefined ? [] : hintLines(visibleTexts(next!.hints), hint, columns);
 }
@@ -164,17 +174,19 @@ function shortBody(screen: Screen, given: Style): readonly Block[] {
     [{ lines: printDone(screen, style), rank: RANK.done }],
     ...(failing === undefined || next!.stub !== undefined ? [text()] : shortFailure(failing, narrower)),
     [{ lines: printDeleted(screen, style), rank: RANK.sentence }],
-    growing(printHint(screen, narrower), () => RANK.sentence),
+    growing(printHint(screen, narrower), () => RANK.asked),
+    growing(printNote(screen), () => RANK.asked),
   ];
 }
 
 const NO_FINDINGS = { typeErrors: [], slips: [], encodings: [], slipsSkipped: undefined };
 
-/** The whole text. The hint comes first, because the student has just asked for it. */
+/** The whole text. A hint and a note come first, because the student has just asked for them. */
 function printPages(screen: Screen, room: number, style: Style): string[][] {
   const { failing, next } = screen;
-  const hint = printHint(screen, style);
-  const lines = [...hint, '', ...printResult(screen, Infinity, style), ...printDeleted(screen, style)];
+  const asked = [...printNote(screen), ...printHint(screen, style)];
+  const whole = printResult(screen, Infinity, { ...style, printed: { count: Infinity, rowsEach: Infinity } });
+  const lines = [...asked, '', ...whole, ...printDeleted(screen, style)];
   const verdict = failing === undefined || next?.stub !== undefined ? [] : verdictLines(failing, style);
   return pagesOf(lines, room - rowsOf(verdict, style.width), style.width).map((page) => [...verdict, ...page]);
 }
@@ -186,12 +198,10 @@ interface FooterOptions {
 }
 
 function printFooter(screen: Screen, tasks: readonly Task[], style: Style, options: FooterOptions): string[] {
-  const { note } = screen;
   const keys = (Object.keys(KEYS) as Key[]).filter((key) =>
     key === 'm' ? options.hasMore : whyUnavailable(key, screen) === undefined,
   );
   return [
-    ...(note === undefined ? [] : visibleText(note).split('\n')),
     ...printStatus(screen, tasks, style, options.isRoomy),
     ...(style.withoutKeys === undefined ? printKeys(keys, style) : [style.withoutKeys]),
   ];
@@ -199,16 +209,20 @@ function printFooter(screen: Screen, tasks: readonly Task[], style: Style, optio
 
 const BAR_WIDTH = 20;
 
-const ABOUT_PREVIEW = 'The first failure that was found. A simpler one may replace it …';
+/** `undefined` if the screen has the final result of the last save. */
+function describeState({ failing, text, activity, syntaxError, isPreview }: Screen): string | undefined {
+  const old = failing === undefined && text === undefined ? '' : 'Old result. ';
+  if (isPreview === true) return 'The first failure that was found. A simpler one may replace it …';
+  if (activity !== undefined) return `${old}${activity} …`;
+  return syntaxError && `${old}${syntaxError.test.failure!.cause!.name!} does not compile yet.`;
+}
 
 /** The progress, or why the screen is old. Both have the same number of lines, so that a save moves no text. */
 function printStatus(screen: Screen, tasks: readonly Task[], { colors, width }: Style, isRoomy: boolean): string[] {
-  const { failing, text, activity, syntaxError } = screen;
+  const { failing } = screen;
   const oneLine = (line: string, room = width): string => wrapCell(line, room, 1).join('');
-  const old = failing === undefined && text === undefined ? '' : 'Old result. ';
-  const place = syntaxError?.test.failure!.cause!.name;
-  const why = activity === undefined ? place && `${place} does not compile yet.` : `${activity} …`;
-  const status = screen.isPreview === true ? oneLine(ABOUT_PREVIEW) : why && oneLine(`${old}${why}`);
+  const state = describeState(screen);
+  const status = state === undefined ? undefined : oneLine(state);
   if (failing === undefined) return status === undefined ? [] : [status];
   const { task, results } = failing;
   const at = tasks.indexOf(task);

@@ -19,6 +19,8 @@ export interface PreviewStyle extends Pick<GradedCode, 'course'> {
   readonly colors: ReturnType<typeof createColors>;
   /** The maximum length of a line. */
   readonly columns: number;
+  /** How many of the solution's printed lines are shown, and in how many rows each. Default: `SHORT_PRINTED`. */
+  readonly printed?: { readonly count: number; readonly rowsEach: number };
 }
 
 /** The commands of a failure name the graded code. */
@@ -33,8 +35,7 @@ const LABEL_WIDTH = 8;
 /** A shorter story would not lead from the wrong call to its harm. */
 const STEPS_MIN = 4;
 
-/** The number of lines of the solution's own output that a screen shows. */
-export const PRINTED_LINES = 4;
+export const SHORT_PRINTED = { count: 4, rowsEach: 1 };
 
 /** Prints a failure. If it needs more than `room` lines, it loses the context of its story, then its empty lines. */
 export function printFailure(
@@ -45,7 +46,7 @@ export function printFailure(
 ): string[] {
   const rest = test.failure!.report === null ? 'in the results of --json' : 'in the report';
   const facts = failureFacts(test, explanation, style);
-  const printed = printPrinted(test, room === Infinity ? Infinity : PRINTED_LINES, style);
+  const printed = printPrinted(test, style);
   const print = (view: FailureView): string[] => [
     ...printHeading(test, view, style),
     // The notices belong to the heading.
@@ -111,12 +112,13 @@ function fitted<Lines extends string[] | string[][]>(
   return best;
 }
 
-/** Prints the last `count` lines that the solution has printed. Unless all are asked for, long lines are cut. */
-export function printPrinted({ failure }: TestResult, count: number, style: Omit<PreviewStyle, 'course'>): string[] {
+/** Prints the last lines that the solution has printed. */
+export function printPrinted({ failure }: TestResult, style: Omit<PreviewStyle, 'course'>): string[] {
+  const { colors, columns, printed: { count, rowsEach } = SHORT_PRINTED } = style;
   const lines = (failure!.printed ?? [])
     .slice(-count)
-    .flatMap((line) => wrapCell(line, style.columns - LABEL_WIDTH, count === Infinity ? Infinity : 1));
-  return labelled(style.colors.bold('Printed'.padEnd(LABEL_WIDTH)), lines);
+    .flatMap((line) => wrapCell(line, columns - LABEL_WIDTH, rowsEach));
+  return labelled(colors.bold('Printed'.padEnd(LABEL_WIDTH)), lines);
 }
 
 function printHeading({ id, points, failure }: TestResult, view: FailureView, style: PreviewStyle): string[] {

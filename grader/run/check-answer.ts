@@ -1,6 +1,6 @@
 import { isSubject } from '#harness/verdict/subject';
 import { isRecord } from '#harness/workers/pool/protocol';
-import type { GradeTask, TaskResult } from '#grader/worker/task';
+import { type GradeTask, MAX_PRINTED_LINES, type TaskResult } from '#grader/worker/task';
 
 /**
  * Validates a worker's answer against its task. A worker runs the solution's code, so the parent does not trust it: an
@@ -109,8 +109,6 @@ function isEmpty(record: object): boolean {
   return Object.keys(record).length === 0;
 }
 
-const MAX_PRINTED = 100;
-
 function isExplained(explained: unknown): boolean {
   if (explained === undefined) return true;
   if (!isFailure(explained) || !isRecord(explained)) return false;
@@ -123,7 +121,7 @@ function isExplained(explained: unknown): boolean {
     part.names instanceof Map &&
     isText(description) &&
     Array.isArray(printed) &&
-    printed.length <= MAX_PRINTED &&
+    printed.length <= MAX_PRINTED_LINES &&
     Array.from(printed).every(isShortText) &&
     areCheckedCalls(explained.checked) &&
     isAnomaly(anomaly) &&

@@ -21,7 +21,7 @@ export class WarmPool {
 
   /**
    * Returns the pool for the files as they are now. Its `close` ends only the round: the workers stay, and its tasks
-   * never end. The next round does the same to this one.
+   * never end. A round also ends when the next one begins.
    */
   nextRound(): GradePool {
     this.endRound();

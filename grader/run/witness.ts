@@ -19,6 +19,11 @@ import type { TestRun } from './test-run';
 
 const REASON_LINES_MAX = 4;
 
+/** Only an instructor, who names the course file, has the solution. It cannot be its own witness. */
+export function hasWitness({ course, solution }: GradedCode): boolean {
+  return course.commandOptions.length > 0 && solution.name !== 'reference';
+}
+
 export class Witness {
   /** The runs that the solution has not passed. */
   private readonly failed: TestRun[] = [];

@@ -3,13 +3,10 @@ import { labNodeNames } from '#harness/report/failing-part';
 import type { TraceEvent } from '#harness/trace/trace';
 import { printBytes } from '#kit/bytes';
 
-import type { OutputLine, RunOutput } from './task';
+import { MAX_PRINTED_LINES, type OutputLine, type RunOutput } from './task';
 
 /** The maximum number of output lines to keep. More would be unreadable on a terminal. */
 const MAX_OUTPUT_LINES = 200;
-
-/** The number of lines that a failure keeps. */
-const MAX_PRINTED_LINES = 10;
 
 /** The maximum length of an output line, in characters. */
 const MAX_OUTPUT_LINE_LENGTH = 500;

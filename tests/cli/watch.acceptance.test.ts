@@ -71,6 +71,13 @@ needing('script of util-linux (Debian: bsdutils)', hasScript).test(
 
       writeFileSync(file, wrong.replace('length <= request', 'length < request'));
       await until(/Done: lab1, Task 3: scans\n\nAll tests that match .* pass\.\n\nr run again {3}q quit/);
+
+      // Half-typed code fails the first task, but its correction completes nothing.
+      const right = readFileSync(file, 'utf8');
+      writeFileSync(file, `${right}\nconst = ;`);
+      await until(/does not compile yet.*\n.*q quit/);
+      writeFileSync(file, right);
+      expect((await until(/pass\.\n\nr run again/)).split('q quit').at(-1)).not.toContain('Done');
       child.stdin.write('q');
       await until(/code 0\n[^]* icanon .* echo /);
     } finally {
@@ -150,7 +157,8 @@ needing('pgrep (Debian: procps)', hasPgrep).test.each(['next', 'grade'])(
     const child = startTypekv(command, 'lab1', '--watch', '--test', 'lab1/delete', ...options);
     const until = reader(child);
     try {
-      expect(await until(shown)).toContain(`raw-api.ts:${line}`);
+      const first = await until(shown);
+      expect([first.includes(`raw-api.ts:${line}`), first.match(/FAILED/g)!.length]).toEqual([true, 1]);
       const workers = childrenOf(child.pid!, 'worker.ts');
       writeFileSync(file, `\n\n\n${readFileSync(file, 'utf8')}`);
       expect(await until(shown)).toContain(`raw-api.ts:${line + 3}`);

@@ -188,3 +188,12 @@ test('a worker is replaced after a result that spoils it', async () => {
   const before = await pool.submit({ kind: 'process id' }, { spoilsWorker: () => true }).end;
   expect(await end({ kind: 'process id' })).not.toEqual(before);
 });
+
+test('a worker that is still starting survives abandonAll', async () => {
+  const kill = jest.spyOn(WorkerProcess.prototype, 'kill');
+  pool.submit({ kind: 'spin' });
+  await Promise.resolve();
+  pool.abandonAll();
+  expect(await end({ kind: 'answer', value: 'next' })).toEqual({ kind: 'done', result: 'next' });
+  expect(kill).not.toHaveBeenCalled();
+});

@@ -117,9 +117,8 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
     if (this.end !== undefined) return this.end;
     const end = new Promise<TaskEnd<Result>>((resolve) => (this.finish = resolve));
     this.onProgress = onProgress;
-    await Promise.race([this.ready, end]);
-    // The process died before it received the task.
-    if (this.gone) return end;
+    // The process may die, or the task may be abandoned, before the process has started.
+    if ((await Promise.race([end, this.ready])) !== undefined || this.gone) return end;
     this.outputBytes = 0;
     this.progressCount = 0;
     this.cpuSecondsBefore = this.cpuSeconds;
@@ -142,7 +141,8 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
 
   /** Asks the child to stop its task early, because the result is no longer needed. */
   abandon(): void {
-    this.send({ kind: 'abandon' });
+    if (this.state === 'starting') this.finish?.({ kind: 'broken', message: 'The task was abandoned.' });
+    else this.send({ kind: 'abandon' });
   }
 
   kill(): void {
