@@ -34,7 +34,14 @@ export interface SearchOptions extends Pick<RunTestsOptions, 'witness'> {
   readonly previewed?: (task: Task, run: TestRun) => void;
 }
 
-type Previewed = RunTestsOptions['previewed'];
+/** What happens to a failure while other tests still run. */
+interface Stage extends Pick<RunTestsOptions, 'previewed'> {
+  /**
+   * Whether to confirm at once the first test that failed last time, if it fails again. It will probably be shown, and
+   * its confirmation uses only one core. The choice of the failure does not depend on this. Default: false.
+   */
+  readonly confirmsEarly?: boolean;
+}
 
 /** One search in the files as they are now. Create it before a worker gets a task, as `RememberedResults` requires. */
 export class FailureSearch {
@@ -101,35 +108,40 @@ export class FailureSearch {
     const scripted = task.tests.filter(({ test }) => test.kind === 'simulated' && test.method === 'scripted');
     const firstOf = (tests: readonly PlannedTest[]): TestResult | undefined =>
       reasonsOf(this.resultsOf(tests), this.code.course)[0]?.[0];
-    await this.runMissing(task, scripted);
+    await this.runMissing(task, scripted, { confirmsEarly: true });
     if (firstOf(scripted) !== undefined) return firstOf(scripted);
     const { previewed } = this.options;
-    await this.runMissing(task, task.tests, previewed && ((run) => previewed(task, run)));
+    await this.runMissing(task, task.tests, { previewed: previewed && ((run) => previewed(task, run)) });
     return firstOf(task.tests);
   }
 
-  private async runMissing(task: Task, tests: readonly PlannedTest[], previewed?: Previewed): Promise<void> {
+  private async runMissing(task: Task, tests: readonly PlannedTest[], stage?: Stage): Promise<void> {
     for (const plan of tests.filter(({ test }) => !this.results.has(test.id))) {
       const known = this.options.usesFailures ? this.remembered.of(plan) : this.remembered.passed(plan);
       if (known !== undefined) this.add(known);
     }
     const waiting = tests.filter(({ test }) => !this.results.has(test.id));
-    if (waiting.length > 0) await this.run(task, waiting, previewed);
+    if (waiting.length > 0) await this.run(task, waiting, stage);
   }
 
-  private async run(task: Task, plans: readonly PlannedTest[], previewed?: Previewed): Promise<void> {
+  private async run(task: Task, plans: readonly PlannedTest[], stage: Stage = {}): Promise<void> {
     const { course, solution, assumed } = this.code;
+    const { confirmsEarly = false, previewed } = stage;
     const { takePool, running, witness } = this.options;
     const folders = foldersFor(solution, [task.part], assumed);
+    const ordered = plans.map((plan) => ({ ...plan, failedSeed: this.failedSeeds.of(plan.test.id) }));
+    const likely = confirmsEarly ? ordered.find(({ failedSeed }) => failedSeed !== undefined) : undefined;
+    let confirmed: Promise<void> | undefined;
     const finished = (run: TestRun): void => {
       const plan = plans.find(({ test }) => test === run.test)!;
       this.runs.set(run.test.id, { course, plan, folders: foldersUpTo(run.test.part, folders, course), run });
       const result = this.resultOf(run);
       this.add(isExplainable(run) ? { ...result, failure: { ...result.failure!, unshrunk: true } } : result, plan);
+      if (run.test === likely?.test && isExplainable(run)) confirmed = this.confirm(this.runs.get(run.test.id)!);
     };
     running(task);
-    const ordered = plans.map((plan) => ({ ...plan, failedSeed: this.failedSeeds.of(plan.test.id) }));
     await runTests(takePool(), folders, ordered, { course, confirm: false, witness, finished, previewed });
+    await confirmed;
   }
 
   private async confirm(failed: PlannedRun): Promise<void> {

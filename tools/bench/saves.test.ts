@@ -12,7 +12,7 @@ test('a seed draws the same number of mutants from each lab, and another seed dr
 });
 
 test('a failure counts as shown when it is new, and has the place that it will get', () => {
-  const texts = ['FAILED a.ts:1\nOld result. Grading', 'FAILED', 'FAILED\na.ts:2'];
-  const frames = texts.map((text, seconds) => ({ text, seconds }));
-  expect([1, 2, 3].map((count) => secondsUntilShown(frames.slice(0, count)))).toEqual([undefined, 1, 2]);
+  const screens = [['FAILED a.ts:1', 'FAILED a.ts:1\nOld result. Grading'], ['FAILED'], ['FAILED\na.ts:2']];
+  const frames = screens.flatMap((texts, screen) => texts.map((text) => ({ text, screen, seconds: screen })));
+  expect([2, 3, 4].map((count) => secondsUntilShown(frames.slice(0, count)))).toEqual([undefined, 1, 2]);
 });

@@ -31,6 +31,8 @@ export interface SaveTime {
 /** What a terminal has shown, some time after a save. */
 export interface Frame {
   readonly seconds: number;
+  /** Counts the times that the screen was cleared. A screen can arrive in several frames. */
+  readonly screen: number;
   readonly text: string;
 }
 
@@ -88,7 +90,8 @@ export function drawMutants(count: number, seed: number): readonly GradedMutant[
 
 /** When the new failure was first shown. If it ever gets a place, it counts only with that place. */
 export function secondsUntilShown(frames: readonly Frame[]): number | undefined {
-  const failures = frames.filter(({ text }) => text.includes('FAILED') && !text.includes('Old result.'));
+  const old = new Set(frames.filter(({ text }) => text.includes('Old result.')).map(({ screen }) => screen));
+  const failures = frames.filter(({ screen, text }) => text.includes('FAILED') && !old.has(screen));
   return (failures.find(({ text }) => /FAILED[^]*\.ts:\d+/.test(text)) ?? failures[0])?.seconds;
 }
 
@@ -155,6 +158,8 @@ class Watch {
     const screens = (this.screen + chunk).split(CLEAR_SCREEN);
     this.screen = screens.at(-1)!;
     const seconds = (performance.now() - this.savedAtMs) / 1000;
-    for (const text of screens) this.frames.push({ seconds, text: stripVTControlCharacters(text) });
+    const first = this.frames.at(-1)?.screen ?? 0;
+    for (const [i, text] of screens.entries())
+      this.frames.push({ seconds, screen: first + i, text: stripVTControlCharacters(text) });
   }
 }
