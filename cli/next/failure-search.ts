@@ -1,15 +1,16 @@
 /**
  * Finds the failure that `next` shows for a task, with as little work as possible. The task's scripted tests run first,
  * because they find most mistakes in a fraction of the time. Its other tests run only if these pass, and only the
- * failure that is shown is confirmed and shrunk. Each test has all its seeds, so a task passes exactly if it does in a
- * grade.
+ * failure that is shown is confirmed and shrunk. A test passes only with all its seeds, so a task passes exactly if it
+ * does in a grade.
  */
 import type { CoursePart } from '#grader/catalogue/course-part';
-import { reasonsOf } from '#grader/output/failure-reasons';
+import { kindOf, reasonsOf } from '#grader/output/failure-reasons';
 import { FailedSeeds } from '#grader/remembered/failed-seeds';
 import { RememberedResults } from '#grader/remembered/remembered-results';
 import { testResult } from '#grader/run/collect';
 import { type PlannedRun, confirmFailure, isExplainable } from '#grader/run/explain/confirm';
+import { mayComeBefore } from '#grader/run/explain/order-of-work';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import type { GradePool } from '#grader/run/make-pool';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
@@ -18,6 +19,7 @@ import { foldersFor } from '#grader/run/plan/solution';
 import type { TestResult } from '#grader/run/results';
 import { type RunTestsOptions, runTests } from '#grader/run/run-tests';
 import type { TestRun } from '#grader/run/test-run';
+import type { PartFolders } from '#grader/worker/task';
 
 import type { Task } from './tasks';
 
@@ -34,14 +36,7 @@ export interface SearchOptions extends Pick<RunTestsOptions, 'witness'> {
   readonly previewed?: (task: Task, run: TestRun) => void;
 }
 
-/** What happens to a failure while other tests still run. */
-interface Stage extends Pick<RunTestsOptions, 'previewed'> {
-  /**
-   * Whether to confirm at once the first test that failed last time, if it fails again. It will probably be shown, and
-   * its confirmation uses only one core. The choice of the failure does not depend on this. Default: false.
-   */
-  readonly confirmsEarly?: boolean;
-}
+type Previewed = RunTestsOptions['previewed'];
 
 /** One search in the files as they are now. Create it before a worker gets a task, as `RememberedResults` requires. */
 export class FailureSearch {
@@ -49,6 +44,8 @@ export class FailureSearch {
   private readonly failedSeeds: FailedSeeds;
   private readonly results = new Map<string, TestResult>();
   private readonly runs = new Map<string, PlannedRun>();
+  /** The tests whose first seed has run. */
+  private readonly tried = new Set<string>();
   /** The tests whose results have changed since `remember` was called. */
   private readonly unsaved = new Set<PlannedTest>();
 
@@ -82,7 +79,7 @@ export class FailureSearch {
 
   /** Runs those tests of a task that have no result yet. */
   complete(task: Task): Promise<void> {
-    return this.runMissing(task, task.tests);
+    return this.run(task, this.withoutResult(task.tests));
   }
 
   /** The results that are known so far. */
@@ -106,42 +103,85 @@ export class FailureSearch {
 
   private async firstFailed(task: Task): Promise<TestResult | undefined> {
     const scripted = task.tests.filter(({ test }) => test.kind === 'simulated' && test.method === 'scripted');
-    const firstOf = (tests: readonly PlannedTest[]): TestResult | undefined =>
-      reasonsOf(this.resultsOf(tests), this.code.course)[0]?.[0];
-    await this.runMissing(task, scripted, { confirmsEarly: true });
-    if (firstOf(scripted) !== undefined) return firstOf(scripted);
+    const first = await this.firstOfScripted(task, scripted);
+    if (first !== undefined) return first;
     const { previewed } = this.options;
-    await this.runMissing(task, task.tests, { previewed: previewed && ((run) => previewed(task, run)) });
-    return firstOf(task.tests);
+    await this.run(task, this.withoutResult(task.tests), previewed && ((run) => previewed(task, run)));
+    return this.firstOf(task.tests);
   }
 
-  private async runMissing(task: Task, tests: readonly PlannedTest[], stage?: Stage): Promise<void> {
+  /**
+   * Runs the first seed of each test, and then all seeds of the tests that can still come first. So a failure does not
+   * wait for the long tests at the end of a task.
+   */
+  private async firstOfScripted(task: Task, tests: readonly PlannedTest[]): Promise<TestResult | undefined> {
+    await this.tryFirstSeeds(task, this.withoutResult(tests));
+    for (;;) {
+      const first = this.firstOf(tests);
+      const waiting = this.withoutResult(tests).filter(
+        ({ test }) => first === undefined || mayComeBefore(test, kindOf(first), this.code.course),
+      );
+      if (waiting.length === 0) return first;
+      // This failure will probably stay the first, and its confirmation uses only one core.
+      const likely = first?.failure!.unshrunk === true ? this.runs.get(first.id) : undefined;
+      await Promise.all([likely && this.confirm(likely), this.run(task, waiting)]);
+    }
+  }
+
+  /** If the first seed of a test fails, the test has its result, because the smallest failing seed counts. */
+  private async tryFirstSeeds(task: Task, plans: readonly PlannedTest[]): Promise<void> {
+    const untried = plans.filter(({ test }) => !this.tried.has(test.id));
+    for (const { test } of untried) this.tried.add(test.id);
+    const [whole, divisible] = [untried.filter((plan) => !isDivisible(plan)), untried.filter(isDivisible)];
+    const failed = (run: TestRun): void => {
+      if (run.verdict() !== 'pass') this.take(task, run);
+    };
+    const firstSeeds = divisible.map((plan) => ({ ...plan, seeds: 1 }));
+    await Promise.all([this.runTests(task, firstSeeds, { finished: failed }), this.run(task, whole)]);
+  }
+
+  private firstOf(tests: readonly PlannedTest[]): TestResult | undefined {
+    return reasonsOf(this.resultsOf(tests), this.code.course)[0]?.[0];
+  }
+
+  /** Takes the remembered results of the tests, and returns the tests that have to run. */
+  private withoutResult(tests: readonly PlannedTest[]): readonly PlannedTest[] {
     for (const plan of tests.filter(({ test }) => !this.results.has(test.id))) {
       const known = this.options.usesFailures ? this.remembered.of(plan) : this.remembered.passed(plan);
       if (known !== undefined) this.add(known);
     }
-    const waiting = tests.filter(({ test }) => !this.results.has(test.id));
-    if (waiting.length > 0) await this.run(task, waiting, stage);
+    return tests.filter(({ test }) => !this.results.has(test.id));
   }
 
-  private async run(task: Task, plans: readonly PlannedTest[], stage: Stage = {}): Promise<void> {
-    const { course, solution, assumed } = this.code;
-    const { confirmsEarly = false, previewed } = stage;
-    const { takePool, running, witness } = this.options;
-    const folders = foldersFor(solution, [task.part], assumed);
+  private run(task: Task, plans: readonly PlannedTest[], previewed?: Previewed): Promise<void> {
     const ordered = plans.map((plan) => ({ ...plan, failedSeed: this.failedSeeds.of(plan.test.id) }));
-    const likely = confirmsEarly ? ordered.find(({ failedSeed }) => failedSeed !== undefined) : undefined;
-    let confirmed: Promise<void> | undefined;
-    const finished = (run: TestRun): void => {
-      const plan = plans.find(({ test }) => test === run.test)!;
-      this.runs.set(run.test.id, { course, plan, folders: foldersUpTo(run.test.part, folders, course), run });
-      const result = this.resultOf(run);
-      this.add(isExplainable(run) ? { ...result, failure: { ...result.failure!, unshrunk: true } } : result, plan);
-      if (run.test === likely?.test && isExplainable(run)) confirmed = this.confirm(this.runs.get(run.test.id)!);
-    };
+    return this.runTests(task, ordered, { finished: (run) => this.take(task, run), previewed });
+  }
+
+  private async runTests(task: Task, plans: readonly PlannedTest[], listeners: RunTestsOptions): Promise<void> {
+    if (plans.length === 0) return;
+    const { takePool, running, witness } = this.options;
     running(task);
-    await runTests(takePool(), folders, ordered, { course, confirm: false, witness, finished, previewed });
-    await confirmed;
+    await runTests(takePool(), this.foldersOf(task), plans, {
+      ...listeners,
+      course: this.code.course,
+      confirm: false,
+      witness,
+    });
+  }
+
+  private foldersOf({ part }: Task): PartFolders {
+    return foldersFor(this.code.solution, [part], this.code.assumed);
+  }
+
+  /** Takes the result of a test that has finished. A failure is not confirmed yet. */
+  private take(task: Task, run: TestRun): void {
+    const { course } = this.code;
+    const plan = task.tests.find(({ test }) => test === run.test)!;
+    const folders = foldersUpTo(run.test.part, this.foldersOf(task), course);
+    this.runs.set(run.test.id, { course, plan, folders, run });
+    const result = this.resultOf(run);
+    this.add(isExplainable(run) ? { ...result, failure: { ...result.failure!, unshrunk: true } } : result, plan);
   }
 
   private async confirm(failed: PlannedRun): Promise<void> {
@@ -159,4 +199,9 @@ export class FailureSearch {
     if (plan !== undefined) this.unsaved.add(plan);
     this.options.finished?.(result);
   }
+}
+
+/** Whether a seed can run alone. An instructor's test has no verdict if the instructor's solution fails any seed. */
+function isDivisible({ test, seeds }: PlannedTest): boolean {
+  return seeds > 1 && test.origin === undefined;
 }

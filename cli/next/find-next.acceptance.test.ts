@@ -1,11 +1,15 @@
 /** Goal: `next` shows a shrunk failure. Method: let it remember two failures, and then ask for the second one. */
 import { EDITION } from '#grader/catalogue/course';
 import { RememberedResults } from '#grader/remembered/remembered-results';
+import type { GradePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
 import { breakReference, inDelete } from '#grader/run/testing/broken-solution';
+import { type GradeTask, NO_OUTPUT, type SeedsTask } from '#grader/worker/task';
 
+import { FailureSearch } from './failure-search';
 import { findNext } from './find-next';
+import { tasksOfCourse } from './tasks';
 
 const { folder, discard } = inDelete("return { error: '' };");
 afterAll(discard);
@@ -31,6 +35,37 @@ test('a remembered failure that was not shrunk runs again, once', async () => {
   const [second, again] = [await next(others), await next(others)];
   expect([first, second, again].map((result) => result!.failure!.unshrunk)).toEqual([undefined, undefined, undefined]);
   expect(grades).toBe(2);
+});
+
+test('an earlier test that fails only at a later seed comes before a test whose first seed fails', async () => {
+  const { parts, tests } = select({
+    parts: ['lab1'],
+    test: ['lab1/delete', 'lab1/binary-data', 'lab1/batch-in-order'],
+  });
+  const failingSeeds: Record<string, number> = { 'lab1/delete': 3, 'lab1/binary-data': 1 };
+  const seeds = new Set<string>();
+  const submit = (task: GradeTask) => {
+    const { testId, firstSeed } = task as SeedsTask;
+    const ran = Array.from({ length: (task as SeedsTask).seeds }, (_, i) => firstSeed + i);
+    const runs = ran.filter((seed) => seed <= (failingSeeds[testId] ?? Infinity));
+    for (const seed of runs) seeds.add(`${testId} ${seed}`);
+    const fails = runs.at(-1) === failingSeeds[testId];
+    const result = {
+      kind: 'seeds',
+      runs: runs.map((seed) => ({ seed, events: 1, virtualMs: 1, traceHash: '0'.repeat(16) })),
+      failure: fails ? { verdict: 'violation', property: 'raw api', message: '' } : undefined,
+      covered: [],
+      output: NO_OUTPUT,
+    };
+    return { end: Promise.resolve({ kind: 'done', result }), cancel: () => undefined };
+  };
+  const pool = { submit, runApart: async () => ({ kind: 'broken', message: '' }) } as unknown as GradePool;
+  jest.spyOn(RememberedResults.prototype, 'of').mockReturnValue(undefined);
+  const code = { course: EDITION, solution: { name: 'labs', folder }, assumed: new Set<string>() };
+  const search = new FailureSearch(code, parts, { takePool: () => pool, usesFailures: true, running: () => undefined });
+  const first = await search.firstFailure(tasksOfCourse(parts, tests)[0]!);
+  expect([first!.id, first!.failure!.seed]).toEqual(['lab1/delete', 3]);
+  expect([...seeds].filter((run) => run.includes('batch-in-order'))).toEqual(['lab1/batch-in-order 1']);
 });
 
 test('if a scripted test fails, no simulation of its task runs, and the failure has what the code printed', async () => {

@@ -1,5 +1,6 @@
 import type { Course } from '#grader/catalogue/course';
 import type { GradedTest } from '#grader/catalogue/graded-test';
+import { LEVELS } from '#grader/catalogue/property-record';
 import { testById, testsWithEarlyChecks } from '#grader/catalogue/suites';
 import { taskOfTest } from '#grader/next/task-order';
 
@@ -24,14 +25,29 @@ export function inOrderOfWork<Failed>(
   kindOf: (failed: Failed) => FailureKind,
   course: Course,
 ): readonly Failed[] {
-  const found = failed.map(kindOf).map((failure): Found => {
-    const test = testById(failure.testId, course);
-    return { ...failure, test, section: docsOf(test, failure.property, course) };
-  });
+  const found = failed.map(kindOf).map((failure) => describe(failure, course));
   const unfinished = new Set(found.filter(isMissing).map(({ test }) => test.part));
   const shown = new Set(found.filter(isAboutTitle).map(({ section }) => section));
   const placed = failed.map((each, i) => ({ each, place: placeOf(found[i]!, unfinished, shown, course) }));
   return placed.sort((left, right) => compare(left.place, right.place)).map(({ each }) => each);
+}
+
+/**
+ * Whether a scripted test whose first seed has passed can still come before a failure of the same task. A stub or a
+ * refusal that only a later seed meets does not count.
+ */
+export function mayComeBefore(test: GradedTest, failure: FailureKind, course: Course): boolean {
+  const found = describe(failure, course);
+  const levelsAbove = levelOf(found, found.test) - LEVELS.indexOf('scripted test');
+  if (levelsAbove !== 0) return levelsAbove > 0;
+  const catalogue = testsWithEarlyChecks(course.suiteOfTest(test.id)!, course);
+  const mayShowBetter = !isAboutTitle(found) && found.section.endsWith(`#${test.docsAnchor}`);
+  return mayShowBetter || catalogue.indexOf(test) < catalogue.indexOf(found.test);
+}
+
+function describe(failure: FailureKind, course: Course): Found {
+  const test = testById(failure.testId, course);
+  return { ...failure, test, section: docsOf(test, failure.property, course) };
 }
 
 interface Found extends FailureKind {
