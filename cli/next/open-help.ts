@@ -22,11 +22,12 @@ import type { NextTest } from './print-next';
 export const REPORTS = 'reports';
 const SITE = 'site';
 
-export async function openLesson({ docs }: NextTest, course: Course, signal: AbortSignal): Promise<string> {
+export async function openLesson({ docs, toOpen }: NextTest, course: Course, signal: AbortSignal): Promise<string> {
   await runTypekv(['docs', docs, '--output', SITE], course, signal);
   const address = findPage(docs, filesOfSite(SITE));
   openPage(SITE, address);
-  return opened(pageUrl(SITE, address));
+  // VS Code would open the site's page as text. Its terminal gets a link to the Markdown: see `pagePaths`.
+  return opened(URL.canParse(toOpen.docs) ? toOpen.docs : pageUrl(SITE, address));
 }
 
 export function openReport({ test }: NextTest): string {

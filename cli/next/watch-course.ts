@@ -94,7 +94,7 @@ class CourseWatch implements RoundListener {
   }
 
   private async grade(signal: AbortSignal): Promise<void> {
-    this.isIdle = false;
+    [this.screen, this.isIdle] = [{ ...this.screen, passesNow: false }, false];
     if (!this.output.redraws) this.output.invalidate();
     await new WatchRound(this.watched, this.pool.nextRound(), this, signal).run(this.walk);
     if (signal.aborted) return;
@@ -112,7 +112,7 @@ class CourseWatch implements RoundListener {
   finished({ id, verdict }: TestResult): void {
     if (verdict !== 'pass' || id !== this.screen.failing?.test.id) return;
     this.underline(undefined);
-    if (this.output.redraws) this.draw();
+    if (this.output.redraws) this.draw({ passesNow: true });
   }
 
   preview(failing: Failing): void {
@@ -238,7 +238,7 @@ class CourseWatch implements RoundListener {
   /** After the last page comes the first screen again. */
   private showMore(): void {
     const page = (this.screen.page ?? 0) + 1;
-    this.draw({ page: page <= this.print().pages ? page : undefined });
+    this.draw(page <= this.print().pages ? { page } : { page: undefined, note: undefined });
   }
 
   private restoreStub(): void {

@@ -95,6 +95,8 @@ test('the pages of the key m fit, and have each line of the whole failure', () =
   const screen = failing({ clause: CLAUSE, printed: ['first', 'last'] });
   const { pages } = print(screen, { rows: 10 });
   const shown = Array.from({ length: pages }, (_, i) => print({ ...screen, page: i + 1 }, { rows: 10 }));
+  expect(shown[0]!.footer[0]).toBe(`Page 1 of ${pages}. Press m for the next one.`);
+  expect(shown.map(({ text }) => text.match(/FAILED/g)!.length)).toEqual(shown.map(() => 1));
   expect(Math.max(...shown.map(({ rows }) => rows))).toBe(10);
   expect(shown.flatMap(({ body }) => body)).toEqual(expect.arrayContaining(print(screen).body.filter(Boolean)));
 });

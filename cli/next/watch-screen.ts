@@ -44,6 +44,8 @@ export interface Screen {
   readonly text?: string;
   /** What runs since the last save. The rest of the screen is then old. */
   readonly activity?: string | undefined;
+  /** Whether the test of the old failure has passed since the last save. */
+  readonly passesNow?: boolean;
   /** The failure of the last save, if a file does not compile. The rest of the screen is then old. */
   readonly syntaxError?: Failing | undefined;
   /** Whether a more basic failure may still replace this one. */
@@ -93,17 +95,26 @@ export function printScreen(screen: Screen, tasks: readonly Task[], given: Scree
   const style = { ...given, colors: createColors(given.color) };
   const { rows, width } = style;
   const { syntaxError, page } = screen;
-  const roomyFooter = (hasMore: boolean): string[] => printFooter(screen, tasks, style, { isRoomy: true, hasMore });
-  const roomForAll = rows - rowsOf(roomyFooter(true), width);
+  const longestFooter = printFooter(screen, tasks, style, {
+    isRoomy: true,
+    hasMore: true,
+    status: describeState(screen),
+  });
+  const roomForAll = rows - rowsOf(longestFooter, width);
   const all = printBody(screen, roomForAll, style);
   const fits = rowsOf(all, width) <= roomForAll;
   const hasMore = !fits || syntaxError !== undefined;
-  const footer = fits ? roomyFooter(hasMore) : printFooter(screen, tasks, style, { isRoomy: false, hasMore });
+  const footerOf = (status: string | undefined): string[] =>
+    printFooter(screen, tasks, style, { isRoomy: fits, hasMore, status });
+  const footer = footerOf(describeState(screen));
   const room = Math.max(1, rows - rowsOf(footer, width));
-  const pages = hasMore ? printPages(syntaxError === undefined ? screen : { failing: syntaxError }, room, style) : [];
-  const body =
-    (page === undefined ? undefined : pages[page - 1]) ??
-    markedIfOld(fits ? all : fitBlocks(shortBody(screen, style), room, width), screen, style);
+  const paged = syntaxError === undefined ? screen : { failing: syntaxError };
+  const pages = hasMore ? printPages(paged, rows - rowsOf(footerOf('Page'), width), style) : [];
+  if (page !== undefined && page <= pages.length) {
+    const status = `Page ${page} of ${pages.length}. Press m ${page < pages.length ? 'for the next one' : 'to go back'}.`;
+    return { body: pages[page - 1]!.map(withoutTabs), footer: footerOf(status), pages: pages.length };
+  }
+  const body = markedIfOld(fits ? all : fitBlocks(shortBody(screen, style), room, width), screen, style);
   return { body: body.map(withoutTabs), footer, pages: pages.length };
 }
 
@@ -188,13 +199,18 @@ function printPages(screen: Screen, room: number, style: Style): string[][] {
   const whole = printResult(screen, Infinity, { ...style, printed: { count: Infinity, rowsEach: Infinity } });
   const lines = [...asked, '', ...whole, ...printDeleted(screen, style)];
   const verdict = failing === undefined || next?.stub !== undefined ? [] : verdictLines(failing, style);
-  return pagesOf(lines, room - rowsOf(verdict, style.width), style.width).map((page) => [...verdict, ...page]);
+  const beginsWithVerdict = failing !== undefined && asked.length + printFindings(failing, style).length === 0;
+  return pagesOf(lines, room - rowsOf(verdict, style.width), style.width).map((page, i) =>
+    i === 0 && beginsWithVerdict ? page : [...verdict, ...page],
+  );
 }
 
 interface FooterOptions {
   /** Whether the terminal has room for a bar. */
   readonly isRoomy: boolean;
   readonly hasMore: boolean;
+  /** The line that takes the place of the task's title. */
+  readonly status: string | undefined;
 }
 
 function printFooter(screen: Screen, tasks: readonly Task[], style: Style, options: FooterOptions): string[] {
@@ -202,7 +218,7 @@ function printFooter(screen: Screen, tasks: readonly Task[], style: Style, optio
     key === 'm' ? options.hasMore : whyUnavailable(key, screen) === undefined,
   );
   return [
-    ...printStatus(screen, tasks, style, options.isRoomy),
+    ...printStatus(screen, tasks, style, options),
     ...(style.withoutKeys === undefined ? printKeys(keys, style) : [style.withoutKeys]),
   ];
 }
@@ -210,19 +226,24 @@ function printFooter(screen: Screen, tasks: readonly Task[], style: Style, optio
 const BAR_WIDTH = 20;
 
 /** `undefined` if the screen has the final result of the last save. */
-function describeState({ failing, text, activity, syntaxError, isPreview }: Screen): string | undefined {
+function describeState({ failing, text, activity, syntaxError, isPreview, passesNow }: Screen): string | undefined {
   const old = failing === undefined && text === undefined ? '' : 'Old result. ';
   if (isPreview === true) return 'The first failure that was found. A simpler one may replace it …';
+  if (activity !== undefined && passesNow === true) return `${old}This test passes now. ${activity} …`;
   if (activity !== undefined) return `${old}${activity} …`;
   return syntaxError && `${old}${syntaxError.test.failure!.cause!.name!} does not compile yet.`;
 }
 
 /** The progress, or why the screen is old. Both have the same number of lines, so that a save moves no text. */
-function printStatus(screen: Screen, tasks: readonly Task[], { colors, width }: Style, isRoomy: boolean): string[] {
+function printStatus(
+  screen: Screen,
+  tasks: readonly Task[],
+  { colors, width }: Style,
+  options: FooterOptions,
+): string[] {
   const { failing } = screen;
   const oneLine = (line: string, room = width): string => wrapCell(line, room, 1).join('');
-  const state = describeState(screen);
-  const status = state === undefined ? undefined : oneLine(state);
+  const status = options.status === undefined ? undefined : oneLine(options.status);
   if (failing === undefined) return status === undefined ? [] : [status];
   const { task, results } = failing;
   const at = tasks.indexOf(task);
@@ -231,7 +252,7 @@ function printStatus(screen: Screen, tasks: readonly Task[], { colors, width }: 
   const waiting = results.length < task.tests.length ? ' so far' : '';
   const count = `(passed${waiting}: ${passed} of ${quantity(task.tests.length, 'test')})`;
   const titled = (rest: string): string => `${oneLine(task.title, width - rest.length - 1)} ${rest}`;
-  if (!isRoomy) return [status ?? titled(`${count}, ${step}`)];
+  if (!options.isRoomy) return [status ?? titled(`${count}, ${step}`)];
   const bar = '='.repeat(Math.round((at / tasks.length) * BAR_WIDTH)).padEnd(BAR_WIDTH, '-');
   const progress = `[${bar}] ${step}`;
   return status === undefined ? [titled(count), progress] : [status, colors.dim(progress)];

@@ -11,7 +11,7 @@ const MAX_OUTPUT_LINES = 200;
 /** The maximum length of an output line, in characters. */
 const MAX_OUTPUT_LINE_LENGTH = 500;
 
-/** Collects the last lines that the solution printed or logged. */
+/** Collects the last lines that the solution printed or logged, with bytes as text. */
 export function collectOutput(trace: readonly TraceEvent[]): RunOutput {
   const all = trace.flatMap(({ at, actor, kind, data }): OutputLine[] =>
     kind === 'output' || kind === 'log' ? [{ at, actor, line: kind === 'log' ? data.message : data.line }] : [],
@@ -19,7 +19,7 @@ export function collectOutput(trace: readonly TraceEvent[]): RunOutput {
   const names = labNodeNames(trace);
   const lines = all
     .slice(-MAX_OUTPUT_LINES)
-    .map(({ at, actor, line }) => ({ at, actor: names.get(actor) ?? actor, line: shortened(line) }));
+    .map(({ at, actor, line }) => ({ at, actor: names.get(actor) ?? actor, line: shortened(withBytesAsText(line)) }));
   return { lines, omitted: Math.max(0, all.length - MAX_OUTPUT_LINES) };
 }
 
