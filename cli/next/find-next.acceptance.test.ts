@@ -68,7 +68,7 @@ test('an earlier test that fails only at a later seed comes before a test whose 
   expect([...seeds].filter((run) => run.includes('batch-in-order'))).toEqual(['lab1/batch-in-order 1']);
 });
 
-test('if a scripted test fails, no simulation of its task runs, and the failure has what the code printed', async () => {
+test('if a scripted test fails, no simulation runs, and the failure has the printed lines', async () => {
   const solution = breakReference({
     'raw-api.ts': (text) =>
       text.replace(/function rawPut.*\n/, "$&console.log(request.key); throw new Error('mine');\n"),

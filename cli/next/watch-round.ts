@@ -118,8 +118,8 @@ export class WatchRound {
     const failed = this.search.runOf((await this.search.firstFailure(task))!.id)!;
     const folders = foldersFor(this.watched.solution, [task.part], this.watched.assumed);
     const earlierParts = new EarlierParts(this.pool, folders, this.watched, this.search.remembered);
-    // If an earlier part fails, a marked line may be correct code. So the earlier parts are tested before the failure is
-    // shown, unless a broken clause proves the mistake.
+    // If an earlier part fails, a marked line may be correct code. So the earlier parts are tested before the
+    // failure is shown, unless a broken clause proves the mistake.
     if (failedClause(failed.run) === undefined) await earlierParts.blame([failed.run]);
     this.signal.throwIfAborted();
     const results = this.search.resultsOf(task.tests);

@@ -111,7 +111,8 @@ export function printScreen(screen: Screen, tasks: readonly Task[], given: Scree
   const paged = syntaxError === undefined ? screen : { failing: syntaxError };
   const pages = hasMore ? printPages(paged, rows - rowsOf(footerOf('Page'), width), style) : [];
   if (page !== undefined && page <= pages.length) {
-    const status = `Page ${page} of ${pages.length}. Press m ${page < pages.length ? 'for the next one' : 'to go back'}.`;
+    const purpose = page < pages.length ? 'for the next one' : 'to go back';
+    const status = `Page ${page} of ${pages.length}. Press m ${purpose}.`;
     return { body: pages[page - 1]!.map(withoutTabs), footer: footerOf(status), pages: pages.length };
   }
   const body = markedIfOld(fits ? all : fitBlocks(shortBody(screen, style), room, width), screen, style);

@@ -121,7 +121,10 @@ export interface TestFailure {
   readonly clause?: FailedClause;
   /** The id of a failing test of an earlier part whose code this run uses. Present only if there is one. */
   readonly earlierTest?: string;
-  /** The last lines that the solution printed in the run of the report. Present only if there are any, and the test is not hidden. */
+  /**
+   * The last lines that the solution printed in the run of the report. Present only if there are any, and the test is
+   * not hidden.
+   */
   readonly printed?: readonly string[];
 }
 

@@ -173,7 +173,7 @@ needing('pgrep (Debian: procps)', hasPgrep).test.each(['next', 'grade'])(
   },
 );
 
-test("the editor's background task underlines a mistake after a save, and clears the mark after its correction", async () => {
+test("the editor's background task underlines a mistake, and clears the mark after its correction", async () => {
   const { tasks } = JSON.parse(readFileSync(join(PROJECT_ROOT, '.vscode', 'tasks.json'), 'utf8')) as {
     tasks: [{ args: string[]; problemMatcher: { pattern: { regexp: string }; background: Record<string, string> } }];
   };

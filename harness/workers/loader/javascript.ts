@@ -149,7 +149,7 @@ export function mapStacks(): void {
   };
 }
 
-/** The library takes a function's name from the line that calls it, so it needs the position of the next outer frame. */
+/** The library takes a function's name from the line that calls it, so it needs the caller's position. */
 interface MappingState {
   nextPosition: unknown;
   curPosition: unknown;

@@ -41,7 +41,7 @@ export interface WatchdogSettings {
 
 export type WatchdogReport =
   /**
-   * A heartbeat, about once per second during a task: the CPU time that the process has used so far, and the memory that it holds.
+   * A heartbeat, about once per second during a task: the CPU time that the process has used so far, and its memory.
    */
   | { readonly kind: 'alive'; readonly cpuMicroseconds: number; readonly residentBytes: number }
   /**

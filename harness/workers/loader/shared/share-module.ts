@@ -22,7 +22,7 @@ type Instantiate = (
   ...capabilities: unknown[]
 ) => void;
 
-/** The instances of each file's last text. Each graded part has its own loader, but most imports are the same in all. */
+/** The instances of each file's last text. Each graded part has its own loader, but most imports are the same. */
 const instances = new Map<string, { readonly source: string; readonly known: readonly SharedInstance[] }>();
 
 /** A process that grades the zoo loads many solutions. It forgets the oldest files and instances beyond these. */
