@@ -8,7 +8,7 @@ import { courseFor } from '#cli/checkout';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
-import { LastFailure, hashParts } from '#cli/grade/last-failure';
+import { LastFailure } from '#cli/grade/last-failure';
 import { printEarlierPart } from '#cli/next/earlier-part';
 import { explainAgain, findNext } from '#cli/next/find-next';
 import { printHint } from '#cli/next/print-hint';
@@ -69,13 +69,14 @@ async function next(parts: readonly string[], flags: NextFlags): Promise<ExitCod
     );
   const folders = foldersFor(solution, graded, assumed);
   warnAboutEncodings(folders);
-  const files = hashParts(folders);
   const test = await findNext(solution, graded, {
     course,
     tests,
     assumed,
     workers,
     grading: (part) => printError(`Grading ${part.name} …`),
+    found: (failure, files) =>
+      new LastFailure(solution, course).save([failure], { assumed, course: courseFile, files }),
   });
   if (test === undefined && text !== undefined) {
     process.stdout.write(printMatchingPass(text));
@@ -86,7 +87,6 @@ async function next(parts: readonly string[], flags: NextFlags): Promise<ExitCod
     process.stdout.write(printAllPass(graded, { parts: course.parts, code, columns }) + ownLabs);
     return EXIT.pass;
   }
-  new LastFailure(solution, course).save([test], assumed, courseFile, undefined, files);
   if (text === undefined && !more && test.failure!.cause?.kind === 'stub') {
     const { columns } = styleFor(process.stdout);
     const earlier = await printEarlierPart(test, { ...code, folders, graded, tests, workers, columns, isWhole: true });

@@ -2,7 +2,7 @@ import { courseFor } from '#cli/checkout';
 import { endCommand } from '#cli/end-command';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { KnownResults, isForPerson } from '#cli/grade/known-results';
-import { LastFailure, type PartHashes, hashParts } from '#cli/grade/last-failure';
+import { LastFailure } from '#cli/grade/last-failure';
 import { hasOnlyStubFailures, printWhatNext } from '#cli/grade/print-what-next';
 import { partsOfFile, printProblems } from '#cli/grade/problems';
 import type * as TestFile from '#cli/grade/test-file';
@@ -11,7 +11,6 @@ import { print, printError } from '#cli/print';
 import { watchSolution } from '#cli/watch-solution';
 import type { Course } from '#grader/catalogue/course';
 import { testsOf } from '#grader/catalogue/suites';
-import { isFileError, reasonOf } from '#grader/file-error';
 import { EarlierParts } from '#grader/run/explain/earlier-parts';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import { guesser } from '#grader/guess/guesser';
@@ -38,7 +37,7 @@ import type { GradeResults } from '#grader/run/results';
 import { runTests } from '#grader/run/run-tests';
 import { SavedGrades } from '#grader/run/saved-grades';
 import type { TestRun } from '#grader/run/test-run';
-import { type TypeCheck, startTypeCheck } from '#grader/run/type-check';
+import { type TypeCheck, tryTypeCheck } from '#grader/run/type-check';
 import { Witness, hasWitness } from '#grader/run/witness';
 import { SlipCheck } from '#grader/slips/slip-check';
 import type { PartFolders } from '#grader/worker/task';
@@ -155,7 +154,6 @@ class Grading {
   private readonly begun = process.hrtime.bigint();
   private readonly code: GradedCode;
   private readonly folders: PartFolders;
-  private readonly graded: PartHashes;
   /**
    * The background type check. `undefined` with `--no-type-check`, and under a debugger, which would attach to that
    * process, too.
@@ -186,7 +184,6 @@ class Grading {
     const { course } = selection;
     this.code = { course, solution, assumed: selection.assumed };
     this.folders = foldersFor(solution, selection.parts, selection.assumed);
-    this.graded = hashParts(this.folders);
     if (flags.typeCheck && flags.inProcess !== true) this.slips = new SlipCheck(solution.folder, this.folders);
     this.known = new KnownResults(solution, this.folders, selection, flags);
     if (hasWitness(this.code) && flags.inProcess !== true) this.witness = new Witness(course, () => pool, flags.fresh);
@@ -235,13 +232,7 @@ class Grading {
     );
     const graded = parts.filter((part) => !selection.assumed.has(part.name));
     if (flags.inProcess === true || !flags.typeCheck || this.known.hasNoTypeErrors) return;
-    try {
-      this.types = startTypeCheck(this.folders, graded);
-    } catch (error) {
-      // Type errors cost no points, so the grade does not depend on the files of the type check.
-      if (!isFileError(error)) throw error;
-      printError(`The types are not checked, because ${error.path ?? 'a file'} cannot be written: ${reasonOf(error)}.`);
-    }
+    this.types = tryTypeCheck(this.folders, graded, printError);
   }
 
   /** A single run is explained in full at once. */
@@ -346,7 +337,8 @@ class Grading {
     }
     // A run under a debugger has no report, so it must not replace the shrunk run.
     if (results.interrupted || this.flags.inProcess === true) return;
-    last.save(tests, this.selection.assumed, this.flags.course, this.flags.file, this.graded);
+    const { course, file } = this.flags;
+    last.save(tests, { assumed: this.selection.assumed, course, file, files: this.known.files });
   }
 
   /** Whether all tests of the parts run, with their default seeds. */

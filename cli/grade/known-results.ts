@@ -1,5 +1,6 @@
 import { FailedSeeds } from '#grader/remembered/failed-seeds';
 import { RememberedResults, isContinuousIntegration } from '#grader/remembered/remembered-results';
+import type { PartHashes } from '#grader/remembered/test-inputs';
 import type { PlannedTest, Selection, SelectOptions } from '#grader/run/plan/plan';
 import type { GradeResults, TestResult } from '#grader/run/results';
 import type { Solution } from '#grader/run/plan/solution';
@@ -23,6 +24,8 @@ export class KnownResults {
   readonly hasNoTypeErrors: boolean;
   /** The cache, for the results of earlier parts. `undefined` if all tests must run. */
   readonly usable: RememberedResults | undefined;
+  /** The files of the parts as they were before the tests started. */
+  readonly files: PartHashes;
   private readonly graded: readonly Part[];
   /** The cache of results. `undefined` if the user has chosen the seeds. */
   private readonly remembered: RememberedResults | undefined;
@@ -36,6 +39,7 @@ export class KnownResults {
     flags: KnownResultsFlags,
   ) {
     const remembered = new RememberedResults(solution, folders, course);
+    this.files = remembered.partHashes;
     if (hasUsualSeeds(flags)) this.remembered = remembered;
     if (!runsAll(flags)) this.usable = remembered;
     const usable = this.remembered && this.usable;

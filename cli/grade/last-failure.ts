@@ -5,6 +5,7 @@ import type { Course } from '#grader/catalogue/course';
 import { reasonsOf } from '#grader/output/failure-reasons';
 import { partState } from '#grader/remembered/files-state';
 import { SolutionCache } from '#grader/remembered/solution-cache';
+import type { PartHashes } from '#grader/remembered/test-inputs';
 import { commandFor } from '#grader/run/explain/replay-command';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import { type Solution, foldersFor } from '#grader/run/plan/solution';
@@ -24,8 +25,16 @@ export interface FailingRun {
   readonly file?: string;
 }
 
-/** The hash of each part's files, by the path of its folder; empty if they cannot be read. */
-export type PartHashes = Readonly<Record<string, string>>;
+/** What was graded, and how. */
+export interface FailedGrade {
+  readonly assumed: ReadonlySet<string>;
+  /** The value of `--course`. */
+  readonly course?: string | undefined;
+  /** The value of `--file`. */
+  readonly file?: string | undefined;
+  /** The files as they were before the tests started. Default: as they are now. */
+  readonly files?: PartHashes;
+}
 
 interface SavedRun extends FailingRun {
   /** The files that the test could load. Present only if the failure has a broken clause. */
@@ -34,10 +43,6 @@ interface SavedRun extends FailingRun {
 
 /** Why a debugger does not stop at the call that broke a clause. */
 export type NoStop = 'symptom first' | 'no clause' | 'changed files';
-
-export function hashParts(folders: PartFolders): PartHashes {
-  return Object.fromEntries(Object.values(folders).map((folder) => [folder, hashPart(folder)]));
-}
 
 function hashPart(folder: string): string {
   return partState(folder)?.hash ?? '';
@@ -60,19 +65,8 @@ export class LastFailure {
     this.cache = new SolutionCache('last-failure', solution);
   }
 
-  /**
-   * Remembers the failure that a grade with these results shows first. Does nothing if there is none.
-   * @param course the value of `--course`
-   * @param file the value of `--file`
-   * @param graded the result of `hashParts` from before the tests started. Default: the files as they are now
-   */
-  save(
-    results: readonly TestResult[],
-    assumed: ReadonlySet<string>,
-    course?: string,
-    file?: string,
-    graded: PartHashes = {},
-  ): void {
+  /** Remembers the failure that a grade with these results shows first. Does nothing if there is none. */
+  save(results: readonly TestResult[], { assumed, course, file, files = {} }: FailedGrade): void {
     const first = reasonsOf(results, this.course)[0]?.[0];
     if (first === undefined) return;
     const { seed, report, clause } = first.failure!;
@@ -83,7 +77,7 @@ export class LastFailure {
       assume: [...assumed].join(','),
       course: course && resolve(course),
       file: file && resolve(file),
-      filesOfClause: clause && this.filesOfTest(first.id, assumed, graded),
+      filesOfClause: clause && this.filesOfTest(first.id, assumed, files),
     };
     this.cache.write({ run });
   }

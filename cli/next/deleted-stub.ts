@@ -17,6 +17,8 @@ import type { Stubs } from '#cli/pack/stub-texts';
 import { IMPORTS, type Piece, identifiersIn, piecesOf } from '#cli/project/merge/pieces';
 import { bytesToSave } from '#cli/project/own-text';
 
+import { isMissedName } from './missed-name';
+
 export interface DeletedStub {
   /** Says what is missing: `labs/lab1/raw-api.ts has no rawScan.` */
   readonly message: string;
@@ -29,6 +31,7 @@ export interface DeletedStub {
  * @param folders the student's folders that the failing test loads
  */
 export function findDeletedStub(stubs: Stubs, folders: PartFolders, cause: Cause | undefined): DeletedStub | undefined {
+  if (!isMissedName(cause)) return undefined;
   const files = [...stubs].flatMap(([path, stub]) => {
     const [, part = '', ...name] = path.split('/');
     return Object.hasOwn(folders, part)
@@ -37,7 +40,7 @@ export function findDeletedStub(stubs: Stubs, folders: PartFolders, cause: Cause
   });
   const absent = files.filter(({ folder, file }) => findFile(folder, file) === undefined);
   const missed = absent.find(
-    ({ path }) => cause?.kind === 'missing file' && path === `labs/${cause.folder}/${cause.name}`,
+    ({ path }) => cause.kind === 'missing file' && path === `labs/${cause.folder}/${cause.name}`,
   );
   if (missed !== undefined) {
     const deleted = absent.filter(({ folder }) => folder === missed.folder);
@@ -55,9 +58,9 @@ export function findDeletedStub(stubs: Stubs, folders: PartFolders, cause: Cause
   return undefined;
 }
 
-function isMissed({ name }: Piece, cause: Cause | undefined): boolean {
-  if (cause?.kind === 'missing function') return name.split('.').at(-1) === cause.name;
-  return (cause?.kind === 'missing export' || cause?.kind === 'programming error') && name === cause.name;
+function isMissed({ name }: Piece, cause: Cause): boolean {
+  if (cause.kind === 'missing file') return false;
+  return (cause.kind === 'missing function' ? name.split('.').at(-1) : name) === cause.name;
 }
 
 function createFile(file: string, text: string): void {

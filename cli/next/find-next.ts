@@ -5,6 +5,7 @@ import type { Explanation } from '#grader/output/failure-facts';
 import { reportData } from '#grader/output/report-data';
 import { explanationOf } from '#grader/output/write-report';
 import { RememberedResults } from '#grader/remembered/remembered-results';
+import type { PartHashes } from '#grader/remembered/test-inputs';
 import { EarlierParts } from '#grader/run/explain/earlier-parts';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import { type GradePool, makePool } from '#grader/run/make-pool';
@@ -27,6 +28,8 @@ export interface FindNextOptions {
   readonly workers: number | undefined;
   /** Called before a part is graded. */
   readonly grading: (part: Part) => void;
+  /** Gets the failure, with the files as they were before the tests started. */
+  readonly found?: (failure: TestResult, files: PartHashes) => void;
 }
 
 /**
@@ -38,7 +41,7 @@ export interface FindNextOptions {
 export async function findNext(
   solution: Solution,
   parts: readonly CoursePart[],
-  { course, tests, assumed = new Set(), workers, grading }: FindNextOptions,
+  { course, tests, assumed = new Set(), workers, grading, found }: FindNextOptions,
 ): Promise<TestResult | undefined> {
   let pool: GradePool | undefined;
   let graded: Part | undefined;
@@ -56,7 +59,9 @@ export async function findNext(
         const failure = (await search.fails(task)) ? await search.firstFailure(task) : undefined;
         // Ctrl-C must not lose the tasks that have passed.
         search.remember();
-        if (failure !== undefined) return failure;
+        if (failure === undefined) continue;
+        found?.(failure, search.remembered.partHashes);
+        return failure;
       }
     return undefined;
   } finally {

@@ -15,17 +15,20 @@ export class WatchOutput {
   private drawn: readonly string[] | undefined;
   private problems: string | undefined;
 
-  /**
-   * Replaces the screen. A log gets the first result of a round at once, and what was added to it at the round's end.
-   * @param isFinal whether nothing runs any more
-   */
-  draw({ body, footer }: PrintedScreen, isFinal: boolean): void {
-    if (this.redraws) {
-      const lines = [...body, ...footer];
-      if (!isDeepStrictEqual(lines, this.drawn)) process.stdout.write(`${CLEAR_SCREEN}${lines.join('\n')}`);
-      this.drawn = lines;
-      return;
-    }
+  /** @param isFinal whether nothing runs any more */
+  draw(screen: PrintedScreen, isFinal: boolean): void {
+    if (this.redraws) this.replaceScreen(screen);
+    else this.appendToLog(screen, isFinal);
+  }
+
+  private replaceScreen({ body, footer }: PrintedScreen): void {
+    const lines = [...body, ...footer];
+    if (!isDeepStrictEqual(lines, this.drawn)) process.stdout.write(`${CLEAR_SCREEN}${lines.join('\n')}`);
+    this.drawn = lines;
+  }
+
+  /** A log gets the first result of a round at once, and what was added to it at the round's end. */
+  private appendToLog({ body, footer }: PrintedScreen, isFinal: boolean): void {
     if (this.drawn === undefined) print((this.drawn = body).join('\n'));
     if (isFinal) print([...body.filter((line) => !this.drawn!.includes(line)), ...footer].join('\n'));
   }

@@ -5,7 +5,6 @@
 import { dirname, join } from 'node:path';
 
 import type { CoursePart } from '#grader/catalogue/course-part';
-import { isFileError } from '#grader/file-error';
 import { guesser } from '#grader/guess/guesser';
 import type { Explanation } from '#grader/output/failure-facts';
 import { OldReports } from '#grader/output/old-reports';
@@ -24,18 +23,18 @@ import type { PlannedTest } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import type { TestResult } from '#grader/run/results';
 import type { TestRun } from '#grader/run/test-run';
-import { startTypeCheck } from '#grader/run/type-check';
+import { tryTypeCheck } from '#grader/run/type-check';
 import { Witness, hasWitness } from '#grader/run/witness';
 import { SlipCheck } from '#grader/slips/slip-check';
 import type { PartFolders } from '#grader/worker/task';
-import type { CauseKind } from '#harness/verdict/cause';
-import { LastFailure, type PartHashes, hashParts } from '#cli/grade/last-failure';
+import { LastFailure } from '#cli/grade/last-failure';
 import { guidedStubs, stubTexts } from '#cli/pack/stub-texts';
 import { chooseGuidance } from '#cli/project/guidance';
 
 import type { CourseWalk } from './course-walk';
 import type * as DeletedStubFile from './deleted-stub';
 import { FailureSearch } from './failure-search';
+import { isMissedName } from './missed-name';
 import { REPORTS } from './open-help';
 import type { Task } from './tasks';
 
@@ -55,7 +54,7 @@ export interface Failing extends Pick<PrintOptions, 'typeErrors' | 'encodings' |
   readonly explanation: Explanation | undefined;
   /** The results of the task's tests that have finished. */
   readonly results: readonly TestResult[];
-  /** Why the report is missing. */
+  /** Why the report or the type check is missing. */
   readonly problems: readonly string[];
   /** The deleted code that may explain the failure. */
   readonly deleted?: DeletedStubFile.DeletedStub | undefined;
@@ -77,13 +76,9 @@ export interface RoundListener {
   add(failing: Failing): void;
 }
 
-/** The causes that deleted code can have. Looking for it loads the compiler, which would delay the next save. */
-const MISSED_NAMES: readonly CauseKind[] = ['missing file', 'missing export', 'missing function', 'programming error'];
-
 export class WatchRound {
   private readonly search: FailureSearch;
-  /** The files at the beginning of the round. */
-  private readonly files: PartHashes;
+  private typeCheckWarning: string | undefined;
   private failing: Failing | undefined;
 
   /** @param signal ends the round: its processes stop, it saves nothing more, and `run` may never return */
@@ -93,8 +88,7 @@ export class WatchRound {
     private readonly listener: RoundListener,
     private readonly signal: AbortSignal,
   ) {
-    const { course, solution, parts, assumed } = watched;
-    this.files = hashParts(foldersFor(solution, parts, assumed));
+    const { course, parts } = watched;
     signal.addEventListener('abort', () => pool.close());
     this.search = new FailureSearch(watched, parts, {
       takePool: () => pool,
@@ -156,7 +150,8 @@ export class WatchRound {
   private fingerprint(part: CoursePart): string | undefined {
     const { course, solution, assumed } = this.watched;
     const loaded = Object.values(foldersUpTo(part.name, foldersFor(solution, [part], assumed), course));
-    const hashes = loaded.map((folder) => this.files[folder] ?? '');
+    const files = this.search.remembered.partHashes;
+    const hashes = loaded.map((folder) => files[folder] ?? '');
     return hashes.includes('') ? undefined : hashes.join();
   }
 
@@ -177,8 +172,10 @@ export class WatchRound {
     reports.write(run);
     const test = testResult(run, { code: this.watched, reportOf: () => reports.pathOf(run) });
     new OldReports(solution, assumed).update([test]);
-    new LastFailure(solution, course).save([test], assumed, courseFile, undefined, this.files);
-    return { test, explanation: reports.explanations.get(test.id), problems: reports.problems };
+    const files = this.search.remembered.partHashes;
+    new LastFailure(solution, course).save([test], { assumed, course: courseFile, files });
+    const problems = reports.problems.concat(this.typeCheckWarning ?? []);
+    return { test, explanation: reports.explanations.get(test.id), problems };
   }
 
   private add(known: Partial<Failing>): void {
@@ -203,20 +200,20 @@ export class WatchRound {
   }
 
   private async addTypeErrors({ part }: Task, folders: PartFolders): Promise<void> {
-    try {
-      const check = startTypeCheck(folders, [part]);
-      this.signal.addEventListener('abort', () => check.cancel());
-      this.add({ typeErrors: await check.errors() });
-    } catch (error) {
-      // Type errors cost no points, so the watch does not depend on the files of the type check.
-      if (!isFileError(error)) throw error;
-    }
+    const check = tryTypeCheck(folders, [part], (warning) => {
+      this.typeCheckWarning = warning;
+      this.add({ problems: [...this.failing!.problems, warning] });
+    });
+    if (check === undefined) return;
+    this.signal.addEventListener('abort', () => check.cancel());
+    this.add({ typeErrors: await check.errors() });
   }
 
   private async addDeletedStub({ test: { failure } }: Failing, folders: PartFolders): Promise<void> {
     const { course, solution } = this.watched;
     const { cause } = failure!;
-    if (cause?.name === undefined || !MISSED_NAMES.includes(cause.kind)) return;
+    // Looking for deleted code loads the compiler, which would delay the next save.
+    if (!isMissedName(cause)) return;
     // The stubs of a checkout are made from its reference, which is not possible while that is broken.
     if (solution.folder === join(PROJECT_ROOT, 'reference')) return;
     const own = Object.fromEntries(Object.entries(folders).filter(([, folder]) => dirname(folder) === solution.folder));

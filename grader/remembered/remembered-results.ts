@@ -7,7 +7,7 @@ import type { PartFolders } from '#grader/worker/task';
 import type { Part } from '#kit/parts';
 
 import { SolutionCache } from './solution-cache';
-import { InputFiles, type TestInputs } from './test-inputs';
+import { InputFiles, type PartHashes, type TestInputs } from './test-inputs';
 
 /** A result and the key of its inputs. */
 interface Remembered {
@@ -48,6 +48,11 @@ export class RememberedResults {
     this.cache = new SolutionCache('results', solution);
     this.results = this.cache.read();
     this.files = new InputFiles(folders, root, course);
+  }
+
+  /** The files of the parts as they were before the tests started. */
+  get partHashes(): PartHashes {
+    return this.files.partHashes;
   }
 
   /** The result of a test with these inputs; `undefined` if the test must run. */

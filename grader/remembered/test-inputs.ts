@@ -21,6 +21,9 @@ export interface TestInputs {
   readonly stamp: string;
 }
 
+/** The hash of each part's files, by the path of its folder; empty if they cannot be read. */
+export type PartHashes = Readonly<Record<string, string>>;
+
 /** The fingerprint of TypeKV's files when this process first read it. */
 let loaded: FilesState | undefined;
 
@@ -65,6 +68,10 @@ export class InputFiles {
       env['DEBUG'],
       isOfFirstRelease(Object.values(folders)),
     ];
+  }
+
+  get partHashes(): PartHashes {
+    return Object.fromEntries([...this.parts].map(([part, state]) => [this.folders[part]!, state?.hash ?? '']));
   }
 
   /**

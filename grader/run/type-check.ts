@@ -5,6 +5,7 @@ import { constants, setPriority } from 'node:os';
 import { dirname, join, resolve, sep } from 'node:path';
 
 import { cacheFolder, unfinishedName } from '#grader/cache-folder';
+import { isFileError, reasonOf } from '#grader/file-error';
 import { PROJECT_ROOT } from '#grader/root';
 import type { PartFolders } from '#grader/worker/task';
 import { findHelpers, withHelpers } from '#harness/workers/loader/helper-files';
@@ -39,6 +40,24 @@ export function startTypeCheck(folders: PartFolders, graded: readonly Part[]): T
   beNice(child);
   const errors = readErrors(child, withHelpers(gradedFolders)).finally(project.discard);
   return { errors: () => errors, hasSucceeded: () => child.exitCode === 0, cancel: () => void child.kill('SIGKILL') };
+}
+
+/**
+ * Like `startTypeCheck`, but only warns if the compiler's files cannot be written, because type errors cost no points.
+ * @returns `undefined` after a warning
+ */
+export function tryTypeCheck(
+  folders: PartFolders,
+  graded: readonly Part[],
+  warn: (message: string) => void,
+): TypeCheck | undefined {
+  try {
+    return startTypeCheck(folders, graded);
+  } catch (error) {
+    if (!isFileError(error)) throw error;
+    warn(`The types are not checked, because ${error.path ?? 'a file'} cannot be written: ${reasonOf(error)}.`);
+    return undefined;
+  }
 }
 
 interface Project {

@@ -5,7 +5,8 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
-import { LastFailure, hashParts } from '#cli/grade/last-failure';
+import { LastFailure } from '#cli/grade/last-failure';
+import { InputFiles } from '#grader/remembered/test-inputs';
 import { EDITION } from '#grader/catalogue/course';
 import { findSolution } from '#grader/run/plan/solution';
 import type { GradeResults } from '#grader/run/results';
@@ -114,12 +115,12 @@ test('after a change of a file that the test loads, F5 does not stop, and says w
 
 test('a file that is saved during the grade counts as changed', async () => {
   const { folder, file, grade, pressF5 } = solutionWith(ELECTION, VOTES_TWICE);
-  const graded = hashParts({ lab2a: join(folder, 'lab2a') });
+  const files = new InputFiles({ lab2a: join(folder, 'lab2a') }).partHashes;
   const json = join(folder, 'results.json');
   await grade('lab2aa', '--test', 'one-vote', '--json', json);
   appendFileSync(file, '// Saved meanwhile.\n');
   const { tests } = (JSON.parse(decodeText(readFileSync(json))) as GradeResults).parts[0]!;
-  new LastFailure(findSolution(folder, EDITION), EDITION).save(tests, new Set(), undefined, undefined, graded);
+  new LastFailure(findSolution(folder, EDITION), EDITION).save(tests, { assumed: new Set(), files });
   expect((await pressF5()).stdout).toContain('because your files have changed since the grade');
 });
 
