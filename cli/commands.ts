@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 
+import { EDITION } from '#grader/catalogue/course';
 import { type EditionKind, includesKind, thisKind } from '#grader/edition';
 import { pagePaths } from '#grader/output/page-path';
 
@@ -92,7 +93,7 @@ export function whyNotInProject(name: string): string | undefined {
   if (group === 'instructors')
     return (
       `${name} is for instructors, and this edition is for students; to hand in your work, read: ` +
-      `${pagePaths('docs/start.md#hand-in')}`
+      `${pagePaths('docs/start.md#hand-in', EDITION)}`
     );
   return group === 'contributors' ? `${name} is for people who work on TypeKV itself, in a checkout of it.` : undefined;
 }

@@ -1,5 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 
+import { EDITION } from '#grader/catalogue/course';
 import { hasReferenceOf, thisEdition, thisKind } from '#grader/edition';
 import { IS_INSTALLED } from '#grader/root';
 import type { TestTexts } from '#grader/run/plan/plan';
@@ -33,7 +34,7 @@ const SOLUTIONS = 'labs, <!-- if reference -->reference, <!-- end -->or the path
 
 export function solutionOption(defaultValue: 'labs' | 'reference', purpose = 'whose code to run'): Option {
   const description = `${purpose}: ${SOLUTIONS}`;
-  const option = new Option('--solution <CODE>', pageFor(thisEdition(), description)).default(defaultValue);
+  const option = new Option('--solution <CODE>', pageFor(thisEdition(EDITION), description)).default(defaultValue);
   return onPages(option, { description });
 }
 
@@ -87,7 +88,7 @@ export function listOption(flags: string, description: string): Option {
 
 export function assumeOption(): Option {
   const description = 'take these parts (comma-separated) from the reference; they earn no points and are not counted';
-  const option = listOption('--assume <parts>', description).hideHelp(thisEdition().reference.size === 0);
+  const option = listOption('--assume <parts>', description).hideHelp(thisEdition(EDITION).reference.size === 0);
   return onPages(option, { condition: 'reference' });
 }
 

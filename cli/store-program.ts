@@ -41,8 +41,8 @@ export function storeProgram(
   solution: string,
   { assume, engine = { name: 'level' }, execArgv = [] }: StoreProgramOptions = {},
 ): StoreProgram {
-  const found = findSolution(solution);
-  const assumed = assumedParts(assume);
+  const found = findSolution(solution, EDITION);
+  const assumed = assumedParts(assume, EDITION);
   const parts = EDITION.parts.filter(
     ({ name, folder }) => assumed.has(name) || findFile(found.folder, join(found.folder, folder)) !== undefined,
   );

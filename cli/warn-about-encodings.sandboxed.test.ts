@@ -34,7 +34,11 @@ test.each<[string, string, (solution: string) => unknown]>([
   ['cluster', 'lab6a', (solution) => storeProgram(solution)],
   ['changefeed', 'lab6c', (solution) => findParts(solution, ['lab6c'], 'A change feed')],
   ['serve --engine lab7a', 'lab7a', (solution) => findEngine({ engine: 'lab7a', solution })],
-  ['debug', 'lab1', (solution) => debuggedRun(select({ parts: ['lab1'], test: 'scan-bounds', seed: 1 }), solution)],
+  [
+    'debug',
+    'lab1',
+    (solution) => debuggedRun(select({ parts: ['lab1'], test: 'scan-bounds', seed: 1 }, EDITION), solution),
+  ],
 ])('%s warns once about a file of %s in Windows-1252', (_, part, find) => {
   jest.mocked(printError).mockClear();
   find(solutionWithOldFile(part));

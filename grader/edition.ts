@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { EDITION } from '#grader/catalogue/course';
+import { type Course, EDITION } from '#grader/catalogue/course';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { partsNamed } from '#kit/parts';
 
@@ -19,7 +19,7 @@ export interface Edition {
 }
 
 /** Returns the edition of the running TypeKV. */
-export function thisEdition(course = EDITION): Edition {
+export function thisEdition(course: Course): Edition {
   const included = course.parts.filter(({ reference }) => existsSync(reference));
   return { kind: thisKind(), reference: new Set(included.map(({ folder }) => folder)) };
 }
@@ -39,7 +39,7 @@ export function includesKind(kind: EditionKind, needed: EditionKind): boolean {
 export const CLUSTER_LABS = ['lab1', 'lab2', 'lab3', 'lab4'];
 
 /** @param names labs, parts or folders: `lab2`, `lab2aa`, `lab2a`. Any other name is taken for a folder. */
-export function hasReferenceOf(names: readonly string[], edition = thisEdition()): boolean {
+export function hasReferenceOf(names: readonly string[], edition = thisEdition(EDITION)): boolean {
   const folders = names.flatMap((name) => partsNamed(name)?.map(({ folder }) => folder) ?? name);
   return folders.every((folder) => edition.reference.has(folder));
 }

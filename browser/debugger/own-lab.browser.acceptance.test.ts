@@ -13,7 +13,7 @@ import { debuggerPrograms } from '#browser/build/debugger-programs';
 import { debuggedRun } from '#cli/debug/debugged-run';
 import { renderDebugger } from '#cli/debug/html/page';
 import type { Moment } from '#cli/debug/messages';
-import { Course } from '#grader/catalogue/course';
+import { Course, EDITION } from '#grader/catalogue/course';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { testById } from '#grader/catalogue/suites';
 import { RELAY_FILES, writeRelaySolution } from '#grader/lab/testing/relay-lab';
@@ -51,7 +51,7 @@ describeInBrowser('the debugger in an own lab', () => {
     await page.getByRole('button', { name: 'the end', exact: true }).click();
     await page.locator('#choice', { hasText: 'The run ends here' }).waitFor();
     const { traceHash, end } = await page.evaluate<Moment>('last');
-    const options = { seed: 1, code: newLoader({ relay: join(folder, 'relay') }), keepEvents: false };
+    const options = { seed: 1, code: newLoader({ relay: join(folder, 'relay') }, EDITION), keepEvents: false };
     const graded = await runScenario(testById('relay/keeps', COURSE) as SimulatedTest, {
       ...options,
       variation: { decisions },

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { runTests } from '#grader/run/run-tests';
@@ -40,8 +41,8 @@ export class BothHosts {
    */
   async grade(folder: string, tests: readonly PlannedSeeds[], { confirm } = { confirm: false }): Promise<BothResults> {
     const folders = Object.fromEntries(PART_FOLDERS.map((part) => [part, join(folder, part)]));
-    const planned = tests.map(({ id, ...seeds }) => ({ test: testById(id), ...seeds }));
-    const runs = await runTests(this.node, folders, planned, { confirm });
+    const planned = tests.map(({ id, ...seeds }) => ({ test: testById(id, EDITION), ...seeds }));
+    const runs = await runTests(this.node, folders, planned, { course: EDITION, confirm });
     // Clone the results from Node, so that they are comparable with the browser's results, which were cloned when they
     // were sent to this process.
     return {

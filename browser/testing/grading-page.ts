@@ -1,4 +1,5 @@
 /** The script of a page that grades tests. Its results are compared with those of the command line. */
+import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
 import { runTests } from '#grader/run/run-tests';
 
@@ -16,8 +17,8 @@ globalThis.gradeTests = async ({ program, files, folders, tests, confirm }) => {
   // The page needs the files too, because failure messages refer to their lines.
   writeFiles(files);
   const pool = makeBrowserPool(script, files);
-  const planned = tests.map(({ id, ...seeds }) => ({ test: testById(id), ...seeds }));
-  const runs = await runTests(pool, folders, planned, { confirm });
+  const planned = tests.map(({ id, ...seeds }) => ({ test: testById(id, EDITION), ...seeds }));
+  const runs = await runTests(pool, folders, planned, { course: EDITION, confirm });
   pool.close();
   return runs.map(resultOf);
 };

@@ -2,6 +2,7 @@ import type { PositionTooOld } from '#cluster/changes/change-reader';
 import { COPY_ORIGIN, ClusterTarget, clusterName } from '#cluster/changes/cluster-target';
 import { NotOffered, RequestRefused } from '#cluster/client/request-refused';
 import { NoTransactions } from '#cluster/client/transactions/transaction-errors';
+import { EDITION } from '#grader/catalogue/course';
 import { ClusterClient, type ReachableCluster } from '#server/connect/cluster-client';
 import { ClusterError } from '#server/system/cluster-error';
 import { type ClusterPlace, reachCluster } from '#server/connect/find-cluster';
@@ -44,7 +45,7 @@ const CONNECT_MS = 2_000;
 
 const COPY_AGAIN =
   'Begin again with an empty cluster, an export and an import. Read: ' +
-  `${pagePaths('docs/cluster-operation.md#copy-a-cluster')}`;
+  `${pagePaths('docs/cluster-operation.md#copy-a-cluster', EDITION)}`;
 
 /** Prints the changes of a cluster, or copies them into another one, until the process is told to stop. */
 export async function changefeed(flags: ChangefeedFlags): Promise<ExitCode> {

@@ -57,7 +57,7 @@ async function init(name: string, { from, guided, install }: InitFlags): Promise
   const project = resolve(name);
   const existed = existsSync(project);
   if (existed && listNames(project).length > 0) throw new UsageError(whyOccupied(name));
-  const work = from === undefined ? undefined : findSolution(resolve(from)).folder;
+  const work = from === undefined ? undefined : findSolution(resolve(from), EDITION).folder;
   const made = new Set([OWN_FOLDER, 'node_modules', 'package-lock.json', 'pnpm-lock.yaml']);
   try {
     await writeProject(project, work, chooseGuidance(project, guided), made);
@@ -154,7 +154,7 @@ function copyWork(from: string, to: string): void {
 
 /** Gives copied work the comments of this project's stubs. The work may have begun with those of an earlier release. */
 async function updateComments(project: string, files: ReadonlyMap<string, string>): Promise<void> {
-  for (const [path, base] of await stubTexts()) {
+  for (const [path, base] of await stubTexts(EDITION)) {
     if (!files.has(path)) continue;
     const own = readOwnText(project, path)!;
     const { text = own } = mergeFile(path, { base, own, given: files.get(path)! });

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 
 import { type Command, Option } from 'commander';
 
+import { EDITION } from '#grader/catalogue/course';
 import { startServer } from '#server/grpc/serve/serve';
 import type { RawNode } from '#cluster/raw-node';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
@@ -68,7 +69,7 @@ async function serve(flags: ServeFlags): Promise<ExitCode> {
 }
 
 function makeNode(flags: ServeFlags, engine: Engine): RawNode {
-  const lab1 = join(findSolution(flags.solution).folder, 'lab1');
+  const lab1 = join(findSolution(flags.solution, EDITION).folder, 'lab1');
   warnAboutEncodings({ lab1 });
   const loader = new ModuleLoader({
     root: PROJECT_ROOT,

@@ -14,6 +14,7 @@ import { FAULT_KINDS, type FaultKind } from '#cli/torture/fault-plan';
 import { possibleFaults } from '#cli/torture/possible-faults';
 import { percentile } from '#cli/torture/recovery';
 import { Torture, type TortureResult } from '#cli/torture/torture';
+import { EDITION } from '#grader/catalogue/course';
 import { CLUSTER_LABS, hasReferenceOf } from '#grader/edition';
 import { assumedParts } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
@@ -88,7 +89,7 @@ async function torture({ faults, solution, assume, keep = false, ...flags }: Tor
   const hasSql = isFound(() => sqlParts(solution) !== undefined);
   // The SQL server can take its parts from the reference. A feed needs lab6c in the stores, which run the solution.
   const hasFeed =
-    assumedParts(assume).has('lab6c') ||
+    assumedParts(assume, EDITION).has('lab6c') ||
     isFound(() => findParts(solution, ['lab6c'], 'A feed').fromReference.length === 0);
   const leftOut = [
     ...faultsLeftOut,

@@ -105,7 +105,7 @@ async function update({ guided: flag, install }: UpdateFlags): Promise<ExitCode>
   for (const { path, conflicts } of changes)
     if (conflicts.length > 0) unmerged.push(await offer(path, conflicts, files.get(path)!));
   const declined = unmerged.filter(({ beside }) => beside === undefined).map(({ path }) => path);
-  saveBase(project, new Map([...stubsOfLostLabs(base), ...withoutDeclined(files, base, declined)]));
+  saveBase(project, new Map([...stubsOfLostLabs(base, EDITION), ...withoutDeclined(files, base, declined)]));
   saveGuidance(project, guided);
   removeOtherPackages(project, dependency);
   if (install && changes.length > 0) installUpdate(project);

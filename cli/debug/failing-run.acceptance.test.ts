@@ -1,3 +1,4 @@
+import { EDITION } from '#grader/catalogue/course';
 import { type BrokenSolution, breakReference } from '#grader/run/testing/broken-solution';
 import { type Selection, select } from '#grader/run/plan/plan';
 
@@ -12,11 +13,11 @@ afterAll(() => solution.discard());
 const runOf = ({ tests }: Selection) => tests.map(({ test, firstSeed }) => [test.id, firstSeed]);
 
 test('without a seed, the run is the failure that a grade shows first', async () => {
-  const selection = select({ parts: ['lab1'], test: 'missing' });
+  const selection = select({ parts: ['lab1'], test: 'missing' }, EDITION);
   expect(runOf(await withFailingRun(selection, solution.folder))).toEqual([['lab1/missing-and-empty', 1]]);
 });
 
 test('if every test passes, the selection stays as it was', async () => {
-  const selection = select({ parts: ['lab1'], test: 'put-then-get' });
+  const selection = select({ parts: ['lab1'], test: 'put-then-get' }, EDITION);
   expect(await withFailingRun(selection, solution.folder)).toBe(selection);
 });

@@ -1,3 +1,4 @@
+import { EDITION } from '#grader/catalogue/course';
 import type { Selection } from '#grader/run/plan/plan';
 import { testById } from '#grader/catalogue/suites';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
@@ -28,6 +29,6 @@ export function withFreeRun(selection: Selection, stores: number, clients = 2, s
     throw new UsageError(`--stores: ${part.name} has no replication that runs by itself. Use lab2ac or a later part.`);
   if (Math.max(stores, clients) > SIZE_MAX)
     throw new UsageError(`--stores and --clients: the largest number is ${SIZE_MAX}.`);
-  const test = testById(freeRunId(part.name, { stores, clients })) as SimulatedTest;
+  const test = testById(freeRunId(part.name, { stores, clients }), EDITION) as SimulatedTest;
   return { ...selection, tests: [{ test, firstSeed: seed, seeds: 1 }] };
 }

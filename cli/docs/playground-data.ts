@@ -15,6 +15,7 @@ import { below, givenSources, sourcesIn } from '#cli/debug/solution-files';
 import { EDITION } from '#grader/catalogue/course';
 import { withLicences } from '#grader/output/licence-notices';
 import { PROJECT_ROOT } from '#grader/root';
+import type { HelpLevel } from '#harness/report/report-data';
 import { isForSolutions, standardName } from '#harness/workers/loader/import-rules';
 import { decodeText } from '#kit/decode-text';
 import { PART_FOLDERS, TYPEKV_PARTS, lessonFiles } from '#kit/parts';
@@ -32,7 +33,7 @@ export const PLAYGROUND_FOLDER = 'assets/playground';
 export async function withPlaygroundData(
   programs: ReadonlyMap<string, string>,
   reference: ReadonlySet<string>,
-  help = EDITION.help,
+  help: HelpLevel,
 ): Promise<ReadonlyMap<string, string>> {
   const files = new Map([...programs, ...codeScripts(reference)]);
   const extend = (name: string, variable: string, data: () => object): void => {

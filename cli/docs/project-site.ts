@@ -10,6 +10,7 @@ import { withHelpOfProject } from '#cli/project/help-level';
 import { EDITION } from '#grader/catalogue/course';
 import { thisEdition } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
+import type { HelpLevel } from '#harness/report/report-data';
 import { escapeMarkup } from '#harness/story/html/escape';
 import { decodeText, tryDecode } from '#kit/decode-text';
 
@@ -30,7 +31,7 @@ type SiteFiles = ReadonlyMap<string, string>;
 
 /** The pages of this edition and of some own labs, for the user who works in the folder `project`. */
 export async function projectSite(project: string, labs: readonly LabPage[] = []): Promise<SiteFiles> {
-  const { kind, reference } = thisEdition();
+  const { kind, reference } = thisEdition(EDITION);
   const site = kind === 'students' ? SITES.students : SITES.instructors;
   const show = (path: string): string => ownFile(resolve(project, path));
   const { help } = withHelpOfProject(EDITION, project);
@@ -40,7 +41,8 @@ export async function projectSite(project: string, labs: readonly LabPage[] = []
 
 /** The pages that an instructor can publish: those for students, with the stubs and without solutions. */
 export async function publicSite(labs: readonly LabPage[] = []): Promise<SiteFiles> {
-  return withLabPages(await completeSite(SITES.students, new Set(), (path) => codeOf(join(PROJECT_ROOT, path))), labs);
+  const show = (path: string): string => codeOf(join(PROJECT_ROOT, path));
+  return withLabPages(await completeSite(SITES.students, new Set(), show, EDITION.help), labs);
 }
 
 /** @param show renders a file of `labs/` */
@@ -48,7 +50,7 @@ function completeSite(
   site: string,
   reference: ReadonlySet<string>,
   show: (path: string) => string,
-  help = EDITION.help,
+  help: HelpLevel,
 ): Promise<SiteFiles> {
   const rendered = join(PROJECT_ROOT, 'dist', site);
   const files = filesOfSite(rendered).map((path) => {

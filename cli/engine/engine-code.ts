@@ -4,6 +4,7 @@ import { join } from 'node:path';
 
 import { loadModules } from '#cli/solution-code';
 import { warnAboutEncodings } from '#cli/warn-about-encodings';
+import { EDITION } from '#grader/catalogue/course';
 import { hasStubs } from '#grader/next/find-stub';
 import { assumedParts } from '#grader/run/plan/plan';
 import { findSolution } from '#grader/run/plan/solution';
@@ -36,7 +37,7 @@ export function findEngine(flags: EngineFlags): EngineCode {
   const name = nameOf(flags);
   if (name === 'level') return { name };
   const source = name === 'lab7a-reference' ? 'reference' : flags.solution;
-  const folder = join(findSolution(source).folder, PART);
+  const folder = join(findSolution(source, EDITION).folder, PART);
   if (source === 'reference' && !existsSync(folder))
     throw new UsageError(`This edition of the course has no reference solution of ${PART}. Use your own engine.`);
   if (!existsSync(folder) || hasStubs(folder))
@@ -69,7 +70,7 @@ export function engineOfCluster(directory: string, flags: EngineFlags): EngineCo
 
 function nameOf({ engine = 'level', solution, assume }: EngineFlags): EngineName {
   if (engine === 'level') return engine;
-  return solution === 'reference' || assumedParts(assume).has(PART) ? 'lab7a-reference' : 'lab7a';
+  return solution === 'reference' || assumedParts(assume, EDITION).has(PART) ? 'lab7a-reference' : 'lab7a';
 }
 
 const ADVICE = {

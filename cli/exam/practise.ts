@@ -7,6 +7,7 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
 import { warnAboutEncodings } from '#cli/warn-about-encodings';
+import { EDITION } from '#grader/catalogue/course';
 import { prepareExam } from '#grader/exam/prepare-exam';
 import { renderKey } from '#grader/exam/sheets/key';
 import { type ExaminedCode, writeKeyRuns } from '#grader/exam/sheets/key-runs';
@@ -31,12 +32,12 @@ const [SHEET, KEY] = [join(FOLDER, 'sheet.html'), join(FOLDER, 'key.html')];
 /** Writes a sheet about the user's own code, and its key. */
 export async function practise(parts: readonly string[], flags: ExamFlags): Promise<ExitCode> {
   const { seed = randomInt(1_000_000) } = flags;
-  const selection = select({ parts, assume: flags.assume });
+  const selection = select({ parts, assume: flags.assume }, EDITION);
   const own = selection.course.ownParts.find((part) => selection.parts.includes(part));
   if (own !== undefined)
     throw new UsageError(`${own.name} is an own lab of your course. exam asks only about TypeKV's parts.`);
   if (selection.tests.length === 0) throw new UsageError(`--assume ${flags.assume}: no part is left to ask about.`);
-  const folders = foldersFor(findSolution(flags.solution), selection.parts, selection.assumed);
+  const folders = foldersFor(findSolution(flags.solution, EDITION), selection.parts, selection.assumed);
   warnAboutEncodings(folders);
   const code = { files: readFiles(folders), assumed: [...selection.assumed] };
   print(`Preparing questions with --seed ${seed}. This can take a minute per part.`);

@@ -11,7 +11,6 @@ import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import { type Solution, foldersFor } from '#grader/run/plan/solution';
 import type { TestResult } from '#grader/run/results';
 import { UsageError } from '#grader/usage-error';
-import type { PartFolders } from '#grader/worker/task';
 
 /** The options of `grade` that repeat a failing run. */
 export interface FailingRun {

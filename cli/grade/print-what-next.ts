@@ -126,5 +126,5 @@ function stateSentence(part: Part, options: WhatNextOptions): string {
 }
 
 export function isUntouched({ folder, files }: Part, { course, folders }: WhatNextOptions): boolean {
-  return areUntouched(folders[folder]!, files, course);
+  return areUntouched(folders[folder]!, course, files);
 }

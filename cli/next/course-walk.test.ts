@@ -1,10 +1,11 @@
+import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
 
 import { CourseWalk } from './course-walk';
 import { type Task, tasksOfCourse } from './tasks';
 
-const { parts, tests } = select({ parts: ['lab1', 'lab2aa', 'lab2ab'] });
-const tasks = tasksOfCourse(parts, tests);
+const { parts, tests } = select({ parts: ['lab1', 'lab2aa', 'lab2ab'] }, EDITION);
+const tasks = tasksOfCourse(parts, tests, EDITION);
 const [first, second] = tasks as [Task, Task];
 const [elections, replication] = ['lab2aa', 'lab2ab'].map((name) => tasks.find(({ part }) => part.name === name)!);
 

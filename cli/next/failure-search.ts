@@ -36,7 +36,7 @@ export interface SearchOptions extends Pick<RunTestsOptions, 'witness'> {
   readonly previewed?: (task: Task, run: TestRun) => void;
 }
 
-type Previewed = RunTestsOptions['previewed'];
+type Listeners = Pick<RunTestsOptions, 'finished' | 'previewed'>;
 
 /** One search in the files as they are now. Create it before a worker gets a task, as `RememberedResults` requires. */
 export class FailureSearch {
@@ -153,12 +153,12 @@ export class FailureSearch {
     return tests.filter(({ test }) => !this.results.has(test.id));
   }
 
-  private run(task: Task, plans: readonly PlannedTest[], previewed?: Previewed): Promise<void> {
+  private run(task: Task, plans: readonly PlannedTest[], previewed?: Listeners['previewed']): Promise<void> {
     const ordered = plans.map((plan) => ({ ...plan, failedSeed: this.failedSeeds.of(plan.test.id) }));
     return this.runTests(task, ordered, { finished: (run) => this.take(task, run), previewed });
   }
 
-  private async runTests(task: Task, plans: readonly PlannedTest[], listeners: RunTestsOptions): Promise<void> {
+  private async runTests(task: Task, plans: readonly PlannedTest[], listeners: Listeners): Promise<void> {
     if (plans.length === 0) return;
     const { takePool, running, witness } = this.options;
     running(task);

@@ -21,7 +21,7 @@ test('a remembered failure that was not shrunk runs again, once', async () => {
   jest.spyOn(RememberedResults.prototype, 'save').mockImplementation((_, results) => {
     for (const result of results) saved.set(result.id, result);
   });
-  const { tests } = select({ parts: ['lab1'], test: ['lab1/delete', 'lab1/column-families-apart'], seeds: 1 });
+  const { tests } = select({ parts: ['lab1'], test: ['lab1/delete', 'lab1/column-families-apart'], seeds: 1 }, EDITION);
   let grades = 0;
   const next = (plans: typeof tests): ReturnType<typeof findNext> =>
     findNext({ name: 'labs', folder }, EDITION.partsNamed('lab1')!, {
@@ -38,10 +38,13 @@ test('a remembered failure that was not shrunk runs again, once', async () => {
 });
 
 test('an earlier test that fails only at a later seed comes before a test whose first seed fails', async () => {
-  const { parts, tests } = select({
-    parts: ['lab1'],
-    test: ['lab1/delete', 'lab1/binary-data', 'lab1/batch-in-order'],
-  });
+  const { parts, tests } = select(
+    {
+      parts: ['lab1'],
+      test: ['lab1/delete', 'lab1/binary-data', 'lab1/batch-in-order'],
+    },
+    EDITION,
+  );
   const failingSeeds: Record<string, number> = { 'lab1/delete': 3, 'lab1/binary-data': 1 };
   const seeds = new Set<string>();
   const submit = (task: GradeTask) => {
@@ -63,7 +66,7 @@ test('an earlier test that fails only at a later seed comes before a test whose 
   jest.spyOn(RememberedResults.prototype, 'of').mockReturnValue(undefined);
   const code = { course: EDITION, solution: { name: 'labs', folder }, assumed: new Set<string>() };
   const search = new FailureSearch(code, parts, { takePool: () => pool, usesFailures: true, running: () => undefined });
-  const first = await search.firstFailure(tasksOfCourse(parts, tests)[0]!);
+  const first = await search.firstFailure(tasksOfCourse(parts, tests, EDITION)[0]!);
   expect([first!.id, first!.failure!.seed]).toEqual(['lab1/delete', 3]);
   expect([...seeds].filter((run) => run.includes('batch-in-order'))).toEqual(['lab1/batch-in-order 1']);
 });
@@ -75,7 +78,7 @@ test('if a scripted test fails, no simulation runs, and the failure has the prin
   });
   const save = jest.spyOn(RememberedResults.prototype, 'save').mockImplementation(() => undefined);
   jest.spyOn(RememberedResults.prototype, 'of').mockReturnValue(undefined);
-  const { parts, tests } = select({ parts: ['lab1'], test: ['acknowledged-survives-crash', 'put-then-get'] });
+  const { parts, tests } = select({ parts: ['lab1'], test: ['acknowledged-survives-crash', 'put-then-get'] }, EDITION);
   const options = { course: EDITION, tests, workers: 1, grading: () => undefined };
   const first = await findNext({ name: 'labs', folder: solution.folder }, parts, options).finally(solution.discard);
   expect(save.mock.lastCall![1].map(({ id }) => id)).toEqual(['lab1/put-then-get']);

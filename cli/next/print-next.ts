@@ -44,7 +44,7 @@ export function describeTest(
   explanation?: Explanation,
 ): NextTest {
   const part = course.suiteOfTest(test.id)!;
-  const step = nextStep(test, Object.values(foldersFor(solution, [part], assumed)), hintsOfPart(part), course);
+  const step = nextStep(test, Object.values(foldersFor(solution, [part], assumed)), course, hintsOfPart(part));
   const view = failureView(resultFacts(test, course.help, explanation));
   // A hint is indented.
   const withheld = (view.withheld ?? []).map((pointer) => pointerLines(pointer, { columns: columns - 2 }).join('\n'));
@@ -159,7 +159,7 @@ export function printNextPart(graded: readonly Part[], { parts: all, code, colum
   const title = `${startsOptional ? 'An optional part is' : 'The next part is'} ${next.name}, ${next.title}.`;
   return [
     `${completed}${wrap(title, columns).join('\n')}`,
-    `Read: ${pagePaths(`docs/${next.page}.md`)}`,
+    `Read: ${pagePaths(`docs/${next.page}.md`, code.course)}`,
     `Next: ${commandForPart('next', next.name, code)}`,
     '',
   ].join('\n');

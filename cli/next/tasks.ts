@@ -1,5 +1,5 @@
 /** Groups graded tests by the tasks of the lessons. */
-import { type Course, EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import type { CoursePart } from '#grader/catalogue/course-part';
 import { isEarlyCheck, testsOf } from '#grader/catalogue/suites';
 import { taskHeading, taskOfTest } from '#grader/next/task-order';
@@ -21,7 +21,7 @@ export interface Task {
 export function tasksOfCourse(
   parts: readonly CoursePart[],
   planned: readonly PlannedTest[],
-  course = EDITION,
+  course: Course,
 ): readonly Task[] {
   return parts.flatMap((part) => {
     const ofPart = planned.filter(({ test }) => test.part === part.name);

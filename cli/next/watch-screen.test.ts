@@ -8,8 +8,8 @@ import { tasksOfCourse } from './tasks';
 import { type Screen, type ScreenStyle, printScreen } from './watch-screen';
 
 const CODE = { course: EDITION, solution: { name: 'labs', folder: '' }, assumed: new Set<string>() };
-const { parts, tests } = select({ parts: ['lab1'] });
-const tasks = tasksOfCourse(parts, tests);
+const { parts, tests } = select({ parts: ['lab1'] }, EDITION);
+const tasks = tasksOfCourse(parts, tests, EDITION);
 
 const CLAUSE = {
   text: `rawPut did not pass the requested operation to the storage${', and more'.repeat(12)}`,

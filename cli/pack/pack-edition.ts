@@ -70,7 +70,7 @@ async function pack(file: string, options: PackOptions): Promise<void> {
     if (pages !== undefined)
       write(join(folder, LAB_PAGES_FILE), JSON.stringify(pages.map(({ markdown: _, ...page }) => page)));
     if (!course.hasAlgorithmHints) removeAlgorithms(folder);
-    writeFileSync(join(folder, 'package.json'), packageFile(options));
+    writeFileSync(join(folder, 'package.json'), packageFile(given, options));
     showProgress('Compressing the package');
     copyFiles(packFolder(folder), file);
   } finally {
@@ -154,7 +154,7 @@ function forStudents(dependencies: Dependencies): Dependencies {
 }
 
 /** The `package.json` of the package. It omits the scripts, which need a checkout. */
-function packageFile({ guided = false, course = EDITION }: PackOptions): string {
+function packageFile(course: Course, { guided = false }: PackOptions): string {
   const file = JSON.parse(readProjectFile('package.json')) as {
     readonly typekv?: { readonly help?: string };
     readonly dependencies: Dependencies;

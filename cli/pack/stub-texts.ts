@@ -1,5 +1,5 @@
 import { fromCheckout } from '#cli/checkout';
-import { EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import { packedGuidedStubs } from '#grader/catalogue/course-part';
 import { withoutHints } from '#grader/next/hint-tag';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
@@ -8,14 +8,14 @@ import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 export type Stubs = ReadonlyMap<string, string>;
 
 /** The stubs whose comments have only the contract. */
-export async function stubTexts(course = EDITION): Promise<Stubs> {
+export async function stubTexts(course: Course): Promise<Stubs> {
   return new Map([...(await guidedStubs(course))].map(([path, text]) => [path, withoutHints(text)]));
 }
 
 let guided: Promise<Stubs> | undefined;
 
 /** The stubs whose comments also have hints. In a checkout they are generated, because `labs/` may have been edited. */
-export async function guidedStubs(course = EDITION): Promise<Stubs> {
+export async function guidedStubs(course: Course): Promise<Stubs> {
   return new Map([...(await (guided ??= readOrGenerate())), ...course.addedStubs]);
 }
 

@@ -1,5 +1,5 @@
 /** The files that connect a student's project to VS Code. */
-import { type Course, EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import { extraTestsOf, optionsToFind } from '#grader/catalogue/extra-tests';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { testsOf } from '#grader/catalogue/suites';
@@ -11,7 +11,7 @@ export const EXTENSIONS = ['orta.vscode-jest', 'esbenp.prettier-vscode'];
  * The content of each file in `.vscode/`, by path.
  * @param read returns the text of a file of TypeKV itself
  */
-export function editorFiles(read: (path: string) => string, course = EDITION): Readonly<Record<string, object>> {
+export function editorFiles(read: (path: string) => string, course: Course): Readonly<Record<string, object>> {
   const ofCheckout = (path: string): object =>
     JSON.parse(read(path).replaceAll('}/typekv"', '}/node_modules/typekv/typekv"')) as object;
   return {
@@ -85,7 +85,7 @@ const EDITOR_SETTINGS = {
 export const GRADED_TESTS_FILE = 'graded.test.js';
 
 /** Writes out one call per graded test, because a test explorer finds tests by parsing a file, without running it. */
-export function gradedTestsFile(course = EDITION): string {
+export function gradedTestsFile(course: Course): string {
   const parts = course.usedParts.map((part) => {
     const calls = testsOf(part, course)
       .filter(({ id }) => optionsToFind(id, course)?.length === 0)

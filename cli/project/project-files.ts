@@ -49,16 +49,16 @@ export async function projectFiles(
   guided = false,
 ): Promise<ReadonlyMap<string, string>> {
   const copied = Object.entries(COPIED).map(([path, source]) => [path, readProjectFile(source)] as const);
-  const given = [...(await (guided ? guidedStubs() : stubTexts())), ...copied];
+  const given = [...(await (guided ? guidedStubs(EDITION) : stubTexts(EDITION))), ...copied];
   return new Map([
-    ...given.filter(([path]) => !isOfUnusedPart(path)),
+    ...given.filter(([path]) => !isOfUnusedPart(path, EDITION)),
     ...(EDITION.hasOnlyOwnLabs ? filesForOwnLabs() : []),
     ...(EDITION.hasAgentsFile ? [['AGENTS.md', readProjectFile(AGENTS_TEMPLATE)] as const] : []),
     ['package.json', json(packageFile(name, dependency))],
     ['pnpm-workspace.yaml', PNPM_SETTINGS],
     ['tsconfig.json', json(compilerSettings())],
-    ...Object.entries(editorFiles(readProjectFile)).map(([path, value]) => [path, json(value)] as const),
-    [GRADED_TESTS_FILE, gradedTestsFile()],
+    ...Object.entries(editorFiles(readProjectFile, EDITION)).map(([path, value]) => [path, json(value)] as const),
+    [GRADED_TESTS_FILE, gradedTestsFile(EDITION)],
     [CONTAINER, json(containerSettings())],
   ]);
 }

@@ -1,3 +1,5 @@
+import { EDITION } from '#grader/catalogue/course';
+
 import { mergeFile } from './merge/merge-file';
 import { stubsOfLostLabs, withoutDeclined } from './saved-base';
 
@@ -13,5 +15,7 @@ test('a new file that was declined is offered again by the next update', () => {
 
 test('the base keeps the stubs of a lab that the edition lacks', () => {
   const paths = ['labs/gossip/node.ts', 'labs/lab1/raw-api.ts', 'labs/tsconfig.json', 'README.md'];
-  expect([...stubsOfLostLabs(new Map(paths.map((path) => [path, '']))).keys()]).toEqual(['labs/gossip/node.ts']);
+  expect([...stubsOfLostLabs(new Map(paths.map((path) => [path, ''])), EDITION).keys()]).toEqual([
+    'labs/gossip/node.ts',
+  ]);
 });

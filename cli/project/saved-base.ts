@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
@@ -40,12 +40,12 @@ export function withoutDeclined(
 }
 
 /** The base of the labs that this edition lacks. It is kept, so that a later edition with such a lab can be merged. */
-export function stubsOfLostLabs(base: ReadonlyMap<string, string>, course = EDITION): ReadonlyMap<string, string> {
+export function stubsOfLostLabs(base: ReadonlyMap<string, string>, course: Course): ReadonlyMap<string, string> {
   return new Map([...base].filter(([path]) => isOfUnusedPart(path, course)));
 }
 
 /** Whether a path of a project is in the folder of a part that the course does not use. */
-export function isOfUnusedPart(path: string, course = EDITION): boolean {
+export function isOfUnusedPart(path: string, course: Course): boolean {
   const [, folder] = /^labs\/([^/]+)\//.exec(path) ?? [];
   return folder !== undefined && !course.usedFolders.includes(folder);
 }

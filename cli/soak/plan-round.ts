@@ -1,4 +1,4 @@
-import { type Course, EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import { type PlannedTest, isSeedless } from '#grader/run/plan/plan';
 
 /** A normal grade uses few seeds, to be fast. A full round of a soak test multiplies their number by this factor. */
@@ -23,7 +23,7 @@ export function planRound(
   tests: readonly PlannedTest[],
   seedBase: number,
   round: number,
-  course = EDITION,
+  course: Course,
 ): readonly PlannedTest[] {
   return tests
     .filter(({ test }) => !isSeedless(test) || round === 0)

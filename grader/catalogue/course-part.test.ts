@@ -35,7 +35,7 @@ function loaded({ stubs = [], absent = [], assumed = [] }: Readonly<Record<strin
 test('the production suite is neither in the catalogue nor in a default grade, and runs alone', () => {
   const others = [...CATALOGUE, ...select({ parts: [] }, EDITION, SUITES).tests.map(({ test }) => test)];
   expect(others.filter(({ part }) => part === 'production')).toEqual([]);
-  expect(() => select({ parts: ['production'] })).toThrow("Unknown part 'production'");
+  expect(() => select({ parts: ['production'] }, EDITION)).toThrow("Unknown part 'production'");
   expect(() => select({ parts: ['lab1', 'production'] }, EDITION, SUITES)).toThrow('Run it alone.');
 });
 

@@ -11,7 +11,7 @@ export async function findCall(task: CallTask, beats: Record<number, number>): P
   const course = courseOfTask(task);
   const test = testById(testId, course);
   assert(test.kind === 'simulated', 'only a simulated test has contracts');
-  const solution = new CheckedSolution(folders, (compile) => newLoader(folders, compile, undefined, course), {
+  const solution = new CheckedSolution(folders, (compile) => newLoader(folders, course, compile), {
     countsCalls: true,
   });
   // These are the options of the run that the debugger sees, because describing an event can call the solution.

@@ -36,7 +36,7 @@ export async function prepareExam(
   const passing: string[] = [];
   for (const part of sortedBy(parts, ({ name }) => draw(name))) {
     if (passing.length >= PARTS_MAX && hasThreeQuestions(cases)) break;
-    const trials = new Trials(pool, foldersUpTo(part.name, folders), part);
+    const trials = new Trials(pool, foldersUpTo(part.name, folders, selection.course), part, selection.course);
     const planned = selection.tests.filter(({ test }) => test.part === part.name);
     const runs = await passedRuns(trials, planned);
     if (runs.length === 0) continue;

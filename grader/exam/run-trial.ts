@@ -13,10 +13,11 @@ let last: { readonly code: string; readonly solution: ProbedSolution } | undefin
 
 export async function runTrial(task: TrialTask, beats: Record<number, number>): Promise<TrialResult> {
   const { folders, probed, edit, seed, variation, costMax, hashesEffects: keepEvents } = task;
-  const test = testById(task.testId, courseOfTask(task));
+  const course = courseOfTask(task);
+  const test = testById(task.testId, course);
   assert(test.kind === 'simulated', 'a trial needs a simulated test');
   const code = JSON.stringify([folders, probed, edit]);
-  if (last?.code !== code) last = { code, solution: new ProbedSolution(folders, probed, beats, edit) };
+  if (last?.code !== code) last = { code, solution: new ProbedSolution(folders, course, probed, beats, edit) };
   const { solution } = last;
   const { outcome, result, hits, cost } = await solution.run({ test, seed, variation, keepEvents }, costMax);
   const probes = edit === undefined ? [...hits.keys()].map((id) => solution.probes[id]!) : [];

@@ -1,5 +1,5 @@
 /** Runs the tests of one part, with and without a mutation. All limits count steps, so no result depends on time. */
-import { EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import type { GradePool } from '#grader/run/make-pool';
 import type { ExplainResult, ExplainTask, PartFolders, SourceEdit, TrialResult, TrialTask } from '#grader/worker/task';
@@ -35,7 +35,7 @@ export class Trials {
     private readonly pool: GradePool,
     readonly folders: PartFolders,
     readonly part: Part,
-    private readonly course = EDITION,
+    private readonly course: Course,
   ) {}
 
   async run(run: Run, costMax: number, mutation?: Mutation): Promise<TrialResult> {

@@ -27,10 +27,11 @@ export async function guess(task: GuessTask, beats: Record<number, number>): Pro
 
 async function findSuspect(task: GuessTask, beats: Record<number, number>): Promise<Clue | undefined> {
   const { seed, variation, stack } = task;
-  const test = testById(task.testId, courseOfTask(task));
+  const course = courseOfTask(task);
+  const test = testById(task.testId, course);
   assert(test.kind === 'simulated', 'a test on real sockets has no guess');
   const part = PARTS.find(({ name }) => name === test.part)!;
-  const solution = new ProbedSolution(task.folders, part.folder, beats);
+  const solution = new ProbedSolution(task.folders, course, part.folder, beats);
   const failing = await solution.run({ test, seed, variation }, FAILING_COST_MAX);
   if (failing.result?.traceHash !== task.traceHash) return undefined;
   const others = await runOthers(solution, part, failing.input);

@@ -1,5 +1,5 @@
 /** Goal: a guess names the faulty function, and only when it may. Method: grade one test of a copy of the reference. */
-import { EDITION } from '#grader/catalogue/course';
+import { type Course, EDITION } from '#grader/catalogue/course';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
@@ -20,15 +20,15 @@ afterAll(() => {
   solution.discard();
 });
 
-async function grade(course = EDITION): Promise<TestRun> {
-  const { parts, tests } = select({ parts: ['lab1'], test: 'scan-bounds', seeds: 1 });
+async function grade(course: Course): Promise<TestRun> {
+  const { parts, tests } = select({ parts: ['lab1'], test: 'scan-bounds', seeds: 1 }, EDITION);
   const folders = foldersFor({ name: 'labs', folder: solution.folder }, parts, new Set());
-  const [run] = await runTests(pool, folders, tests, { guess: guesser(pool, course) });
+  const [run] = await runTests(pool, folders, tests, { course: EDITION, guess: guesser(pool, course) });
   return run!;
 }
 
 test('the guess names the function with the wrong comparison, and changes nothing else', async () => {
-  const guessed = await grade();
+  const guessed = await grade(EDITION);
   expect(guessed.guess).toMatchObject({ kind: 'guess', place: { function: 'scan' } });
   const plain = await grade(EDITION.with({ guesses: false }));
   expect(plain.guess).toBeUndefined();

@@ -1,4 +1,4 @@
-import { type Course, EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import { type PlannedRun, isExplainable } from '#grader/run/explain/confirm';
 import { failedInOrder } from '#grader/run/explain/explain-failures';
 import { urgently } from '#grader/run/budgets';
@@ -14,7 +14,7 @@ const WITHOUT_GUESS: ReadonlySet<string> = new Set(['not implemented', 'forbidde
  * Creates the option `guess` of `runTests`. It sets `TestRun.guess` of the failure that a grade prints first, if there
  * is a good guess. The search runs in a shared worker, while other processes confirm and shrink the failures.
  */
-export function guesser(pool: GradePool, course = EDITION): RunTestsOptions['guess'] {
+export function guesser(pool: GradePool, course: Course): RunTestsOptions['guess'] {
   return course.hasGuesses ? (runs, explained) => guessFirstFailure(pool, runs, explained, course) : undefined;
 }
 

@@ -1,5 +1,6 @@
 import { sep } from 'node:path';
 
+import type { Course } from '#grader/catalogue/course';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { newLoader, onStart } from '#grader/worker/run-task';
 import type { PartFolders, SourceEdit } from '#grader/worker/task';
@@ -51,11 +52,12 @@ export class ProbedSolution {
   /** @param probed the folder of the part, such as `lab2a` */
   constructor(
     private readonly folders: PartFolders,
+    course: Course,
     private readonly probed: string,
     private readonly beats: Record<number, number>,
     edit?: SourceEdit,
   ) {
-    const loader = newLoader(folders, (options) => this.compile(options), edit);
+    const loader = newLoader(folders, course, (options) => this.compile(options), edit);
     this.code = {
       hasPart: (folder) => loader.hasPart(folder),
       instance: (watcher) => {

@@ -47,5 +47,5 @@ function partNotStarted(testPath: string, named: string | undefined): string | u
   if (part === undefined) return undefined;
   const { name, folder, files } = part;
   const path = join(names.slice(0, labs + 1).join(sep), folder);
-  return path !== testPath && areUntouched(path, files) ? name : undefined;
+  return path !== testPath && areUntouched(path, EDITION, files) ? name : undefined;
 }

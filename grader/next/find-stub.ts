@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
-import { type Course, EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import type { Cause } from '#harness/verdict/cause';
 import { sourceText } from '#harness/workers/loader/helper-files';
 import { isForeign, listNames } from '#server/system/list-files';
@@ -34,7 +34,7 @@ export function hasStubs(folder: string): boolean {
 }
 
 /** Whether no function in a part's folder is written yet. @param names only these files. Default: all */
-export function areUntouched(folder: string, names?: readonly string[], course = EDITION): boolean {
+export function areUntouched(folder: string, course: Course, names?: readonly string[]): boolean {
   const files = existsSync(folder) ? filesIn(folder).filter((file) => names?.includes(basename(file)) ?? true) : [];
   const sources = files.filter((file) => !file.endsWith('.test.ts'));
   return sources.length > 0 && sources.every((file) => isStub(sourceText(file), course));
@@ -49,7 +49,7 @@ const FUNCTION_BODY = /\)\s*(?::[\w\s<>[\]|,.]{0,200}[\w>\]]\s*)?\{|\bconst\b[^;
  * Whether no function of a file is written yet. We look at the code and not at a list of hashes, so the stubs of every
  * release are recognized, also after a formatter has changed them.
  */
-export function isStub(text: string, course = EDITION): boolean {
+export function isStub(text: string, course: Course): boolean {
   if (isAsAdded(text, course)) return true;
   if (!text.includes('NotImplemented(')) return false;
   const code = text.replace(COMMENT_OR_STRING, (found) => (found.startsWith('/') ? '' : "''"));

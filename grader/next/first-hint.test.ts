@@ -1,9 +1,10 @@
+import { EDITION } from '#grader/catalogue/course';
 import type { Cause } from '#harness/verdict/cause';
 
 import { type FirstHint, firstHint } from './first-hint';
 
 function hintFor(rule: string, cause?: Cause, id = 'lab2b/log-on-disk'): FirstHint | undefined {
-  return firstHint({ id, verdict: 'violation', failure: { docs: 'docs/lab2b.md#disk-layout', rule, cause } });
+  return firstHint({ id, verdict: 'violation', failure: { docs: 'docs/lab2b.md#disk-layout', rule, cause } }, EDITION);
 }
 
 test('the first hint is the question of the page, and the count includes the hints of doc comments', () => {
@@ -27,6 +28,6 @@ test('a broken clause has its own question, and the question of a section is not
   const clause = { text: 'x', function: 'persistReady', file: 'labs/lab2b/peer-storage.ts', line: 1, hint: 'Which?' };
   const failure = { docs: 'docs/lab2b.md#disk-layout', rule: 'log on disk' };
   const result = { id: 'lab2b/log-on-disk', verdict: 'violation' } as const;
-  expect(firstHint({ ...result, failure: { ...failure, clause } })).toEqual({ text: 'Which?', count: 4 });
-  expect(firstHint({ ...result, failure })).toBeUndefined();
+  expect(firstHint({ ...result, failure: { ...failure, clause } }, EDITION)).toEqual({ text: 'Which?', count: 4 });
+  expect(firstHint({ ...result, failure }, EDITION)).toBeUndefined();
 });

@@ -1,4 +1,4 @@
-import { type Course, EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import { optionsToFind } from '#grader/catalogue/extra-tests';
 import { partOf } from '#grader/run/gates';
 
@@ -21,7 +21,7 @@ export function offersHints(result: FailedResult, course: Course): boolean {
   if (!hasHints(result.id, course)) return false;
   if (course.help === 'symptom-first') return true;
   const part = course.part(partOf(result.id));
-  return part?.isOwnLab !== true || nextStep(result, [], hintsOfPart(part), course).hints.length > 0;
+  return part?.isOwnLab !== true || nextStep(result, [], course, hintsOfPart(part)).hints.length > 0;
 }
 
 /**
@@ -30,7 +30,7 @@ export function offersHints(result: FailedResult, course: Course): boolean {
  *
  * @returns `undefined` if neither has a hint, if the code is not written yet, or if students do not have the test
  */
-export function firstHint(result: FailedResult, course = EDITION): FirstHint | undefined {
+export function firstHint(result: FailedResult, course: Course): FirstHint | undefined {
   const { id, verdict, failure } = result;
   const part = course.part(partOf(id));
   if (failure === undefined || verdict === 'unknown' || failure.rule === 'not implemented') return undefined;
@@ -38,6 +38,6 @@ export function firstHint(result: FailedResult, course = EDITION): FirstHint | u
   // A browser may not have the pages.
   if (course.readPage(failure.docs.split('#')[0]!) === '')
     return failure.clause && { text: failure.clause.hint, count: 1 };
-  const { section, hints } = nextStep(result, [], hintsOfPart(part), course);
+  const { section, hints } = nextStep(result, [], course, hintsOfPart(part));
   return section?.hint === undefined ? undefined : { text: section.hint, count: hints.length };
 }

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 
-import { Course } from '#grader/catalogue/course';
+import { Course, EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import type { TestResult } from '#grader/run/results';
 import type { Cause } from '#harness/verdict/cause';
@@ -13,7 +13,7 @@ const OF_COMMENTS = [{ name: 'StandaloneStorage.write', file: 'standalone-storag
 function stepFor(verdict: string, cause?: Cause): NextStep {
   const failure = { docs: 'docs/lab1.md#durability', rule: 'durability', message: 'any', cause };
   const result = { id: 'lab1/acknowledged-survives-crash', verdict, failure } as TestResult;
-  return nextStep(result, [join(PROJECT_ROOT, 'labs', 'lab1')], OF_COMMENTS);
+  return nextStep(result, [join(PROJECT_ROOT, 'labs', 'lab1')], EDITION, OF_COMMENTS);
 }
 
 test('an unwritten function gets its comment, its task and its contract, but not the way to write it', () => {
@@ -44,7 +44,7 @@ describe('an unwritten function of an own lab', () => {
   const course = new Course({ files: { public: [], hidden: [], sources: {}, labs } });
   const stepOf = (name: string): NextStep => {
     const failure = { docs: 'docs/sums.md#sums', rule: 'not implemented', cause: { kind: 'stub', name } };
-    return nextStep({ id: 'sums/adds', verdict: 'crash', failure } as TestResult, [], hintsIn('add.ts', stub), course);
+    return nextStep({ id: 'sums/adds', verdict: 'crash', failure } as TestResult, [], course, hintsIn('add.ts', stub));
   };
 
   test('gets the task that names it, the hints of that task that have a text, and its @hint', () => {

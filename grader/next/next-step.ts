@@ -1,4 +1,4 @@
-import { EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import type { FailedClause, TestFailure, TestResult } from '#grader/run/results';
 import type { Diagnosis } from '#harness/verdict/cause';
 
@@ -41,8 +41,8 @@ export interface NextStep {
 export function nextStep(
   { id, verdict, failure }: FailedResult,
   folders: readonly string[],
+  course: Course,
   allOfComments: readonly CommentHint[] = [],
-  course = EDITION,
 ): NextStep {
   const { docs, cause, stack } = failure!;
   const [page, anchor] = docs.split('#') as [string, string];

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { CATALOGUE } from '#grader/catalogue/catalogue';
+import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import { docsOf } from '#grader/run/explain/docs-of';
 
@@ -81,7 +82,7 @@ test('a function is explained by the section of its test if that names it, else 
 
 test('the section of every graded test is found, and most have a hint', () => {
   const sections = CATALOGUE.map((test) => {
-    const [page, anchor] = docsOf(test, '').split('#');
+    const [page, anchor] = docsOf(test, '', EDITION).split('#');
     return findSection(readFileSync(join(PROJECT_ROOT, page!), 'utf8'), anchor!);
   });
   expect(sections.filter((section) => section === undefined || /^$|:$/.test(section.beginning))).toEqual([]);

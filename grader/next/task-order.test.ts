@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import { testsOf } from '#grader/catalogue/suites';
 import { PROJECT_ROOT } from '#grader/root';
 import { PARTS, type Part } from '#kit/parts';
@@ -13,14 +14,16 @@ function readPage({ page }: Part): string {
 
 test('tests of the storage come before those of single keys, then scans, then the tests that need everything', () => {
   const names = ['reader-is-a-snapshot', 'put-then-get', 'scan-bounds', 'real-grpc'];
-  expect(names.map((name) => taskOf(readPage(PARTS[0]!), `lab1/${name}`))).toEqual([0, 1, 2, 3]);
+  expect(names.map((name) => taskOf(readPage(PARTS[0]!), `lab1/${name}`, testsOf(PARTS[0]!, EDITION)))).toEqual([
+    0, 1, 2, 3,
+  ]);
 });
 
 test.each(PARTS.map((part) => [part.name, part] as const))('the tasks of %s name each graded test', (_, part) => {
   // Remove the commands that run the whole part.
   const page = readPage(part).replaceAll(`\n$ npx typekv grade ${part.name}\n`, '\n');
   const tasks = page.match(/^### Task /gm)!.length;
-  expect(testsOf(part).filter(({ id }) => taskOf(page, id) === tasks)).toEqual([]);
+  expect(testsOf(part, EDITION).filter(({ id }) => taskOf(page, id, testsOf(part, EDITION)) === tasks)).toEqual([]);
 });
 
 test('the most exact way to name a test decides its task, and a whole name selects no other test', () => {

@@ -1,4 +1,4 @@
-import { type Course, EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { testsOf } from '#grader/catalogue/suites';
 
@@ -35,11 +35,7 @@ export function taskHeading(id: string, course: Course): string | undefined {
  * @param id the test's id, for example `lab1/scan-bounds`
  * @param tests those of the test's part. As in a grade, the whole name of one of them selects no other test
  */
-export function taskOf(
-  page: string,
-  id: string,
-  tests: readonly Pick<GradedTest, 'id'>[] = testsBeside(id, EDITION),
-): number {
+export function taskOf(page: string, id: string, tests: readonly Pick<GradedTest, 'id'>[]): number {
   const [part = '', name = ''] = id.split('/');
   const isPiece = (text: string): boolean => tests.every((test) => ![text, `${part}/${text}`].includes(test.id));
   const tasks = tasksOn(page).map((task) => ({ code: codeIn(task.blocks), commands: gradeCommands(task, part) }));

@@ -1,7 +1,7 @@
 import { join, relative, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-import { EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { withSlashes } from '#server/system/paths';
 
@@ -25,7 +25,7 @@ const OUTPUT_READER: PageReader = IS_INSTALLED
  * a project that uses the npm package gets a command instead: `npx typekv docs lab1#durability`, or a link in VS Code's
  * terminal. The author of a lab gets the path of its page.
  */
-export function pagePaths(text: string, course = EDITION, { isInstalled, linked } = OUTPUT_READER): string {
+export function pagePaths(text: string, course: Course, { isInstalled, linked } = OUTPUT_READER): string {
   return text.replaceAll(/(?<![\w/])docs\/([\w-]+)\.md/g, (path, name: string) => {
     const own = course.partOfPage(path)?.source;
     if (own !== undefined) return withSlashes(relative('.', own.page));

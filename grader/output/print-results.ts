@@ -1,6 +1,6 @@
 import pc from 'picocolors';
 
-import type { Course } from '#grader/catalogue/course';
+import { type Course, EDITION } from '#grader/catalogue/course';
 import type { TextStyle } from '#grader/output/terminal';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import { whyWithheld } from '#grader/run/gates';
@@ -81,7 +81,10 @@ export function printFindings(
     ...(slips.length === 0 ? [] : print(firstSlips(slips))),
     ...(slipsSkipped === undefined
       ? []
-      : print({ title: slipsSkipped, lines: [`read: ${pagePaths('docs/javascript.md#slips-of-javascript')}`] })),
+      : print({
+          title: slipsSkipped,
+          lines: [`read: ${pagePaths('docs/javascript.md#slips-of-javascript', EDITION)}`],
+        })),
     ...(typeErrors.length === 0 ? [] : print(firstTypeErrors(typeErrors))),
   ];
 }

@@ -14,7 +14,7 @@ const SEEDS = 30;
 beforeAll(() => void (process.env['TERM'] = 'xterm'));
 
 function failingRun(id: string, seed: number, message: string, property = 'requests'): TestRun {
-  const run = new TestRun(testById(id), SEEDS, new CpuBudget('test', 1));
+  const run = new TestRun(testById(id, EDITION), SEEDS, new CpuBudget('test', 1));
   run.fail(seed, { verdict: 'violation', property, message });
   return run;
 }

@@ -62,7 +62,7 @@ async function explain(id: string, withClause: boolean): Promise<Explained> {
   const solution = { name: 'labs', folder: join(copy, 'reference') };
   injectMutant(mutant, copy);
   const kill = readKnownKills()[id]!;
-  const [graded, seed] = [testById(kill.test), kill.seed!];
+  const [graded, seed] = [testById(kill.test, EDITION), kill.seed!];
   const folders = foldersFor(solution, parts, new Set());
   const task = { kind: 'explain', testId: graded.id, folders, seed, maxEvents: 20_000 } as const;
   const control = { beats: [0], report: () => undefined, abandoned: () => false };

@@ -1,3 +1,4 @@
+import { EDITION } from '#grader/catalogue/course';
 import type { Slip } from '#grader/slips/slip';
 import { showPath } from '#harness/workers/loader/show-path';
 import { quantity } from '#kit/quantity';
@@ -23,7 +24,7 @@ export function firstSlips(slips: readonly Slip[]): Findings {
     `${quantity(slips.length, 'slip')} of JavaScript`,
     slips.map(({ file, line, message }) => `${showPath(file)}:${line}: ${message}`),
   );
-  return { title, lines: [...lines, `read: ${pagePaths(`docs/javascript.md#${slips[0]!.anchor}`)}`] };
+  return { title, lines: [...lines, `read: ${pagePaths(`docs/javascript.md#${slips[0]!.anchor}`, EDITION)}`] };
 }
 
 /** Returns the number of files that were read with replaced characters, and the first few. */

@@ -1,4 +1,4 @@
-import { EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import { withoutGates } from '#grader/run/gates';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
@@ -42,12 +42,12 @@ export class RememberedResults {
   constructor(
     solution: Solution,
     private readonly folders: PartFolders,
-    private readonly course = EDITION,
+    private readonly course: Course,
     private readonly root?: string,
   ) {
     this.cache = new SolutionCache('results', solution);
     this.results = this.cache.read();
-    this.files = new InputFiles(folders, root, course);
+    this.files = new InputFiles(folders, course, root);
   }
 
   /** The files of the parts as they were before the tests started. */
@@ -84,7 +84,7 @@ export class RememberedResults {
    * @param correct the parts in which a type check found no errors
    */
   save(plans: readonly PlannedTest[], results: readonly TestResult[], correct: readonly Part[] = []): void {
-    const filesNow = new InputFiles(this.folders, this.root, this.course);
+    const filesNow = new InputFiles(this.folders, this.course, this.root);
     const saved = this.cache.read();
     const add = (id: string, inputs: (files: InputFiles) => TestInputs | undefined, result?: TestResult): void => {
       const [before, now] = [inputs(this.files), inputs(filesNow)];

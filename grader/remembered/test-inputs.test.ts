@@ -5,6 +5,8 @@
 import { appendFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
+
 import { GIVEN_FILES, type InventedCourse, OTHER_FILES, inventCourse, planOf } from './testing/invented-course';
 import { typekvState } from './files-state';
 import { InputFiles } from './test-inputs';
@@ -15,7 +17,7 @@ afterEach(() => course.discard());
 
 /** Returns the cache key of one test of each of these parts. */
 function keys(parts = ['lab1', 'lab2aa', 'lab2b']): (string | undefined)[] {
-  const files = new InputFiles(course.folders, course.root);
+  const files = new InputFiles(course.folders, EDITION, course.root);
   return parts.map((part) => files.of(planOf(part))?.key);
 }
 
@@ -68,7 +70,7 @@ test('a link counts by the file to which it leads; a part that is a link has no 
 });
 
 test('seeds count; a replayed run and a test on real sockets have no key', () => {
-  const files = new InputFiles(course.folders, course.root);
+  const files = new InputFiles(course.folders, EDITION, course.root);
   const plans = [planOf('lab1'), planOf('lab1', { seeds: 60 }), planOf('lab1', { firstSeed: 2 })];
   expect(new Set(plans.map((plan) => files.of(plan)!.key)).size).toBe(3);
   const real = { ...planOf('lab1').test, kind: 'real' } as ReturnType<typeof planOf>['test'];
@@ -98,7 +100,7 @@ test('two machines agree on the fingerprint of TypeKV, even if npm has installed
 });
 
 test('if a file of TypeKV was written after this process started, there is no key: the old code may be loaded', () => {
-  const keyOf = (): string | undefined => new InputFiles(course.folders).of(planOf('lab1'))?.key;
+  const keyOf = (): string | undefined => new InputFiles(course.folders, EDITION).of(planOf('lab1'))?.key;
   const started = performance.timeOrigin;
   try {
     // Fake the process's start time, so that the test passes even if a file is saved while it runs.

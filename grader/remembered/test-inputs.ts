@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { basename, join } from 'node:path';
 
-import { EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
@@ -50,8 +50,8 @@ export class InputFiles {
   /** @param root the folder of TypeKV */
   constructor(
     private readonly folders: PartFolders,
+    private readonly course: Course,
     root: string = PROJECT_ROOT,
-    private readonly course = EDITION,
   ) {
     this.typekv = root === PROJECT_ROOT ? loadedState() : typekvState(root);
     this.parts = new Map(Object.entries(folders).map(([part, folder]) => [part, partState(folder)]));

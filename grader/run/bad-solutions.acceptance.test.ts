@@ -196,7 +196,12 @@ test('a file of a later part that does not compile costs no points, also if both
   const solution = breakReference({});
   writeFileSync(join(solution.folder, 'lab3a', 'leader-transfer.ts'), 'not finished');
   const folders = foldersFor({ name: solution.folder, folder: solution.folder }, EDITION.parts, new Set());
-  const [run] = await runTests(pool, folders, select({ parts: ['lab2aa'], test: 'lab2aa/one-vote', seeds: 1 }).tests);
+  const [run] = await runTests(
+    pool,
+    folders,
+    select({ parts: ['lab2aa'], test: 'lab2aa/one-vote', seeds: 1 }, EDITION).tests,
+    { course: EDITION },
+  );
   solution.discard();
   expect(run!.verdict()).toBe('pass');
 });

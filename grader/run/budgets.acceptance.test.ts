@@ -8,10 +8,10 @@ import { select } from './plan/plan';
 import { runTests } from './run-tests';
 import { findSolution, foldersFor } from './plan/solution';
 
-const folders = foldersFor(findSolution('reference'), EDITION.partsNamed('lab1')!, new Set());
+const folders = foldersFor(findSolution('reference', EDITION), EDITION.partsNamed('lab1')!, new Set());
 
 test('more seeds than in the catalogue have a larger budget, in proportion; fewer seeds have the same', () => {
-  const [plan] = select({ parts: ['lab1'], test: 'delete' }).tests;
+  const [plan] = select({ parts: ['lab1'], test: 'delete' }, EDITION).tests;
   const withSeeds = (seeds: number): number => testBudget({ ...plan!, seeds }).seconds;
   expect([withSeeds(1), withSeeds(plan!.seeds), withSeeds(plan!.seeds * 10)]).toEqual([300, 300, 3_000]);
   expect(gradeBudget([plan!]).seconds).toBe(3_600);
@@ -20,7 +20,10 @@ test('more seeds than in the catalogue have a larger budget, in proportion; fewe
 test('a test that the budget of the grade does not reach fails with the property cpu time, and says why', async () => {
   const pool = makePool(1);
   const budget = new CpuBudget('grade', 0.01);
-  const runs = await runTests(pool, folders, select({ parts: ['lab1'], seeds: 2 }).tests.slice(0, 4), { budget });
+  const runs = await runTests(pool, folders, select({ parts: ['lab1'], seeds: 2 }, EDITION).tests.slice(0, 4), {
+    course: EDITION,
+    budget,
+  });
   pool.close();
   // The last test starts when the budget is already used up.
   const { failure } = runs.at(-1)!.smallestFailure!;
@@ -31,7 +34,9 @@ test('a test that the budget of the grade does not reach fails with the property
 
 test('the CPU time of a test is counted, whether it passes or fails', async () => {
   const pool = makePool(1);
-  const [run] = await runTests(pool, folders, select({ parts: ['lab1'], test: 'delete' }).tests);
+  const [run] = await runTests(pool, folders, select({ parts: ['lab1'], test: 'delete' }, EDITION).tests, {
+    course: EDITION,
+  });
   pool.close();
   expect(run!.verdict()).toBe('pass');
   expect(run!.budget.usedSeconds).toBeGreaterThan(0);

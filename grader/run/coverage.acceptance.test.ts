@@ -21,10 +21,13 @@ beforeAll(() => void (pool = makePool(2)));
 afterAll(() => pool.close());
 
 async function run(definition: Partial<SimulatedTest>, seeds = 2): Promise<TestRun> {
-  const folders = foldersFor(findSolution('reference'), EDITION.partsNamed('lab1')!, new Set());
-  const [plan] = select({ parts: ['lab1'], test: 'lab1/batch-atomic-in-crash', seeds, seedBase: SEED_BASE }).tests;
+  const folders = foldersFor(findSolution('reference', EDITION), EDITION.partsNamed('lab1')!, new Set());
+  const [plan] = select(
+    { parts: ['lab1'], test: 'lab1/batch-atomic-in-crash', seeds, seedBase: SEED_BASE },
+    EDITION,
+  ).tests;
   const test = { ...(plan!.test as SimulatedTest), seeds: 2, ...definition };
-  const [result] = await runTests(pool, folders, [{ ...plan!, test }]);
+  const [result] = await runTests(pool, folders, [{ ...plan!, test }], { course: EDITION });
   return result!;
 }
 

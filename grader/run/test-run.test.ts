@@ -1,10 +1,11 @@
+import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
 import { CpuBudget } from '#harness/workers/pool/cpu-budget';
 
 import { TestRun } from './test-run';
 
 test('a seed whose run has no end counts as a seed that was run', () => {
-  const run = new TestRun(testById('lab1/delete'), 5, new CpuBudget('test', 1));
+  const run = new TestRun(testById('lab1/delete', EDITION), 5, new CpuBudget('test', 1));
   run.add(
     { firstSeed: 1, seeds: 1, order: 1 },
     {

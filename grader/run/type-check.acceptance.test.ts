@@ -42,7 +42,7 @@ test('a JavaScript file is no part of a solution, so importing one is an error',
 });
 
 test('all parts of the reference are checked together', async () => {
-  const check = startTypeCheck(foldersFor(findSolution('reference'), EDITION.parts, new Set()), PARTS);
+  const check = startTypeCheck(foldersFor(findSolution('reference', EDITION), EDITION.parts, new Set()), PARTS);
   expect([await check.errors(), check.hasSucceeded()]).toEqual([[], true]);
 });
 
@@ -50,7 +50,7 @@ test('a solution with a long path inside of the checkout is checked', async () =
   const submissions = mkdtempSync(join(cacheFolder('tests'), 'submissions-'));
   try {
     const folder = join(submissions, 'a'.repeat(250), 'labs', 'lab1');
-    cpSync(join(findSolution('reference').folder, 'lab1'), folder, { recursive: true });
+    cpSync(join(findSolution('reference', EDITION).folder, 'lab1'), folder, { recursive: true });
     const check = startTypeCheck({ lab1: folder }, [PARTS[0]!]);
     expect([await check.errors(), check.hasSucceeded()]).toEqual([[], true]);
   } finally {

@@ -3,6 +3,7 @@
  * Method: each call of a printer returns another text. So a check that compares a description, with a literal or with
  * another description, rejects the reference.
  */
+import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { SQL_COVERAGE } from '#grader/suites/production/sql-workload';
@@ -36,11 +37,11 @@ test.each([
   ...['lab6a/inserts', 'lab6c/first-changes', 'lab6c/later-changes', 'lab6c/one-order', 'lab6c/copied-once'],
   ...['lab6c/copies', 'lab7c/commits'],
 ])('the reference passes %s whatever the descriptions say', async (id) => {
-  const { failure } = await runScenario(testById(id) as SimulatedTest, { seed: 1, code, keepEvents: false });
+  const { failure } = await runScenario(testById(id, EDITION) as SimulatedTest, { seed: 1, code, keepEvents: false });
   expect(failure?.message).toBeUndefined();
 });
 
 test('the coverage points that need SQL or a feed are the same whatever they are called', () => {
-  const { lab6a, lab6c } = (testById('production/large-requests') as SimulatedTest).coverageOfParts!;
+  const { lab6a, lab6c } = (testById('production/large-requests', EDITION) as SimulatedTest).coverageOfParts!;
   expect([lab6a!.length - SQL_COVERAGE.length, lab6c!.length]).toEqual([13, 7]);
 });

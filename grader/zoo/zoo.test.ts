@@ -49,7 +49,7 @@ test('the test that killed each mutant is recorded, with a seed that a grade run
   const kills = readKnownKills();
   expect(Object.keys(kills)).toEqual(mutants.map(({ id }) => id));
   for (const [mutant, { test: id, seed }] of Object.entries(kills)) {
-    const graded = testById(id);
+    const graded = testById(id, EDITION);
     expect(seed === null).toBe(graded.kind === 'real');
     if (graded.kind === 'simulated') expect([mutant, seed! >= 1 && seed! <= graded.seeds]).toEqual([mutant, true]);
   }

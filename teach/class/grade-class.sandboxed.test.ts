@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
 import { tinyReport } from '#harness/report/testing/tiny-report';
 
@@ -19,7 +20,7 @@ const folder = new ClassFolder(mkdtempSync(join(tmpdir(), 'typekv-results-')));
 afterAll(() => rmSync(folder.path, { recursive: true }));
 
 test('a report that cannot be rendered is named, and all grades and other reports are written', async () => {
-  const selection = select({ parts: ['lab1'], seedBase: 1 });
+  const selection = select({ parts: ['lab1'], seedBase: 1 }, EDITION);
   const failure = { seed: 1, rule: 'durability', message: '', replay: '', docs: '', report: 'reports/first.html' };
   const tests = selection.tests.map(({ test: { id, points } }, i) => ({
     ...{ id, name: id, points, earned: i === 0 ? 0 : points },

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
+import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
 import { readHandIn } from '#teach/hand-in/read-hand-in';
 
@@ -14,7 +15,7 @@ let folder: string;
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'typekv-test-'))));
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const options = { selection: select({ parts: ['lab1'], seedBase: 1 }) };
+const options = { selection: select({ parts: ['lab1'], seedBase: 1 }, EDITION) };
 
 function write(path: string, text: string): void {
   mkdirSync(dirname(join(folder, path)), { recursive: true });
@@ -54,7 +55,9 @@ test('the branch of a link takes the place of the default branch', async () => {
   git('kv', 'branch', 'lab1');
   commit('kv', '// second');
   const item = { kind: 'repository', address: addressOf('kv'), isFromStudent: false, source: 'kv' } as const;
-  expect((await readHandIn([{ ...item, branch: 'lab1' }], { parts: ['lab1'] })).repository?.commit).toBe(first);
+  expect(
+    (await readHandIn([{ ...item, branch: 'lab1' }], { course: EDITION, parts: ['lab1'] })).repository?.commit,
+  ).toBe(first);
 });
 
 test('an attempt of which the download lacks a file has no files to grade', async () => {

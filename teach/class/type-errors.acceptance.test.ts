@@ -22,7 +22,7 @@ const codes: Readonly<Record<string, string>> = {
 };
 
 async function checkSubmissions(sandbox: Sandbox | undefined): Promise<void> {
-  const { parts, assumed } = select({ parts: ['lab1'] });
+  const { parts, assumed } = select({ parts: ['lab1'] }, EDITION);
   const one = Buffer.from('export const one = 1;\n');
   const submissions = new Map(
     Object.entries(codes).map(([name, code]) => [

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 
-import { type Course, EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import { isExcused, needsScore } from '#teach/class/personal-grades';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
 import type { FoundClass } from '#teach/class/submission';
@@ -23,7 +23,7 @@ export function withScores(
   results: ClassResults,
   found: FoundClass,
   assignment: Assignment | undefined,
-  course = EDITION,
+  course: Course,
 ): ClassResults {
   if (assignment === undefined) return { ...results, submissions: results.submissions.map((each) => checked(each)) };
   const byKey = new Map(found.submissions.map((submission) => [submission.key, submission]));

@@ -7,6 +7,7 @@ import { type ExamFlags, namesIn } from '#cli/exam/exam-flags';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
+import { EDITION } from '#grader/catalogue/course';
 import { type Selection, select } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 import { partsNamed } from '#kit/parts';
@@ -74,16 +75,16 @@ function selectParts({ options: { parts: graded } }: ClassResults, names: readon
     );
   }
   const isGraded = ({ name }: { name: string }): boolean => graded.includes(name);
-  const unknown = names.find((name) => !select({ parts: [name] }).parts.some(isGraded));
+  const unknown = names.find((name) => !select({ parts: [name] }, EDITION).parts.some(isGraded));
   if (unknown !== undefined)
     throw new UsageError(`--parts ${unknown}: the class was graded only in ${graded.join(', ')}.`);
   const parts =
     names.length === 0
       ? graded
-      : select({ parts: names })
+      : select({ parts: names }, EDITION)
           .parts.filter(isGraded)
           .map(({ name }) => name);
-  return select({ parts });
+  return select({ parts }, EDITION);
 }
 
 async function prepareRows(

@@ -5,6 +5,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import { listWithLitter } from '#server/system/list-files';
 import { standardFiles } from '#teach/hand-in/part-files';
 import { readHandIn } from '#teach/hand-in/read-hand-in';
@@ -12,9 +13,9 @@ import { readHandIn } from '#teach/hand-in/read-hand-in';
 async function readSubmission(submission: string, results: string, parts: readonly string[]): Promise<void> {
   // Neither of these is the student's fault, so they end without results.
   if (listWithLitter(submission).length === 0) throw new Error(`${submission} is empty.`);
-  if (parts.some((part) => standardFiles(part).length === 0)) throw new Error('TypeKV is not installed.');
+  if (parts.some((part) => standardFiles(part, EDITION).length === 0)) throw new Error('TypeKV is not installed.');
   const item = { kind: 'path', path: submission, name: 'submission', source: 'submission' } as const;
-  const { files, notes, problem } = await readHandIn([item], { parts, audience: 'student' });
+  const { files, notes, problem } = await readHandIn([item], { course: EDITION, parts, audience: 'student' });
   if (problem !== undefined) {
     const output = `Your submission was not graded. ${problem.reason}`;
     return writeFileSync(results, JSON.stringify({ score: 0, output, output_format: 'text' }));

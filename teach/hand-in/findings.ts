@@ -1,5 +1,5 @@
 /** What the search of a hand-in has found, and what became of each file. */
-import { EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 
 import type { TreeFile, TreeFolder, TreeNode } from './file-tree';
 import type { GradedCommit } from './graded-commit';
@@ -51,7 +51,7 @@ export class HandInFindings {
   readonly skipped = new Set<TreeNode>();
   private readonly marks = new Map<TreeNode, Omit<FileAccount, 'path'>>();
 
-  constructor(readonly course = EDITION) {}
+  constructor(readonly course: Course) {}
 
   /** A file can belong to several candidates. It is used if one of them uses it. */
   mark(node: TreeNode, use: FileAccount['use'], reason: string): void {

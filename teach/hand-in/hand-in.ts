@@ -23,8 +23,7 @@ export type HandedItem =
     };
 
 export interface HandInOptions {
-  /** Default: the course of the edition. */
-  readonly course?: Course;
+  readonly course: Course;
   /** The folders of the parts whose files are needed. */
   readonly parts: readonly string[];
   /** The parts that earn points. Default: all parts in those folders. */

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import { withEarlierParts } from '#grader/catalogue/course-part';
 import type { Selection } from '#grader/run/plan/plan';
 import { isSimilar } from '#harness/workers/loader/similar-names';
@@ -19,7 +19,7 @@ export function neededFolders({ parts, assumed }: Selection): readonly string[] 
 }
 
 /** The names of the **standard files** of a part: the files that a new project has in the part's folder. */
-export function standardFiles(folder: string, course = EDITION): readonly string[] {
+export function standardFiles(folder: string, course: Course): readonly string[] {
   return course.partsNamed(folder)?.[0]!.givenFiles().filter(isSource) ?? [];
 }
 

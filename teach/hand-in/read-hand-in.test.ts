@@ -3,6 +3,7 @@ import { join } from 'node:path';
 
 import { create } from 'tar';
 
+import { EDITION } from '#grader/catalogue/course';
 import { isStub } from '#grader/next/find-stub';
 import { PROJECT_ROOT } from '#grader/root';
 import { findSolution } from '#grader/run/plan/solution';
@@ -116,7 +117,8 @@ test('two items with one name are both read, and a replacement on disk settles i
     name: 'kv.zip',
     source: 'kv.zip',
   }));
-  const read = async (use?: string): Promise<string> => outcome(await readHandIn(items, { parts: ['lab1'], use }));
+  const read = async (use?: string): Promise<string> =>
+    outcome(await readHandIn(items, { course: EDITION, parts: ['lab1'], use }));
   expect([await read(), await read('kv.zip#2'), await read(items[0]!.path)]).toEqual([
     'ambiguous',
     'old,old',
@@ -146,7 +148,7 @@ test('every file is accounted for, and the package of TypeKV is not graded', asy
 
 test('--solution takes labs/ of a project, and not an old lab1/ beside it', () => {
   folder.write({ ...mine, ...lab1('my-kv/lab1', 'old') });
-  expect(findSolution(join(folder.path, 'my-kv')).folder).toBe(join(folder.path, 'my-kv', 'labs'));
+  expect(findSolution(join(folder.path, 'my-kv'), EDITION).folder).toBe(join(folder.path, 'my-kv', 'labs'));
 });
 
 test('loose files of several parts go to their parts, with the files that they import', async () => {
@@ -196,11 +198,12 @@ test('a link is not followed', async () => {
 test('every stub is recognized, but no solution, and no stub with one written function', () => {
   const wrong = (name: string, expected: boolean): string[] =>
     treeFiles(PROJECT_ROOT, name).filter(
-      (file) => file.endsWith('.ts') && isStub(decodeText(readFileSync(join(PROJECT_ROOT, file)))) !== expected,
+      (file) =>
+        file.endsWith('.ts') && isStub(decodeText(readFileSync(join(PROJECT_ROOT, file))), EDITION) !== expected,
     );
   expect([...wrong('labs', true), ...wrong('reference', false)]).toEqual([]);
   for (const body of ['', 'engine.open();', 'return {};'])
-    expect(isStub(stub(STORAGE).replace(/throw new NotImplemented\(.*/, body))).toBe(false);
+    expect(isStub(stub(STORAGE).replace(/throw new NotImplemented\(.*/, body), EDITION)).toBe(false);
 });
 
 test('a file in Windows-1252 is taken as it is, with a note', async () => {

@@ -17,7 +17,7 @@ afterAll(() => folder.remove());
 const assignment = assignmentWith(...DUE, LATE);
 const at = (day: string): string => `2027-${day}T10:00:00Z`;
 const [EARLY, ON_TIME, DAY_2, TOO_LATE] = [at('03-01'), at('03-27'), at('03-29'), at('04-10')];
-const RAFT = Object.fromEntries(standardFiles('lab2a').map((name) => [`labs/lab2a/${name}`, work('old')]));
+const RAFT = Object.fromEntries(standardFiles('lab2a', EDITION).map((name) => [`labs/lab2a/${name}`, work('old')]));
 const SOLVED = { ...project('.', 'old'), ...RAFT };
 
 let count = 0;

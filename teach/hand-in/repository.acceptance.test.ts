@@ -3,6 +3,8 @@ import { pathToFileURL } from 'node:url';
 
 import { create } from 'tar';
 
+import { EDITION } from '#grader/catalogue/course';
+
 import type { HandIn, HandInOptions } from './hand-in';
 import { readHandIn } from './read-hand-in';
 import { withoutCredentials } from './git-addresses';
@@ -28,6 +30,7 @@ afterAll(() => folder.remove());
 
 function read(from: string, options: Partial<HandInOptions> = {}, isFromStudent = false): Promise<HandIn> {
   return readHandIn([{ kind: 'repository', address: from, isFromStudent, source: from }], {
+    course: EDITION,
     parts: ['lab1'],
     ...options,
   });

@@ -3,6 +3,7 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import { makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
@@ -20,8 +21,8 @@ test.each(Object.entries(EARLIER_FOLDERS))('%s needs no earlier folder besides %
     cpSync(join(PROJECT_ROOT, 'labs'), folder, { recursive: true });
     for (const name of [own, ...earlier])
       cpSync(join(PROJECT_ROOT, 'reference', name), join(folder, name), { recursive: true });
-    const { parts, assumed, tests } = select({ parts: [own], seeds: 1 });
-    const runs = await runTests(pool, foldersFor({ name: 'labs', folder }, parts, assumed), tests);
+    const { parts, assumed, tests } = select({ parts: [own], seeds: 1 }, EDITION);
+    const runs = await runTests(pool, foldersFor({ name: 'labs', folder }, parts, assumed), tests, { course: EDITION });
     expect(runs.filter((run) => run.verdict() !== 'pass').map(({ test }) => test.id)).toEqual([]);
   } finally {
     pool.close();

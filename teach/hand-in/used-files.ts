@@ -1,7 +1,6 @@
 /** Which files of a hand-in a part uses. Only these decide how late the part is, and only these deserve a note. */
 import { posix } from 'node:path';
 
-import { EDITION } from '#grader/catalogue/course';
 import { type CoursePart, withEarlierParts } from '#grader/catalogue/course-part';
 import { folded } from '#harness/workers/loader/find-file';
 import { importedPaths } from '#harness/workers/loader/helper-files';
@@ -18,7 +17,7 @@ export const EARLIER_FOLDERS: Readonly<Record<string, readonly string[]>> = {
   lab7a: [],
 };
 
-export function gradedParts({ course = EDITION, graded, parts }: HandInOptions): readonly CoursePart[] {
+export function gradedParts({ course, graded, parts }: HandInOptions): readonly CoursePart[] {
   return graded ?? course.parts.filter(({ folder }) => parts.includes(folder));
 }
 

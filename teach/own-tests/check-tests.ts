@@ -1,4 +1,4 @@
-import type { Course } from '#grader/catalogue/course';
+import { type Course, EDITION } from '#grader/catalogue/course';
 import type { CoursePart } from '#grader/catalogue/course-part';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
@@ -49,7 +49,7 @@ function problemOf(test: GradedTest, parts: readonly string[], course: Course): 
   // The name becomes a word of commands, and a part of the file names of reports.
   if (!new RegExp(`^${part.name}/[a-z0-9][a-z0-9-]{0,79}$`).test(test.id))
     return "needs a name of at most 80 lower-case letters, digits and '-', such as 'large-values'.";
-  if (testsWithEarlyChecks(part).some(({ id }) => id === test.id))
+  if (testsWithEarlyChecks(part, EDITION).some(({ id }) => id === test.id))
     return 'has the id of a test of TypeKV. Choose another name.';
   return problemOfFields(test) ?? problemOfAnchor(test, part, course);
 }
@@ -74,7 +74,7 @@ function problemOfAnchor(test: GradedTest, part: CoursePart, course: Course): st
   if (isGiven && findPageWith(docsAnchor, part) !== undefined) return undefined;
   if (test.kind === 'simulated' && test.usesLabApi === true)
     return `names the section '${docsAnchor}', but ${pagePaths(pageFile(part), course)} has no such heading.`;
-  const usual = [...new Set(testsOf(part).map((each) => each.docsAnchor))];
+  const usual = [...new Set(testsOf(part, EDITION).map((each) => each.docsAnchor))];
   return (
     `${isGiven ? `has the unknown docsAnchor '${docsAnchor}'` : 'has no docsAnchor'}. ` +
     `Name the heading of ${pageFile(part)} that explains the property, for example: ${usual.join(', ')}.`

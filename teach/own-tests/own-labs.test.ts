@@ -34,7 +34,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 test('reading a course file changes neither the parts of the kit nor another course', () => {
   const own = (parts: readonly { name: string }[]): boolean => parts.some(({ name }) => name === 'add-one');
   expect([course.parts, EDITION.parts, PARTS].map(own)).toEqual([true, false, false]);
-  expect(() => select({ parts: ['add-one'] })).toThrow("Unknown part 'add-one'");
+  expect(() => select({ parts: ['add-one'] }, EDITION)).toThrow("Unknown part 'add-one'");
   expect([course, course.parts, ...course.parts].every((value) => Object.isFrozen(value))).toBe(true);
 });
 
@@ -44,7 +44,7 @@ test("a worker builds the course from a task's data, whichever tasks it has run 
     courseOfTask({ ...task, extraTests }),
   );
   expect(built.map(({ folders }) => folders)).toEqual([course.folders, EDITION.folders, course.folders]);
-  expect(testById('add-one/adds', built[2])).toBe(testById('add-one/adds', built[0]));
+  expect(testById('add-one/adds', built[2]!)).toBe(testById('add-one/adds', built[0]!));
 });
 
 test('the data that editions and jobs get has no solution, mutant or answer', () => {

@@ -33,10 +33,10 @@ function courseWith(files: Readonly<Record<string, string>>): string {
   return writeCourse(folder, { 'course.yml': COURSE, 'a.ts': testSource('a'), 'b.ts': testSource('b'), ...files });
 }
 
-const idsOfLab1 = (course = EDITION): string[] => select({ parts: ['lab1'] }, course).tests.map(({ test }) => test.id);
+const idsOfLab1 = (course: Course): string[] => select({ parts: ['lab1'] }, course).tests.map(({ test }) => test.id);
 
 test('the tests follow those of their part, hidden ones last, and the suite that the pages show is unchanged', () => {
-  const before = idsOfLab1();
+  const before = idsOfLab1(EDITION);
   const course = courseToGrade({ course: writeCourse(folder, sampleCourse()) });
   expect(idsOfLab1(course)).toEqual([...before, 'lab1/large-value', 'lab1/overwrite']);
   expect(testById('lab1/overwrite', course).points).toBe(7);
@@ -153,7 +153,7 @@ test("an edit of a helper file outdates the remembered results of the instructor
     const course = courseToGrade({
       course: courseWith({ 'a.ts': `import './c';\n${testSource('a')}`, 'c.ts': helper }),
     });
-    const files = new InputFiles({}, folder);
+    const files = new InputFiles({}, EDITION, folder);
     return ['lab1/a', 'lab1/delete'].map((id) => files.of({ test: testById(id, course), firstSeed: 1, seeds: 1 })!.key);
   };
   const [before, after] = [keysWith('// one'), keysWith('// two')];

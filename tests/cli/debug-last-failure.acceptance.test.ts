@@ -115,7 +115,7 @@ test('after a change of a file that the test loads, F5 does not stop, and says w
 
 test('a file that is saved during the grade counts as changed', async () => {
   const { folder, file, grade, pressF5 } = solutionWith(ELECTION, VOTES_TWICE);
-  const files = new InputFiles({ lab2a: join(folder, 'lab2a') }).partHashes;
+  const files = new InputFiles({ lab2a: join(folder, 'lab2a') }, EDITION).partHashes;
   const json = join(folder, 'results.json');
   await grade('lab2aa', '--test', 'one-vote', '--json', json);
   appendFileSync(file, '// Saved meanwhile.\n');

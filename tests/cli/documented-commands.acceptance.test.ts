@@ -7,6 +7,7 @@ import { type PageEdition, pageFor, withReference } from '#cli/docs/edition-page
 import { DOCUMENTS, navigationOf } from '#cli/docs/navigation';
 import { makeProgram } from '#cli/program';
 import { PROJECT_SCRIPTS } from '#cli/project/project-files';
+import { EDITION } from '#grader/catalogue/course';
 import { CLUSTER_LABS, hasReferenceOf } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
 import { select } from '#grader/run/plan/plan';
@@ -65,7 +66,7 @@ function mistakeOfTest(rest: readonly string[]): string | undefined {
   if (rest.includes('--course') && isInExample) return undefined;
   try {
     // Pass the parts that the command names, because `select` finds the tests of an optional part only if it is named.
-    select({ parts: rest.slice(0, at).filter((word) => /^lab\d\w*$/.test(word)), test: rest[at + 1]! });
+    select({ parts: rest.slice(0, at).filter((word) => /^lab\d\w*$/.test(word)), test: rest[at + 1]! }, EDITION);
     return undefined;
   } catch (error) {
     return (error as Error).message;

@@ -30,7 +30,7 @@ interface Launch {
   readonly customPropertiesGenerator: string;
 }
 
-const files = editorFiles(readProjectFile);
+const files = editorFiles(readProjectFile, EDITION);
 const [, task] = (
   files['.vscode/tasks.json'] as {
     tasks: [unknown, { args: string[]; problemMatcher: [string, { pattern: { regexp: string } }] }];
@@ -88,7 +88,7 @@ test('the task marks the stub that a test calls', async () => {
 
 test('a file selects its own part, also in a folder with several parts', () => {
   const partsOf = (path: string): readonly string[] =>
-    partsOfFile(join(PROJECT_ROOT, path), findSolution('labs'), EDITION);
+    partsOfFile(join(PROJECT_ROOT, path), findSolution('labs', EDITION), EDITION);
   expect(partsOf('labs/lab2a/replication.ts')).toEqual(['lab2ab']);
   expect(partsOf('labs/lab2a/log.ts')).toEqual(['lab2aa', 'lab2ab']);
   expect(partsOf('labs/lab2b/apply.ts')).toEqual(['lab2b']);
@@ -128,7 +128,7 @@ test("VS Code's formatter changes no stub", async () => {
     insertSpaceAfterOpeningAndBeforeClosingEmptyBraces:
       settings['typescript.format.insertSpaceAfterOpeningAndBeforeClosingEmptyBraces'] ?? true,
   };
-  for (const stubs of [await stubTexts(), await guidedStubs()]) {
+  for (const stubs of [await stubTexts(EDITION), await guidedStubs(EDITION)]) {
     const service = ts.createLanguageService({
       ...ts.sys,
       useCaseSensitiveFileNames: () => true,

@@ -79,7 +79,7 @@ function stubsAfterTasks(part: Part): readonly (readonly Stub[])[] {
 const NAMED_PARTS = TYPEKV_PARTS.map((part) => [part.name, part] as const);
 
 test.each(NAMED_PARTS)('the tasks of %s end in order', async (_, part) => {
-  const selection = select({ parts: [part.name], seed: 1, includesEarlyChecks: true });
+  const selection = select({ parts: [part.name], seed: 1, includesEarlyChecks: true }, EDITION);
   const tests = selection.tests.filter(({ test }) => test.kind === 'simulated');
   const positions = tests.map(({ test }) => taskOfTest(test.id, EDITION));
   const states = stubsAfterTasks(part);
@@ -115,7 +115,9 @@ test.each(NAMED_PARTS)('no command in a task of %s runs a test of a later task',
   const early = tasksOn(readPage(pageFile(part))).flatMap((task, at) =>
     gradeCommands(task, part.name)
       .flat()
-      .flatMap((text) => select({ parts: [part.name], test: text }).tests.map(({ test }) => ({ text, id: test.id })))
+      .flatMap((text) =>
+        select({ parts: [part.name], test: text }, EDITION).tests.map(({ test }) => ({ text, id: test.id })),
+      )
       .filter(({ id }) => taskOfTest(id, EDITION) > at),
   );
   expect(early).toEqual([]);

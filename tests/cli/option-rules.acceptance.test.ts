@@ -10,6 +10,7 @@ import { COMMANDS, type CommandFile, fileOf, loadCommand } from '#cli/commands';
 import { DOCUMENTS } from '#cli/docs/navigation';
 import { EXIT } from '#cli/exit-codes';
 import { makeProgram } from '#cli/program';
+import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import { select } from '#grader/run/plan/plan';
 import { writeClusterFile } from '#server/directory/cluster-file';
@@ -113,8 +114,10 @@ test.each([
 });
 
 test('--test with --replay must select the test of the file', () => {
-  expect(select({ parts: [], replay, test: 'delete' }).tests).toHaveLength(1);
-  expect(() => select({ parts: [], replay, test: 'put-then-get' })).toThrow('--test does not select lab1/delete');
+  expect(select({ parts: [], replay, test: 'delete' }, EDITION).tests).toHaveLength(1);
+  expect(() => select({ parts: [], replay, test: 'put-then-get' }, EDITION)).toThrow(
+    '--test does not select lab1/delete',
+  );
 });
 
 test.each(['kv', 'sql', 'changefeed'])('%s uses a given directory instead of an address', async (name) => {

@@ -10,6 +10,7 @@ import { join } from 'node:path';
 
 import fc from 'fast-check';
 
+import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
 import type { GradeResults } from '#grader/run/results';
 import { readClass } from '#teach/class/read-class';
@@ -47,7 +48,7 @@ function entryOf(file: string, account: readonly FileAccount[]): FileAccount | u
 }
 
 test("each student has one row, with their project's files or a reason, and each file is accounted for", async () => {
-  const selection = select({ parts: ['lab1'], seedBase: 1 });
+  const selection = select({ parts: ['lab1'], seedBase: 1 }, EDITION);
   const property = fc.asyncProperty(classPlans, async (plan) => {
     const { submissions, account } = await readClass([writeDownload(plan)], { selection });
     const inputs = filesIn(downloadOf(plan).tree);

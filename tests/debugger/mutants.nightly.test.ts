@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import type { Explained, Opened, StepEvent } from '#cli/debug/messages';
 import { openingPosition } from '#browser/debugger/page/opening';
 import { WorkerSession } from '#browser/debugger/worker/session';
+import { EDITION } from '#grader/catalogue/course';
 import { runTypekv } from '#tests/cli/testing/run-typekv';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { testById } from '#grader/catalogue/suites';
@@ -53,8 +54,14 @@ async function failureOf(
 /** The events at the position at which the debugger opens a run. */
 async function openingEvents(solution: string, file: string): Promise<readonly StepEvent[]> {
   const { test, seed, variation } = readReplay(file);
-  const code = loaderFor(Object.fromEntries(PART_FOLDERS.map((part) => [part, join(solution, part)])));
-  const session = new WorkerSession({ test: testById(test) as SimulatedTest, code, seed, variation });
+  const code = loaderFor(Object.fromEntries(PART_FOLDERS.map((part) => [part, join(solution, part)])), EDITION);
+  const session = new WorkerSession({
+    course: EDITION,
+    test: testById(test, EDITION) as SimulatedTest,
+    code,
+    seed,
+    variation,
+  });
   const { steps, decisions, trace } = (await session.open()) as Opened;
   const explained = (await session.answer({ kind: 'explain', decisions })) as Explained;
   const position = openingPosition(explained, { trace, steps });

@@ -12,6 +12,7 @@ import type { Saved } from '#cli/debug/messages';
 import { ByHand } from '#browser/debugger/testing/by-hand';
 import { SCENES } from '#browser/debugger/testing/scenes';
 import { WorkerSession } from '#browser/debugger/worker/session';
+import { EDITION } from '#grader/catalogue/course';
 import { runTypekv } from '#tests/cli/testing/run-typekv';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { testById } from '#grader/catalogue/suites';
@@ -63,9 +64,19 @@ describe.each(SCENES)('$name', ({ test: testId, mutant, make }) => {
         home,
       ),
     ).toBeUndefined();
-    const code = loaderFor(Object.fromEntries(PART_FOLDERS.map((part) => [part, join(home, 'reference', part)])));
+    const code = loaderFor(
+      Object.fromEntries(PART_FOLDERS.map((part) => [part, join(home, 'reference', part)])),
+      EDITION,
+    );
     const { variation } = JSON.parse(saved.replay.text) as ReplayFile;
-    const session = new WorkerSession({ test: testById(testId) as SimulatedTest, code, seed: 1, variation, onStart });
+    const session = new WorkerSession({
+      course: EDITION,
+      test: testById(testId, EDITION) as SimulatedTest,
+      code,
+      seed: 1,
+      variation,
+      onStart,
+    });
     expect(await session.open()).toMatchObject({ end: { verdict: 'violation', property: mutant.property } });
     const { test } = (await session.answer({ kind: 'save', decisions: variation.decisions! })) as Saved;
     expect(test!.text).toContain(`It violated: ${mutant.property}.`);

@@ -127,8 +127,8 @@ function outcomeOf(run: TestRun): object {
 async function grade(pool: GradePool, { folder, test, seeds }: Case): Promise<object> {
   const [part = ''] = test.split('/');
   const folders = foldersFor({ name: folder, folder }, EDITION.partsNamed(part)!, new Set());
-  const plans = select({ parts: [part], test, ...seeds }).tests.filter((plan) => plan.test.id === test);
-  const [run] = await runTests(pool, folders, plans);
+  const plans = select({ parts: [part], test, ...seeds }, EDITION).tests.filter((plan) => plan.test.id === test);
+  const [run] = await runTests(pool, folders, plans, { course: EDITION });
   return outcomeOf(run!);
 }
 

@@ -39,11 +39,16 @@ const unexplained = (): GradePool => ({
 });
 
 async function grade(solution: string, test: string): Promise<TestRun> {
-  const { tests } = select({ parts: [], test });
+  const { tests } = select({ parts: [], test }, EDITION);
   const plans = tests
     .filter((plan) => plan.test.id === test)
     .map((plan) => ({ ...plan, seeds: Math.min(SEEDS, plan.seeds) }));
-  const [run] = await runTests(unexplained(), foldersFor(findSolution(solution), EDITION.parts, new Set()), plans);
+  const [run] = await runTests(
+    unexplained(),
+    foldersFor(findSolution(solution, EDITION), EDITION.parts, new Set()),
+    plans,
+    { course: EDITION },
+  );
   return run!;
 }
 

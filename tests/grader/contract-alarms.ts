@@ -2,6 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { testsOf } from '#grader/catalogue/suites';
 import { CheckedSolution } from '#grader/contracts/checked-solution';
@@ -47,12 +48,12 @@ export async function alarmsOf(all: PartFolders, options: AlarmOptions): Promise
   const { methods, comparesHashes = false } = options;
   const alarms: string[] = [];
   for (const part of COURSE_PARTS.filter(({ folder }) => folder in all)) {
-    const folders = foldersUpTo(part.name, all);
+    const folders = foldersUpTo(part.name, all, EDITION);
     const [checked, code] = [
-      new CheckedSolution(folders, (compile) => newLoader(folders, compile)),
-      newLoader(folders),
+      new CheckedSolution(folders, (compile) => newLoader(folders, EDITION, compile)),
+      newLoader(folders, EDITION),
     ];
-    for (const test of testsOf(part)) {
+    for (const test of testsOf(part, EDITION)) {
       if (test.kind !== 'simulated' || !methods.includes(test.method)) continue;
       // The first seed has the default settings.
       for (const seed of test.settings === undefined && test.method !== 'simulation' ? [1] : [1, 2]) {

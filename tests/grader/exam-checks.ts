@@ -27,7 +27,7 @@ export function examOf(
   seed: number,
   asked: readonly KeyPlace[] = [],
 ): Promise<Exam> {
-  const selection = select(options);
+  const selection = select(options, EDITION);
   const folders = foldersFor({ name: 'examined', folder }, selection.parts, selection.assumed);
   return prepareExam(pool, folders, selection, { seed, asked });
 }
@@ -46,12 +46,16 @@ export async function expectConfirmed(pool: GradePool, folder: string, exam: Exa
 }
 
 function foldersOf(folder: string, { testId }: ConfirmingRun): PartFolders {
-  return foldersUpTo(testById(testId).part, foldersFor({ name: 'examined', folder }, EDITION.defaultParts, new Set()));
+  return foldersUpTo(
+    testById(testId, EDITION).part,
+    foldersFor({ name: 'examined', folder }, EDITION.defaultParts, new Set()),
+    EDITION,
+  );
 }
 
 async function failureOf(pool: GradePool, folder: string, run: ConfirmingRun): Promise<Failure | undefined> {
-  const plan = { test: testById(run.testId), firstSeed: run.seed, seeds: 1, variation: run.variation ?? {} };
-  const [ended] = await runTests(pool, foldersOf(folder, run), [plan], { confirm: false });
+  const plan = { test: testById(run.testId, EDITION), firstSeed: run.seed, seeds: 1, variation: run.variation ?? {} };
+  const [ended] = await runTests(pool, foldersOf(folder, run), [plan], { course: EDITION, confirm: false });
   return ended!.smallestFailure?.failure;
 }
 

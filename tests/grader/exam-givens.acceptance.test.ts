@@ -2,6 +2,7 @@
  * Goal: a sheet shows what its answer depends on, but not the answer, and the key is about the changed line.
  * Method: change one line of the reference, and read what the questions about that change would print.
  */
+import { EDITION } from '#grader/catalogue/course';
 import { ANSWERS_AFTER_WRITE } from '#grader/contracts/exam-notes';
 import type { FindBugQuestion, Key, NextStepQuestion } from '#grader/exam/exam';
 import { type Case, casesOf, passedRuns } from '#grader/exam/find-cases';
@@ -26,10 +27,10 @@ function textOf(question: NextStepQuestion | FindBugQuestion): string {
 
 /** The first change of `code` that the test finds. If `to` is given, the change must put it in the code's place. */
 async function caseFor(test: string, code: RegExp, to = /(?:)/): Promise<Case> {
-  const selection = select({ parts: [], test });
+  const selection = select({ parts: [], test }, EDITION);
   const part = selection.parts.find(({ name }) => test.startsWith(`${name}/`))!;
-  const folders = foldersFor(findSolution('reference'), selection.parts, selection.assumed);
-  const trials = new Trials(pool, folders, part);
+  const folders = foldersFor(findSolution('reference', EDITION), selection.parts, selection.assumed);
+  const trials = new Trials(pool, folders, part, EDITION);
   const runs = await passedRuns(trials, selection.tests);
   for (const mutation of sourcesOf(part, folders).flatMap(mutationsOf)) {
     const [found] = code.test(mutation.from) && to.test(mutation.to) ? await casesOf(trials, mutation, runs) : [];

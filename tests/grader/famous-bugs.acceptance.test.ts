@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { findMutants } from '#grader/zoo/mutants';
@@ -75,7 +76,7 @@ async function gradeWith(testId: string, mutantId: string): Promise<ZooResult> {
   const mutant = MUTANTS.find(({ id }) => id === mutantId);
   if (mutant === undefined) throw new Error(`The zoo has no mutant ${mutantId}.`);
   // The zoo grades the part that a mutant names, but the test can belong to a later part of the lab.
-  const results = killMutants([{ ...mutant, part: testById(testId).part }], {
+  const results = killMutants([{ ...mutant, part: testById(testId, EDITION).part }], {
     pool,
     folder: mkdtempSync(join(folder, 'run-')),
     known: undefined,
@@ -88,7 +89,7 @@ async function gradeWith(testId: string, mutantId: string): Promise<ZooResult> {
 
 describe.each(Object.entries(FAMOUS_BUGS))('%s', (testId, bugs) => {
   test('is not scripted', () => {
-    expect(testById(testId)).toHaveProperty('method', expect.not.stringMatching('scripted'));
+    expect(testById(testId, EDITION)).toHaveProperty('method', expect.not.stringMatching('scripted'));
   });
 
   test.each(bugs)('kills %s (%s)', async (mutantId) => {

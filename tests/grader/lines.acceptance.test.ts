@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { testById } from '#grader/catalogue/suites';
 import { PROJECT_ROOT } from '#grader/root';
@@ -25,7 +26,7 @@ beforeAll(lengthenStacks);
 afterAll(() => rmSync(home, { recursive: true }));
 
 const FOLDERS = Object.fromEntries(PART_FOLDERS.map((part) => [part, join(PROJECT_ROOT, 'reference', part)]));
-const REFERENCE = loaderFor(FOLDERS);
+const REFERENCE = loaderFor(FOLDERS, EDITION);
 
 /** A solution with a copy of lab2a, in which `from` is replaced with `to`. Its other parts are the reference's. */
 function changedElection(from: string, to: string, helper = ''): CodeSource {
@@ -35,12 +36,12 @@ function changedElection(from: string, to: string, helper = ''): CodeSource {
   expect(election).toContain(from);
   files.set('reference/lab2a/election.ts', election.replace(from, to)).set('reference/helper.ts', helper);
   writeFiles(folder, files);
-  return loaderFor({ ...FOLDERS, lab2a: join(folder, 'reference', 'lab2a') });
+  return loaderFor({ ...FOLDERS, lab2a: join(folder, 'reference', 'lab2a') }, EDITION);
 }
 
 /** The trace with lines. Expects that the run has the same verdict and hash without kept events. */
 async function watchedTrace(id: string, code: CodeSource = REFERENCE): Promise<readonly TraceEvent[]> {
-  const graded = testById(id) as SimulatedTest;
+  const graded = testById(id, EDITION) as SimulatedTest;
   const bare = await runScenario(graded, { seed: 1, code, keepEvents: false });
   const { traceHash, failure, trace } = await runScenario(graded, {
     seed: 1,
@@ -124,7 +125,7 @@ test('a solution that prints, clones and spreads its state sees the same when it
 test('a solution that notices the watchers keeps the trace of its unwatched run', async () => {
   const noticing = "console.log('value' in Object.getOwnPropertyDescriptor(state, 'messages')!);";
   const code = changedElection('  state.votes.clear();', `${noticing}$&`);
-  const graded = testById('lab2aa/starts-as-follower') as SimulatedTest;
+  const graded = testById('lab2aa/starts-as-follower', EDITION) as SimulatedTest;
   const run = await runScenario(graded, { seed: 1, code, keepEvents: true });
   expect(await traceWithLines(graded, run, { code })).toBe(run.trace);
 });

@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
@@ -31,13 +32,16 @@ function assumedBy(page: string): string[] {
 }
 
 test.each(PARTS)('the tests of $name need only the parts that its page assumes', async ({ name, folder, page }) => {
-  const { parts, tests } = select({ parts: [name] });
-  const { assumed } = select({ parts: [name], assume: [folder, ...assumedBy(page)].join(',') });
+  const { parts, tests } = select({ parts: [name] }, EDITION);
+  const { assumed } = select({ parts: [name], assume: [folder, ...assumedBy(page)].join(',') }, EDITION);
   // Skip the tests that explore all states. They call the same functions as the other tests of their part, and take
   // longer than all of those together.
   const others = tests.filter(({ test: { id } }) => !id.includes('/explored'));
   const plans = others.map((plan) => ({ ...plan, seeds: Math.min(plan.seeds, SEEDS_MAX) }));
-  const runs = await runTests(pool, foldersFor(findSolution('labs'), parts, assumed), plans, { confirm: false });
+  const runs = await runTests(pool, foldersFor(findSolution('labs', EDITION), parts, assumed), plans, {
+    course: EDITION,
+    confirm: false,
+  });
   expect(
     runs.flatMap((run) => (run.verdict() === 'pass' ? [] : `${run.test.id}: ${run.smallestFailure?.failure?.message}`)),
   ).toEqual([]);

@@ -27,7 +27,8 @@ async function gradeReference(plans: ReturnType<typeof select>['tests'], workers
   const pool = makePool(workers);
   try {
     // Do not rerun failures to confirm and explain them. Other tests cover that.
-    return await runTests(pool, foldersFor(findSolution('reference'), EDITION.parts, new Set()), plans, {
+    return await runTests(pool, foldersFor(findSolution('reference', EDITION), EDITION.parts, new Set()), plans, {
+      course: EDITION,
       confirm: false,
     });
   } finally {
@@ -41,7 +42,7 @@ async function gradeReference(plans: ReturnType<typeof select>['tests'], workers
  */
 export function describeReference(parts: readonly Part[], states: Readonly<Record<string, readonly number[]>>): void {
   const names = parts.map(({ name }) => name);
-  const { tests } = select({ parts: names });
+  const { tests } = select({ parts: names }, EDITION);
   const ids = CATALOGUE.filter(({ part }) => names.includes(part)).map(({ id }) => id);
 
   describe('the reference', () => {

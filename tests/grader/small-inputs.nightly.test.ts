@@ -2,6 +2,7 @@
  * Goal: a shrunk run never accuses correct code. Method: run each test that declares inputs on the reference, with
  * small sizes and with random subsets of its steps.
  */
+import { EDITION } from '#grader/catalogue/course';
 import { SUITES } from '#grader/catalogue/course-part';
 import { testsOf } from '#grader/catalogue/suites';
 import { PROJECT_ROOT } from '#grader/root';
@@ -12,7 +13,10 @@ import { purpose } from '#harness/simulation/choices/choices';
 import { SeededChoices } from '#harness/simulation/choices/seeded';
 import { PART_FOLDERS } from '#kit/parts';
 
-const code = loaderFor(Object.fromEntries(PART_FOLDERS.map((part) => [part, `${PROJECT_ROOT}/reference/${part}`])));
+const code = loaderFor(
+  Object.fromEntries(PART_FOLDERS.map((part) => [part, `${PROJECT_ROOT}/reference/${part}`])),
+  EDITION,
+);
 const KEPT = purpose('small inputs: whether a step is kept');
 
 /** The size for each variation, and the percentage of the steps that it keeps. */
@@ -38,7 +42,7 @@ function reduced({ seed, inputs }: RunResult, size: number, percent: number): In
 const suites = SUITES.filter(({ name }) => /^lab[1-6]/.test(name));
 
 test.each(suites)('the reference passes the tests of $name with smaller inputs', async (suite) => {
-  for (const test of testsOf(suite)) {
+  for (const test of testsOf(suite, EDITION)) {
     if (test.kind !== 'simulated' || test.method === 'exploration') continue;
     for (let seed = 1; seed <= Math.min(test.seeds, 3); seed++) {
       const usual = await runScenario(test, { seed, code, keepEvents: false });

@@ -48,8 +48,11 @@ test.each(PART_FOLDERS)(
       0,
       PARTS.findIndex((part) => part.folder === folder),
     ).map(({ name }) => name);
-    const folders = foldersFor(findSolution(join(stubs, 'labs')), EDITION.parts, new Set(assumed));
-    const runs = await runTests(pool, folders, select({ parts: [folder] }).tests, { confirm: false });
+    const folders = foldersFor(findSolution(join(stubs, 'labs'), EDITION), EDITION.parts, new Set(assumed));
+    const runs = await runTests(pool, folders, select({ parts: [folder] }, EDITION).tests, {
+      course: EDITION,
+      confirm: false,
+    });
     const failures = runs.map(({ test: { id }, smallestFailure }) => ({
       id,
       property: smallestFailure?.failure.property,

@@ -4,6 +4,7 @@
  * Raft host with each variation of lab5b.
  */
 import type { RaftNode } from '#cluster/raft-node';
+import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
 import { PROJECT_ROOT } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
@@ -38,7 +39,7 @@ describe('a solution with caches and true assertions in the variables of its mod
 
   test('passes every scripted test', async () => {
     const isGraded = (id: string): boolean => {
-      const graded = testById(id);
+      const graded = testById(id, EDITION);
       return graded.kind !== 'real' && graded.method === 'scripted';
     };
     expect(await failuresOf(pool, variations, { parts: LABS, isGraded, seedsMax: 1 })).toEqual([]);

@@ -58,7 +58,9 @@ test('a lab2a with a pre-vote of its own keeps the points of lab2a', async () =>
 // The parts in which students choose the design have their second solutions in `designs/`.
 test('the second solution earns all points', async () => {
   const parts = EDITION.parts.filter(({ entryPoints }) => entryPoints === undefined);
-  const folders = foldersFor(findSolution(join(__dirname, 'second-solution')), parts, new Set());
-  const runs = await runTests(pool, folders, select({ parts: parts.map(({ name }) => name) }).tests);
+  const folders = foldersFor(findSolution(join(__dirname, 'second-solution'), EDITION), parts, new Set());
+  const runs = await runTests(pool, folders, select({ parts: parts.map(({ name }) => name) }, EDITION).tests, {
+    course: EDITION,
+  });
   expect(runs.filter((run) => run.verdict() !== 'pass').map((run) => [run.test.id, run.smallestFailure])).toEqual([]);
 });

@@ -95,12 +95,12 @@ export function failuresOf(
   grade: VariationGrade,
 ): Promise<readonly unknown[]> {
   const { parts, seed, isGraded = () => true, seedsMax = Infinity } = grade;
-  const planned = select({ parts, seed }).tests.filter(({ test }) => isGraded(test.id));
+  const planned = select({ parts, seed }, EDITION).tests.filter(({ test }) => isGraded(test.id));
   if (planned.length === 0) throw new Error(`no test of ${parts.join(', ')} is selected`);
   const pinned = seed === undefined ? {} : { variation: { settings: {} } };
   const plans = planned.map((plan) => ({ ...plan, ...pinned, seeds: Math.min(plan.seeds, seedsMax) }));
   return withVariations(variations, async (folders) => {
-    const runs = await runTests(pool, folders, plans);
+    const runs = await runTests(pool, folders, plans, { course: EDITION });
     return runs.filter((run) => run.verdict() !== 'pass').map((run) => [run.test.id, run.smallestFailure]);
   });
 }

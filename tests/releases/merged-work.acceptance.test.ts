@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { guidedStubs, stubTexts } from '#cli/pack/stub-texts';
 import { mergeFile } from '#cli/project/merge/merge-file';
 import { type Piece, piecesOf } from '#cli/project/merge/pieces';
+import { EDITION } from '#grader/catalogue/course';
 import { RELEASES, RELEASES_FOLDER } from '#tools/release/names';
 import { wrapComments } from '#tools/stubs/layout';
 
@@ -20,9 +21,9 @@ describe.each([
   ['guided', guidedStubs],
 ])('with %s stubs', (_, stubs) => {
   test.each(RELEASES)('work of %s gets the comments, and keeps its code and notes', async (release) => {
-    const plain = await stubTexts();
+    const plain = await stubTexts(EDITION);
     let compared = 0;
-    for (const [path, given] of await stubs()) {
+    for (const [path, given] of await stubs(EDITION)) {
       const file = join(RELEASES_FOLDER, path.replace('labs', release));
       if (!existsSync(file)) continue;
       const own = readFileSync(file, 'utf8').replaceAll(/^( *)\/\*\*$/gm, `$&\n$1 * ${NOTE}`);
@@ -51,7 +52,7 @@ test('a project with long lines gets the wrapped comments without a conflict, wh
   const { format } = await import('oxfmt');
   const codeOf = (source: string): string[] => piecesOf(source)!.map(({ code }) => code);
   const linesOf = (source: string): string[] => source.match(/(?<=^\s*)(?:\/\*\*| \*|\/\/).*/gm) ?? [];
-  for (const [path, given] of await stubTexts()) {
+  for (const [path, given] of await stubTexts(EDITION)) {
     // The stub with lines as long as those of the releases' stubs. The student has written every function.
     const base = wrapComments((await format(path, given, { printWidth: 140, singleQuote: true })).code, 140);
     const written = `// ${NOTE}\n${base.replaceAll(/throw new NotImplemented\(.*\);/g, 'return mine({ a: 1 });')}`;

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
+import { EDITION } from '#grader/catalogue/course';
 import { failedTests } from '#grader/output/failure-reasons';
 import { PROJECT_ROOT } from '#grader/root';
 import { select } from '#grader/run/plan/plan';
@@ -45,7 +46,7 @@ describe.each(RELEASES)('release %s', (release) => {
   });
 
   test.each(readdirSync(replays))('%s is read, and names a test that exists', (file) => {
-    const [planned] = select({ parts: [], replay: join(replays, file) }).tests;
+    const [planned] = select({ parts: [], replay: join(replays, file) }, EDITION).tests;
     expect(planned?.variation).toMatchObject({ faults: expect.any(Array) });
   });
 

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 
 import { transformSync } from '@swc/core';
 
+import { EDITION } from '#grader/catalogue/course';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { PROJECT_ROOT } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
@@ -64,10 +65,13 @@ test('the first release has other code in lab2a', () => {
 });
 
 test.each(CHANGED)('the solution of release %s keeps its points in %j', async (release, parts) => {
-  const selection = select({ parts, seeds: 2 });
-  const solution = findSolution(join(RELEASES_FOLDER, release));
+  const selection = select({ parts, seeds: 2 }, EDITION);
+  const solution = findSolution(join(RELEASES_FOLDER, release), EDITION);
   const quick = selection.tests.filter(({ test }) => isQuick(test));
-  const runs = await runTests(pool, foldersFor(solution, selection.parts, new Set()), quick, { confirm: false });
+  const runs = await runTests(pool, foldersFor(solution, selection.parts, new Set()), quick, {
+    course: EDITION,
+    confirm: false,
+  });
   const failures = runs.filter((run) => run.verdict() !== 'pass' && !(`${release}: ${run.test.id}` in LOST));
   expect(failures.map((run) => [run.test.id, run.smallestFailure])).toEqual([]);
   expect(runs.length).toBeGreaterThanOrEqual(parts.length);
@@ -75,7 +79,7 @@ test.each(CHANGED)('the solution of release %s keeps its points in %j', async (r
 
 // Later releases need no such test, because the repository's own type check covers their solutions.
 test('the type check accepts the solution of the first release', async () => {
-  const { parts } = select({ parts: ['lab1', 'lab2'] });
-  const folders = foldersFor(findSolution(join(RELEASES_FOLDER, 'first')), parts, new Set());
+  const { parts } = select({ parts: ['lab1', 'lab2'] }, EDITION);
+  const folders = foldersFor(findSolution(join(RELEASES_FOLDER, 'first'), EDITION), parts, new Set());
   expect(await startTypeCheck(folders, parts).errors()).toEqual([]);
 });

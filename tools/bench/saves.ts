@@ -9,6 +9,7 @@ import { stripVTControlCharacters } from 'node:util';
 
 import { tasksOfCourse } from '#cli/next/tasks';
 import { CLEAR_SCREEN } from '#cli/watch-solution';
+import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
 import { shellCommand } from '#grader/shell-command';
 import { editedPaths } from '#grader/zoo/edits';
@@ -112,8 +113,8 @@ class Watch {
     const problem = injectMutant(mutant, home);
     assert(problem === undefined, `${mutant.id} does not apply: ${problem}`);
     this.file = join(home, editedPaths(mutant.edits)[0]!);
-    const { parts, tests } = select({ parts: [part] });
-    const task = tasksOfCourse(parts, tests).find((each) =>
+    const { parts, tests } = select({ parts: [part] }, EDITION);
+    const task = tasksOfCourse(parts, tests, EDITION).find((each) =>
       each.tests.some(({ test }) => test.id === mutant.kill!.test),
     );
     const chosen = task!.tests.flatMap(({ test }) => ['--test', test.id]);

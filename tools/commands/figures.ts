@@ -8,6 +8,7 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
 import { showCount } from '#cli/progress/progress';
 import { CATALOGUE } from '#grader/catalogue/catalogue';
+import { EDITION } from '#grader/catalogue/course';
 import { REFERENCE_FIGURES } from '#grader/catalogue/reference-figures';
 import { asJson } from '#grader/output/write-results';
 import { PROJECT_ROOT } from '#grader/root';
@@ -25,13 +26,15 @@ export function define(command: Command): Action {
 }
 
 async function recordFigures(names: readonly string[]): Promise<ExitCode> {
-  const { parts, tests } = select({ parts: names });
-  const folders = foldersFor(findSolution('reference'), parts, new Set());
+  const { parts, tests } = select({ parts: names }, EDITION);
+  const folders = foldersFor(findSolution('reference', EDITION), parts, new Set());
   const pool = makePool(undefined);
   let done = 0;
   const finished = (): void => showCount('Grading the reference', ++done, 'tests', tests.length);
   showCount('Grading the reference', done, 'tests', tests.length);
-  const runs = await runTests(pool, folders, tests, { confirm: false, finished }).finally(() => pool.close());
+  const runs = await runTests(pool, folders, tests, { course: EDITION, confirm: false, finished }).finally(() =>
+    pool.close(),
+  );
   const failed = runs.filter((run) => run.verdict() !== 'pass').map(({ test }) => test.id);
   if (failed.length > 0) {
     printError(`Nothing was recorded, because the reference fails ${failed.join(', ')}. Correct that first.`);

@@ -6,6 +6,7 @@ import { type OptionRules, always, sameRule } from '#cli/option-rules';
 import { positiveInteger, repeatable, workersOption } from '#cli/options';
 import { printError } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
+import { EDITION } from '#grader/catalogue/course';
 import { testsOf } from '#grader/catalogue/suites';
 import { asJson, checkWritable, writeFile } from '#grader/output/write-results';
 import { PROJECT_ROOT } from '#grader/root';
@@ -222,7 +223,7 @@ async function explain(parts: readonly string[], flags: ZooFlags): Promise<ExitC
 
 function testIds(parts: readonly string[]): readonly string[] {
   return selectSuites(parts)
-    .flatMap((part) => testsOf(part))
+    .flatMap((part) => testsOf(part, EDITION))
     .map(({ id }) => id);
 }
 

@@ -3,6 +3,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { DOCUMENTS } from '#cli/docs/navigation';
+import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
 import { PROJECT_ROOT } from '#grader/root';
 import { stillStep } from '#harness/story/figure';
@@ -24,7 +25,7 @@ test('the names and numbers of a figure occur in the prose of its lesson', () =>
 });
 
 test('the link of each figure names a run in the simulation', () => {
-  expect(NAMES.filter((name) => testById(freePlayRun(readFigure(name)!))?.kind !== 'simulated')).toEqual([]);
+  expect(NAMES.filter((name) => testById(freePlayRun(readFigure(name)!), EDITION)?.kind !== 'simulated')).toEqual([]);
 });
 
 test.each(NAMES)('neither the picture of %s nor the open part of its block goes beyond the question', (name) => {

@@ -8,6 +8,7 @@ import type { PageEdition } from '#cli/docs/edition-page';
 import { SITES } from '#cli/docs/project-site';
 import { guidedStubs } from '#cli/pack/stub-texts';
 import { showProgress } from '#cli/progress/progress';
+import { EDITION } from '#grader/catalogue/course';
 import { GUIDED_STUBS } from '#grader/catalogue/course-part';
 import { thisEdition } from '#grader/edition';
 import { htmlBundle } from '#grader/output/html-bundle';
@@ -35,12 +36,12 @@ export async function buildDist(dist: string): Promise<void> {
   const { page, worker } = await debuggerPrograms();
   writeFileSync(join(dist, BUILT.page), page);
   writeFileSync(join(dist, BUILT.worker), worker);
-  writeFileSync(join(dist, GUIDED_STUBS), JSON.stringify(Object.fromEntries(await guidedStubs())));
+  writeFileSync(join(dist, GUIDED_STUBS), JSON.stringify(Object.fromEntries(await guidedStubs(EDITION))));
 }
 
 /** Adds the folder `teach/` to `dist`: the pages for instructors, and the scripts that their commands write. */
 export async function buildForInstructors(dist: string): Promise<void> {
-  await buildPages(join(dist, SITES.instructors), { ...thisEdition(), kind: 'instructors' });
+  await buildPages(join(dist, SITES.instructors), { ...thisEdition(EDITION), kind: 'instructors' });
   writeFileSync(join(dist, `${CLASS_PAGE_SCRIPT.name}.js`), htmlBundle(CLASS_PAGE_SCRIPT));
   for (const step of AUTOGRADER_STEPS) writeFileSync(join(dist, 'teach', `${step}.js`), await bundleStep(step));
 }
@@ -51,7 +52,7 @@ async function buildPages(output: string, edition: PageEdition): Promise<void> {
   programs.catch(() => undefined);
   // The tasks refer to the generated stubs, because `labs/` may have been edited.
   const playground = async (library: Library): Promise<ReadonlyMap<string, string>> =>
-    new Map([...(await programs), tasksScript(library, await guidedStubs())]);
+    new Map([...(await programs), tasksScript(library, await guidedStubs(EDITION))]);
   await withCachedGenerators((generators) =>
     buildSite({ output, edition, playground, generators, progress: showProgress }),
   );

@@ -7,6 +7,7 @@ import { type NavigationGroup, navigationOf } from '#cli/docs/navigation';
 import { addToSite, checkWritable, writeSite } from '#cli/docs/write-site';
 import type { FirstPage } from '#cli/checkout';
 import { SIDEBAR_FILE, type SidebarGroup, hasFigure } from '#cli/docs/page-template';
+import { EDITION } from '#grader/catalogue/course';
 import { thisEdition } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
 
@@ -102,7 +103,7 @@ export async function buildSite(options: BuildOptions): Promise<number> {
 }
 
 async function readSite(options: BuildOptions, highlight: Highlighter): Promise<Site> {
-  const { root = PROJECT_ROOT, edition = thisEdition(), generators = UNCACHED, playground, progress } = options;
+  const { root = PROJECT_ROOT, edition = thisEdition(EDITION), generators = UNCACHED, playground, progress } = options;
   const { navigation = navigationOf(edition.kind) } = options;
   const library = await readDocuments({ root, navigation, highlight, edition, generators });
   const sidebar = sidebarOf(library.published, navigation);

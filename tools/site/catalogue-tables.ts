@@ -1,3 +1,4 @@
+import { EDITION } from '#grader/catalogue/course';
 import { type GradedTest, settingsOf } from '#grader/catalogue/graded-test';
 import { suiteOf, testsWithEarlyChecks } from '#grader/catalogue/suites';
 import type { SettingValue } from '#harness/scenario/settings';
@@ -48,7 +49,7 @@ function partRow({ name, title, page }: Part): string[] {
 
 /** The fields of a part's tests that the playground's tasks need. */
 export function listTests(part: string): readonly Pick<GradedTest, 'id' | 'title' | 'kind'>[] {
-  return testsWithEarlyChecks({ name: part }).map(({ id, title, kind }) => ({ id, title, kind }));
+  return testsWithEarlyChecks({ name: part }, EDITION).map(({ id, title, kind }) => ({ id, title, kind }));
 }
 
 /** Loads a suite only when a table needs it, because `parts --check` imports this file while one may be missing. */

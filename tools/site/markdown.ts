@@ -1,6 +1,7 @@
 import MarkdownIt from 'markdown-it';
 
 import type { PageEdition } from '#cli/docs/edition-page';
+import { EDITION } from '#grader/catalogue/course';
 import { thisEdition } from '#grader/edition';
 import { slug } from '#grader/next/slug';
 import type { Markdown } from '#teach/markdown/markdown-types';
@@ -41,7 +42,7 @@ export async function codeHighlighter(generators: Generators): Promise<Highlight
 /** The Markdown of the course's pages. Raw HTML is shown as text, except for the markers of `marked-blocks.ts`. */
 export async function makeMarkdown(
   highlight: Highlighter,
-  edition: PageEdition = thisEdition(),
+  edition: PageEdition = thisEdition(EDITION),
   generators = UNCACHED,
 ): Promise<Markdown> {
   // Use a dynamic import, because the package's type declarations describe an ES module.

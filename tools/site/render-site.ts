@@ -3,6 +3,7 @@ import { DOCUMENTS } from '#cli/docs/navigation';
 import { withPlaygroundData } from '#cli/docs/playground-data';
 import { printError } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
+import { EDITION } from '#grader/catalogue/course';
 import { thisEdition } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
 
@@ -26,7 +27,7 @@ export async function renderSite({
   withoutSolutions,
   first,
 }: RenderOptions): Promise<number | undefined> {
-  const own = thisEdition();
+  const own = thisEdition(EDITION);
   const edition = withoutSolutions === true ? { ...own, reference: new Set<string>() } : own;
   try {
     if (check === true) return await buildSite({ output: undefined, edition, progress: showProgress });
@@ -35,7 +36,7 @@ export async function renderSite({
     programs.catch(() => undefined);
     const playground = async (library: Library): Promise<ReadonlyMap<string, string>> => {
       const tasks = tasksScript(library);
-      return withPlaygroundData(new Map([...(await programs), tasks]), edition.reference);
+      return withPlaygroundData(new Map([...(await programs), tasks]), edition.reference, EDITION.help);
     };
     return await withCachedGenerators((generators) => {
       const updateDocuments = (): boolean => updateTables(PROJECT_ROOT, DOCUMENTS, generators);

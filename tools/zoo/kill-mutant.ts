@@ -89,7 +89,7 @@ export async function killMutant(
   for (const plan of plansFor(order?.(tests, mutant) ?? tests, known)) {
     // Rerun a failure in another process to confirm it only if it is to be shrunk. Otherwise this is unnecessary,
     // because a later run with `--quick` repeats every recorded failure in a new process.
-    const [run] = await runTests(pool, folders, [plan], { confirm: shrink });
+    const [run] = await runTests(pool, folders, [plan], { course: EDITION, confirm: shrink });
     for (const path of run!.overlaid) unloaded.delete(path);
     if (run!.verdict() !== 'pass') result = withFailure(result, run!);
     if (result.broken !== undefined || (result.caught && !all)) break;

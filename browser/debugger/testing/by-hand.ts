@@ -14,6 +14,7 @@ import type {
 import { WorkerConnection, type DebuggerThread } from '#browser/debugger/page/connection';
 import { PageSession } from '#browser/debugger/page/session';
 import { WorkerSession } from '#browser/debugger/worker/session';
+import { EDITION } from '#grader/catalogue/course';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { testById } from '#grader/catalogue/suites';
 import { loaderFor } from '#grader/worker/run-task';
@@ -23,8 +24,14 @@ import { PART_FOLDERS } from '#kit/parts';
 
 /** A fake of the debugger's worker. It answers the page's requests inside the test process. */
 function threadFor(testId: string, solution: string): DebuggerThread {
-  const code = loaderFor(Object.fromEntries(PART_FOLDERS.map((part) => [part, `${solution}/${part}`])));
-  const session = new WorkerSession({ test: testById(testId) as SimulatedTest, code, seed: 1, variation: {} });
+  const code = loaderFor(Object.fromEntries(PART_FOLDERS.map((part) => [part, `${solution}/${part}`])), EDITION);
+  const session = new WorkerSession({
+    course: EDITION,
+    test: testById(testId, EDITION) as SimulatedTest,
+    code,
+    seed: 1,
+    variation: {},
+  });
   const answer = ({ question: _, ...asked }: ToDebugger): Promise<Answer> =>
     asked.kind === 'open' ? session.open() : session.answer(asked);
   let receive: (message: FromDebugger) => void = () => undefined;

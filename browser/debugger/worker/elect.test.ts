@@ -1,5 +1,6 @@
 /** Goal: the user can make a store win an election that it would not win by itself. */
 import type { Moment } from '#cli/debug/messages';
+import { EDITION } from '#grader/catalogue/course';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { testById } from '#grader/catalogue/suites';
 import { PROJECT_ROOT } from '#grader/root';
@@ -10,11 +11,15 @@ import { PART_FOLDERS } from '#kit/parts';
 import { WorkerSession } from './session';
 
 lengthenStacks();
-const code = loaderFor(Object.fromEntries(PART_FOLDERS.map((part) => [part, `${PROJECT_ROOT}/reference/${part}`])));
+const code = loaderFor(
+  Object.fromEntries(PART_FOLDERS.map((part) => [part, `${PROJECT_ROOT}/reference/${part}`])),
+  EDITION,
+);
 
 test.each([1, 2, 3])('store %i becomes leader first, and the decisions repeat it', async (store) => {
   const session = new WorkerSession({
-    test: testById('lab2b/free-run-3-1') as SimulatedTest,
+    course: EDITION,
+    test: testById('lab2b/free-run-3-1', EDITION) as SimulatedTest,
     code,
     seed: 1,
     variation: {},
@@ -39,7 +44,8 @@ test.each([1, 2, 3])('store %i becomes leader first, and the decisions repeat it
 
 test.each([2, 3])('with PreVote, store %i becomes leader although store 1 leads', async (store) => {
   const session = new WorkerSession({
-    test: testById('lab5a/free-run-3-1') as SimulatedTest,
+    course: EDITION,
+    test: testById('lab5a/free-run-3-1', EDITION) as SimulatedTest,
     code,
     seed: 1,
     variation: {},
@@ -56,7 +62,8 @@ test.each([2, 3])('with PreVote, store %i becomes leader although store 1 leads'
 
 test('a store that reaches nobody does not become leader, and the answer says so', async () => {
   const session = new WorkerSession({
-    test: testById('lab2b/free-run-3-1') as SimulatedTest,
+    course: EDITION,
+    test: testById('lab2b/free-run-3-1', EDITION) as SimulatedTest,
     code,
     seed: 1,
     variation: {},

@@ -1,5 +1,5 @@
 import type { End, NamedFile } from '#cli/debug/messages';
-import { EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import type { ReplayFile } from '#grader/run/plan/replay-file';
 
 import { literal } from './literal';
@@ -16,7 +16,7 @@ export interface TestedRun {
  * Generates a jest test for the student's project. It replays the run with `typekv grade --replay`, and fails until the
  * bug is fixed.
  */
-export function savedTest({ replay, title, end, did }: TestedRun, course = EDITION): NamedFile {
+export function savedTest({ replay, title, end, did }: TestedRun, course: Course): NamedFile {
   const [part = '', name = ''] = replay.test.split('/');
   // A test of the production suite belongs to no part, and so has no folder in labs/. Use the first part's folder then.
   const { folder } = course.part(part) ?? course.parts[0]!;

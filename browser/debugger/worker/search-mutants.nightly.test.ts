@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import type { Searched } from '#cli/debug/messages';
+import { EDITION } from '#grader/catalogue/course';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { testById } from '#grader/catalogue/suites';
 import { PROJECT_ROOT } from '#grader/root';
@@ -100,8 +101,15 @@ function searchIn(
   { test, seed, variation, step, decisions = [] }: Start,
   maxRuns: number,
 ): Promise<Searched> {
-  const code = loaderFor(Object.fromEntries(PART_FOLDERS.map((part) => [part, join(solution, part)])));
-  const session = new WorkerSession({ test: testById(test) as SimulatedTest, code, seed, variation, onStart });
+  const code = loaderFor(Object.fromEntries(PART_FOLDERS.map((part) => [part, join(solution, part)])), EDITION);
+  const session = new WorkerSession({
+    course: EDITION,
+    test: testById(test, EDITION) as SimulatedTest,
+    code,
+    seed,
+    variation,
+    onStart,
+  });
   return session.answer({ kind: 'search', step, decisions, maxRuns }) as Promise<Searched>;
 }
 

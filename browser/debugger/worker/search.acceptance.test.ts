@@ -3,6 +3,7 @@
  * nothing in correct code.
  */
 import type { Searched } from '#cli/debug/messages';
+import { EDITION } from '#grader/catalogue/course';
 import { runScenario } from '#harness/scenario/run-scenario';
 import type { DecisionAt } from '#harness/simulation/decisions/decision';
 import { codeOf } from '#harness/testing/primary-backup/code-of';
@@ -18,7 +19,13 @@ const NO_FAULTS = { faults: [] };
 const SEED = 2;
 
 function search(protocol: Partial<Protocol>, maxRuns: number): Promise<Searched> {
-  const session = new WorkerSession({ test: SCENARIO, code: codeOf(protocol), seed: SEED, variation: NO_FAULTS });
+  const session = new WorkerSession({
+    course: EDITION,
+    test: SCENARIO,
+    code: codeOf(protocol),
+    seed: SEED,
+    variation: NO_FAULTS,
+  });
   return session.answer({ kind: 'search', step: 20, decisions: [], maxRuns }) as Promise<Searched>;
 }
 

@@ -1,5 +1,6 @@
 /** Goal: the debugger shows the same run that is graded, and a run with the user's decisions can be reproduced. */
 import type { Goal, Moment, Opened } from '#cli/debug/messages';
+import { EDITION } from '#grader/catalogue/course';
 import { codeOf } from '#harness/testing/primary-backup/code-of';
 import { AnswersBeforeReplication } from '#harness/testing/primary-backup/mistaken-primaries';
 import { primaryBackup } from '#harness/testing/primary-backup/scenario';
@@ -19,7 +20,7 @@ const SMALL = {
 const SCENARIO = { ...primaryBackup({}, []), title: 'a replicated register' };
 
 function open(code = codeOf()): WorkerSession {
-  return new WorkerSession({ test: SCENARIO, code, seed: SEED, variation: SMALL });
+  return new WorkerSession({ course: EDITION, test: SCENARIO, code, seed: SEED, variation: SMALL });
 }
 
 async function show(session: WorkerSession, step: number, decisions: readonly DecisionAt[] = []): Promise<Moment> {
@@ -129,7 +130,7 @@ test('a sentence says when decisions go beyond the faults of a test', () => {
 
 test('a test without events is refused: there is nothing to decide', async () => {
   const test = { id: 'calls', title: 'calls', faults: [], run: () => Promise.resolve() };
-  const session = new WorkerSession({ test, code: codeOf(), seed: 1, variation: {} });
+  const session = new WorkerSession({ course: EDITION, test, code: codeOf(), seed: 1, variation: {} });
   expect(await session.open()).toMatchObject({
     kind: 'refused',
     message: expect.stringContaining('only calls functions'),
@@ -143,7 +144,7 @@ test.each(['lab2ac/free-run-5-1', 'lab2b/everything'])('if %s fails at its start
     faults: [],
     run: () => Promise.reject(new NotImplemented('lab2a: becomeFollower')),
   };
-  const session = new WorkerSession({ test, code: codeOf(), seed: 1, variation: {} });
+  const session = new WorkerSession({ course: EDITION, test, code: codeOf(), seed: 1, variation: {} });
   const message = 'The run failed before its first event: not implemented yet: lab2a: becomeFollower';
   expect(await session.open()).toEqual({ kind: 'refused', message });
 });

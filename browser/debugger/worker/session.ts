@@ -14,7 +14,7 @@ import type {
   StepEvent,
   StoreState,
 } from '#cli/debug/messages';
-import { type Course, EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import type { NodeNames } from '#harness/trace/renamed';
 import { optionsToFind } from '#grader/catalogue/extra-tests';
 import type { ReplayFile } from '#grader/run/plan/replay-file';
@@ -40,8 +40,7 @@ import { storeStates } from './store-states';
 import { unexpectedFaults } from './unexpected-faults';
 
 export interface SessionOptions {
-  /** Default: TypeKV's parts and tests. */
-  readonly course?: Course;
+  readonly course: Course;
   readonly test: DebuggedTest & { readonly title: string };
   readonly code: CodeSource;
   readonly seed: number;
@@ -82,7 +81,7 @@ export class WorkerSession {
   constructor(private readonly options: SessionOptions) {}
 
   private get course(): Course {
-    return this.options.course ?? EDITION;
+    return this.options.course;
   }
 
   async open(): Promise<Opened | Refused> {

@@ -1,5 +1,6 @@
 /** Goal: the debugger shows what stores have in memory and on their disks, also while they are down. */
 import type { Moment } from '#cli/debug/messages';
+import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { PROJECT_ROOT } from '#grader/root';
@@ -13,10 +14,19 @@ import { storeOffers } from './offers';
 import { WorkerSession } from './session';
 
 lengthenStacks();
-const code = loaderFor(Object.fromEntries(PART_FOLDERS.map((part) => [part, `${PROJECT_ROOT}/reference/${part}`])));
+const code = loaderFor(
+  Object.fromEntries(PART_FOLDERS.map((part) => [part, `${PROJECT_ROOT}/reference/${part}`])),
+  EDITION,
+);
 
 async function show(id: string, step: number, decisions: readonly DecisionAt[] = []): Promise<Moment> {
-  const session = new WorkerSession({ test: testById(id) as SimulatedTest, code, seed: 1, variation: {} });
+  const session = new WorkerSession({
+    course: EDITION,
+    test: testById(id, EDITION) as SimulatedTest,
+    code,
+    seed: 1,
+    variation: {},
+  });
   return (await session.answer({ kind: 'show', step, decisions, knownSteps: 0 })) as Moment;
 }
 

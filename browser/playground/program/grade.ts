@@ -36,14 +36,22 @@ export async function gradePart(
   events: GradeEvents,
 ): Promise<GradeOutcome> {
   const begun = performance.now();
-  const selection = select({ parts: [part], assume: assumed.join(','), test: only, includesEarlyChecks: true });
+  const selection = select(
+    { parts: [part], assume: assumed.join(','), test: only, includesEarlyChecks: true },
+    EDITION,
+  );
   const simulated = { ...selection, tests: selection.tests.filter(({ test }) => test.kind === 'simulated') };
-  const code = { course: selection.course.with({ help }), solution: findSolution('labs'), assumed: selection.assumed };
+  const code = {
+    course: selection.course.with({ help }),
+    solution: findSolution('labs', EDITION),
+    assumed: selection.assumed,
+  };
   const resultOf = (run: TestRun): TestResult => testResult(run, { code, reportOf: () => null });
   const budget = gradeBudget(simulated.tests);
   const shareDone = progressOf(simulated);
   const folders = foldersFor(code.solution, selection.parts, selection.assumed);
   const runs = await runTests(pool, folders, simulated.tests, {
+    course: EDITION,
     progressed: (run) => events.progressed(shareDone(run)),
     finished: (run) => events.finished(resultOf(run)),
     explaining: (left) => events.shrinking(left),
@@ -123,7 +131,7 @@ function failedRun({ test, explanation }: TestRun): FailedRun | undefined {
 
 function helpFor(failed: TestResult, { course, solution }: GradedCode): FailureHelp {
   const part = course.suiteOfTest(failed.id)!;
-  const { docs, section, stub } = nextStep(failed, Object.values(foldersFor(solution, [part], new Set())));
+  const { docs, section, stub } = nextStep(failed, Object.values(foldersFor(solution, [part], new Set())), EDITION);
   return {
     docs,
     heading: section?.heading ?? docs,

@@ -1,4 +1,4 @@
-import { EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import type { CoursePart } from '#grader/catalogue/course-part';
 import { anchorOf } from '#grader/catalogue/properties';
 import type { GradedTest } from '#grader/catalogue/graded-test';
@@ -10,7 +10,7 @@ import { TYPEKV_PARTS, lessonFiles, pageFile } from '#kit/parts';
  * Returns the page and heading that explain `property`: `docs/lab1.md#durability`. If the property has no section,
  * returns the test's own section.
  */
-export function docsOf({ id, docsAnchor, origin }: GradedTest, property: string, course = EDITION): string {
+export function docsOf({ id, docsAnchor, origin }: GradedTest, property: string, course: Course): string {
   const suite = course.suiteOfTest(id)!;
   const isExtra = origin !== undefined;
   // In an instructor's test, any heading can be a property.

@@ -31,13 +31,13 @@ async function grade(...bugs: string[][]) {
     writeFileSync(join(folder, file!), text.replace(from!, to!));
   }
   const solution = { name: 'labs', folder };
-  const { parts, tests } = select({ parts: ['lab4b'], test: 'commit-repeated', seeds: 1 });
+  const { parts, tests } = select({ parts: ['lab4b'], test: 'commit-repeated', seeds: 1 }, EDITION);
   const folders = foldersFor(solution, parts, new Set());
-  const remembered = new RememberedResults(solution, folders);
+  const remembered = new RememberedResults(solution, folders, EDITION);
   const saved: string[] = [];
   remembered.save = (_, results) => void saved.push(...results.map(({ id }) => id));
   const earlierParts = new EarlierParts(pool, folders, { course: EDITION, solution, assumed: new Set() }, remembered);
-  const [run] = await runTests(pool, folders, tests, { earlierParts });
+  const [run] = await runTests(pool, folders, tests, { course: EDITION, earlierParts });
   discard();
   expect(run!.verdict()).toBe('violation');
   return { earlierTest: run!.earlierTest, saved };

@@ -2,6 +2,7 @@
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { failedClause } from '#grader/run/collect';
 import { type GradePool, makePool } from '#grader/run/make-pool';
@@ -23,13 +24,13 @@ const BOTH = ['lab1/delete', 'lab1/acknowledged-survives-crash'];
 /** @param runApart runs the confirmations */
 async function grade(
   test: readonly string[],
-  options: RunTestsOptions = {},
+  options: Partial<RunTestsOptions> = {},
   runApart: GradePool['runApart'] = (task, budget) => pool.runApart(task, budget),
 ): Promise<readonly TestRun[]> {
-  const { parts, tests } = select({ parts: ['lab1'], test, seeds: 2 });
+  const { parts, tests } = select({ parts: ['lab1'], test, seeds: 2 }, EDITION);
   const folders = foldersFor({ name: 'labs', folder: solution.folder }, parts, new Set());
   const watched = { submit: pool.submit.bind(pool), runFresh: pool.runFresh.bind(pool), runApart, close() {} };
-  return runTests(watched, folders, tests, options);
+  return runTests(watched, folders, tests, { course: EDITION, ...options });
 }
 
 test('every failure is confirmed and has its clause, but only the first one is shrunk', async () => {
@@ -77,8 +78,13 @@ test('a failure that comes first only after the confirmations is shrunk then', a
 test('the first failure of each part is shrunk', async () => {
   const { folder, discard } = breakPrewrite();
   copyFileSync(solution.file('raw-api.ts'), join(folder, 'lab1', 'raw-api.ts'));
-  const { parts, tests } = select({ parts: ['lab1', 'lab4b'], test: [...BOTH, 'prewrite-all-or-nothing'], seeds: 2 });
-  const runs = await runTests(pool, foldersFor({ name: 'labs', folder }, parts, new Set()), tests).finally(discard);
+  const { parts, tests } = select(
+    { parts: ['lab1', 'lab4b'], test: [...BOTH, 'prewrite-all-or-nothing'], seeds: 2 },
+    EDITION,
+  );
+  const runs = await runTests(pool, foldersFor({ name: 'labs', folder }, parts, new Set()), tests, {
+    course: EDITION,
+  }).finally(discard);
   expect(runs.map((run) => [run.test.part, run.explanation !== undefined, run.effort])).toEqual([
     ['lab1', true, 'full'],
     ['lab1', true, 'brief'],
@@ -97,9 +103,14 @@ test.each([false, true])(
   'a long run that is not shown first has its clause, and a report only if its test is hidden (hidden: %s)',
   async (isHidden) => {
     const { folder, discard } = breakPrewrite();
-    const { parts, tests } = select({ parts: ['lab4b'], test: ['prewrite-all-or-nothing', 'transfers'], seeds: 1 });
+    const { parts, tests } = select(
+      { parts: ['lab4b'], test: ['prewrite-all-or-nothing', 'transfers'], seeds: 1 },
+      EDITION,
+    );
     const plans = tests.map((plan) => ({ ...plan, test: { ...plan.test, origin: { isHidden } } as GradedTest }));
-    const runs = await runTests(pool, foldersFor({ name: 'labs', folder }, parts, new Set()), plans).finally(discard);
+    const runs = await runTests(pool, foldersFor({ name: 'labs', folder }, parts, new Set()), plans, {
+      course: EDITION,
+    }).finally(discard);
     const told = (run: TestRun): unknown => [run.verdict(), failedClause(run)?.function, run.explanation !== undefined];
     expect(runs.map(told)).toEqual([
       ['violation', 'kvPrewrite', true],

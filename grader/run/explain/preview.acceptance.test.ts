@@ -1,4 +1,5 @@
 /** Goal: a story comes before the other tests, and changes no result. Method: grade a broken lab1 with one worker. */
+import { EDITION } from '#grader/catalogue/course';
 import { makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
@@ -13,10 +14,10 @@ afterAll(() => {
   solution.discard();
 });
 
-async function grade(options: RunTestsOptions): Promise<unknown[]> {
-  const { parts, tests } = select({ parts: ['lab1'], test: ['delete', 'like-an-ordered-map'], seeds: 2 });
+async function grade(options: Partial<RunTestsOptions>): Promise<unknown[]> {
+  const { parts, tests } = select({ parts: ['lab1'], test: ['delete', 'like-an-ordered-map'], seeds: 2 }, EDITION);
   const folders = foldersFor({ name: 'labs', folder: solution.folder }, parts, new Set());
-  const runs = await runTests(pool, folders, tests, options);
+  const runs = await runTests(pool, folders, tests, { course: EDITION, ...options });
   return runs.map((run) => [run.summary(), run.smallestFailure]);
 }
 

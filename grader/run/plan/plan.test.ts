@@ -1,14 +1,15 @@
+import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
 import { COURSE_PARTS, PARTS } from '#kit/parts';
 
 import { select } from './plan';
 
 const namesOf = (options: Partial<Parameters<typeof select>[0]>): string[] =>
-  select({ parts: [], ...options }).parts.map(({ name }) => name);
+  select({ parts: [], ...options }, EDITION).parts.map(({ name }) => name);
 
 describe('optional parts', () => {
   test('are left out if nobody names a part, and the others have 400 points', () => {
-    const { parts, tests } = select({ parts: [] });
+    const { parts, tests } = select({ parts: [] }, EDITION);
     expect(parts).toMatchObject(COURSE_PARTS);
     expect(tests.reduce((sum, { test }) => sum + test.points, 0)).toBe(400);
     expect(COURSE_PARTS.length).toBeLessThan(PARTS.length);
@@ -30,7 +31,7 @@ describe('optional parts', () => {
 
 describe('several texts', () => {
   const idsOf = (test: string | readonly string[], parts: readonly string[] = ['lab1']): string[] =>
-    select({ parts, test }).tests.map((planned) => planned.test.id);
+    select({ parts, test }, EDITION).tests.map((planned) => planned.test.id);
 
   test('select the tests of each, once, in the order of the catalogue', () => {
     const both = [...idsOf('crash'), ...idsOf('scan')];
@@ -46,7 +47,7 @@ describe('several texts', () => {
 
 describe('an early check', () => {
   const isSelected = (options: Partial<Parameters<typeof select>[0]>): boolean =>
-    select({ parts: ['lab2b'], ...options }).tests.some(({ test }) => test.id === 'lab2b/persist-ready');
+    select({ parts: ['lab2b'], ...options }, EDITION).tests.some(({ test }) => test.id === 'lab2b/persist-ready');
 
   test('is not in a grade of its part, so it changes neither the exit code nor the results of a class', () => {
     expect(isSelected({})).toBe(false);
@@ -55,7 +56,7 @@ describe('an early check', () => {
 
   test('is selected by its name or its title, and for next', () => {
     expect(isSelected({ test: 'persist-ready' })).toBe(true);
-    expect(isSelected({ test: testById('lab2b/persist-ready').title })).toBe(true);
+    expect(isSelected({ test: testById('lab2b/persist-ready', EDITION).title })).toBe(true);
     expect(isSelected({ includesEarlyChecks: true })).toBe(true);
   });
 });

@@ -1,4 +1,4 @@
-import { type Course, EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import type { CoursePart } from '#grader/catalogue/course-part';
 import { extraTestsOf } from '#grader/catalogue/extra-tests';
 import { type GradedTest, settingsOf } from '#grader/catalogue/graded-test';
@@ -66,7 +66,7 @@ export interface SelectOptions {
  * @param available the suites that the command can run. Default: those of the parts
  * @throws UsageError that lists the valid names
  */
-export function select(options: SelectOptions, course = EDITION, available = course.parts): Selection {
+export function select(options: SelectOptions, course: Course, available = course.parts): Selection {
   const replayed = options.replay === undefined ? undefined : readReplay(options.replay);
   if (options.file !== undefined) return selectOwn(options, replayed, course, available);
   const parts =
@@ -117,7 +117,7 @@ function planTests(
  * @param list the value of `--assume`: comma-separated names of parts, folders or labs
  * @throws UsageError that lists the valid names
  */
-export function assumedParts(list = '', course = EDITION): ReadonlySet<string> {
+export function assumedParts(list = '', course: Course): ReadonlySet<string> {
   const names = list.split(',').filter((name) => name !== '');
   const assumed = new Set(namedParts(names, course, course.parts).map(({ name }) => name));
   refuseHalfFolders(assumed);

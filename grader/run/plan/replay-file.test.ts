@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import { SCHEDULER, clientAddress } from '#harness/simulation/address';
 import { SeededChoices } from '#harness/simulation/choices/seeded';
 import { drawFaults } from '#harness/simulation/faults/draw';
@@ -49,7 +50,7 @@ test('a file without settings, as earlier releases wrote it, has the default set
 
 test('a setting that the test does not have is refused by its name', () => {
   read({ ...FILE, variation: { settings: { electionTocks: 7 } } });
-  expect(() => select({ parts: [], replay: path })).toThrow('electionTocks');
+  expect(() => select({ parts: [], replay: path }, EDITION)).toThrow('electionTocks');
 });
 
 test('a replay file is read as Windows saves it', () => {
@@ -120,5 +121,5 @@ test('a file whose end is missing, a huge file and a folder are refused', () => 
 
 test('a test that does not exist is named', () => {
   writeFileSync(path, JSON.stringify({ ...FILE, test: 'lab1/nonesuch' }));
-  expect(() => select({ parts: [], replay: path })).toThrow('lab1/nonesuch');
+  expect(() => select({ parts: [], replay: path }, EDITION)).toThrow('lab1/nonesuch');
 });

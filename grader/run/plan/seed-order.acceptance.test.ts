@@ -50,11 +50,11 @@ test.each([
     EDITION.partsNamed(part!)!,
     new Set(),
   );
-  const [plan] = select({ parts: [part!], test: id }).tests;
+  const [plan] = select({ parts: [part!], test: id }, EDITION).tests;
   const expected = await oneAfterTheOther(plan!, folders);
   expect(expected).toMatchObject({ seed, failure: { message: expect.any(String) as string } });
   for (const failedSeed of [undefined, seed, seed + 1, plan!.seeds]) {
-    const [run] = await runTests(pool, folders, [{ ...plan!, failedSeed }], { confirm: false });
+    const [run] = await runTests(pool, folders, [{ ...plan!, failedSeed }], { course: EDITION, confirm: false });
     const { seedsRun, traceHash } = run!.summary();
     expect({ ...run!.smallestFailure, seedsRun, traceHash }).toEqual(expected);
   }

@@ -1,10 +1,11 @@
+import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
 
 import firstTests from './first-tests.json';
 import type { PlannedTest } from './plan';
 import { chunksOf } from './seed-order';
 
-const test1 = testById('lab1/delete');
+const test1 = testById('lab1/delete', EDITION);
 const planned = (firstSeed: number, seeds: number, failedSeed?: number): PlannedTest => ({
   test: test1,
   firstSeed,
@@ -37,12 +38,12 @@ test('each seed runs once, whichever seed failed in the last grade, also if this
 });
 
 test('an exploration, which takes long, runs after the first seeds of the other tests', () => {
-  const exploration = { test: testById('lab2aa/explored-elections'), firstSeed: 1, seeds: 1 };
+  const exploration = { test: testById('lab2aa/explored-elections', EDITION), firstSeed: 1, seeds: 1 };
   expect(rangesOf(exploration)).toEqual(['1-1: 2']);
 });
 
 test('of the first seeds, those run first that find most mistakes in the least time', () => {
-  const orderOf = (id: string): number => chunksOf({ test: testById(id), firstSeed: 1, seeds: 1 })[0]!.order;
+  const orderOf = (id: string): number => chunksOf({ test: testById(id, EDITION), firstSeed: 1, seeds: 1 })[0]!.order;
   // The scan test is slow, because it reads while the store writes.
   expect(orderOf('lab1/delete')).toBeLessThan(orderOf('lab1/scan-is-one-moment'));
   expect(orderOf('lab1/scan-is-one-moment')).toBeLessThan(orderOf('lab2aa/explored-elections'));
@@ -50,5 +51,5 @@ test('of the first seeds, those run first that find most mistakes in the least t
 
 test('the list of first tests names tests of the catalogue, each once', () => {
   expect(new Set(firstTests).size).toBe(firstTests.length);
-  expect(firstTests.map((id) => testById(id).id)).toEqual(firstTests);
+  expect(firstTests.map((id) => testById(id, EDITION).id)).toEqual(firstTests);
 });

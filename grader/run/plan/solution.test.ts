@@ -22,7 +22,7 @@ function find(...files: readonly string[]): string {
     writeFileSync(join(home, file), '');
   }
   try {
-    return foldersFor(findSolution(home), [EDITION.parts[0]!], new Set())['lab1']!.replace(`${home}/`, '');
+    return foldersFor(findSolution(home, EDITION), [EDITION.parts[0]!], new Set())['lab1']!.replace(`${home}/`, '');
   } catch (error) {
     if (error instanceof UsageError) return error.message.replaceAll(home, 'ada');
     throw error;
@@ -70,16 +70,18 @@ test.each([
 
 test('the folder of a part, a file and a missing folder are no solutions', () => {
   find('lab1/raw-api.ts', 'ada.zip');
-  expect(() => findSolution(join(home, 'lab1'))).toThrow(`It is the folder of lab1 itself. Did you mean ${home}?`);
-  expect(() => findSolution(join(home, 'ada.zip'))).toThrow(
+  expect(() => findSolution(join(home, 'lab1'), EDITION)).toThrow(
+    `It is the folder of lab1 itself. Did you mean ${home}?`,
+  );
+  expect(() => findSolution(join(home, 'ada.zip'), EDITION)).toThrow(
     'this is a file. Unpack an archive first, and name the folder.',
   );
-  expect(() => findSolution(join(home, 'bob'))).toThrow('there is no such folder.');
+  expect(() => findSolution(join(home, 'bob'), EDITION)).toThrow('there is no such folder.');
 });
 
 test('a part that was not handed in has a folder that does not exist', () => {
   find('lab1/raw-api.ts');
-  expect(foldersFor(findSolution(home), EDITION.parts, new Set(['lab1']))).toMatchObject({
+  expect(foldersFor(findSolution(home, EDITION), EDITION.parts, new Set(['lab1']))).toMatchObject({
     lab1: expect.stringMatching(/reference\/lab1$/) as string,
     lab4c: join(home, 'lab4c'),
   });
@@ -87,7 +89,7 @@ test('a part that was not handed in has a folder that does not exist', () => {
 
 test('a test can load its own part and earlier ones, wherever they are', () => {
   const folders = { lab1: '/reference/lab1', lab2a: '/ada/lab2a', lab2b: '/ada/lab2b' };
-  expect(foldersUpTo('lab2aa', folders)).toEqual({ lab1: '/reference/lab1', lab2a: '/ada/lab2a' });
+  expect(foldersUpTo('lab2aa', folders, EDITION)).toEqual({ lab1: '/reference/lab1', lab2a: '/ada/lab2a' });
 });
 
 test('without the folder of the reference, the message says that this edition has none, and what to do', () => {

@@ -1,7 +1,7 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 
-import { EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import { type CoursePart, type LoadedParts, SUITES, withEarlierParts } from '#grader/catalogue/course-part';
 import { hasReferenceOf, thisEdition } from '#grader/edition';
 import { hasStubs } from '#grader/next/find-stub';
@@ -32,7 +32,7 @@ const WHOSE_CODE =
  *   `labs/`
  * @throws UsageError if there is no such folder
  */
-export function findSolution(name: string, course = EDITION): Solution {
+export function findSolution(name: string, course: Course): Solution {
   if (name === 'labs' && !IS_INSTALLED) return { name, folder: join(PROJECT_ROOT, name) };
   if (name === 'reference')
     return { name, folder: referenceFolder('--solution reference', 'For your own code, use --solution labs.') };

@@ -13,7 +13,7 @@ export async function runTest(
   seeds: Pick<SelectOptions, 'seed' | 'seeds'> = {},
 ): Promise<TestRun> {
   const folders = foldersFor({ name: folder, folder }, EDITION.partsNamed('lab1')!, new Set());
-  const { tests } = select({ parts: ['lab1'], test, ...seeds });
-  const [run] = await runTests(pool, folders, tests);
+  const { tests } = select({ parts: ['lab1'], test, ...seeds }, EDITION);
+  const [run] = await runTests(pool, folders, tests, { course: EDITION });
   return run!;
 }

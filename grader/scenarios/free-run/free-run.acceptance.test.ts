@@ -1,3 +1,4 @@
+import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
 import { loaderFor } from '#grader/worker/run-task';
 import { PROJECT_ROOT } from '#grader/root';
@@ -5,8 +6,11 @@ import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { runScenario } from '#harness/scenario/run-scenario';
 import { PART_FOLDERS } from '#kit/parts';
 
-const code = loaderFor(Object.fromEntries(PART_FOLDERS.map((part) => [part, `${PROJECT_ROOT}/reference/${part}`])));
-const SCENARIO = testById('lab2b/free-run-3-2') as SimulatedTest;
+const code = loaderFor(
+  Object.fromEntries(PART_FOLDERS.map((part) => [part, `${PROJECT_ROOT}/reference/${part}`])),
+  EDITION,
+);
+const SCENARIO = testById('lab2b/free-run-3-2', EDITION) as SimulatedTest;
 
 test('a person can send the request of a client before its time, and the history is checked', async () => {
   const run = (decisions: readonly object[]) =>
@@ -26,7 +30,11 @@ test.each([
   ['lab5d/free-run-3-1', 'put "x"="1.0"'],
   ['lab4c/free-run-3-1', 'read "x" and "y", write "x" (transaction 1)'],
 ])('%s: the clients do what the part adds, and a correct solution passes', async (id, what) => {
-  const { failure, trace } = await runScenario(testById(id) as SimulatedTest, { seed: 1, code, keepEvents: true });
+  const { failure, trace } = await runScenario(testById(id, EDITION) as SimulatedTest, {
+    seed: 1,
+    code,
+    keepEvents: true,
+  });
   expect(failure).toBeUndefined();
   expect(trace.filter((event) => event.kind === 'invoke').map(({ data }) => data.what)).toContain(what);
 });
@@ -37,7 +45,7 @@ test('in lab5a, a node that was cut off returns and the leader stays', async () 
     { step: 1_000, do: 'rejoin', store: 2 },
   ];
   const terms = async (part: string): Promise<number> => {
-    const scenario = testById(`${part}/free-run-3-1`) as SimulatedTest;
+    const scenario = testById(`${part}/free-run-3-1`, EDITION) as SimulatedTest;
     const { trace } = await runScenario(scenario, {
       seed: 1,
       code,

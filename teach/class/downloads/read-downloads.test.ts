@@ -1,5 +1,7 @@
 import fc from 'fast-check';
 
+import { EDITION } from '#grader/catalogue/course';
+
 import { readDownloads } from './read-downloads';
 import { studentKeys } from './student-keys';
 import { API, type Files, named, read, rows, zip } from './testing/downloads';
@@ -118,12 +120,15 @@ test('projects with one name are told apart by their paths', async () => {
 });
 
 test('repositories with one name are named by their owners, without credentials', async () => {
-  const download = await readDownloads([
-    'https://token@git.example/ada/my-kv.git',
-    'git@git.example:ben/my-kv.git',
-    'file:///srv/eva/my-kv/',
-    'https://git.example/ben/my-kv',
-  ]);
+  const download = await readDownloads(
+    [
+      'https://token@git.example/ada/my-kv.git',
+      'git@git.example:ben/my-kv.git',
+      'file:///srv/eva/my-kv/',
+      'https://git.example/ben/my-kv',
+    ],
+    EDITION,
+  );
   download.discard();
   expect(download.students).toMatchObject([
     { name: 'ada/my-kv', login: 'ada', attempts: [{ source: 'https://git.example/ada/my-kv.git' }] },
@@ -172,7 +177,10 @@ test.each([
 });
 
 test('two branches of one repository are two rows', async () => {
-  const download = await readDownloads(['ada', 'ben'].map((branch) => `https://git.example/cs/kv/tree/${branch}`));
+  const download = await readDownloads(
+    ['ada', 'ben'].map((branch) => `https://git.example/cs/kv/tree/${branch}`),
+    EDITION,
+  );
   download.discard();
   expect(download.students.map(({ attempts }) => attempts[0]!.items)).toMatchObject([
     [{ branch: 'ada' }],

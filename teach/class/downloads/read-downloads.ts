@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, posix, resolve, sep } from 'node:path';
 
-import { EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import { UsageError } from '#grader/usage-error';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { isRepositoryAddress } from '#teach/hand-in/git-addresses';
@@ -18,7 +18,7 @@ import type { Download, Student } from './student';
  *
  * @throws UsageError for an argument that does not exist
  */
-export async function readDownloads(paths: readonly string[], course = EDITION): Promise<Download> {
+export async function readDownloads(paths: readonly string[], course: Course): Promise<Download> {
   const entries = entriesOf(paths.filter((path) => !isRepositoryAddress(path)));
   const repositories = groupsOf(paths.filter(isRepositoryAddress).map(attemptAt), ({ owner }) => owner);
   const scratch = makeTemporaryFolder('typekv-class-');

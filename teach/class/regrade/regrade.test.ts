@@ -6,6 +6,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
 import { ClassFolder } from '#teach/class/class-folder';
 import type { Student } from '#teach/class/downloads/student';
@@ -39,7 +40,7 @@ function handInFiles(start: string, points: number): void {
 }
 
 const handIn = (path: string, points: number): void => handInFiles(`${path}/labs/lab1/`, points);
-const lab1 = select({ parts: ['lab1'], seedBase: 1 });
+const lab1 = select({ parts: ['lab1'], seedBase: 1 }, EDITION);
 
 interface Options extends Partial<RunSettings> {
   readonly roster?: string;
@@ -131,8 +132,8 @@ describe('a class of two', () => {
   });
 
   test.each<[string, Options]>([
-    ['with the parts lab1', { selection: select({ parts: ['lab2a'], seedBase: 1 }) }],
-    ['with other tests', { selection: select({ parts: ['lab1'], test: 'delete', seedBase: 1 }) }],
+    ['with the parts lab1', { selection: select({ parts: ['lab2a'], seedBase: 1 }, EDITION) }],
+    ['with other tests', { selection: select({ parts: ['lab1'], test: 'delete', seedBase: 1 }, EDITION) }],
     ['without --seeds', { seeds: 3 }],
     ['with --seed-base 1', { seedBase: 500 }],
     ['without the sandbox', { requiresSandbox: true }],

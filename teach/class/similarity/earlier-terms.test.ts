@@ -2,13 +2,14 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
 import { sampleClass } from '#teach/class/testing/sample-class';
 
 import { readEarlierTerms } from './earlier-terms';
 
 const HAND_INS = join(__dirname, 'testing', 'solutions');
-const selection = select({ parts: ['lab1'], seedBase: 1 });
+const selection = select({ parts: ['lab1'], seedBase: 1 }, EDITION);
 const term = mkdtempSync(join(tmpdir(), 'typekv-test-'));
 const results = join(term, 'lab1');
 beforeAll(() => {
@@ -25,7 +26,7 @@ test('an earlier term can be a folder of results, a folder of such folders, or h
 });
 
 test("a path without code of the graded parts is refused, and so are the class's own results", async () => {
-  const other = select({ parts: ['lab2a'], seedBase: 1 });
+  const other = select({ parts: ['lab2a'], seedBase: 1 }, EDITION);
   await expect(readEarlierTerms([results], { selection: other })).rejects.toThrow('no readable submission of lab2aa');
   await expect(readEarlierTerms([term], { selection, out: results })).rejects.toThrow('the results of this class');
   await expect(readEarlierTerms([join(term, 'typo')], { selection })).rejects.toThrow('no such file');

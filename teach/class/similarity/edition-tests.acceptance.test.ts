@@ -4,6 +4,7 @@
  */
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import { TYPEKV_PARTS } from '#kit/parts';
 
@@ -22,7 +23,7 @@ const MODELS = [
 ];
 
 test('only the solutions that contain a model or a contract are listed', () => {
-  const honest = HONEST.map((folder) => [folder, readCode(join(PROJECT_ROOT, folder), parts)] as const);
+  const honest = HONEST.map((folder) => [folder, readCode(join(PROJECT_ROOT, folder), parts, EDITION)] as const);
   const copies = MODELS.map((file) => [file, new Map([['copy.ts', tests.get(file)!]])] as const);
   const pairs = findSimilar({ submissions: new Map([...honest, ...copies]), given: readGivenCode(), tests });
   const listed = pairs.filter(({ right }) => right === EDITION_TESTS).map(({ left }) => left);

@@ -5,13 +5,15 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
+
 import { EDITION_TESTS, REFERENCE, type SimilarPair, findSimilar } from './find-similar';
 import { groupsOf } from './groups';
 import type { CodeFiles } from './normalize';
 import { readCode } from './read-code';
 
 const FOLDER = join(__dirname, 'testing', 'solutions');
-const independent = new Map(readdirSync(FOLDER).map((name) => [name, readCode(join(FOLDER, name), ['lab1'])]));
+const independent = new Map(readdirSync(FOLDER).map((name) => [name, readCode(join(FOLDER, name), ['lab1'], EDITION)]));
 const given: CodeFiles = new Map();
 const some = independent.get('error-helper')!;
 
@@ -48,7 +50,7 @@ const namesOf = (pairs: readonly SimilarPair[]): unknown[][] => pairs.map(({ lef
 
 test('solutions that were written independently are not similar', () => {
   expect(findSimilar({ submissions: independent, given })).toEqual([]);
-  const reference = readCode(join(__dirname, '..', '..', '..', 'reference'), ['lab1']);
+  const reference = readCode(join(__dirname, '..', '..', '..', 'reference'), ['lab1'], EDITION);
   expect(findSimilar({ submissions: independent, given, reference })).toEqual([]);
 });
 

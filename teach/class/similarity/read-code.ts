@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import { findHelpers } from '#harness/workers/loader/helper-files';
 import { NotText, decodeText } from '#kit/decode-text';
@@ -16,7 +16,7 @@ import type { CodeFiles } from './normalize';
  * @param folder contains one folder per part. Missing folders and files are skipped
  * @param parts the names of the parts, such as `lab1` or `lab2aa`
  */
-export function readCode(folder: string, parts: readonly string[], course = EDITION): CodeFiles {
+export function readCode(folder: string, parts: readonly string[], course: Course): CodeFiles {
   const graded = course.parts.filter(({ name }) => parts.includes(name));
   const names = graded.flatMap((part) => {
     return treeFiles(folder, part.folder).filter(

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
 import { parseCourse } from '#teach/course/read-course';
 import { readRoster } from '#teach/gradebook/roster';
@@ -33,7 +34,7 @@ export async function checkTerm(plan: TermPlan): Promise<void> {
     for (const [i, assignment] of parseCourse(COURSE, 'course.yml').entries()) {
       const drawn = ASSIGNMENTS[i]!;
       const paths = writeHandIns(folder, plan, drawn);
-      const selection = select({ parts: [drawn.part], seedBase: 1 });
+      const selection = select({ parts: [drawn.part], seedBase: 1 }, EDITION);
       if (paths.length > 0) checkAssignment(plan, drawn, await readClass(paths, { selection, assignment, roster }));
     }
   } finally {

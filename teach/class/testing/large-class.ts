@@ -1,3 +1,4 @@
+import { EDITION } from '#grader/catalogue/course';
 import { testsOf } from '#grader/catalogue/suites';
 import { PARTS } from '#kit/parts';
 import type { ClassResults, ClassTest, SubmissionResult, SubmissionTest } from '#teach/class/results';
@@ -34,7 +35,7 @@ const REASONS = [
  */
 export function largeClass(count: number, parts: readonly string[]): ClassResults {
   const tests = PARTS.filter(({ name }) => parts.includes(name))
-    .flatMap((part) => testsOf(part))
+    .flatMap((part) => testsOf(part, EDITION))
     .map(({ id, part, title, points, references }): ClassTest => ({ id, part, name: title, points, references }));
   const submissions = Array.from({ length: count }, (_, i) => submissionOf(i, tests));
   return {

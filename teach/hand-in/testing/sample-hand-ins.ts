@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 
 import { zipSync } from 'fflate';
 
+import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 import type { HandIn, HandInOptions } from '#teach/hand-in/hand-in';
@@ -75,7 +76,7 @@ export class SampleFolder {
   /** Reads files and folders of this folder as the items of one hand-in. */
   read(names: readonly string[], options: Partial<HandInOptions> = {}): Promise<HandIn> {
     const items = names.map((name) => ({ kind: 'path' as const, path: join(this.path, name), name, source: name }));
-    return readHandIn(items, { parts: ['lab1'], ...options });
+    return readHandIn(items, { course: EDITION, parts: ['lab1'], ...options });
   }
 
   handIn(files: Files, options?: Partial<HandInOptions>): Promise<HandIn> {

@@ -5,6 +5,7 @@ import { Command } from 'commander';
 import { parse } from 'csv-parse/sync';
 import { stringify } from 'yaml';
 
+import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
 import { decodeText } from '#kit/decode-text';
 import { ClassFolder } from '#teach/class/class-folder';
@@ -22,7 +23,9 @@ import { type Files, SampleFolder, work } from '#teach/hand-in/testing/sample-ha
 
 /** A solution of lab1 and lab2a. It fails the tests whose ids begin with `fails`. */
 export function solution(home: string, fails = 'nothing'): Files {
-  const paths = ['lab1', 'lab2a'].flatMap((part) => standardFiles(part).map((name) => `${home}/labs/${part}/${name}`));
+  const paths = ['lab1', 'lab2a'].flatMap((part) =>
+    standardFiles(part, EDITION).map((name) => `${home}/labs/${part}/${name}`),
+  );
   return Object.fromEntries(paths.map((path) => [path, work(`fails ${fails}`)]));
 }
 
@@ -62,7 +65,7 @@ export class SampleTerm extends SampleFolder {
     { out = name, seedBase = 1 } = {},
   ): Promise<ClassResults> {
     const assignment = readAssignment({ course: join(this.path, 'course.yml'), assignment: name });
-    const selection = select({ parts: partsToGrade(assignment, { parts: [] }), seedBase });
+    const selection = select({ parts: partsToGrade(assignment, { parts: [] }), seedBase }, EDITION);
     const roster = rosterFile === undefined ? undefined : readRoster(join(this.path, rosterFile));
     const found = await readClass([join(this.path, download)], { selection, assignment, roster });
     const folder = new ClassFolder(join(this.path, 'grades', out));
@@ -80,7 +83,7 @@ export class SampleTerm extends SampleFolder {
       ...{ selection, folder, queue: { run, close: async () => {} } as JobQueue, seeds: { seeds: null, seedBase } },
       ...{ checkTypes: async () => new Map(), finished() {} },
     });
-    const results = withScores(graded, found, assignment);
+    const results = withScores(graded, found, assignment, EDITION);
     folder.writeClass(results);
     writeGradebook({ lines: [], exitCode: 0 }, found, results, folder.path);
     return results;

@@ -13,9 +13,9 @@ import { WarmPool } from '#grader/run/warm-pool';
 
 const testId = process.argv[2]!;
 const pool = new WarmPool(2);
-const { parts, tests, assumed } = select({ parts: [partOf(testId)] });
-const task = tasksOfCourse(parts, tests).find((each) => each.tests.some(({ test }) => test.id === testId))!;
-const solution = findSolution('./reference');
+const { parts, tests, assumed } = select({ parts: [partOf(testId)] }, EDITION);
+const task = tasksOfCourse(parts, tests, EDITION).find((each) => each.tests.some(({ test }) => test.id === testId))!;
+const solution = findSolution('./reference', EDITION);
 const watched = { course: EDITION, solution, assumed, parts, tests: task.tests, courseFile: undefined };
 const walk = new CourseWalk([task]);
 const ignore = (): void => undefined;

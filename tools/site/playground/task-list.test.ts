@@ -4,6 +4,7 @@ import { tabPaths } from '#browser/playground/page/files/solution-paths';
 import type { Tasks } from '#browser/playground/page/tasks/task';
 import { sourcesIn } from '#cli/debug/solution-files';
 import { outputPath } from '#cli/docs/output-path';
+import { EDITION } from '#grader/catalogue/course';
 import { testsWithEarlyChecks } from '#grader/catalogue/suites';
 import { PROJECT_ROOT } from '#grader/root';
 import { COURSE_PARTS, PARTS } from '#kit/parts';
@@ -51,7 +52,7 @@ test.each(COURSE_PARTS.map((part) => [part.name, part] as const))(
 test.each(PARTS.map((part) => [part.name, part] as const))(
   'each test of %s that a browser can run belongs to one of its tasks',
   (name, part) => {
-    const simulated = testsWithEarlyChecks(part).filter(({ kind }) => kind === 'simulated');
+    const simulated = testsWithEarlyChecks(part, EDITION).filter(({ kind }) => kind === 'simulated');
     const listed = tasks[name]!.flatMap(({ tests }) => tests);
     expect(listed.map(({ id }) => id).sort()).toEqual(simulated.map(({ id }) => id).sort());
   },

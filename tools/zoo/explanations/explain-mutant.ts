@@ -96,11 +96,11 @@ export async function explainMutant(mutant: Mutant | PatchMutant, options: Expla
     COURSE_PARTS.map(({ folder }) => [folder, join(isChanged(folder) ? home : solution, folder)]),
   );
   const parts = COURSE_PARTS.slice(COURSE_PARTS.findIndex(({ folder }) => folder === mutant.part));
-  const { tests } = select({ parts: parts.map(({ name }) => name) });
+  const { tests } = select({ parts: parts.map(({ name }) => name) }, EDITION);
   const first = await findFirstFailure(pool, folders, tests, known[mutant.id]?.test);
   if (first === undefined) return { ...nothing, mutatedFunctions: functions };
   // The earlier parts pass, because they are unchanged or have no failure that comes first.
-  const [run] = await runTests(pool, folders, [first.plan], { guess: guesser(pool) });
+  const [run] = await runTests(pool, folders, [first.plan], { course: EDITION, guess: guesser(pool, EDITION) });
   const { seed, failure } = run!.smallestFailure ?? {};
   const report =
     run!.explanation &&

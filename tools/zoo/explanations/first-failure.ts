@@ -40,7 +40,7 @@ function earlier(...failures: readonly (FirstFailure | undefined)[]): FirstFailu
 }
 
 async function runTest(pool: GradePool, folders: PartFolders, plan: PlannedTest): Promise<FirstFailure | undefined> {
-  const [run] = await runTests(pool, folders, [plan], { confirm: false });
+  const [run] = await runTests(pool, folders, [plan], { course: EDITION, confirm: false });
   if (run!.smallestFailure === undefined) return undefined;
   const { seed, failure } = run!.smallestFailure;
   // A missing coverage point is a failure of all seeds together.

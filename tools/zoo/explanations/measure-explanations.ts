@@ -1,6 +1,7 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join, sep } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import type { GradePool } from '#grader/run/make-pool';
 import { findSolution } from '#grader/run/plan/solution';
 import { readKnownKills } from '#grader/zoo/known-kills';
@@ -30,7 +31,7 @@ export async function* measureExplanations(
   mutants: readonly (Mutant | PatchMutant)[],
   { pool, folder, solution: name, isZoo }: MeasureOptions,
 ): AsyncGenerator<Explanation> {
-  const files = readSources(findSolution(name).folder);
+  const files = readSources(findSolution(name, EDITION).folder);
   // Work on a copy, so that an edit during the run does not mix two versions.
   const solution = join(folder, 'solution');
   writeFiles(solution, files);

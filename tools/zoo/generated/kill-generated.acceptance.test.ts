@@ -3,13 +3,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { EDITION } from '#grader/catalogue/course';
 import { makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 
 import { generateMutants } from './generate';
 import { type GeneratedResult, isUnexpected, killGenerated, orderRuns, printGenerated } from './kill-generated';
 
-const { tests } = select({ parts: ['lab2ab'] });
+const { tests } = select({ parts: ['lab2ab'] }, EDITION);
 
 test('the last test that killed a mutant of the same function runs first, and then a scripted test', () => {
   const [older, last, other] = tests.slice(-3).map(({ test }) => test.id) as [string, string, string];

@@ -4,6 +4,8 @@ import { dirname, join } from 'node:path';
 
 import { strToU8, zipSync } from 'fflate';
 
+import { EDITION } from '#grader/catalogue/course';
+
 import { readDownloads } from '../read-downloads';
 import type { Download, Student } from '../student';
 
@@ -30,7 +32,10 @@ export async function read(files: Files, ...paths: readonly string[]): Promise<D
       mkdirSync(dirname(file), { recursive: true });
       writeFileSync(file, content);
     }
-    const download = await readDownloads((paths.length === 0 ? ['download'] : paths).map((path) => join(folder, path)));
+    const download = await readDownloads(
+      (paths.length === 0 ? ['download'] : paths).map((path) => join(folder, path)),
+      EDITION,
+    );
     download.discard();
     return download;
   } finally {

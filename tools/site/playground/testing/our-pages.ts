@@ -1,4 +1,5 @@
 import { NAVIGATION } from '#cli/docs/navigation';
+import { EDITION } from '#grader/catalogue/course';
 import { thisEdition } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
 import { highlightTypeScript } from '#tools/site/layout/highlight-typescript';
@@ -10,5 +11,5 @@ const highlight: Highlighter = ({ options }) => void (options.highlight = highli
 
 /** Parses the pages of this checkout. */
 export function readOurPages(): Promise<Library> {
-  return readDocuments({ root: PROJECT_ROOT, navigation: NAVIGATION, highlight, edition: thisEdition() });
+  return readDocuments({ root: PROJECT_ROOT, navigation: NAVIGATION, highlight, edition: thisEdition(EDITION) });
 }

@@ -55,7 +55,7 @@ export interface TabOptions {
 
 /** The files of the playground besides its page. */
 export async function playgroundFiles(options: { hasReference: boolean }): Promise<ReadonlyMap<string, string>> {
-  return withPlaygroundData(await playgroundAssets(), new Set(options.hasReference ? PART_FOLDERS : []));
+  return withPlaygroundData(await playgroundAssets(), new Set(options.hasReference ? PART_FOLDERS : []), 'full');
 }
 
 /** Writes a site that has only the playground, and returns its temporary folder. */
