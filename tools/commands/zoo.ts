@@ -125,6 +125,7 @@ export function define(command: Command): Action {
       ),
     )
     .option('--sample <n>', 'only this many mutants, evenly drawn from all selected parts', positiveInteger)
+    .option('--sample-seed <text>', 'with --sample: another text draws other mutants')
     .option('--patches <folder>', 'with --explanations: the .patch files in this folder instead of the zoo')
     .option('--solution <PATH>', 'with --patches: the correct solution that they change (default: reference)');
   return (parts: readonly string[], flags: ZooFlags) => {
@@ -137,6 +138,7 @@ export function define(command: Command): Action {
 export const optionRules: OptionRules<ZooFlags> = {
   ...always('quick', 'update', 'all', 'shrink', 'bug', 'json', 'import', 'rebase', 'explanations', 'generated'),
   sample: withoutGrading,
+  sampleSeed: ({ sample }) => sample === undefined && 'without --sample',
   variation: (flags) => flags.import === undefined && 'without --import',
   ...sameRule(['half', 'patches'], ({ explanations }: ZooFlags) => explanations !== true && 'without --explanations'),
   solution: ({ patches }) => patches === undefined && 'without --patches',
@@ -189,7 +191,8 @@ function rebase(parts: readonly string[], { bug, base, rename, resolved }: ZooFl
  */
 async function zoo(parts: readonly string[], flags: ZooFlags): Promise<ExitCode> {
   checkWritable(flags);
-  const results = await grade(evenSample(selectMutants(parts, flags.bug, findMutants()), flags.sample), flags);
+  const drawn = evenSample(selectMutants(parts, flags.bug, findMutants()), flags.sample, flags.sampleSeed);
+  const results = await grade(drawn, flags);
   process.stdout.write(printZoo(results));
   if (flags.shrink === true) process.stdout.write(printShrinking(results));
   if (flags.all === true) process.stdout.write(printUse(testIds(parts), results));
@@ -210,7 +213,7 @@ async function explain(parts: readonly string[], flags: ZooFlags): Promise<ExitC
   const all: readonly (Mutant | PatchMutant)[] = patches === undefined ? findMutants() : readMutants(patches);
   const selected = selectMutants(names, bug, all);
   const inHalf = selected.filter((mutant) => half === undefined || halfWith(mutant) === half);
-  const drawn = evenSample(inHalf, sample);
+  const drawn = evenSample(inHalf, sample, flags.sampleSeed);
   const results = await printAll(flags, drawn.length, printExplanation, (pool, folder) =>
     measureExplanations(drawn, { pool, folder, solution, isZoo: patches === undefined }),
   );

@@ -18,10 +18,14 @@ export function halfWith({ id }: Pick<Mutant, 'id'>): Half {
   return HALVES[createHash('sha256').update(id).digest()[0]! % 2]!;
 }
 
-/** `size` items at equal distances, so that each part has its share of the sample. */
-export function evenSample<Item>(items: readonly Item[], size = items.length): readonly Item[] {
+/**
+ * `size` items at equal distances, so that each part has its share of the sample.
+ * @param seed shifts the sample within these distances. Default: it takes the middle of each
+ */
+export function evenSample<Item>(items: readonly Item[], size = items.length, seed?: string): readonly Item[] {
   if (size >= items.length) return items;
-  return Array.from({ length: size }, (_, i) => items[Math.floor(((i + 0.5) * items.length) / size)]!);
+  const shift = seed === undefined ? 0.5 : createHash('sha256').update(seed).digest().readUInt32BE() / 2 ** 32;
+  return Array.from({ length: size }, (_, i) => items[Math.floor(((i + shift) * items.length) / size)]!);
 }
 
 /** A mutant of `--patches`: a git patch against any correct solution. */

@@ -16,6 +16,7 @@ export interface GradingFlags {
   readonly all?: boolean;
   readonly bug?: string;
   readonly sample?: number;
+  readonly sampleSeed?: string;
   readonly json?: string;
   readonly workers?: number;
 }
@@ -30,7 +31,7 @@ export async function gradeGenerated(parts: readonly string[], flags: GradingFla
   const [mutants, harmless] = [generateMutants(suites), readHarmless(suites)];
   const selected = selectMutants(names, bug, mutants);
   const due = selected.filter(({ id }) => all || !harmless.some((listed) => listed.id === id));
-  const drawn = evenSample(due, sample);
+  const drawn = evenSample(due, sample, flags.sampleSeed);
   const results = await printAll(flags, drawn.length, printGeneratedResult, (pool, folder) =>
     killGenerated(drawn, { pool, folder, harmless, isQuick: quick, workers }),
   );
