@@ -23,7 +23,8 @@ test.each(PARTS.map((part) => [part.name, part] as const))('the tasks of %s name
   // Remove the commands that run the whole part.
   const page = readPage(part).replaceAll(`\n$ npx typekv grade ${part.name}\n`, '\n');
   const tasks = page.match(/^### Task /gm)!.length;
-  expect(testsOf(part, EDITION).filter(({ id }) => taskOf(page, id, testsOf(part, EDITION)) === tasks)).toEqual([]);
+  const tests = testsOf(part, EDITION);
+  expect(tests.map(({ id }) => id).filter((id) => taskOf(page, id, tests) === tasks)).toEqual([]);
 });
 
 test('the most exact way to name a test decides its task, and a whole name selects no other test', () => {

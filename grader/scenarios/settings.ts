@@ -38,8 +38,6 @@ type RaftSettings = Required<
   Pick<RaftConfig, 'electionTicks' | 'heartbeatTicks' | 'maxAppendBytes' | 'maxInflightAppends'>
 >;
 
-export const RAFT_SETTINGS: readonly Setting[] = [ELECTION_TIMEOUT, HEARTBEAT_INTERVAL, APPEND_BYTES, INFLIGHT_APPENDS];
-
 /** The fields of `RaftConfig` that a run may have drawn. */
 export function raftSettings(context: ScenarioContext): RaftSettings {
   return {

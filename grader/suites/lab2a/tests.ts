@@ -33,7 +33,7 @@ import { replicationRules } from './replication-rules';
 import { electionsUnderFaults } from './simulation-elections';
 import { readyUnderFaults, replicationOnUnreliableNetwork, replicationUnderFaults } from './simulation-replication';
 
-/** The tests of lab2aa (15 points), lab2ab (18) and lab2ac (7). */
+/** The tests of lab2aa, lab2ab and lab2ac. */
 export const tests: readonly GradedTest[] = [
   // lab2aa, leader election
   startsAsFollower,
