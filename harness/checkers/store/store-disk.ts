@@ -1,7 +1,9 @@
 import { equalBytes } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
 import { MemTree } from '#kit/engines/mem-tree';
+import { initialLog } from '#kit/store/initial-peer';
 import { RAFT_COLUMN_FAMILY, regionStateKey } from '#kit/store/layout';
+import { peerOnStore } from '#kit/store/region';
 import { rangeOf } from '#kit/store/snapshot-data';
 import type { Region } from '#kit/wire/meta';
 import { actorName } from '#harness/simulation/address';
@@ -21,6 +23,7 @@ import type { CommittedRegionMap } from './region-map';
 import { type RegionRecord, StoreRecords } from './store-records';
 
 const NONE: ReadonlySet<number> = new Set();
+const INITIAL_TERM = initialLog().raftState.hardState.term;
 
 /**
  * Checks that a store's disk agrees with the committed entries. For each region, the data and the record must match the
@@ -33,6 +36,8 @@ export class StoreDisk {
   private readonly dataCheck: DataCheck;
   private readonly recordCheck: RecordCheck;
   private readonly unchecked: { readonly batch: WriteBatch; readonly tree: MemTree }[] = [];
+  /** The ids of the removed peers whose term and vote the store has dropped, and was allowed to. */
+  private readonly droppedHardStates = new Set<number>();
   /** The data after the last batch that was checked. */
   private tree = MemTree.empty();
 
@@ -60,6 +65,7 @@ export class StoreDisk {
       ? new PeerLog(
           log,
           () => this.isDurable(regionId, peerId),
+          () => this.droppedHardStates.has(this.peerIdIn(this.durableRecord(regionId))),
           () => this.recordCheck.splitOf(regionId),
         )
       : log;
@@ -75,6 +81,29 @@ export class StoreDisk {
     const record = this.durableRecord(regionId);
     if (record?.region.peers.some(({ id }) => id === peerId)) return true;
     return (record === undefined || record.isTombstone) && this.expected.log(regionId).lastIndex === 0;
+  }
+
+  /**
+   * Records whether the batch that deletes a peer's log also drops its term and vote. That batch is not synced, so the
+   * durable disk can still have them when the next peer of the region starts without them.
+   *
+   * The store may drop them if the peer has applied its own removal, so that its tombstone came first, or if it never
+   * left the initial term. Otherwise they still bind the next peer, which may have cast that vote itself.
+   */
+  private noteDeletedLog(step: RegionStep): void {
+    const { recordBefore } = step;
+    const [before, after] = [step.before.raftState, step.after.raftState];
+    if (recordBefore === undefined || before.lastIndex === 0 || after.lastIndex > 0) return;
+    const { term, vote } = before.hardState;
+    const mayDrop = recordBefore.isTombstone || (term === INITIAL_TERM && vote === 0);
+    // A crash can undo the deletion, and the store may keep the hard state when it repeats it.
+    if (mayDrop && after.hardState.term < term) this.droppedHardStates.add(this.peerIdIn(recordBefore));
+    else this.droppedHardStates.delete(this.peerIdIn(recordBefore));
+  }
+
+  /** The id of this store's peer in a record; 0 if there is none. */
+  private peerIdIn(record: RegionRecord | undefined): number {
+    return (record && peerOnStore(record.region, this.storeId)?.id) ?? 0;
   }
 
   hasDurableTombstone(regionId: number): boolean {
@@ -143,6 +172,7 @@ export class StoreDisk {
     }
     this.tree = tree;
     for (const { regionId } of steps) this.recordCheck.written(regionId);
+    for (const step of steps) this.noteDeletedLog(step);
     for (const step of steps) this.checkLog(step, tree, who);
     this.dataCheck.checkBatch(steps, data, tree, who);
     if (this.map.changesRegions) for (const step of steps) this.checkRecord(step, tree, who);
