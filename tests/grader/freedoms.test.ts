@@ -1,8 +1,8 @@
 /**
  * Goal: the graded tests accept every choice that a lab page leaves to a solution. A variation (a correct solution that
  * chooses differently from the reference) shows this for each choice. Method: `freedoms/<page>.json` names the
- * variations for each sentence with "may", "either" or "or". The tests here compare that file with the page and the
- * variations.
+ * variations for each sentence with "may" or "either", and for other sentences that offer a choice. The tests here
+ * compare that file with the page and the variations.
  */
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -33,9 +33,20 @@ test.each([
     /is not on the page/,
   ],
   ['an entry without a variation', 'A or B.', [{ sentence: 'A or B.', variations: [] }], /names no variation/],
+  [
+    'a choice without a keyword that is not on the page',
+    'A.',
+    [{ sentence: 'A or B.', variations: ['lab1/a'] }],
+    /is not on the page/,
+  ],
+  ['a needless entry', 'A or B.', [{ sentence: 'A or B.', notAFreedom: 'Why.' }], /needs no row/],
   ['an unknown variation', 'It may.', [{ sentence: 'It may.', variations: ['lab1/b'] }], /no variation lab1\/b/],
 ])('%s is reported', (_, text, freedoms, message) => {
   expect(problemsOfFreedoms('lab1', [{ line: 1, text }], freedoms, new Set(['lab1/a']))).toEqual([
     expect.stringMatching(message),
   ]);
+});
+
+test('a sentence with "or" needs no entry', () => {
+  expect(problemsOfFreedoms('lab1', [{ line: 1, text: 'A or B.' }], [], new Set())).toEqual([]);
 });

@@ -10,12 +10,12 @@ import type { PageSentence } from './page-sentences';
 export type Freedom =
   /** The sentence offers a choice, and these variations choose differently from the reference: `lab2b/other-orders`. */
   | { readonly sentence: string; readonly variations: readonly string[] }
-  /** The sentence contains "may", "either" or "or", but offers no choice. */
+  /** The sentence contains "may" or "either", but offers no choice. */
   | { readonly sentence: string; readonly notAFreedom: string };
 
-const WORDS = /\b(may|either|or)\b/i;
+const WORDS = /\b(may|either)\b/i;
 
-export function mayBeFreedom({ text }: PageSentence): boolean {
+function mayBeFreedom({ text }: PageSentence): boolean {
   return WORDS.test(text);
 }
 
@@ -30,8 +30,8 @@ export function problemsOfFreedoms(
   known: ReadonlySet<string>,
 ): string[] {
   const table = `tests/grader/freedoms/${page}.json`;
-  const offered = sentences.filter(mayBeFreedom);
-  const missing = offered
+  const missing = sentences
+    .filter(mayBeFreedom)
     .filter(({ text }) => !freedoms.some(({ sentence }) => sentence === text))
     .map(
       ({ line, text }) =>
@@ -39,9 +39,11 @@ export function problemsOfFreedoms(
     );
   const wrong = freedoms.flatMap((freedom) => {
     const where = `${table}: "${freedom.sentence}"`;
-    if (!offered.some(({ text }) => text === freedom.sentence))
-      return [`${where} is not on the page. Change it to the new text, or remove it.`];
-    if ('notAFreedom' in freedom) return [];
+    // A page can offer a choice without a keyword, so the table may quote any of its sentences.
+    const quoted = sentences.find(({ text }) => text === freedom.sentence);
+    if (quoted === undefined) return [`${where} is not on the page. Change it to the new text, or remove it.`];
+    if ('notAFreedom' in freedom)
+      return mayBeFreedom(quoted) ? [] : [`${where} has neither "may" nor "either", so it needs no row. Remove it.`];
     if (freedom.variations.length === 0)
       return [`${where} names no variation. Write one into tests/grader/variations.`];
     return freedom.variations.filter((id) => !known.has(id)).map((id) => `${where}: there is no variation ${id}.`);
