@@ -2,9 +2,10 @@
  * Goal: every sentence of a lab page that requires or forbids something is graded, and a mutant shows that the tests
  * notice a violation. Method: `requirements/<page>.json` names the tests and mutants of each such sentence, in the
  * order of the page. The tests here compare that file with the page, the catalogue of graded tests, and the zoo of
- * mutants.
+ * mutants. One of a row's tests must kill one of its mutants: `zoo --quick` replays the kills that the zoo records, and
+ * `requirements.acceptance.test.ts` those that a row names.
  */
-import { readFileSync, readdirSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { decodeText } from '#kit/decode-text';
@@ -14,10 +15,18 @@ import { readKnownKills } from '#grader/zoo/known-kills';
 import { PARTS } from '#kit/parts';
 
 import { type PageSentence, pageSentences } from './page-sentences';
-import { type Known, NOT_GRADED_MARK, type Requirement, isRequirement, problemsOf } from './requirements';
+import {
+  type Known,
+  NOT_GRADED_MARK,
+  PAGES,
+  type Requirement,
+  type RequirementKill,
+  isRequirement,
+  problemsOf,
+  readRequirements,
+} from './requirements';
 
-const FOLDER = join(__dirname, 'requirements');
-const PAGES = readdirSync(FOLDER).map((file) => file.replace(/\.json$/, ''));
+const KILLS = Object.entries(readKnownKills());
 
 /** The tests and mutants of the lab to which a page belongs. */
 function knownTo(page: string): Known {
@@ -25,9 +34,7 @@ function knownTo(page: string): Known {
   const parts = PARTS.filter((part) => part.lab === lab);
   return {
     tests: new Set(CATALOGUE.filter(({ part }) => parts.some(({ name }) => name === part)).map(({ id }) => id)),
-    mutants: new Set(
-      Object.keys(readKnownKills()).filter((id) => parts.some(({ folder }) => id.startsWith(`${folder}/`))),
-    ),
+    kills: Object.fromEntries(KILLS.filter(([id]) => parts.some(({ folder }) => id.startsWith(`${folder}/`)))),
   };
 }
 
@@ -35,12 +42,15 @@ test.each(PAGES)(
   'each requirement on the page %s is graded and has a mutant, or the page says that it is not graded',
   (page) => {
     const sentences = pageSentences(decodeText(readFileSync(join(PROJECT_ROOT, 'docs', `${page}.md`))));
-    const requirements = JSON.parse(decodeText(readFileSync(join(FOLDER, `${page}.json`)))) as Requirement[];
-    expect(problemsOf(page, sentences, requirements, knownTo(page))).toEqual([]);
+    expect(problemsOf(page, sentences, readRequirements(page), knownTo(page))).toEqual([]);
   },
 );
 
-const KNOWN: Known = { tests: new Set(['lab1/a-test']), mutants: new Set(['lab1/a-mutant']) };
+const KNOWN: Known = {
+  tests: new Set(['lab1/a-test', 'lab1/other-test']),
+  kills: { 'lab1/a-mutant': { test: 'lab1/a-test', seed: 1 } },
+};
+const OTHER_KILL: RequirementKill = { mutant: 'lab1/a-mutant', test: 'lab1/other-test', seed: 1 };
 const graded = (sentence: string): Requirement => ({ sentence, tests: ['lab1/a-test'], mutants: ['lab1/a-mutant'] });
 const page = (...texts: string[]): PageSentence[] => texts.map((text, index) => ({ line: index + 1, text }));
 
@@ -71,6 +81,24 @@ describe('problems are reported with page, line and sentence', () => {
       [{ ...graded('It must.'), mutants: ['lab1/b'] }],
       /lab1\.md:1: .*lab1\/b is not recorded/,
     ],
+    [
+      'a test that is not known to kill the mutant',
+      page('It must.'),
+      [{ ...graded('It must.'), tests: ['lab1/other-test'] }],
+      /lab1\.md:1: .*none of its tests is recorded as killing/,
+    ],
+    [
+      'a kill by a test that the entry does not list',
+      page('It must.'),
+      [{ ...graded('It must.'), kill: OTHER_KILL }],
+      /lab1\.md:1: .*"kill" names lab1\/other-test/,
+    ],
+    [
+      'a kill of a mutant that the entry does not list',
+      page('It must.'),
+      [{ ...graded('It must.'), kill: { mutant: 'lab1/b', test: 'lab1/a-test', seed: 1 } }],
+      /lab1\.md:1: .*"kill" names lab1\/a-test and lab1\/b/,
+    ],
     ['no mutant', page('It must.'), [{ ...graded('It must.'), mutants: [] }], /lab1\.md:1: .*names no mutant/],
     [
       'no mark',
@@ -86,6 +114,11 @@ describe('problems are reported with page, line and sentence', () => {
 
   test('a table can quote a requirement that has no keyword', () => {
     expect(problemsOf('lab1', page('It holds.'), [graded('It holds.')], KNOWN)).toEqual([]);
+  });
+
+  test('an entry can name a kill that the zoo does not record', () => {
+    const requirement = { ...graded('It must.'), tests: ['lab1/other-test'], kill: OTHER_KILL };
+    expect(problemsOf('lab1', page('It must.'), [requirement], KNOWN)).toEqual([]);
   });
 
   test('a table without problems reports none', () => {

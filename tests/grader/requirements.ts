@@ -1,4 +1,10 @@
 /** Compares the table of a page's requirements with the page, the graded tests and the mutants. */
+import { readFileSync, readdirSync } from 'node:fs';
+import { basename, join } from 'node:path';
+
+import type { KnownKill, KnownKills } from '#grader/zoo/known-kills';
+import { decodeText } from '#kit/decode-text';
+
 import type { PageSentence } from './page-sentences';
 
 /**
@@ -13,6 +19,15 @@ interface Graded {
   readonly tests: readonly string[];
   /** The mutants that violate the requirement. */
   readonly mutants: readonly string[];
+  /**
+   * One of the tests must kill one of the mutants. The zoo records only the first test that kills a mutant. If that is
+   * none of `tests`, this field names such a kill, and `requirements.acceptance.test.ts` replays it.
+   */
+  readonly kill?: RequirementKill;
+}
+
+export interface RequirementKill extends KnownKill {
+  readonly mutant: string;
 }
 
 /** A requirement that no test checks. On the page, `NOT_GRADED_MARK` follows the sentence. */
@@ -30,7 +45,16 @@ interface NotARequirement {
 /** The tests and the killed mutants that a page may name: those of its lab. */
 export interface Known {
   readonly tests: ReadonlySet<string>;
-  readonly mutants: ReadonlySet<string>;
+  readonly kills: KnownKills;
+}
+
+const FOLDER = join(__dirname, 'requirements');
+
+/** The pages that have a table. */
+export const PAGES: readonly string[] = readdirSync(FOLDER).map((file) => basename(file, '.json'));
+
+export function readRequirements(page: string): readonly Requirement[] {
+  return JSON.parse(decodeText(readFileSync(join(FOLDER, `${page}.json`)))) as Requirement[];
 }
 
 export const NOT_GRADED_MARK = '(Not graded.)';
@@ -84,7 +108,11 @@ function problemsOfEntry(requirement: Requirement, known: Known, next: PageSente
     if (next?.text === NOT_GRADED_MARK) return [];
     return [`its entry says that it is not graded, but the page does not say so. Write "${NOT_GRADED_MARK}" after it.`];
   }
-  const { tests, mutants } = requirement;
+  const unknown = problemsOfNames(requirement, known);
+  return unknown.length > 0 ? unknown : problemsOfKill(requirement, known);
+}
+
+function problemsOfNames({ tests, mutants }: Graded, known: Known): string[] {
   return [
     ...(tests.length === 0 ? ['its entry names no test. Name one, or say "notGraded" and why.'] : []),
     ...(mutants.length === 0 ? ['its entry names no mutant. Name one, or write one into grader/zoo.'] : []),
@@ -92,10 +120,23 @@ function problemsOfEntry(requirement: Requirement, known: Known, next: PageSente
       .filter((id) => !known.tests.has(id))
       .map((id) => `there is no graded test ${id} in this lab. Name another one.`),
     ...mutants
-      .filter((id) => !known.mutants.has(id))
+      .filter((id) => known.kills[id] === undefined)
       .map(
         (id) =>
           `the mutant ${id} is not recorded as killed. Run: ` + `npx typekv zoo ${id.replace('/', ' --bug ')} --update`,
       ),
+  ];
+}
+
+function problemsOfKill({ tests, mutants, kill }: Graded, { kills }: Known): string[] {
+  if (kill !== undefined) {
+    if (tests.includes(kill.test) && mutants.includes(kill.mutant)) return [];
+    return [`its "kill" names ${kill.test} and ${kill.mutant}. Name a test and a mutant that the entry lists.`];
+  }
+  if (mutants.some((id) => tests.includes(kills[id]!.test))) return [];
+  return [
+    'none of its tests is recorded as killing one of its mutants. To see which tests kill a mutant, run: ' +
+      `npx typekv zoo ${mutants[0]!.replace('/', ' --bug ')} --all. If the entry lists one of them, add ` +
+      '"kill": { "mutant": …, "test": …, "seed": … }. Otherwise correct the entry, or write a mutant.',
   ];
 }
