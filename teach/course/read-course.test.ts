@@ -102,3 +102,20 @@ test('a course file in Windows-1252 is refused at the line that would lose a cha
     rmSync(home, { recursive: true });
   }
 });
+
+test.each([
+  ['reason: Test #3 was wrong', ['Test']],
+  ['reason: See issue # 12', ['See issue']],
+  ['reason: As agreed in #grading', ['As agreed in']],
+  ['reason: Late\n        use: hand-in #2.zip', ['hand-in']],
+  ['reason: "Test #3 was wrong" #checked', []],
+  ['reason: Regraded # asked by mail', []],
+  ['reason: Regraded # 2027-03-05, by mail', []],
+  ['reason: Regraded\n          #asked by mail', []],
+])('%j warns that a comment cuts off the texts %j', (line, texts) => {
+  const head = 'timezone: UTC #1\nassignments:\n  a:\n    parts: [lab1] #2\n    deadline: 2027-03-01 23:59 #3\n';
+  const warnings: string[] = [];
+  const text = `${head}    students:\n      ada:\n        add: 1 #4\n        ${line}\n`;
+  parseCourse(text, 'course.yml', (warning) => warnings.push(warning));
+  expect(warnings).toEqual(texts.map((kept) => expect.stringContaining(`the text is only '${kept}'`)));
+});

@@ -4,6 +4,7 @@ import { dirname, resolve } from 'node:path';
 
 import { IANAZone } from 'luxon';
 
+import { printError } from '#cli/print';
 import { Course, type HelpSettings } from '#grader/catalogue/course';
 import type { OwnLabSource } from '#grader/catalogue/own-labs';
 import { UsageError } from '#grader/usage-error';
@@ -16,7 +17,7 @@ import { withPlainLayout, withPlainPunctuation } from './pasted-text';
 import { HAND_KEYS, examOf, handSettingsOf } from './read-hand-points';
 import { NO_LATE_WORK, budgetOf, lateOf } from './read-late';
 import { partsNamed, readLabList } from './read-lab-list';
-import { Setting } from './setting';
+import { Setting, type Warn } from './setting';
 import { endOf, instantsOf, plusDays, timeText } from './times';
 
 interface CourseFile {
@@ -29,19 +30,28 @@ interface CourseFile {
   readonly folder: string;
 }
 
-/** @throws UsageError */
-export function readCourse(file: string): readonly Assignment[] {
-  if (!isFile(file)) throw new UsageError(`--course ${file}: there is no such file.`);
-  return parseCourse(readUserText(file, `--course ${file}`), file);
+/** A command may read the file several times. */
+const printedWarnings = new Set<string>();
+
+function warnOnce(message: string): void {
+  if (!printedWarnings.has(message)) printError(`Warning: ${message}`);
+  printedWarnings.add(message);
 }
 
-export function parseCourse(text: string, file: string): readonly Assignment[] {
+/** Prints the warnings about the file. @throws UsageError */
+export function readCourse(file: string): readonly Assignment[] {
+  if (!isFile(file)) throw new UsageError(`--course ${file}: there is no such file.`);
+  return parseCourse(readUserText(file, `--course ${file}`), file, warnOnce);
+}
+
+export function parseCourse(text: string, file: string, warn?: Warn): readonly Assignment[] {
   const plain = withPlainLayout(text);
+  const parse = (yaml: string): Setting => Setting.parse(yaml, file, 'the course file', warn);
   try {
-    return assignmentsOf(Setting.parse(plain, file), file);
+    return assignmentsOf(parse(plain), file);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    return assignmentsOf(Setting.parse(withPlainPunctuation(plain), file), file);
+    return assignmentsOf(parse(withPlainPunctuation(plain)), file);
   }
 }
 
@@ -136,7 +146,7 @@ function assignmentOf(setting: Setting, course: CourseFile): Assignment {
     late,
     isUndatedOnTime: fields.undated?.oneOf(['on-time']) !== undefined,
     attempt,
-    commit: fields.revision === undefined ? commit : { revision: fields.revision.text() },
+    commit: fields.revision === undefined ? commit : { revision: fields.revision.freeText() },
     students: students.map((student) => ({ ...student, extension: withGrace(student.extension) })),
     tests: fields.tests === undefined ? [] : testsOf(fields.tests, course),
   };
@@ -171,7 +181,7 @@ function studentOf(setting: Setting, deadline: number | undefined, course: Cours
     extension: extension && extensionOf(extension, deadline!, course),
     submitted: submitted && instantOf(submitted, course),
     use: use && useOf(use, course),
-    revision: revision?.text(),
+    revision: revision?.freeText(),
     ...handSettingsOf(fields),
   };
 }
@@ -190,7 +200,7 @@ function extensionOf(setting: Setting, deadline: number, course: CourseFile): nu
 
 /** Only a path that begins with `./` or `../` is on disk. So no file of the instructor hides a student's. */
 function useOf(setting: Setting, { folder }: CourseFile): string {
-  const text = setting.text();
+  const text = setting.freeText();
   if (!/^\.\.?[/\\]/.test(text)) return text;
   const path = resolve(folder, text);
   return existsSync(path) ? path : setting.refuse(`${path} does not exist.`);
@@ -200,7 +210,7 @@ function testsOf(setting: Setting, { folder, labs }: CourseFile): readonly OwnTe
   const seen = new Set<string>();
   return setting.items().map((item) => {
     const fields = item.fields(['file', 'hidden']);
-    const file = resolve(folder, fields.file?.text() ?? item.refuse('file is missing.'));
+    const file = resolve(folder, fields.file?.freeText() ?? item.refuse('file is missing.'));
     const missing = `there is no file ${file}. Paths start at the folder of the course file.`;
     const mistake = isFile(file) ? undefined : fields.file!.describe(missing);
     if (mistake !== undefined && !labs.some((lab) => isBelow(lab.folder, file))) throw new UsageError(mistake);

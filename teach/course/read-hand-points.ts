@@ -11,7 +11,7 @@ type HandFields = Partial<Record<(typeof HAND_KEYS)[number], Setting>>;
 export function handSettingsOf(fields: HandFields, commonReason?: Setting): PersonalSettings {
   if (fields.excused?.oneOf(['true', 'false']) !== 'true') return { byHand: handPointsOf(fields, commonReason) };
   (fields.score ?? fields.add)?.refuse('excused work has no score. Keep one of the two keys.');
-  return { excuse: { reason: fields.reason?.text() } };
+  return { excuse: { reason: fields.reason?.freeText() } };
 }
 
 function handPointsOf({ score, add, reason }: HandFields, commonReason?: Setting): HandPoints | undefined {
@@ -20,7 +20,8 @@ function handPointsOf({ score, add, reason }: HandFields, commonReason?: Setting
   return {
     score: score && scoreIn(score),
     add: add?.number(/^([+-]?\d{1,6}(?:\.\d\d?)?)$/, 'a number such as 2 or -1.5'),
-    reason: (reason ?? commonReason)?.text() ?? points.refuse("reason is missing. Add 'reason: TEXT' for the student."),
+    reason:
+      (reason ?? commonReason)?.freeText() ?? points.refuse("reason is missing. Add 'reason: TEXT' for the student."),
   };
 }
 

@@ -13,7 +13,17 @@ interface Source {
   readonly hintAt: (offset: number) => string;
   /** Replaces an alias with the node that it refers to. */
   readonly resolve: (node: ParsedNode | null) => ParsedNode | null | undefined;
+  readonly text: string;
+  readonly warn: Warn | undefined;
 }
+
+export type Warn = (message: string) => void;
+
+/**
+ * A comment that reads as the rest of a text: `#3`, `#grading`, `# 12 was wrong`, `# of points`. An ordinary comment
+ * has a space after its `#`, and begins with another word or a date.
+ */
+const REST_OF_TEXT = /^[ \t]+(#(?:[^\s#]| (?:\d+(?![\d:/-]|\.\d)|of\b)).*)/;
 
 /** A value of a YAML file, with its key and its line. Each method throws a `UsageError` that names both. */
 export class Setting {
@@ -25,7 +35,7 @@ export class Setting {
   ) {}
 
   /** @param name what messages call the whole file */
-  static parse(text: string, file: string, name = 'the course file'): Setting {
+  static parse(text: string, file: string, name = 'the course file', warn?: Warn): Setting {
     const lineCounter = new LineCounter();
     // In the failsafe schema every scalar is a string. So the id 00123 and the tag 1.10 keep their zeros.
     const document = parseDocument(text, { schema: 'failsafe', lineCounter, prettyErrors: false, uniqueKeys: false });
@@ -33,6 +43,8 @@ export class Setting {
       placeAt: (offset) => `${file}:${lineCounter.linePos(offset).line}`,
       hintAt: (offset) => oddCharacterHint(text.split('\n')[lineCounter.linePos(offset).line - 1] ?? ''),
       resolve: (node) => (isAlias(node) ? (node.resolve(document) as ParsedNode | undefined) : node),
+      text,
+      warn,
     };
     const [problem] = [...document.errors, ...document.warnings];
     if (problem === undefined) return new Setting(name, 0, document.contents, source);
@@ -63,6 +75,19 @@ export class Setting {
     if (isMap(node) || isSeq(node)) this.refuse('expected a single value.');
     const text = isScalar(node) ? withoutTypographicQuotes(String(node.value).trim()) : '';
     return text === '' ? this.refuse('the value is missing.') : text;
+  }
+
+  /** Like `text`, for a sentence or a name. YAML ends it at ` #`, so this warns if a part of it seems to be lost. */
+  freeText(): string {
+    const { node, source } = this;
+    const text = this.text();
+    const rest = isScalar(node) && node.type === 'PLAIN' ? REST_OF_TEXT.exec(source.text.slice(node.range[1])) : null;
+    if (rest === null) return text;
+    const advice = 'If it belongs to the text, put the whole text in quotes.';
+    source.warn?.(
+      `${this.place}: ${this.key}: the text is only '${text}', because '${rest[1]}' is a comment. ${advice}`,
+    );
+    return text;
   }
 
   /** @param expected describes the pattern, whose first group is the number */
