@@ -12,8 +12,7 @@ import { SimulatedRaftGroup } from '#harness/scenario/raft/simulated-raft-group'
 import type { SimulatedCalls } from '#harness/scenario/store/simulated-calls';
 import { type KvStoreService, StoreGroup } from '#harness/scenario/store/store-group';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
-import { bytesOf } from '#kit/bytes';
-import { decodeText } from '#kit/decode-text';
+import { bytesOf, textOf } from '#kit/bytes';
 import { partsLoadedBy } from '#kit/parts';
 import type { RegionError } from '#kit/wire/error';
 import type { Context } from '#kit/wire/kvrpc';
@@ -61,7 +60,7 @@ export function raftNodes(context: ScenarioContext, part: string, count: number)
     status: () => host.driver.status,
     applied() {
       requirePart(part, 'lab2ac', 'applied');
-      return group.disk(id).applied.flatMap(({ data }) => (data.length === 0 ? [] : decodeText(data)));
+      return group.disk(id).applied.flatMap(({ data }) => (data.length === 0 ? [] : textOf(data)));
     },
   });
   const raftOf = (host: RaftHost): RaftNode => host.driver.node;
@@ -99,7 +98,7 @@ function textRequests(host: RawCalls, context?: Context): Omit<StoreService, 'st
       answer('get', host.rawGet(place(request)), (response) => {
         const value = valueIn(response, 'get');
         // A wrong solution may return any bytes, so invalid UTF-8 is no error here.
-        return value === undefined ? null : new TextDecoder('utf-8', { ignoreBOM: true }).decode(value);
+        return value === undefined ? null : textOf(value);
       }),
     put(request) {
       const where = place(request, 'value');

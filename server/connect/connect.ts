@@ -10,6 +10,7 @@
  */
 import { ClusterClient } from './cluster-client';
 import { placeInEnvironment, reachCluster } from './find-cluster';
+import { textOf as decodeUtf8 } from '#kit/bytes';
 import { Unavailable } from '#kit/unavailable';
 
 import { Database } from './database';
@@ -72,12 +73,10 @@ export async function connect(options: ConnectOptions = {}): Promise<Database> {
   );
 }
 
-const decoder = new TextDecoder();
-
 /** Decodes UTF-8 bytes. Passes `undefined` through, so it can be called with the result of `get`. */
 export function textOf<Value extends Uint8Array | undefined>(
   bytes: Value,
 ): Value extends Uint8Array ? string : string | undefined;
 export function textOf(bytes: Uint8Array | undefined): string | undefined {
-  return bytes && decoder.decode(bytes);
+  return bytes && decodeUtf8(bytes);
 }

@@ -1,6 +1,7 @@
 import { MemoryCluster } from '#cluster/client/transactions/testing/memory-cluster';
 
 import type { ClusterClient, TransactionTimes } from './cluster-client';
+import { textOf } from './connect';
 import { Database } from './database';
 
 async function started() {
@@ -37,4 +38,11 @@ test('close keeps the connections until the locks of a committed transaction are
   await cluster.clock.run(cluster.clock.sleep(100));
   await closed;
   expect(close).toHaveBeenCalled();
+});
+
+test('a key and a value keep a leading U+FEFF', async () => {
+  const { cluster, database } = await started();
+  await cluster.clock.run(database.put('\ufeffid', '\ufeff'));
+  const value = await cluster.clock.run(database.get('\ufeffid'));
+  expect(textOf(value)).toBe('\ufeff');
 });

@@ -63,15 +63,15 @@ test('raft', { part: 'lab2ac' }, async (world) => {
   await world.elect(a);
   same({ refused: 'not leader' }, await client.call(b, 'propose', 'x'));
   const end = world.intercept((message, _, to) => (message.type === 'append' && to === c.name ? 'drop' : undefined));
-  await client.call(a, 'propose', 'x');
+  await client.call(a, 'propose', '\\ufeffx');
   await world.sleep(500);
-  same([['x'], []], [b.inspect('applied'), c.inspect('applied')]);
+  same([['\\ufeffx'], []], [b.inspect('applied'), c.inspect('applied')]);
   end();
   a.crash();
   await world.elect(c);
   await world.heal();
   await world.sleep(500);
-  same(['leader', ['x']], [c.inspect('status').role, await client.call(c, 'applied')]);
+  same(['leader', ['\\ufeffx']], [c.inspect('status').role, await client.call(c, 'applied')]);
 });
 test('elections', { part: 'lab2aa' }, (world) => world.elect(world.raftNodes(5)[4]));
 test('faults', { faults: ['crash', 'partition', 'loss'] }, async (world) => {
