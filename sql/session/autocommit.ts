@@ -6,6 +6,7 @@ import { TableBlocked } from '#sql/catalogue/blocked-tables';
 import type { SchemaNode } from '#sql/catalogue/schema-node';
 import type { TrackedTransaction } from '#sql/catalogue/tracked-transaction';
 import type { Interruption } from '#sql/executor/interruption';
+import { withAdviceForLoser } from '#cluster/client/transactions/transaction-errors';
 import { conflict, isSqlError } from '#kit/sql/errors';
 
 import { outcomeUnknown } from './error-for-client';
@@ -52,7 +53,8 @@ async function untilCommitted<Result>(
         if (outcome.kind === 'committed') return result;
         if (outcome.kind === 'unknown') throw outcomeUnknown();
         // A retry after a full queue would add to the overload.
-        if (now() > deadline || outcome.reason === OVERLOADED) throw conflict(outcome.reason);
+        if (outcome.reason === OVERLOADED) throw conflict(outcome.reason);
+        if (now() > deadline) throw conflict(withAdviceForLoser(outcome.reason));
       }
     } catch (error) {
       const isRetryable = isSqlError(error, 'ER_TABLE_DEF_CHANGED') && now() <= deadline;

@@ -72,6 +72,13 @@ test('a statement that is killed while it waits for its turn ends at once, and b
   expect([retried.outcome, next.outcome]).toEqual(['1', '1']);
 });
 
+test('a slow update that loses every conflict with another server is told what helps', async () => {
+  const { failuresOf } = await distantServers();
+  const update = (seconds: number): string => `UPDATE t SET v = v + 1 + SLEEP(${seconds}) WHERE id = 1`;
+  const failures = await failuresOf(2, (i) => (i === 0 ? [update(5)] : times(60, update(0.5))));
+  expect(failures).toEqual([expect.stringMatching(/SLEEP\(5\).*Deadlock.*can lose every attempt: make it shorter/)]);
+});
+
 test('a slow update of many rows commits while another session updates the last row without a pause', async () => {
   const { failuresOf, run } = await distantServers(1);
   await run('INSERT INTO t VALUES (2, 0), (3, 0)');

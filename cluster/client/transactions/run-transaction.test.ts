@@ -58,3 +58,18 @@ test('an unanswered commit is not repeated; with no answer before it, the work i
   await expect(all.cluster.clock.run(work())).rejects.toThrow(NotCommitted);
   expect(runs).toBeGreaterThan(2);
 });
+
+test('a transaction that loses every conflict is told what helps, and one that gets no answer is not', async () => {
+  const all = await started();
+  const losing = () =>
+    all.client.run(async (transaction) => {
+      await get(transaction, 'a');
+      const other = await all.client.begin();
+      put(other, 'a', 'quick');
+      await other.commit();
+      put(transaction, 'a', 'slow');
+    }, 1_000);
+  await expect(all.cluster.clock.run(losing())).rejects.toThrow(/can lose every attempt: make it shorter/);
+  all.cluster.fault = () => 'request lost';
+  await expect(all.cluster.clock.run(losing())).rejects.toThrow(/^(?!.*every attempt)the transaction was not/);
+});

@@ -6,6 +6,17 @@ export class NotCommitted extends Error {
   override readonly name = 'NotCommitted';
 }
 
+/**
+ * Adds advice to the reason of the last attempt, when a transaction has been retried until its timeout. Transactions
+ * are optimistic: the first commit wins, and the clients have no common queue.
+ */
+export function withAdviceForLoser(reason: string): string {
+  return (
+    `${reason}. If other clients keep writing the same data, a slow transaction can lose every attempt: ` +
+    'make it shorter, split it, or let the others pause'
+  );
+}
+
 /** A write got no answer. It may have taken effect, or may still do so. Read the data before you write again. */
 export class OutcomeUnknown extends Error {
   override readonly name = 'OutcomeUnknown';
