@@ -128,6 +128,20 @@ test('a test without a verdict makes the sum no result', () => {
   expect(print([unknown])).toContain('1 test without a verdict, and not because of the solution: this is no');
 });
 
+test.each<[Partial<TestFailure>, boolean]>([
+  [{ rule: 'internal error' }, true],
+  [{ rule: 'checker budget' }, false],
+  [{ rule: 'error in the test' }, false],
+  [{ rule: 'internal error', cause: { kind: 'endless loop' } }, false],
+])('after %j without a verdict, the advice to grade again is given: %s', (failure, isGiven) => {
+  const unknown = (id: string, about: Partial<TestFailure>): TestResult => ({
+    ...failed(id, about),
+    verdict: 'unknown',
+  });
+  const tests = [unknown('lab1/delete', failure), unknown('lab1/real-grpc', { rule: 'error in the test' })];
+  expect(/Grade\sagain/.test(print(tests))).toBe(isGiven);
+});
+
 test('text of a solution sends no commands to the terminal', () => {
   const text = print([
     failed('lab1/delete', { rule: 'r\u001b[2J', message: 'failed\rpassed', replay: "--solution 'a\u0007'" }),

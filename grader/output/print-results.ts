@@ -7,12 +7,12 @@ import { whyWithheld } from '#grader/run/gates';
 import type { GradeResults, PartResult, TestResult } from '#grader/run/results';
 import type { SlipFindings } from '#grader/slips/slip-check';
 import { wrap } from '#harness/report/text/wrap';
-import { MISTAKE_IN_TEST } from '#harness/verdict/verdict';
 import { quantity } from '#kit/quantity';
 import { visibleText, visibleTexts } from '#kit/visible-text';
 
 import type { Explanation } from './failure-facts';
 import { failedTests } from './failure-reasons';
+import { explainNoVerdict } from './no-verdict';
 import { pagePaths } from './page-path';
 import { type FailureStyle, SCREEN_LINES } from './print-failure';
 import { printFigures } from './print-figures';
@@ -174,12 +174,11 @@ function countRemembered({ parts }: GradeResults, remembered: ReadonlySet<string
 /** Lists the tests without a verdict. Their points are missing from the total, but the solution has not lost them. */
 function printUnknown({ parts }: GradeResults, columns: number): string[] {
   const unknown = parts.flatMap(({ tests }) => tests).filter(({ verdict }) => verdict === 'unknown');
-  if (unknown.length === 0) return [];
-  const isTestWrong = unknown.every(({ failure }) => failure?.rule === MISTAKE_IN_TEST);
-  const advice = isTestWrong
-    ? 'because of an error in the test'
-    : 'and not because of the solution: this is no result. Grade again';
-  return wrap(`${quantity(unknown.length, 'test')} without a verdict, ${advice}.`, columns);
+  const kinds = unknown.map(({ failure }) => explainNoVerdict(failure));
+  return [...new Set(kinds)].flatMap((kind) => {
+    const count = quantity(kinds.filter((each) => each === kind).length, 'test');
+    return wrap(`${count} without a verdict, ${kind.reason}. ${kind.advice}`, columns);
+  });
 }
 
 function printCpu({ cpuSeconds, cpuBudgetSeconds }: GradeResults): string {

@@ -15,10 +15,10 @@ const folder = mkdtempSync(join(tmpdir(), 'typekv-results-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const file = join(folder, 'results.json');
 
-function resultsWith(verdict: Verdict, interrupted = false): GradeResults {
+function resultsWith(verdict: Verdict, interrupted = false, rule = 'r'): GradeResults {
   const about = {
     seed: 1,
-    rule: 'r',
+    rule,
     message: 'm',
     replay: '',
     docs: 'docs/lab1.md#requests',
@@ -67,4 +67,9 @@ test('in JUnit, a lost point is a failure, and a test without a verdict is an er
   };
   expect(junitOf('crash')).toMatch(/failures="1" errors="0">[^]*<failure type="r" message="m">[^]*<\/failure>/);
   expect(junitOf('unknown')).toMatch(/failures="0" errors="1">[^]*<error type="r" message="m">[^]*<\/error>/);
+});
+
+test('Gradescope is not told to grade again if the result would be the same', () => {
+  const [problem] = writeResults(resultsWith('unknown', false, 'checker budget'), { gradescope: file });
+  expect(problem).toMatch(/would cost points\. The test's author must use fewer/);
 });

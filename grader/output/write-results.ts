@@ -12,6 +12,7 @@ import { visibleTexts } from '#kit/visible-text';
 
 import { describePass } from './describe-pass';
 import { junit } from './junit';
+import { adviceWithoutVerdict } from './no-verdict';
 
 export interface ResultFiles {
   readonly json?: string;
@@ -88,15 +89,19 @@ function writeGradescope(file: string | undefined, results: GradeResults): strin
   const reason = whyIncomplete(results);
   if (reason === undefined || file === undefined)
     return writeFile('gradescope', file, () => asJson(gradescope(visibleTexts(results))));
-  const message = `no results for Gradescope, because ${reason}. Grade again.`;
+  const message = `no results for Gradescope, because ${reason}. ${adviceWithoutVerdict(undecided(results))}`;
   // Write the reason into the file, instead of leaving it empty or keeping the results of an earlier grade.
   return [`--gradescope ${file}: ${message}`, ...writeFile('gradescope', file, () => `TypeKV has ${message}\n`)];
 }
 
-function whyIncomplete({ parts, interrupted }: GradeResults): string | undefined {
-  const unknown = parts.flatMap(({ tests }) => tests).filter(({ verdict }) => verdict === 'unknown').length;
+function undecided({ parts }: GradeResults): readonly TestResult[] {
+  return parts.flatMap(({ tests }) => tests).filter(({ verdict }) => verdict === 'unknown');
+}
+
+function whyIncomplete(results: GradeResults): string | undefined {
+  const unknown = undecided(results).length;
   if (unknown > 0) return `${quantity(unknown, 'test')} without a verdict would cost points`;
-  return interrupted ? 'the grade was interrupted' : undefined;
+  return results.interrupted ? 'the grade was interrupted' : undefined;
 }
 
 interface GradescopeResults {

@@ -40,5 +40,8 @@ export function checkLinearizable<State, Input, Output>(
     }
     if (result.verdict === 'linearizable') return;
   }
-  throw unknown(`The linearizability checker found no answer in ${10 * STEPS} steps.`);
+  throw unknown(
+    `The linearizability checker found no answer in ${10 * STEPS} steps, because too many calls overlap.\n` +
+      "The test's author can use fewer concurrent clients or calls, or give the model a `key` for independent calls.",
+  );
 }

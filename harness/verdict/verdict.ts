@@ -34,6 +34,9 @@ export interface Failure extends Diagnosis {
 /** The property of a run that has no verdict, because its test is wrong. */
 export const MISTAKE_IN_TEST = 'error in the test';
 
+/** The property of a run that has no verdict, because its history is too hard for a checker. */
+export const CHECKER_BUDGET = 'checker budget';
+
 /** A client call, as the trace's `invoke` and `return` name it. */
 export interface ClientOperation {
   readonly actor: string;
@@ -117,7 +120,7 @@ export function stuck(message: string, cause?: Cause): RunFailed {
 }
 
 export function unknown(message: string): RunFailed {
-  return new RunFailed({ verdict: 'unknown', property: 'checker budget', message });
+  return new RunFailed({ verdict: 'unknown', property: CHECKER_BUDGET, message });
 }
 
 /** @param what the file or package of TypeKV that cannot be loaded, and why */

@@ -1,3 +1,4 @@
+import { adviceWithoutVerdict } from '#grader/output/no-verdict';
 import { applyGates } from '#grader/run/gates';
 import type { GradeResults, TestFailure, TestResult } from '#grader/run/results';
 import { MISTAKE_IN_TEST } from '#harness/verdict/verdict';
@@ -48,10 +49,11 @@ export function gradedResult(
   if (unknown === 0)
     return { ...head, state: 'graded', reason: null, earned, tests: results, ...(unexplained && { unexplained }) };
   const mistake = open.find(({ failure }) => failure?.rule === MISTAKE_IN_TEST)?.failure?.message;
+  const advice = mistake?.replaceAll('\n', ' ') ?? adviceWithoutVerdict(open);
   return {
     ...head,
     state: 'no verdict',
-    reason: `${quantity(unknown, 'test')} without a verdict. ${mistake?.replaceAll('\n', ' ') ?? 'Grade again.'}`,
+    reason: `${quantity(unknown, 'test')} without a verdict. ${advice}`,
     earned,
     tests: results,
   };

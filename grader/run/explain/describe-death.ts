@@ -129,6 +129,7 @@ function describeSpin(stack: readonly StackFrame[], { isSolution, spinCpuSeconds
       message:
         `The test used ${SPIN_CPU_SECONDS} s of CPU time without an event, so it has no verdict. ` +
         `It was in code of TypeKV, which a loop of the solution may call.\nStack:\n    at ${inside}`,
+      cause: { kind: 'endless loop' },
     };
   }
   const known = `\nAnother test used ${SPIN_CPU_SECONDS} s in the same function, so this test was stopped early.`;

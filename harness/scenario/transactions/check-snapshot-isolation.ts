@@ -24,7 +24,10 @@ export function checkSnapshotIsolation(cluster: TransactionCluster, log = cluste
     if (result.verdict === 'consistent') return;
     if (result.verdict === 'violation') throw explained(cluster, log, result);
   }
-  throw unknown(`The checker of snapshot isolation found no answer in ${10 * STEPS} steps.`);
+  throw unknown(
+    `The checker of snapshot isolation found no answer in ${10 * STEPS} steps.\n` +
+      "The test's author can use fewer concurrent transactions, or fewer faults that leave an outcome unknown.",
+  );
 }
 
 function explained({ requests, group }: TransactionCluster, log: TransactionLog, violation: Violation): RunFailed {
