@@ -11,12 +11,12 @@ export function visibleText(text: string): string {
   return text.replaceAll('\r\n', '\n').replace(INVISIBLE, '�');
 }
 
-/** A copy of plain data with `visibleText` applied to every string. */
+/** A copy of plain data with `visibleText` applied to every string, also to the names of fields. */
 export function visibleTexts<Data>(data: Data): Data {
   if (typeof data === 'string') return visibleText(data) as Data;
   if (Array.isArray(data)) return data.map(visibleTexts) as Data;
   if (typeof data !== 'object' || data === null || ArrayBuffer.isView(data)) return data;
   return Object.fromEntries(
-    Object.entries(data).map(([name, value]) => [name, visibleTexts(value as unknown)]),
+    Object.entries(data).map(([name, value]) => [visibleText(name), visibleTexts(value as unknown)]),
   ) as Data;
 }

@@ -30,6 +30,7 @@ import { LocalRounds, type Rounds } from '#cli/soak/rounds';
 import { showProgress } from '#cli/progress/progress';
 import { VERSION } from '#grader/version';
 import type { PartFolders } from '#grader/worker/task';
+import { visibleText } from '#kit/visible-text';
 
 interface SoakFlags {
   readonly part?: string;
@@ -170,7 +171,7 @@ class SoakSession {
     await this.rounds.close();
     const results = this.results(end === EXIT.interrupted);
     const { course, assumed } = this.selection;
-    for (const test of this.totals.values()) process.stdout.write(printCoverage(test));
+    for (const test of this.totals.values()) process.stdout.write(visibleText(printCoverage(test)));
     process.stdout.write(
       printResults(results, { course, solution, assumed, typeErrors: [], ...styleFor(process.stdout) }),
     );

@@ -1,12 +1,11 @@
 import { wrap } from '#harness/report/text/wrap';
+import { visibleTexts } from '#kit/visible-text';
 
 import type { NextTest } from './print-next';
 
 /** @param number the 1-based number of the hint; 0 if the page has no hint about this failure */
-export function printHint(
-  { test, page, toOpen, section, hints, moreCommand, columns }: NextTest,
-  number: number,
-): string {
+export function printHint(given: NextTest, number: number): string {
+  const { test, page, toOpen, section, hints, moreCommand, columns } = visibleTexts(given);
   const read =
     section === undefined
       ? toOpen.page

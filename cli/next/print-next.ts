@@ -19,7 +19,7 @@ import { type FailureView, failureView } from '#harness/report/failure-view';
 import { pointerLines, viewParagraphs } from '#harness/report/text/view-lines';
 import { wrap } from '#harness/report/text/wrap';
 import type { Part } from '#kit/parts';
-import { visibleTexts } from '#kit/visible-text';
+import { visibleText, visibleTexts } from '#kit/visible-text';
 import { withSlashes } from '#server/system/paths';
 
 /** Everything that `next` shows about a failing test. */
@@ -126,7 +126,7 @@ function about({ page, docs, toOpen, section, columns }: NextTest): string[] {
 }
 
 function paragraph(label: string, text: string, columns: number): string[] {
-  return [...wrap(`${label}: ${text}`, columns).map((line, i) => (i === 0 ? line : `  ${line}`)), ''];
+  return [...wrap(visibleText(`${label}: ${text}`), columns).map((line, i) => (i === 0 ? line : `  ${line}`)), ''];
 }
 
 export interface NextPartOptions {

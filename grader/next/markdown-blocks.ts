@@ -1,6 +1,8 @@
 /** Reduces Markdown to a flat list of blocks, with the text that a reader of the rendered page sees. */
 import type MarkdownIt from 'markdown-it';
 
+import { visibleText } from '#kit/visible-text';
+
 import { HTML_MARKUP, HTML_TAGS, decodeEntities, parseMarkdown } from './markdown';
 
 type Token = MarkdownIt.Token;
@@ -144,7 +146,17 @@ class BlockReader {
     if (text === '' && heading === undefined) return;
     const afterLinks = content.text.slice(content.linksEnd).trimEnd();
     const details = [...this.details];
-    this.blocks.push({ kind, text, prefix, code, links, afterLinks, details, ...(heading && { heading }) });
+    // Titles, headings and hints reach a terminal in many places.
+    this.blocks.push({
+      kind,
+      text: visibleText(text),
+      prefix,
+      code,
+      links,
+      afterLinks,
+      details,
+      ...(heading && { heading }),
+    });
     this.markers = this.markers.map((marker) => ' '.repeat(marker.length));
   }
 }

@@ -11,7 +11,7 @@ export function printRun(run: TestRun): string {
   const { lines, omitted } = run.output;
   const more = omitted > 0 ? [`  ${omitted} earlier lines are not shown; the report of a failure has all`] : [];
   const printed = lines.map(
-    ({ at, actor, line }) => `  ${at / 1000} ms  ${actor}: ${visibleText(line).replaceAll('\n', '\n    ')}`,
+    ({ at, actor, line }) => `  ${at / 1000} ms  ${visibleText(`${actor}: ${line}`).replaceAll('\n', '\n    ')}`,
   );
   return [
     `${run.test.id}: ${events} events, ${virtualSeconds} virtual seconds, trace ${traceHash}`,
