@@ -2,7 +2,7 @@
 import { type CoursePart, courseParts } from '#grader/catalogue/course-part';
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
-import { slug } from '#grader/next/slug';
+import { anchorOfName, slug } from '#grader/next/slug';
 
 import { FAULTS, type TestOptions, type World } from './api';
 import {
@@ -77,7 +77,7 @@ export function declareTest(title: string, given: unknown, run: unknown): void {
     faults,
     ...(options.gate === true && { gate: true }),
     references: '',
-    docsAnchor: slug(options.section ?? part.heading),
+    docsAnchor: options.section === undefined ? slug(part.heading) : anchorOfName(options.section),
     method: 'simulation',
     usesLabApi: true,
     network: LAB_NETWORK,

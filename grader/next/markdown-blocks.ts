@@ -127,7 +127,7 @@ class BlockReader {
 
   private endParagraph(): void {
     const kind = this.heading ? 'heading' : this.markers.length > 0 ? 'item' : 'paragraph';
-    this.add(kind, this.content.text.trim(), this.markers.join(''));
+    this.add(kind, this.content.text.trim().normalize('NFC'), this.markers.join(''));
   }
 
   private endRow(): void {
@@ -144,7 +144,7 @@ class BlockReader {
     this.content = { text: '', code: [], links: [], linksEnd: 0 };
     this.heading = undefined;
     if (text === '' && heading === undefined) return;
-    const afterLinks = content.text.slice(content.linksEnd).trimEnd();
+    const afterLinks = content.text.slice(content.linksEnd).trimEnd().normalize('NFC');
     const details = [...this.details];
     // Titles, headings and hints reach a terminal in many places.
     this.blocks.push({
@@ -165,7 +165,7 @@ class BlockReader {
 function linkAddress(link: Token): string {
   const address = String(link.attrGet('href'));
   try {
-    return decodeURI(address);
+    return decodeURI(address).normalize('NFC');
   } catch {
     return address;
   }

@@ -1,5 +1,6 @@
 import { sectionsOf } from './outline';
 import { findSection } from './page-section';
+import { anchorOfName } from './slug';
 
 test.each([
   ['## Closed ##', ['closed']],
@@ -11,6 +12,18 @@ test.each([
   ['\uFEFF# One\r\n\r\nTwo\r\n---\r\n', ['one', 'two']],
 ])('the headings of %j have the anchors %j', (page, anchors) => {
   expect(sectionsOf(page).map(({ anchor }) => anchor)).toEqual(anchors);
+});
+
+const SPELLINGS = ['S\u00fbret\u00e9', 'Su\u0302rete\u0301', 'S&ucirc;ret&eacute;', 'Su&#x302;rete&#769;'];
+
+test.each(SPELLINGS)('the heading %j is found by each spelling of its name, of a link and of a topic', (heading) => {
+  for (const name of SPELLINGS) {
+    const hint = (text: string): string => `<details><summary>Hint</summary>${text}</details>`;
+    const about = `About: [It](#${name.toLowerCase()}): ${name}.`;
+    const page = `## ${heading}\n\n## Hints\n\n${about}\n\n${hint('1')}\n${hint('2')}`;
+    expect(findSection(page, anchorOfName(name))).toMatchObject({ heading: SPELLINGS[0], hints: ['2'] });
+    expect(findSection(page, 'su\u0302rete\u0301', { topics: [heading] })?.hint).toBe('1');
+  }
 });
 
 const PAGE = `# Gossip

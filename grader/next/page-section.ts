@@ -1,3 +1,4 @@
+import { decodeEntities } from './markdown';
 import { type Block, type Details, plainText } from './markdown-blocks';
 import { type Section, blocksBelow, sectionsOf } from './outline';
 
@@ -43,11 +44,12 @@ export function findSection(
   { topics = [], isCrash = false, isOwnLab = false }: AboutFailure = {},
 ): PageSection | undefined {
   const sections = sectionsOf(page);
-  const section = sections.find((each) => each.anchor === anchor);
+  const section = sections.find((each) => each.anchor === anchor.normalize('NFC'));
   if (section === undefined) return undefined;
   const groups = hintGroupsOf(page);
-  const [ofTopic] = topics.flatMap((topic) => groups.find((group) => group.topics.includes(topic)) ?? []);
-  const ofSection = isCrash ? undefined : groups.find(({ links }) => links.includes(`#${anchor}`));
+  const names = topics.map((topic) => decodeEntities(topic).normalize('NFC'));
+  const [ofTopic] = names.flatMap((topic) => groups.find((group) => group.topics.includes(topic)) ?? []);
+  const ofSection = isCrash ? undefined : groups.find(({ links }) => links.includes(`#${section.anchor}`));
   const hints = ofTopic?.hints ?? ofSection?.hints.slice(1) ?? [];
   return {
     heading: section.text,

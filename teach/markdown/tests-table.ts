@@ -34,7 +34,7 @@ function describeFaults({ faults, furtherFaults }: SimulatedTest): string {
 
 function testRow(test: GradedTest): string[] {
   const [seeds, faults] = test.kind === 'real' ? ['real', ''] : [String(test.seeds), describeFaults(test)];
-  const anchor = escapeMarkup(test.docsAnchor);
+  const anchor = escapeMarkup(test.docsAnchor.normalize('NFC'));
   const gate = test.gate === true ? ' (gate)' : '';
   return [
     cell(`${escapeMarkup(test.title)}<br><code>${escapeMarkup(test.id.split('/')[1]!)}</code>${gate}`),

@@ -3,7 +3,7 @@ import type { CoursePart } from '#grader/catalogue/course-part';
 import { anchorOf } from '#grader/catalogue/properties';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { findPageWith } from '#grader/next/lesson-page';
-import { slug } from '#grader/next/slug';
+import { anchorOfName } from '#grader/next/slug';
 import { TYPEKV_PARTS, lessonFiles, pageFile } from '#kit/parts';
 
 /**
@@ -14,11 +14,11 @@ export function docsOf({ id, docsAnchor, origin }: GradedTest, property: string,
   const suite = course.suiteOfTest(id)!;
   const isExtra = origin !== undefined;
   // In an instructor's test, any heading can be a property.
-  const withHeading = isExtra ? findPageWith(slug(property), suite) : undefined;
-  if (withHeading !== undefined) return `${withHeading}#${slug(property)}`;
+  const withHeading = isExtra ? findPageWith(anchorOfName(property), suite) : undefined;
+  if (withHeading !== undefined) return `${withHeading}#${anchorOfName(property)}`;
   const [page, heading] = anchorOf(property, suite.page)?.split('#') ?? [];
   if (page !== undefined && fits(page, suite, isExtra)) return `${pageFile({ page })}#${heading}`;
-  return `${findPageWith(docsAnchor, suite) ?? pageFile(suite)}#${docsAnchor}`;
+  return `${findPageWith(docsAnchor, suite) ?? pageFile(suite)}#${docsAnchor.normalize('NFC')}`;
 }
 
 /** Whether a test of `suite` may send a student to the page on which TypeKV explains a property of the same name. */

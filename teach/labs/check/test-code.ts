@@ -9,7 +9,7 @@ import { firstLine } from '#grader/exam/source';
 import { INSTEAD_OF_CLOCK, INSTEAD_OF_TIMER } from '#grader/lab/real-time';
 import { sectionsOf } from '#grader/next/outline';
 import { findSection } from '#grader/next/page-section';
-import { slug } from '#grader/next/slug';
+import { anchorOfName } from '#grader/next/slug';
 import { Code } from '#grader/slips/code';
 import { PROMISE_RULES } from '#grader/slips/promises';
 import { descendants } from '#grader/slips/syntax';
@@ -95,7 +95,7 @@ export class TestCode {
     const properties = new Set(checks.flatMap(({ arguments: [first] }) => (first ? this.originsOf(first) : [])));
     const wrong = [...properties].flatMap((node) =>
       (this.textsOf(node) ?? [])
-        .filter((text) => findSection(page, slug(text)) === undefined)
+        .filter((text) => findSection(page, anchorOfName(text)) === undefined)
         .map((text) => at(node, `'${text}' is not a heading of ${PAGE_FILE}. ${suggestHeading(text, page)}`)),
     );
     const unknown = [...properties].filter((node) => this.textsOf(node) === undefined);

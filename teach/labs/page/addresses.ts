@@ -61,7 +61,7 @@ function pageTarget(path: string, anchor: string): Target {
 function sectionTarget(address: string, page: string, anchor: string): Target {
   if (anchor === '') return { address };
   const anchors = sectionsOf(page).map((heading) => heading.anchor);
-  const found = anchors.find((each) => each === anchor.toLowerCase());
+  const found = anchors.find((each) => each === anchor.normalize('NFC').toLowerCase());
   if (found !== undefined) return { address: `${address}#${found}` };
   const known = address === '' ? `. Its headings are: ${anchors.join(', ')}` : '';
   return { problem: `the page has no such heading${known}` };

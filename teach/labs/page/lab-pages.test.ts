@@ -121,3 +121,8 @@ test('a site gets the page once, with a link from each page, the linked stubs, a
   expect(files.get('assets/search-index.js')).toMatch(/^ours\n.*"text":"Rumours"/);
   expect(withLabPages(files, labs)).toEqual(files);
 });
+
+test.each(['\u00e9', 'e\u0301', '&eacute;', 'e%CC%81'])('a link finds its heading if the accent is %j', (letter) => {
+  for (const heading of ['Caf\u00e9', 'Cafe\u0301'])
+    expect(render(`## ${heading}\n\n[a](#caf${letter})`).body).toContain('<a href="#caf\u00e9">a</a>');
+});

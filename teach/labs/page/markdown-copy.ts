@@ -1,5 +1,6 @@
 /** Makes the Markdown of a lab's page for an edition, where students read it in `node_modules/typekv/docs/`. */
 import { fileOfSourcePage } from '#cli/docs/output-path';
+import { decodeEntities } from '#grader/next/markdown';
 
 import { type LinkedLab, imageTarget, linkTarget } from './addresses';
 
@@ -12,7 +13,7 @@ const CODE_OR_ADDRESS = new RegExp(`(${CODE.source})|${IN_MARKDOWN.source}|${IN_
 /** The author's addresses are relative to the folder of the lab, which students do not have. */
 export function markdownCopy(from: LinkedLab): string {
   return from.lab.page.replaceAll(CODE_OR_ADDRESS, (text, code: string | undefined) =>
-    code === undefined ? (addressInEdition(text.replace(/^<(.*)>$/, '$1'), from) ?? text) : text,
+    code === undefined ? (addressInEdition(decodeEntities(text.replace(/^<(.*)>$/, '$1')), from) ?? text) : text,
   );
 }
 
