@@ -37,6 +37,7 @@ function load(files: ExtraTestFiles): readonly GradedTest[] {
         isHidden: files.hidden.includes(path),
         place: () => loader.placeOfTest(test),
         placeOf: (frame) => loader.placeOf(frame),
+        codeOf: (frame) => loader.codeOf(frame),
       };
       return { ...test, origin };
     });

@@ -40,6 +40,8 @@ export interface TestOrigin {
   place(): string | undefined;
   /** The file and line of a stack frame; `undefined` unless one of the files has this code. */
   placeOf(frame: PrintedFrame): string | undefined;
+  /** The compiled code to which a stack frame refers; `undefined` unless it is that of one of the files. */
+  codeOf(frame: PrintedFrame): string | undefined;
 }
 
 /** A test that runs in the deterministic simulation, once per seed. */

@@ -103,9 +103,19 @@ export class ExtraTestLoader {
 
   /** The path and the source line of a stack frame; `undefined` if it is not in one of the files. */
   placeOf({ file, line, column = 1 }: PrintedFrame): string | undefined {
-    const path = [...this.modules.keys()].find((each) => this.fileName(each) === file);
+    const path = this.pathOf(file);
     if (path === undefined) return undefined;
     return `${path}:${originalLine(compileTestFile(path, this.sources[path]!), line, column - 1) ?? line}`;
+  }
+
+  /** See `TestOrigin.codeOf`. */
+  codeOf({ file }: PrintedFrame): string | undefined {
+    const path = this.pathOf(file);
+    return path === undefined ? undefined : compileTestFile(path, this.sources[path]!);
+  }
+
+  private pathOf(file: string): string | undefined {
+    return [...this.modules.keys()].find((path) => this.fileName(path) === file);
   }
 
   /** With this file name, a failure message omits the stack frames of the test, as it does for our own tests. */

@@ -6,6 +6,7 @@ import { Course } from '#grader/catalogue/course';
 import { extraTestsOf } from '#grader/catalogue/extra-tests';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { PROJECT_ROOT } from '#grader/root';
+import { forgottenAwait } from '#grader/worker/forgotten-await';
 import { mistakeInTest } from '#grader/worker/mistake-in-test';
 import { runScenario } from '#harness/scenario/run-scenario';
 import type { Failure } from '#harness/verdict/verdict';
@@ -37,8 +38,11 @@ async function run(body: string, exports: () => object = () => ({ start: () => (
     const loaded = exports();
     return { load: () => loaded as never };
   };
-  const { failure } = await runScenario(test, { seed: 1, keepEvents: false, code: { instance } });
-  return failure && (mistakeInTest(test, failure, [__filename]) ?? failure);
+  const { failure, unawaited } = await runScenario(test, { seed: 1, keepEvents: false, code: { instance } });
+  return (
+    failure &&
+    (mistakeInTest(test, forgottenAwait(test.origin, failure, unawaited) ?? failure, [__filename]) ?? failure)
+  );
 }
 
 const NODE = "const n = world.node('n', start); await world.sleep(0);";
@@ -87,6 +91,13 @@ test.each([
   ['Date(0);', 'Date uses real time'],
   ["world.node('given', () => void setTimeout(() => {}, 1)); await world.sleep(1);", 'setTimeout uses real time'],
   [`${SOON} found: () => 2 });`, 'ended before eventually'],
+  ['world.sleep(500);', 'nothing waits for sleep'],
+  ['const nap = () => world.sleep(1); nap(); await world.sleep(9);', 'nothing waits for sleep'],
+  ['world.sleep(500); is(1, 2);', 'nothing waits for sleep'],
+  [`${NODE} n.restart(); is(1, n.inspect('get'));`, 'nothing waits for restart'],
+  [`${NODE} n.crash(); world.heal(); is(1, n.inspect('get'));`, 'nothing waits for heal'],
+  [`${NODE} world.client().call(n, 'get'); is(1, 2);`, 'nothing waits for call'],
+  ['client.repeat(1, () => 1); await world.sleep(9); is(1, 2);', 'nothing waits for repeat'],
   ['client.repeat(2, () => world.sleep(1));', 'ended before repeat'],
   [`${NODE} world.underFaults({ forMs: 9 }, async () => {});`, 'ended before underFaults'],
   [`await ${SOON} found: () => 1, expected: 'one', holds: () => 1 });`, 'the result of holds'],
@@ -120,9 +131,20 @@ test('real time in a function that the solution calls is blamed on the test', as
 test.each([
   'is([true, 5, 0], [new Date(5) instanceof Date, new Date(5).getTime(), Date.UTC(1970)]);',
   `${NODE} void client.call(n, 'get'); const later = n.restart(); await Promise.race([later, world.sleep(9)]);`,
+  'const later = world.sleep(9); world.sleep(99).then(() => {}); await Promise.all([world.sleep(1)]); await later;',
+  'void (async () => world.sleep(9))(); return world.sleep(1);',
+  `${NODE} n.restart(); world.heal(); client.call(n, 'get');`,
   '}); const setTimeout = 1, loadedAt = Date.now(); (() => {',
 ])('a test may run %s', async (body) => {
   expect(await run(body)).toBeUndefined();
+});
+
+test.each([
+  `${NODE} void client.call(n, 'get'); void n.restart(); void world.heal(); is(1, 2);`,
+  'const later = world.sleep(9); is(1, 2); await later;',
+  "world.node('n', start); is(1, 2);",
+])('a failed check counts against the solution in %s', async (body) => {
+  expect(await run(body)).toMatchObject({ verdict: 'violation', property: 'Rule' });
 });
 
 test('a promise that the solution returns instead of a value fails the solution', async () => {

@@ -14,6 +14,7 @@ import {
 import { printData } from './data';
 import type { CallLog } from './linearizability';
 import { LabNode } from './node';
+import { watched } from './unawaited';
 
 const STEP_RANDOM = purpose('lab: a random number of a step');
 
@@ -46,7 +47,7 @@ export class LabClient {
     const request = checkedRequest(method, values);
     const response = this.send(node, method, request, `${method}(${values.map(printData).join()})`);
     promisesOfClients.set(response, new Error());
-    return response;
+    return watched(this.context, 'call', response);
   }
 
   private async send(node: LabNode, method: string, request: unknown, name: string): Promise<unknown> {
@@ -63,7 +64,7 @@ export class LabClient {
     requireFunction('the second argument of repeat', run);
     const done = this.unfinished.during('repeat', () => this.runSteps(times, run));
     promisesOfClients.set(done, new Error());
-    return done;
+    return watched(this.context, 'repeat', done);
   }
 
   private async runSteps(times: number, run: Step): Promise<void> {

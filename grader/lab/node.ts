@@ -12,6 +12,7 @@ import { copyData, printData } from './data';
 import { noteInspection } from './expectation';
 import { connection, isNode } from './incarnation';
 import { Outages } from './scripted-faults';
+import { watched } from './unawaited';
 
 export type Methods = Readonly<Record<string, (request?: unknown) => unknown>>;
 
@@ -88,6 +89,11 @@ export class LabNode {
   }
 
   restart(): Promise<void> {
+    return watched(this.context, 'restart', this.start());
+  }
+
+  /** Like `restart`, for the world's own use. */
+  start(): Promise<void> {
     this.crash();
     this.outages.end();
     this.simulated.staysDown = false;

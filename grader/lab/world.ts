@@ -27,11 +27,15 @@ import { NodeTable } from './node-table';
 import type * as ReadyMadeFile from './ready-made-group';
 import { refuseRealTimeDuring } from './real-time';
 import { setScopeOfRun } from './solution-module';
+import { requireSleepsAwaited, watched } from './unawaited';
 
 const RANDOM = purpose('lab: a random number of the test');
 
 /** How often `eventually` asks for the value again. */
 const POLLS = 20;
+
+/** The methods that return a promise. */
+const ASYNCHRONOUS = ['elect', 'sleep', 'heal', 'underFaults', 'eventually'] as const;
 
 const ONLY_NODES = 'a world with raftNodes, stores or standaloneStore can have no other nodes';
 
@@ -59,6 +63,10 @@ export class LabWorld {
     this.simulation = context.simulation;
     this.table = new NodeTable(context);
     context.describe = () => this.calls.print();
+    for (const name of ASYNCHRONOUS) {
+      const method = this[name].bind(this) as (...values: unknown[]) => Promise<void>;
+      this[name] = (...values: unknown[]) => watched(context, name, method(...values));
+    }
   }
 
   async run(test: (world: World) => Promise<void> | void): Promise<void> {
@@ -75,6 +83,7 @@ export class LabWorld {
       throw error;
     }
     this.unfinished.requireNone();
+    await requireSleepsAwaited(this.context);
     if (this.hasFaults && !this.hasInjectedFaults)
       throw misuse('the test lists faults, but they happen only during world.underFaults');
   }
@@ -99,7 +108,7 @@ export class LabWorld {
     requireFunction('the function that starts a node', start);
     if (this.readyMade !== undefined) throw misuse(ONLY_NODES);
     const nodes = group.map((name) => this.table.create(name, group, start));
-    for (const node of nodes) node.firstStart = node.restart();
+    for (const node of nodes) node.firstStart = node.start();
     return nodes;
   }
 
@@ -126,7 +135,7 @@ export class LabWorld {
     );
     for (const node of this.readyMade.nodes) {
       this.table.add(node, { checksResults: false });
-      node.firstStart = node.restart();
+      node.firstStart = node.start();
     }
     return [...this.readyMade.nodes];
   }
@@ -185,7 +194,7 @@ export class LabWorld {
     for (const end of this.partitions) end();
     const nodes = this.table.all.filter(({ simulated }) => !simulated.staysDown);
     for (const node of nodes) node.resume();
-    await Promise.all(nodes.map((node) => (node.isUp ? node.started : node.restart())));
+    await Promise.all(nodes.map((node) => (node.isUp ? node.started : node.start())));
   }
 
   async underFaults(period: FaultPeriod, work: () => Promise<unknown>): Promise<void> {

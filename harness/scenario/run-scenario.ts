@@ -4,7 +4,7 @@ import { DecidedEvents } from '#harness/simulation/decisions/decided-events';
 import type { Fault } from '#harness/simulation/faults/kinds';
 import type { PlayedTactic } from '#harness/simulation/faults/tactics/player';
 import type { CodeSource, ModuleScope } from '#harness/simulation/code-source';
-import { type RunVariation, ScenarioContext, type Timetable } from '#harness/scenario/context';
+import { type RunVariation, ScenarioContext, type Timetable, type UnawaitedCall } from '#harness/scenario/context';
 import type { InputValues } from '#harness/scenario/inputs';
 import { type Scenario, furtherKindsOf } from '#harness/scenario/scenario';
 import { type SettingValues, drawSettings } from '#harness/scenario/settings';
@@ -62,6 +62,7 @@ export interface RunResult {
   /** See `ScenarioContext.measure`. */
   readonly figures: FigureValues;
   readonly sharedObject: ScenarioContext['sharedObject'];
+  readonly unawaited: readonly UnawaitedCall[];
   readonly settings: SettingValues;
   /** The random faults. Shrinking removes some of them. */
   readonly faults: readonly Fault[];
@@ -165,6 +166,7 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
     covered: [...context.covered].sort(),
     figures: Object.fromEntries(context.figures),
     sharedObject: context.sharedObject,
+    unawaited: [...context.unawaited.values()],
     settings,
     faults: context.faults,
     scriptedFaults: context.scriptedFaults,

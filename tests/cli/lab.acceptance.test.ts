@@ -37,7 +37,7 @@ test('counts', { seeds: 2 }, async (world) => {
   same(rule, await world.client().call(world.node('a', start), 'add', ++runs));
 });
 test('idle', { seeds: 1 }, async (world) => {
-  world.sleep(Math.random() * 0);
+  world.heal().then(() => Math.random());
   if (world.now < 0) world.node('a', start).inspect('subtract');
 });
 `,
