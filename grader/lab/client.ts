@@ -46,8 +46,7 @@ export class LabClient {
     requireThat(node instanceof LabNode, 'the first argument of call', 'a node', node);
     const request = checkedRequest(method, values);
     const response = this.send(node, method, request, `${method}(${values.map(printData).join()})`);
-    promisesOfClients.set(response, new Error());
-    return watched(this.context, 'call', response);
+    return this.handOut('call', response);
   }
 
   private async send(node: LabNode, method: string, request: unknown, name: string): Promise<unknown> {
@@ -63,8 +62,14 @@ export class LabClient {
     requireInteger('the first argument of repeat', times, 0);
     requireFunction('the second argument of repeat', run);
     const done = this.unfinished.during('repeat', () => this.runSteps(times, run));
-    promisesOfClients.set(done, new Error());
-    return watched(this.context, 'repeat', done);
+    return this.handOut('repeat', done);
+  }
+
+  /** Notes where the test got a promise, for the messages about a missing `await`. */
+  private handOut<Result>(name: string, promise: Promise<Result>): Promise<Result> {
+    const origin = new Error();
+    promisesOfClients.set(promise, origin);
+    return watched(this.context, name, promise, origin);
   }
 
   private async runSteps(times: number, run: Step): Promise<void> {

@@ -20,8 +20,13 @@ const WATCHED = Object.create(Promise.prototype, {
 }) as object;
 
 /** Lists the promise of a call in `context.unawaited`, until something waits for it. */
-export function watched<Result>(context: ScenarioContext, name: string, promise: Promise<Result>): Promise<Result> {
-  context.unawaited.set(promise, { name, origin: new Error() });
+export function watched<Result>(
+  context: ScenarioContext,
+  name: string,
+  promise: Promise<Result>,
+  origin = new Error(),
+): Promise<Result> {
+  context.unawaited.set(promise, { name, origin });
   lists.set(promise, context.unawaited);
   return Object.setPrototypeOf(promise, WATCHED) as Promise<Result>;
 }
