@@ -1,12 +1,11 @@
 /**
  * Goal: a solution that was written for a release keeps its points. Method: grade the reference solution of each
  * release with two seeds. To save time, skip the explorations, and run only those simulations that inject every kind of
- * fault. Also skip a part that has the same code as in today's reference, which has its own test.
+ * fault. Also skip a part that has the same code as in today's reference, which has its own test, or in another
+ * release.
  */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-
-import { transformSync } from '@swc/core';
 
 import { EDITION } from '#grader/catalogue/course';
 import type { GradedTest } from '#grader/catalogue/graded-test';
@@ -18,6 +17,8 @@ import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { startTypeCheck } from '#grader/run/type-check';
 import { PART_FOLDERS } from '#kit/parts';
 import { RELEASES, RELEASES_FOLDER } from '#tools/release/names';
+
+import { compiledCode } from './released-code';
 
 jest.setTimeout(600_000);
 
@@ -36,23 +37,25 @@ const LOST: Readonly<Record<string, string>> = {
 const isQuick = (test: GradedTest): boolean =>
   test.kind === 'real' || test.method === 'scripted' || test.id.endsWith('/everything');
 
-/** The code of a part, without comments, types and layout. */
-function compiledCode(folder: string): string {
-  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
-    /(?<!\.test)\.ts$/.test(name),
-  );
-  const minify = { compress: false, mangle: false, format: { comments: false as const } };
-  const jsc = { parser: { syntax: 'typescript' }, target: 'es2022', minify } as const;
-  return files
-    .sort()
-    .map((name) => transformSync(readFileSync(join(folder, name), 'utf8'), { jsc, minify: true }).code)
-    .join('\n');
+/** The code of the parts in a solution's folder, by part. */
+function codeOf(solution: string): ReadonlyMap<string, string> {
+  const parts = PART_FOLDERS.filter((part) => existsSync(join(solution, part)));
+  return new Map(parts.map((part) => [part, compiledCode(join(solution, part))]));
 }
 
+const REFERENCE = codeOf(join(PROJECT_ROOT, 'reference'));
+
+/** The parts that a grade has covered, each with its code and that of the parts that it builds on. */
+const covered = new Set<string>();
+
 function changedParts(release: string): string[] {
-  return PART_FOLDERS.filter((part) => {
-    const folder = join(RELEASES_FOLDER, release, part);
-    return existsSync(folder) && compiledCode(folder) !== compiledCode(join(PROJECT_ROOT, 'reference', part));
+  const code = codeOf(join(RELEASES_FOLDER, release));
+  return [...code.keys()].filter((part) => {
+    const earlier = EDITION.partsNamed(part)!.flatMap((each) => each.buildsOn());
+    const key = JSON.stringify([part, ...earlier.map(({ folder }) => folder)].map((folder) => code.get(folder)));
+    if (code.get(part) === REFERENCE.get(part) || covered.has(key)) return false;
+    covered.add(key);
+    return true;
   });
 }
 

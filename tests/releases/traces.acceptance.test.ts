@@ -6,10 +6,13 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
+import { COURSE_PARTS } from '#kit/parts';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { CheckoutProgram } from '#tools/release/checkout-program';
 import { RELEASES, RELEASES_FOLDER, readJson } from '#tools/release/names';
 import { TRACES_FILE, type Traces, sampleTraces } from '#tools/release/sample-runs';
+
+import { compiledCode } from './released-code';
 
 /** The tests whose runs a later release has corrected. docs/upgrading.md names them. */
 const CORRECTED: Readonly<Record<string, readonly string[]>> = { '0.4.0': ['lab2ab/figure-8'] };
@@ -22,8 +25,18 @@ afterAll(() => discardFiles(folder));
 
 const recorded = RELEASES.filter((release) => existsSync(join(RELEASES_FOLDER, release, TRACES_FILE)));
 
+const tracesByCode = new Map<string, Promise<Traces>>();
+
+function tracesOf(solution: string): Promise<Traces> {
+  const parts = new Set(COURSE_PARTS.map((part) => join(solution, part.folder)));
+  const code = JSON.stringify([...parts].map(compiledCode));
+  const traces = tracesByCode.get(code) ?? sampleTraces(new CheckoutProgram(PROJECT_ROOT), solution, folder);
+  tracesByCode.set(code, traces);
+  return traces;
+}
+
 test.each(recorded)('with the default settings, the tests run as in release %s', async (release) => {
   const released = readJson<Traces>(RELEASES_FOLDER, release, TRACES_FILE);
-  const today = await sampleTraces(new CheckoutProgram(PROJECT_ROOT), join(RELEASES_FOLDER, release), folder);
+  const today = await tracesOf(join(RELEASES_FOLDER, release));
   expect(Object.keys(released).filter((id) => today[id] !== released[id])).toEqual(CORRECTED[release] ?? []);
 });

@@ -1,0 +1,18 @@
+/** Many releases have the same solution. Their tests compare its code, so that they grade each solution only once. */
+import { readFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { transformSync } from '@swc/core';
+
+/** The code of a part, without comments, types and layout. */
+export function compiledCode(folder: string): string {
+  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
+    /(?<!\.test)\.ts$/.test(name),
+  );
+  const minify = { compress: false, mangle: false, format: { comments: false as const } };
+  const jsc = { parser: { syntax: 'typescript' }, target: 'es2022', minify } as const;
+  return files
+    .sort()
+    .map((name) => `${name}\n${transformSync(readFileSync(join(folder, name), 'utf8'), { jsc, minify: true }).code}`)
+    .join('\n');
+}
