@@ -45,7 +45,7 @@ export class SiteStamp {
 }
 
 /** All files of the checkout, except for the top folders that `.gitignore` names: programs write those. */
-function sourceFiles(root: string): string[] {
+export function sourceFiles(root: string): string[] {
   const gitignore = join(root, '.gitignore');
   const ignored = existsSync(gitignore) ? decodeText(readFileSync(gitignore)).replaceAll('/', '').split('\n') : [];
   const options = { isSkipped: (name: string) => name === 'node_modules', skipsUnreadable: true };

@@ -6,6 +6,7 @@ import { zipSync } from 'fflate';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
+import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { sampleCourse } from '#teach/own-tests/testing/sample-course';
 
 import { UserFolder } from '../cli/testing/user-folder';
@@ -18,14 +19,29 @@ export function writeUnsyncedLab1(project: string): void {
   writeFileSync(file, decodeText(readFileSync(file)).replace('{ sync: true }', '{ sync: false }'));
 }
 
-/** Makes the package with `npm pack`. It works in a copy of the checkout, because it writes `dist/`. */
+/** The name and the bytes of the package, which all readers share. */
+let packed: Promise<readonly [string, Uint8Array]> | undefined;
+
+/** Puts the package beside the reader's folder. */
 export async function receivePackage({ home }: PageReader): Promise<void> {
-  await new UserFolder(join(home, '..')).output(`
-    set -e
-    mkdir checkout && ln -s "${PROJECT_ROOT}/node_modules" checkout/
-    (cd "${PROJECT_ROOT}" && git ls-files -z --cached --others --exclude-standard | tar --null -cT -) | tar -xC checkout
-    (cd checkout && npm pack --pack-destination ..)
-    rm -r checkout`);
+  const [name, bytes] = await (packed ??= packCheckout());
+  writeFileSync(join(home, '..', name), bytes);
+}
+
+/** Runs `npm pack` in a copy of the checkout, because it writes `dist/`. */
+async function packCheckout(): Promise<readonly [string, Uint8Array]> {
+  const folder = makeTemporaryFolder('typekv-package-');
+  try {
+    await new UserFolder(folder).output(`
+      set -e
+      mkdir checkout && ln -s "${PROJECT_ROOT}/node_modules" checkout/
+      (cd "${PROJECT_ROOT}" && git ls-files -z -co --exclude-standard | tar --null -cT -) | tar -xC checkout
+      cd checkout && npm pack --pack-destination ..`);
+    const name = readdirSync(folder).find((each) => each.endsWith('.tgz'))!;
+    return [name, readFileSync(join(folder, name))];
+  } finally {
+    discardFiles(folder);
+  }
 }
 
 /** Downloads Ada's lab1 and the roster from Canvas, and puts them beside the reader's folder. */

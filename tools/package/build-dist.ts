@@ -12,7 +12,7 @@ import { EDITION } from '#grader/catalogue/course';
 import { GUIDED_STUBS } from '#grader/catalogue/course-part';
 import { thisEdition } from '#grader/edition';
 import { htmlBundle } from '#grader/output/html-bundle';
-import { removeFolder } from '#server/system/files';
+import { PROJECT_ROOT } from '#grader/root';
 import { CLASS_PAGE_SCRIPT } from '#teach/class/overview/client-script';
 import { buildSite } from '#tools/site/build-site';
 import { withCachedGenerators } from '#tools/site/cache/generators';
@@ -22,14 +22,18 @@ import type { Library } from '#tools/site/read-documents';
 
 import { compilePrograms } from './build';
 import { bundleStep } from './bundle-step';
+import { cachedBuild } from './cached-build';
 
 /**
  * Builds what every edition for students needs: compiled programs, the pages with the playground, and the guided stubs.
  *
  * @param dist the folder, as an absolute path. Its files are replaced.
  */
-export async function buildDist(dist: string): Promise<void> {
-  removeFolder(dist);
+export function buildDist(dist: string): Promise<void> {
+  return cachedBuild({ name: 'dist', root: PROJECT_ROOT, output: dist }, () => buildForStudents(dist));
+}
+
+async function buildForStudents(dist: string): Promise<void> {
   showProgress('Compiling the programs of the package');
   compilePrograms(dist);
   await buildPages(join(dist, SITES.students), { kind: 'students', reference: undefined });
