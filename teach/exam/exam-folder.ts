@@ -1,12 +1,12 @@
 import { randomInt } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 
 import type { KeyPlace } from '#grader/exam/exam';
 import { renderKey } from '#grader/exam/sheets/key';
 import { type ExaminedCode, writeKeyRuns } from '#grader/exam/sheets/key-runs';
-import { DUPLEX_NOTE, paperDocument } from '#grader/exam/sheets/paper';
-import { type SheetContent, renderSheet } from '#grader/exam/sheets/sheet';
+import { type Addressee, DUPLEX_NOTE, pagesIn, paperDocument } from '#grader/exam/sheets/paper';
+import { SHEET_POINTS, type SheetContent, renderSheet } from '#grader/exam/sheets/sheet';
 import { asJson } from '#grader/output/write-results';
 import { UsageError } from '#grader/usage-error';
 import { isRecord } from '#harness/workers/pool/protocol';
@@ -17,11 +17,16 @@ import { listNames } from '#server/system/list-files';
 import { withSlashes } from '#server/system/paths';
 
 import type { Examinee } from './examinees';
+import { releasedPoints } from './scales';
 
 /** The sheet and the key of one person, as data. */
 export interface PreparedSheet {
   /** A hash of the code and the options from which they were made. */
   readonly inputs: string;
+  /** The same hash without the passing parts, and the version that made the sheet. Versions up to 0.5.0 lack them. */
+  readonly origin?: { readonly code: string; readonly version: string };
+  /** Whom its pages name, and their highest score. Missing before they are written, and in versions up to 0.5.0. */
+  readonly pages?: Addressee & { readonly points: number };
   readonly content: SheetContent;
   /** See `renderKey`. */
   readonly commands: readonly string[];
@@ -111,20 +116,41 @@ export class ExamFolder {
       removeFolder(join(this.path, name));
   }
 
-  /** Writes the pages of each person, and those of all in one file for printing. */
-  writePages(outcomes: readonly SheetOutcome[]): void {
-    const pages = outcomes.flatMap(({ examinee, sheet }) => {
-      if (sheet === undefined) return [];
-      const { content, commands } = sheet;
-      return [{ examinee, sheet: renderSheet(examinee, content), key: renderKey(examinee, content, commands) }];
-    });
-    for (const { examinee, sheet, key } of pages) {
-      this.write(`sheets/${examinee.key}.html`, paperDocument(`Exam: ${examinee.name}`, [sheet]));
-      this.write(`keys/${examinee.key}.html`, paperDocument(`Key: ${examinee.name}`, [key]));
-    }
-    const [sheets, keys] = [pages.map(({ sheet }) => sheet), pages.map(({ key }) => key)];
-    this.write('sheets.html', paperDocument('Exam: all sheets', sheets));
-    this.write('keys.html', paperDocument('Exam: all keys', keys, DUPLEX_NOTE));
+  /**
+   * Writes the pages of each person, and those of all in one file for printing. Pages that exist stay as they are, even
+   * if this version would word or score them differently, because they may have been printed.
+   *
+   * @returns the highest score of each sheet with questions
+   */
+  writePages(outcomes: readonly SheetOutcome[]): ReadonlyMap<Examinee, number> {
+    const all = outcomes.flatMap(({ examinee, sheet }) =>
+      sheet === undefined ? [] : [{ examinee, kind: sheet.content.kind, points: this.writeOwnPages(examinee, sheet) }],
+    );
+    const pagesOf = (folder: string): string[] =>
+      all.map(({ examinee }) => pagesIn(this.text(`${folder}/${examinee.key}.html`)!));
+    this.writeJoined('sheets.html', 'Exam: all sheets', pagesOf('sheets'));
+    this.writeJoined('keys.html', 'Exam: all keys', pagesOf('keys'), DUPLEX_NOTE);
+    return new Map(all.filter(({ kind }) => kind === 'questions').map(({ examinee, points }) => [examinee, points]));
+  }
+
+  /** @returns the highest score on the pages */
+  private writeOwnPages(examinee: Examinee, sheet: PreparedSheet): number {
+    const { key, name, team } = examinee;
+    const { content, commands, pages } = sheet;
+    const [storedSheet, storedKey] = [this.text(`sheets/${key}.html`), this.text(`keys/${key}.html`)];
+    const isRenamed = pages !== undefined && (pages.name !== name || pages.team !== team);
+    if (storedSheet !== undefined && storedKey !== undefined && !isRenamed)
+      return pages?.points ?? releasedPoints(storedKey);
+    this.write(`sheets/${key}.html`, paperDocument(`Exam: ${name}`, [renderSheet(examinee, content)]));
+    this.write(`keys/${key}.html`, paperDocument(`Key: ${name}`, [renderKey(examinee, content, commands)]));
+    this.write(`${RECORDS}/${key}.json`, asJson({ ...sheet, pages: { name, team, points: SHEET_POINTS } }));
+    return SHEET_POINTS;
+  }
+
+  private writeJoined(name: string, title: string, pages: readonly string[], note?: string): void {
+    const stored = this.text(name);
+    if (stored === undefined || pagesIn(stored) !== pages.join('\n'))
+      this.write(name, paperDocument(title, pages, note));
   }
 
   /** Writes a file atomically, so that an interrupted run leaves no partial file. */
@@ -133,6 +159,11 @@ export class ExamFolder {
     makeFolder(dirname(file));
     writeFileSync(`${file}.new`, text);
     replaceFile(`${file}.new`, file);
+  }
+
+  private text(name: string): string | undefined {
+    const file = join(this.path, name);
+    return existsSync(file) ? decodeText(readFileSync(file)) : undefined;
   }
 
   private read(name: string): Readonly<Record<string, unknown>> | undefined {

@@ -23,6 +23,7 @@ import { ExamFolder, type SheetOutcome } from './exam-folder';
 import { chosenKeys } from './examinees';
 import { indexPage } from './index-page';
 import { type SheetSettings, prepareSheets } from './prepare-sheets';
+import { describeScales } from './scales';
 
 /** A student could try all smaller seeds with `--practice`. */
 const SECRET_SEED_MIN = 1_000_000;
@@ -42,8 +43,9 @@ export async function examineClass(classFolder: string, flags: ExamFlags): Promi
   const outcomes = await prepareRows(results.submissions, settings, flags);
 
   showProgress('Writing the sheets');
-  folder.writePages(outcomes);
-  folder.write('index.html', indexPage(outcomes, parts, folder.seed));
+  const scales = describeScales(folder.writePages(outcomes));
+  if (scales !== undefined) print(scales);
+  folder.write('index.html', indexPage(outcomes, parts, folder.seed, scales));
   return conclude(
     outcomes.filter(({ examinee }) => chosen.has(examinee.key)),
     folder,

@@ -3,11 +3,21 @@ import { frame, linkTo, nameMarkup } from '#teach/class/overview/frame';
 
 import type { SheetOutcome } from './exam-folder';
 
-/** The page that lists everybody, with links to the sheets and the keys. */
-export function indexPage(outcomes: readonly SheetOutcome[], parts: readonly string[], seed: number): string {
+/**
+ * The page that lists everybody, with links to the sheets and the keys.
+ * @param scales see `describeScales`
+ */
+export function indexPage(
+  outcomes: readonly SheetOutcome[],
+  parts: readonly string[],
+  seed: number,
+  scales?: string,
+): string {
+  const warning = scales === undefined ? '' : `<p class="note"><b>${text(scales)}</b></p>`;
   const body = `<header><h1>Exam</h1><p>${text(parts.join(', '))}. The seed is ${seed}; keep it secret.</p>\
 <nav>${linkTo('sheets.html', 'All sheets')} ${linkTo('keys.html', 'All keys')}</nav></header>\
-<main><p class="note">Print the sheets on both sides, on A4 or Letter: each student then has one piece of paper.</p>\
+<main>${warning}\
+<p class="note">Print the sheets on both sides, on A4 or Letter: each student then has one piece of paper.</p>\
 <table><thead><tr><th>Student</th><th>Pages</th><th>Questions</th></tr></thead>\
 <tbody>${outcomes.map(renderRow).join('\n')}</tbody></table></main>`;
   return frame({ title: 'Exam', body });

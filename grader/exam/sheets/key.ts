@@ -6,7 +6,7 @@ import { renderCodeLine } from '#harness/story/html/render-clue';
 import { renderPaperSentences } from '#harness/story/html/render-paper';
 
 import { type Addressee, renderPage, withShortTexts } from './paper';
-import { QUESTION_POINTS, type SheetContent, inSheetOrder, renderDetails, renderHeading } from './sheet';
+import { QUESTION_POINTS, SHEET_POINTS, type SheetContent, inSheetOrder, renderDetails, renderHeading } from './sheet';
 
 const INSTRUCTIONS =
   'Tick each part that the student says or writes; other words are fine. Give half of its points if it is ' +
@@ -23,7 +23,7 @@ export function renderKey(addressee: Addressee, content: SheetContent, commands:
     shown.kind === 'none'
       ? `<h2>The sheet has no questions</h2><p class="notice">${sentence(shown.reason)}</p>`
       : `<div class="marking"><p>${INSTRUCTIONS}</p>\
-<b>Score: ______ of ${shown.questions.length * QUESTION_POINTS}</b></div>${inSheetOrder(shown)
+<b>Score: ______ of ${SHEET_POINTS}</b></div>${inSheetOrder(shown)
           .map((question, i) => renderAnswer(question, i, commands[i]!))
           .join('')}`;
   return renderPage('key', addressee, 'TypeKV exam: the key', body);

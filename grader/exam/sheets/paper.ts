@@ -55,6 +55,14 @@ ${note === '' ? '' : `<p class="note">${note}</p>`}\n${pages.join('\n')}</main>`
 }
 
 /**
+ * The pages of a document that `paperDocument` has made, in this or an earlier version. They are joined as it joins
+ * them. Empty if there are none.
+ */
+export function pagesIn(document: string): string {
+  return /<div class="leaf [^]*(?=<\/main>)/.exec(document)?.[0] ?? '';
+}
+
+/**
  * One printed page.
  * @param label plain text beside the name, such as the number of the page
  */

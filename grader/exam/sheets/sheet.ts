@@ -22,6 +22,7 @@ const INSTRUCTIONS =
 
 /** All questions have the same points, so that all sheets have the same highest score. */
 export const QUESTION_POINTS = 10;
+export const SHEET_POINTS = 3 * QUESTION_POINTS;
 
 /** The questions in the order of the sheet. "Find the bug" has both a story and code, so it gets the second page. */
 export function inSheetOrder({ questions: [next, bug, why] }: ExamWithQuestions): readonly ExamQuestion[] {
