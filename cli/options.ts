@@ -3,7 +3,13 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { EDITION } from '#grader/catalogue/course';
 import { hasReferenceOf, thisEdition, thisKind } from '#grader/edition';
 import { IS_INSTALLED } from '#grader/root';
-import type { TestTexts } from '#grader/run/plan/plan';
+import {
+  GRADE_OPTIONS,
+  GRADE_OPTION_NAMES,
+  type GradeOptionName,
+  type GradeOptionRow,
+  type TestTexts,
+} from '#grader/run/plan/grade-options';
 
 import { pageFor } from './docs/edition-page';
 
@@ -66,12 +72,26 @@ export function repeatable<Value>(
   return option;
 }
 
+/** Adds all options of a grade to a command. */
+export function addGradeOptions(command: Command): Command {
+  for (const name of GRADE_OPTION_NAMES) command.addOption(name === 'assume' ? assumeOption() : gradeOption(name));
+  return command;
+}
+
+function gradeOption(name: GradeOptionName): Option {
+  const { flag, value, description, default: usual }: GradeOptionRow = GRADE_OPTIONS[name];
+  const help = usual === undefined ? description : `${description} (default: ${String(usual)})`;
+  if (value === 'parts') return listOption(`${flag} <parts>`, help);
+  if (value === 'text')
+    return repeatable<TestTexts>(`${flag} <text>`, help, (text, before) =>
+      before === undefined ? text : [before, text].flat(),
+    );
+  return new Option(`${flag} <n>`, help).argParser(value === 'count' ? positiveInteger : integer);
+}
+
 /** `--test`: a text, or a list if the option is repeated. */
 export function testOption(): Option {
-  const description = 'only the test with this name, or else all tests whose name or title contains this text';
-  return repeatable<TestTexts>('--test <text>', description, (text, before) =>
-    before === undefined ? text : [before, text].flat(),
-  );
+  return gradeOption('test');
 }
 
 /** Parses a comma-separated list whose items have no spaces. PowerShell can pass `a,b` as the one word `a b`. */
@@ -87,8 +107,7 @@ export function listOption(flags: string, description: string): Option {
 }
 
 export function assumeOption(): Option {
-  const description = 'take these parts (comma-separated) from the reference; they earn no points and are not counted';
-  const option = listOption('--assume <parts>', description).hideHelp(thisEdition(EDITION).reference.size === 0);
+  const option = gradeOption('assume').hideHelp(thisEdition(EDITION).reference.size === 0);
   return onPages(option, { condition: 'reference' });
 }
 

@@ -8,6 +8,7 @@ import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
 import { findHelpers } from '#harness/workers/loader/helper-files';
 
+import { toStored } from './class/jobs/class-options';
 import { type GradeJob, type JobEnd, encodeFiles } from './class/jobs/job';
 import { loadSharedQueue } from './class/jobs/load-redis-queue';
 import type { SharedQueue } from './class/jobs/shared-queue';
@@ -21,10 +22,10 @@ export async function queuedRounds(
   const files = Object.entries(folders).flatMap(([part, folder]) => [...filesOfPart(folder, part)]);
   for (const [path, file] of findHelpers(Object.values(folders), course.folders))
     files.push([path, readFileSync(file)]);
-  const options = { parts: parts.map(({ name }) => name), assumed: [...assumed], seeds: null, seedBase: 1 };
+  const names = parts.map(({ name }) => name);
   const { SharedQueue } = loadSharedQueue();
   return new QueuedRounds(await SharedQueue.connect(url, { report: print }), {
-    options,
+    options: toStored(names, { assume: [...assumed].join(',') || undefined }),
     files: encodeFiles(files),
     assumedFiles: encodeFiles(assumedFiles({ course, assumed })),
     solution: solution.name,

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 
 import { makePool } from '#grader/run/make-pool';
+import { GRADE_OPTION_NAMES } from '#grader/run/plan/grade-options';
 import { WarmPool } from '#grader/run/warm-pool';
 import { UsageError } from '#grader/usage-error';
 import type { Action } from '#cli/commands';
@@ -9,25 +10,15 @@ import { type OptionRules, always } from '#cli/option-rules';
 import { seedRule } from '#cli/grade/seed-rule';
 import type * as GradingFile from '#cli/grade/grading';
 import type * as InProcessFile from '#cli/in-process-pool';
-import {
-  assumeOption,
-  courseOption,
-  fileOption,
-  integer,
-  positiveInteger,
-  solutionOption,
-  testOption,
-  workersOption,
-} from '#cli/options';
+import { addGradeOptions, courseOption, fileOption, integer, solutionOption, workersOption } from '#cli/options';
 
 export function define(command: Command): Action {
   command
     .argument('[parts...]', 'labs or parts, such as lab2 or lab2b, or production (default: all but optional ones)')
     .option('--part-of <file>', 'grade the part to which this file belongs, instead of named parts')
     .addOption(fileOption())
-    .addOption(solutionOption('labs'))
-    .addOption(assumeOption())
-    .addOption(testOption())
+    .addOption(solutionOption('labs'));
+  addGradeOptions(command)
     .addOption(courseOption())
     .option(
       '--seed <n>',
@@ -36,8 +27,6 @@ export function define(command: Command): Action {
     )
     .option('--replay <file>', 'the run in this .replay.json file, which is beside a report')
     .option('--last-failure', 'only the failing run that was last shown for this solution')
-    .option('--seeds <n>', 'number of seeds per test (default: from the catalogue)', positiveInteger)
-    .option('--seed-base <n>', 'the first seed (default: 1)', integer)
     .option('--json <file>', 'write the results as JSON')
     .option(
       '--junit <file>',
@@ -63,15 +52,17 @@ export function define(command: Command): Action {
   return grade;
 }
 
+const CHOICES_OF_RUN = [...GRADE_OPTION_NAMES, 'partOf', 'seed', 'replay', 'course'] as const;
+
 export const optionRules: OptionRules<GradingFile.GradeFlags> = {
-  ...always('solution', 'assume', 'test', 'course', 'replay', 'json', 'junit', 'gradescope', 'report'),
+  ...always(...GRADE_OPTION_NAMES, 'solution', 'course', 'replay', 'json', 'junit', 'gradescope', 'report'),
   ...always('fresh', 'typeCheck', 'watch', 'inProcess', 'problems'),
   file: ({ partOf, course, lastFailure, gradescope, watch }) =>
     (partOf ?? course ?? lastFailure ?? gradescope ?? watch) !== undefined &&
     'with --part-of, --course, --last-failure, --gradescope or --watch',
   partOf: (_, parts) => parts.length > 0 && 'with the name of a part',
-  lastFailure: ({ partOf, test, seed, seeds, seedBase, replay, assume, course }, parts) =>
-    [parts[0], partOf, test, seed, seeds, seedBase, replay, assume, course].some((choice) => choice !== undefined) &&
+  lastFailure: (flags, parts) =>
+    (parts.length > 0 || CHOICES_OF_RUN.some((name) => flags[name] !== undefined)) &&
     'with a part, or with another option that chooses the run',
   seed: (flags) => seedRule(flags.seed, flags),
   seedBase: (flags) => seedRule(flags.seedBase, flags),

@@ -31,7 +31,8 @@ import { type GradeDifference, compareGrades } from '#grader/run/compare-grades'
 import { encodingWarnings } from '#grader/run/encoding-warnings';
 import { partOf } from '#grader/run/gates';
 import type { GradePool } from '#grader/run/make-pool';
-import { type Selection, type TestTexts, select } from '#grader/run/plan/plan';
+import { type GradeOptions, choosesRuns } from '#grader/run/plan/grade-options';
+import { type Selection, select } from '#grader/run/plan/plan';
 import { type Solution, findSolution, foldersFor } from '#grader/run/plan/solution';
 import type { GradeResults } from '#grader/run/results';
 import { runTests } from '#grader/run/run-tests';
@@ -45,18 +46,14 @@ import { wrap } from '#harness/report/text/wrap';
 import type { CpuBudget } from '#harness/workers/pool/cpu-budget';
 import { visibleTexts } from '#kit/visible-text';
 
-export interface GradeFlags {
+export interface GradeFlags extends GradeOptions {
   readonly solution: string;
   readonly partOf?: string;
-  readonly assume?: string;
-  readonly test?: TestTexts;
   readonly course?: string;
   readonly file?: string;
   readonly seed?: number;
   readonly replay?: string;
   readonly lastFailure?: boolean;
-  readonly seeds?: number;
-  readonly seedBase?: number;
   readonly json?: string;
   readonly junit?: string;
   readonly gradescope?: string;
@@ -347,8 +344,7 @@ class Grading {
   }
 
   private get hasDefaultSeeds(): boolean {
-    const { seed, seeds, seedBase, replay } = this.flags;
-    return [seed, seeds, seedBase, replay].every((option) => option === undefined);
+    return (this.flags.seed ?? this.flags.replay) === undefined && !choosesRuns(this.flags);
   }
 
   /**

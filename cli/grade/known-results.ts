@@ -1,6 +1,7 @@
 import { FailedSeeds } from '#grader/remembered/failed-seeds';
 import { RememberedResults, isContinuousIntegration } from '#grader/remembered/remembered-results';
 import type { PartHashes } from '#grader/remembered/test-inputs';
+import { type GradeOptions, choosesRuns } from '#grader/run/plan/grade-options';
 import type { PlannedTest, Selection, SelectOptions } from '#grader/run/plan/plan';
 import type { GradeResults, TestResult } from '#grader/run/results';
 import type { Solution } from '#grader/run/plan/solution';
@@ -9,7 +10,7 @@ import type { ResultFiles } from '#grader/output/write-results';
 import type { PartFolders } from '#grader/worker/task';
 import type { Part } from '#kit/parts';
 
-export interface KnownResultsFlags extends ResultFiles, Pick<SelectOptions, 'seed' | 'seedBase' | 'replay'> {
+export interface KnownResultsFlags extends ResultFiles, GradeOptions, Pick<SelectOptions, 'seed' | 'replay'> {
   readonly fresh?: boolean;
 }
 
@@ -65,8 +66,9 @@ export class KnownResults {
   }
 }
 
-function hasUsualSeeds({ seed, seedBase, replay }: KnownResultsFlags): boolean {
-  return [seed, seedBase, replay].every((option) => option === undefined);
+/** The cache knows the number of seeds of each result, so `--seeds` alone does not bypass it. */
+function hasUsualSeeds(flags: KnownResultsFlags): boolean {
+  return (flags.seed ?? flags.replay) === undefined && !choosesRuns({ ...flags, seeds: undefined });
 }
 
 /**

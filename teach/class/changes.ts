@@ -1,3 +1,5 @@
+import { VERSION } from '#grader/version';
+
 import { withDistinctNames } from './describe';
 import { matchRows } from './match-rows';
 import type { ClassResults, SubmissionResult, SubmissionState } from './results';
@@ -19,10 +21,46 @@ export interface SubmissionChange {
   /** The states in both runs, unless both have a grade. */
   readonly states?: readonly [SubmissionState, SubmissionState];
   /** The scores in both runs, if they differ. */
-  readonly scores?: readonly [number, number];
+  readonly scores?: readonly [number | undefined, number | undefined];
   /** The ids of the tests that newly pass, and of those that newly fail. */
   readonly gained: readonly string[];
   readonly lost: readonly string[];
+  /** Known only if the earlier run is the last one into the same folder. */
+  readonly causes?: ChangeCauses;
+}
+
+/** What differs between two runs for one row, besides its files. */
+export interface ChangeCauses {
+  readonly hasOtherOptions: boolean;
+  readonly hasOtherCourse: boolean;
+  readonly hasOtherRoster: boolean;
+  /** Present if another TypeKV has graded the row before. Its version may be unknown. */
+  readonly typekv?: { readonly version: string | undefined };
+}
+
+/** The points and the scores: `6 → 3, score 20 → 10`. */
+export function describePoints({ before, after, states = ['graded', 'graded'], scores }: SubmissionChange): string {
+  const [from, to] = [before, after].map((points, i) => (states[i] === 'graded' ? `${points}` : states[i]!));
+  const score = scores === undefined ? '' : `, score ${scores.map((each) => each ?? 'none').join(' → ')}`;
+  return `${from === to ? to : `${from} → ${to}`}${score}`;
+}
+
+/** A sentence about the causes; empty if none is known. */
+export function describeCauses({ hasOtherFiles, causes }: SubmissionChange): string {
+  if (causes === undefined) return '';
+  const all = [
+    hasOtherFiles && 'other files',
+    causes.hasOtherOptions && 'other options',
+    causes.hasOtherCourse && 'a change of the course file or its tests',
+    causes.hasOtherRoster && 'a change of the roster',
+    causes.typekv !== undefined && describeUpgrade(causes.typekv.version),
+  ].filter((cause) => cause !== false);
+  return all.length === 0 ? '' : `${all.length === 1 ? 'Cause' : 'Possible causes'}: ${all.join('; ')}.`;
+}
+
+function describeUpgrade(before: string | undefined): string {
+  const isKnown = before !== undefined && before !== VERSION;
+  return isKnown ? `version ${VERSION} of TypeKV instead of ${before}` : 'another version of TypeKV';
 }
 
 /** The submissions that are new, missing, or have other files or results, in the order of their keys. */
@@ -32,7 +70,7 @@ export function changesSince(earlier: ClassResults, now: ClassResults): readonly
   const matched = new Set(matches.values());
   const gone = before.filter((row) => !matched.has(row));
   const changes = [
-    ...after.map((row) => (matches.has(row) ? compare(matches.get(row)!, row) : onlyIn('new', row))),
+    ...after.map((row) => (matches.has(row) ? compareRows(matches.get(row)!, row) : onlyIn('new', row))),
     ...gone.map((row) => onlyIn('missing', row)),
   ];
   // A student who is gone can be the namesake of one who is there.
@@ -47,8 +85,9 @@ function handedIn({ submissions }: ClassResults): readonly SubmissionResult[] {
   return submissions.filter(({ state }) => state !== 'missing');
 }
 
-function isChange({ kind, hasOtherFiles, states, scores, gained, lost }: SubmissionChange): boolean {
-  const differs = states?.[0] !== states?.[1] || scores !== undefined || gained.length + lost.length > 0;
+function isChange({ kind, hasOtherFiles, before, after, states, scores, gained, lost }: SubmissionChange): boolean {
+  const hasOtherPoints = states === undefined ? before !== after : states[0] !== states[1];
+  const differs = hasOtherPoints || scores !== undefined || gained.length + lost.length > 0;
   return kind !== 'changed' || hasOtherFiles || differs;
 }
 
@@ -56,7 +95,7 @@ function onlyIn(kind: 'new' | 'missing', { key, name }: SubmissionResult): Submi
   return { key, name, kind, hasOtherFiles: true, before: 0, after: 0, gained: [], lost: [] };
 }
 
-function compare(before: SubmissionResult, after: SubmissionResult): SubmissionChange {
+export function compareRows(before: SubmissionResult, after: SubmissionResult): SubmissionChange {
   const { key, name } = after;
   const about = { key, name, kind: 'changed' as const, hasOtherFiles: before.filesHash !== after.filesHash };
   if (before.state !== 'graded' || after.state !== 'graded') {
@@ -71,7 +110,8 @@ function compare(before: SubmissionResult, after: SubmissionResult): SubmissionC
     scores: hasOtherScore ? [before.score, after.score] : undefined,
     before: common.reduce((sum, test) => sum + earned.get(test.id)!, 0),
     after: common.reduce((sum, test) => sum + test.earned, 0),
-    gained: common.filter((test) => test.earned > earned.get(test.id)!).map(({ id }) => id),
-    lost: common.filter((test) => test.earned < earned.get(test.id)!).map(({ id }) => id),
+    // A test that passes in both runs is in neither list, even if it is now worth other points.
+    gained: common.filter((test) => test.earned > 0 && earned.get(test.id) === 0).map(({ id }) => id),
+    lost: common.filter((test) => test.earned === 0 && earned.get(test.id)! > 0).map(({ id }) => id),
   };
 }

@@ -37,7 +37,7 @@ test('a report that cannot be rendered is named, and all grades and other report
   }));
 
   const results = await gradeClass({ submissions } as unknown as FoundClass, {
-    ...{ selection, folder, queue: { run } as unknown as JobQueue, seeds: { seeds: null, seedBase: 1 } },
+    ...{ selection, folder, queue: { run } as unknown as JobQueue },
     ...{ checkTypes: async () => new Map(), finished() {} },
   });
 

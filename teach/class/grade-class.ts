@@ -9,6 +9,7 @@ import { assumedFiles, hashOfFiles } from '#teach/hand-in/part-files';
 
 import { type AttemptOutcome, bestAttempt, needsInstructor } from './best-attempt';
 import type { ClassFolder, FinishedSubmission } from './class-folder';
+import { classOptions } from './jobs/class-options';
 import { type Job, type JobEnd, type JobQueue, encodeFiles } from './jobs/job';
 import type { ClassOptions, ClassResults, ClassTest, SubmissionResult } from './results';
 import type { FoundClass, Submission } from './submission';
@@ -16,7 +17,6 @@ import { type SubmissionHead, gradedResult, undecided, ungradedResult } from './
 
 export interface GradeClassOptions {
   readonly selection: Selection;
-  readonly seeds: Pick<ClassOptions, 'seeds' | 'seedBase' | 'test'>;
   /** The ids of the tests that do not count, and so need no verdict. Default: none. */
   readonly dropped?: readonly string[] | undefined;
   readonly folder: ClassFolder;
@@ -100,14 +100,8 @@ class ClassGrading {
   private readonly ends = new Map<string, Promise<JobEnd>>();
 
   constructor(private readonly settings: GradeClassOptions) {
-    const { selection, seeds } = settings;
-    const graded = selection.parts.filter(({ name }) => !selection.assumed.has(name));
-    this.options = {
-      parts: graded.map(({ name }) => name),
-      assumed: [...selection.assumed],
-      ...seeds,
-      ...selection.course.gradeSettings,
-    };
+    const { selection } = settings;
+    this.options = classOptions(selection);
     const assumed = assumedFiles(selection);
     this.assumedFiles = assumed.size === 0 ? undefined : encodeFiles(assumed);
     this.tests = selection.tests.map(({ test: { id, part, title, points, references, gate } }) => ({

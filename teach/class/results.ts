@@ -1,4 +1,4 @@
-import type { TestTexts } from '#grader/run/plan/plan';
+import type { GradeOptions } from '#grader/run/plan/grade-options';
 import type { FigureValues } from '#harness/scenario/run-scenario';
 import type { Cause } from '#harness/verdict/cause';
 import type { Verdict } from '#harness/verdict/verdict';
@@ -39,7 +39,8 @@ export interface ClassResults {
   readonly assignment?: { readonly name: string; readonly ownTestsHash?: string };
 }
 
-export interface ClassOptions {
+/** The options of the grade, of which three have another form here: see `jobs/class-options.ts`. */
+export interface ClassOptions extends Omit<GradeOptions, 'assume' | 'seeds' | 'seedBase'> {
   /** The names of the labs or parts that were graded, such as `lab1` or `lab2aa`. */
   readonly parts: readonly string[];
   /** The parts that are taken from the reference solution instead of the submission. Their tests are not run. */
@@ -48,8 +49,6 @@ export interface ClassOptions {
   readonly seeds: number | null;
   /** The first seed. */
   readonly seedBase: number;
-  /** Selects only the tests whose name or title contains this text, or one of these texts. */
-  readonly test?: TestTexts;
   /** Present only if the course file switches guesses off. */
   readonly guesses?: false;
   /** Present only if the course file chooses the symptom first. */

@@ -4,6 +4,7 @@ import { wrap } from '#harness/report/text/wrap';
 import { quantity } from '#kit/quantity';
 import type { FileAccount } from '#teach/hand-in/hand-in';
 
+import { type SubmissionChange, describeCauses, describePoints } from './changes';
 import { accountGroups, nameWithId, originFacts, withDistinctNames } from './describe';
 import { type ProblemGroup, type ProblemRow, exitCodeOf, problemGroups } from './problems';
 import type { ClassResults } from './results';
@@ -27,6 +28,20 @@ export function gradeSummary({ submissions, account, courseProblems }: ClassResu
   const graded = handedIn.filter(({ state }) => state === 'graded');
   const total = `Graded ${share(graded.length, handedIn.length)}. Open ${page}.`;
   return { lines: [...groups.flatMap(problemLines), '', total], exitCode: exitCodeOf(groups) };
+}
+
+/** Puts the stored grades that a run has changed before its summary. The list is never shortened. */
+export function withChangedGrades(summary: Summary, changes: readonly SubmissionChange[]): Summary {
+  if (changes.length === 0) return summary;
+  const tests = (label: string, ids: readonly string[]): string =>
+    ids.length === 0 ? '' : `${label}: ${ids.join(', ')}.`;
+  const lines = changes.flatMap((change) => [
+    ...indented(`${change.name}: ${describePoints(change)}`, 2),
+    ...[describeCauses(change), tests('Newly pass', change.gained), tests('Newly fail', change.lost)]
+      .filter((sentence) => sentence !== '')
+      .flatMap((sentence) => indented(sentence, 4)),
+  ]);
+  return { ...summary, lines: ['', `Stored points that have changed (${changes.length})`, ...lines, ...summary.lines] };
 }
 
 /** Who was found, and what becomes of each file. The problems are last, so that they stay on the screen. */

@@ -6,7 +6,7 @@ import type { Course } from '#grader/catalogue/course';
 import { htmlBundle } from '#grader/output/html-bundle';
 import { PROJECT_ROOT } from '#grader/root';
 
-import { changesSince } from './changes';
+import { type SubmissionChange, changesSince } from './changes';
 import { classCsv } from './csv';
 import { withDistinctNames } from './describe';
 import { CLASS_PAGE_SCRIPT } from './overview/client-script';
@@ -24,6 +24,8 @@ export interface ViewOptions {
   readonly stubs: CodeFiles;
   /** The results of an earlier run, with which these are compared. */
   readonly earlier?: ClassResults;
+  /** The stored grades that this run has changed. The overview shows them, unless `earlier` is given. */
+  readonly changed?: readonly SubmissionChange[];
   /** The code of earlier terms, in which similar submissions are searched, too. */
   readonly earlierTerms?: ReadonlyMap<string, CodeFiles>;
 }
@@ -36,7 +38,8 @@ export interface ViewOptions {
  */
 export function writeViews(folder: string, results: ClassResults, options: ViewOptions): void {
   const similar = similarPairs(folder, results, options);
-  const changes = options.earlier && changesSince(options.earlier, results);
+  const { earlier, changed = [] } = options;
+  const changes = earlier ? changesSince(earlier, results) : changed.length > 0 ? changed : undefined;
   for (const submission of results.submissions) {
     const own = join(folder, submission.folder);
     if (existsSync(own)) writeFileSync(join(own, 'index.html'), studentPage(submission, results));

@@ -6,21 +6,13 @@ import type { Action } from '#cli/commands';
 import { endCommand } from '#cli/end-command';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always, sameRule } from '#cli/option-rules';
-import {
-  assumeOption,
-  courseOption,
-  integer,
-  listOption,
-  positiveInteger,
-  repeatable,
-  testOption,
-  workersOption,
-} from '#cli/options';
+import { addGradeOptions, courseOption, listOption, positiveInteger, repeatable, workersOption } from '#cli/options';
 import { stubTexts } from '#cli/pack/stub-texts';
 import { print } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
 import { typekvFingerprint } from '#grader/remembered/fingerprint';
-import { type TestTexts, select } from '#grader/run/plan/plan';
+import { GRADE_OPTION_NAMES, type GradeOptions, gradeOptionsIn } from '#grader/run/plan/grade-options';
+import { select } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 import { quantity } from '#kit/quantity';
 import { ClassFolder } from '#teach/class/class-folder';
@@ -35,7 +27,7 @@ import { CLASS_RECORD } from '#teach/class/regrade/saved-class';
 import type { ClassResults } from '#teach/class/results';
 import { readEarlierTerms } from '#teach/class/similarity/earlier-terms';
 import { type FoundClass, handedIn } from '#teach/class/submission';
-import { type Summary, dryRunSummary, gradeSummary, withRemarks } from '#teach/class/summary';
+import { type Summary, dryRunSummary, gradeSummary, withChangedGrades, withRemarks } from '#teach/class/summary';
 import { typeErrorsOf } from '#teach/class/type-errors';
 import { writeViews } from '#teach/class/write-views';
 import { withScores } from '#teach/course/class-scores';
@@ -51,7 +43,7 @@ import { courseToGrade } from '#teach/own-tests/own-tests';
 import { withGradebookPlan, writeGradebook } from '#teach/gradebook/class-gradebook';
 import { readRoster } from '#teach/gradebook/roster';
 
-interface ClassFlags extends QueueFlags, CourseFlags {
+interface ClassFlags extends QueueFlags, CourseFlags, GradeOptions {
   readonly out?: string;
   readonly remove?: string;
   readonly dryRun?: boolean;
@@ -60,10 +52,6 @@ interface ClassFlags extends QueueFlags, CourseFlags {
   readonly column?: string;
   readonly since?: string;
   readonly compareWith?: readonly string[];
-  readonly assume?: string;
-  readonly test?: TestTexts;
-  readonly seeds?: number;
-  readonly seedBase: number;
 }
 
 export function define(command: Command): Action {
@@ -103,11 +91,8 @@ export function define(command: Command): Action {
         'results or hand-ins of an earlier term: they are searched for similar code, and are not graded',
         (path, before = []) => [...before, path],
       ),
-    )
-    .addOption(assumeOption())
-    .addOption(testOption())
-    .option('--seeds <n>', 'number of seeds per test (default: from the catalogue)', positiveInteger)
-    .option('--seed-base <n>', 'the first seed', integer, 1)
+    );
+  addGradeOptions(command)
     .option(
       '--minutes <n>',
       'the time that the grade of one submission may take',
@@ -127,7 +112,7 @@ export function define(command: Command): Action {
 export const optionRules: OptionRules<ClassFlags> = {
   ...COURSE_RULES,
   // With --dry-run, these options describe the run that it previews.
-  ...always('out', 'dryRun', 'parts', 'roster', 'column', 'since', 'assume', 'test', 'seeds', 'seedBase'),
+  ...always('out', 'dryRun', 'parts', 'roster', 'column', 'since', ...GRADE_OPTION_NAMES),
   ...always('compareWith', 'requireSandbox', 'queue'),
   remove: ({ out }) => out === undefined && 'without --out',
   ...sameRule(
@@ -142,21 +127,21 @@ const NO_GRADE =
 
 /** The steps of `class`. Options and their files are checked first, so that a mistake in them costs no time. */
 async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<ExitCode> {
-  const { parts = '', assume, test, seeds, seedBase } = flags;
+  const options = gradeOptionsIn(flags);
   const remove = flags.remove?.split(',').filter((key) => key !== '') ?? [];
   if (paths.length + remove.length === 0)
     throw new UsageError('Name the submissions: folders, archives or repositories.');
   const assignment = readAssignment(flags);
   const course = courseToGrade({ ...flags, assignment: assignment?.name });
-  const named = parts.split(',').filter((name) => name !== '');
-  const graded = partsToGrade(assignment, { parts: named, assume, test });
-  const selection = select({ parts: graded, assume, test, seeds, seedBase }, course);
+  const named = flags.parts?.split(',').filter((name) => name !== '') ?? [];
+  const graded = partsToGrade(assignment, { ...options, parts: named });
+  const selection = select({ ...options, parts: graded }, course);
   const earlier = flags.since === undefined ? undefined : readClassResults('--since', flags.since);
   const roster = flags.roster === undefined ? undefined : readRoster(flags.roster);
   roster?.notes.forEach((note) => print(note));
   const folder = flags.dryRun === true ? undefined : outputFolder(flags);
   const regrade = new Regrade({
-    ...{ out: flags.out, remove, selection, assignment, seeds: seeds ?? null, seedBase },
+    ...{ out: flags.out, remove, selection, assignment },
     options: [...(roster ? ['--roster'] : []), ...(flags.compareWith ? ['--compare-with'] : [])],
     requiresSandbox: flags.requireSandbox,
     typekv: typekvFingerprint()?.hash,
@@ -181,10 +166,10 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
     regrade,
   });
   const toGrade = regrade.withoutKept(found);
-  const remarks = (results?: ClassResults): string[] => [...regrade.remarks(found, results), ...terms.remarks];
+  const remarks = [...regrade.remarks(found), ...terms.remarks];
   print(`Found ${quantity(handedIn(toGrade).length, 'submission')}.`);
   if (folder === undefined)
-    return conclude(withGradebookPlan(withRemarks(dryRunSummary(toGrade), remarks()), found, selection, assignment));
+    return conclude(withGradebookPlan(withRemarks(dryRunSummary(toGrade), remarks), found, selection, assignment));
 
   const grading = {
     selection: { ...selection, course: witness?.marking(course) ?? course },
@@ -196,8 +181,13 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
   showProgress('Comparing the submissions, and writing the pages');
   folder.writeClass(results);
   folder.writeRecord(CLASS_RECORD, regrade.record());
-  writeViews(folder.path, results, { course, stubs: await stubTexts(course), earlier, earlierTerms: terms.code });
-  const summary = withRemarks(gradeSummary(results, join(folder.path, 'index.html')), remarks(results));
+  const changed = regrade.changes(results);
+  const stubs = await stubTexts(course);
+  writeViews(folder.path, results, { course, stubs, earlier, changed, earlierTerms: terms.code });
+  const summary = withRemarks(
+    withChangedGrades(gradeSummary(results, join(folder.path, 'index.html')), changed),
+    remarks,
+  );
   return conclude(writeGradebook(summary, found, results, folder.path));
 }
 
@@ -227,7 +217,6 @@ async function grade(
   const results = await gradeClass(found, {
     ...{ selection, folder, dropped, queue, requiresSandbox: flags.requireSandbox },
     checkTypes: (files) => typeErrorsOf(files, { selection, sandbox }),
-    seeds: { seeds: flags.seeds ?? null, seedBase: flags.seedBase, test: flags.test },
     finished: (submission, isKnown) => progress.finished(submission, isKnown),
   });
   await queue.close();

@@ -18,20 +18,17 @@ import { askWitness } from '#teach/own-tests/ask-witness';
 import { courseToGrade } from '#teach/own-tests/own-tests';
 import { autograderArchive } from '#teach/gradescope/autograder-archive';
 import { neededFolders } from '#teach/hand-in/part-files';
-import { assumeOption, courseOption, integer, positiveInteger, testOption, workersOption } from '#cli/options';
-import { print } from '#cli/print';
+import { addGradeOptions, courseOption, positiveInteger, workersOption } from '#cli/options';
+import { print, printError } from '#cli/print';
 import { isWriteError, reasonOf } from '#grader/file-error';
-import { type TestTexts, select } from '#grader/run/plan/plan';
+import { GRADE_OPTION_NAMES, type GradeOptions, gradeOptionWords } from '#grader/run/plan/grade-options';
+import { select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import { UsageError } from '#grader/usage-error';
 import { quantity } from '#kit/quantity';
 
-interface GradescopeFlags extends CourseFlags {
+interface GradescopeFlags extends CourseFlags, GradeOptions {
   readonly out: string;
-  readonly assume?: string;
-  readonly test?: TestTexts;
-  readonly seeds?: number;
-  readonly seedBase?: number;
   readonly workers?: number;
   readonly timeout: number;
 }
@@ -41,16 +38,13 @@ export function define(command: Command): Action {
     .argument('[parts...]', 'labs or parts (default: all but optional ones)')
     .requiredOption('--out <FILE>', 'the file to write: autograder.zip')
     .addOption(courseOption())
-    .addOption(assignmentOption())
-    .addOption(assumeOption())
-    .addOption(testOption())
-    .option('--seeds <n>', 'number of seeds per test (default: from the catalogue)', positiveInteger)
-    .option('--seed-base <n>', 'the first seed (default: 1)', integer)
+    .addOption(assignmentOption());
+  addGradeOptions(command)
     .addOption(workersOption())
     .option(
       '--timeout <minutes>',
-      'the timeout in the settings of the assignment. The grade ends half a minute earlier, because ' +
-        'Gradescope gives 0 points after a timeout',
+      `the timeout in the settings of the assignment, at most ${TIMEOUT_MINUTES_MAX}. The grade ends half a minute ` +
+        'earlier, because Gradescope gives 0 points after a timeout',
       positiveInteger,
       10,
     );
@@ -59,7 +53,7 @@ export function define(command: Command): Action {
 
 export const optionRules: OptionRules<GradescopeFlags> = {
   ...COURSE_RULES,
-  ...always('out', 'assume', 'test', 'seeds', 'seedBase', 'workers', 'timeout'),
+  ...always(...GRADE_OPTION_NAMES, 'out', 'workers', 'timeout'),
 };
 
 /**
@@ -68,13 +62,16 @@ export const optionRules: OptionRules<GradescopeFlags> = {
  */
 const MARGIN_SECONDS = 30;
 
+/** The longest timeout that Gradescope offers. */
+const TIMEOUT_MINUTES_MAX = 40;
+
 const NO_SCORE =
   'This autograder gives nobody a score. Correct the test or your solution, or take the test out of the course file, ' +
   'and make the archive again.';
 
 /** Writes the archive that makes Gradescope grade submissions. */
 async function gradescope(named: readonly string[], flags: GradescopeFlags): Promise<ExitCode> {
-  const { out, timeout } = flags;
+  const { out, timeout, workers } = flags;
   if (!out.endsWith('.zip'))
     throw new UsageError(`--out ${out}: Gradescope accepts only files whose names end with .zip.`);
   const assignment = readAssignment(flags);
@@ -90,7 +87,11 @@ async function gradescope(named: readonly string[], flags: GradescopeFlags): Pro
   const archive = await autograderArchive({
     course: witness.marking(course),
     parts: neededFolders(selection),
-    words: wordsFor(parts, flags),
+    words: [
+      ...parts,
+      ...gradeOptionWords(selection.options),
+      ...(workers === undefined ? [] : ['--workers', `${workers}`]),
+    ],
     seconds: timeout * 60 - MARGIN_SECONDS,
     reference,
     policy,
@@ -106,17 +107,12 @@ async function gradescope(named: readonly string[], flags: GradescopeFlags): Pro
     print(`The highest score is ${rounded(weighted(assignment, tests, tests))}. Enter it as the autograder's points.`);
     for (const remark of gradescopeRemarks(assignment)) print(remark);
   }
+  if (timeout > TIMEOUT_MINUTES_MAX)
+    printError(
+      `Warning: --timeout ${timeout}: Gradescope allows at most ${TIMEOUT_MINUTES_MAX} minutes. It would end a slow ` +
+        'grade before TypeKV does, and give 0 points. Make the archive again with the timeout of your assignment.',
+    );
   return witness.hasFailed ? EXIT.internalError : EXIT.pass;
-}
-
-function wordsFor(parts: readonly string[], { assume, test, seeds, seedBase, workers }: GradescopeFlags): string[] {
-  const options = { assume, test, seeds, 'seed-base': seedBase, workers };
-  return [
-    ...parts,
-    ...Object.entries(options).flatMap(([name, value]) =>
-      [value ?? []].flat().flatMap((each) => [`--${name}`, String(each)]),
-    ),
-  ];
 }
 
 function write(file: string, archive: Uint8Array): void {

@@ -1,9 +1,8 @@
-import { createHash } from 'node:crypto';
-
 import type { Course } from '#grader/catalogue/course';
 import { isExcused, needsScore } from '#teach/class/personal-grades';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
 import type { FoundClass } from '#teach/class/submission';
+import { ownTestsHash } from '#teach/own-tests/same-tests';
 
 import type { Assignment } from './course';
 import { type ScoredWork, reasonsToCheck } from './reasons-to-check';
@@ -71,15 +70,4 @@ export function withScores(
 function checked(result: SubmissionResult, work?: ScoredWork, score?: number): SubmissionResult {
   const toCheck = result.state === 'graded' && needsScore(result) ? reasonsToCheck(result, work, score) : undefined;
   return toCheck === undefined ? result : { ...result, toCheck };
-}
-
-/** The instructor's tests without the pages of the labs, because the correction of a page changes no points. */
-export function decidingTestFiles({ files }: Course): object | undefined {
-  return files && { ...files, labs: files.labs?.map(({ name, stubs, needs }) => ({ name, stubs, needs })) };
-}
-
-/** Identifies the instructor's tests of a course; `undefined` if there are none. */
-export function ownTestsHash(course: Course): string | undefined {
-  const files = decidingTestFiles(course);
-  return files && createHash('sha256').update(JSON.stringify(files)).digest('hex');
 }

@@ -128,6 +128,65 @@ test('--student replaces the sheet of changed code, and keeps the other sheets',
   expect(read('keys.html').match(/<h1>/g)).toHaveLength(2);
 });
 
+describe('a sheet of an earlier version', () => {
+  const failing = {
+    tests: ['pass', 'violation'].map((verdict, i) => ({ id: `lab1/${['delete', 'scan-bounds'][i]}`, verdict })),
+  };
+  const rewrite = (name: string, text: string): void => writeFileSync(join(folder, 'out', name), text);
+
+  describe.each([{ version: '0.5.0' }, undefined])('with the origin %j', (earlier) => {
+    beforeEach(async () => {
+      writeClass({ a: {} });
+      await examine();
+      const record = JSON.parse(read('.prepared/a.json')) as { origin: object };
+      rewrite('.prepared/a.json', JSON.stringify({ ...record, origin: earlier && { ...record.origin, ...earlier } }));
+      rewrite('sheets/a.html', read('sheets/a.html').replace('Your answer', 'Earlier words'));
+    });
+
+    test.each([failing, { state: 'no verdict', tests: [] }])(
+      'stays if the same code has other results: %#',
+      async (row) => {
+        const before = read('sheets/a.html');
+        writeClass({ a: row });
+        await examine();
+        expect([run.mock.calls.length, read('sheets/a.html')]).toEqual([1, before]);
+      },
+    );
+
+    test('is replaced if the code has changed', async () => {
+      writeClass({ a: failing }, 'other code');
+      await examine();
+      expect(run).toHaveBeenCalledTimes(2);
+      expect(read('sheets.html')).not.toContain('Earlier words');
+    });
+  });
+
+  test('is the only kind that stays if other parts pass', async () => {
+    writeClass({ a: {} });
+    await examine();
+    writeClass({ a: failing });
+    await examine();
+    expect(run).toHaveBeenCalledTimes(2);
+  });
+});
+
+test('a corrected name reaches the pages without new questions', async () => {
+  writeClass({ a: {} });
+  await examine();
+  writeClass({ a: { name: 'Corrected' } });
+  await examine();
+  expect([run.mock.calls.length, read('sheets.html').includes('Corrected')]).toEqual([1, true]);
+});
+
+test('the job of an exam has the options of the grade', async () => {
+  const options = { parts: ['lab1'], assumed: ['lab4a'], seeds: 3, seedBase: 500 };
+  writeClass({ a: {} });
+  const file = join(folder, 'class.json');
+  writeFileSync(file, JSON.stringify({ ...(JSON.parse(readFileSync(file, 'utf8')) as object), options }));
+  await examine();
+  expect(run.mock.calls[0]![0].options).toEqual({ ...options, test: ['lab1/delete'] });
+});
+
 test('--student names one member of a team, or the whole team', async () => {
   writeClass({ team: { members: [{ name: 'a' }, { name: 'b' }] }, other: {} });
   await examine({ student: 'team_b' });

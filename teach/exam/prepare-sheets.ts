@@ -6,9 +6,11 @@ import { join } from 'node:path';
 import type { ExaminedCode } from '#grader/exam/sheets/key-runs';
 import type { SheetContent } from '#grader/exam/sheets/sheet';
 import type { Selection } from '#grader/run/plan/plan';
+import { VERSION } from '#grader/version';
 import { treeFiles } from '#server/system/list-files';
+import { fromStored, toStored } from '#teach/class/jobs/class-options';
 import { type JobQueue, encodeFiles } from '#teach/class/jobs/job';
-import type { ClassOptions, SubmissionResult } from '#teach/class/results';
+import type { ClassOptions, SubmissionResult, SubmissionState } from '#teach/class/results';
 import { hashOfFiles } from '#teach/hand-in/part-files';
 
 import { isExam } from './check-exam';
@@ -38,6 +40,9 @@ export interface SheetSettings {
 /** How many seeds are tried for a member of a team, until the questions differ from those of the partners. */
 const ATTEMPTS_MAX = 4;
 
+/** `hasSameCode` tries all combinations of at most this many parts. */
+const COMBINED_PARTS_MAX = 16;
+
 /** Prepares the sheets of a student, or of all members of a team. */
 export async function prepareSheets(row: SubmissionResult, settings: SheetSettings): Promise<readonly SheetOutcome[]> {
   const preparation = new RowPreparation(row, settings);
@@ -55,6 +60,7 @@ class RowPreparation {
   private readonly parts: readonly string[];
   /** The parts whose tests have all passed. */
   private readonly completeParts: readonly string[];
+  private readonly filesHash: string;
   private hasRun = false;
 
   constructor(
@@ -65,6 +71,7 @@ class RowPreparation {
     const home = join(classFolder, 'submissions', row.key, 'labs');
     const files = new Map(treeFiles(home, '.').map((name) => [name, readFileSync(join(home, name))]));
     this.code = { files, assumed: options.assumed };
+    this.filesHash = hashOfFiles(files);
     // The instructor's own tests do not count here: no question is about them, because they may be hidden.
     const ids = new Set(selection.tests.map(({ test }) => test.id));
     const results = row.tests.filter(({ id }) => ids.has(id));
@@ -93,22 +100,47 @@ class RowPreparation {
 
   /** @returns the sheet, or why the machine has failed */
   private async findSheet(examinee: Examinee, partners: readonly SheetOutcome[]): Promise<PreparedSheet | string> {
-    const { folder, options, requiresSandbox } = this.settings;
+    const { folder, requiresSandbox } = this.settings;
     const { state, reason } = this.row;
+    const saved = folder.saved(examinee);
+    const isAllowed = saved !== undefined && !(requiresSandbox && saved.sandboxed === false);
+    if (isAllowed && this.isOnlyUpgraded(saved)) return saved;
     if (state === 'no verdict') return `The grade has no verdict, so run class again. ${reason}`;
     if (state === 'graded' && this.code.files.size === 0) return 'The graded files are missing, so run class again.';
-    // A new version of TypeKV does not replace a sheet, because it may have been printed.
-    const inputs = createHash('sha256')
-      .update(JSON.stringify([state, this.completeParts, options.assumed, hashOfFiles(this.code.files)]))
-      .digest('hex');
-    const saved = folder.saved(examinee);
+    const inputs = this.inputsWith(this.completeParts, state);
     const notice = this.notice();
     // If no code has run for a sheet, it has only a notice, which may no longer hold.
     const isCurrent = saved?.inputs === inputs && (saved.sandboxed !== undefined || notice !== undefined);
-    if (isCurrent && !(requiresSandbox && saved.sandboxed === false)) return saved;
+    if (isAllowed && isCurrent) return saved;
     const made: Made | string =
       notice === undefined ? await this.ask(examinee, partners) : { content: { kind: 'none', reason: notice } };
-    return typeof made === 'string' ? made : folder.save(examinee, { inputs, ...made }, this.code);
+    const origin = { code: this.inputsWith([]), version: VERSION };
+    return typeof made === 'string' ? made : folder.save(examinee, { inputs, origin, ...made }, this.code);
+  }
+
+  /** Exam folders store this hash, so its fields and their order never change. */
+  private inputsWith(completeParts: readonly string[], state: SubmissionState = 'graded'): string {
+    const inputs = [state, completeParts, this.code.assumed, this.filesHash];
+    return createHash('sha256').update(JSON.stringify(inputs)).digest('hex');
+  }
+
+  /**
+   * The tests of a new version can give the same code other results, or no verdict. That does not replace the
+   * questions of an earlier version, because they may have been printed.
+   */
+  private isOnlyUpgraded(saved: PreparedSheet): boolean {
+    return saved.content.kind === 'questions' && saved.origin?.version !== VERSION && this.hasSameCode(saved);
+  }
+
+  private hasSameCode({ origin, inputs }: PreparedSheet): boolean {
+    if (origin !== undefined) return origin.code === this.inputsWith([]);
+    // Versions up to 0.5.0 hashed the code only together with the parts that passed, so we try each choice of parts.
+    const all = this.settings.selection.parts.map(({ name }) => name);
+    const passes = (part: string, i: number, flipped: number): boolean =>
+      this.completeParts.includes(part) !== ((flipped >> i) % 2 === 1);
+    for (let flipped = 0; flipped < 2 ** Math.min(all.length, COMBINED_PARTS_MAX); flipped++)
+      if (this.inputsWith(all.filter((part, i) => passes(part, i, flipped))) === inputs) return true;
+    return false;
   }
 
   /** Why there are no questions, if the results of the class say so already. */
@@ -122,10 +154,9 @@ class RowPreparation {
 
   private async ask(examinee: Examinee, partners: readonly SheetOutcome[], attempt = 0): Promise<Made | string> {
     const { queue, folder, options } = this.settings;
-    const { assumed, seeds, seedBase } = options;
     this.hasRun = true;
     const end = await queue.run({
-      options: { parts: this.parts, assumed, seeds, seedBase, test: this.tests },
+      options: toStored(this.parts, { ...fromStored(options), test: this.tests }),
       files: encodeFiles(this.code.files),
       exam: { seed: seedOf(folder.seed, examinee.key, attempt), asked: folder.askedEarlier(examinee) },
     });

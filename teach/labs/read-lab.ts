@@ -36,25 +36,31 @@ export function readLab(source: OwnLabSource, folder: string, imported: readonly
         'TypeKV recognizes the work of a student by the files at the top of the folder.',
     );
   const page = pageForStudents(source.page);
-  return { name, title, folder, page, stubs: stubsOf(source, [...new Set(imported)], page) };
+  return { name, title, folder, page, stubs: stubsOf(source, [...new Set(imported)], (path) => page.includes(path)) };
 }
 
 /**
  * A file that a stub needs only for `Node<Message>` stays private, unless it has a given declaration or the page names
  * it. If students get it for another reason, the stubs name its messages, so we make them again until no file is added.
+ *
+ * @param isNamed whether the page names a file
  */
-function stubsOf(source: OwnLabSource, given: readonly string[], page: string): Record<string, string> {
+export function stubsOf(
+  source: OwnLabSource,
+  given: readonly string[],
+  isNamed: (path: string) => boolean,
+): Record<string, string> {
   const { name, solution } = source;
   const stubs = given.map((path) => {
     const isPrivateModule = (module: string): boolean => {
       const found = module.startsWith('.') ? findImport(solution, path, module) : undefined;
-      if (found === undefined || given.includes(found) || page.includes(found)) return false;
+      if (found === undefined || given.includes(found) || isNamed(found)) return false;
       return !hasGivenDeclaration(readLabFile(join(solution, found)));
     };
     return [path, stubOf(name, join(solution, path), isPrivateModule)] as const;
   });
   const needed = new Set([...given, ...stubs.flatMap(([path, stub]) => importsOfStub(solution, path, stub))]);
-  return needed.size > given.length ? stubsOf(source, [...needed], page) : Object.fromEntries(stubs);
+  return needed.size > given.length ? stubsOf(source, [...needed], isNamed) : Object.fromEntries(stubs);
 }
 
 function stubOf(lab: string, file: string, isPrivateModule: (name: string) => boolean): string {

@@ -16,12 +16,12 @@ import { foldersFor } from '#grader/run/plan/solution';
 import type { TestResult } from '#grader/run/results';
 import { courseOfTask } from '#grader/worker/run-task';
 import { PARTS } from '#kit/parts';
-import { ownTestsHash } from '#teach/course/class-scores';
 import { partsToGrade } from '#teach/course/course-options';
 import { parseCourse } from '#teach/course/read-course';
 import { describeOwnFiles } from '#teach/pack/describe-own-files';
 
 import { courseToTry } from './own-tests';
+import { hasSameOwnTests, ownSourcesHash, ownTestsHash } from './same-tests';
 import { SECRET, sampleLab, writeCourse } from './testing/sample-course';
 
 const folder = mkdtempSync(join(tmpdir(), 'typekv-test-'));
@@ -116,4 +116,14 @@ test('a changed test outdates the results of a term, but a corrected page does n
   const before = ownTestsHash(course);
   expect(hashAfter('add-one/lab.md')).toBe(before);
   expect(hashAfter('add-one/tests.ts')).not.toBe(before);
+});
+
+test('other stubs outdate the results if the solution has changed, but not if another version made them', () => {
+  const courseWith = (files = {}) => courseToTry(writeCourse(folder, { ...sampleLab(), ...files }));
+  const first = courseWith();
+  const stored = { ownTestsHash: ownTestsHash(first), ownSourcesHash: ownSourcesHash(first) };
+  expect(hasSameOwnTests({ ...stored, ownTestsHash: 'of other stubs' }, first)).toBe(true);
+  expect(hasSameOwnTests(stored, courseWith({ 'add-one/solution/design.ts': '' }))).toBe(true);
+  const step = '/** @given */\nexport const STEP = 2;\n';
+  expect(hasSameOwnTests(stored, courseWith({ 'add-one/solution/step.ts': step }))).toBe(false);
 });

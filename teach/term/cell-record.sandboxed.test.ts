@@ -202,7 +202,7 @@ describe('after the last day', () => {
     for (const name of ['one/ada', 'one/bob', 'two/cy']) commit(name, solution(name), 9);
     await sample.grade('a', 'one');
     await sample.grade('a', 'two/cy', undefined, { out: 'two', seedBase: 500 });
-    expect(sample.term()).toMatchObject({ exitCode: 1, output: expect.stringMatching(/a: cy .* seeds from 500/) });
+    expect(sample.term()).toMatchObject({ exitCode: 1, output: expect.stringMatching(/a: cy .* --seed-base 500/) });
     const results = await sample.grade('a', 'two/cy', undefined, { out: 'two' });
     expect(sample.term().exitCode).toBe(0);
     sample.write({ 'grades/two/class.json': JSON.stringify({ ...results, tests: results.tests.slice(1) }) });

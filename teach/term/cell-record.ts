@@ -1,6 +1,6 @@
 /** What the term knows about one person in one assignment. The table, the pages and the problems all follow from it. */
-import { quantity } from '#kit/quantity';
-import type { ClassResults } from '#teach/class/results';
+import { GRADE_OPTIONS, type GradeOptions, differentOptions, gradeOptionWords } from '#grader/run/plan/grade-options';
+import { fromStored } from '#teach/class/jobs/class-options';
 import type { HandPoints } from '#teach/course/course';
 
 import type { OwnedRow } from './match-people';
@@ -37,12 +37,11 @@ export interface Reading extends OwnedRow {
   readonly grading: Grading;
 }
 
-/** Two grades are comparable if these texts are equal. */
+/** Two grades are comparable if these values are equal. */
 export interface Grading {
   /** The ids and points of the tests. */
   readonly tests: string;
-  /** The seeds, and the parts that were taken from the reference. */
-  readonly options: string;
+  readonly options: GradeOptions;
   /** The version and the hash of TypeKV, which contains the code of the tests. */
   readonly typekv: string;
 }
@@ -55,13 +54,12 @@ export function readingOf(handIn: OwnedRow): Reading {
     .filter(({ id }) => !assignment.dropped.some((test) => test.id === id))
     .map(({ id, points }) => `${id} ${points}`);
   const { readAt, typekv = results.version ?? '' } = folder.history.get(row.key) ?? {};
-  return { ...handIn, readAt, grading: { tests: tests.sort().join(), options: optionWords(results), typekv } };
+  return { ...handIn, readAt, grading: { tests: tests.sort().join(), options: fromStored(results.options), typekv } };
 }
 
-function optionWords({ options: { seeds, seedBase, assumed } }: ClassResults): string {
-  const count = seeds === null ? 'the default seeds' : quantity(seeds, 'seed');
-  const reference = assumed.length === 0 ? '' : ` and --assume ${assumed.toSorted().join()}`;
-  return `${count}${seedBase === 1 ? '' : ` from ${seedBase}`}${reference}`;
+/** The end of the sentence "It was graded with …". */
+export function describeOptions({ options }: Grading): string {
+  return gradeOptionWords(options).join(' ') || 'the default options';
 }
 
 /** The work whose tests decide the score of a cell. */
@@ -73,9 +71,13 @@ export function testedWork({ state, reading, byHand }: CellRecord): Reading | un
 export function trialWarning(cell: CellRecord): string | undefined {
   const reading = testedWork(cell);
   if (reading === undefined) return undefined;
-  const { seeds, seedBase, assumed } = reading.folder.results.options;
-  if (seeds === null && seedBase === 1 && assumed.length === 0) return undefined;
-  return `${reading.folder.path} was graded with ${reading.grading.options}. Students may see other points.`;
+  if (trialFlags(reading).length === 0) return undefined;
+  return `${reading.folder.path} was graded with ${describeOptions(reading.grading)}. Students may see other points.`;
+}
+
+/** The flags of the options that differ from those of a student's own grade. */
+export function trialFlags({ grading }: Reading): string[] {
+  return differentOptions(grading.options, {}).map((name) => GRADE_OPTIONS[name].flag);
 }
 
 /** A gap is an open cell without a score. A student with a gap has no total. */

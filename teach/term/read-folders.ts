@@ -8,11 +8,11 @@ import { visibleText } from '#kit/visible-text';
 import { listNames } from '#server/system/list-files';
 import { readRecord, readTimes } from '#teach/class/class-folder';
 import { readClassResults } from '#teach/class/read-results';
-import { CLASS_RECORD, type ClassRecord } from '#teach/class/regrade/saved-class';
+import { CLASS_RECORD, type ClassRecord, storedOwnTests } from '#teach/class/regrade/saved-class';
 import type { ClassResults } from '#teach/class/results';
-import { ownTestsHash } from '#teach/course/class-scores';
 import type { Assignment } from '#teach/course/course';
 import { courseToGrade } from '#teach/own-tests/own-tests';
+import { hasSameOwnTests } from '#teach/own-tests/same-tests';
 
 export interface GradedFolder {
   readonly path: string;
@@ -35,14 +35,19 @@ export function readFolders(paths: readonly string[], course: string, all: reado
     const results = readClassResults('The file', join(path, 'class.json'));
     if (!Array.isArray(results.options?.parts)) throw new UsageError(`${path}: its class.json is incomplete.`);
     const assignment = assignmentOf(path, results, all);
-    const outdated = whyOutdated(assignment, results, courseToGrade({ course, assignment: assignment.name }));
-    return { path, assignment, results, history: historyOf(path, results), outdated };
+    const record = readRecord<ClassRecord>(path, CLASS_RECORD);
+    const outdated = whyOutdated(assignment, results, record, courseToGrade({ course, assignment: assignment.name }));
+    return { path, assignment, results, history: historyOf(path, results, record), outdated };
   });
 }
 
-function historyOf(path: string, { submissions }: ClassResults): GradedFolder['history'] {
+function historyOf(
+  path: string,
+  { submissions }: ClassResults,
+  record: ClassRecord | undefined,
+): GradedFolder['history'] {
   const times = readTimes(path)?.submissions;
-  const rows = readRecord<ClassRecord>(path, CLASS_RECORD)?.rows;
+  const rows = record?.rows;
   return new Map(
     submissions.map(({ key }) => {
       const readAt = Date.parse(times?.[key]?.readAt ?? '');
@@ -77,9 +82,14 @@ function assignmentOf(path: string, results: ClassResults, all: readonly Assignm
   );
 }
 
-function whyOutdated(assignment: Assignment, results: ClassResults, course: Course): string | undefined {
+function whyOutdated(
+  assignment: Assignment,
+  results: ClassResults,
+  record: ClassRecord | undefined,
+  course: Course,
+): string | undefined {
   const lacking = partsOf(assignment).filter((part) => !results.options.parts.includes(part));
   if (lacking.length > 0) return `It has no results for ${lacking.join(', ')}.`;
   if (results.options.test !== undefined) return 'It has only the tests that --test selected.';
-  return results.assignment?.ownTestsHash === ownTestsHash(course) ? undefined : 'Your own tests have changed.';
+  return hasSameOwnTests(storedOwnTests(results, record), course) ? undefined : 'Your own tests have changed.';
 }

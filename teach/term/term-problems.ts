@@ -1,12 +1,21 @@
 /** What the instructor must look at. The terminal, the page and the exit code all follow this one list. */
 import { EXIT } from '#cli/exit-codes';
+import { gradeOptionWords } from '#grader/run/plan/grade-options';
 import { quantity } from '#kit/quantity';
 import { nameWithId } from '#teach/class/describe';
 import { groupsOf } from '#teach/class/downloads/findings';
 import { gradeOf } from '#teach/class/personal-grades';
 import { type Problem, type ProblemGroup, TO_CHECK } from '#teach/class/problems';
 
-import { type CellRecord, type Reading, isGap, testedWork, trialWarning } from './cell-record';
+import {
+  type CellRecord,
+  type Reading,
+  describeOptions,
+  isGap,
+  testedWork,
+  trialFlags,
+  trialWarning,
+} from './cell-record';
 import type { GradedFolder } from './read-folders';
 import type { TermRow, TermTable } from './term-table';
 
@@ -68,11 +77,12 @@ export function namesOf(rows: readonly TermRow[]): string {
 
 function otherOptions(cell: CellRecord): string | undefined {
   const warning = trialWarning(cell);
-  return warning && `${warning} If this was a trial, run class again without --seeds, --seed-base and --assume.`;
+  if (warning === undefined) return undefined;
+  return `${warning} If this was a trial, run class again without ${trialFlags(cell.reading!).join(' and ')}.`;
 }
 
 function testsAndSeeds({ grading }: Reading): string {
-  return `${grading.options} ${grading.tests}`;
+  return JSON.stringify([gradeOptionWords(grading.options), grading.tests]);
 }
 
 /** Lists the students of each assignment who were graded in another way than most of the class. */
@@ -98,7 +108,8 @@ function mixedGrades(
 
 function difference(own: Reading, other: Reading): string {
   const wordsOn = ({ folder, grading }: Reading): string =>
-    `${folder.path} was graded with ${quantity(folder.results.tests.length, 'test')} and ${grading.options}.`;
+    `${folder.path} was graded with ${quantity(folder.results.tests.length, 'test')} and ` +
+    `${describeOptions(grading)}.`;
   const tests = own.grading.tests === other.grading.tests ? '' : ' Their tests or points differ.';
   return `${wordsOn(own)} ${wordsOn(other)}${tests} Grade one of them again, in the same way as the other.`;
 }

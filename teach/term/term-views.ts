@@ -8,7 +8,7 @@ import type { ProblemGroup } from '#teach/class/problems';
 import { timeText } from '#teach/course/times';
 import { describeHandPoints } from '#teach/course/work-score';
 
-import { type CellRecord, type Reading, isGap, trialWarning } from './cell-record';
+import { type CellRecord, type Reading, describeOptions, isGap, trialWarning } from './cell-record';
 import type { TermRow, TermTable } from './term-table';
 
 /** The mark that gradebooks use. */
@@ -123,7 +123,7 @@ function scoreMarkup({ state, score, spent, notes, toDo, reading }: CellRecord, 
 
 function readingWords({ readAt, grading, folder }: Reading): string {
   const time = readAt === undefined ? '' : ` The work was read at ${timeText(readAt, folder.assignment.zone)}.`;
-  return `Graded with ${grading.options}.${time}`;
+  return `Graded with ${describeOptions(grading)}.${time}`;
 }
 
 /** @param possible the highest total of a student who has no excuse */

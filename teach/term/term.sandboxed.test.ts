@@ -334,9 +334,9 @@ test('of two partners who both hand in, the one that the roster chooses counts i
 
 test.each([
   [{}, undefined],
-  [{ seeds: 1 }, '1 seed'],
-  [{ seedBase: 500 }, 'the default seeds from 500'],
-  [{ assumed: ['lab2aa'] }, 'the default seeds and --assume lab2aa'],
+  [{ seeds: 1 }, '--seeds 1'],
+  [{ seedBase: 500 }, '--seed-base 500'],
+  [{ assumed: ['lab2aa'] }, '--assume lab2aa'],
 ])('term says whether the options %j are those of the students, and keeps the scores', async (options, words) => {
   sample.write({ 'course.yml': 'timezone: UTC\nassignments:\n  a: { parts: { lab1: 20 } }' });
   const results = await sample.gradeUploads('a', [{ by: 'ada' }, { by: 'bob' }]);

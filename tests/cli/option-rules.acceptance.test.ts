@@ -1,6 +1,10 @@
 /**
- * Goal: no command accepts an option and ignores it. Method: parse command lines with the real options and rules, and
- * with an action that only records its flags. `kv-options.acceptance.test.ts` shows the effects of the options of `kv`.
+ * Goal: each option of each command has a rule, and the parser refuses an option where its rule says that it has no
+ * effect. Method: parse command lines with the real options and rules, and with an action that only records its flags.
+ *
+ * No command runs here, so this file does not show that an accepted option has its effect.
+ * `kv-options.acceptance.test.ts` shows that for `kv`, and `teach/class/jobs/class-options.test.ts` for the
+ * options of a grade.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -109,7 +113,7 @@ test.each([
   'grade --seed 1 --seeds 1 --seed-base 1 --in-process --workers 1 --fresh --no-type-check',
   'grade --replay FILE --seed 3',
   'class a --dry-run --out results --seeds 2',
-])('%s is accepted, because its options are redundant but true', async (line) => {
+])('the rules accept %s', async (line) => {
   expect(await parse(line)).toBeDefined();
 });
 
@@ -120,14 +124,14 @@ test('--test with --replay must select the test of the file', () => {
   );
 });
 
-test.each(['kv', 'sql', 'changefeed'])('%s uses a given directory instead of an address', async (name) => {
+test.each(['kv', 'sql', 'changefeed'])('the action of %s gets no address if a directory is given', async (name) => {
   process.env = { TYPEKV_ADDRESS: '127.0.0.1:2' };
   expect(await parse(name)).toMatchObject({ address: '127.0.0.1:2' });
   expect(await parse(`${name} --directory DIR`)).toMatchObject({ address: undefined });
   expect(await parse(`${name} --directory DIR --address localhost:1`)).toMatchObject({ address: undefined });
 });
 
-test('the commands in the pages have only options with an effect', async () => {
+test('no rule refuses a command of the pages', async () => {
   const pages = DOCUMENTS.map((file) => readFileSync(join(PROJECT_ROOT, file), 'utf8').replaceAll('\\\n', ' '));
   const lines = pages.flatMap((page) =>
     [...page.matchAll(/^\$ npx typekv (\w[^<>|&#\n]*)/gm)].map(([, line]) => line!),

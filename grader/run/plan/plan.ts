@@ -7,10 +7,10 @@ import { UsageError } from '#grader/usage-error';
 import type { RunVariation } from '#harness/scenario/context';
 import { PARTS, type Part } from '#kit/parts';
 
+import { GRADE_OPTIONS, type GradeOptions, type TestTexts, gradeOptionsIn } from './grade-options';
 import { type ReplayFile, readReplay } from './replay-file';
 
-/** The first seed of a grade, unless `--seed-base` names another. */
-const DEFAULT_SEED_BASE = 1;
+export type { TestTexts };
 
 /** One test, and the seeds to run. */
 export interface PlannedTest {
@@ -34,15 +34,11 @@ export interface Selection {
   readonly parts: readonly CoursePart[];
   readonly assumed: ReadonlySet<string>;
   readonly tests: readonly PlannedTest[];
+  /** The options from which the tests were planned. `assume` lists single parts, in the order of the course. */
+  readonly options: GradeOptions;
 }
 
-/**
- * One or more test selectors: a test's name, id or title, or a substring of its id or title. A test is selected if any
- * of them matches.
- */
-export type TestTexts = string | readonly string[];
-
-export interface SelectOptions {
+export interface SelectOptions extends GradeOptions {
   /**
    * Names of parts, folders or labs. Empty: all parts of the course, or the optional part to which `test` or `replay`
    * belongs.
@@ -52,14 +48,9 @@ export interface SelectOptions {
   readonly replay?: string;
   /** The student's own test file, which `withTestFile` has read. If it is given, only its tests are selected. */
   readonly file?: string;
-  /** Comma-separated names of parts. */
-  readonly assume?: string;
-  readonly test?: TestTexts;
   /** Whether the parts' early checks can be selected. Default: only by `replay`, or by their whole name in `test`. */
   readonly includesEarlyChecks?: boolean;
   readonly seed?: number;
-  readonly seeds?: number;
-  readonly seedBase?: number;
 }
 
 /**
@@ -83,7 +74,8 @@ export function select(options: SelectOptions, course: Course, available = cours
   const inParts = parts
     .filter((part) => !assumed.has(part.name))
     .flatMap((part) => testsWithEarlyChecks(part, course).filter(isIncluded));
-  return { course, parts, assumed, tests: planTests(inParts, options, replayed, course) };
+  const tests = planTests(inParts, options, replayed, course);
+  return { course, parts, assumed, tests, options: resolvedOptions(options, assumed) };
 }
 
 function selectOwn(
@@ -100,7 +92,11 @@ function selectOwn(
   for (const { part } of own) course.requireUsed(part, course.partsNamed(part) ?? []);
   const tests = planTests(own, options, replayed, course);
   const parts = available.filter(({ name }) => tests.some(({ test }) => test.part === name));
-  return { course, parts, assumed, tests };
+  return { course, parts, assumed, tests, options: resolvedOptions(options, assumed) };
+}
+
+function resolvedOptions(options: SelectOptions, assumed: ReadonlySet<string>): GradeOptions {
+  return gradeOptionsIn({ ...options, assume: assumed.size === 0 ? undefined : [...assumed].join(',') });
 }
 
 function planTests(
@@ -239,7 +235,7 @@ function plan(test: GradedTest, options: SelectOptions): PlannedTest {
   if (options.seed !== undefined) return { test, firstSeed: options.seed, seeds: 1 };
   return {
     test,
-    firstSeed: options.seedBase ?? DEFAULT_SEED_BASE,
+    firstSeed: options.seedBase ?? GRADE_OPTIONS.seedBase.default,
     seeds: isSeedless(test) ? 1 : (options.seeds ?? test.seeds),
   };
 }

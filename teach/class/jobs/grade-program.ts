@@ -6,7 +6,6 @@
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 
-import { Course } from '#grader/catalogue/course';
 import { EXTRA_TESTS_FILE, readExtraTests } from '#grader/catalogue/tests-of-edition';
 import type { Exam, ExamOptions } from '#grader/exam/exam';
 import type * as PrepareExamFile from '#grader/exam/prepare-exam';
@@ -16,11 +15,12 @@ import { gradeBudget } from '#grader/run/budgets';
 import { collect } from '#grader/run/collect';
 import { EarlierParts } from '#grader/run/explain/earlier-parts';
 import { makePool } from '#grader/run/make-pool';
-import { type Selection, select } from '#grader/run/plan/plan';
+import type { Selection } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
 import { foldersFor } from '#grader/run/plan/solution';
 
 import type { JobResults, JobSettings } from './job';
+import { selectTests } from './select-tests';
 
 const [, , resultsFile, settings] = process.argv;
 
@@ -29,7 +29,7 @@ async function grade(job: JobSettings): Promise<JobResults> {
   const begun = process.hrtime.bigint();
   // Use one worker: the other cores grade other submissions.
   const pool = makePool(1);
-  const selection = selectTests(job);
+  const selection = selectionOf(job);
   const { course } = selection;
   const folder = resolve('labs');
   // The solution's `name` is only for the commands that the results print. Do not pass it to `foldersFor`: the name
@@ -66,26 +66,15 @@ async function examine(job: JobSettings, examOptions: ExamOptions): Promise<Exam
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const { prepareExam } = require('#grader/exam/prepare-exam') as typeof PrepareExamFile;
   const pool = makePool(1);
-  const selection = selectTests(job);
+  const selection = selectionOf(job);
   const folders = foldersFor({ name: 'labs', folder: resolve('labs') }, selection.parts, selection.assumed);
   const exam = await prepareExam(pool, folders, selection, examOptions);
   pool.close();
   return exam;
 }
 
-function selectTests({ options, only, courseOptions: findOptions }: JobSettings): Selection {
-  const { parts, assumed, seeds, seedBase, test, ...gradeSettings } = options;
-  const course = new Course({
-    ...gradeSettings,
-    files: readExtraTests(EXTRA_TESTS_FILE),
-    references: resolve('reference'),
-    findOptions,
-  });
-  const assume = assumed.join(',');
-  const selection = select({ parts, assume, test: only?.test ?? test, seeds: seeds ?? undefined, seedBase }, course);
-  return only === undefined
-    ? selection
-    : { ...selection, tests: selection.tests.map((plan) => ({ ...plan, ...only, test: plan.test })) };
+function selectionOf(job: JobSettings): Selection {
+  return selectTests(job, { files: readExtraTests(EXTRA_TESTS_FILE), references: resolve('reference') });
 }
 
 const job = JSON.parse(settings!) as JobSettings;

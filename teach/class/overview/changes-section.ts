@@ -1,5 +1,5 @@
 import { escapeMarkup as text } from '#harness/story/html/escape';
-import type { SubmissionChange } from '#teach/class/changes';
+import { type SubmissionChange, describeCauses, describePoints } from '#teach/class/changes';
 
 import { nameMarkup } from './frame';
 
@@ -16,17 +16,14 @@ ${changes.map(row).join('\n')}
 }
 
 function row(change: SubmissionChange): string {
-  const { name, gained, lost } = change;
+  const { name, kind, gained, lost } = change;
+  const causes = describeCauses(change);
+  const files = `${filesOf(change)}${causes === '' ? '' : `<br>${text(causes)}`}`;
+  const points = kind === 'changed' ? describePoints(change) : '';
   return (
-    `<tr><th scope="row">${nameMarkup(name)}</th><td>${filesOf(change)}</td><td ` +
-    `class="points">${text(pointsOf(change))}</td><td>${listOf(gained)}</td><td>${listOf(lost)}</td></tr>`
+    `<tr><th scope="row">${nameMarkup(name)}</th><td>${files}</td><td ` +
+    `class="points">${text(points)}</td><td>${listOf(gained)}</td><td>${listOf(lost)}</td></tr>`
   );
-}
-
-function pointsOf({ kind, before, after, states = ['graded', 'graded'], scores }: SubmissionChange): string {
-  if (kind !== 'changed') return '';
-  const [from, to] = [before, after].map((points, i) => (states[i] === 'graded' ? `${points}` : states[i]!));
-  return `${from === to ? to : `${from} → ${to}`}${scores === undefined ? '' : `, score ${scores.join(' → ')}`}`;
 }
 
 function filesOf({ kind, hasOtherFiles }: SubmissionChange): string {

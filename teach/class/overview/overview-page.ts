@@ -1,6 +1,8 @@
+import { gradeOptionWords } from '#grader/run/plan/grade-options';
 import { escapeMarkup as text } from '#harness/story/html/escape';
 import { quantity } from '#kit/quantity';
 import type { SubmissionChange } from '#teach/class/changes';
+import { fromStored } from '#teach/class/jobs/class-options';
 import { type Problem, problemGroups } from '#teach/class/problems';
 import type { ClassResults, SubmissionOrigin } from '#teach/class/results';
 import type { SimilarPair } from '#teach/class/similarity/find-similar';
@@ -63,15 +65,14 @@ ${body.join('\n')}
 function summary({ submissions, possible, options }: ClassResults): string {
   const points = submissions.filter(({ state }) => state === 'graded').map(({ earned }) => earned);
   const median = points.sort((one, other) => one - other)[Math.floor(points.length / 2)];
-  const seeds = options.seeds === null ? '' : `, ${quantity(options.seeds, 'seed')} per test`;
-  const firstSeed = options.seedBase === 1 ? '' : `, seeds from ${options.seedBase} on`;
-  const assumed = options.assumed.length === 0 ? '' : `, with the reference of ${options.assumed.join(', ')}`;
+  const words = gradeOptionWords(fromStored(options));
+  const chosen = words.length === 0 ? '' : `, graded with ${words.join(' ')}`;
   const middle = median === undefined ? '' : `, median ${median} of ${possible} points`;
   const exposed = submissions.filter(({ sandboxed }) => sandboxed === false).length;
   const sandbox = exposed === 0 ? '' : `; ${exposed} ran without the sandbox`;
   const handedIn = submissions.filter(({ state }) => state !== 'missing').length;
   const open = handedIn === points.length ? '' : `, ${handedIn - points.length} without a grade`;
-  return `${quantity(handedIn, 'submission')}${open}${middle}${seeds}${firstSeed}${assumed}${sandbox}`;
+  return `${quantity(handedIn, 'submission')}${open}${middle}${chosen}${sandbox}`;
 }
 
 /** The section about everything that the instructor must act on. It comes first. */

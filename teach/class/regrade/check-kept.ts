@@ -1,16 +1,18 @@
 /** A folder never mixes results of different rules: a row is kept only if this run would grade it in the same way. */
+import { GRADE_OPTIONS, differentOptions, wordsOfOption } from '#grader/run/plan/grade-options';
 import type { Selection } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
+import { VERSION } from '#grader/version';
 import { visibleText } from '#kit/visible-text';
 import { writtenFiles } from '#teach/class/class-folder';
-import type { ClassOptions } from '#teach/class/results';
+import { classOptions, fromStored } from '#teach/class/jobs/class-options';
 import type { Assignment } from '#teach/course/course';
 import type { Submission } from '#teach/class/submission';
 import type { KnownStudent } from '#teach/gradebook/class-gradebook';
 
 import type { RowRecord, SavedClass, SavedRow } from './saved-class';
 
-export interface RunSettings extends Pick<ClassOptions, 'seeds' | 'seedBase'> {
+export interface RunSettings {
   /** The folder of the results. A dry run may have none. */
   readonly out: string | undefined;
   /** The keys of the rows to remove. */
@@ -24,6 +26,13 @@ export interface RunSettings extends Pick<ClassOptions, 'seeds' | 'seedBase'> {
   readonly requiresSandbox?: boolean;
 }
 
+/** What a run says about a row. */
+export interface CurrentRow extends Pick<RowRecord, 'roster'> {
+  readonly student: KnownStudent;
+  /** Present if the course file says something else than for the saved row. Its keys are not always known. */
+  readonly courseChange?: { readonly keys: readonly string[] };
+}
+
 /**
  * @param now what this run says about each row, by key
  * @throws UsageError
@@ -31,7 +40,7 @@ export interface RunSettings extends Pick<ClassOptions, 'seeds' | 'seedBase'> {
 export function checkKept(
   saved: SavedClass,
   kept: readonly SavedRow[],
-  now: ReadonlyMap<string, RowRecord & { readonly student: KnownStudent }>,
+  now: ReadonlyMap<string, CurrentRow>,
   run: RunSettings,
 ): void {
   const refuse = (rows: readonly SavedRow[], reason: string, remedy: string): void => {
@@ -42,24 +51,29 @@ export function checkKept(
       `${remedy} If a student has left, or a hand-in of this run replaces theirs, add --remove KEY.`;
     throw new UsageError(visibleText(text));
   };
+  const older = kept.find(({ typekv }) => typekv !== run.typekv);
+  const effect =
+    older === undefined
+      ? 'Unchanged files are not tested again.'
+      : `${describeVersion(older)} has graded them. This one tests them again, and lists all points that change.`;
   const difference = otherOptions(saved, run);
+  const repeat = 'Use the same options, name the whole class, or use a new folder.';
   if (difference !== undefined)
-    refuse(kept, `They were graded ${difference}.`, 'Use the same options, name the whole class, or use a new folder.');
-  const regrade = 'Name their hand-ins, too. Unchanged files are not tested again.';
-  const changed = (field: 'course' | 'roster'): SavedRow[] =>
-    kept.filter((row) => row[field] !== undefined && row[field] !== now.get(row.result.key)![field]);
-  const unknown = kept.filter(({ course }) => course === undefined && run.assignment !== undefined);
+    refuse(kept, `They were graded ${difference}.`, older === undefined ? repeat : `${repeat} ${effect}`);
+  const regrade = `Name their hand-ins, too. ${effect}`;
+  const current = ({ result }: SavedRow): CurrentRow => now.get(result.key)!;
+  const unknown = kept.filter(({ rules, course }) => (rules ?? course) === undefined && run.assignment !== undefined);
   refuse(unknown, 'An earlier version of TypeKV has graded them, and their rules are not known.', regrade);
-  refuse(
-    changed('course'),
-    'They were graded for another assignment, or the course file has changed for them.',
-    regrade,
-  );
+  const changed = kept.filter((row) => current(row).courseChange !== undefined);
+  const keys = new Set(changed.flatMap((row) => current(row).courseChange!.keys));
+  const what = keys.size === 0 ? '' : ` (${[...keys].join(', ')})`;
+  refuse(changed, `They were graded for another assignment, or the course file has changed for them${what}.`, regrade);
+  const rematched = kept.filter((row) => row.roster !== undefined && row.roster !== current(row).roster);
   const unmatched = kept.filter(({ roster, result }) => {
     const { ambiguity, rosterProblem } = now.get(result.key)!.student;
     return roster === undefined && (ambiguity ?? rosterProblem) !== result.rosterProblem && result.state === 'graded';
   });
-  refuse([...changed('roster'), ...unmatched], 'The roster now matches them differently.', regrade);
+  refuse([...rematched, ...unmatched], 'The roster now matches them differently.', regrade);
   const overwritten = kept.filter(({ result }) => {
     const written = writtenFiles(run.out!, result.key);
     return written !== undefined && written.filesHash !== result.filesHash;
@@ -68,6 +82,10 @@ export function checkKept(
   const exposed = kept.filter(({ result }) => result.state === 'graded' && result.sandboxed !== true);
   if (run.requiresSandbox === true)
     refuse(exposed, 'They were graded without the sandbox.', 'Name their hand-ins, too.');
+}
+
+function describeVersion({ version = VERSION }: SavedRow): string {
+  return version === VERSION ? 'Another version of TypeKV' : `Version ${version} of TypeKV`;
 }
 
 /**
@@ -93,17 +111,19 @@ export function checkNotTooLate(submission: Submission, row: SavedRow | undefine
 
 /** How the folder was graded, if this run differs: `with the parts lab1`. */
 function otherOptions({ results, options: given }: SavedClass, run: RunSettings): string | undefined {
-  const { parts, assumed, seeds, seedBase } = results.options;
+  const { parts } = results.options;
   const { selection } = run;
-  const graded = selection.parts.map(({ name }) => name).filter((name) => !selection.assumed.has(name));
   const differ = (one: Iterable<string>, other: Iterable<string>): boolean =>
     [...one].sort().join() !== [...other].sort().join();
   const label = ({ id, points }: { id: string; points: number }): string => `${id} ${points}`;
-  if (differ(parts, graded)) return `with the parts ${parts.join(', ')}`;
-  if (differ(assumed, selection.assumed))
-    return assumed.length === 0 ? 'without --assume' : `with --assume ${assumed.join(',')}`;
-  if (seeds !== run.seeds) return seeds === null ? 'without --seeds' : `with --seeds ${seeds}`;
-  if (seedBase !== run.seedBase) return `with --seed-base ${seedBase}`;
+  if (differ(parts, classOptions(selection).parts)) return `with the parts ${parts.join(', ')}`;
+  const stored = fromStored(results.options);
+  // Different texts can select the same tests, so we compare the tests themselves below.
+  const name = differentOptions(stored, selection.options).find((each) => GRADE_OPTIONS[each].chooses !== 'tests');
+  if (name !== undefined) {
+    const words = wordsOfOption(stored, name);
+    return words.length === 0 ? `without ${GRADE_OPTIONS[name].flag}` : `with ${words.join(' ')}`;
+  }
   if ((results.possibleScore === undefined) !== (run.assignment === undefined))
     return `${run.assignment === undefined ? 'with' : 'without'} --course`;
   if (
@@ -112,7 +132,7 @@ function otherOptions({ results, options: given }: SavedClass, run: RunSettings)
       selection.tests.map(({ test }) => label(test)),
     )
   )
-    return 'with other tests';
+    return 'with other tests or points';
   const lacking = given.filter((option) => !run.options.includes(option));
   return lacking.length === 0 ? undefined : `with ${lacking.join(' and ')}`;
 }

@@ -8,11 +8,15 @@ import { dirname, join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
+import { VERSION } from '#grader/version';
+import type { SubmissionChange } from '#teach/class/changes';
 import { ClassFolder } from '#teach/class/class-folder';
+import { classOptions } from '#teach/class/jobs/class-options';
 import type { Student } from '#teach/class/downloads/student';
 import { zip } from '#teach/class/downloads/testing/downloads';
 import { readClass } from '#teach/class/read-class';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
+import { SAMPLE_OPTIONS } from '#teach/class/testing/sample-options';
 import { readAssignment } from '#teach/course/course-options';
 import { writeGradebook } from '#teach/gradebook/class-gradebook';
 import { readRoster } from '#teach/gradebook/roster';
@@ -51,16 +55,16 @@ interface Outcome {
   /** The key of each row, with its points or its state. */
   readonly rows: readonly string[];
   readonly remarks: string;
+  readonly changes: readonly SubmissionChange[];
 }
 
 async function run(paths: string[], { roster: file, ...settings }: Options = {}): Promise<Outcome> {
   const folder = new ClassFolder(join(home, 'out'));
-  const { assignment } = settings;
+  const { assignment, selection = lab1 } = settings;
   const roster = file === undefined ? undefined : readRoster(file);
-  const options = { parts: ['lab1'], assumed: [], seeds: null, seedBase: 1 };
+  const options = classOptions(selection);
   const regrade = new Regrade({
     ...{
-      ...options,
       out: folder.path,
       remove: [],
       typekv: 'this',
@@ -79,13 +83,13 @@ async function run(paths: string[], { roster: file, ...settings }: Options = {})
   const results: ClassResults = regrade.merged({
     ...{ schema: 1, options, possible: 100, submissions, account: found.account },
     ...{ courseProblems: found.courseProblems, possibleScore: assignment && 100 },
-    tests: lab1.tests.map(({ test }) => ({ ...test, name: test.title, gate: undefined })),
+    tests: selection.tests.map(({ test }) => ({ ...test, name: test.title, gate: undefined })),
   });
   folder.writeClass(results);
   folder.writeRecord(CLASS_RECORD, regrade.record());
   writeGradebook({ lines: [], exitCode: 0 }, found, results, folder.path);
   const rows = results.submissions.map(({ key, state, earned }) => `${key} ${state === 'graded' ? earned : state}`);
-  return { results, rows: rows.sort(), remarks: regrade.remarks(found, results).join('\n') };
+  return { results, rows: rows.sort(), remarks: regrade.remarks(found).join('\n'), changes: regrade.changes(results) };
 }
 
 describe('a class of two', () => {
@@ -110,10 +114,24 @@ describe('a class of two', () => {
     expect(results.submissions[0]!.notes.join()).toContain('replaces class/ada');
   });
 
-  test('a hand-in that lowers a grade is named', async () => {
+  test('only a hand-in that changes its points is listed, with its files as the cause', async () => {
     await run(['class']);
     handIn('class/ben', 1);
-    expect((await run(['class/ben'])).remarks).toContain('Other files have lowered these grades: ben from 2 to 1.');
+    const causes = { hasOtherOptions: false, hasOtherCourse: false, hasOtherRoster: false, typekv: undefined };
+    expect((await run(['class'])).changes).toMatchObject([
+      { key: 'ben', before: 2, after: 1, hasOtherFiles: true, causes },
+    ]);
+  });
+
+  test('a row remembers its version while it is kept, and names it when its points change', async () => {
+    await run(['class'], { typekv: 'earlier' });
+    const record = join(home, 'out/.finished', `${CLASS_RECORD}.json`);
+    writeFileSync(record, readFileSync(record, 'utf8').replaceAll(`"${VERSION}"`, '"0.0.1"'));
+    expect((await run(['class/ada'])).changes).toEqual([]);
+    handIn('class/ada', 3);
+    handIn('class/ben', 3);
+    const { changes } = await run(['class']);
+    expect(changes.map(({ causes }) => causes!.typekv)).toEqual([undefined, { version: '0.0.1' }]);
   });
 
   test('--remove removes a row, and refuses an unknown key and a student of the run', async () => {
@@ -133,14 +151,20 @@ describe('a class of two', () => {
 
   test.each<[string, Options]>([
     ['with the parts lab1', { selection: select({ parts: ['lab2a'], seedBase: 1 }, EDITION) }],
-    ['with other tests', { selection: select({ parts: ['lab1'], test: 'delete', seedBase: 1 }, EDITION) }],
-    ['without --seeds', { seeds: 3 }],
-    ['with --seed-base 1', { seedBase: 500 }],
     ['without the sandbox', { requiresSandbox: true }],
   ])('rows that were graded %s are not mixed with others', async (words, options) => {
     await run(['class']);
     await expect(run(['class/ada'], options)).rejects.toThrow(`not in this run: ben. They were graded ${words}.`);
     await run(['class'], options);
+  });
+
+  test.each(SAMPLE_OPTIONS)('rows that were graded with and without %s are not mixed', async (_, options) => {
+    const other = { selection: select({ ...options, parts: ['lab1'] }, EDITION) };
+    await run(['class']);
+    await expect(run(['class/ada'], other)).rejects.toThrow('not in this run: ben. They were graded with');
+    await run(['class'], other);
+    expect((await run(['class/ada'], other)).rows).toEqual(['ada 1', 'ben 2']);
+    await expect(run(['class/ada'])).rejects.toThrow('not in this run: ben. They were graded with');
   });
 
   test('the course file can name kept students, and can change only for the students of the run', async () => {

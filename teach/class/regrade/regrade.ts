@@ -5,18 +5,26 @@
  */
 import { createHash } from 'node:crypto';
 
+import { differentOptions } from '#grader/run/plan/grade-options';
 import { UsageError } from '#grader/usage-error';
+import { VERSION } from '#grader/version';
+import type { SubmissionChange } from '#teach/class/changes';
+import { withDistinctNames } from '#teach/class/describe';
+import { fromStored } from '#teach/class/jobs/class-options';
 import type { Download, Student } from '#teach/class/downloads/student';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
 import type { FoundClass, Submission } from '#teach/class/submission';
-import { decidingTestFiles } from '#teach/course/class-scores';
 import type { RowSettings } from '#teach/course/counting-work';
 import type { KnownStudent } from '#teach/gradebook/class-gradebook';
 import { hashOfFiles } from '#teach/hand-in/part-files';
 import { isRepositoryAddress } from '#teach/hand-in/git-addresses';
+import { hasSameOwnTests, ownSourcesHash, releasedTestFiles } from '#teach/own-tests/same-tests';
 
-import { type RunSettings, checkKept, checkNotTooLate } from './check-kept';
+import { changedGrade } from './changed-grades';
+import { type CurrentRow, type RunSettings, checkKept, checkNotTooLate } from './check-kept';
 import { describeRegrade } from './describe-regrade';
+import { releasedHashes } from './released-rules';
+import { differentRules, rowRules } from './row-rules';
 import { type RowMatch, findRows } from './same-student';
 import {
   type ClassRecord,
@@ -33,6 +41,7 @@ export class Regrade {
   private readonly saved: SavedClass | undefined;
   private readonly removed: Set<SavedRow>;
   private readonly records = new Map<string, RowRecord>();
+  private readonly current = new Map<string, CurrentRow>();
   /** The students of the run, and then those of the kept rows. */
   private students: readonly Student[] = [];
   private matches: readonly (RowMatch | undefined)[] = [];
@@ -103,24 +112,33 @@ export class Regrade {
     keys: readonly string[],
     settings: readonly RowSettings[] = [],
   ): readonly (Submission | undefined)[] {
-    // Only `term` uses the late budget. The settings of each row say who has withdrawn.
-    const assignment = hashOf([
-      { ...this.run.assignment, students: undefined, lateBudget: undefined, withdrawn: undefined, labs: undefined },
-      decidingTestFiles(this.run.selection.course),
-    ]);
-    students.forEach(({ name, id, email, login, members, notes, ambiguity, rosterProblem, attempts }, i) => {
+    const courseChangeOf = this.courseComparison();
+    students.forEach((student, i) => {
       const kept = this.kept[i - this.matches.length];
-      this.records.set(keys[i]!, {
-        student: forRecord(this.students[i]!),
-        course: hashOf([assignment, settings[i]]),
-        roster: hashOf([name, id, email, login, members, notes, ambiguity, rosterProblem, attempts.at(-1)!.time]),
-        typekv: kept === undefined ? this.run.typekv : kept.typekv,
-      });
+      const saved = kept ?? this.matches[i]?.row;
+      const { typekv, version } = kept ?? { typekv: this.run.typekv, version: VERSION };
+      const [rules, roster] = [rowRules(this.run.assignment, settings[i]), rosterHash(student)];
+      this.records.set(keys[i]!, { student: forRecord(this.students[i]!), rules, roster, typekv, version });
+      this.current.set(keys[i]!, { student, roster, courseChange: saved && courseChangeOf(saved, settings[i]) });
     });
-    const now = students.map((student, i) => [keys[i]!, { ...this.records.get(keys[i]!)!, student }] as const);
-    if (this.kept.length > 0) checkKept(this.saved!, this.kept, new Map(now), this.run);
+    if (this.kept.length > 0) checkKept(this.saved!, this.kept, this.current, this.run);
     const standIns = this.kept.map(({ result }) => ({ ...result, files: new Map() }));
     return [...this.matches.map(() => undefined), ...standIns];
+  }
+
+  /** Returns the function that compares a saved row with what the course file says now. */
+  private courseComparison(): (row: SavedRow, settings: RowSettings | undefined) => CurrentRow['courseChange'] {
+    const { assignment, selection } = this.run;
+    const hasHashes = this.saved?.rows.some(({ course }) => course !== undefined) === true;
+    const testFiles = hasHashes ? releasedTestFiles(selection.course) : [];
+    const hasSameTests = hasHashes || hasSameOwnTests(this.saved?.ownTests ?? {}, selection.course);
+    return ({ rules, course }, settings) => {
+      if (course !== undefined)
+        return releasedHashes(assignment, settings, testFiles).includes(course) ? undefined : { keys: [] };
+      if (rules === undefined) return undefined;
+      const keys = [...differentRules(rules, rowRules(assignment, settings)), ...(hasSameTests ? [] : ['tests'])];
+      return keys.length === 0 ? undefined : { keys };
+    };
   }
 
   /**
@@ -162,20 +180,40 @@ export class Regrade {
   }
 
   record(): ClassRecord {
-    return { options: this.run.options, rows: Object.fromEntries(this.records) };
+    const { options, selection } = this.run;
+    return { options, ownSourcesHash: ownSourcesHash(selection.course), rows: Object.fromEntries(this.records) };
   }
 
-  /**
-   * Says what becomes of the rows of the folder.
-   * @param results missing in a dry run
-   */
-  remarks({ submissions }: FoundClass, results?: ClassResults): readonly string[] {
+  /** The grades of the folder that this run changes, in the order of their keys. */
+  changes({ options, submissions }: ClassResults): readonly SubmissionChange[] {
+    const earlier = this.saved?.results.options ?? options;
+    const hasOtherOptions =
+      String(earlier.parts) !== String(options.parts) ||
+      differentOptions(fromStored(earlier), fromStored(options)).length > 0;
+    const replaced = new Map(this.matches.map((match) => [match?.row.result.key, match?.row]));
+    return withDistinctNames(submissions).flatMap((after) => {
+      const row = replaced.get(after.key);
+      if (row === undefined) return [];
+      const { courseChange, roster } = this.current.get(after.key)!;
+      const change = changedGrade(row.result, after, {
+        hasOtherOptions,
+        hasOtherCourse: courseChange !== undefined,
+        // The hash includes the time of the hand-in and its notes, which other files change, too.
+        hasOtherRoster: (row.roster ?? roster) !== roster && row.result.filesHash === after.filesHash,
+        typekv: row.typekv === this.run.typekv ? undefined : { version: row.version },
+      });
+      return change ?? [];
+    });
+  }
+
+  /** Says what becomes of the rows of the folder. */
+  remarks({ submissions }: FoundClass): readonly string[] {
     const rows = this.matches.map((match, i) => ({
       submission: submissions[i]!,
       before: match?.row.result,
       isDoubtful: this.doubtfulSource(submissions[i]!, i) !== undefined,
     }));
-    return describeRegrade({ rows, kept: this.kept, removed: [...this.removed], typekv: this.run.typekv, results });
+    return describeRegrade({ rows, kept: this.kept, removed: [...this.removed], typekv: this.run.typekv });
   }
 }
 
@@ -192,10 +230,9 @@ function rootOf(source: string): string | undefined {
   return isRepositoryAddress(source) ? undefined : source.split('/')[0];
 }
 
-/** Ignores where settings are written, so that the lines of a course file can move. */
-function hashOf(settings: unknown): string {
-  const text = JSON.stringify(settings, (name, value: unknown) =>
-    ['place', 'file'].includes(name) ? undefined : value,
-  );
-  return createHash('sha256').update(text).digest('hex');
+/** Folders of results store this hash, so its fields and their order never change. */
+function rosterHash(student: KnownStudent): string {
+  const { name, id, email, login, members, notes, ambiguity, rosterProblem, attempts } = student;
+  const facts = [name, id, email, login, members, notes, ambiguity, rosterProblem, attempts.at(-1)!.time];
+  return createHash('sha256').update(JSON.stringify(facts)).digest('hex');
 }

@@ -8,11 +8,14 @@ import { platformId } from '#teach/class/match-rows';
 import { readClassResults } from '#teach/class/read-results';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
 import { withoutCredentials } from '#teach/hand-in/git-addresses';
+import type { StoredOwnTests } from '#teach/own-tests/same-tests';
+
+import type { RowRules } from './row-rules';
 
 /** The name of the record. No key has `_`. */
 export const CLASS_RECORD = '_class';
 
-export interface ClassRecord {
+export interface ClassRecord extends Pick<StoredOwnTests, 'ownSourcesHash'> {
   /** The options that a run must repeat if it keeps rows: `--roster`. */
   readonly options: readonly string[];
   /** By key. */
@@ -22,12 +25,16 @@ export interface ClassRecord {
 export interface RowRecord {
   /** The student as the download has described them, without what the roster adds. */
   readonly student: Student;
-  /** A hash of what the course file has said about the row. Released versions did not record it. */
+  /** What the course file has said about the row. Versions up to 0.5.0 did not record it. */
+  readonly rules?: RowRules;
+  /** Versions 0.3.0 to 0.5.0 recorded this hash instead: see `releasedHashes`. */
   readonly course?: string;
-  /** The same for the roster. */
+  /** A hash of what the roster has said about the row. Versions up to 0.2.0 did not record it. */
   readonly roster?: string;
   /** The hash of the TypeKV that has graded the row. */
   readonly typekv?: string;
+  /** The version of that TypeKV, if it is known. */
+  readonly version?: string;
 }
 
 export interface SavedRow extends RowRecord {
@@ -37,6 +44,7 @@ export interface SavedRow extends RowRecord {
 export interface SavedClass {
   readonly results: ClassResults;
   readonly options: readonly string[];
+  readonly ownTests: StoredOwnTests;
   /** The rows with a hand-in. */
   readonly rows: readonly SavedRow[];
 }
@@ -48,11 +56,22 @@ export function readSavedClass(folder: string): SavedClass | undefined {
   const record = readRecord<ClassRecord>(folder, CLASS_RECORD);
   const records = new Map(Object.entries(record?.rows ?? {}));
   const handedIn = results.submissions.filter(({ state }) => state !== 'missing');
+  // `class.json` has the version of the last run. It is that of each row only if one TypeKV has graded all of them.
+  const isOfOneTypekv = new Set([...records.values()].map(({ typekv }) => typekv)).size <= 1;
+  const version = isOfOneTypekv ? results.version : undefined;
   return {
     results,
+    ownTests: storedOwnTests(results, record),
     options: record?.options ?? (handedIn.length < results.submissions.length ? ['--roster'] : []),
-    rows: handedIn.map((result) => ({ ...(records.get(result.key) ?? { student: studentOf(result) }), result })),
+    rows: handedIn.map((result) => {
+      const row: RowRecord = records.get(result.key) ?? { student: studentOf(result) };
+      return { ...row, version: row.rules === undefined ? version : row.version, result };
+    }),
   };
+}
+
+export function storedOwnTests({ assignment }: ClassResults, record: ClassRecord | undefined): StoredOwnTests {
+  return { ownTestsHash: assignment?.ownTestsHash, ownSourcesHash: record?.ownSourcesHash };
 }
 
 /** A student as the record stores them: the addresses of repositories lose their passwords. */

@@ -25,8 +25,8 @@ export function jsonFields(file: string, name: string): readonly Field[] {
 function nestedFields(declaration: Declaration, prefix: string): Field[] {
   if (!ts.isInterfaceDeclaration(declaration)) return [];
   const source = declaration.getSourceFile();
-  const bases = declaration.heritageClauses?.flatMap(({ types }) => types.map((type) => type.getText())) ?? [];
-  const inherited = bases.flatMap((base) => nestedFields(findDeclaration(source.fileName, base)!, prefix));
+  const bases = declaration.heritageClauses?.flatMap(({ types }) => types) ?? [];
+  const inherited = bases.flatMap((base) => inheritedFields(base, prefix));
   const own = declaration.members.flatMap((member) => {
     const { name, type, comment } = fieldOf(member, source);
     const field = {
@@ -38,6 +38,18 @@ function nestedFields(declaration: Declaration, prefix: string): Field[] {
     return [field, ...children.flatMap((child) => nestedFields(child, `${name}${type.includes('[]') ? '[]' : ''}.`))];
   });
   return [...inherited.filter(({ name }) => !own.some((field) => field.name === name)), ...own];
+}
+
+/** @param base the name of an interface, or `Omit<Name, 'field' | …>` */
+function inheritedFields(base: ts.ExpressionWithTypeArguments, prefix: string): Field[] {
+  const [type, keys] = base.expression.getText() === 'Omit' ? base.typeArguments! : [base];
+  const omitted =
+    keys
+      ?.getText()
+      .match(/\w+/g)
+      ?.map((key) => `${prefix}${key}`) ?? [];
+  const fields = nestedFields(findDeclaration(base.getSourceFile().fileName, type!.getText())!, prefix);
+  return fields.filter(({ name }) => !omitted.includes(name.replace(/\?$/, '')));
 }
 
 const TYPE_NAME = /\b[A-Z]\w+/g;
