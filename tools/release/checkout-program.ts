@@ -5,7 +5,11 @@ import { join } from 'node:path';
 export class CheckoutProgram {
   private readonly servers: Started[] = [];
 
-  constructor(readonly root: string) {}
+  /** @param folder the working directory of the commands */
+  constructor(
+    readonly root: string,
+    private readonly folder = root,
+  ) {}
 
   /** Runs a command. Returns what it prints, whatever its exit code. */
   readonly print = async (...words: string[]): Promise<string> => {
@@ -45,7 +49,7 @@ export class CheckoutProgram {
     // Under `npm run`, TypeKV would take npm's variables for options that npm has swallowed.
     const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('npm_')));
     const child = spawn(process.execPath, [join(this.root, 'typekv'), ...words], {
-      cwd: this.root,
+      cwd: this.folder,
       env,
       stdio: ['ignore', 'pipe', 'pipe'],
     });

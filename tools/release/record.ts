@@ -29,6 +29,7 @@ import { ExportedNames } from './exported-names';
 import { LAB_API_FILE, recordLabApi } from './lab-api';
 import { formatNames, projectNames, readJson, releaseCommits, RELEASES_FOLDER } from './names';
 import { publicModules, resultModules } from './public-modules';
+import { COURSE_FOLDER, recordCourse } from './sample-course';
 import { TRACES_FILE, sampleCluster, sampleGrades, sampleTraces } from './sample-runs';
 
 /** The module that lets Node load TypeScript. It has moved between releases. */
@@ -71,6 +72,7 @@ async function record(revision: string, folder: string): Promise<string> {
   writeFileSync(join(staged, 'names.json'), formatNames({ commands, project, exports, resultTypes, results }));
   const traces = await sampleTraces(typekv, 'reference', folder);
   writeFileSync(join(staged, TRACES_FILE), `${JSON.stringify(traces, undefined, 2)}\n`);
+  if (has('lab', '--course')) await recordCourse(root, folder, join(staged, COURSE_FOLDER));
   recordLabApi(root, join(staged, LAB_API_FILE));
   const leak = filesBelow(staged).find((file) => readFileSync(file).includes(basename(folder)));
   if (leak !== undefined) throw new Error(`${leak} contains a path of this machine: add it to NOT_RECORDED`);
