@@ -45,6 +45,14 @@ describe.each(RECORDED)('the course of version %s', (release) => {
     expect(totals(home)).toEqual(totals(recorded));
   });
 
+  test('term gives no totals if an own test has changed', async () => {
+    const file = 'greet/hidden.ts';
+    writeFileSync(join(home, file), read(file).replaceAll('two', 'three'));
+    await typekv.run(COURSE_COMMANDS.term, EXIT.failed);
+    writeFileSync(join(home, file), read(file, recorded));
+    expect(totals(home)).toEqual(['', '', '']);
+  });
+
   test('exam leaves every sheet and key as it is', async () => {
     await typekv.run(COURSE_COMMANDS.exam);
     expect(changedPages()).toEqual([]);
