@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
+import type { CoursePart } from '#grader/catalogue/course-part';
 import type { StoreProgram } from '#server/supervisor/supervised-store';
 import { PROJECT_ROOT, TYPESCRIPT_HOOK } from '#grader/root';
 import { assumedParts } from '#grader/run/plan/plan';
@@ -13,6 +14,9 @@ import type { EngineCode } from '#cli/engine/engine-code';
 import { sqlParts } from '#cli/sql/sql-code';
 import { warnAboutEncodings } from '#cli/warn-about-encodings';
 import { findFile } from '#harness/workers/loader/find-file';
+
+/** The folders of the parts that every cluster needs. */
+const FIRST_PARTS = ['lab1', 'lab2a', 'lab2b'];
 
 /** The parts that a cluster with more than one region needs, in addition to the earlier parts. */
 const REGION_PARTS = ['lab3a', 'lab3b', 'lab3c'];
@@ -52,7 +56,11 @@ export function storeProgram(
   );
   warnAboutEncodings(folders);
   const has = (part: string): boolean => folders[part] !== undefined && !hasStubs(folders[part]);
+  // Every cluster runs the first parts, even while they have stubs.
+  const isOwn = ({ folder, reference }: CoursePart): boolean =>
+    folders[folder] !== undefined && folders[folder] !== reference && (has(folder) || FIRST_PARTS.includes(folder));
   return {
+    solution: parts.some(isOwn) ? solution : undefined,
     compacts: has('lab2c'),
     changesRegions: REGION_PARTS.every(has),
     preVote: has('lab5a'),

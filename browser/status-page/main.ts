@@ -56,8 +56,9 @@ class StatusPage {
     this.load.show(state.load);
     if (this.rates !== undefined) this.chart.show(this.rates, state.activities);
     this.activities.show(state.activities.toReversed());
-    const { regions, warnings } = state.cluster;
-    setText(byId('warnings'), warnings.join(' '));
+    const { regions } = state.cluster;
+    const warnings = [...state.advice, ...state.cluster.warnings];
+    setText(byId('warnings'), warnings.join('\n'));
     byId('warnings').hidden = warnings.length === 0;
     const leaderless = regions.filter(({ leader }) => leader === null).length;
     if (leaderless === 0) showHealth(`${quantity(regions.length, 'region')}, each with a leader`, true);

@@ -1,18 +1,14 @@
-import { type EngineFlags, engineOfCluster, loadEngine } from '#cli/engine/engine-code';
+import type { EngineFlags } from '#cli/engine/engine-code';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
-import { print, printError, printUnwrapped } from '#cli/print';
-import { waitFor } from '#cli/progress/waits';
-import { EMPTY_BYTES } from '#kit/bytes';
-import type { KeyRange } from '#kit/engine';
-import { quantity } from '#kit/quantity';
-import { printRange } from '#kit/store/region';
+import { print, printError } from '#cli/print';
 import { ClusterError } from '#server/system/cluster-error';
 import { readControlFile } from '#server/directory/control-file';
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
-import { recoverCluster } from '#server/supervisor/recovery/recover-cluster';
-import { workDone } from '#server/system/waiting';
+import { callCluster } from '#server/supervisor/control-client';
+import { adviceFor } from './advice';
 import { type ActionFlags, askCluster } from './ask-cluster';
 import { describeStatus } from './describe-status';
+import { recover } from './recover';
 import { pageAddress } from './status-page/status-page';
 import { addStore, removeStore, replaceStore, restartStore } from './store-actions';
 
@@ -55,6 +51,9 @@ export const ACTIONS: Readonly<Record<string, ClusterAction>> = {
   },
 };
 
+/** How long a failed action waits for a silent supervisor once more, in milliseconds. */
+const ADVICE_MS = 2_000;
+
 /** Runs an action. If the cluster refuses it, prints the reason and returns exit code 1. */
 export async function runAction(
   action: ClusterAction,
@@ -66,14 +65,22 @@ export async function runAction(
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error;
     printError(error.message);
+    if (action.takesStore === true) await printAdvice(flags);
     return EXIT.failed;
   }
+}
+
+/** A store may be impossible to change because of the state of the others. */
+async function printAdvice({ directory }: ActionFlags): Promise<void> {
+  const options = { patienceMs: ADVICE_MS };
+  const found = await callCluster<ClusterStatus>(directory, 'GET', '/status', options).catch(() => undefined);
+  if (found !== undefined) for (const line of adviceFor({ ...found, directory })) printError(line);
 }
 
 async function status(flags: ActionFlags): Promise<ExitCode> {
   const found = await askCluster<ClusterStatus>(flags, 'GET', '/status');
   if (flags.json === true) print(JSON.stringify(found, undefined, 2));
-  else for (const line of describeStatus(found)) print(line);
+  else for (const line of describeStatus({ ...found, directory: flags.directory })) print(line);
   return EXIT.pass;
 }
 
@@ -90,27 +97,4 @@ async function openPage(flags: ActionFlags): Promise<ExitCode> {
   await askCluster(flags, 'GET', '/status');
   print(pageAddress(readControlFile(flags.directory)!));
   return EXIT.pass;
-}
-
-/** Builds a new cluster from the surviving stores of a stopped cluster that has lost its majority. */
-async function recover({ directory, ...code }: ActionFlags & EngineFlags): Promise<ExitCode> {
-  const engine = loadEngine(engineOfCluster(directory, code), printUnwrapped);
-  const look = () => ({ what: `the disks in ${directory} to be checked and copied`, progress: workDone() });
-  const options = { say: printError, advice: 'Check the disk, and run the command again. The old folders are kept.' };
-  const recovery = recoverCluster(directory, engine);
-  const { storeId, entries, unreadable, lost, incomplete } = await waitFor(recovery, look, options);
-  for (const [id, reason] of unreadable) print(`store ${id} is lost: ${reason}`);
-  for (const range of lost) print(`Lost, because no store has a copy: ${describe(range)}`);
-  for (const range of incomplete)
-    print(`The last writes may be missing, and transactions may be incomplete: ${describe(range)}`);
-  print(
-    `store ${storeId} is new and has all that was found: ${quantity(entries, 'entry', 'entries')}. ` +
-      'The folders of the old stores stay.',
-  );
-  print('Start the cluster, then add stores with npx typekv cluster add-store.');
-  return EXIT.pass;
-}
-
-function describe({ start = EMPTY_BYTES, end = EMPTY_BYTES }: KeyRange): string {
-  return printRange({ startKey: start, endKey: end });
 }

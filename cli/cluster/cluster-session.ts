@@ -3,7 +3,7 @@ import { quantity } from '#kit/quantity';
 import { tryToListen } from '#server/grpc/listen-address';
 import { connect } from '#server/connect/connect';
 import { ClusterError } from '#server/system/cluster-error';
-import { StartFailed, type StoreUnusable } from '#server/supervisor/start-failures';
+import { StartFailed, type StoreUnusable, TooFewStores } from '#server/supervisor/start-failures';
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { type ControlServer, startControlServer } from '#server/supervisor/control-server';
 import { LocalCluster } from '#server/supervisor/local-cluster';
@@ -20,11 +20,14 @@ import { storeProgram } from '#cli/store-program';
 import { shellCommand } from '#grader/shell-command';
 import { UsageError } from '#grader/usage-error';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
-import { print, printUnwrapped } from '#cli/print';
+import { print, printError, printUnwrapped } from '#cli/print';
 import { waitUntil } from '#cli/progress/waits';
 import { hideProgress, showInTerminal } from '#cli/progress/progress';
 
+import { Adviser, reasonsOf } from './advice';
 import { pendingStart } from './cluster-waits';
+import { codeHint } from './code-hints';
+import { DEFAULT_DIRECTORY } from './describe-diagnosis';
 import { EndedStores } from './ended-stores';
 import { RegionNews } from './region-news';
 import { ActivityLog } from './status-page/activity-log';
@@ -61,8 +64,6 @@ export interface ClusterFlags {
   readonly tokenFile?: string;
 }
 
-const DEFAULT_DIRECTORY = '.cluster';
-
 /** The region with which a cluster starts. */
 const FIRST_REGION_ID = 1;
 /** The minimum interval between two printed summaries of the regions. */
@@ -77,6 +78,7 @@ export class ClusterSession {
   private readonly log = new ActivityLog(() => Date.now());
   private readonly load = new SampleLoad((timeoutMs) => connect({ directory: this.flags.directory, timeoutMs }));
   private readonly ended: EndedStores;
+  private readonly adviser: Adviser;
   private readonly timers = new Set<NodeJS.Timeout>();
   private state: 'starting' | 'electing' | 'up' | 'stopping' = 'starting';
   private leader: { storeId: number; term: number } | undefined;
@@ -92,7 +94,7 @@ export class ClusterSession {
       output: (storeId: number, line: string) => printUnwrapped(`store ${storeId} | ${line}`),
       waits: print,
       notStarted: (error: StoreUnusable | StartFailed) => this.ended.notStarted(error),
-      ended: (storeId: number, how: StoreEnd) => this.storeEnded(storeId, how),
+      ended: (storeId: number, how: StoreEnd) => void this.storeEnded(storeId, how),
     };
     const log = { level: flags.logLevel ?? 'info', format: flags.logFormat ?? 'text' } as const;
     this.engine = engineOfCluster(flags.directory, flags);
@@ -107,12 +109,16 @@ export class ClusterSession {
           events,
         }),
     );
+    const { solution, assume } = flags;
+    const codeOptions = ['--solution', solution, ...(assume === undefined ? [] : ['--assume', assume])];
+    this.adviser = new Adviser(printError, { code: { options: codeOptions, hasEngine: this.engine.name !== 'level' } });
     this.ended = new EndedStores({
       cluster: this.cluster,
       solution: flags.solution,
       later: (delayMs, act) => this.later(delayMs, act),
       isStopping: () => this.state === 'stopping',
       restarted: (storeId) => this.log.store('started', storeId),
+      advise: (options) => this.advise(options),
     });
     this.changes = new StoreChanges(this.cluster, {
       joined: (storeId) => {
@@ -153,6 +159,7 @@ export class ClusterSession {
       await this.cluster.start().finally(hideProgress);
     } catch (error) {
       if (this.state === 'stopping') return undefined;
+      if (error instanceof TooFewStores) return this.explain(error);
       if (error instanceof ClusterError) throw new UsageError(error.message);
       if (error instanceof StartFailed) return this.ended.complain(error.storeId, error.failure, error.message);
       throw error;
@@ -162,12 +169,28 @@ export class ClusterSession {
     this.control = await this.serveControl();
     this.changes.resume();
     // The stores may know stores of other machines that the directory has not recorded yet.
-    await this.cluster.status();
+    const status = await this.cluster.status();
+    if (reasonsOf(status).length > 0) this.adviser.advise(status);
     if (this.cluster.others.addresses.size > 0) return this.meetOthers();
     this.state = 'electing';
     if (this.leader !== undefined) this.announce(this.leader);
     else await this.untilServing();
     return undefined;
+  }
+
+  /** Says why the start has failed, and what to do. */
+  private explain({ errors, status }: TooFewStores): ExitCode {
+    for (const error of errors) this.ended.notStarted(error);
+    this.adviser.advise(status, { isRunning: false });
+    // The solution's own engine can make an intact disk look damaged.
+    if (this.engine.name !== 'level' && errors.every(({ kind }) => kind === 'damaged'))
+      for (const line of codeHint(this.cluster.record.solution)) printError(line);
+    return errors[0] instanceof StartFailed ? EXIT.failed : EXIT.usage;
+  }
+
+  private async advise(options: { readonly isRunning: boolean }): Promise<void> {
+    const status = await this.cluster.status();
+    if (this.state !== 'stopping') this.adviser.advise(status, options);
   }
 
   /** Polls until the cluster is up. The leaders may be on other machines, so no local event signals that. */
@@ -187,12 +210,17 @@ export class ClusterSession {
    * @returns `undefined` if the cluster stops first
    */
   private untilServing(): Promise<ClusterStatus | undefined> {
+    let status: ClusterStatus;
     const look = async (): Promise<Pending | { result: ClusterStatus | undefined }> => {
-      const status = await this.cluster.status();
+      status = await this.cluster.status();
       if (this.state === 'stopping') return { result: undefined };
       return (await pendingStart(status)) ?? { result: status };
     };
-    return waitUntil(look, { say: print, patienceMs: Infinity });
+    const say = (line: string): void => {
+      print(line);
+      this.adviser.advise(status);
+    };
+    return waitUntil(look, { say, patienceMs: Infinity });
   }
 
   /** @throws UsageError if the port of the status page cannot be used. Called before any store starts. */
@@ -280,11 +308,11 @@ export class ClusterSession {
     this.later(NEWS_MS, () => this.printNews());
   }
 
-  private storeEnded(storeId: number, end: StoreEnd): void {
+  private async storeEnded(storeId: number, end: StoreEnd): Promise<void> {
     if (this.state === 'stopping') return;
     this.news.ended(storeId, performance.now());
     this.log.store(end.signal === null ? 'ended' : 'killed', storeId);
-    const code = this.ended.ended(storeId, end);
+    const code = await this.ended.ended(storeId, end);
     if (code !== undefined) this.end(code);
   }
 

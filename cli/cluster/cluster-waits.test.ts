@@ -1,6 +1,6 @@
 import type { ClusterStatus, RegionStatus, StoreStatus } from '#server/supervisor/cluster-status';
 
-import { pendingRemoval, pendingRestart, pendingStart } from './cluster-waits';
+import { pendingRemoval, pendingRestart, pendingStart, regionsToMove } from './cluster-waits';
 
 /** A cluster of four stores with one region, which is on the first three. */
 function statusWith(region: Partial<RegionStatus>, changes: Record<number, Partial<StoreStatus>> = {}): ClusterStatus {
@@ -34,7 +34,7 @@ test('a start waits for leaders, and names the stores that are paused or do not 
   expect(await pendingStart(statusWith({}))).toBeUndefined();
   expect(await pendingStart(statusWith({ leader: null }, { 2: { answers: false }, 3: DOWN }))).toMatchObject({
     what: 'a leader of 1 region',
-    reason: 'store 2 does not answer (process 102); store 3 does not run (npx typekv cluster restart-store 3)',
+    reason: 'store 2 does not answer (process 102); store 3 does not run',
   });
 });
 
@@ -43,6 +43,12 @@ test('a removal makes progress while a snapshot arrives, but not because clients
     (await pendingRemoval(statusWith({ bytes }, { 4: { snapshotBytes } }), 3))!.progress;
   expect(await progress(0, 10)).not.toBe(await progress(0, 20));
   expect(await progress(0, 10)).toBe(await progress(99, 10));
+});
+
+test('a removal does not wait for a store that is down to take a replica, or to catch up', async () => {
+  const gone = { process: null, state: 'tombstone' } as const;
+  expect(await pendingRemoval(statusWith({}, { 3: gone, 4: DOWN }), 3)).toBeUndefined();
+  expect(regionsToMove(statusWith({ pending: [2] }, { 2: DOWN }), 4)).toEqual([]);
 });
 
 test('a restart waits until the store has caught up, but not for a majority that does not run', async () => {

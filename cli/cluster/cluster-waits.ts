@@ -38,15 +38,17 @@ export async function pendingRemoval(status: ClusterStatus, storeId: number): Pr
   };
 }
 
-/** Whether the regions cannot get all their replicas until a store is added. */
+/** Whether the regions cannot get all their replicas until a store is added or started. */
 export function lacksStores({ stores, replicas }: ClusterStatus): boolean {
-  return stores.filter(({ state }) => state === 'up' || state === 'down').length < replicas;
+  return stores.filter(({ state }) => state === 'up').length < replicas;
 }
 
-export function regionsToMove({ regions, replicas }: ClusterStatus, storeId: number): RegionStatus[] {
+/** A replica on another store that is down never catches up, so a removal does not wait for it. */
+export function regionsToMove({ regions, replicas, stores: all }: ClusterStatus, storeId: number): RegionStatus[] {
+  const runs = (id: number): boolean => all.find((store) => store.id === id)?.state !== 'down';
   return regions.filter(
     ({ stores, pending, learners }) =>
-      stores.includes(storeId) || stores.length < replicas || pending.length > 0 || learners.length > 0,
+      stores.includes(storeId) || stores.length < replicas || pending.some(runs) || learners.length > 0,
   );
 }
 
@@ -92,12 +94,8 @@ async function silentStores({ directory, stores }: ClusterStatus, except?: numbe
   const record = readClusterFile(directory);
   const causes = silent.map(async ({ id, address, process }) => {
     if (process !== null) return `store ${id} does not answer (process ${process})`;
-    if (record === undefined || record.addresses.has(id)) return `store ${id} does not run (${restartCommand(id)})`;
+    if (record === undefined || record.addresses.has(id)) return `store ${id} does not run`;
     return `store ${id} at ${address}: ${(await connectionProblem(address!, securityOf(record))) ?? 'no answer'}`;
   });
   return (await Promise.all(causes)).join('; ');
-}
-
-export function restartCommand(storeId: number): string {
-  return `npx typekv cluster restart-store ${storeId}`;
 }

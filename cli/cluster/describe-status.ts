@@ -2,7 +2,7 @@ import type { ClusterStatus, StoreStatus } from '#server/supervisor/cluster-stat
 import { engineTitle } from '#kit/engines/level-files/format-file';
 import { quantity } from '#kit/quantity';
 
-import { restartCommand } from './cluster-waits';
+import { adviceFor } from './advice';
 
 const HEADER = ['store', 'address', 'process', 'state', 'regions', 'leaders'];
 /** The index of the first numeric column. Numeric columns are right-aligned. */
@@ -24,6 +24,7 @@ export function describeStatus(status: ClusterStatus): string[] {
     ...engines(status),
     ...summary(status),
     ...status.stores.flatMap(problemOf),
+    ...adviceFor(status),
     ...describeWarnings(status),
   ];
 }
@@ -57,9 +58,11 @@ function rowOf({ id, address, process, state, regions, leaders }: StoreStatus, s
   return [String(id), address ?? '-', String(process ?? '-'), shownState, String(regions), String(leaders)];
 }
 
-function problemOf({ id, state, process, answers }: StoreStatus): string[] {
-  if (state === 'down') return [`store ${id} is down. To start it, run this on its machine: ${restartCommand(id)}`];
-  return process !== null && answers === false ? [`store ${id} does not answer: it is paused or overloaded.`] : [];
+function problemOf({ id, state, process, answers, problem }: StoreStatus): string[] {
+  if (state === 'down') return [problem?.message ?? `store ${id} is down.`];
+  return process !== null && answers === false
+    ? [`store ${id} does not answer: it is paused, busy, or in an endless loop.`]
+    : [];
 }
 
 function summary({ regions, replicas }: ClusterStatus): string[] {

@@ -16,6 +16,7 @@ import { waitUntil } from '#cli/progress/waits';
 import { PROJECT_ROOT } from '#grader/root';
 import { replaceFile } from '#server/system/files';
 
+import { Adviser, isBroken, reasonsOf } from './advice';
 import { pendingStart } from './cluster-waits';
 
 /** The file in the cluster's directory that gets the output of a cluster in the background. */
@@ -89,16 +90,32 @@ function openOutput(directory: string, file: string): number {
 /** Completes when every key is served. @throws GaveUp */
 function untilUp(directory: string, cluster: ChildProcess): Promise<ClusterStatus> {
   const file = join(directory, OUTPUT);
-  const look = async (): Promise<Pending | { result: ClusterStatus }> => {
-    const status = await callCluster<ClusterStatus>(directory, 'GET', '/status').catch(() => undefined);
-    // The answer may come from another cluster that already runs in this directory. Then our process will exit.
-    if (status !== undefined && status.process === cluster.pid)
-      return (await pendingStart(status)) ?? { result: status };
-    // The supervisor watches the start of its stores itself, and prints a line at least twice per minute meanwhile.
-    return { what: `the stores to start (see ${file})`, progress: statSync(file).size };
-  };
   const advice =
     `The cluster continues to wait in the background, as process ${cluster.pid}. Its output is in ${file}. ` +
     `To stop it: npx typekv cluster stop --directory ${shellCommand([directory])}`;
-  return waitUntil(look, { say: printError, advice, intervalMs: POLL_MS });
+  const adviser = new Adviser(printError);
+  const reasons = new Set<string>();
+  let own: ClusterStatus | undefined;
+  const look = async (): Promise<Pending | { result: ClusterStatus }> => {
+    const status = await callCluster<ClusterStatus>(directory, 'GET', '/status').catch(() => undefined);
+    // The answer may come from another cluster that already runs in this directory. Then our process will exit.
+    if (status !== undefined && status.process === cluster.pid) {
+      own = status;
+      const pending = await pendingStart(status);
+      const news = reasonsOf(status).filter((reason) => !reasons.has(reason));
+      for (const reason of news) printError(reason);
+      for (const reason of news) reasons.add(reason);
+      if (news.length > 0 || (pending === undefined && reasons.size > 0)) adviser.advise(status);
+      if (pending !== undefined && reasons.size > 0 && isBroken(status))
+        throw new GaveUp(`Some keys cannot be served. ${advice}`);
+      return pending ?? { result: status };
+    }
+    // The supervisor watches the start of its stores itself, and prints a line at least twice per minute meanwhile.
+    return { what: `the stores to start (see ${file})`, progress: statSync(file).size };
+  };
+  const say = (line: string): void => {
+    printError(line);
+    if (own !== undefined) adviser.advise(own);
+  };
+  return waitUntil(look, { say, advice, intervalMs: POLL_MS });
 }

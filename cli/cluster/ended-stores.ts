@@ -1,12 +1,12 @@
 import type { LocalCluster } from '#server/supervisor/local-cluster';
-import { StartFailed, type StoreUnusable } from '#server/supervisor/start-failures';
+import { explainEnd, StartFailed, type StoreUnusable } from '#server/supervisor/start-failures';
 import type { StoreFailure } from '#server/store-process/store-messages';
 import type { StoreEnd } from '#server/supervisor/supervised-store';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
 import { hasReferenceOf } from '#grader/edition';
 
-import { restartCommand } from './cluster-waits';
+import { codeHint } from './code-hints';
 
 /**
  * A store that was killed from outside restarts after this time, so that the user can watch the others continue without
@@ -21,11 +21,13 @@ export interface EndedStoresEnvironment {
   readonly later: (delayMs: number, act: () => void) => void;
   readonly isStopping: () => boolean;
   readonly restarted: (storeId: number) => void;
+  /** Prints what to do about the stores that do not run. */
+  readonly advise: (options: { readonly isRunning: boolean }) => Promise<void>;
 }
 
 /**
- * Handles the exit of store processes. It restarts killed stores. For other exits, it prints the reason and whether a
- * majority remains.
+ * Handles the exit of store processes. It restarts killed stores. For other exits, it prints the reason and what to
+ * do.
  */
 export class EndedStores {
   /** The ids of the stores that exited on their own or failed to start. */
@@ -46,45 +48,33 @@ export class EndedStores {
     this.down.add(error.storeId);
     if (error instanceof StartFailed) this.complain(error.storeId, error.failure, error.message);
     else printError(error.message);
-    printRestart(error.storeId);
   }
 
   /**
    * Handles the exit of a store's process.
    * @returns an exit code if the cluster cannot continue
    */
-  ended(storeId: number, { failure, code, signal }: StoreEnd): ExitCode | undefined {
+  async ended(storeId: number, end: StoreEnd): Promise<ExitCode | undefined> {
+    const { failure, signal } = end;
+    const { cluster, advise } = this.environment;
     if (signal !== null) {
       print(`store ${storeId} was killed (${signal}). It restarts in ${RESTART_MS / 1000} s.`);
+      // Node aborts a process that has run out of memory.
+      if (signal === 'SIGABRT') for (const line of codeHint(cluster.record.solution)) print(line);
       this.environment.later(RESTART_MS, () => void this.restart(storeId));
       return undefined;
     }
     this.down.add(storeId);
-    const result = this.complain(
-      storeId,
-      failure,
-      `store ${storeId} has stopped: ${failure?.message ?? `exit code ${code}`}`,
-    );
-    const isLast = this.down.size === this.environment.cluster.addresses.size;
+    const result = this.complain(storeId, failure, explainEnd(storeId, end));
+    const isLast = [...cluster.addresses.keys()].every((id) => this.down.has(id));
     if (isLast) printError('All stores have stopped.');
-    if (isLast || failure?.name === 'NotImplemented') return result;
-    printRestart(storeId);
-    this.reportMajority();
-    return undefined;
-  }
-
-  private reportMajority(): void {
-    const all = this.environment.cluster.storeCount;
-    const running = all - this.down.size;
-    if (running * 2 <= all)
-      print(
-        `Only ${running} of ${all} stores ${running === 1 ? 'runs' : 'run'}. This is no majority: ` +
-          'no request is answered. Press Ctrl-C to stop.',
-      );
+    if (failure?.name === 'NotImplemented') return result;
+    await advise({ isRunning: !isLast });
+    return isLast ? result : undefined;
   }
 
   private async restart(storeId: number): Promise<void> {
-    const { cluster, isStopping, restarted } = this.environment;
+    const { cluster, isStopping, restarted, advise } = this.environment;
     // In the meantime, the store may have been replaced, or restarted by the user.
     if (!cluster.addresses.has(storeId) || cluster.hasProcess(storeId)) return;
     try {
@@ -94,7 +84,7 @@ export class EndedStores {
     } catch (error) {
       if (isStopping()) return;
       print((error as Error).message);
-      printRestart(storeId);
+      await advise({ isRunning: true });
     }
   }
 
@@ -113,8 +103,4 @@ export class EndedStores {
     printError(isClear ? message : message.replace(failure.message, failure.stack ?? failure.message));
     return EXIT.failed;
   }
-}
-
-function printRestart(storeId: number): void {
-  printError(`When the cause is corrected, start it again: ${restartCommand(storeId)}`);
 }

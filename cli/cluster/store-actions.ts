@@ -56,7 +56,7 @@ export async function restartStore(flags: ActionFlags, storeId: number): Promise
 async function printWarnings(flags: ActionFlags): Promise<void> {
   const status = await askCluster<ClusterStatus>(flags, 'GET', '/status');
   if (lacksStores(status))
-    print(`Too few stores remain for ${quantity(status.replicas, 'replica')}. Add one: npx typekv cluster join`);
+    print(`Too few stores run for ${quantity(status.replicas, 'replica')}. Start or add one: npx typekv cluster join`);
   for (const line of describeWarnings(status)) print(line);
 }
 

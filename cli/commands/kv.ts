@@ -13,6 +13,7 @@ import { wrap } from '#harness/report/text/wrap';
 import { Unavailable } from '#kit/unavailable';
 import { UsageError } from '#grader/usage-error';
 import type { Action } from '#cli/commands';
+import { unreachableHint } from '#cli/cluster/code-hints';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { PLACE_RULES, addPlaceOptions } from '#cli/cluster-place';
@@ -165,7 +166,7 @@ async function kv(words: readonly string[], flags: KvFlags): Promise<ExitCode> {
   // Most operations end sooner than the thread of the status line would start. The line must not disturb typing.
   if (operation.readsInputAt !== rest.length || !isatty(0))
     setTimeout(() => showRunning(`kv ${name}`), QUICK_MS).unref();
-  return withClient(await clusterOf(flags), (cluster) =>
+  return withClient(flags, await clusterOf(flags), (cluster) =>
     operation.run(cluster, rest, flags, timesOf(operation, flags)),
   );
 }
@@ -210,6 +211,7 @@ async function clusterOf(flags: KvFlags): Promise<ReachableCluster> {
 const CONNECT_MS = 2_000;
 
 async function withClient(
+  place: ClusterPlace,
   cluster: ReachableCluster,
   act: (client: ClusterClient) => Promise<ExitCode>,
 ): Promise<ExitCode> {
@@ -221,6 +223,7 @@ async function withClient(
         `No store can be reached at ${[...allAddresses(cluster).values()].join(', ')}. ` +
           'If the cluster does not run, start it with npx typekv cluster.',
       );
+      for (const line of unreachableHint(place)) complain(line);
       const security = securityOf(cluster);
       if (security !== undefined)
         for (const [storeId, address] of allAddresses(cluster))

@@ -7,6 +7,8 @@ import { startServer } from '#server/grpc/serve/serve';
 import type { RawNode } from '#cluster/raw-node';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
 import { failureOf } from '#server/store-process/store-messages';
+import { problemKind } from '#server/supervisor/start-failures';
+import { codeHint } from '#cli/cluster/code-hints';
 import { UsageError } from '#grader/usage-error';
 import { PROJECT_ROOT } from '#grader/root';
 import { findSolution } from '#grader/run/plan/solution';
@@ -18,7 +20,7 @@ import { ENGINE_KINDS, type EngineKind, findEngine, loadEngine } from '#cli/engi
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { solutionOption } from '#cli/options';
-import { print, printUnwrapped } from '#cli/print';
+import { print, printError, printUnwrapped } from '#cli/print';
 import { warnAboutEncodings } from '#cli/warn-about-encodings';
 
 interface ServeFlags {
@@ -49,11 +51,15 @@ export const optionRules: OptionRules<ServeFlags> = {
 /** Serves lab1 over gRPC until the process is told to stop. */
 async function serve(flags: ServeFlags): Promise<ExitCode> {
   const node = makeNode(flags, makeEngine(flags));
-  await node.start().catch((error: Error) => {
-    throw failureOf(error).code === 'DiskError'
-      ? new UsageError(`--dir ${flags.dir}: ${withRemedy(error.message)}`)
-      : error;
-  });
+  try {
+    await node.start();
+  } catch (error) {
+    const { code, message, name, stack = message } = failureOf(error);
+    if (code === 'DiskError') throw new UsageError(`--dir ${flags.dir}: ${withRemedy(message)}`);
+    if (flags.solution === 'reference' || problemKind({ code, message, name, stack }) !== 'crashed') throw error;
+    for (const line of [`The server cannot start: ${stack}`, ...codeHint(flags.solution)]) printError(line);
+    return EXIT.failed;
+  }
   const server = await startServer({ listen: flags.listen, handlers: node }).catch((error: Error) => {
     throw new UsageError(`--listen ${flags.listen}: ${error.message}`);
   });

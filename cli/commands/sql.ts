@@ -12,6 +12,7 @@ import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { PLACE_RULES, addPlaceOptions } from '#cli/cluster-place';
+import { clientHint, SEE_STATUS } from '#cli/cluster/code-hints';
 import { port, workingSolutionOption } from '#cli/options';
 import { print, printError, printErrorUnwrapped } from '#cli/print';
 import { type SqlFlags, openData } from '#cli/sql/open-data';
@@ -55,7 +56,6 @@ export const optionRules: OptionRules<SqlFlags> = {
   key: ({ cert }) => cert === undefined && 'without --cert',
 };
 
-const SEE_STATUS = 'Check whether a majority of the stores runs: npx typekv cluster status';
 /** How long a stop waits for the cluster, in milliseconds. */
 const STOP_MS = 10_000;
 
@@ -84,9 +84,10 @@ async function serve(flags: SqlFlags, isNamed: boolean): Promise<ExitCode> {
     ...(identity && { identity }),
   });
   const starting = { what: 'the cluster to send the schema' };
-  await waitFor(server.start(listen), () => starting, { say: printError, advice: SEE_STATUS }).catch((error: Error) => {
+  const advice = [SEE_STATUS, ...clientHint(flags)].join('\n');
+  await waitFor(server.start(listen), () => starting, { say: printError, advice }).catch((error: Error) => {
     if (error instanceof GaveUp) throw new UsageError(error.message);
-    if (error instanceof Unavailable) throw new UsageError(`The server cannot start: ${error.message}. ${SEE_STATUS}`);
+    if (error instanceof Unavailable) throw new UsageError(`The server cannot start: ${error.message}. ${advice}`);
     throw error instanceof SqlError ? new UsageError(`${error.message}.`) : error;
   });
   print(`TypeKV serves SQL on ${address}: ${data.description}.`);

@@ -2,6 +2,7 @@ import { type Stats, createReadStream, fstatSync, statSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 
 import { ByteNotation } from '#cli/byte-notation';
+import { clientHint, isSilence } from '#cli/cluster/code-hints';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
 import { NoTransactions, NotCommitted, OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
@@ -12,7 +13,7 @@ import { Unavailable } from '#kit/unavailable';
 import { exportData } from './export';
 import type { KvFlags } from './flags';
 import { type ImportInput, importData } from './import';
-import { announced, complain } from './raw-operations';
+import { announced, complain, complainOfSilence } from './raw-operations';
 import { Shell } from './shell';
 import { decodeStream } from './text-lines';
 import { runLines } from './txn';
@@ -26,11 +27,12 @@ const PATIENT = { tryTimeoutMs: 10_000, timeoutMs: 60_000 };
 export async function transaction(
   cluster: ClusterClient,
   words: readonly string[],
-  { limit, hex }: KvFlags,
+  flags: KvFlags,
   times: CallTimes,
 ): Promise<ExitCode> {
+  const { limit, hex } = flags;
   const { timeoutMs = 0 } = times;
-  return explained(async () => {
+  return explained(flags, async () => {
     const client = cluster.transactions({ ...times, lockWaitMs: timeoutMs, usesOnePhaseCommit: true });
     if (words.length === 0 && process.stdin.isTTY) printError('Type one operation per line. Press Ctrl-D to end.');
     const lines = words.length > 0 ? words : (await text(decodeStream(process.stdin))).split(/\r?\n/);
@@ -42,19 +44,20 @@ export async function transaction(
 export function shell(
   cluster: ClusterClient,
   _: readonly string[],
-  { directory, limit, hex }: KvFlags,
+  { directory, address, limit, hex }: KvFlags,
   { timeoutMs = 0 }: CallTimes,
 ): Promise<ExitCode> {
-  return new Shell(cluster, { directory, limit, hex, timeoutMs }).run();
+  return new Shell(cluster, { directory, address, limit, hex, timeoutMs }).run();
 }
 
 export function exportEntries(
   cluster: ClusterClient,
   [file]: readonly string[],
-  { prefix, hex = false, timeout }: KvFlags,
+  flags: KvFlags,
   times: Required<CallTimes>,
 ): Promise<ExitCode> {
-  return explained(async () => {
+  const { prefix, hex = false, timeout } = flags;
+  return explained(flags, async () => {
     const options = { file, hex, prefix: prefix ? new ByteNotation(hex).parse(prefix) : undefined };
     const entries = await exportData(cluster, timeout === undefined ? PATIENT : times, options);
     if (file !== undefined) print(`Exported ${quantity(entries, 'entry', 'entries')} to ${file}.`);
@@ -65,9 +68,10 @@ export function exportEntries(
 export async function importEntries(
   cluster: ClusterClient,
   [file]: readonly string[],
-  { skip, timeout }: KvFlags,
+  flags: KvFlags,
   times: Required<CallTimes>,
 ): Promise<ExitCode> {
+  const { skip, timeout } = flags;
   const limits = timeout === undefined ? PATIENT : times;
   const { lines, entries, hasWritten, error } = await importData(cluster, limits, inputOf(file), skip);
   if (error === undefined) {
@@ -80,6 +84,7 @@ export async function importEntries(
           `To continue there, add --skip ${lines}.`
       : `Nothing was imported: ${error.message}.`,
   );
+  if (isSilence(error)) for (const line of clientHint(flags)) printError(line);
   return EXIT.failed;
 }
 
@@ -101,16 +106,20 @@ function isFile(status: () => Stats): boolean {
 }
 
 /** Runs `work`, and prints an explanation if the transaction or export fails. */
-async function explained(work: () => Promise<ExitCode>): Promise<ExitCode> {
+async function explained(flags: KvFlags, work: () => Promise<ExitCode>): Promise<ExitCode> {
   try {
     return await work();
   } catch (error) {
-    if (error instanceof NotCommitted) return complain(`Nothing was written: ${error.message}. You may retry.`);
+    if (error instanceof NotCommitted)
+      return complainOfSilence(flags, `Nothing was written: ${error.message}. You may retry.`);
     if (error instanceof OutcomeUnknown)
-      return complain(`It is not known whether the transaction was committed. Read its keys before you try again.`);
+      return complainOfSilence(
+        flags,
+        `It is not known whether the transaction was committed. Read its keys before you try again.`,
+      );
     if (error instanceof NoTransactions)
       return complain(`${error.message}. Use the operations put, get, delete and scan.`);
-    if (error instanceof Unavailable) return complain(`Not done: ${error.message}.`);
+    if (error instanceof Unavailable) return complainOfSilence(flags, `Not done: ${error.message}.`);
     throw error;
   }
 }

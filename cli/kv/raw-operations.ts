@@ -1,10 +1,12 @@
 /** Runs an operation of `DATA_OPERATIONS` on raw data, as a command of its own: `npx typekv kv get greeting`. */
 import { OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
 import type { CallTimes, ClusterClient } from '#server/connect/cluster-client';
+import type { ClusterPlace } from '#server/connect/find-cluster';
 import { RawData } from '#server/connect/raw-data';
 import { MAX_MESSAGE_BYTES } from '#server/grpc/limits';
 import { isOutputUseful, outputWritten } from '#server/store-process/process-output';
 import { ByteNotation } from '#cli/byte-notation';
+import { clientHint, SEE_STATUS } from '#cli/cluster/code-hints';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { printError } from '#cli/print';
 import { waitFor } from '#cli/progress/waits';
@@ -25,9 +27,10 @@ export interface RawCommand {
 export async function runRawCommand(
   cluster: ClusterClient,
   { name, operation, words }: RawCommand,
-  { cf, limit, prefix = '', hex = false }: KvFlags,
+  flags: KvFlags,
   times: CallTimes,
 ): Promise<ExitCode> {
+  const { cf, limit, prefix = '', hex = false } = flags;
   const { isWrite = false } = operation;
   const notation = new ByteNotation(hex);
   const bytes = words.map((word) => notation.parse(word));
@@ -42,13 +45,14 @@ export async function runRawCommand(
     return await printResult(result, words, notation);
   } catch (error) {
     if (error instanceof OutcomeUnknown)
-      return complain(
+      return complainOfSilence(
+        flags,
         `${name} ended without an answer: a store received it, and it is not known whether it was applied. ` +
           'It may be applied later. Read the key with get before you try again.',
       );
     if (!(error instanceof Unavailable)) throw error;
     const reason = isWrite ? 'no store accepted it in time. It was not applied' : 'no answer in time';
-    return complain(`${name} failed: ${reason}. Check whether a majority of the stores runs.`);
+    return complainOfSilence(flags, `${name} failed: ${reason}. ${SEE_STATUS}`);
   }
 }
 
@@ -106,6 +110,11 @@ async function printChunk(entries: AsyncIterator<KeyValue>, notation: ByteNotati
 /** Says that the command waits, if `--timeout` is long. The request gives up by itself. */
 export function announced<Result>(request: Promise<Result>, what = 'a majority of the stores'): Promise<Result> {
   return waitFor(request, () => ({ what }), { say: printError, patienceMs: Infinity });
+}
+
+/** Like `complain`, if the cluster has not answered. The cause can be the code that it runs. */
+export function complainOfSilence(place: ClusterPlace, message: string): ExitCode {
+  return complain([message, ...clientHint(place)].join('\n'));
 }
 
 export function complain(message: string): ExitCode {

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 
 import { ByteNotation } from '#cli/byte-notation';
+import { clientHint, isSilence } from '#cli/cluster/code-hints';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
 import { outputWritten } from '#server/store-process/process-output';
@@ -23,6 +24,7 @@ import { decodeStream } from './text-lines';
 export interface ShellOptions extends StatementOptions {
   /** The directory of the history file. */
   readonly directory: string;
+  readonly address?: string | undefined;
   readonly timeoutMs: number;
 }
 
@@ -82,7 +84,7 @@ export class Shell {
     const output = await this.answer(line).catch((error: Error) => error);
     return async () => {
       if (typeof output === 'string') process.stdout.write(output);
-      else printError(output.message);
+      else printError([output.message, ...(isSilence(output) ? clientHint(this.options) : [])].join('\n'));
       this.hasFailed ||= typeof output !== 'string';
       await outputWritten();
     };

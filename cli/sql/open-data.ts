@@ -9,6 +9,8 @@ import type { ProcessRuntime } from '#server/system/process-runtime';
 import type { Coprocessor } from '#cluster/transactions/coprocessor';
 import { SQL_CLIENT_OPTIONS } from '#cluster/profiles';
 import { PROJECT_ROOT } from '#grader/root';
+import { unreachableHint } from '#cli/cluster/code-hints';
+import { printError } from '#cli/print';
 import { findParts } from '#cli/solution-code';
 import { UsageError } from '#grader/usage-error';
 import type { PartFolders } from '#grader/worker/task';
@@ -73,6 +75,7 @@ export async function openData(
     };
   }
   client?.close();
+  for (const line of unreachableHint(flags)) printError(line);
   if (isNamed) throw new UsageError(`No cluster runs in ${place}. Start it with npx typekv cluster.`);
   const description = `no cluster runs in ${place}, so the data are in memory, and lost when the server stops`;
   const { folders, fromReference } = findParts(flags.solution, TRANSACTION_PARTS, 'SQL in memory');

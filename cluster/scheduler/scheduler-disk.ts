@@ -76,6 +76,12 @@ export class SchedulerDisk {
     return cluster.maxPeerCount;
   }
 
+  /** The records of all stores. Unlike `load`, it writes nothing. */
+  async stores(): Promise<SchedulerState['stores']> {
+    const snapshot = this.engine.snapshot();
+    return storesIn(snapshot).finally(() => snapshot.close());
+  }
+
   /**
    * Stores a cluster record that a client has set.
    * @param configured the number of replicas in the configuration. It is stored too, so that `load` can detect a

@@ -30,7 +30,7 @@ export function readClusterFile(directory: string): ClusterFile | undefined {
 
 /** @throws Error if the text does not have the format of `writeClusterFile` */
 function clusterIn(text: string): ClusterFile {
-  const { schema, identity, stores, initialized, scheduler, network, avoidsLeases } =
+  const { schema, identity, stores, initialized, scheduler, network, avoidsLeases, solution, ranOwnCode } =
     (JSON.parse(text) as Partial<Record<string, unknown>> | null) ?? {};
   const problem = typeof schema === 'number' ? formatProblem(schema) : undefined;
   if (problem !== undefined) throw new Error(problem);
@@ -45,6 +45,8 @@ function clusterIn(text: string): ClusterFile {
     ...(identity !== undefined && { identity }),
     initialized: new Set(ids),
     ...(avoidsLeases === true && { avoidsLeases }),
+    ...(typeof solution === 'string' && { solution }),
+    ...(ranOwnCode === true && { ranOwnCode }),
     ...(scheduler !== undefined && { scheduler: schedulerIn(scheduler) }),
   };
 }
@@ -87,6 +89,8 @@ export function writeClusterFile(directory: string, cluster: ClusterFile): void 
     ...(network === undefined ? { stores: storeList(cluster) } : { stores: [], network: networkJson(cluster) }),
     initialized: sorted(initialized),
     avoidsLeases: cluster.avoidsLeases,
+    solution: cluster.solution,
+    ranOwnCode: cluster.ranOwnCode,
     ...(scheduler && { scheduler: { ...scheduler, initialized: sorted(scheduler.initialized) } }),
   };
   try {

@@ -16,6 +16,10 @@ export interface ClusterFile {
   readonly removed?: ReadonlySet<number>;
   /** Set by `--raft read-index`, until another kind is named. So a plain restart does not turn leases on. */
   readonly avoidsLeases?: true;
+  /** The `--solution` of the last start. Missing if all code was the reference's. */
+  readonly solution?: string | undefined;
+  /** Set once other code than the reference's has run here, because a bug in it can have damaged the data. */
+  readonly ranOwnCode?: true;
   /** The scheduler's configuration. Missing if the cluster has no scheduler, and so only one fixed region. */
   readonly scheduler?: SchedulerRecord;
   /**

@@ -1,5 +1,6 @@
 import { ClusterIdentity, isIdentity, UPGRADED, upgradedIdentity } from '#cluster/cluster-identity';
 import type { IdentityAgreement } from '#cluster/scheduler-group/scheduler-group';
+import { TypeKVError } from '#kit/errors';
 import { claimFolders, markFolder, newIdentity } from '#server/directory/folder-identity';
 import type { StoreProcessOptions } from './store-messages';
 
@@ -28,9 +29,10 @@ export function identifyStore(
     proposal: () => (isIdentity(cluster.current) ? cluster.current : random),
     agreed(agreed) {
       if (cluster.answered(agreed) === undefined) return;
-      throw new Error(
+      throw new TypeKVError(
+        'DiskError',
         `store ${storeId} belongs to cluster ${cluster.current}, but its scheduler to cluster ${agreed}. ` +
-          `Move its own folders back, or replace it: npx typekv cluster replace-store ${storeId}`,
+          'Move its own folders back',
       );
     },
   };

@@ -13,6 +13,8 @@ export interface StoreInspection {
   readonly scheduler?: SchedulerInspection;
   /** The latest term of the scheduler's group that the store knows. Missing if it is no member. */
   readonly schedulerTerm?: number | undefined;
+  /** The voters of that group, as the store knows them. Missing if it is no member, and in earlier releases. */
+  readonly schedulerVoters?: readonly number[] | undefined;
   /** The bytes of snapshots that the process has received. They show that a large region still moves. */
   readonly snapshotBytes?: number;
   /** Missing from a store of an earlier release. */
@@ -72,19 +74,30 @@ export function inspectPeer(peer: Peer): PeerInspection {
   const { role, term } = raft.inspect();
   const isMeasured = role === 'leader' && bytesWritten !== Infinity;
   return {
-    regionId: region.id,
-    startKey: toHex(region.startKey),
-    endKey: toHex(region.endKey),
-    version: region.regionEpoch?.version ?? 0,
-    confVer: region.regionEpoch?.confVer ?? 0,
+    ...describeRegion(region),
     term,
-    stores: region.peers.map(({ storeId }) => storeId),
-    ...(areVoters(region.peers) ? {} : describeRoles(region)),
     leads: role === 'leader',
     pending: role === 'leader' ? pendingPeers(peer).map(({ storeId }) => storeId) : [],
     lag: role === 'leader' ? lagOfFollowers(peer) : [],
     ...(isMeasured && { bytes: approximateSize + bytesWritten }),
   };
+}
+
+export function describeRegion(region: Region): Omit<PeerInspection, 'term' | 'leads' | 'pending' | 'lag'> {
+  return {
+    regionId: region.id,
+    startKey: toHex(region.startKey),
+    endKey: toHex(region.endKey),
+    version: region.regionEpoch?.version ?? 0,
+    confVer: region.regionEpoch?.confVer ?? 0,
+    stores: region.peers.map(({ storeId }) => storeId),
+    ...(areVoters(region.peers) ? {} : describeRoles(region)),
+  };
+}
+
+/** The ids of the stores whose peers vote. */
+export function votersOf(peers: Readonly<Region['peers']>): number[] {
+  return peers.filter((peer) => roleOf(peer) !== PeerRole.Learner).map(({ storeId }) => storeId);
 }
 
 function describeRoles(region: Region): Pick<PeerInspection, 'learners' | 'joint'> {

@@ -16,6 +16,8 @@ export interface ClusterStatus {
   readonly scheduler: number | null;
   /** The stores that replicate the scheduler's state. */
   readonly schedulerMembers: readonly number[];
+  /** Those of them that vote. They are known even while none leads. Missing if no store has reported them. */
+  readonly schedulerVoters?: readonly number[] | undefined;
   readonly stores: readonly StoreStatus[];
   /** The regions, in key order. */
   readonly regions: readonly RegionStatus[];
@@ -39,10 +41,24 @@ export interface StoreStatus {
   readonly snapshotBytes?: number;
   /** The engine of its data. Missing if the store has not answered, and in earlier releases. */
   readonly engine?: EngineName | undefined;
+  /** Why the store does not run. Only its own machine knows that. */
+  readonly problem?: StoreProblem | undefined;
   /** The number of regions that have a replica on the store. */
   readonly regions: number;
   /** The number of regions that the store leads. */
   readonly leaders: number;
+}
+
+export interface StoreProblem {
+  /**
+   * - `missing`: the folder with its regions is gone.
+   * - `damaged`: one of its folders cannot be used.
+   * - `blocked`: the cause is known and has not harmed the data, such as a full disk or a syntax error.
+   * - `crashed`: its code has thrown an error.
+   * - `stuck`: its process has made no progress, or has ended without a reason.
+   */
+  readonly kind: 'missing' | 'damaged' | 'blocked' | 'crashed' | 'stuck';
+  readonly message: string;
 }
 
 export interface RegionStatus {
@@ -88,6 +104,7 @@ export interface KnownStore {
   readonly inspection: StoreInspection | undefined;
   /** False if `inspection` is an old answer. */
   readonly answers?: boolean;
+  readonly problem?: StoreProblem | undefined;
 }
 
 /** Combines the states that the stores report into the status of the cluster. */
@@ -99,7 +116,7 @@ export function clusterStatus(directory: string, replicas: number, known: readon
   const machineOf = machinesOf(
     known.map(({ id, address }) => records.get(id) ?? { id, address: address ?? '', state: StoreState.Up }),
   );
-  const stores = known.map(({ id, address, process: pid, inspection }) => ({
+  const stores = known.map(({ id, address, process: pid, inspection, problem }) => ({
     id,
     address,
     machine: address === null ? null : machineOf(id),
@@ -108,6 +125,7 @@ export function clusterStatus(directory: string, replicas: number, known: readon
     answers: answering.has(id),
     snapshotBytes: inspection?.snapshotBytes ?? 0,
     engine: inspection?.engine,
+    problem,
     regions: regions.filter((region) => region.stores.includes(id)).length,
     leaders: regions.filter(({ leader }) => leader === id).length,
   }));
@@ -118,6 +136,7 @@ export function clusterStatus(directory: string, replicas: number, known: readon
     replicas,
     scheduler: scheduler?.id ?? null,
     schedulerMembers,
+    schedulerVoters: schedulerVotersOf(scheduler === undefined ? known : [scheduler]),
     stores,
     regions,
     warnings: machineWarnings({ replicas, schedulerMembers, stores, regions }),
@@ -135,6 +154,12 @@ function schedulerOf(known: readonly KnownStore[]): KnownStore | undefined {
   return known
     .filter(isAnswering)
     .find(({ inspection }) => inspection!.scheduler !== undefined && (inspection!.schedulerTerm ?? term) === term);
+}
+
+/** The voters of the scheduler's group, according to the member with the latest term. */
+function schedulerVotersOf(known: readonly KnownStore[]): readonly number[] | undefined {
+  const views = known.flatMap(({ inspection }) => (inspection?.schedulerVoters === undefined ? [] : [inspection]));
+  return views.sort((left, right) => (right.schedulerTerm ?? 0) - (left.schedulerTerm ?? 0))[0]?.schedulerVoters;
 }
 
 function stateOf(

@@ -53,13 +53,20 @@ export class DirectoryRecord {
    * Writes `cluster.json` before the stores start, so that the number of stores is recorded. The file keeps the ports
    * of the previous start until this start succeeds (`savePlaces`).
    */
-  begin(known: ClusterFile | undefined, scheduler: SchedulerRecord | undefined, raft: RaftKind): void {
+  begin(
+    known: ClusterFile | undefined,
+    scheduler: SchedulerRecord | undefined,
+    raft: RaftKind,
+    solution?: string,
+  ): void {
     const identity = identityOfDirectory(this.options.directory, known);
     this.save({
       ...(known ?? { ...this.places(), initialized: new Set() }),
       ...(identity !== undefined && { identity }),
       ...(scheduler && { scheduler }),
       avoidsLeases: raft === 'read-index' || undefined,
+      solution,
+      ...(solution !== undefined && { ranOwnCode: true }),
     });
   }
 

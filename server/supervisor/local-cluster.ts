@@ -1,8 +1,19 @@
 import { join } from 'node:path';
 import { ClusterError } from '#server/system/cluster-error';
-import { concernsOneStore, explainStart, fatalError, type StartFailed, type StoreUnusable } from './start-failures';
+import {
+  checkFolders,
+  concernsOneStore,
+  explainEnd,
+  explainStart,
+  problemKind,
+  type StartFailed,
+  type StoreUnusable,
+  TooFewStores,
+} from './start-failures';
+import { diagnose } from './diagnosis';
+import { situationOf } from './situation';
 import type { ClusterFile, SchedulerRecord, StoreAddresses } from '#server/directory/cluster-record';
-import { clusterStatus, type ClusterStatus, type KnownStore } from './cluster-status';
+import { clusterStatus, type ClusterStatus, type KnownStore, type StoreProblem } from './cluster-status';
 import { raftFeatures, type RaftKind } from '#cluster/profiles';
 import type { LogOptions } from '#server/store-process/log/store-log';
 import { DirectoryRecord } from './directory-record';
@@ -40,7 +51,7 @@ export interface ClusterEvents {
   readonly output: (storeId: number, line: string) => void;
   /** A line that says for which store the cluster waits. */
   readonly waits: (line: string) => void;
-  /** Called for a store that failed to start, if the other stores are a majority and the cluster starts anyway. */
+  /** Called for a store that failed to start, if the other stores of this machine run anyway. */
   readonly notStarted: (error: StoreUnusable | StartFailed) => void;
   /** The process of a store has ended, without `stop` or `kill`. */
   readonly ended: (storeId: number, end: StoreEnd) => void;
@@ -55,6 +66,8 @@ export class LocalCluster {
   private readonly processes = new Map<number, StoreProcess>();
   /** The ids of the stores that should run. */
   private readonly shouldRun = new Set<number>();
+  /** Why a store has failed, until it starts again. */
+  private readonly problems = new Map<number, StoreProblem>();
 
   /**
    * @throws ClusterError if the directory has another number of stores, if other machines could reach the stores
@@ -79,20 +92,15 @@ export class LocalCluster {
     return this.recorded.others;
   }
 
-  /** The number of stores on all machines. */
-  get storeCount(): number {
-    return this.addresses.size + this.others.addresses.size;
-  }
-
   /** The cluster as its directory records it. */
   get record(): ClusterFile {
     return this.recorded.file;
   }
 
   /**
-   * Starts all stores, and completes when they accept requests. A minority may fail because of its own data or code. On
-   * any other failure, all stores are stopped.
-   * @throws ClusterError if a port is taken or the directory is in use; StartFailed for other errors
+   * Starts all stores, and completes when they accept requests. Some may fail because of their own data or code, if the
+   * others are still of use. On any other failure, all stores are stopped.
+   * @throws ClusterError if a port is taken or the directory is in use; StartFailed if the code has stubs; TooFewStores
    */
   async start(): Promise<void> {
     const { directory, program, replicas, regionMaxBytes } = this.options;
@@ -107,16 +115,24 @@ export class LocalCluster {
       known,
       schedulerRecord(known, { directory, founders, changesRegions, replicas, regionMaxBytes }),
       this.raftKind(known),
+      program.solution,
     );
     const ends = await Promise.allSettled([...this.addresses.keys()].map((storeId) => this.startStore(storeId)));
     const errors = ends.flatMap((end) => (end.status === 'rejected' ? [end.reason as Error] : []));
-    const fatal = fatalError(errors, { local: this.addresses.size, all: this.storeCount });
+    const fatal =
+      errors.find((error) => !concernsOneStore(error)) ?? (await this.tooFew(errors.filter(concernsOneStore)));
     if (fatal !== undefined) {
       await this.stop();
       throw fatal;
     }
     for (const error of errors.filter(concernsOneStore)) this.options.events?.notStarted?.(error);
     this.recorded.savePlaces();
+  }
+
+  private async tooFew(errors: readonly (StoreUnusable | StartFailed)[]): Promise<TooFewStores | undefined> {
+    if (errors.length === 0) return undefined;
+    const status = await this.status();
+    return diagnose(situationOf(status, this.record)).isWorthRunning ? undefined : new TooFewStores(errors, status);
   }
 
   /** Whether the store has a process, even one that is paused or still starting. */
@@ -127,7 +143,18 @@ export class LocalCluster {
   /** Starts one store that is not running. @throws ClusterError, StartFailed */
   async startStore(storeId: number): Promise<void> {
     if (this.hasProcess(storeId)) throw new ClusterError(`store ${storeId} runs already`);
+    this.problems.delete(storeId);
+    try {
+      await this.launch(storeId);
+    } catch (error) {
+      if (concernsOneStore(error)) this.problems.set(storeId, { kind: error.kind, message: error.message });
+      throw error;
+    }
+  }
+
+  private async launch(storeId: number): Promise<void> {
     const { directory, program, log, events = {} } = this.options;
+    checkFolders(storeId, directory, this.record);
     const { network } = this.recorded.places();
     const { identity, initialized, scheduler } = this.record;
     const options = {
@@ -157,7 +184,13 @@ export class LocalCluster {
     // The store was removed while it was starting.
     if (!this.addresses.has(storeId)) return store.stop();
     this.shouldRun.add(storeId);
-    void store.ended.then((how) => this.shouldRun.delete(storeId) && events.ended?.(storeId, how));
+    void store.ended.then((how) => this.shouldRun.delete(storeId) && this.ended(storeId, how));
+  }
+
+  private ended(storeId: number, end: StoreEnd): void {
+    if (end.signal === null)
+      this.problems.set(storeId, { kind: problemKind(end.failure), message: explainEnd(storeId, end) });
+    this.options.events?.ended?.(storeId, end);
   }
 
   private schedulerOptions(
@@ -198,6 +231,7 @@ export class LocalCluster {
 
   /** Records that a store was removed, but keeps its folder. Its id is never reused. */
   forgetStore(storeId: number): void {
+    this.problems.delete(storeId);
     this.recorded.forget(storeId);
   }
 
@@ -224,7 +258,12 @@ export class LocalCluster {
     const ids = [...this.addresses.keys(), ...removed].sort((left, right) => left - right);
     const pidOf = (id: number): number | undefined =>
       this.shouldRun.has(id) ? this.processes.get(id)?.pid : undefined;
-    const own = ids.map((id) => ({ id, address: this.addresses.get(id) ?? null, process: pidOf(id) }));
+    const own = ids.map((id) => ({
+      id,
+      address: this.addresses.get(id) ?? null,
+      process: pidOf(id),
+      problem: this.problems.get(id),
+    }));
     return [...own, ...this.others.all()].sort((left, right) => left.id - right.id);
   }
 

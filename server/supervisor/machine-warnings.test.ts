@@ -42,7 +42,7 @@ test('a warning names the machine, what its loss would stop, and what to do', ()
   expect(statusOf('abc', { down: 2 }).warnings).toEqual([
     expect.stringContaining('machine a'),
     expect.stringContaining('machine c'),
-    expect.stringContaining('Start store 2 again'),
+    expect.stringContaining('a store is down'),
   ]);
   expect(statusOf('abc', { region: [1] }).warnings.at(-1)).toContain('--replicas 3');
 });

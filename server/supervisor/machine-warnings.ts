@@ -19,7 +19,8 @@ interface PlacedStore {
   readonly state: 'up' | 'down' | 'leaving' | 'tombstone';
 }
 
-interface Voters {
+/** The stores with a replica of a region, or of the scheduler. */
+export interface Voters {
   readonly stores: readonly number[];
   readonly learners: readonly number[];
   readonly joint: JointVoters | null;
@@ -59,12 +60,8 @@ export function machineWarnings(status: Placement): string[] {
 }
 
 function advice({ stores, replicas }: Placement): string {
-  const down = stores.find(({ state }) => state === 'down');
-  if (down !== undefined)
-    return (
-      `Start store ${down.id} again. If it is lost, run npx typekv cluster replace-store ${down.id} on its machine. ` +
-      `If the machine has lost its directory, run npx typekv cluster remove-store ${down.id} here, then ${JOIN} there.`
-    );
+  // `diagnose` says what to do about such a store.
+  if (stores.some(({ state }) => state === 'down')) return 'The reason is that a store is down.';
   if (replicas < 3) return 'A region needs 3 replicas to survive the loss of one. Start the cluster with --replicas 3.';
   return canSurviveMachineLoss(replicas, machinesOfStores(stores.filter(({ state }) => state === 'up')))
     ? 'The scheduler moves replicas to other machines. Keep all machines running until this warning is gone.'
@@ -82,8 +79,8 @@ export function checkReplacement({ stores, replicas }: Placement, old: PlacedSto
   throw new ClusterError(
     `store ${old.id} is on machine ${old.machine}. A new store here would put ${fullestWith(machine)} replicas ` +
       'of a region on one machine, so nothing was changed.\n' +
-      `If that machine still has its directory, run npx typekv cluster replace-store ${old.id} there.\n` +
-      `Otherwise, run npx typekv cluster remove-store ${old.id} here, then ${JOIN} on that machine or a new one.\n` +
+      'Start that machine. If the store is lost, the start says how to replace it there.\n' +
+      `If the machine is gone, run npx typekv cluster remove-store ${old.id} here, then ${JOIN} on a new one.\n` +
       'To put the replicas on this machine anyway, run add-store and then remove-store.',
   );
 }

@@ -40,7 +40,10 @@ export class OtherStores {
    * @param isOther whether a store belongs to another machine
    * @returns whether any of them is new or has changed
    */
-  learn(inspections: readonly StoreInspection[], isOther: (storeId: number) => boolean): boolean {
+  learn(
+    inspections: readonly Pick<StoreInspection, 'scheduler' | 'stores'>[],
+    isOther: (storeId: number) => boolean,
+  ): boolean {
     const { directory } = this;
     let isNews = false;
     const unwatch = directory.watch(() => (isNews = true));

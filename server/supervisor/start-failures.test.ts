@@ -1,5 +1,5 @@
 /** Goal: a start that the machine prevents names the remedy, and never advises a step that discards intact data. */
-import { explainStart, fatalError, type StoreUnusable } from './start-failures';
+import { explainStart, problemKind, type StoreUnusable } from './start-failures';
 
 function diskError(storeId: number, message: string): StoreUnusable {
   const failure = { name: 'TypeKVError', code: 'DiskError', message, stack: undefined };
@@ -21,28 +21,14 @@ test.each([
   ['IO error: store/LOCK: Permission denied', 'permission to read and write'],
   ["EMFILE: too many open files, open 'store/CURRENT'", 'ulimit -n'],
   ['IO error: store/LOCK: Too many open files in system', 'ulimit -n'],
-])('after "%s", the advice has "%s", and neither a replacement nor a recovery', (cause, remedy) => {
-  const { message } = fatalError([diskError(1, cause), diskError(2, cause)], { local: 3, all: 3 })!;
+])('after "%s", the advice has "%s", and the store does not count as lost', (cause, remedy) => {
+  const { message, kind } = diskError(1, cause);
   expect(message).toContain(remedy);
-  expect(message).not.toMatch(/recover|replace/);
+  expect(kind).toBe('blocked');
 });
 
-test('a recovery is advised only if the intact stores are no majority', () => {
-  const advice = (...causes: string[]): string =>
-    fatalError(
-      causes.map((cause, i) => diskError(i + 1, cause)),
-      { local: 3, all: 3 },
-    )!.message;
-  expect(advice(DAMAGED, FULL)).not.toContain('cluster recover');
-  expect(advice(DAMAGED, DAMAGED, FULL)).toContain('cluster recover');
-});
-
-test('a machine starts without one of its two stores if the stores of other machines complete the majority', () => {
-  expect(fatalError([diskError(1, DAMAGED)], { local: 2, all: 4 })).toBeUndefined();
-  expect(fatalError([diskError(1, DAMAGED)], { local: 2, all: 2 })!.message).toContain('cluster recover');
-});
-
-test('if the only store of a machine is damaged, the advice is to replace it, and not to recover the cluster', () => {
-  const damaged = diskError(1, DAMAGED);
-  expect(fatalError([damaged], { local: 1, all: 3 })).toBe(damaged);
+test('a store counts as lost only if its disk is at fault, and never because of its code', () => {
+  const kindOf = (name: string) => problemKind({ name, code: undefined, message: 'x', stack: undefined });
+  expect(diskError(1, DAMAGED).kind).toBe('damaged');
+  expect(['AssertionError', 'SolutionError', 'GaveUp'].map(kindOf)).toEqual(['crashed', 'blocked', 'stuck']);
 });

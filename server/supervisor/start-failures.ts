@@ -1,7 +1,11 @@
+/** Says why a store does not run. What to do about it depends on the other stores: see `diagnosis.ts`. */
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { diskRemedy, withRemedy } from '#kit/engines/level-error';
 import { ClusterError } from '#server/system/cluster-error';
+import type { ClusterFile } from '#server/directory/cluster-record';
 import type { StoreFailure } from '#server/store-process/store-messages';
+import type { ClusterStatus, StoreProblem } from './cluster-status';
 import type { StoreEnd } from './supervised-store';
 
 /**
@@ -11,6 +15,7 @@ import type { StoreEnd } from './supervised-store';
 export class StoreUnusable extends ClusterError {
   constructor(
     readonly storeId: number,
+    readonly kind: StoreProblem['kind'],
     reason: string,
   ) {
     super(`store ${storeId} does not start: ${reason}`);
@@ -20,6 +25,7 @@ export class StoreUnusable extends ClusterError {
 /** A store could not start because of an error in its code. */
 export class StartFailed extends Error {
   override readonly name = 'StartFailed';
+  readonly kind: StoreProblem['kind'];
 
   /** @param failure undefined if the process ended without reporting an error */
   constructor(
@@ -28,7 +34,57 @@ export class StartFailed extends Error {
     readonly failure: StoreFailure | undefined,
   ) {
     super(message);
+    this.kind = problemKind(failure);
   }
+}
+
+/** So many stores have not started that the others were stopped again. */
+export class TooFewStores extends ClusterError {
+  /** @param status that of the moment before the other stores were stopped */
+  constructor(
+    readonly errors: readonly (StoreUnusable | StartFailed)[],
+    readonly status: ClusterStatus,
+  ) {
+    super(errors.map(({ message }) => message).join('\n'));
+  }
+}
+
+/** The errors that say what is wrong with a solution, and that no data can cause. */
+const REFUSALS = ['NotImplemented', 'SolutionError', 'ForbiddenCall'];
+
+export function problemKind(failure: StoreFailure | undefined): StoreProblem['kind'] {
+  if (failure === undefined || failure.name === 'GaveUp') return 'stuck';
+  if (failure.name === 'DiskLost') return 'damaged';
+  if (failure.code === 'DiskError') return diskRemedy(failure.message) === undefined ? 'damaged' : 'blocked';
+  return REFUSALS.includes(failure.name) ? 'blocked' : 'crashed';
+}
+
+/**
+ * Checks that a store still has the folders that it once had. Its process would notice that too, but only after it has
+ * created a new folder in the place to which the old one must be moved back.
+ * @throws StoreUnusable
+ */
+export function checkFolders(storeId: number, directory: string, { initialized, scheduler }: ClusterFile): void {
+  const [store, member] = [join(directory, `store-${storeId}`), join(directory, `scheduler-${storeId}`)];
+  if (initialized.has(storeId) && isEmpty(store)) throw new StoreUnusable(storeId, 'missing', hasNoData(store));
+  if (scheduler?.initialized.has(storeId) === true && isEmpty(member))
+    throw new StoreUnusable(storeId, 'damaged', hasNoData(member));
+}
+
+function isEmpty(folder: string): boolean {
+  try {
+    return readdirSync(folder).length === 0;
+  } catch (error) {
+    // The store's process explains all other errors.
+    return (error as NodeJS.ErrnoException).code === 'ENOENT';
+  }
+}
+
+function hasNoData(folder: string): string {
+  return (
+    `${folder} has no data, but the store existed before. Without its log and its vote it could break promises ` +
+    'that it made, and acknowledged writes could be lost. If you have moved the folder, move it back.'
+  );
 }
 
 /** The error for a store process that ended before it accepted requests. */
@@ -45,47 +101,17 @@ export function explainStart(
   }
   if (failure?.name === 'ClusterError') return new ClusterError(failure.message);
   if (failure?.name === 'ListenError') return new ClusterError(`store ${storeId}: ${failure.message}`);
-  const folder = join(directory, `store-${storeId}`);
-  const replaceCommand = `npx typekv cluster replace-store ${storeId}`;
-  const replace = `If there is none, replace the store while the others run: ${replaceCommand}`;
-  if (failure?.name === 'DiskLost')
-    return new StoreUnusable(
-      storeId,
-      `${folder} has no data, but the store existed before. Without its log and its vote it could break promises ` +
-        `that it made, and acknowledged writes could be lost. Move the folder back. ${replace}`,
-    );
+  const unusable = (reason: string): StoreUnusable => new StoreUnusable(storeId, problemKind(failure), reason);
+  if (failure?.name === 'DiskLost') return unusable(hasNoData(join(directory, `store-${storeId}`)));
   if (failure?.code === 'DiskError')
-    return new StoreUnusable(
-      storeId,
-      withRemedy(failure.message, `Correct the cause, or move an intact folder back. ${replace}`),
-    );
+    return unusable(withRemedy(failure.message, 'If you can, correct the cause, or move its own folder back.'));
   const what = failure?.message ?? `its process ended with ${signal ?? `status ${code}`}`;
   return new StartFailed(`store ${storeId} cannot start: ${what}`, storeId, failure);
 }
 
-/**
- * Decides whether a machine can run although some of its stores have not started.
- * @param stores the number of stores on this machine, and in the whole cluster
- * @returns the error that ends the start, if there is one
- */
-export function fatalError(errors: readonly Error[], stores: { local: number; all: number }): Error | undefined {
-  const hasMajority = errors.length * 2 < stores.all;
-  if (hasMajority && errors.length < stores.local) return errors.find((error) => !concernsOneStore(error));
-  return !hasMajority && errors.every((error) => error instanceof StoreUnusable)
-    ? noMajority(errors, stores.all)
-    : errors[0];
-}
-
-/** The error for a cluster in which too few stores start. A recovery can lose writes, so it is the last resort. */
-function noMajority(errors: readonly StoreUnusable[], stores: number): ClusterError {
-  const reasons = errors.map(({ message }) => message);
-  const lost = reasons.filter((reason) => diskRemedy(reason) === undefined).length;
-  const advice =
-    lost * 2 < stores
-      ? 'Correct the causes above, then start the cluster again.'
-      : 'If you cannot repair more of them, make a new cluster from what is left: npx typekv cluster recover';
-  const count = `Only ${stores - errors.length} of ${stores} stores can start. This is no majority.`;
-  return new ClusterError([...reasons, `${count} ${advice}`].join('\n'));
+/** The reason why a running store has ended by itself. */
+export function explainEnd(storeId: number, { failure, code }: StoreEnd): string {
+  return `store ${storeId} has stopped: ${failure?.message ?? `exit code ${code}`}`;
 }
 
 /**

@@ -212,5 +212,5 @@ function checkMajorities({ regions, stores }: ClusterStatus, lost: number): void
     broken.length === 0
       ? 'some regions have no leader now'
       : `${quantity(broken.length, 'region has', 'regions have')} no majority without it`;
-  throw new ClusterError(`store ${lost} cannot be replaced: ${reason}. Start the other stores first.`);
+  throw new ClusterError(`store ${lost} cannot be replaced: ${reason}.`);
 }

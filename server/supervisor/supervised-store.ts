@@ -28,6 +28,8 @@ export interface StoreProgram {
   readonly readsWithoutLog: boolean;
   /** Whether the code has learners and joint configurations (lab5c). */
   readonly jointConsensus: boolean;
+  /** The value of `--solution`, unless all code is the reference's. */
+  readonly solution?: string | undefined;
   /** The options of Node itself, such as those that load the compiler. */
   readonly execArgv: readonly string[];
   readonly env: NodeJS.ProcessEnv;

@@ -134,7 +134,6 @@ test('a store with lost or damaged data says why it does not start; only a major
   await cluster.stop();
 
   // Restore the original folder of store 2, so that it has all its durable state again.
-  rmSync(join(directory, 'store-2'), { recursive: true });
   renameSync(join(directory, 'away'), join(directory, 'store-2'));
   flipBit(join(directory, 'store-1'));
   problems = [];

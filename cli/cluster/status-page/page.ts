@@ -65,7 +65,8 @@ p, h1, h2, dl, dd { margin: 0; }
 h1 { color: var(--soft); font-size: 20px; font-weight: 400; }
 #health { flex: 1; color: var(--green); font-weight: 700; }
 #health.bad { color: var(--red); }
-#warnings { padding: 8px var(--gutter); background: var(--yellow-soft); overflow-wrap: anywhere; }
+#warnings { padding: 8px var(--gutter); background: var(--yellow-soft); overflow-wrap: anywhere;
+  white-space: pre-line; }
 #problem { padding: 8px var(--gutter); background: var(--red-soft); color: var(--red); overflow-wrap: anywhere; }
 #load-state { color: var(--soft); font-size: 14px; overflow-wrap: anywhere; }
 #load-state.failed { color: var(--red); }

@@ -15,7 +15,7 @@ import { WriteKind, encodeWrite } from '#kit/mvcc/write';
 import { composeTimestamp } from '#kit/timestamp';
 import { readClusterFile, writeClusterFile } from '#server/directory/cluster-file';
 import { checkFolder, markFolder } from '#server/directory/folder-identity';
-import { recoverCluster } from './recover-cluster';
+import { planRecovery } from './recover-cluster';
 
 let directory: string;
 
@@ -27,6 +27,16 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true }));
 
 const lose = (storeId: number): void => rmSync(join(directory, `store-${storeId}`), { recursive: true });
+
+/** Plans a recovery, and carries it out if it is allowed. */
+async function recoverCluster(place: string) {
+  const plan = await planRecovery(place);
+  try {
+    return { ...plan, ...(plan.diagnosis.mayRecover ? await plan.write() : { storeId: undefined, entries: 0 }) };
+  } finally {
+    await plan.close();
+  }
+}
 
 async function entriesOf(storeId: number): Promise<string[]> {
   const engine = new LevelEngine({ directory: join(directory, `store-${storeId}`) });
@@ -105,10 +115,17 @@ test('a recovered cluster has a new identity, and takes no data from the folder 
 test('a cluster with a majority, and one without any store, are refused, and nothing is changed', async () => {
   lose(3);
   const before = readClusterFile(directory);
-  await expect(recoverCluster(directory)).rejects.toThrow('needs no recovery');
+  expect((await recoverCluster(directory)).diagnosis).toMatchObject({ verdict: 'whole', mayRecover: false });
   for (const storeId of [1, 2]) lose(storeId);
-  await expect(recoverCluster(directory)).rejects.toThrow('no store in');
+  expect((await recoverCluster(directory)).diagnosis.steps).toEqual([{ kind: 'start-over' }]);
   expect(readClusterFile(directory)).toEqual(before);
+});
+
+test('if only the folders of the scheduler are lost, all data are recovered', async () => {
+  const scheduler = { founders: [1, 2, 3], initialized: new Set([1, 2, 3]), replicas: 3 };
+  writeClusterFile(directory, { ...readClusterFile(directory)!, scheduler });
+  expect(await recoverCluster(directory)).toMatchObject({ storeId: 4, lost: [], incomplete: [] });
+  expect(await entriesOf(4)).toEqual(EXPECTED);
 });
 
 test('a store on a full disk does not count as lost', async () => {

@@ -5,6 +5,7 @@ import { loadPeers } from '#cluster/store/disk/load-peers';
 import { SchedulerDisk } from '#cluster/scheduler/scheduler-disk';
 import { type ClusterTimes, timesInData } from '#cluster/scheduler/times-in-data';
 import { GROUP_REGION_ID, groupRegion } from '#cluster/scheduler-group/group-region';
+import { assert } from '#kit/assert';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { Engine, KeyRange, WriteOperation } from '#kit/engine';
@@ -24,17 +25,26 @@ import { type DiskEngine, LEVEL_DB } from '#server/engines/disk-engine';
 import { checkFolder, hasData, identityOfDirectory, markFolder, newIdentity } from '#server/directory/folder-identity';
 import { chooseCopies, type Piece } from './choose-copies';
 import { copiesOf, type RegionCopy } from './region-copies';
+import { type Disks, survey, type Survey } from './survey';
 
-export interface Recovery {
-  /** The id of the new store, which holds all recovered data. */
-  readonly storeId: number;
-  readonly entries: number;
+/** What a recovery would do. The disks stay open, and so locked, until `close` is called. */
+export interface RecoveryPlan extends Survey {
+  readonly record: ClusterFile;
   /** The stores that could not be read, and why. */
   readonly unreadable: ReadonlyMap<number, string>;
   /** The key ranges of which no copy survived. */
   readonly lost: readonly KeyRange[];
   /** The keys of regions without a majority: their last writes may be missing. */
   readonly incomplete: readonly KeyRange[];
+  /** Carries out the recovery. The diagnosis must allow it. */
+  write(): Promise<Recovery>;
+  close(): Promise<void>;
+}
+
+export interface Recovery {
+  /** The id of the new store, which holds all recovered data. */
+  readonly storeId: number;
+  readonly entries: number;
 }
 
 /** How many ids to skip, because the lost stores may have used ids that no surviving disk records. */
@@ -43,60 +53,64 @@ const SKIPPED_IDS = 1_000_000;
 const SKIPPED_TIMESTAMPS_MS = 10_000;
 
 /**
- * Rebuilds a stopped cluster that has lost the majority of its stores. It copies the data from the surviving disks into
- * one new store, which forms the new cluster. The old folders are kept. The new cluster has a new identity, so that it
- * refuses the old stores and clients: they know writes and regions that it does not have.
+ * Reads the disks of a stopped machine, and asks the other machines. It changes nothing.
  * @param engine the engine of the old stores and of the new one
- * @throws ClusterError if there is no such cluster, or if it has a majority and needs no recovery
+ * @throws ClusterError if there is no such cluster, or if it runs
  */
-export async function recoverCluster(directory: string, engine: DiskEngine = LEVEL_DB): Promise<Recovery> {
-  const known = readClusterFile(directory);
-  if (known === undefined) throw new ClusterError(`there is no cluster in ${directory}`);
+export async function planRecovery(directory: string, engine: DiskEngine = LEVEL_DB): Promise<RecoveryPlan> {
+  const record = readClusterFile(directory);
+  if (record === undefined) throw new ClusterError(`there is no cluster in ${directory}`);
+  if (record.addresses.size === 0) throw new ClusterError(`all stores in ${directory} have left the cluster`);
   const folders = { directory, engine };
-  const disks = await openDisks(folders, 'store', known);
-  const members = await openDisks(folders, 'scheduler', known);
-  try {
-    const { pieces, lost } = chooseCopies(disks.copies);
-    if (pieces.length === 0)
-      throw new ClusterError(`no store in ${directory} can be read: ${[...disks.unreadable.values()].join('; ')}`);
-    const isRunnable =
-      disks.engines.size * 2 > known.addresses.size && lost.length === 0 && pieces.every(({ isWhole }) => isWhole);
-    if (isRunnable && (known.scheduler === undefined || hasScheduler(members.copies)))
-      throw new ClusterError(
-        `the cluster in ${directory} needs no recovery, because a majority is there. ` +
-          'Start it, and replace the lost stores: npx typekv cluster replace-store',
-      );
-    const storeId = Math.max(...known.addresses.keys(), ...(known.removed ?? [])) + 1;
-    const { entries, inData } = await writeStore(folders, storeId, pieces, disks.engines);
-    await writeScheduler(
-      folders,
-      storeId,
-      disks.copies,
-      await recoveredTimes(members, inData, known.scheduler !== undefined),
-    );
-    copyFileSync(join(directory, 'cluster.json'), join(directory, 'cluster-before-recovery.json'));
-    const identity = newIdentity();
-    for (const kind of ['store', 'scheduler'])
-      markFolder(join(directory, `${kind}-${storeId}`), { cluster: identity, storeId });
-    writeClusterFile(directory, { ...recoveredFile(known, storeId), identity });
-    const incomplete = pieces.filter(({ isWhole }) => !isWhole).map(({ range }) => range);
-    return { storeId, entries, unreadable: disks.unreadable, lost, incomplete };
-  } finally {
-    for (const disk of [...disks.engines.values(), ...members.engines.values()]) await disk.close();
-  }
+  const disks = await openDisks(folders, 'store', record);
+  const members = await openDisks(folders, 'scheduler', record);
+  const { pieces, lost } = chooseCopies(disks.copies);
+  const { status, diagnosis } = await survey(directory, record, disks, members);
+  return {
+    record,
+    status,
+    diagnosis,
+    unreadable: disks.unreadable,
+    lost,
+    incomplete: pieces.filter(({ isWhole }) => !isWhole).map(({ range }) => range),
+    write() {
+      assert(diagnosis.mayRecover, 'the diagnosis allows no recovery on this machine');
+      return writeCluster(folders, record, pieces, { disks, members });
+    },
+    async close() {
+      for (const disk of [...disks.engines.values(), ...members.engines.values()]) await disk.close();
+    },
+  };
+}
+
+/**
+ * Copies the data from the surviving disks into one new store, which forms the new cluster. The old folders are kept.
+ * The new cluster has a new identity, so that it refuses the old stores and clients: they know writes and regions that
+ * it does not have.
+ */
+async function writeCluster(
+  folders: Folders,
+  known: ClusterFile,
+  pieces: readonly Piece[],
+  { disks, members }: { readonly disks: Disks; readonly members: Disks },
+): Promise<Recovery> {
+  const { directory } = folders;
+  const storeId = Math.max(...known.addresses.keys(), ...(known.removed ?? [])) + 1;
+  const { entries, inData } = await writeStore(folders, storeId, pieces, disks.engines);
+  const times = await recoveredTimes(members, inData, known.scheduler !== undefined);
+  await writeScheduler(folders, storeId, disks.copies, times);
+  copyFileSync(join(directory, 'cluster.json'), join(directory, 'cluster-before-recovery.json'));
+  const identity = newIdentity();
+  for (const kind of ['store', 'scheduler'])
+    markFolder(join(directory, `${kind}-${storeId}`), { cluster: identity, storeId });
+  writeClusterFile(directory, { ...recoveredFile(known, storeId), identity });
+  return { storeId, entries };
 }
 
 /** The directory of a cluster, and the engine of its folders. */
 interface Folders {
   readonly directory: string;
   readonly engine: DiskEngine;
-}
-
-interface Disks {
-  /** The readable disks, by store id. */
-  readonly engines: ReadonlyMap<number, Engine>;
-  readonly copies: readonly RegionCopy[];
-  readonly unreadable: ReadonlyMap<number, string>;
 }
 
 async function openDisks(folders: Folders, kind: 'store' | 'scheduler', known: ClusterFile): Promise<Disks> {
@@ -276,7 +290,7 @@ async function writeScheduler(
 }
 
 function recoveredFile(
-  { addresses, removed = new Set(), scheduler, network }: ClusterFile,
+  { addresses, removed = new Set(), scheduler, network, ranOwnCode }: ClusterFile,
   storeId: number,
 ): ClusterFile {
   const [address] = addresses.values();
@@ -284,6 +298,7 @@ function recoveredFile(
   return {
     addresses: new Map([[storeId, address!]]),
     initialized: ids,
+    ranOwnCode,
     removed: new Set([...removed, ...addresses.keys()]),
     scheduler: { replicas: addresses.size, ...scheduler, founders: [storeId], initialized: ids },
     // Drop the stores of other machines, which belong to the old cluster.

@@ -1,0 +1,62 @@
+/** Goal: trouble that a student's code can cause points to that code, and other trouble does not. */
+import type { ClusterFile } from '#server/directory/cluster-record';
+import type { ClusterStatus, StoreStatus } from '#server/supervisor/cluster-status';
+
+import { adviceFor } from './advice';
+
+const OWN_CODE = { solution: 'my code', ranOwnCode: true } as const;
+const GRADE = "npx typekv grade --solution 'my code'";
+
+function advice(code: Partial<ClusterFile>, leader: number | null, third: Partial<StoreStatus> = {}): string {
+  const stores = [1, 2, 3].map((id): StoreStatus => {
+    const up = { id, address: `a:${id}`, machine: 'a', process: id, answers: true, regions: 1, leaders: 0 };
+    return { ...up, state: 'up', ...(id === 3 && third) };
+  });
+  const region = { id: 1, startKey: '', endKey: '', stores: [1, 2, 3], pending: [], learners: [], joint: null };
+  const status: ClusterStatus = {
+    directory: 'data',
+    process: 1,
+    replicas: 3,
+    scheduler: null,
+    schedulerMembers: [],
+    warnings: [],
+    stores,
+    regions: [{ ...region, leader, term: 6, lag: [], bytes: 0 }],
+  };
+  const addresses = new Map(stores.map(({ id, address }) => [id, address!]));
+  return adviceFor(status, { record: { addresses, initialized: new Set(), ...code } }).join('\n');
+}
+
+const down = (kind: 'crashed' | 'blocked' | 'missing'): Partial<StoreStatus> => ({
+  state: 'down',
+  process: null,
+  answers: false,
+  problem: { kind, message: '' },
+});
+
+test('a missing leader, a silent store and a crash point to the tests, unless the reference runs', () => {
+  const troubles = (code: Partial<ClusterFile>): string[] => [
+    advice(code, null),
+    advice(code, 1, { answers: false }),
+    advice(code, 1, down('crashed')),
+  ];
+  for (const text of troubles(OWN_CODE)) expect(text).toContain(GRADE);
+  for (const text of troubles({})) expect(text).not.toContain('grade');
+});
+
+test('the code is not blamed in a healthy cluster, or for a full disk or a missing folder', () => {
+  expect(advice(OWN_CODE, 1)).toBe('');
+  for (const kind of ['blocked', 'missing'] as const) expect(advice(OWN_CODE, 1, down(kind))).not.toContain('code');
+});
+
+test('data that wrong code may have written are named even if the reference runs, and never to be deleted', () => {
+  for (const text of [advice({ ranOwnCode: true }, null), advice({}, 1, down('crashed'))]) {
+    expect(text).toMatch(/damaged the data in data.*another --directory/);
+    expect(text).not.toMatch(/delete|remove/i);
+  }
+  expect(advice({}, null)).toBe('');
+});
+
+test('a cluster without lab3 is not advised to replace a store, because it would refuse', () => {
+  expect(advice({}, 1, down('missing'))).toMatch(/^(?![^]*replace-store)[^]*kv export/);
+});

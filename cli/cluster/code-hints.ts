@@ -1,0 +1,46 @@
+/** A bug that throws nothing looks like trouble with the machine. These sentences point to the code instead. */
+import { NotCommitted, OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
+import { shellCommand } from '#grader/shell-command';
+import { Unavailable } from '#kit/unavailable';
+import { readClusterFile } from '#server/directory/cluster-file';
+import { readControlFile } from '#server/directory/control-file';
+import type { ClusterPlace } from '#server/connect/find-cluster';
+import { ClusterError } from '#server/system/cluster-error';
+
+export const SEE_STATUS = 'To see which stores run, use: npx typekv cluster status';
+
+/** @param solution the value of `--solution`; `undefined` for the reference, which gets no hint */
+export function codeHint(solution: string | undefined): string[] {
+  if (solution === undefined) return [];
+  const option = solution === 'labs' ? '' : ` --solution ${shellCommand([solution])}`;
+  return [`The cause may be a bug in your code (${solution}). To find it, run: npx typekv grade${option}`];
+}
+
+export function damageHint(directory: string): string {
+  return (
+    `Wrong code may have damaged the data in ${directory}, and correct code cannot repair them. ` +
+    'If the tests pass and the cluster still fails, start from nothing with another --directory.'
+  );
+}
+
+/** Whether a client's error may mean that the cluster has not answered. */
+export function isSilence(error: Error): boolean {
+  return error instanceof Unavailable || error instanceof OutcomeUnknown || error instanceof NotCommitted;
+}
+
+/** The hint for a client that reaches no store. A store in an endless loop accepts no connection. */
+export function unreachableHint(place: ClusterPlace): string[] {
+  return place.address === undefined && readControlFile(place.directory) !== undefined ? clientHint(place) : [];
+}
+
+/** The hint for a client that gets no answer. Only the directory of a cluster says which code it runs. */
+export function clientHint({ directory, address }: ClusterPlace): string[] {
+  if (address !== undefined)
+    return ['If the cluster runs your own code, the cause may be a bug in it. To find it, run: npx typekv grade'];
+  try {
+    return codeHint(readClusterFile(directory)?.solution);
+  } catch (error) {
+    if (error instanceof ClusterError) return [];
+    throw error;
+  }
+}

@@ -1,0 +1,126 @@
+/** Puts a diagnosis into words. It decides nothing: see `server/supervisor/diagnosis.ts`. */
+import { shellCommand } from '#grader/shell-command';
+import type { ClusterFile } from '#server/directory/cluster-record';
+import type { StoreStatus } from '#server/supervisor/cluster-status';
+import type { Diagnosis, Step } from '#server/supervisor/diagnosis';
+
+export const DEFAULT_DIRECTORY = '.cluster';
+
+/** The machine on which the advice is read. */
+export interface Reader {
+  readonly directory: string;
+  readonly record: ClusterFile;
+  readonly stores: readonly Pick<StoreStatus, 'id' | 'address' | 'problem'>[];
+  /** Whether its supervisor continues to run. */
+  readonly isRunning: boolean;
+  /** The options that select the code of its stores, if they are known, and whether that code has the engine. */
+  readonly code?: { readonly options: readonly string[]; readonly hasEngine: boolean } | undefined;
+}
+
+const VERDICTS: Readonly<Record<Diagnosis['verdict'], string>> = {
+  whole: 'A majority of the replicas is there, so the cluster can continue.',
+  waits: 'Too few replicas run for a majority. A store that is down may still have its data, so start it first.',
+  broken: 'A majority of the replicas is lost. If you cannot get their folders back, the last writes may be lost too.',
+};
+
+/** The lines of the advice; none if there is nothing to do. */
+export function describeDiagnosis({ verdict, steps, ifGone }: Diagnosis, reader: Reader): string[] {
+  if (steps.length === 0) return [];
+  const describe = (step: Step): string[] => describeStep(step, reader);
+  const lines = [VERDICTS[verdict], ...steps.flatMap(describe)];
+  if (ifGone === undefined) return lines;
+  const disks = ifGone.stores.length === 1 ? 'the disk of' : 'the disks of';
+  return [
+    ...lines,
+    `If that starts a store, repeat ${reader.isRunning ? 'cluster status' : 'this command'} for the next step.`,
+    `Only if ${disks} ${nameStores(ifGone.stores)} ${ifGone.stores.length === 1 ? 'is' : 'are'} gone for good:`,
+    ...ifGone.steps.flatMap(describe),
+  ];
+}
+
+function describeStep(step: Step, reader: Reader): string[] {
+  const { record, isRunning } = reader;
+  const isHere = (storeId: number): boolean => record.addresses.has(storeId);
+  const run = (on: number, purpose: string, ...words: string[]): string[] =>
+    isHere(on)
+      ? [`To ${purpose}, run: ${clusterCommand(reader.directory, words)}`]
+      : [`To ${purpose}, run on the machine of ${placeOf(on, reader)}: ${clusterCommand(DEFAULT_DIRECTORY, words)}`];
+  const when = (ids: readonly number[]): string =>
+    reader.stores.some(({ id, problem }) => ids.includes(id) && problem) ? ' when the cause is corrected' : '';
+  const restart = (id: number): string[] => run(id, `start store ${id}${when([id])}`, 'restart-store', String(id));
+  const start = (ids: readonly number[]): string[] => {
+    if (!isHere(ids[0]!)) return [`Start the machine of ${placeOf(ids[0]!, reader)} with its usual command.`];
+    return isRunning ? ids.flatMap(restart) : [`Start this machine with its usual command${when(ids)}.`];
+  };
+  switch (step.kind) {
+    case 'start':
+      return start(step.stores);
+    case 'restart':
+      return isHere(step.store) ? start([step.store]) : restart(step.store);
+    case 'replace':
+      return run(step.store, `replace store ${step.store}`, 'replace-store', String(step.store));
+    case 'remove':
+      return run(step.on, `remove store ${step.store}`, 'remove-store', String(step.store));
+    case 'join':
+      return [describeJoin(addressOf(step.at, reader)!, step.isHere, reader)];
+    case 'copy':
+      return [
+        'Without lab3, no store can be replaced. To get all replicas again, save the data with kv export, and load ' +
+          'them with kv import into a new cluster in another --directory.',
+      ];
+    case 'stop':
+      return isHere(step.on) && !isRunning ? [] : run(step.on, 'stop the remaining stores', 'stop');
+    case 'recover':
+      return run(step.on, 'make a new cluster from the remaining disks', 'recover', ...engineOptions(step.on, reader));
+    case 'start-over':
+      return ['No copy of the data is left. Start a new cluster in another --directory, and import your last export.'];
+  }
+}
+
+function describeJoin(at: string, isHere: boolean, { directory, record, code }: Reader): string {
+  if (!isHere)
+    return `To add a store, run on a new or repaired machine, with its own options: npx typekv cluster join ${at}`;
+  const [storeId, address] = [...record.addresses][0]!;
+  const listen = record.network?.listen.get(storeId) ?? address;
+  const { ca, cert, key, tokenFile } = record.network?.security ?? {};
+  const advertise = address === listen ? undefined : address;
+  const options = Object.entries({ listen, advertise, ca, cert, key, 'token-file': tokenFile }).flatMap(
+    ([name, value]) => (value === undefined ? [] : [`--${name}`, value]),
+  );
+  // The old directory stays as it is, because its folders may still turn up.
+  const newDirectory = `${directory.replace(/[\\/]+$/, '')}-new`;
+  const engine = code?.hasEngine === true ? ['--engine', 'lab7a'] : [];
+  const command = clusterCommand(newDirectory, [
+    'join',
+    at,
+    '--detach',
+    ...(code?.options ?? []),
+    ...engine,
+    ...options,
+  ]);
+  return `To join again from a new directory, run${code ? '' : ', with your --solution'}: ${command}`;
+}
+
+/** `recover` needs the code only if it must run the solution's own engine. */
+function engineOptions(on: number, { record, code }: Reader): readonly string[] {
+  return record.addresses.has(on) && code?.hasEngine === true ? code.options : [];
+}
+
+function clusterCommand(directory: string, words: readonly string[]): string {
+  const place = directory === DEFAULT_DIRECTORY ? [] : ['--directory', directory];
+  // No shell needs quotes around the colon of an address.
+  const quoted = [...words, ...place].map((word) => (/^[\w.-]+:\d+$/.test(word) ? word : shellCommand([word])));
+  return `npx typekv cluster ${quoted.join(' ')}`;
+}
+
+function addressOf(storeId: number, { stores }: Reader): string | undefined {
+  return stores.find(({ id }) => id === storeId)?.address ?? undefined;
+}
+
+function placeOf(storeId: number, reader: Reader): string {
+  return `store ${storeId} (${addressOf(storeId, reader) ?? 'its address is unknown'})`;
+}
+
+export function nameStores(ids: readonly number[]): string {
+  return `${ids.length === 1 ? 'store' : 'stores'} ${ids.join(', ')}`;
+}
