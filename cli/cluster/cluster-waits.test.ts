@@ -49,6 +49,7 @@ test('a removal does not wait for a store that is down to take a replica, or to 
   const gone = { process: null, state: 'tombstone' } as const;
   expect(await pendingRemoval(statusWith({}, { 3: gone, 4: DOWN }), 3)).toBeUndefined();
   expect(regionsToMove(statusWith({ pending: [2] }, { 2: DOWN }), 4)).toEqual([]);
+  expect(regionsToMove(statusWith({ stores: [1, 2, 3, 4], learners: [4] }, { 3: gone, 4: DOWN }), 3)).toEqual([]);
 });
 
 test('a restart waits until the store has caught up, but not for a majority that does not run', async () => {

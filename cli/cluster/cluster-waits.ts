@@ -43,12 +43,16 @@ export function lacksStores({ stores, replicas }: ClusterStatus): boolean {
   return stores.filter(({ state }) => state === 'up').length < replicas;
 }
 
-/** A replica on another store that is down never catches up, so a removal does not wait for it. */
+/**
+ * The regions for which the removal of a store waits. A replica on another store that is down never catches up. So its
+ * region does not count: it needs the start or the removal of that store.
+ */
 export function regionsToMove({ regions, replicas, stores: all }: ClusterStatus, storeId: number): RegionStatus[] {
-  const runs = (id: number): boolean => all.find((store) => store.id === id)?.state !== 'down';
+  const isDown = (id: number): boolean => id !== storeId && all.find((store) => store.id === id)?.state === 'down';
   return regions.filter(
     ({ stores, pending, learners }) =>
-      stores.includes(storeId) || stores.length < replicas || pending.some(runs) || learners.length > 0,
+      (stores.includes(storeId) || stores.length < replicas || pending.length > 0 || learners.length > 0) &&
+      ![...pending, ...learners].some(isDown),
   );
 }
 

@@ -8,6 +8,7 @@ import { print, printError } from '#cli/print';
 import { waitUntil } from '#cli/progress/waits';
 import { quantity } from '#kit/quantity';
 
+import { adviceFor } from './advice';
 import { type ActionFlags, askCluster } from './ask-cluster';
 import { lacksStores, pendingRemoval, pendingRestart, regionsToMove } from './cluster-waits';
 import { describeWarnings } from './describe-status';
@@ -57,7 +58,8 @@ async function printWarnings(flags: ActionFlags): Promise<void> {
   const status = await askCluster<ClusterStatus>(flags, 'GET', '/status');
   if (lacksStores(status))
     print(`Too few stores run for ${quantity(status.replicas, 'replica')}. Start or add one: npx typekv cluster join`);
-  for (const line of describeWarnings(status)) print(line);
+  const advice = adviceFor({ ...status, directory: flags.directory }, { isDisturbed: true });
+  for (const line of [...advice, ...describeWarnings(status)]) print(line);
 }
 
 async function printJoined(flags: ActionFlags, storeId: number): Promise<void> {
