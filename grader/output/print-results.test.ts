@@ -3,6 +3,7 @@ import { createColors } from 'picocolors';
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { EDITION } from '#grader/catalogue/course';
 import type { GradeResults, TestFailure, TestResult } from '#grader/run/results';
+import { unsafeProperties } from '#grader/run/unsafe';
 import type { Slip } from '#grader/slips/slip';
 import type { CauseKind } from '#harness/verdict/cause';
 import { PARTS } from '#kit/parts';
@@ -54,7 +55,9 @@ function print(
     cpuSeconds: 1,
     cpuBudgetSeconds: null,
     interrupted: false,
-    parts: parts.filter((part) => part.tests.length > 0).map((part) => ({ ...part, ...sums })),
+    parts: parts
+      .filter((part) => part.tests.length > 0)
+      .map((part) => ({ ...part, ...sums, unsafe: unsafeProperties(part.tests) })),
   };
   return printResults(results, {
     ...CODE,
@@ -140,6 +143,14 @@ test.each<[Partial<TestFailure>, boolean]>([
   });
   const tests = [unknown('lab1/delete', failure), unknown('lab1/real-grpc', { rule: 'error in the test' })];
   expect(/Grade\sagain/.test(print(tests))).toBe(isGiven);
+});
+
+test('the summary names each violated safety property once, and says nothing about safety otherwise', () => {
+  const tests = ['lab1/delete', 'lab2b/crashes'].map((id) => failed(id, { rule: 'linearizability' }));
+  expect(print(tests).trimEnd().split('\n').at(-1)).toBe(
+    'This solution is unsafe. A run has violated: linearizability.',
+  );
+  for (const test of [failed('lab1/delete'), passed('lab1/delete')]) expect(print([test])).not.toContain('safe');
 });
 
 test('text of a solution sends no commands to the terminal', () => {

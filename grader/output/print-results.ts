@@ -5,6 +5,7 @@ import type { TextStyle } from '#grader/output/terminal';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import { whyWithheld } from '#grader/run/gates';
 import type { GradeResults, PartResult, TestResult } from '#grader/run/results';
+import { describeUnsafe } from '#grader/run/unsafe';
 import type { SlipFindings } from '#grader/slips/slip-check';
 import { wrap } from '#harness/report/text/wrap';
 import { quantity } from '#kit/quantity';
@@ -105,6 +106,7 @@ function printSum(results: GradeResults, failed: readonly TestResult[], paint: P
   return [
     `${all ? colors.green(sum) : colors.red(sum)}${fits ? `  ${colors.dim(details)}` : ''}`,
     ...(fits ? [] : dim(details)),
+    ...printUnsafe(results, columns).map((line) => colors.red(line)),
     ...graded.flatMap((part) => printWithheld(part, columns)).map((line) => colors.yellow(line)),
     ...(results.interrupted ? [colors.yellow('interrupted: tests that had not finished are not shown')] : []),
     ...printUnknown(results, columns).map((line) => colors.yellow(line)),
@@ -153,6 +155,11 @@ function countPassed(parts: readonly PartResult[]): string {
       );
     });
   return `passed: ${counts.join(', ')}`;
+}
+
+function printUnsafe({ parts }: GradeResults, columns: number): string[] {
+  const properties = [...new Set(parts.flatMap(({ unsafe = [] }) => unsafe))];
+  return properties.length === 0 ? [] : wrap(describeUnsafe(properties), columns);
 }
 
 /** Says why tests that passed have earned nothing. */

@@ -6,6 +6,7 @@ import type { TestRun } from './test-run';
 import { type GradedCode, type ReplayedRun, replayCommand } from './explain/replay-command';
 import type { Coverage, FailedClause, GradeResults, PartResult, TestFailure, TestResult } from './results';
 import type { Selection } from './plan/plan';
+import { unsafeProperties } from './unsafe';
 
 export interface CollectOptions {
   readonly selection: Selection;
@@ -48,11 +49,13 @@ function collectPart(part: string, options: CollectOptions): PartResult {
     ...runs.filter((run) => run.test === test).map((run) => testResult(run, options)),
   ]);
   const tests = applyGates(results);
+  const unsafe = unsafeProperties(tests);
   return {
     part,
     earned: tests.reduce((total, test) => total + test.earned, 0),
     possible: planned.reduce((total, { test }) => total + test.points, 0),
     assumed: selection.assumed.has(part),
+    ...(unsafe.length > 0 && { unsafe }),
     tests,
   };
 }

@@ -37,6 +37,8 @@ export interface PartResult {
   readonly possible: number;
   /** Whether this part was assumed. Then it earns no points and adds nothing to `possible`. */
   readonly assumed: boolean;
+  /** The safety properties that its runs have violated. Present only if there are any; otherwise safety is unknown. */
+  readonly unsafe?: readonly string[];
   /** Its tests, in the order of the catalogue. */
   readonly tests: readonly TestResult[];
 }

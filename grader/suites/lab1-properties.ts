@@ -20,6 +20,7 @@ export const LAB1 = {
     {
       headline: 'All answers must fit one order of the requests.',
       levelInSimulation: 'linearizability',
+      safety: 'always',
       harm: 'A client reads a value that was already overwritten, or an acknowledged write is lost or repeated.',
     },
   ),
@@ -43,6 +44,7 @@ export const LAB1 = {
     { lab1: 'lab1#atomicity', lab2c: 'lab2c#atomicity', lab7a: 'lab7a#crashes', lab7c: 'lab7c#atomicity' },
     {
       topic: 'written',
+      safety: 'always',
       harm: 'A reader or a crash finds half of a batch. Data that must change together then contradict each other.',
     },
   ),
@@ -73,6 +75,7 @@ export const LAB1 = {
     {
       topic: 'written',
       headline: 'A saved write must survive a crash.',
+      safety: 'always',
       harm:
         'An answer promises that the write survives a crash. If it is given before the write is synced, a power ' +
         'failure loses data that the client believes to be safe.',

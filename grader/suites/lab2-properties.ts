@@ -16,24 +16,28 @@ const SENT_EARLY =
   'lets the node vote twice, or lose an entry that the leader has counted as committed.';
 
 export const LAB2 = {
-  commit: explainedAt(ofRaft('lab2ab#commit'), { topic: 'commit' }),
+  commit: explainedAt(ofRaft('lab2ab#commit'), { topic: 'commit', safety: 'in simulation' }),
   'elected by a majority': explainedAt(ofRaft('lab2aa#votes'), {
     topic: 'election',
     headline: 'A leader needs the votes of a majority.',
+    safety: 'always',
     harm: TWO_LEADERS,
   }),
   'election safety': explainedAt(ofRaft('lab2aa#two-leaders-in-one-term'), {
     topic: 'election',
     headline: 'A term must have at most one leader.',
+    safety: 'always',
     harm: TWO_LEADERS,
   }),
   'entries from the leader': explainedAt(ofRaft('lab2ab#proposals'), {
     topic: 'log',
+    safety: 'always',
     harm: 'Only the leader creates entries. Otherwise one index and term name two commands.',
   }),
   'leader append-only': explainedAt(ofRaft('lab2ab#conflicts'), {
     topic: 'log',
     headline: 'A leader may only append to its log.',
+    safety: 'always',
     harm: LOST_ENTRY,
   }),
   // Wrong votes or commits would be reported under their own properties first. So a violation of leader completeness
@@ -41,10 +45,12 @@ export const LAB2 = {
   'leader completeness': explainedAt(ofRaft('lab2ab#a-committed-entry-disappears'), {
     topic: 'log',
     headline: 'A leader must have every committed entry.',
+    safety: 'always',
     harm: LOST_ENTRY,
   }),
   'log matching': explainedAt(ofRaft('lab2ab#conflicts'), {
     topic: 'log',
+    safety: 'in simulation',
     harm:
       'An index and a term must identify an entry and all entries before it. Otherwise stores diverge, and ' +
       'nobody notices.',
@@ -60,12 +66,13 @@ export const LAB2 = {
     {
       topic: 'election',
       headline: 'The term must never decrease.',
+      safety: 'always',
       harm: 'A node whose term goes back can vote again in that term, which can then have two leaders.',
     },
   ),
   'one vote per term': explainedAt(
     { ...ofRaft('lab2aa#votes'), lab3b: 'lab3b#a-right-half-that-is-there-already' },
-    { topic: 'vote', headline: 'A node may vote only once in a term.', harm: TWO_LEADERS },
+    { topic: 'vote', headline: 'A node may vote only once in a term.', safety: 'always', harm: TWO_LEADERS },
   ),
   'persisted before sent': explainedAt(
     {
@@ -75,7 +82,7 @@ export const LAB2 = {
       lab3b: 'lab3b#a-right-half-that-is-there-already',
       lab5d: 'lab5d#sending',
     },
-    { topic: 'persisted', harm: SENT_EARLY },
+    { topic: 'persisted', safety: 'always', harm: SENT_EARLY },
   ),
   'plain state': explainedAt('lab2ab#log'),
   ready: explainedAt('lab2ac#ready', {
@@ -87,10 +94,12 @@ export const LAB2 = {
   'state machine safety': explainedAt(ofRaft('lab2ab#appends'), {
     topic: 'commit',
     headline: 'All nodes must apply the same entries.',
+    safety: 'always',
     harm: LOST_ENTRY,
   }),
   'vote for an up-to-date log': explainedAt(ofRaft('lab2aa#votes'), {
     topic: 'vote',
+    safety: 'always',
     harm: `A candidate that lacks entries overwrites them as leader. ${LOST_ENTRY}`,
   }),
   appends: explainedAt('lab2ab#appends', { topic: 'log' }),
@@ -141,16 +150,18 @@ export const LAB2 = {
   'stable leader': explainedAt('lab2aa#timeouts', { topic: 'election', harm: NEEDLESS_ELECTIONS }),
   terms: explainedAt('lab2aa#terms', { topic: 'election' }),
   votes: explainedAt('lab2aa#votes', { topic: 'vote' }),
-  'partitioned leader': explainedAt('lab2b#partitioned-leaders', { topic: 'election' }),
+  'partitioned leader': explainedAt('lab2b#partitioned-leaders', { topic: 'election', safety: 'always' }),
   requests: explainedAt('lab2b#requests'),
   'acknowledged before committed': explainedAt('lab2b#callbacks', {
     topic: 'answers',
+    safety: 'always',
     harm: 'A new leader can overwrite the entry, so an acknowledged write is lost.',
   }),
   'applied state': explainedAt(
     { lab2b: 'lab2b#applying', lab2c: 'lab2c#installing', lab3b: 'lab3b#checked-twice' },
     {
       topic: 'applied',
+      safety: 'always',
       harm:
         'All stores must apply the same commands once, in order, and store the applied index with the data. ' +
         'Otherwise they diverge, a restart repeats or skips a command, or a client gets an answer that does not ' +
@@ -164,11 +175,12 @@ export const LAB2 = {
   }),
   'durable before acknowledged': explainedAt('lab2b#durability', {
     topic: 'answers',
+    safety: 'always',
     harm:
       'An entry counts as committed only if it is synced on a majority. Otherwise a power failure loses a write that ' +
       'the client saw acknowledged.',
   }),
-  'durable before sent': explainedAt('lab2b#durability', { topic: 'persisted', harm: SENT_EARLY }),
+  'durable before sent': explainedAt('lab2b#durability', { topic: 'persisted', safety: 'always', harm: SENT_EARLY }),
   'group commit': explainedAt('lab2b#group-commit', {
     topic: 'persisted',
     concern: 'speed',
@@ -182,7 +194,7 @@ export const LAB2 = {
       lab3b: 'lab3b#applying-a-split',
       lab5d: 'lab5d#persisting',
     },
-    { topic: 'persisted' },
+    { topic: 'persisted', safety: 'in simulation' },
   ),
   'not leader': explainedAt('lab2b#not-leader', { topic: 'answers' }),
   'number of writes': explainedAt('lab2b#group-commit', {

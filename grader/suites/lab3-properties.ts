@@ -3,6 +3,7 @@ import { type PropertyRecords, explainedAt } from '#grader/catalogue/property-re
 export const LAB3 = {
   'campaigns of members': explainedAt('lab3a#elections-after-a-change', {
     topic: 'members',
+    safety: 'in simulation',
     harm:
       'Only a member may campaign, and it must ask the current members. A majority of outdated members need not ' +
       'overlap the real majority, so a term can have two leaders.',
@@ -37,6 +38,7 @@ export const LAB3 = {
   }),
   'one change at a time': explainedAt('lab3a#one-change-at-a-time', {
     topic: 'members',
+    safety: 'in simulation',
     harm:
       'Majorities of two configurations overlap only if these differ by one member. With two changes in flight, two ' +
       'disjoint majorities can each elect a leader.',
@@ -65,8 +67,8 @@ export const LAB3 = {
   }),
   'data of removed peers': explainedAt('lab3b#removing-this-peer'),
   'one peer per store': explainedAt('lab3b#proposing-a-change-of-peers'),
-  'regions of a store': explainedAt('lab3b#region-changes'),
-  'regions on disk': explainedAt('lab3b#region-changes', { topic: 'written' }),
+  'regions of a store': explainedAt('lab3b#region-changes', { safety: 'always' }),
+  'regions on disk': explainedAt('lab3b#region-changes', { topic: 'written', safety: 'always' }),
   'changing peers': explainedAt('lab3b#applying-a-change-of-peers', {
     topic: 'written',
     harm:
@@ -95,7 +97,7 @@ export const LAB3 = {
   }),
   'region changes': explainedAt('lab3b#region-changes'),
   'region epoch': explainedAt('lab3b#epochs'),
-  'removed peer': explainedAt('lab3b#removing-this-peer'),
+  'removed peer': explainedAt('lab3b#removing-this-peer', { safety: 'in simulation' }),
   'removed right half': explainedAt('lab3b#a-right-half-that-was-removed', {
     topic: 'written',
     harm: 'A removed peer that is created again has forgotten its votes, and keeps data that nobody owns.',

@@ -7,9 +7,10 @@ export const LAB4 = {
   'snapshot isolation': explainedAt('lab4c#whole-transactions', {
     headline: 'Transactions must be isolated from each other.',
     levelInSimulation: 'linearizability',
+    safety: 'always',
     harm: 'A transaction sees a part of another one, or two transactions overwrite each other’s update.',
   }),
-  'total balance': explainedAt('lab4c#whole-transactions', { levelInSimulation: 'linearizability' }),
+  'total balance': explainedAt('lab4c#whole-transactions', { levelInSimulation: 'linearizability', safety: 'always' }),
   'batch of a request': explainedAt('lab4a#the-batch', {
     topic: 'written',
     concern: 'chore',
@@ -43,6 +44,7 @@ export const LAB4 = {
   'all or nothing': explainedAt('lab4b#all-or-nothing', { topic: 'written' }),
   'commit of a transaction': explainedAt('lab4b#commit', { topic: 'written' }),
   latches: explainedAt('lab4b#latches', {
+    safety: 'in simulation',
     harm: 'Two requests both check a key before either writes, so both succeed, and one update is lost.',
   }),
   'needless writes': explainedAt('lab4b#repeated-requests', {
@@ -62,9 +64,9 @@ export const LAB4 = {
       'A read must return what was committed up to its timestamp, whatever happens later. Otherwise a transaction ' +
       'sees an inconsistent snapshot, or waits for a write that it cannot see.',
   }),
-  'reads of locked keys': explainedAt('lab4b#reads-of-locked-keys', { topic: 'read' }),
+  'reads of locked keys': explainedAt('lab4b#reads-of-locked-keys', { topic: 'read', safety: 'in simulation' }),
   'repeated requests': explainedAt('lab4b#repeated-requests'),
-  'write conflicts': explainedAt('lab4b#write-conflicts', { topic: 'read' }),
+  'write conflicts': explainedAt('lab4b#write-conflicts', { topic: 'read', safety: 'in simulation' }),
   'committed transactions': explainedAt('lab4c#committed-transactions', {
     harm: 'A commit is final. If a rollback succeeds after it, half of the transaction disappears.',
   }),

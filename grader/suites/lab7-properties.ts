@@ -7,7 +7,7 @@ export const LAB7 = {
   'write amplification': explainedAt('lab7a#space'),
   'needless aborts': explainedAt('lab7c#progress'),
   'progress of transactions': explainedAt('lab7c#progress'),
-  'true outcomes': explainedAt('lab7c#outcomes'),
+  'true outcomes': explainedAt('lab7c#outcomes', { safety: 'always' }),
   'valid requests': explainedAt('lab7c#requests'),
-  'repeatable reads': explainedAt('lab7c#snapshot-isolation'),
+  'repeatable reads': explainedAt('lab7c#snapshot-isolation', { safety: 'always' }),
 } satisfies PropertyRecords;

@@ -1,3 +1,4 @@
+import { unsafeProperties } from '#grader/run/unsafe';
 import { visibleText } from '#kit/visible-text';
 
 import { nameWithId } from './describe';
@@ -43,6 +44,7 @@ const LAST_COLUMNS: Readonly<Record<string, (submission: SubmissionResult) => Ce
   repository: ({ repository }) => repository?.address,
   commit: ({ repository }) => repository?.commit,
   source: ({ source }) => source,
+  unsafe: ({ tests }) => unsafeProperties(tests).join('; '),
 };
 
 /** The row of a submission. Without a grade, its points are empty rather than 0. */

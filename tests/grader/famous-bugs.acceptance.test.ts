@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
 import { type GradePool, makePool } from '#grader/run/make-pool';
+import { unsafeProperties } from '#grader/run/unsafe';
 import { findMutants } from '#grader/zoo/mutants';
 import type { ZooResult } from '#tools/zoo/kill-mutant';
 import { killMutants } from '#tools/zoo/kill-mutants';
@@ -92,8 +93,10 @@ describe.each(Object.entries(FAMOUS_BUGS))('%s', (testId, bugs) => {
     expect(testById(testId, EDITION)).toHaveProperty('method', expect.not.stringMatching('scripted'));
   });
 
-  test.each(bugs)('kills %s (%s)', async (mutantId) => {
-    const { by, broken } = await gradeWith(testId, mutantId);
+  test.each(bugs)('kills %s (%s), and calls it unsafe', async (mutantId) => {
+    const { by, broken, rule } = await gradeWith(testId, mutantId);
     expect({ by, broken }).toEqual({ by: [testId], broken: undefined });
+    const unsafe = unsafeProperties([{ id: testId, verdict: 'violation', failure: { rule: rule! } }]);
+    expect(unsafe).toEqual([rule]);
   });
 });

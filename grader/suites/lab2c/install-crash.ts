@@ -39,7 +39,7 @@ async function crashesEverywhere(context: ScenarioContext, fields: SnapshotField
   await complete.run(Infinity);
   const after = complete.finished!;
   const what = `A snapshot as of ${fields.index}@${fields.term} was installed`;
-  check(complete.answered, PROPERTY, () => `${what}. Expected an answer to the leader, found none.`);
+  check(complete.answered, 'installing a snapshot', () => `${what}. Expected an answer to the leader, found none.`);
   let isComplete = false;
   for (let calls = 1; !isComplete && calls <= CALLS_MAX; calls++) {
     const crashing = await Installation.start(context, fields);

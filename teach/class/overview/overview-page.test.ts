@@ -151,3 +151,12 @@ test('students are grouped by the broken clause, whichever tests it fails, and e
   );
   expect(page).not.toContain('What to teach again');
 });
+
+test('the overview lists only the students whose runs have violated a safety property, and their pages say so', () => {
+  const section = /<section id="unsafe"[^]*?<\/section>/.exec(page)![0];
+  expect(
+    [...section.matchAll(/submissions\/([\w-]+)\/index.html.*: (.*)<\/li>/g)].map((found) => found.slice(1)),
+  ).toEqual([['ben', 'durability']]);
+  const isCalledUnsafe = (row: SubmissionResult): boolean => studentPage(row, sampleClass).includes('is unsafe');
+  expect(sampleClass.submissions.filter(isCalledUnsafe).map(({ key }) => key)).toEqual(['ben']);
+});

@@ -14,6 +14,7 @@ import { figuresSection } from './figures-section';
 import { frame, linkTo, nameMarkup } from './frame';
 import { similarSection } from './similar-section';
 import { studentTable } from './student-table';
+import { unsafeSection } from './unsafe-section';
 
 /** Everything that the page of a class shows. */
 export interface ClassOverview {
@@ -31,6 +32,7 @@ export function overviewPage({ results, changes, similar }: ClassOverview, scrip
   const sections = [
     ['attention', 'Needs your attention', attentionSection(results)],
     ['students', 'Students', studentTable(results)],
+    ['unsafe', 'Unsafe solutions', unsafeSection(results)],
     ['mistakes', 'What to teach again', commonMistakes(results)],
     ['tests', 'Tests that students fail', failedTests(results)],
     ['designs', 'Designs side by side', figuresSection(results)],

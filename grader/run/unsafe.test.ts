@@ -1,0 +1,29 @@
+import type { Verdict } from '#harness/verdict/verdict';
+
+import { unsafeProperties } from './unsafe';
+
+const failed = (id: string, rule: string, verdict: Verdict = 'violation') => ({ id, verdict, failure: { rule } });
+
+test('each violated safety property is listed once, in the order of the tests', () => {
+  const tests = [
+    failed('lab2b/log-on-disk', 'persisted before sent'),
+    { id: 'lab2b/partitions', verdict: 'pass' as const },
+    failed('lab2b/crashes', 'linearizability'),
+    failed('lab2b/everything', 'persisted before sent'),
+  ];
+  expect(unsafeProperties(tests)).toEqual(['persisted before sent', 'linearizability']);
+});
+
+test.each([
+  ['a slow solution', failed('lab2ab/simulated-replication', 'pipelining')],
+  ['a run that is stuck', failed('lab2b/crashes', 'liveness', 'stuck')],
+  ['a test without a verdict', failed('lab2b/crashes', 'linearizability', 'unknown')],
+  ['a scripted test that may only expect an earlier commit', failed('lab2ab/conflicts', 'commit')],
+  ["an instructor's own property of the same name", failed('bank/transfers', 'commit')],
+])('%s is not called unsafe', (_, outcome) => {
+  expect(unsafeProperties([outcome])).toEqual([]);
+});
+
+test('in a simulation, a wrong commit is unsafe', () => {
+  expect(unsafeProperties([failed('lab2ab/simulated-replication', 'commit')])).toEqual(['commit']);
+});

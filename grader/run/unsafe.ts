@@ -1,0 +1,36 @@
+/** Finds the safety properties that the runs of a grade have violated. Without any, safety is unknown, not proved. */
+import { Course } from '#grader/catalogue/course';
+import { recordOf } from '#grader/catalogue/properties';
+import { testsOf } from '#grader/catalogue/suites';
+import type { Verdict } from '#harness/verdict/verdict';
+
+/** The fields that the results of a grade and of a class have in common. */
+interface Outcome {
+  readonly id: string;
+  readonly verdict: Verdict;
+  readonly failure?: { readonly rule: string };
+}
+
+/** Each property once, in the order of the tests. A broken clause does not count, because it may do no harm. */
+export function unsafeProperties(tests: readonly Outcome[]): string[] {
+  return [...new Set(tests.filter(violatesSafety).map(({ failure }) => failure!.rule))];
+}
+
+/** @param properties the result of `unsafeProperties`, which is not empty */
+export function describeUnsafe(properties: readonly string[]): string {
+  return `This solution is unsafe. A run has violated: ${properties.join(', ')}.`;
+}
+
+function violatesSafety({ id, verdict, failure }: Outcome): boolean {
+  if (verdict !== 'violation' || failure === undefined) return false;
+  const { safety } = recordOf(failure.rule);
+  return safety === 'in simulation' ? isSimulation(id) : safety === 'always';
+}
+
+/** Only TypeKV's own tests count, because an instructor's test can use the name of a property for another check. */
+function isSimulation(testId: string): boolean {
+  const course = new Course();
+  const suite = course.suiteOfTest(testId);
+  const test = suite && testsOf(suite, course).find(({ id }) => id === testId);
+  return test?.kind === 'simulated' && test.method !== 'scripted';
+}
