@@ -24,11 +24,6 @@ export interface PropertyRecord {
    * `speed` only costs time.
    */
   readonly concern?: 'chore' | 'sharing' | 'speed';
-  /**
-   * The harm that a violation does in a real system. An exam's key has it if no clause states the harm. Omit it if the
-   * property can be violated in opposite ways.
-   */
-  readonly harm?: string;
 }
 
 /** Records by the name of the property. A failure shows this name, so it uses the terms of the lab's page. */

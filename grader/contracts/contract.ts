@@ -14,8 +14,11 @@ export interface Clause {
 /** What an exam says about a clause. Each text must fit every way in which the clause can be broken. */
 export interface ExamNote {
   readonly rule: string;
-  /** What goes wrong in a real system if the clause is broken. */
-  readonly harm: string;
+  /**
+   * What goes wrong in a real system if the clause is broken. Omit it unless it follows from every wrong value that
+   * breaks the clause. The key then states only what the run has shown.
+   */
+  readonly harm?: string;
   /**
    * Asks for the expected values. Omit it unless `Call.given` and the values from before the call decide them without
    * revealing them. Opposite clauses have the same question.

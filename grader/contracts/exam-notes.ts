@@ -8,7 +8,6 @@ export const ANSWERS_AFTER_WRITE: ExamNote = {
 
 export const PASSES_DISK_ERROR: ExamNote = {
   rule: 'After an error of the disk, nothing is known about the data. So the code stops, and throws the error.',
-  harm: 'Otherwise messages and answers promise data that may not be on the disk, and a restart loses them.',
 };
 
 export const APPEND_FITS: ExamNote = {

@@ -1,11 +1,12 @@
 /** Rates the questions that the cases allow, and chooses three that have different ideas. */
-import { recordOf } from '#grader/catalogue/properties';
+import { anchorOf, recordOf } from '#grader/catalogue/properties';
+import { PARTS } from '#kit/parts';
 
 import type { ExamWithQuestions } from './exam';
-import { type Case, isRandom } from './find-cases';
+import { type Case, FAILURES_MAX, isRandom } from './find-cases';
 import { changedExcerpt, markedExcerpt } from './listing';
 import { isRemoval, nameOf, weakensGuard } from './mutations';
-import { findBugQuestion, harmOf, nextStepQuestion, whyLineQuestion } from './questions';
+import { findBugQuestion, nextStepQuestion, whyLineQuestion } from './questions';
 
 /** A number from 0 to 1 that depends only on the exam's seed and a name. */
 export type Draw = (name: string) => number;
@@ -26,7 +27,7 @@ const COSTS = {
 
   /** No clause states the rule of the line. Only such a case has the next three flaws. */
   noClause: 6,
-  noHarm: 3,
+  incidentalFailure: 3,
   noDecisiveStep: 4,
   concern: { chore: 4, sharing: 4, speed: 1.5 },
 
@@ -119,10 +120,19 @@ function caseCost(found: Case): number {
   return (
     cost +
     COSTS.noClause +
-    (harmOf(found) === undefined ? COSTS.noHarm : 0) +
+    (isIncidental(found) ? COSTS.incidentalFailure : 0) +
     (scene.effects.length === 0 ? COSTS.noDecisiveStep : 0) +
     (concern === undefined ? 0 : COSTS.concern[concern])
   );
+}
+
+/** Whether the violated property may have little to do with the changed line. */
+function isIncidental({ part, mutation, run, failure: { property }, failures }: Case): boolean {
+  // Without a wait, or without a line of the main path, a run violates whichever property the test checks first.
+  if (mutation.kind === 'await' || failures >= FAILURES_MAX - 1) return true;
+  // Most tests also check other properties in passing.
+  const { page } = PARTS.find(({ name }) => name === part)!;
+  return anchorOf(property, page) !== `${page}#${run.test.docsAnchor}`;
 }
 
 function nextCost({ scene }: Case): number {

@@ -109,7 +109,7 @@ export interface Key {
   readonly property: string;
   /** The title of the test of `run`. */
   readonly rule: string;
-  /** The message of that test in `run`, unless the question is about a clause. */
+  /** The message of that test in `run`, unless the note of a clause states the harm. */
   readonly report?: string;
   /** The call or the story of `run`, if the sheet has no story. */
   readonly story?: Story;

@@ -113,6 +113,7 @@ async function confirm(
     { variation, compares: true, maxEvents: 0 },
   ];
   const [[clause], note] = [checked.clues, checked.examNote];
+  if (note?.isPossible === false) return undefined;
   const passed = await trials.explain(shrunk, { ...replay, checksPassing: note !== undefined });
   if (passed === undefined || passed.explained !== undefined) return undefined;
   // If the unchanged code breaks a clause too, the mutation may not be the cause.
@@ -120,7 +121,8 @@ async function confirm(
     return { failure, note, scene: callScene(clause, note) };
   const failed = await trials.explain(shrunk, replay, mutation);
   if (failed?.explained?.property !== failure.property) return undefined;
-  return { failure, note: undefined, scene: traceScene(mutation, failure, passed.original, failed.original) };
+  const scene = traceScene(mutation, failure, passed.original, failed.original);
+  return scene && { failure, note: undefined, scene };
 }
 
 function methodOf({ test }: Run): 'scripted' | 'simulation' {

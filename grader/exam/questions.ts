@@ -1,18 +1,15 @@
 /** Words the three questions about a case, and their keys. */
-import { anchorOf, recordOf } from '#grader/catalogue/properties';
 import { withoutDetails } from '#harness/report/story/violation';
 import { type Comparison, differs } from '#harness/story/comparison';
-import { PARTS } from '#kit/parts';
 
 import type { Details, FindBugQuestion, Key, NextStepQuestion, WhyLineQuestion } from './exam';
-import { type Case, FAILURES_MAX } from './find-cases';
+import type { Case } from './find-cases';
 import type { Excerpt } from './listing';
 import { type Mutation, isRemoval } from './mutations';
 import { type Scene, code } from './scene';
 
-const WITHOUT_AWAIT =
-  'The code continues before the call has ended, and does not learn of its error. So what follows relies on an ' +
-  'effect that has not happened yet, and may never happen.';
+/** The rule of a line without a clause. A test also checks rules in passing, so its title need not state this one. */
+export const ANY_RULE = 'Accept any rule that the change breaks, such as the one that the test below has checked.';
 
 export function nextStepQuestion(found: Case): NextStepQuestion {
   const { mutation, part, scene } = found;
@@ -84,23 +81,15 @@ export function whyLineQuestion(found: Case, { listing }: Excerpt): WhyLineQuest
   };
 }
 
-/** The harm of a change. It is `undefined` unless the run shows that a text is about this change. */
-export function harmOf({ note, part, mutation, run, failure: { property }, failures }: Case): string | undefined {
-  if (note !== undefined) return note.harm;
-  // Without a wait, or without a line of the main path, a run violates whichever property the test checks first.
-  if (mutation.kind === 'await' || failures >= FAILURES_MAX - 1) return undefined;
-  // Most tests also check other properties in passing.
-  const { page } = PARTS.find(({ name }) => name === part)!;
-  return anchorOf(property, page) === `${page}#${run.test.docsAnchor}` ? recordOf(property).harm : undefined;
+/** A run shows only the first consequence of a change, so a student may well name another one. */
+function harmFor({ note, failure }: Case): string {
+  return note?.harm === undefined
+    ? `The harm. Accept any harm that follows from the change. In this run, it violates ${code(failure.property)}.`
+    : `The harm. ${note.harm} Accept any other harm that follows from the change.`;
 }
 
-function harmFor(found: Case): string {
-  const general = found.mutation.kind === 'await' ? WITHOUT_AWAIT : 'Accept any harm that follows from this run.';
-  return `The harm. ${harmOf(found) ?? general}`;
-}
-
-function ruleFor({ note, run }: Case): string {
-  return `The rule. ${note?.rule ?? `The line serves this claim of the test: “${run.test.title}”.`}`;
+function ruleFor({ note }: Case): string {
+  return `The rule. ${note?.rule ?? ANY_RULE}`;
 }
 
 function keyOf({ mutation, run, failure, note }: Case): Omit<Key, 'answer' | 'mentions'> {
@@ -110,8 +99,8 @@ function keyOf({ mutation, run, failure, note }: Case): Omit<Key, 'answer' | 'me
     place: { file: change.file, line: change.line, function: inside.name, text: change.before.split('\n')[0]!.trim() },
     property,
     rule: run.test.title,
-    // The test may fail in another step than the one that breaks the clause.
-    ...(note === undefined && { report: withoutDetails(message) }),
+    // The test may fail in another step than the one that breaks the clause, so its message only replaces a harm.
+    ...(note?.harm === undefined && { report: withoutDetails(message) }),
     run: { testId: run.test.id, seed, ...(Object.keys(variation).length > 0 && { variation }), change },
   };
 }

@@ -1,4 +1,4 @@
-import type { ExamNote } from '#grader/contracts/contract';
+import type { NoteOfCall } from '#grader/contracts/exam-state';
 import type { BrokenClause } from '#harness/story/clue';
 import type { Comparison } from '#harness/story/comparison';
 import type { Story } from '#harness/story/story';
@@ -16,8 +16,11 @@ export interface Scene {
 }
 
 /** The call that breaks a clause. */
-export function callScene({ place, given, comparison }: BrokenClause, { question }: ExamNote): Scene {
-  const before = comparison.flatMap((value) => (value.before === undefined ? [] : `${value.label}: ${value.before}`));
+export function callScene({ place, given, comparison }: BrokenClause, { question, snapshots }: NoteOfCall): Scene {
+  const before = [
+    ...comparison.flatMap((value) => (value.before === undefined ? [] : `${value.label}: ${value.before}`)),
+    ...snapshots.map(([label, value]) => `${label}: ${value}`),
+  ];
   return {
     story: { actors: [], steps: [{ say: `The function ${code(place.function)} was called. ${given}`.trim() }] },
     givens: before.length === 0 ? [] : ['Before the call:', ...before.map((line) => `  ${line}`)],

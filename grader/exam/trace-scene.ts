@@ -1,8 +1,10 @@
 /** The scene of a mutation that breaks no clause with a note: the run up to its turning point. */
 import { recordOf } from '#grader/catalogue/properties';
+import { type NodeFacts, isPossible } from '#grader/contracts/exam-state';
 import type { ExplainedFailure } from '#grader/worker/task';
 import { type FailingPart, failingPart } from '#harness/report/failing-part';
 import { isSimulation } from '#harness/report/model/event-data';
+import type { ReportEvent } from '#harness/report/report-data';
 import { reportEvents, withoutIdle } from '#harness/report/report-events';
 import { reportFault } from '#harness/report/report-fault';
 import { explainRun } from '#harness/report/story/explain-run';
@@ -38,15 +40,20 @@ const QUESTIONS: Readonly<Record<string, string>> = {
   writes: 'What does it write in the last step, if anything?',
 };
 
-/** @param passed the trace of the failure's run with the unchanged code, and `failed` with the changed code */
+/**
+ * @param passed the trace of the failure's run with the unchanged code, and `failed` with the changed code
+ * @returns `undefined` if the test has put a node into an impossible state
+ */
 export function traceScene(
   mutation: Mutation,
   failure: ExplainedFailure,
   passed: readonly TraceEvent[],
   failed: readonly TraceEvent[],
-): Scene {
+): Scene | undefined {
   const run = runOf(failure, failingPart(withSubjectsOf(failed, passed)));
   const point = findTurningPoint(run.events, runOf(failure, failingPart(failed)).events);
+  if (failure.part.isScripted && hasImpossibleState(run.events.slice(0, point?.passed.reaction.events[0]!.index)))
+    return undefined;
   const story = point && storyUpTo(point.passed, run);
   const givens = point === undefined ? [] : describeGivens(point, run);
   if (point === undefined || story === undefined || givens.length > DETAILS_MAX)
@@ -59,6 +66,19 @@ export function traceScene(
   const { effect } = point;
   const question = QUESTIONS[effect.label] ?? `What happens to ${code(effect.label)} in the last step, if anything?`;
   return { story, givens, effects: [effect], question: isPredictable(point, mutation) ? question : undefined };
+}
+
+export function hasImpossibleState(events: readonly ReportEvent[]): boolean {
+  const nodes = new Map<string, NodeFacts>();
+  return events.some((event, i) => {
+    if (event.kind !== 'status' && event.kind !== 'state') return false;
+    const name = `${event.actor} ${event.data.region}`;
+    const log = event.kind === 'state' ? event.data.logFacts : undefined;
+    const [lastIndex, lastTerm] = log?.entries.at(-1) ?? log?.snapshot ?? [0, 0];
+    nodes.set(name, { ...nodes.get(name), ...(event.data as NodeFacts), ...(log && { lastIndex, lastTerm }) });
+    // One change is recorded as a status and then a state, so the facts are complete only after both.
+    return events[i + 1]?.kind !== 'state' && !isPossible(nodes.get(name)!);
+  });
 }
 
 function runOf(failure: ExplainedFailure, { events, isScripted, names }: FailingPart): FailedRun {

@@ -8,6 +8,7 @@ import { testById } from '#grader/catalogue/suites';
 import type { ConfirmingRun, Exam, ExamQuestion, ExamWithQuestions, Key, KeyPlace } from '#grader/exam/exam';
 import { DETAILS_MAX, LISTING_LINES_MAX } from '#grader/exam/exam';
 import { prepareExam } from '#grader/exam/prepare-exam';
+import { ANY_RULE } from '#grader/exam/questions';
 import type { GradePool } from '#grader/run/make-pool';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import { type SelectOptions, select } from '#grader/run/plan/plan';
@@ -40,9 +41,13 @@ export async function expectConfirmed(pool: GradePool, folder: string, exam: Exa
     expect(await failureOf(pool, folder, key.run)).toBeUndefined();
     const failure = await withChange(folder, key.run, (changed) => failureOf(pool, changed, key.run));
     expect(failure).toMatchObject({ verdict: expect.stringMatching(/^(?:violation|stuck)$/), property: key.property });
-    if (key.report === undefined) await withChange(folder, key.run, (changed) => expectClause(pool, changed, question));
+    if (isAboutClause(key)) await withChange(folder, key.run, (changed) => expectClause(pool, changed, question));
   }
   expectFair(questions);
+}
+
+function isAboutClause({ mentions }: Key): boolean {
+  return !mentions.includes(`The rule. ${ANY_RULE}`);
 }
 
 function foldersOf(folder: string, { testId }: ConfirmingRun): PartFolders {
@@ -91,7 +96,7 @@ async function expectClause(pool: GradePool, folder: string, { key }: ExamQuesti
 function expectFair(questions: ExamWithQuestions['questions']): void {
   const [next, bug, why] = questions;
   expect(new Set(questions.map(({ key: { place } }) => `${place.file} ${place.function}`)).size).toBe(3);
-  const ideaOf = (key: Key): unknown => (key.report === undefined ? key.mentions.at(-2) : key.property);
+  const ideaOf = (key: Key): unknown => (isAboutClause(key) ? key.mentions.at(-2) : key.property);
   expect(new Set(questions.map(({ key }) => JSON.stringify([key.run.testId, ideaOf(key)]))).size).toBe(3);
   expect(next.story.steps.some(({ isBroken }) => isBroken)).toBe(false);
   expect(next.key.answer).toContain(`In step ${next.story.steps.length},`);

@@ -14,6 +14,7 @@ import { Trials } from '#grader/exam/trials';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
+import { withoutDetails } from '#harness/report/story/violation';
 
 let pool: GradePool;
 beforeAll(() => void (pool = makePool(1)));
@@ -80,15 +81,39 @@ test('nobody is asked to predict a call whose clause has no question', async () 
 });
 
 test('a key names the harm of its own change, and not that of the opposite change', async () => {
-  const lax = await keyFor('lab4c/expired-lock', /^if .*isExpired/, /^$/);
-  const strict = await keyFor('lab4c/expired-lock', /&& !isExpired/, /^\w+$/);
-  expect([lax.property, strict.property]).toEqual(['expired locks', 'expired locks']);
-  expect(lax.mentions.at(-1)).toMatch(/^(?!.*dead client).*live/);
-  expect(strict.mentions.at(-1)).toMatch(/^(?!.*live).*dead client/);
+  const lax = await caseFor('lab4b/get-locked', /^if .*lock.startTimestamp <= version/, /^$/);
+  const strict = await caseFor('lab4b/get-locked', /&& lock.startTimestamp <= version/, /^lock !== undefined$/);
+  expect(lax.failure.property).toBe(strict.failure.property);
+  expect(lax.note?.harm).toMatch(/misses a write/);
+  expect(strict.note?.harm).toMatch(/Readers wait/);
 });
 
 test('a key about a missing await has the rule and the harm of that line, not those of the test', async () => {
   const { property, mentions } = await keyFor('lab1/delete', /^await storage.write.*'delete'/, /^storage/);
   expect(property).not.toBe('durability');
-  expect(mentions.slice(1)).toEqual([`The rule. ${ANSWERS_AFTER_WRITE.rule}`, `The harm. ${ANSWERS_AFTER_WRITE.harm}`]);
+  expect(mentions.slice(1)).toEqual([
+    `The rule. ${ANSWERS_AFTER_WRITE.rule}`,
+    `The harm. ${ANSWERS_AFTER_WRITE.harm} Accept any other harm that follows from the change.`,
+  ]);
+});
+
+test.each([
+  ['whose clause can be broken in several ways', 'lab4c/expired-lock', /&& !isExpired/],
+  ['that breaks no clause with a note', 'lab3b/propose-split', /^if .*newPeerIds/],
+])('the key about a change %s has the message of the run instead of a harm', async (_, test, code) => {
+  const found = await caseFor(test, code);
+  const { mentions, report } = whyLineQuestion(found, markedExcerpt(found.mutation, [])).key;
+  expect(mentions.at(-1)).toBe(
+    `The harm. Accept any harm that follows from the change. In this run, it violates \`${found.failure.property}\`.`,
+  );
+  expect(report).toBe(withoutDetails(found.failure.message));
+});
+
+test('no question is about a call in which a node of term 0 has entries of term 3', async () => {
+  await expect(caseFor('lab2ac/ready-with-snapshot', /^Math.max\(.*applied/)).rejects.toThrow(/finds no change/);
+});
+
+test('a sheet about a call says that a snapshot is pending', async () => {
+  const { bug } = await sheetsFor('lab2ac/ready-with-snapshot', /&& done.snapshot === state.pendingSnapshot/);
+  expect(bug).toMatch(/pending snapshot: as of 10@3\n.*snapshot of the ready: as of 10@3/);
 });

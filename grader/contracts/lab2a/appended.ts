@@ -17,9 +17,6 @@ const KEEPS_ENTRIES: Clause = {
     rule:
       'A follower changes its log only for an append that fits, and only from the first new or conflicting ' +
       'entry on.',
-    harm:
-      'A late or repeated append can delete entries that the follower has acknowledged, so a committed entry is ' +
-      'lost.',
     question: 'Which entries does the log have afterwards?',
   },
 };
@@ -28,9 +25,6 @@ const STORES_ENTRIES: Clause = {
   hint: 'Which entries of the append does the log have already? What must happen at the first entry that it lacks?',
   exam: {
     rule: 'A follower keeps the entries that match, and replaces everything from the first conflict on.',
-    harm:
-      'If a stale entry stays or a new one is missing, the follower acknowledges a log that it lacks, and the stores ' +
-      'diverge.',
     question: 'Which entries does the log have afterwards?',
   },
 };

@@ -50,9 +50,6 @@ const SAFE_COMMIT: Clause = {
     rule:
       'A heartbeat proves no match, so it carries the smaller of the leader’s commit index and the follower’s ' +
       '`match`.',
-    harm:
-      'With more than `match`, a follower commits a stale entry of its own. With more than the commit index, it ' +
-      'applies an entry that can still be lost.',
   },
 };
 const LEADS: Clause = {

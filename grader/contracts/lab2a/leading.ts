@@ -87,9 +87,6 @@ const KEEPS_MATCH: Clause = {
     rule:
       '`match` is the highest index that the follower has accepted. A late or rejecting response does not ' +
       'change it.',
-    harm:
-      'If it is too high, entries commit without a majority. If it falls, commits are delayed and entries are sent ' +
-      'again.',
     question: 'What is the `match` of this follower afterwards?',
   },
 };

@@ -20,23 +20,12 @@ const DRAWS_TIMEOUT: Clause = {
 const TAKES_ROLE: Clause = {
   broken: 'left a wrong value in `role`, `term` or `leader`',
   hint: 'After the event, which role and which term does this node have? Can it know the leader?',
-  exam: {
-    rule:
-      'In a later term, a node becomes a follower. It learns the leader only from that leader’s messages. It ' +
-      'leads only with a majority, and while it is a member.',
-    harm:
-      'Otherwise a node acts in a role or term that is over, names a wrong leader to clients, or gives up its role ' +
-      'without need.',
-  },
 };
 const ONE_VOTE_PER_TERM: Clause = {
   broken: 'left a wrong value in `vote`',
   hint: 'A vote belongs to one term. For whom has this node voted in the term that it is in now?',
   exam: {
     rule: 'A vote lasts exactly as long as its term, whatever happens to the role. A candidate votes for itself.',
-    harm:
-      'If it is forgotten within the term, the term can have two leaders. If it is kept in a new term, it blocks ' +
-      'that election.',
     question: 'What is the node’s `vote` afterwards?',
   },
 };

@@ -99,9 +99,6 @@ export const ANSWERS_TRULY: Clause = {
     rule:
       'A proposal gets the result of the entry with its index and term, which can be a refusal. It is stale if ' +
       'another term took its place, and unknown if a snapshot skipped it.',
-    harm:
-      'After a false success, the client’s write is lost. After a false failure, it retries, and the write is ' +
-      'applied twice.',
     question: 'Which answer does the proposal get now, if any?',
   },
 };

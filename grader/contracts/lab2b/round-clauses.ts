@@ -12,9 +12,6 @@ export const INSTALLS_FIRST: Clause = {
     rule:
       "A snapshot is installed completely before the rest of its ready, because the ready's entries come after " +
       'the snapshot.',
-    harm:
-      'The batch lacks the snapshot, or the snapshot wipes out later entries, so the store differs from ' +
-      'the others.',
   },
 };
 export const PERSISTS_ALL: Clause = {
