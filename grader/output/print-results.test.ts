@@ -192,10 +192,15 @@ test('a function that no file exports has a title of its own, and nothing to rea
   expect(text).not.toMatch(/^Read /m);
 });
 
+test('a loop that reaches the limit of events is not called endless', () => {
+  const text = print([failed('lab1/delete', { rule: 'liveness', cause: { kind: 'endless loop' } })]);
+  expect(text.split('\n')[1]).toBe('The code does too much work');
+});
+
 test.each<[CauseKind, string]>([
   ['endless loop', 'The code runs in an endless loop'],
   ['endless messages', 'The nodes send too many messages'],
-  ['endless run', 'The run does not end'],
+  ['endless run', 'The run does not finish within its limits'],
 ])('the cause "%s" has a title of its own, and no paper to read', (kind, title) => {
   const text = print([failed('lab1/delete', { cause: { kind }, docs: 'docs/debugging.md#code-that-does-not-end' })]);
   expect(text.split('\n')[1]).toBe(title);

@@ -69,7 +69,7 @@ const MISTAKES: readonly Mistake[] = [
     wrong: 'if (entry === undefined) continue;',
     test: 'scan-bounds',
     says: new RegExp(
-      /^liveness: No end after \d+ events\. The loop that begins at .*raw-api\.ts:\d+, in \w+, does not end\.\n/
+      /^liveness: Too much work: .* \d+ events\. It repeated the loop that begins at .*raw-api\.ts:\d+, in \w+\.\n/
         .source + / {2}still waiting: .* scan from /.source,
     ),
   },

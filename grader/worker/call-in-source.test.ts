@@ -90,7 +90,7 @@ test('a run that does not end names the loop only if all of its last calls come 
   const failure: Failure = { ...ANY, cause: { kind: 'endless run', name: 'client 1: put' } };
   const view = (...lines: number[]): Failure =>
     studentView(failure, { root: '/typekv', solution: [root], lastCalls: lines.map(frameOf) });
-  const loop = `Any. The loop that begins at ${file}:8, in put, does not end.`;
+  const loop = `Any. It repeated the loop that begins at ${file}:8, in put.`;
   expect(view(9, 9)).toMatchObject({
     message: `${loop}\n  still waiting: client 1: put\nIts last call:\n${frameOf(9)}`,
     cause: { kind: 'endless loop', name: `${file}:8` },

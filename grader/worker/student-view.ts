@@ -151,7 +151,8 @@ function nearestPlace({ solution, lastCalls = [], lastCall }: StudentViewOptions
 }
 
 /**
- * If the last calls all come from one loop of the solution, this loop is the reason why the run does not end.
+ * If the last calls all come from one loop of the solution, this loop is the reason why the run reached its limit. The
+ * loop need not be endless, so the text only says that it was repeated.
  * @param headline the first line of the failure's message
  */
 function endlessLoop(
@@ -164,11 +165,11 @@ function endlessLoop(
   const loops = calls.map(loopsAround);
   const [loop, ...inner] = loops[0]!.filter((each) => loops.every((others) => others.includes(each)));
   if (loop === undefined) return undefined;
-  // The last calls do not show whether an inner loop is the endless one, so mention it as a possible cause.
+  // The last calls do not show whether an inner loop does the work, so mention it as a possible cause.
   const doubt = inner.length === 0 ? '' : ` The cause may be a loop that it calls, at ${inner.join(' or ')}.`;
   const name = functionInSource(calls[0]!.findLast((frame) => loopsAround([frame])[0] === loop)!)!.name;
   const text = [
-    `${headline} The loop that begins at ${loop}${name === '' ? '' : `, in ${name},`} does not end.${doubt}`,
+    `${headline} It repeated the loop that begins at ${loop}${name === '' ? '' : `, in ${name}`}.${doubt}`,
     ...(cause.name === undefined ? [] : [`  still waiting: ${cause.name}`]),
     'Its last call:',
   ];

@@ -192,7 +192,7 @@ function symptomFirstView(facts: FailureFacts, clause: BrokenClause | undefined,
 const ENDLESS = new Map<CauseKind, string>([
   ['endless loop', 'The code runs in an endless loop'],
   ['endless messages', 'The nodes send too many messages'],
-  ['endless run', 'The run does not end'],
+  ['endless run', 'The run does not finish within its limits'],
 ]);
 
 export function isEndless({ cause }: Pick<Diagnosis, 'cause'>): boolean {
@@ -203,6 +203,8 @@ export function isEndless({ cause }: Pick<Diagnosis, 'cause'>): boolean {
 function titleOfCause({ cause, property }: FailureFacts): string | undefined {
   if (property === 'does not load') return 'The code does not load';
   if (cause?.kind === 'missing export') return `The solution does not export ${cause.name}`;
+  // A loop that has reached a limit of the run may be finite. Only one that never waits is taken to be endless.
+  if (cause?.kind === 'endless loop' && property === 'liveness') return 'The code does too much work';
   return cause && ENDLESS.get(cause.kind);
 }
 

@@ -111,7 +111,12 @@ function exchange({
 
 test.each([
   ['more and more messages', { stores: 2, answers: 2, first: 1 }, 5_000, 'its limit of 2000 messages in 200 ms'],
-  ['many messages', { stores: 12, answers: 1, first: 4 }, 200_001, 'No end after 200000 events'],
+  [
+    'many messages',
+    { stores: 12, answers: 1, first: 4 },
+    200_001,
+    'Too much work: the run reached its limit of 200000 events',
+  ],
 ])('a run in which messages cause %s without end ends, and names the limit', async (_, size, events, limit) => {
   const run = await exchange(size);
   const [first, second] = run.failure!.message.split('\n');

@@ -12,7 +12,9 @@ import type { PrintedFrame } from '#harness/trace/stack-frame';
  * - `unexpected error`: a request or a call of the engine failed;
  * - `early answer`: a request was answered before its write had completed. It is a `missing await` if nothing uses the
  *   promise of the write;
- * - `endless run`: the run does not end, and neither a loop nor messages are known to be the reason.
+ * - `endless loop`: a loop never waits, or was repeated until the run reached a limit. In the second case, it may be
+ *   finite;
+ * - `endless run`: the run reached a limit, and neither a loop nor messages are known to be the reason.
  */
 export type CauseKind =
   | 'stub'
