@@ -11,6 +11,7 @@ import { print, printError } from '#cli/print';
 import { watchSolution } from '#cli/watch-solution';
 import type { Course } from '#grader/catalogue/course';
 import { testsOf } from '#grader/catalogue/suites';
+import { findPassedParts, measureCosts } from '#grader/costs/measure-costs';
 import { EarlierParts } from '#grader/run/explain/earlier-parts';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import { guesser } from '#grader/guess/guesser';
@@ -34,7 +35,7 @@ import type { GradePool } from '#grader/run/make-pool';
 import { type GradeOptions, choosesRuns } from '#grader/run/plan/grade-options';
 import { type Selection, select } from '#grader/run/plan/plan';
 import { type Solution, findSolution, foldersFor } from '#grader/run/plan/solution';
-import type { GradeResults } from '#grader/run/results';
+import type { CostAdvice, GradeResults } from '#grader/run/results';
 import { runTests } from '#grader/run/run-tests';
 import { SavedGrades } from '#grader/run/saved-grades';
 import type { TestRun } from '#grader/run/test-run';
@@ -166,6 +167,7 @@ class Grading {
   private readonly known: KnownResults;
   /** Missing under a debugger, which would stop in its run, too. */
   private readonly witness: Witness | undefined;
+  private costs: ReadonlyMap<string, CostAdvice> | undefined;
   private state: 'running' | 'complete' | 'interrupted' = 'running';
   /** Ends the wait for the tests. */
   private stopWaiting = (): void => undefined;
@@ -214,10 +216,20 @@ class Grading {
     });
     // Start the type check after the first tests are queued, so that it does not delay them.
     this.startTypeCheck();
-    await Promise.race([tests, new Promise<void>((resolve) => (this.stopWaiting = resolve))]);
+    const measured = tests.then(() => this.measure());
+    await Promise.race([measured, new Promise<void>((resolve) => (this.stopWaiting = resolve))]);
     signal?.throwIfAborted();
     if (this.state === 'running') this.state = 'complete';
     return this.finish(signal);
+  }
+
+  /** Measures the parts that have passed. A watch skips this, because its reader waits for the next failure. */
+  private async measure(): Promise<void> {
+    const { pool, folders, code, known, flags } = this;
+    const isPartial = (flags.test ?? flags.file ?? flags.seed ?? flags.replay) !== undefined;
+    if (isPartial || flags.watch === true || this.state !== 'running') return;
+    const parts = findPassedParts(this.selection, this.finished, known.ids);
+    this.costs = await measureCosts(parts, { pool, folders, code, known: known.usable, cache: known.cache });
   }
 
   private startTypeCheck(): void {
@@ -369,6 +381,7 @@ class Grading {
       selection,
       runs: this.finished,
       remembered: this.known.results,
+      costs: this.costs,
       wallSeconds: Number(process.hrtime.bigint() - this.begun) / 1e9,
       cpuBudgetSeconds: this.budget.seconds,
       interrupted: this.state === 'interrupted',

@@ -25,6 +25,8 @@ export class KnownResults {
   readonly hasNoTypeErrors: boolean;
   /** The cache, for the results of earlier parts. `undefined` if all tests must run. */
   readonly usable: RememberedResults | undefined;
+  /** The cache, to save measurements of costs, which do not depend on the seeds of a grade. */
+  readonly cache: RememberedResults;
   /** The files of the parts as they were before the tests started. */
   readonly files: PartHashes;
   private readonly graded: readonly Part[];
@@ -40,6 +42,7 @@ export class KnownResults {
     flags: KnownResultsFlags,
   ) {
     const remembered = new RememberedResults(solution, folders, course);
+    this.cache = remembered;
     this.files = remembered.partHashes;
     if (hasUsualSeeds(flags)) this.remembered = remembered;
     if (!runsAll(flags)) this.usable = remembered;

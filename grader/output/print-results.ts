@@ -15,6 +15,7 @@ import type { Explanation } from './failure-facts';
 import { failedTests } from './failure-reasons';
 import { explainNoVerdict } from './no-verdict';
 import { pagePaths } from './page-path';
+import { printCosts } from './print-costs';
 import { type FailureStyle, SCREEN_LINES } from './print-failure';
 import { printFigures } from './print-figures';
 import { printReasons } from './print-reasons';
@@ -54,7 +55,9 @@ export function printResults(graded: GradeResults, options: PrintOptions): strin
     options.omitsReasons === true ? [] : printReasons(failed, options.explanations, SCREEN_LINES - sum.length, paint);
   return [
     ...findings,
-    ...(failed.length === 0 ? [printTable(results, paint), '', ...printFigures(results, paint.columns)] : reasons),
+    ...(failed.length === 0 ? [printTable(results, paint), '', ...printFigures(results, paint.columns)] : []),
+    ...printCosts(results, paint.course, paint.columns),
+    ...(failed.length === 0 ? [] : reasons),
     ...sum,
     '',
   ].join('\n');

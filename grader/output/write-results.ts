@@ -13,6 +13,7 @@ import { visibleTexts } from '#kit/visible-text';
 import { describePass } from './describe-pass';
 import { junit } from './junit';
 import { adviceWithoutVerdict } from './no-verdict';
+import { listCosts } from './print-costs';
 
 export interface ResultFiles {
   readonly json?: string;
@@ -125,7 +126,7 @@ export function gradescope(results: GradeResults): GradescopeResults {
   return {
     score: results.earned,
     execution_time: Math.round(results.wallSeconds),
-    output: `${earned} of ${possible} points${rest}`,
+    output: [`${earned} of ${possible} points${rest}`, ...listCosts(results)].join('\n\n'),
     visibility: 'visible',
     stdout_visibility: hidden.length === 0 ? 'visible' : AFTER_PUBLISHED,
     tests: results.parts.flatMap((part) => part.tests.map((test, i) => gradescopeTest(test, `${part.part}.${i + 1}`))),

@@ -14,6 +14,14 @@ export function gradeBudget(planned: readonly PlannedTest[]): CpuBudget {
   return new CpuBudget('grade', CPU_SECONDS_PER_GRADE * Math.max(1, ...planned.map(shareOfSeeds)));
 }
 
+/** The CPU budget of all measurements of costs in one grade, in seconds. The reference needs about three. */
+const CPU_SECONDS_FOR_COSTS = 60;
+
+/** The measurements have their own budget, so that they never take time from a test. */
+export function costsBudget(): CpuBudget {
+  return new CpuBudget('grade', CPU_SECONDS_FOR_COSTS);
+}
+
 export function testBudget(plan: PlannedTest, whole?: CpuBudget): CpuBudget {
   return new CpuBudget('test', CPU_SECONDS_PER_TEST * Math.max(1, shareOfSeeds(plan)), whole);
 }

@@ -4,7 +4,7 @@ import { docsOf } from './explain/docs-of';
 import { applyGates } from './gates';
 import type { TestRun } from './test-run';
 import { type GradedCode, type ReplayedRun, replayCommand } from './explain/replay-command';
-import type { Coverage, FailedClause, GradeResults, PartResult, TestFailure, TestResult } from './results';
+import type { CostAdvice, Coverage, FailedClause, GradeResults, PartResult, TestFailure, TestResult } from './results';
 import type { Selection } from './plan/plan';
 import { unsafeProperties } from './unsafe';
 
@@ -14,6 +14,8 @@ export interface CollectOptions {
   readonly runs: readonly TestRun[];
   /** The results of tests that did not run, because they passed before with the same inputs. */
   readonly remembered: readonly TestResult[];
+  /** The advice about costs, by part. Default: none. */
+  readonly costs?: ReadonlyMap<string, CostAdvice> | undefined;
   readonly wallSeconds: number;
   readonly cpuBudgetSeconds: number;
   readonly interrupted: boolean;
@@ -57,6 +59,7 @@ function collectPart(part: string, options: CollectOptions): PartResult {
     assumed: selection.assumed.has(part),
     ...(unsafe.length > 0 && { unsafe }),
     tests,
+    ...(options.costs?.has(part) === true && { costs: options.costs.get(part)! }),
   };
 }
 

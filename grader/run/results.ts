@@ -41,6 +41,33 @@ export interface PartResult {
   readonly unsafe?: readonly string[];
   /** Its tests, in the order of the catalogue. */
   readonly tests: readonly TestResult[];
+  /** Advice about a function that is too expensive. Present only if the part passes, was measured, and has one. */
+  readonly costs?: CostAdvice;
+}
+
+/** A cost that is many times the reference's, or grows with unrelated data. It changes no points. */
+export interface CostAdvice {
+  /** The function that was called, for example `rawScan`. The cost includes all code that it triggers. */
+  readonly function: string;
+  /** What the function was called for. It is for people, and may be reworded. */
+  readonly work: string;
+  /** What was counted, for example `records read` or `syncs`. Less is better, except for `requests at once`. */
+  readonly unit: string;
+  /** The count for the solution. */
+  readonly value: number;
+  /** The count for the reference, with the same data. */
+  readonly reference: number;
+  /** Present only if the cost grows with unrelated data. `value` is then the count with much of these data. */
+  readonly growth?: CostGrowth;
+  /** The page and heading that explain the cost. */
+  readonly docs: string;
+}
+
+export interface CostGrowth {
+  /** The data with which the cost grows, for example `other keys`. */
+  readonly unrelated: string;
+  /** The count for the solution with little of these data. */
+  readonly from: number;
 }
 
 export interface TestResult {

@@ -1,4 +1,5 @@
 import type { GradeOptions } from '#grader/run/plan/grade-options';
+import type { CostAdvice } from '#grader/run/results';
 import type { FigureValues } from '#harness/scenario/run-scenario';
 import type { Cause } from '#harness/verdict/cause';
 import type { Verdict } from '#harness/verdict/verdict';
@@ -168,6 +169,11 @@ export interface Lateness {
   readonly penalty: number;
 }
 
+export interface SubmissionCosts extends CostAdvice {
+  /** The part that has passed. */
+  readonly part: string;
+}
+
 export interface SubmissionResult extends SubmissionOrigin {
   /** Only a submission that is `graded` has a grade. In every other state, `earned` means nothing. */
   readonly state: SubmissionState;
@@ -186,6 +192,8 @@ export interface SubmissionResult extends SubmissionOrigin {
   readonly toCheck?: string;
   /** The first failed test whose report could not be made, and why. The points do not depend on it. */
   readonly unexplained?: string;
+  /** The advice about costs, as in `parts[].costs` of a grade. Present only if there is some. It changes no points. */
+  readonly costs?: readonly SubmissionCosts[];
   /** Why only `npx typekv term` can give the score. */
   readonly leftToTerm?: string;
   /** All attempts that were graded. Only with `attempt: best`, and only if there are several. */

@@ -46,8 +46,9 @@ export function gradedResult(
   const unknown = open.length + tests.length - results.length;
   const earned = results.reduce((sum, test) => sum + test.earned, 0);
   const [unexplained] = end.unexplained ?? [];
-  if (unknown === 0)
-    return { ...head, state: 'graded', reason: null, earned, tests: results, ...(unexplained && { unexplained }) };
+  const costs = end.results.parts.flatMap(({ part, costs }) => (costs ? [{ part, ...costs }] : []));
+  const notes = { ...(unexplained && { unexplained }), ...(costs.length > 0 && { costs }) };
+  if (unknown === 0) return { ...head, state: 'graded', reason: null, earned, tests: results, ...notes };
   const mistake = open.find(({ failure }) => failure?.rule === MISTAKE_IN_TEST)?.failure?.message;
   const advice = mistake?.replaceAll('\n', ' ') ?? adviceWithoutVerdict(open);
   return {

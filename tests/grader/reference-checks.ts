@@ -3,6 +3,7 @@ import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { EDITION } from '#grader/catalogue/course';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { REFERENCE_FIGURES } from '#grader/catalogue/reference-figures';
+import { planWorkloads } from '#grader/costs/measure-costs';
 import { makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
@@ -57,10 +58,15 @@ export function describeReference(parts: readonly Part[], states: Readonly<Recor
       expect(whole.map((run) => run.test.id).sort()).toEqual(ids.toSorted());
     });
 
-    test('has the recorded figures (npx typekv figures PART records them)', () => {
-      const others = new Set(CATALOGUE.map(({ id }) => id).filter((id) => !ids.includes(id)));
+    test('has the recorded figures (npx typekv figures PART records them)', async () => {
+      const measured = [...whole, ...(await gradeReference(planWorkloads(names, EDITION), 2))];
+      const otherParts = EDITION.parts.map(({ name }) => name).filter((name) => !names.includes(name));
+      const others = new Set([
+        ...CATALOGUE.map(({ id }) => id).filter((id) => !ids.includes(id)),
+        ...planWorkloads(otherParts, EDITION).map(({ test }) => test.id),
+      ]);
       const recorded = Object.entries(REFERENCE_FIGURES).filter(([id]) => !others.has(id));
-      expect(Object.fromEntries(whole.map((run) => [run.test.id, run.figures()]))).toEqual(
+      expect(Object.fromEntries(measured.map((run) => [run.test.id, run.figures()]))).toEqual(
         Object.fromEntries(recorded),
       );
     });

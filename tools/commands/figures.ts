@@ -10,6 +10,7 @@ import { showCount } from '#cli/progress/progress';
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { EDITION } from '#grader/catalogue/course';
 import { REFERENCE_FIGURES } from '#grader/catalogue/reference-figures';
+import { planWorkloads } from '#grader/costs/measure-costs';
 import { asJson } from '#grader/output/write-results';
 import { PROJECT_ROOT } from '#grader/root';
 import { makePool } from '#grader/run/make-pool';
@@ -26,7 +27,12 @@ export function define(command: Command): Action {
 }
 
 async function recordFigures(names: readonly string[]): Promise<ExitCode> {
-  const { parts, tests } = select({ parts: names }, EDITION);
+  const { parts, tests: graded } = select({ parts: names }, EDITION);
+  // The graded tests of a part with workloads take no measurements, so they need not run.
+  const tests = parts.flatMap(({ name }) => {
+    const workloads = planWorkloads([name], EDITION);
+    return workloads.length > 0 ? workloads : graded.filter(({ test }) => test.part === name);
+  });
   const folders = foldersFor(findSolution('reference', EDITION), parts, new Set());
   const pool = makePool(undefined);
   let done = 0;
@@ -41,7 +47,14 @@ async function recordFigures(names: readonly string[]): Promise<ExitCode> {
     return EXIT.pointsLost;
   }
   const measured = new Map(runs.map((run) => [run.test.id, run.figures()]));
-  const all = CATALOGUE.map(({ id }) => [id, measured.has(id) ? measured.get(id) : REFERENCE_FIGURES[id]]);
+  const workloads = planWorkloads(
+    EDITION.parts.map(({ name }) => name),
+    EDITION,
+  ).map(({ test }) => test);
+  const all = [...CATALOGUE, ...workloads].map(({ id }) => [
+    id,
+    measured.has(id) ? measured.get(id) : REFERENCE_FIGURES[id],
+  ]);
   writeFileSync(join(PROJECT_ROOT, FILE), asJson(Object.fromEntries(all)));
   print(`Recorded the measurements of ${quantity([...measured.values()].filter(Boolean).length, 'test')} in ${FILE}.`);
   return EXIT.pass;

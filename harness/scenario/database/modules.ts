@@ -46,6 +46,7 @@ interface DatabaseModules extends StoreModules {
   '#labs/lab4c/check-txn-status': typeof import('#labs/lab4c/check-txn-status');
   '#labs/lab4c/resolve-lock': typeof import('#labs/lab4c/resolve-lock');
   '#labs/lab4c/scan': typeof import('#labs/lab4c/scan');
+  '#labs/lab4c/scanner': typeof import('#labs/lab4c/scanner');
   '#labs/lab5b/lease': typeof import('#labs/lab5b/lease');
   '#labs/lab5c/configuration': typeof import('#labs/lab5c/configuration');
   '#labs/lab5c/joint-consensus': typeof import('#labs/lab5c/joint-consensus');

@@ -7,6 +7,7 @@ import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 
 import { EXTRA_TESTS_FILE, readExtraTests } from '#grader/catalogue/tests-of-edition';
+import { findPassedParts, measureCosts } from '#grader/costs/measure-costs';
 import type { Exam, ExamOptions } from '#grader/exam/exam';
 import type * as PrepareExamFile from '#grader/exam/prepare-exam';
 import { guesser } from '#grader/guess/guesser';
@@ -45,12 +46,15 @@ async function grade(job: JobSettings): Promise<JobResults> {
   const guess = only === undefined ? guesser(pool, course) : undefined;
   const earlierParts = only === undefined ? new EarlierParts(pool, folders, code) : undefined;
   const runs = await runTests(pool, folders, selection.tests, { course, budget, loadsLaterParts, guess, earlierParts });
+  const isWhole = only === undefined && job.options.test === undefined;
+  const costs = await measureCosts(isWhole ? findPassedParts(selection, runs) : [], { pool, folders, code });
   pool.close();
   const reports = new Map(runs.map((run) => [run, reportSource('reports', run, code)]));
   const results = collect({
     selection,
     runs,
     remembered: [],
+    costs,
     wallSeconds: Number(process.hrtime.bigint() - begun) / 1e9,
     cpuBudgetSeconds: budget.seconds,
     interrupted: false,

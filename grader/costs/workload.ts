@@ -1,0 +1,70 @@
+import { gradedTest } from '#grader/catalogue/define-test';
+import type { SimulatedTest } from '#grader/catalogue/graded-test';
+import type { ScenarioContext } from '#harness/scenario/context';
+
+import { type CostUnit, type Counts, UNITS, figureName } from './units';
+
+/** The two amounts of unrelated data: keys, versions, locks, entries or regions. */
+export const SIZES = { little: 2, much: 200 } as const;
+
+/** A few calls of one function of the solution, whose costs are counted. */
+export interface WorkloadDefinition {
+  /** The function that the advice names. The costs include all code that it triggers. */
+  readonly function: string;
+  /** What the calls do, to follow the word "for": `a scan of 3 entries`. */
+  readonly work: string;
+  /** What `size` counts: `other keys`. Default: nothing, and the workload runs only once. */
+  readonly unrelated?: string;
+  /** The section that explains the cost: `docs/lab1.md#scans`. */
+  readonly docs: string;
+  /** Replaces the factors of `TOLERANCES`, for costs in which good designs differ more, or less. */
+  readonly factors?: Partial<Record<CostUnit, number>>;
+  /** Prepares new stores with `size` items of unrelated data, and returns the costs of the calls alone. */
+  run(context: ScenarioContext, size: number): Promise<Counts>;
+}
+
+export interface Workload extends Omit<WorkloadDefinition, 'run'> {
+  /** Records the costs as figures. It checks no result, has no points, and is in no list of tests. */
+  readonly test: SimulatedTest;
+}
+
+/** A slow disk makes a run long in virtual time, which costs nothing. */
+const MILLISECONDS_MAX = 3_600_000;
+
+/**
+ * Defines the workloads of a part, by their names. The advice is about the first one that costs too much, so list a
+ * function before those that call it.
+ */
+export function defineWorkloads(part: string, definitions: Readonly<Record<string, WorkloadDefinition>>): Workload[] {
+  return Object.entries(definitions).map(([name, { run, ...about }]) => ({
+    ...about,
+    test: gradedTest(part, `costs/${name}`, {
+      title: `The costs of ${about.function} for ${about.work}`,
+      points: 0,
+      references: '',
+      docsAnchor: about.docs.split('#')[1]!,
+      seeds: 1,
+      maxMilliseconds: MILLISECONDS_MAX,
+      async run(context) {
+        record(context, await run(context, SIZES.little), 'little');
+        if (about.unrelated !== undefined) record(context, await run(context, SIZES.much), 'much');
+      },
+    }),
+  }));
+}
+
+function record(context: ScenarioContext, counts: Counts, data: keyof typeof SIZES): void {
+  for (const unit of UNITS) if ((counts[unit] ?? 0) > 0) context.measure(figureName(unit, data), counts[unit]!);
+}
+
+export function times<Item>(count: number, make: (index: number) => Item): Item[] {
+  return Array.from({ length: count }, (_, i) => make(i));
+}
+
+/** Keys such as `k007`, in ascending order. */
+export function numberedKeys(prefix: string, count: number): string[] {
+  return times(count, (i) => `${prefix}${String(i).padStart(3, '0')}`);
+}
+
+/** The value of the measured keys. It is long, so that a needless copy stands out from keys and headers. */
+export const VALUE = 'v'.repeat(1_000);

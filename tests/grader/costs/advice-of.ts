@@ -1,0 +1,30 @@
+import { EDITION } from '#grader/catalogue/course';
+import { measureCosts, planWorkloads } from '#grader/costs/measure-costs';
+import type { GradePool } from '#grader/run/make-pool';
+import type { CostAdvice, TestResult } from '#grader/run/results';
+import type { PartFolders } from '#grader/worker/task';
+
+export interface Measured {
+  readonly advice: Readonly<Record<string, CostAdvice>>;
+  /** The workloads that did not run to their end, each with its message. */
+  readonly failures: readonly (readonly [string, string])[];
+  readonly results: readonly TestResult[];
+}
+
+/** The parts in these folders that have workloads. */
+export function measuredParts(folders: readonly string[]): string[] {
+  const names = EDITION.parts.filter(({ folder }) => folders.includes(folder)).map(({ name }) => name);
+  return names.filter((name) => planWorkloads([name], EDITION).length > 0);
+}
+
+/** Runs only the measurements of the parts, without their graded tests. */
+export async function measureOnly(pool: GradePool, folders: PartFolders, parts: readonly string[]): Promise<Measured> {
+  const code = { course: EDITION, solution: { name: 'measured', folder: '' }, assumed: new Set<string>() };
+  const results: TestResult[] = [];
+  const cache = { save: (_: unknown, measured: readonly TestResult[]) => void results.push(...measured) };
+  const advice = await measureCosts(parts, { pool, folders, code, cache });
+  const failures = results.flatMap(({ id, failure }) =>
+    failure === undefined ? [] : [[id, failure.message] as const],
+  );
+  return { advice: Object.fromEntries(advice), failures, results };
+}

@@ -1,0 +1,72 @@
+/**
+ * Goal: a solution of reasonable cost gets no advice. Method: run only the measurements on every correct solution that
+ * we have. Each workload must also run to its end, because one that fails gives no advice either.
+ */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { EDITION } from '#grader/catalogue/course';
+import type { CostUnit } from '#grader/costs/units';
+import { PROJECT_ROOT } from '#grader/root';
+import { type GradePool, makePool } from '#grader/run/make-pool';
+import { findSolution, foldersFor } from '#grader/run/plan/solution';
+import type { PartFolders } from '#grader/worker/task';
+import { RELEASES, RELEASES_FOLDER } from '#tools/release/names';
+
+import { VARIATIONS, withVariations } from '../variations';
+import { measureOnly, measuredParts } from './advice-of';
+
+let pool: GradePool;
+beforeAll(() => (pool = makePool(1)));
+afterAll(() => pool.close());
+
+/** The advice that is true, by solution. */
+const TRUE_ADVICE: Readonly<Record<string, readonly [part: string, name: string, unit: CostUnit]>> = {
+  // It sends the missing entries again for each of 20 rejections that one lost append causes: 92,000 bytes for 12,200.
+  'second solution': ['lab2ab', 'handleAppendResponse', 'bytes sent'],
+  // It writes the apply state 20 times where once is enough: 21 records for 2 in a round of reads.
+  'lab2b/apply-state-after-each-entry': ['lab2b', 'applyCommitted', 'records written'],
+  // These two read all versions of a key to find one.
+  'lab4a/all-records-first': ['lab4a', 'getValue', 'records read'],
+  'lab4a/own-record-among-all': ['lab4a', 'currentWrite', 'records read'],
+  // The prewrites of one transaction wait for each other, because each takes the latch of the primary key.
+  'lab4b/more-latches': ['lab4b', 'kvPrewrite', 'requests at once'],
+  // It reads the whole region for each scan.
+  'lab4c/scan-in-one-pass': ['lab4c', 'kvScan', 'records read'],
+};
+
+async function expectOnlyTrueAdvice(solution: string, folders: PartFolders, parts: readonly string[]): Promise<void> {
+  const { advice, failures } = await measureOnly(pool, folders, parts);
+  expect(failures).toEqual([]);
+  const found = Object.entries(advice).map(([part, costs]) => [part, costs.function, costs.unit]);
+  expect(found).toEqual(solution in TRUE_ADVICE ? [TRUE_ADVICE[solution]] : []);
+}
+
+const SOLUTIONS = [
+  ['reference', join(PROJECT_ROOT, 'reference')] as const,
+  ['second solution', join(PROJECT_ROOT, 'tests/grader/second-solution')] as const,
+  ...RELEASES.map((release) => [`release ${release}`, join(RELEASES_FOLDER, release)] as const),
+].filter(([, folder]) => measuredParts(readdirSync(folder)).length > 0);
+
+test.each(SOLUTIONS)('the %s gets no false advice', (name, folder) => {
+  const names = measuredParts(readdirSync(folder));
+  const parts = EDITION.parts.filter((part) => names.includes(part.name));
+  return expectOnlyTrueAdvice(name, foldersFor(findSolution(folder, EDITION), parts, new Set()), names);
+});
+
+/** The later folders whose workloads run the code of a folder. */
+const USERS: Readonly<Record<string, readonly string[]>> = {
+  lab2a: ['lab2c', 'lab3a'],
+  lab2c: ['lab3a'],
+  lab4a: ['lab4b', 'lab4c'],
+  lab4b: ['lab4c'],
+};
+
+const MEASURED = VARIATIONS.filter(({ folder }) => measuredParts([folder]).length > 0);
+
+test.each(MEASURED)('the variation $id gets no false advice', (variation) => {
+  // An expensive function also makes its callers expensive.
+  const users = variation.id in TRUE_ADVICE ? [] : (USERS[variation.folder] ?? []);
+  const parts = measuredParts([variation.folder, ...users]);
+  return withVariations([variation], (folders) => expectOnlyTrueAdvice(variation.id, folders, parts));
+});

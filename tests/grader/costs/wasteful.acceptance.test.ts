@@ -1,0 +1,207 @@
+/**
+ * Goal: a wasteful function gets advice that names it. Method: make one wasteful edit in the reference, and run only
+ * the measurements of its part. Two whole grades show how the advice reaches the student.
+ */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { EDITION } from '#grader/catalogue/course';
+import type { CostUnit } from '#grader/costs/units';
+import { PROJECT_ROOT } from '#grader/root';
+import { type GradePool, makePool } from '#grader/run/make-pool';
+import { foldersFor } from '#grader/run/plan/solution';
+import type { GradeResults } from '#grader/run/results';
+import { referenceFiles } from '#grader/zoo/inject-mutant';
+import { decodeText } from '#kit/decode-text';
+import { writeFiles } from '#server/system/files';
+
+import { type Measured, measureOnly } from './advice-of';
+
+let pool: GradePool;
+let home: string;
+beforeAll(() => {
+  pool = makePool(1);
+  home = mkdtempSync(join(tmpdir(), 'typekv-costs-'));
+});
+afterAll(() => {
+  pool.close();
+  rmSync(home, { recursive: true });
+});
+
+/** A file of the reference, and pairs of a text in it and its replacement. */
+type Change = readonly [file: string, ...texts: string[]];
+
+function writeSolution([file, ...texts]: Change): string {
+  const files = new Map(referenceFiles());
+  const path = `reference/${file}.ts`;
+  for (let i = 0; i < texts.length; i += 2) {
+    expect(files.get(path)).toContain(texts[i]);
+    files.set(path, files.get(path)!.replace(texts[i]!, texts[i + 1]!));
+  }
+  const folder = mkdtempSync(join(home, 'solution-'));
+  writeFiles(folder, files);
+  return join(folder, 'reference');
+}
+
+function measure(part: string, change: Change): Promise<Measured> {
+  const folders = foldersFor({ name: 'wasteful', folder: writeSolution(change) }, EDITION.parts, new Set());
+  return measureOnly(pool, folders, [part]);
+}
+
+const SCAN_ALL: Change = [
+  'lab1/raw-api',
+  'while (pairs.length < request.limit)',
+  'for (;;)',
+  'return pairs;',
+  'return pairs.slice(0, request.limit);',
+];
+const WRITE = 'await this.engine.write(batch, { sync: true });';
+const ONE_LATCH = ['update(startVersion, keys,', 'update(startVersion, [new Uint8Array(0), ...keys],'];
+
+test.each<[name: string, unit: CostUnit, part: string, change: Change]>([
+  ['rawScan', 'records read', 'lab1', SCAN_ALL],
+  [
+    'StandaloneStorage.write',
+    'syncs',
+    'lab1',
+    ['lab1/standalone-storage', WRITE, `${WRITE} await this.engine.write([], { sync: true });`],
+  ],
+  [
+    'StandaloneStorage.write',
+    'requests at once',
+    'lab1',
+    [
+      'lab1/standalone-storage',
+      WRITE,
+      'await (last = last.then(() => this.engine.write(batch, { sync: true })));',
+      'function checkKeySize',
+      'let last = Promise.resolve();\nfunction checkKeySize',
+    ],
+  ],
+  [
+    'tickHeartbeat',
+    'messages',
+    'lab2aa',
+    ['lab2a/election', 'if (state.heartbeatElapsed >= state.config.heartbeatTicks) ', ''],
+  ],
+  ['resumeAppends', 'messages', 'lab2ab', ['lab2a/replication', ' || progress.match >= lastIndex(state.log)', '']],
+  [
+    'handleAppendResponse',
+    'messages',
+    'lab2ab',
+    ['lab2a/replication', 'progress.next, state.config.maxAppendBytes)', 'progress.next, 0)'],
+  ],
+  [
+    'ready',
+    'syncs',
+    'lab2ac',
+    [
+      'lab2a/ready',
+      'hardState: changedHardState(state)',
+      'hardState: state.persisted = { term: state.term, vote: state.vote, commit: log.committed }',
+    ],
+  ],
+  [
+    'applyCommitted',
+    'records written',
+    'lab2b',
+    [
+      'lab2b/apply',
+      'appliedIndex: entry.index };',
+      'appliedIndex: entry.index }; batch.push(putApplyState(peer.regionId, peer.applyState));',
+    ],
+  ],
+  ['installSnapshot', 'records written', 'lab2c', ['lab2c/install-snapshot', 'applyState.truncatedIndex + 1', '1']],
+  ['sendSnapshots', 'snapshots sent', 'lab2c', ['lab2c/raft-snapshot', ' && !(probing && inflight.length > 0)', '']],
+  [
+    'tickTransfer',
+    'messages',
+    'lab3a',
+    [
+      'lab3a/leader-transfer',
+      'state.transferElapsed++;',
+      'state.transferElapsed++; resumeAppends(state, state.transferTarget);',
+    ],
+  ],
+  [
+    'applySplit',
+    'records written',
+    'lab3b',
+    [
+      'lab3b/split',
+      'batch.push(putRegion(left));',
+      'for (const _ of [...left.peers, ...right.peers]) batch.push(putRegion(left));',
+    ],
+  ],
+  [
+    'handleRegionHeartbeat',
+    'regions read',
+    'lab3c',
+    [
+      'lab3c/region-heartbeat',
+      'count(cluster, info, +1);',
+      'cluster.counters.clear(); for (const each of cluster.regions.all()) count(cluster, each, +1);',
+    ],
+  ],
+  ['currentWrite', 'records read', 'lab4a', ['lab4a/mvcc', '{ oldest: startTimestamp }', '{}']],
+  ['kvPrewrite', 'requests at once', 'lab4b', ['lab4b/prewrite', ...ONE_LATCH]],
+  ['kvCommit', 'requests at once', 'lab4b', ['lab4b/commit', ...ONE_LATCH]],
+  ['kvGet', 'requests at once', 'lab4b', ['lab4b/get', 'store.read(version,', 'store.update(version, [key],']],
+  ['kvResolveLock', 'requests at once', 'lab4c', ['lab4c/resolve-lock', ...ONE_LATCH]],
+  [
+    'kvScan',
+    'records read',
+    'lab4c',
+    [
+      'lab4c/scan',
+      'limit, version }: ScanRequest): Promise<ScanResponse> {',
+      'limit: wanted, version }: ScanRequest): Promise<ScanResponse> { const limit = Infinity;',
+      'return { pairs };',
+      'return { pairs: pairs.slice(0, wanted) };',
+    ],
+  ],
+])('a wasteful %s gets advice about its %s', async (name, unit, part, change) => {
+  expect((await measure(part, change)).advice).toMatchObject({ [part]: { function: name, unit } });
+});
+
+test('a workload that throws gives no advice, and the others still give theirs', async () => {
+  const { advice, failures } = await measure('lab1', [
+    ...SCAN_ALL,
+    "await storage.write([{ type: 'delete',",
+    "throw new Error('broken'); await storage.write([{ type: 'delete',",
+  ]);
+  expect(failures.map(([id]) => id)).toEqual(['lab1/costs/delete', 'lab1/costs/concurrent-rawDelete']);
+  expect(advice).toMatchObject({ lab1: { function: 'rawScan' } });
+});
+
+describe('a grade of a wasteful solution', () => {
+  function grade(...options: string[]): { status: number | null; printed: string; results: GradeResults } {
+    const solution = writeSolution(['lab4b/commit', ...ONE_LATCH]);
+    const files = ['--json', 'results.json', '--gradescope', 'gradescope.json'];
+    const words = ['grade', 'lab4b', '--solution', solution, '--no-type-check', '--workers', '1', '--seeds', '1'];
+    const run = spawnSync(process.execPath, [join(PROJECT_ROOT, 'typekv'), ...words, ...files, ...options], {
+      cwd: home,
+    });
+    return { status: run.status, printed: decodeText(run.stdout), results: readJson('results.json') as GradeResults };
+  }
+
+  const readJson = (name: string): unknown => JSON.parse(decodeText(readFileSync(join(home, name))));
+  const TITLE = 'lab4b passes, but kvCommit makes requests wait for each other.';
+
+  test('keeps all points, and has the advice on the screen and in the files', () => {
+    const { status, printed, results } = grade();
+    expect([status, results.earned]).toEqual([0, results.possible]);
+    const [{ costs, tests }] = results.parts as [GradeResults['parts'][number]];
+    expect(costs).toMatchObject({ function: 'kvCommit', value: 1, reference: 16, docs: 'docs/lab4b.md#latches' });
+    expect(tests.filter(({ id }) => id.includes('/costs/'))).toEqual([]);
+    expect(printed).toContain(TITLE);
+    expect(readJson('gradescope.json')).toHaveProperty('output', expect.stringContaining(TITLE));
+  });
+
+  test('takes no measurements with --test', () => {
+    const { status, results } = grade('--test', 'commit');
+    expect([status, results.parts[0]!.costs]).toEqual([0, undefined]);
+  });
+});
