@@ -45,6 +45,8 @@ export const workloads: readonly Workload[] = defineWorkloads('lab2c', {
     work: 'a snapshot of 20 keys',
     unrelated: 'discarded entries, missed entries and keys of other regions',
     docs: 'docs/lab2c.md#installing',
+    // A reader per column family does no harm.
+    factors: { 'readers opened': 8 },
     async run(context, size) {
       const region = { ...new FakePeer(1).region, startKey: bytesOf('k'), endKey: bytesOf('l') };
       const peer = new FakePeer(1, region);
