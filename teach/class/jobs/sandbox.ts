@@ -48,7 +48,7 @@ const OWN = [
   ...['cache-folder', 'edition', 'file-error', 'root', 'shell-command', 'usage-error', 'version'].map(
     (name) => `grader/${name}.ts`,
   ),
-  ...['catalogue', 'contracts', 'exam', 'guess', 'lab', 'next', 'output'].map((name) => `grader/${name}`),
+  ...['catalogue', 'contracts', 'costs', 'exam', 'guess', 'lab', 'next', 'output'].map((name) => `grader/${name}`),
   ...['remembered', 'run', 'scenarios', 'suites', 'worker'].map((name) => `grader/${name}`),
 ];
 
