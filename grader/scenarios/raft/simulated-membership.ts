@@ -25,6 +25,7 @@ import { describeConfChange } from '#kit/raft/message';
 import { MemoryRaftStorage } from '#kit/raft/storage';
 
 import { addNode, foundersStorage, removeNode } from './changes';
+import { RETURNING_MEMBERS, ReturningMembers } from './returning-members';
 import { TICK_MS, poll } from './simulation-run';
 import { deadlineMs, proposalData, withSlowWrites } from './simulation-settings';
 
@@ -82,6 +83,7 @@ export async function simulateMembership(context: ScenarioContext, options: Memb
   await requestUntil(untilMs, context, group, client, options.requestOf);
   context.heal();
   await expectProgress(context, group, client);
+  if (context.setting(RETURNING_MEMBERS)) await new ReturningMembers(context, group, client).run();
 }
 
 function startGroup(

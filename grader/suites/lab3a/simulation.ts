@@ -1,5 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { RAFT_TACTICS, withFurtherFaults } from '#grader/scenarios/store/faults';
+import { RETURNING_MEMBERS } from '#grader/scenarios/raft/returning-members';
 import {
   MEMBERSHIP_COVERAGE,
   MEMBERSHIP_FAULTS,
@@ -17,7 +18,7 @@ export const simulatedMembership = gradedTest('lab3a', 'simulated-membership', {
   points: 3,
   ...withFurtherFaults(70, 30, RAFT_TACTICS),
   faults: MEMBERSHIP_FAULTS,
-  settings: [...TIMER_SETTINGS, ...APPEND_SETTINGS, SLOW_WRITES],
+  settings: [...TIMER_SETTINGS, ...APPEND_SETTINGS, SLOW_WRITES, RETURNING_MEMBERS],
   coveragePoints: MEMBERSHIP_COVERAGE,
   references: paper('figure 3 and section 6'),
   docsAnchor: 'simulation',
