@@ -41,7 +41,7 @@ export function checkFigure(measured: Measured, limit: FigureLimit): string {
   );
 }
 
-const UNITS = { messages: 'messages between stores', syncs: 'syncs of all stores', milliseconds: 'ms' } as const;
+export const UNITS = { messages: 'messages between stores', syncs: 'syncs of all stores', milliseconds: 'ms' } as const;
 
 function describe({ figures }: Measured, { load, figure, max, naive, reference }: FigureLimit, found: number): string {
   const clients = load.clients === 1 ? 'One client sends' : `${printCount(load.clients)} clients send`;

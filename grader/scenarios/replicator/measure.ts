@@ -1,6 +1,7 @@
 import { waitUntil } from '#grader/scenarios/store/simulate-cluster';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Figures } from '#harness/scenario/replicator/figures';
+import type { ReplicatorGroup } from '#harness/scenario/replicator/replicator-group';
 import type { StoreSpeed } from '#harness/scenario/replicator/replicator-store';
 import { purpose } from '#harness/simulation/choices/choices';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
@@ -36,6 +37,8 @@ export interface Load {
 }
 
 export interface Measured {
+  /** The stores, which are still running. */
+  readonly group: ReplicatorGroup;
   readonly figures: Figures;
   readonly milliseconds: number;
 }
@@ -61,5 +64,5 @@ export async function measure(context: ScenarioContext, { clients, commands, spe
     }
   };
   await Promise.all(all.map(run));
-  return { figures, milliseconds: (simulation.now - begun) / MICROSECONDS_PER_MILLISECOND };
+  return { group, figures, milliseconds: (simulation.now - begun) / MICROSECONDS_PER_MILLISECOND };
 }

@@ -2,10 +2,12 @@
  * Goal: the figures that a failure quotes are true. Method: measure the naive replicator of the page, and the
  * reference.
  */
+import { CATCH_UP_LIMITS, catchUpFigure, measureCatchUp } from '#grader/scenarios/replicator/catch-up';
 import { type FigureLimit, checkFigure, figureOf } from '#grader/scenarios/replicator/figure-limits';
 import { type Measured, NETWORK, measure } from '#grader/scenarios/replicator/measure';
 import { NaiveReplicator } from '#harness/scenario/replicator/testing/naive-replicator';
 import { codeWith } from '#harness/scenario/replicator/testing/replicator-code';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { runScenario } from '#harness/scenario/run-scenario';
 import { Replicator as Reference } from '#labs/lab5d/replicator';
 
@@ -18,17 +20,24 @@ const runs = new Map<string, Promise<Measured>>();
 
 function measured({ load }: FigureLimit, Replicator: ReplicatorClass): Promise<Measured> {
   const key = JSON.stringify([load, Replicator === NaiveReplicator]);
-  if (!runs.has(key)) runs.set(key, run(load, Replicator));
+  if (!runs.has(key))
+    runs.set(
+      key,
+      run((context) => measure(context, load), Replicator),
+    );
   return runs.get(key)!;
 }
 
-async function run(load: FigureLimit['load'], Replicator: ReplicatorClass): Promise<Measured> {
+async function run(
+  measuring: (context: ScenarioContext) => Promise<Measured>,
+  Replicator: ReplicatorClass,
+): Promise<Measured> {
   let result: Measured | undefined;
   const scenario = {
     id: 'figures',
     faults: [],
     network: NETWORK,
-    run: async (context: never) => void (result = await measure(context, load)),
+    run: async (context: ScenarioContext) => void (result = await measuring(context)),
   };
   const { failure } = await runScenario(scenario, { seed: 1, code: codeWith(Replicator), keepEvents: false });
   expect(failure).toBeUndefined();
@@ -48,3 +57,14 @@ test.each(Object.entries<FigureLimit>(FIGURE_LIMITS))(
     expect(() => checkFigure(naive, limit)).toThrow(/Expected at most [\d,]+ .* per 1,000 commands, found [\d,]+\./);
   },
 );
+
+test('the figures of the reference for a follower that catches up are as quoted', async () => {
+  const caughtUp = await run(async (context) => {
+    const { group } = await measure(context, FIGURE_LIMITS['few-syncs'].load);
+    return measureCatchUp(context, group);
+  }, Reference);
+  for (const figure of ['messages', 'syncs', 'milliseconds'] as const) {
+    const quoted = CATCH_UP_LIMITS[figure].reference;
+    expect(Math.abs(catchUpFigure(caughtUp, figure) - quoted)).toBeLessThan(quoted * 0.1);
+  }
+});

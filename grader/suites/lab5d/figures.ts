@@ -1,10 +1,11 @@
 /**
  * Goal: any efficient design passes these tests. Method: clients put load on three stores without faults. The host
  * counts messages and syncs, and measures virtual time. Each limit lies between the results of a naive solution and of
- * the reference.
+ * the reference. Three tests also measure a follower that catches up, with one of their seeds.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
+import { LAGGING_FOLLOWER, checkCatchUp, measureCatchUp } from '#grader/scenarios/replicator/catch-up';
 import { type FigureLimit, checkFigure } from '#grader/scenarios/replicator/figure-limits';
 import { type Load, NETWORK, measure } from '#grader/scenarios/replicator/measure';
 import { thesis } from '#grader/suites/references';
@@ -74,7 +75,7 @@ export const FIGURE_LIMITS = {
   },
 } as const satisfies Readonly<Record<string, FigureLimit>>;
 
-type Definition = Pick<SimulatedTest, 'title' | 'points' | 'docsAnchor' | 'references'>;
+type Definition = Pick<SimulatedTest, 'title' | 'points' | 'docsAnchor' | 'references' | 'settings'>;
 
 function figureTest(name: keyof typeof FIGURE_LIMITS, definition: Definition): SimulatedTest {
   return gradedTest('lab5d', name, {
@@ -83,8 +84,12 @@ function figureTest(name: keyof typeof FIGURE_LIMITS, definition: Definition): S
     network: NETWORK,
     recordsName: true,
     async run(context) {
-      const line = checkFigure(await measure(context, FIGURE_LIMITS[name].load), FIGURE_LIMITS[name]);
+      const limit = FIGURE_LIMITS[name];
+      const measured = await measure(context, limit.load);
       // Record the result as output, which the grader prints when it runs a single seed.
+      context.simulation.record('test', 'output', { line: checkFigure(measured, limit) });
+      if (!context.setting(LAGGING_FOLLOWER)) return;
+      const line = checkCatchUp(await measureCatchUp(context, measured.group), limit);
       context.simulation.record('test', 'output', { line });
     },
   });
@@ -92,13 +97,15 @@ function figureTest(name: keyof typeof FIGURE_LIMITS, definition: Definition): S
 
 export const figureTests: readonly SimulatedTest[] = [
   figureTest('few-messages', {
-    title: 'Commands of 16 clients share messages: at most 2,000 per 1,000 commands',
+    title: 'Commands of 16 clients share messages: at most 2,000 per 1,000 commands. So do missed entries',
+    settings: [LAGGING_FOLLOWER],
     points: 8,
     docsAnchor: 'messages',
     references: thesis('section 10.2.2'),
   }),
   figureTest('few-syncs', {
-    title: 'Commands of 16 clients share syncs: at most 800 per 1,000 commands',
+    title: 'Commands of 16 clients share syncs: at most 800 per 1,000 commands. So do missed entries',
+    settings: [LAGGING_FOLLOWER],
     points: 8,
     docsAnchor: 'syncs',
     references: thesis('section 10.2.2'),
@@ -116,7 +123,8 @@ export const figureTests: readonly SimulatedTest[] = [
     references: thesis('section 10.2.1'),
   }),
   figureTest('many-clients', {
-    title: '1,000 commands of 16 clients take at most 580 ms',
+    title: '1,000 commands of 16 clients take at most 580 ms, and a follower catches up quickly',
+    settings: [LAGGING_FOLLOWER],
     points: 8,
     docsAnchor: 'time',
     references: thesis('section 10.2.2'),
