@@ -27,6 +27,7 @@ const FAMOUS_BUGS: Readonly<Record<string, readonly (readonly [mutant: string, s
     ['lab2a/previous-term-not-compared', 'Raft paper, section 5.3'],
     ['lab2a/truncated-by-stale-append', 'Raft paper, figure 2, AppendEntries, rule 3'],
     ['lab2a/heartbeat-commits-beyond-match', 'Raft paper, figure 2, AppendEntries, rule 5'],
+    ['lab2a/commit-beyond-append-after-skipping', 'Raft paper, figure 2, AppendEntries, rule 5'],
   ],
   'lab2ac/simulated-host': [
     ['lab2a/vote-missing-in-hard-state', 'Raft thesis, section 3.8'],

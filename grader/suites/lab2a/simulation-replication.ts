@@ -2,6 +2,7 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { VALUE_PREFIX, withPrefix } from '#grader/scenarios/settings';
 import { RAFT_TACTICS, withFurtherFaults } from '#grader/scenarios/store/faults';
 import type { FaultKind } from '#harness/simulation/faults/kinds';
+import type { RaftStore } from '#harness/scenario/raft/simulated-raft-group';
 import { check, checkSame } from '#harness/scenario/check';
 import { bytesOf, printBytes } from '#kit/bytes';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
@@ -24,6 +25,7 @@ import {
   TIMER_SETTINGS,
   deadlineMs,
 } from '#grader/scenarios/raft/simulation-settings';
+import { STALE_FOLLOWER, leaveStaleEntries } from '#grader/scenarios/raft/stale-follower';
 
 /** The number of proposals after all faults have ended. */
 const PROPOSALS = 3;
@@ -37,35 +39,45 @@ const SETTINGS = [...TIMER_SETTINGS, QUORUM_CHECK, ...APPEND_SETTINGS, EARLIER_T
 function simulated(
   name: string,
   part: string,
-  about: Pick<SimulatedTest, 'title' | 'points' | 'seeds' | 'faults' | 'furtherFaults' | 'coveragePoints'>,
+  about: Pick<SimulatedTest, 'title' | 'points' | 'seeds' | 'faults' | 'furtherFaults' | 'coveragePoints' | 'settings'>,
 ): SimulatedTest {
   const mode = part === 'lab2ac' ? 'ready' : 'messages';
   return gradedTest(part, name, {
+    settings: SETTINGS,
     ...about,
     references: REFERENCES,
     docsAnchor: mode === 'ready' ? 'ready' : 'simulation',
     network: NETWORK,
-    settings: mode === 'ready' ? [...SETTINGS, SLOW_WRITES] : SETTINGS,
     maxMilliseconds: RUN_MS_MAX,
     async run(context) {
       const simulation = await startSimulation(context, { mode, replicates: true });
       await proposeUntilHealing(simulation);
-      const leader = await healAndElect(simulation);
-      for (let i = 1; i <= PROPOSALS; i++) {
-        const value = `after healing ${i}`;
-        const data = withPrefix(context, VALUE_PREFIX, bytesOf(value));
-        const entry = await propose(simulation.client, leader, value, data);
-        check(
-          entry !== undefined,
-          'liveness',
-          () =>
-            `Expected ${leader.actor}, which all nodes follow, to accept a proposal, found a rejection.\n` +
-            `${simulation.group.describe()}`,
-        );
-        await expectEverywhere(simulation, entry, data);
-      }
+      const leader = await expectProgress(simulation, 'after healing');
+      if (!context.setting(STALE_FOLLOWER)) return;
+      await leaveStaleEntries(simulation, leader);
+      await expectProgress(simulation, 'after the return');
     },
   });
+}
+
+/** Ends all faults, and checks that proposals are committed everywhere. @returns the leader */
+async function expectProgress(simulation: RaftSimulation, when: string): Promise<RaftStore> {
+  const { context } = simulation;
+  const leader = await healAndElect(simulation);
+  for (let i = 1; i <= PROPOSALS; i++) {
+    const value = `${when} ${i}`;
+    const data = withPrefix(context, VALUE_PREFIX, bytesOf(value));
+    const entry = await propose(simulation.client, leader, value, data);
+    check(
+      entry !== undefined,
+      'liveness',
+      () =>
+        `Expected ${leader.actor}, which all nodes follow, to accept a proposal, found a rejection.\n` +
+        `${simulation.group.describe()}`,
+    );
+    await expectEverywhere(simulation, entry, data);
+  }
+  return leader;
 }
 
 /**
@@ -133,10 +145,12 @@ export const replicationUnderFaults = simulated('simulated-replication', 'lab2ab
     'The logs match even with partitions, pauses and restarts. When the faults end, all nodes commit new proposals',
   points: 1,
   ...ALL_FAULTS,
+  settings: [...SETTINGS, STALE_FOLLOWER],
 });
 
 export const readyUnderFaults = simulated('simulated-host', 'lab2ac', {
   title: 'No committed entry is lost, even if the host crashes at any step. Each entry is applied once, and in order',
   points: 2,
   ...ALL_FAULTS,
+  settings: [...SETTINGS, SLOW_WRITES],
 });
