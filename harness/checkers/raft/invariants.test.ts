@@ -8,6 +8,7 @@ import type { DurableLog } from './durable-log';
 import { raftInvariants } from './invariants';
 import { CommittedByMajority } from './invariants/committed-by-majority';
 import { LeaderCompleteness } from './invariants/leader-completeness';
+import { LogMatching } from './invariants/log-matching';
 import { MessagesUnchanged } from './invariants/messages-unchanged';
 import { Monotonic } from './invariants/monotonic';
 import { PendingChanges } from './invariants/pending-changes';
@@ -246,6 +247,17 @@ test('log matching: entries with equal index and term have different data or dif
       { node: 2, term: 3, log: log([2, 3]) },
     ]),
   ).toEqual(['log matching']);
+});
+
+test('log matching: a sole voter that has lost its term in a crash may create other entries in that term', () => {
+  const leadsAgain = (termAfterCrash: number): string[] =>
+    check(new LogMatching(), [
+      leader(1, 2, { log: log([2]) }),
+      { incarnation: 2, members: [1], term: termAfterCrash },
+      leader(1, 2, { incarnation: 2, log: log([2], 'y') }),
+    ]);
+  expect(leadsAgain(1)).toEqual([]);
+  expect(leadsAgain(2)).toEqual(['log matching']);
 });
 
 test('log matching and state machine safety: entries with equal index and term have different types', () => {

@@ -1,5 +1,6 @@
 import {
   type NodeChange,
+  type NodeView,
   type ViewedEntry,
   entryAt,
   isSameEntry,
@@ -13,6 +14,8 @@ interface Known {
   readonly node: number;
   readonly entry: ViewedEntry;
   readonly previousTerm: number;
+  /** Whether `node` created the entry, as the leader of its term. */
+  readonly isCreator: boolean;
 }
 
 /**
@@ -25,16 +28,29 @@ export class LogMatching implements RaftInvariant {
   /** The known entries. The position in the array is the index, and the key of the map is the term. */
   private readonly known: Map<number, Known>[] = [];
 
-  check({ after, firstChanged }: NodeChange): void {
+  check({ before, after, firstChanged, isSameIncarnation }: NodeChange): void {
+    if (!isSameIncarnation && before !== undefined && after.term < before.term) this.forgetLostTerms(after);
     for (let index = firstChanged; index <= lastIndexOf(after); index++) {
       const entry = entryAt(after, index)!;
       const { term } = entry;
-      const found = { node: after.node, entry, previousTerm: termOf(after, index - 1)! };
+      const isCreator = after.role === 'leader' && after.term === term;
+      const found = { node: after.node, entry, previousTerm: termOf(after, index - 1)!, isCreator };
       const terms = (this.known[index] ??= new Map<number, Known>());
       const other = terms.get(term);
       if (other === undefined) terms.set(term, found);
       else compare(other, found, index);
     }
+  }
+
+  /**
+   * A sole voter leads before its term is durable, so after a crash it can lead the same term again. The entries that
+   * it had created in this term are on no disk and in no message, because a node persists its term before it sends.
+   */
+  private forgetLostTerms(restarted: NodeView): void {
+    this.known.forEach((terms) => {
+      for (const [term, { node, isCreator }] of terms)
+        if (isCreator && node === restarted.node && term > restarted.term) terms.delete(term);
+    });
   }
 }
 
