@@ -1,5 +1,6 @@
 /** What the author of a contract uses. `README.md` has the rules, and an example. */
 import type { Place } from '#harness/story/clue';
+import type { CourseRule } from '#harness/verdict/course-rules';
 
 /** One promise of a doc comment. */
 export interface Clause {
@@ -9,6 +10,13 @@ export interface Clause {
   readonly hint: string;
   /** Exams prefer the clauses that have a note. Omit it for a chore, or for a detail that teaches nothing. */
   readonly exam?: ExamNote;
+  /** Set it if each way to break the clause breaks this rule. Otherwise use `underCourseRule`. */
+  readonly courseRule?: CourseRule;
+}
+
+/** The clause for one call. It names the rule only if the call `isAboutRule`, and not about another mistake. */
+export function underCourseRule(clause: Clause, courseRule: CourseRule, isAboutRule: boolean): Clause {
+  return isAboutRule ? { ...clause, courseRule } : clause;
 }
 
 /** What an exam says about a clause. Each text must fit every way in which the clause can be broken. */

@@ -1,6 +1,7 @@
 import { isSubject } from '#harness/verdict/subject';
 import { isRecord } from '#harness/workers/pool/protocol';
 import { type GradeTask, MAX_PRINTED_LINES, type TaskResult } from '#grader/worker/task';
+import { isCourseRule } from '#harness/verdict/course-rules';
 
 /**
  * Validates a worker's answer against its task. A worker runs the solution's code, so the parent does not trust it: an
@@ -158,8 +159,9 @@ function areCheckedCalls(checked: unknown): boolean {
 }
 
 function isClause(clue: unknown): boolean {
-  if (!isRecord(clue) || clue.kind !== 'clause' || Object.keys(clue).length > 6) return false;
-  const { claim, given, hint, place, comparison } = clue;
+  if (!isRecord(clue) || clue.kind !== 'clause') return false;
+  const { kind: _, claim, given, hint, place, comparison, courseRule, ...others } = clue;
+  if (!isEmpty(others) || (courseRule !== undefined && !isCourseRule(courseRule))) return false;
   return [claim, given, hint].every(isShortText) && isPlace(place) && isComparison(comparison);
 }
 

@@ -1,5 +1,6 @@
 import type { BrokenClause, LineClue } from '#harness/story/clue';
 import type { Step, Story } from '#harness/story/story';
+import { breaksCourseRule } from '#harness/verdict/course-rules';
 
 import { type FailureFacts, failureView } from './failure-view';
 
@@ -171,4 +172,19 @@ describe('with the symptom first', () => {
   test('a stub looks the same as with full help', () => {
     expect(view({ property: 'not implemented', help })).toEqual(view({ property: 'not implemented' }));
   });
+});
+
+test.each<[string, Partial<FailureFacts>]>([
+  ['a check', breaksCourseRule('sortedPeers')],
+  ['a clause', { clues: [{ ...CLAUSE, courseRule: 'sortedPeers' }] }],
+  ['a withheld clause', { clues: [{ ...CLAUSE, courseRule: 'sortedPeers' }], help: 'symptom-first' }],
+])('if %s names a rule of the course, the failure says so, and links to the reason', (_, facts) => {
+  expect(view(facts).notices).toEqual([
+    'This is a rule of this course: a change of peers sorts the peers by id. ' +
+      'For the reason, read docs/lab3b.md#where-we-differ-from-the-paper',
+  ]);
+});
+
+test('a cause that names no known rule gets no notice', () => {
+  expect(view({ cause: { kind: 'course rule', name: 'toString' } }).notices).toEqual([]);
 });

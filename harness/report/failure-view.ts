@@ -6,6 +6,7 @@ import type { BrokenClause, Clue, LineClue, Place } from '#harness/story/clue';
 import { type Comparison, aroundDifference } from '#harness/story/comparison';
 import { STEPS_MAX, type Story } from '#harness/story/story';
 import type { CauseKind, Diagnosis } from '#harness/verdict/cause';
+import { describeCourseRule, isCourseRule } from '#harness/verdict/course-rules';
 
 import { abridge } from './abridge';
 import { type FailureReport, NO_REPLAY } from './report-data';
@@ -146,7 +147,7 @@ function fullView(facts: FailureFacts, clause: BrokenClause | undefined, stepsMa
     isStub,
     title: titleOfCause(facts) ?? (hasSymptom ? facts.headline : undefined) ?? facts.title,
     isShrunk: facts.isShrunk === true,
-    notices: [...earlierTestNotice(facts), ...settingsNotice(facts)],
+    notices: [...earlierTestNotice(facts), ...settingsNotice(facts), ...courseRuleNotice(facts, clause)],
     symptom: hasSymptom ? describeSymptom(facts, story, clause, stepsMax) : undefined,
     clause: clause && {
       ...clause,
@@ -176,7 +177,11 @@ function symptomFirstView(facts: FailureFacts, clause: BrokenClause | undefined,
     isStub: false,
     title: titleOfCause(facts) ?? facts.headline ?? facts.title,
     isShrunk: facts.isShrunk === true,
-    notices: [...earlierTestNotice({ ...facts, earlier }), ...settingsNotice(facts)],
+    notices: [
+      ...earlierTestNotice({ ...facts, earlier }),
+      ...settingsNotice(facts),
+      ...courseRuleNotice(facts, clause),
+    ],
     symptom: describeSymptom(facts, facts.story, undefined, stepsMax, clause?.step),
     line: isThrown ? line : undefined,
     stack,
@@ -221,6 +226,12 @@ function earlierTestNotice({ earlier }: FailureFacts): string[] {
 function settingsNotice({ settings = [] }: FailureFacts): string[] {
   const named = settings.map(({ name, value, default: usual }) => `${name} is ${value} instead of ${usual}`);
   return named.length === 0 ? [] : [`In this run, ${named.join(', and ')}.`];
+}
+
+/** It is shown even if the clause is withheld, because a student cannot find such a rule by debugging. */
+function courseRuleNotice({ cause }: FailureFacts, clause: BrokenClause | undefined): string[] {
+  const rule = clause?.courseRule ?? (cause?.kind === 'course rule' ? cause.name : undefined);
+  return isCourseRule(rule) ? [describeCourseRule(rule)] : [];
 }
 
 /** One wrong call needs no story, unless a fault or several machines take part in its harm. */

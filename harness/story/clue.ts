@@ -1,3 +1,5 @@
+import type { CourseRule } from '#harness/verdict/course-rules';
+
 import type { Comparison } from './comparison';
 
 /** A place in the solution that a failure points to. */
@@ -13,6 +15,7 @@ export interface BrokenClause extends Omit<LineClue, 'kind' | 'claim' | 'isOfFun
   readonly comparison: Comparison;
   /** A question about the clause. */
   readonly hint: string;
+  readonly courseRule?: CourseRule | undefined;
   /** The line of the write, the message or the other call that has broken the clause. */
   readonly effect?: LineClue | undefined;
 }

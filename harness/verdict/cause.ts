@@ -14,7 +14,8 @@ import type { PrintedFrame } from '#harness/trace/stack-frame';
  *   promise of the write;
  * - `endless loop`: a loop never waits, or was repeated until the run reached a limit. In the second case, it may be
  *   finite;
- * - `endless run`: the run reached a limit, and neither a loop nor messages are known to be the reason.
+ * - `endless run`: the run reached a limit, and neither a loop nor messages are known to be the reason;
+ * - `course rule`: the code breaks a rule of this course that other systems do not have. `name` is a `CourseRule`.
  */
 export type CauseKind =
   | 'stub'
@@ -34,7 +35,8 @@ export type CauseKind =
   | 'open iterator'
   | 'endless loop'
   | 'endless messages'
-  | 'endless run';
+  | 'endless run'
+  | 'course rule';
 
 /** A common kind of mistake, which has its own title, hint or group of failures. */
 export interface Cause {
