@@ -9,7 +9,7 @@ import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import type { BalanceInput, BalanceStore, RegionMove } from '#kit/scheduler/balance';
 import { type SampleOptions, sampleInfo } from '#kit/scheduler/testing/sample-info';
 
-import { whyForbidden } from './balance-model';
+import { bestMove, whyForbidden } from './balance-model';
 import { describeInput, describeMove, indented } from '#grader/scenarios/describe';
 import { share } from '#harness/simulation/own-data';
 import { returns } from '#harness/trace/facts';
@@ -45,6 +45,7 @@ export class BalanceDecisions {
     return move && moveOf(move.regionId, move.fromStore, move.toStore);
   }
 
+  /** Expects this move, or one that is equally good. */
   expectMove(input: BalanceInput, expected: RegionMove | undefined, property: Property, why: string): void {
     const move = this.decide(input);
     const [wanted, found] = printBoth(expected, move, describeMove);
@@ -58,7 +59,7 @@ export class BalanceDecisions {
       () => ({ comparison: compareValues(wanted, found, 'move') }),
     );
     check(
-      equalValues(expected, move),
+      equalValues(expected, move) || (move !== undefined && equalValues(bestMove(input, move), move)),
       property,
       () => `${why}. Expected ${wanted}, found ${found}. The input:\n${indented(describeInput(input))}`,
       () => ({ comparison: compareValues(wanted, found, 'move') }),

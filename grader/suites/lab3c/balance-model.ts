@@ -15,10 +15,14 @@ export interface Forbidden {
   readonly why: string;
 }
 
-/** The brute-force model of the balancer: lists all allowed moves and returns the one with the best rank. */
-export function bestMove(input: BalanceInput): RegionMove | undefined {
+/**
+ * The brute-force model of the balancer: lists all allowed moves and returns the one with the best rank.
+ * @param preferred decides between stores of the same size, and between regions with the same role. So the result
+ *   equals `preferred` exactly if that move is correct
+ */
+export function bestMove(input: BalanceInput, preferred?: RegionMove): RegionMove | undefined {
   const possible = input.stores.flatMap((source) =>
-    input.stores.flatMap((target) => movesBetween(input, source, target)),
+    input.stores.flatMap((target) => movesBetween(input, source, target, preferred)),
   );
   return possible.sort((left, right) => compareRanks(left.rank, right.rank))[0]?.move;
 }
@@ -27,6 +31,7 @@ function movesBetween(
   { regions, maxReplicas }: BalanceInput,
   source: BalanceStore,
   target: BalanceStore,
+  preferred: RegionMove | undefined,
 ): PossibleMove[] {
   if (!source.isUp || !target.isUp) return [];
   return regions.flatMap((info, position) => {
@@ -37,7 +42,10 @@ function movesBetween(
       source.size - target.size >= 2 * info.approximateSize;
     if (!isPossible) return [];
     const move = { regionId: info.region.id, fromStore: source.id, toStore: target.id };
-    return [{ move, rank: [-source.size, source.id, groupOf(info, source.id), position, target.size, target.id] }];
+    const tie = (field: keyof RegionMove, order: number): number => (move[field] === preferred?.[field] ? -1 : order);
+    const ofSource = [-source.size, tie('fromStore', source.id)];
+    const ofRegion = [groupOf(info, source.id), tie('regionId', position)];
+    return [{ move, rank: [...ofSource, ...ofRegion, target.size, tie('toStore', target.id)] }];
   });
 }
 

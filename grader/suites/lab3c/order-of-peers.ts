@@ -15,8 +15,7 @@ export const orderOfPeers = gradedTest('lab3c', 'order-of-peers', {
   references: tidb('section 4.1.3'),
   docsAnchor: 'peers-that-move',
   async run(context) {
-    for (const part of [groups, pendingElsewhere, inputOrder, nextRegion, nextStore, replicas])
-      await context.part(part);
+    for (const part of [groups, pendingElsewhere, sameRole, nextRegion, nextStore, replicas]) await context.part(part);
   },
 });
 
@@ -60,11 +59,11 @@ async function pendingElsewhere(context: ScenarioContext): Promise<void> {
   decisions.expectMove(inputOf(storesOf(SIZES), led, FOLLOWED), moveOf(2, 1, 4), PROPERTY, why);
 }
 
-async function inputOrder(context: ScenarioContext): Promise<void> {
+async function sameRole(context: ScenarioContext): Promise<void> {
   const decisions = await BalanceDecisions.start(context);
   const first = { id: 9, range: ['', 'c'], stores: [2, 1, 3], size: 5 } as const;
   const second = { id: 4, range: ['c', ''], stores: [2, 1, 3], size: 20 } as const;
-  const why = 'Within a group, the regions are tried in the order of the input';
+  const why = 'Store 1 has followers of two regions, and either of them can move';
   decisions.expectMove(inputOf(storesOf(SIZES), first, second), moveOf(9, 1, 4), PROPERTY, why);
 }
 

@@ -1,5 +1,5 @@
 /**
- * Goal: for any input the solution chooses the move that the rules prescribe, and balancing terminates. Method: compare
+ * Goal: for any input the solution chooses a move that the rules allow, and balancing terminates. Method: compare
  * each decision on random inputs with the best of all allowed moves. Then let a random cluster execute the decisions.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
@@ -41,7 +41,7 @@ export const randomBalance = gradedTest('lab3c', 'random-balance', {
       const input = drawInput(context, draws);
       const expected = bestMove(input);
       context.cover(expected === undefined ? 'no move' : 'a move');
-      decisions.expectMove(input, expected, 'source and target', 'The rules give one move for this input');
+      decisions.expectMove(input, expected, 'source and target', 'The rules allow only the best moves for this input');
     }
   },
 });

@@ -55,7 +55,7 @@ async function onlyUp(context: ScenarioContext): Promise<void> {
 
 async function sameSize(context: ScenarioContext): Promise<void> {
   const decisions = await BalanceDecisions.start(context);
-  const why = 'Of stores with the same size, the one with the lower id comes first';
+  const why = 'Several stores have the same size, and any of them can be chosen';
   decisions.expectMove(
     inputOf(storesOf([10, 90, 90, 90, 10]), { id: 7, stores: [4, 3, 2] }),
     moveOf(7, 2, 1),
