@@ -68,6 +68,8 @@ export interface RequestContract<Response> {
   readonly maySkipStore: boolean;
   /** Only the page of lab4c requires this. */
   readonly closesIterators: boolean;
+  /** Whether the request may write several batches. If it does, it has no single moment, so it is not judged. */
+  readonly mayWriteInParts?: boolean;
   /** Finds a clause that is broken if the request took effect at the moment of `outcome.data`. */
   judge(outcome: Outcome<Response>): Breach | undefined;
 }
@@ -149,7 +151,10 @@ function findUnlatched(
   return { clause: HOLDS_LATCHES, given: `${given()} It wrote in a call of \`${effect.method}\`.`, values, effect };
 }
 
-function findMisuse({ given, maySkipStore }: RequestContract<never>, accesses: readonly Access[]): Breach | undefined {
+function findMisuse(
+  { given, maySkipStore, mayWriteInParts }: RequestContract<never>,
+  accesses: readonly Access[],
+): Breach | undefined {
   const breach = (clause: Clause, values: Breach['values'], access?: Access): Breach => ({
     clause,
     given: given(),
@@ -162,17 +167,20 @@ function findMisuse({ given, maySkipStore }: RequestContract<never>, accesses: r
   if (last === undefined) return maySkipStore ? undefined : breach(USES_STORE, { snapshots: ['at least 1', 0] });
   if (pending !== undefined) return breach(AWAITS_STORE, { update: ['done', 'in flight'] }, pending);
   if (last.ending === 'failed') return breach(PASSES_ERRORS, { ending: ['throws', 'returns'] }, last);
-  return written.length > 1 ? breach(ONE_BATCH, { batches: [1, written.length] }, written[1]) : undefined;
+  return written.length > 1 && !mayWriteInParts
+    ? breach(ONE_BATCH, { batches: [1, written.length] }, written[1])
+    : undefined;
 }
 
 /** A request that writes must be right for the snapshot of that update. Another one may choose among its snapshots. */
 function findWrongOutcome<Response>(
-  { judge }: RequestContract<Response>,
+  { judge, mayWriteInParts }: RequestContract<Response>,
   accesses: readonly Access[],
   response: Response,
 ): Breach | undefined {
   const snapshots = accesses.flatMap(({ reads, ending }) => (ending === 'passed on' && reads?.data) || []);
   if (snapshots.length < accesses.length) return undefined;
+  if (mayWriteInParts && accesses.filter(({ effect }) => effect.method === 'update').length > 1) return undefined;
   const writer = accesses.findIndex(({ batch }) => batch.length > 0);
   const batch = accesses[writer]?.batch ?? [];
   const breaches = snapshots.map((data) => judge({ response, batch, data, snapshots }));

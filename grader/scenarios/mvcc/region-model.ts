@@ -105,20 +105,24 @@ export interface PrewriteChecks {
   readonly isConflictFirst?: boolean;
   /** Whether the rollback records of other transactions are no conflict. */
   readonly passesRollbacks?: boolean;
+  /** Whether another transaction's commit exactly at the start timestamp is no conflict. */
+  readonly passesCommitAtStart?: boolean;
 }
 
 export function obstacleOf(
   region: RegionModel,
   key: Uint8Array,
   startTimestamp: bigint,
-  { isConflictFirst, passesRollbacks }: PrewriteChecks = {},
+  { isConflictFirst, passesRollbacks, passesCommitAtStart }: PrewriteChecks = {},
 ): Obstacle | undefined {
   const lock = lockOf(region, key);
   if (lock?.startTimestamp === startTimestamp) return undefined;
   const newest = writesOf(region, key).find(
     (write) => !passesRollbacks || write.kind !== WriteKind.Rollback || write.startTimestamp === startTimestamp,
   );
-  const isConflict = newest !== undefined && newest.commitTimestamp >= startTimestamp;
+  const isPassed =
+    passesCommitAtStart && newest?.commitTimestamp === startTimestamp && newest.startTimestamp < startTimestamp;
+  const isConflict = newest !== undefined && newest.commitTimestamp >= startTimestamp && !isPassed;
   if (isConflict && (lock === undefined || isConflictFirst)) return { key, conflict: newest.commitTimestamp };
   return lock && { key, lock };
 }

@@ -10,7 +10,7 @@ const CHECKS: readonly PrewriteChecks[] = [
   { isConflictFirst: true },
   { passesRollbacks: true },
   { isConflictFirst: true, passesRollbacks: true },
-];
+].flatMap((checks) => [checks, { ...checks, passesCommitAtStart: true }]);
 
 /**
  * The errors of the response `found` if the page allows them, and otherwise `undefined`.

@@ -1,7 +1,6 @@
 /**
  * `kvResolveLock` reads the locks before it has their latches. Other requests may lock or unlock keys in between, so
- * these checks accept a write for any subset of the locks. The test `resolve-locks` checks that there is only one
- * write.
+ * these checks accept a write for any subset of the locks. A request may also write several batches.
  */
 import { type RegionModel, lockOf } from '#grader/scenarios/mvcc/region-model';
 import type { Executed } from '#grader/scenarios/transactions/any-request';

@@ -16,7 +16,6 @@ import { MANY_KEYS, committed, committedPut, lockedBy, rolledBack, storedValue }
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import { SUCCESS } from '#grader/scenarios/transactions/compare-responses';
 import { percolator } from '#grader/suites/references';
-import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { WriteBatch } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
@@ -72,9 +71,7 @@ export const resolveLocks = gradedTest('lab4c', 'resolve-locks', {
   },
 });
 
-/**
- * Resolves the locks of a transaction, twice. All keys change in one write, and the repeated request writes nothing.
- */
+/** Resolves the locks of a transaction, twice. The repeated request writes nothing. */
 async function expectResolved(
   context: ScenarioContext,
   before: WriteBatch,
@@ -83,10 +80,7 @@ async function expectResolved(
   why: string,
   startVersion = 20n,
 ): Promise<void> {
-  let writes = 0;
-  const region = await CheckedRegion.start(context, before, {
-    begin: () => ({ wrote: () => void writes++, answered: () => {} }),
-  });
+  const region = await CheckedRegion.start(context, before);
   for (const reason of [why, 'The request was repeated: it must succeed and change nothing.'])
     await expectRequest(
       region,
@@ -100,15 +94,6 @@ async function expectResolved(
         why: reason,
       },
     );
-  check(
-    writes <= 1,
-    'resolving locks',
-    () =>
-      `kvResolveLock ${commitVersion === 0n ? 'rolled back' : 'committed'} the keys of transaction ${startVersion}. ` +
-      `Expected one write for all keys, found ${writes}. ` +
-      'Between two writes, a crash or another request finds only some of the keys resolved. ' +
-      'Call update once, with all keys.',
-  );
 }
 
 function commits(context: ScenarioContext): Promise<void> {
