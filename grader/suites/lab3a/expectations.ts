@@ -88,6 +88,21 @@ export function hasEndedTransfer(group: MemberGroup): boolean {
   return group.driver(1).node.inspect().transferTarget === 0;
 }
 
+/**
+ * Waits for the end of a transfer of node 1 that began `electionTicks` ticks ago. It may last twice as long.
+ * @param meanwhile runs before each further tick. A request that must not restart the time limit is repeated here, so
+ *   that a transfer whose limit it restarts never ends
+ * @returns the ticks since the transfer began
+ */
+export async function awaitTimeLimit(group: MemberGroup, meanwhile?: () => void): Promise<number> {
+  let ticks = group.electionTicks;
+  for (; ticks < 2 * group.electionTicks && !hasEndedTransfer(group); ticks++) {
+    meanwhile?.();
+    await group.run(1, [1]);
+  }
+  return ticks;
+}
+
 /** Runs the leader for five heartbeat intervals: enough for every connected member to get and apply its whole log. */
 export function catchUp(group: MemberGroup, leader: number): Promise<void> {
   return group.run(5 * group.heartbeatTicks, [leader]);

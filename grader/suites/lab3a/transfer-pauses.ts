@@ -8,6 +8,7 @@ import { MessageType } from '#kit/wire/raft';
 
 import { addNode } from '#grader/scenarios/raft/changes';
 import {
+  awaitTimeLimit,
   expectChangeAccepted,
   expectChangeRefused,
   expectProposalAccepted,
@@ -70,8 +71,11 @@ async function timeLimit(
     }
     await group.run(1, [1]);
   }
+  const ticks = await awaitTimeLimit(group, () => {
+    for (const target of asksItself ? [1, 9, 3] : [9, 3]) group.transfer(1, target);
+  });
   const when =
-    `A transfer to node 3, which is partitioned, began ${group.electionTicks} ticks ago. ` +
+    `A transfer to node 3, which is partitioned, began ${ticks} ticks ago. ` +
     'Ignored requests for transfers came in between';
   expectProposalAccepted(group, 1, PROPERTY, when);
   const sent = group.sent.length;
@@ -97,6 +101,7 @@ async function changeAfterTransfer(context: ScenarioContext): Promise<void> {
   const when = 'A transfer to node 3, which is partitioned, is in progress';
   await expectChangeRefused(group, { id: 1, change, code: 'NotLeader' }, 'proposing a change', when);
   await group.run(group.electionTicks, [1]);
+  await awaitTimeLimit(group);
   expectChangeAccepted(
     group,
     1,
@@ -196,5 +201,6 @@ async function nextTerm(context: ScenarioContext): Promise<void> {
     `${when}. Its next transfer began ${group.electionTicks - 1} ticks ago`,
   );
   await group.run(1, [1]);
-  expectProposalAccepted(group, 1, PROPERTY, `${when}. Its next transfer began ${group.electionTicks} ticks ago`);
+  const ticks = await awaitTimeLimit(group);
+  expectProposalAccepted(group, 1, PROPERTY, `${when}. Its next transfer began ${ticks} ticks ago`);
 }

@@ -6,7 +6,14 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { MessageType } from '#kit/wire/raft';
 
 import { transfersToCongruentId } from './extremes';
-import { expectProposalAccepted, expectProposalRefused, expectSilent, hasEndedTransfer, sentTo } from './expectations';
+import {
+  awaitTimeLimit,
+  expectProposalAccepted,
+  expectProposalRefused,
+  expectSilent,
+  hasEndedTransfer,
+  sentTo,
+} from './expectations';
 import { MemberGroup } from '#grader/scenarios/raft/member-group';
 import { GROUP_SETTINGS } from './settings';
 
@@ -71,11 +78,12 @@ async function sameTarget(context: ScenarioContext): Promise<void> {
   expectSilent(group, sent, PROPERTY, 'A transfer to node 2 is in progress, and was asked for again');
   await expectProposalRefused(group, 1, PROPERTY, 'A transfer to node 2 is in progress, and was asked for again');
   await group.run(group.electionTicks - PART_TICKS, [1]);
+  const ticks = await awaitTimeLimit(group, () => group.transfer(1, 2));
   expectProposalAccepted(
     group,
     1,
     'end of a transfer',
-    `A transfer to node 2 began ${group.electionTicks} ticks ago, and was asked for again in between`,
+    `A transfer to node 2 began ${ticks} ticks ago, and was asked for again in between`,
   );
 }
 
@@ -98,11 +106,12 @@ async function otherTarget(context: ScenarioContext): Promise<void> {
     `A transfer to node 3 replaced one to node 2 ${group.electionTicks - 1} ticks ago`,
   );
   await group.run(1, [1]);
+  const ticks = await awaitTimeLimit(group);
   expectProposalAccepted(
     group,
     1,
     'end of a transfer',
-    `A transfer to node 3 replaced one to node 2 ${group.electionTicks} ticks ago`,
+    `A transfer to node 3 replaced one to node 2 ${ticks} ticks ago`,
   );
 }
 
