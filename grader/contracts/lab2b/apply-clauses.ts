@@ -19,6 +19,7 @@ export const WRITES_ONCE: Clause = {
   hint: 'What does a crash leave if the effects and the applied indexes are not all in one batch?',
 };
 export const DOES_NOT_SYNC: Clause = {
+  courseRule: 'twoWrites',
   broken: 'synced the batch that applies the entries, although this batch must be unsynced',
   hint: 'Suppose that a crash loses this batch. Can the store compute it again, and from what?',
 };
@@ -31,6 +32,7 @@ export const STORES_INDEX: Clause = {
   },
 };
 export const SKIPS_IDLE_PEER: Clause = {
+  courseRule: 'twoWrites',
   broken: 'wrote the apply state of a peer that had no entries to apply',
   hint: 'Which peers have an apply state that differs from the one on disk?',
 };
@@ -67,6 +69,7 @@ export const ANSWERS_AFTER_WRITE: Clause = {
   exam: notes.ANSWERS_AFTER_WRITE,
 };
 export const ANSWERS_DECIDED: Clause = {
+  courseRule: 'answerWhenKnown',
   broken: 'did not answer a proposal, although the applied entries have decided its outcome',
   hint:
     'Any entry can decide a proposal, even a no-op or an entry at another index. Can this proposal still take ' +

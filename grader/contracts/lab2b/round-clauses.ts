@@ -32,6 +32,7 @@ export const SYNCS: Clause = {
   },
 };
 export const SYNCS_ONCE: Clause = {
+  courseRule: 'twoWrites',
   broken: 'wrote more synced batches than the round needs',
   hint: 'A sync is slow. How many does a round need for all of its peers, and when does it need none?',
 };
@@ -62,6 +63,7 @@ export const APPLIES_WHEN_STORED: Clause = {
   },
 };
 export const LEAVES_WAITING: Clause = {
+  courseRule: 'answerWhenKnown',
   broken: 'answered a proposal before an applied entry had decided its outcome',
   hint: 'Can another store still have the entry of this proposal, and commit it?',
 };

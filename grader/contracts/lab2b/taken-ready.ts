@@ -1,5 +1,5 @@
 /** Follows the work of one ready through a call of `handleReadies`. */
-import type { Call, Clause, Effect, Values } from '#grader/contracts/contract';
+import { type Call, type Clause, type Effect, type Values, underCourseRule } from '#grader/contracts/contract';
 import { showPosition } from '#grader/contracts/show';
 import { equalValues, printBoth } from '#harness/checkers/difference';
 import { describeHardState, describeInput } from '#harness/trace/describe-ready';
@@ -193,7 +193,8 @@ export class TakenReady {
       'log and hard state': ['durable', stored],
       'applying entries': ['done', applying],
     });
-    this.check(stored === 'durable' && applying === 'done', clauses.ADVANCES_LAST, values, effect);
+    const clause = underCourseRule(clauses.ADVANCES_LAST, 'advanceLast', stored === 'durable');
+    this.check(stored === 'durable' && applying === 'done', clause, values, effect);
     for (const check of this.atAdvance) check();
   }
 
@@ -207,7 +208,12 @@ export class TakenReady {
       return;
     const stored = storedRaftState(disk, this.peer.regionId).hardState;
     const values = (): Values => ({ 'hard state on disk': [describeHardState(hardState), describeHardState(stored)] });
-    this.check(equalValues(hardState, stored), clauses.STORES_COMMIT, values);
+    const lacksOnlyCommit = stored?.term === hardState.term && stored.vote === hardState.vote;
+    this.check(
+      equalValues(hardState, stored),
+      underCourseRule(clauses.STORES_COMMIT, 'storedCommit', lacksOnlyCommit),
+      values,
+    );
   }
 
   describe(more = ''): void {
