@@ -24,6 +24,7 @@ const CHECKS_QUORUM: Clause = {
   },
 };
 const COUNTS_TO_CHECK: Clause = {
+  courseRule: 'quorumPeriods',
   broken: 'left a wrong value in `electionElapsed`, which counts the ticks between quorum checks',
   hint: 'How many ticks lie between two checks, and what happens to the counter at a check?',
 };

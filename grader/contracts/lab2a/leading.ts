@@ -1,6 +1,7 @@
 /** What every function of a leader must respect when it sends appends or commits entries. */
-import type { Call, Clause } from '#grader/contracts/contract';
+import { type Call, type Clause, underCourseRule } from '#grader/contracts/contract';
 import { showList } from '#grader/contracts/values';
+import { chosenBatch } from '#grader/scenarios/raft/append-model';
 import { equalValues } from '#harness/checkers/difference';
 import type { Progress, RaftState } from '#kit/raft/state';
 import { type Message, MessageType } from '#kit/wire/raft';
@@ -129,7 +130,8 @@ export function expectCommit(call: Call, state: RaftState, before: Before, isDue
       `${describeNode(config.id, before)} The members ${showList(members)} now have match ` +
       `${showList(members.map(recorded))}. Entry ${index} has term ${knownTerm(log, index)}.`,
   );
-  const clause = log.committed > max ? COMMITS_SAFELY : COMMITS_AT_ONCE;
+  const isOnAll = otherMembers(state).every((id) => recorded(id) >= log.committed);
+  const clause = log.committed > max ? underCourseRule(COMMITS_SAFELY, 'noCommitByAll', isOnAll) : COMMITS_AT_ONCE;
   call.expect(clause, { committed: [expected, log.committed, before.log.committed] });
 }
 
@@ -178,7 +180,12 @@ function expectContent(call: Call, { log, config }: RaftState, before: Before, a
   }));
   // An append without entries may announce the commit index, even if entries are waiting.
   if (entries.length > 0)
-    expectEntries(call, FILLS_APPEND, fittingEntries(log, index + 1, config.maxAppendBytes), entries);
+    expectEntries(
+      call,
+      FILLS_APPEND,
+      chosenBatch(fittingEntries(log, index + 1, config.maxAppendBytes), entries),
+      entries,
+    );
   call.check(commit >= before.log.committed && commit <= log.committed, CARRIES_COMMIT, () => ({
     [`commit for ${to}`]: [log.committed, commit],
   }));

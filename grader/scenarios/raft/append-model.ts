@@ -26,3 +26,11 @@ export function matchAppend(
   const proven = Math.max(log.snapshotIndex, previous.index + entries.length);
   return { proven, missing: first < 0 ? [] : entries.slice(first) };
 }
+
+/**
+ * A solution may put fewer entries into a batch than fit, but at least one. Returns the entries that its batch must be.
+ * @param fitting the longest batch that is allowed
+ */
+export function chosenBatch(fitting: readonly Entry[], found: readonly Entry[] | undefined): readonly Entry[] {
+  return found?.length ? fitting.slice(0, found.length) : fitting;
+}

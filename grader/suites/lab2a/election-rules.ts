@@ -6,6 +6,7 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
 import { APPEND_LIMITS, INDEX_OFFSET, TERM_OFFSET, TIMEOUTS } from '#grader/scenarios/raft/election-settings';
+import { answersOldRequest } from '#grader/scenarios/raft/old-requests';
 import { ID_OFFSET } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import { equalValues, printBoth } from '#harness/checkers/difference';
@@ -131,7 +132,8 @@ class ElectionRun {
     const sent = this.group.takeInFlight();
     if (this.model.role === 'leader') return this.expectStatus();
     this.model.tick();
-    if (sent.length === 0) {
+    if (sent.length === 0 || this.areRepeated(sent)) {
+      this.expectRequests(sent, (id) => sent.some(({ to }) => to === id));
       const found = `none after ${this.model.ticksMax} ticks without a reason to restart the timer`;
       this.check(!this.model.isOverdue(), () => `an election within ${2 * this.group.electionTicks - 1} ticks`, found);
       return this.expectStatus();
@@ -142,6 +144,13 @@ class ElectionRun {
       'an election',
     );
     this.expectElection(sent);
+  }
+
+  /** A candidate may ask for votes again, without starting a new election. */
+  private areRepeated(sent: readonly Message[]): boolean {
+    const { term, role } = this.group.status(this.id);
+    const isSameElection = this.model.role === 'candidate' && role === 'candidate' && term === this.model.term;
+    return isSameElection && sent.every(({ msgType }) => msgType === MessageType.MsgRequestVote);
   }
 
   /** With pre-vote, a node may ask the others before it enters a new term. */
@@ -158,12 +167,15 @@ class ElectionRun {
     this.expectStatus();
   }
 
-  private expectRequests(sent: readonly Message[]): void {
+  private expectRequests(sent: readonly Message[], isAsked = (_id: number): boolean => true): void {
     const requests = sent
       .filter(({ msgType }) => msgType === MessageType.MsgRequestVote)
       .map(({ to, index, logTerm }) => ({ to, index, logTerm }))
       .sort((one, other) => one.to - other.to);
-    const wanted = this.group.ids.slice(1).map((to) => ({ to, ...this.logEnds[0]! }));
+    const wanted = this.group.ids
+      .slice(1)
+      .filter(isAsked)
+      .map((to) => ({ to, ...this.logEnds[0]! }));
     const [expected, found] = printBoth(
       wanted,
       requests,
@@ -209,8 +221,8 @@ class ElectionRun {
     const sent = this.group.responsesTo(this.id, message);
     if (this.model.isFreeToRefuse(message)) {
       const isGranted = sent.some(({ msgType, reject }) => msgType === MessageType.MsgRequestVoteResponse && !reject);
-      this.expectResponse(this.model.decide(message, isGranted), sent, message.from);
-    } else this.expectResponse(this.model.receive(message, this.group.status(this.id)), sent, message.from);
+      this.expectResponse(this.model.decide(message, isGranted), sent, message);
+    } else this.expectResponse(this.model.receive(message, this.group.status(this.id)), sent, message);
     this.expectStatus();
     if (role !== 'leader' && this.model.role === 'leader') this.expectFirstHeartbeats(sent);
   }
@@ -223,7 +235,7 @@ class ElectionRun {
     }
   }
 
-  private expectResponse(expected: ExpectedResponse | undefined, sent: readonly Message[], to: number): void {
+  private expectResponse(expected: ExpectedResponse | undefined, sent: readonly Message[], request: Message): void {
     const found = sent.filter(isResponse);
     if (expected === undefined) {
       return this.check(
@@ -233,8 +245,13 @@ class ElectionRun {
       );
     }
     const { msgType, reject } = expected;
+    const to = request.from;
+    const hasRightContent = (message: Message): boolean =>
+      request.term < this.model.term
+        ? answersOldRequest(request, message)
+        : message.msgType === msgType && message.reject === reject;
     const isRight = (message: Message): boolean =>
-      message.msgType === msgType && message.reject === reject && message.to === to && message.term === this.model.term;
+      hasRightContent(message) && message.to === to && message.term === this.model.term;
     this.check(
       found.length > 0 && found.every(isRight),
       () => `a response ${MessageType[msgType]} of term ${this.model.term} to node ${to}, with reject ${reject}`,

@@ -1,18 +1,32 @@
 import { check } from '#harness/scenario/check';
 import { quantity } from '#kit/quantity';
+import { MessageType } from '#kit/wire/raft';
 
 import { ELECTION_TICKS, type ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 
 const PROPERTY = 'election timeout';
 
 /**
- * Ticks a node that receives no messages until it sends one, and returns the number of ticks.
+ * Ticks a node, and drops the vote requests that a candidate repeats in its term. So a new message in flight means that
+ * an election has started. The test `election-rules` checks the content of the repeated requests.
+ */
+export function tickIgnoringRepeats(group: ScriptedGroup, id: number): void {
+  const [{ role, term }, { length }] = [group.status(id), group.inFlight];
+  group.tick(id);
+  const after = group.status(id);
+  if (role !== 'candidate' || after.role !== role || after.term !== term) return;
+  const sent = group.inFlight.splice(length);
+  group.inFlight.push(...sent.filter(({ message }) => message.msgType !== MessageType.MsgRequestVote));
+}
+
+/**
+ * Ticks a node that receives no messages until it starts an election, and returns the number of ticks.
  * @param who names the node in failure messages
  */
 export function ticksToElection(group: ScriptedGroup, id: number, who = 'a follower that receives nothing'): number {
   let ticks = 0;
   while (group.inFlight.length === 0 && ticks < 3 * group.electionTicks) {
-    group.tick(id);
+    tickIgnoringRepeats(group, id);
     ticks++;
   }
   group.takeInFlight();

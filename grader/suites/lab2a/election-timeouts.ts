@@ -7,7 +7,7 @@ import { check } from '#harness/scenario/check';
 
 import { LATER_PARTS, restartsInSameTerm } from './election-later-parts';
 import { expectRedraws, RESTARTS, TICKS_BEFORE_RESTART } from './election-redraws';
-import { expectInRange, expectSpread, ticksToElection } from './election-ticks';
+import { expectInRange, expectSpread, tickIgnoringRepeats, ticksToElection } from './election-ticks';
 import { heartbeat } from '#grader/scenarios/raft/fake-messages';
 import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 
@@ -73,7 +73,7 @@ async function candidatesToo(context: ScenarioContext): Promise<void> {
     const { term } = group.status(1);
     let ticks = 0;
     while (group.status(1).term === term && ticks < 2 * group.electionTicks) {
-      group.tick(1);
+      tickIgnoringRepeats(group, 1);
       ticks++;
     }
     const sendsRequests = group.takeInFlight().length > 0;

@@ -6,7 +6,7 @@ import { check } from '#harness/scenario/check';
 import type { Message } from '#kit/wire/raft';
 
 import { heartbeatResponse, repeated, storageWith, vote, voteRequest } from '#grader/scenarios/raft/fake-messages';
-import { hasRestartedTimer } from './election-ticks';
+import { hasRestartedTimer, tickIgnoringRepeats } from './election-ticks';
 import { groupWith, ROLES } from './roles';
 import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 
@@ -66,7 +66,7 @@ async function receivedRejections(context: ScenarioContext): Promise<void> {
 /** Checks that node 1 starts an election although it receives `message` after every tick. */
 function expectElection(group: ScriptedGroup, what: string, message: Message): void {
   for (let tick = 0; tick < 2 * group.electionTicks; tick++) {
-    group.tick(1);
+    tickIgnoringRepeats(group, 1);
     if (group.inFlight.length > 0) return;
     group.responsesTo(1, message);
   }
@@ -135,7 +135,7 @@ async function repeatedGrant(context: ScenarioContext): Promise<void> {
 
 function expectQuiet(group: ScriptedGroup, what: string): void {
   group.takeInFlight();
-  group.tick(1, group.electionTicks - 1);
+  for (let tick = 1; tick < group.electionTicks; tick++) tickIgnoringRepeats(group, 1);
   check(
     group.inFlight.length === 0,
     PROPERTY,

@@ -2,6 +2,7 @@
  * Goal: no loop over entries ends early.
  * Method: build a log with more entries than any plausible loop limit, and call each function that reads the log once.
  */
+import { chosenBatch } from '#grader/scenarios/raft/append-model';
 import { HUGE_LENGTH, HUGE_MIDDLE, checkManyEntries, hugeLog } from '#grader/scenarios/raft/extremes';
 import { MANY_ITEMS } from '#grader/scenarios/settings';
 import { checkEqual, checkSame } from '#harness/scenario/check';
@@ -10,7 +11,7 @@ import type { LogState } from '#kit/raft/state';
 import type { Entry } from '#kit/wire/raft';
 
 import type { LogModule } from './log-model';
-import { READY, entries } from './ready-expectations';
+import { COMMITTED_PER_READY_MIN, READY, entries } from './ready-expectations';
 import { printPosition } from './read-log';
 import type { ScriptedNode } from '#grader/scenarios/raft/scripted-node';
 
@@ -40,7 +41,8 @@ export function checkLongLog(log: LogModule, compacts = false): void {
   const expectWhole = (call: string, found: readonly Entry[]): void => expect(call, found, whole, summary, 'log');
   log.append(state, whole);
   expectWhole('append of all of them to the empty log', state.entries);
-  expectWhole(`entriesFrom(1, ${Number.MAX_SAFE_INTEGER})`, log.entriesFrom(state, 1, Number.MAX_SAFE_INTEGER));
+  const batch = log.entriesFrom(state, 1, Number.MAX_SAFE_INTEGER);
+  expect(`entriesFrom(1, ${Number.MAX_SAFE_INTEGER})`, batch, chosenBatch(whole, batch), summary, 'log');
   expectWhole(`entriesBetween(0, ${MANY})`, log.entriesBetween(state, 0, MANY));
   const { index, term } = log.findConflictByTerm(state, MANY, 2);
   expect(`findConflictByTerm(${MANY}, 2)`, { index, term }, { index: 10, term: 1 }, printPosition, 'backtracking');
@@ -97,7 +99,8 @@ export function checkLongReady(node: ScriptedNode): void {
   const what = `A ready had ${MANY} entries; before advance ${replacement}`;
   expect(readies[0]?.entries ?? [], next, `${what}. To persist then`);
   const stable = readies[0]?.committedEntries.slice(0, COMMON) ?? [];
-  expect(stable, first.slice(0, COMMON), `${what}, and all are committed. To apply then, of those that are stable`);
+  const length = Math.max(stable.length, COMMITTED_PER_READY_MIN);
+  expect(stable, first.slice(0, length), `${what}, and all are committed. To apply then, of those that are stable`);
   const applied = [ready, ...readies].flatMap(({ committedEntries }) => committedEntries);
   expect(applied, [...first.slice(0, COMMON), ...next], `${what}, and all are committed. To apply in total`);
 }

@@ -8,6 +8,10 @@ import type { Entry, HardState } from '#kit/wire/raft';
 
 export const READY = 'ready';
 
+/** A ready may stop after this many committed entries, or before their data exceed the bytes. */
+export const COMMITTED_PER_READY_MIN = 64;
+export const COMMITTED_BYTES_PER_READY_MIN = 1_000_000;
+
 /** Shared by the tests of `ready` and `advance` on one node. */
 export const READY_TEST = {
   points: 1,

@@ -1,6 +1,6 @@
 /**
- * Goal: a ready has no limit, and its functions compare whole numbers. Method: set the state directly, to a huge log or
- * to numbers that are equal modulo 2^32. The readies are checked after the last call.
+ * Goal: the readies omit nothing, and their functions compare whole numbers. Method: set the state directly, to a huge
+ * log or to numbers that are equal modulo 2^32. The readies are checked after the last call.
  */
 import { printObject } from '#harness/scenario/print-object';
 import { nearMessages, nearValues } from '#grader/scenarios/near-duplicates';
@@ -18,7 +18,7 @@ import { EMPTY_BYTES } from '#kit/bytes';
 import { MAX_BATCH_BYTES } from '#kit/limits';
 import { makeEntry, makeMessage } from '#kit/raft/message';
 import type { RaftState } from '#kit/raft/state';
-import { MessageType } from '#kit/wire/raft';
+import { type Entry, MessageType } from '#kit/wire/raft';
 
 import { READY, entries, expectEntries, expectHardState } from './ready-expectations';
 
@@ -28,6 +28,21 @@ function receiveSnapshot(state: RaftState, index: number, data: Uint8Array): voi
   state.pendingSnapshot = { data, metadata: { index, term: state.term, confState: { nodes: [1, 2, 3] } } };
   const indexes = { snapshotIndex: index, committed: index, applied: index, stable: index };
   Object.assign(state.log, { ...indexes, snapshotTerm: state.term, entries: [] });
+}
+
+/** A solution may divide the committed entries among several readies. Adds those of the later readies to `first`. */
+function withRest(
+  { ready, advance }: Omit<ReadyFunctions, 'hasReady'>,
+  state: RaftState,
+  first: readonly Entry[],
+): Entry[] {
+  const all = [...first];
+  for (let last = first; last.length > 0 && all.length < state.log.committed; all.push(...last)) {
+    const next = ready(state);
+    last = next.committedEntries;
+    advance(state, next);
+  }
+  return all;
 }
 
 export function handsOutHugeLog({ ready, advance }: ReadyFunctions, state: RaftState): void {
@@ -46,6 +61,7 @@ export function handsOutHugeLog({ ready, advance }: ReadyFunctions, state: RaftS
   state.log.committed = HUGE_LENGTH;
   const third = ready(state);
   advance(state, third);
+  const toApply = withRest({ ready, advance }, state, third.committedEntries);
   const { applied } = state.log;
   receiveSnapshot(state, HUGE_LENGTH + 1, patternedBytes(MAX_BATCH_BYTES));
   const { snapshot } = ready(state);
@@ -56,7 +72,7 @@ export function handsOutHugeLog({ ready, advance }: ReadyFunctions, state: RaftS
   checkManyEntries(sent, written, READY, `${what}, and each waits in an append of its own. To send`);
   const replacement = `${what}. Before advance, a new leader replaced those after ${HUGE_MIDDLE}. To persist then`;
   checkManyEntries(second.entries, replaced.slice(HUGE_MIDDLE), READY, replacement);
-  checkManyEntries(third.committedEntries, replaced, READY, `${what}, all stable and committed. To apply`);
+  checkManyEntries(toApply, replaced, READY, `${what}, all stable and committed. To apply`);
   checkEqual(applied, HUGE_LENGTH, READY, `${what}, and all were applied. Expected the applied index`);
   const data = snapshot?.data ?? EMPTY_BYTES;
   checkBytes(data, patternedBytes(MAX_BATCH_BYTES), 'pending snapshot', 'The data of the snapshot in a ready');
@@ -114,13 +130,14 @@ export function handsOutNearDuplicates({ ready, advance }: ReadyFunctions, state
   for (const field of ['entries', 'committedEntries'] as const) {
     state.messages = nearMessages(1, 2, 3);
     const done = ready(state);
-    checkManyEntries(done[field], written, READY, `Four entries have equal or similar data. The ${field} of the ready`);
     for (const [i, expected] of nearMessages(1, 2, 3).entries())
       checkSame(done.messages[i], expected, READY, {
         print: (message) => (message === undefined ? 'none' : printObject(message)),
         message: (wanted, found) => `Similar messages wait. Expected ${wanted} as message ${i + 1}, found ${found}.`,
       });
     advance(state, done);
+    const found = field === 'entries' ? done.entries : withRest({ ready, advance }, state, done.committedEntries);
+    checkManyEntries(found, written, READY, `Four entries have equal or similar data. The ${field} of the ready`);
     state.log.committed = written.length;
   }
 }

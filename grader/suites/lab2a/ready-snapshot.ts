@@ -28,6 +28,8 @@ import { printPosition } from './read-log';
 import { READY, READY_TEST, entries, expectEntries as expectEntriesOf } from './ready-expectations';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { returns } from '#harness/trace/facts';
+import { breaksCourseRule } from '#harness/verdict/course-rules';
+import { withSubject } from '#harness/verdict/subject';
 
 /**
  * The index of the snapshot. These tests start as if the code of lab2c had just received it: the snapshot is pending,
@@ -138,7 +140,10 @@ function beforeEntries({ ready, advance }: ReadyFunctions, state: RaftState): vo
   const first = ready(state);
   check(first.snapshot !== undefined, PROPERTY, () => 'A snapshot is pending. Expected it in the ready, found none.');
   expectEntries(first.entries, entries(TERM, INDEX + 1, INDEX + 2), 'Two entries follow the snapshot. To persist');
-  expectEntries(first.committedEntries, [], 'A snapshot is pending. To apply');
+  withSubject(
+    () => breaksCourseRule('snapshotAlone'),
+    () => expectEntries(first.committedEntries, [], 'A snapshot is pending. To apply'),
+  );
   advance(state, first);
   const second = ready(state);
   check(

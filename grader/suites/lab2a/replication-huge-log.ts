@@ -1,5 +1,5 @@
 /**
- * Goal: replication has no limits besides `maxAppendBytes` and `maxInflightAppends`. Method: one node among fake
+ * Goal: replication works for logs of any length, and uses all of `maxInflightAppends`. Method: one node among fake
  * members proposes, sends or receives a huge log. Its messages are checked after the last call.
  */
 import { HUGE_LENGTH, HUGE_MIDDLE, checkManyEntries, hugeLog, storageOfLog } from '#grader/scenarios/raft/extremes';
@@ -60,8 +60,8 @@ const LIMITS = [
   { maxAppendBytes: 1, maxInflightAppends: 4_200 },
 ] as const;
 
-/** With each of `LIMITS`, a leader needs at most five round trips. */
-const ROUND_TRIPS_MAX = 40;
+/** The number of round trips in which the follower gets no entry, after which the test stops waiting. */
+const IDLE_ROUND_TRIPS_MAX = 40;
 
 export async function sendsHugeLog(context: ScenarioContext): Promise<void> {
   const earlier = hugeLog(1);
@@ -74,12 +74,18 @@ export async function sendsHugeLog(context: ScenarioContext): Promise<void> {
       `maxAppendBytes is ${config.maxAppendBytes}, maxInflightAppends is ${config.maxInflightAppends}, ` +
       `and a follower lacks all ${whole.length} entries`;
     checkManyEntries(rounds.flat(2), whole, 'appends', `${what}. The appends that it accepted`);
-    const sizes = batchSizes(whole, config.maxAppendBytes);
-    for (const [i, { length }] of rounds.flat().entries())
-      checkEqual(length, sizes[i], 'pipelining', `${what}. Expected as the number of entries in append ${i + 1}:`);
+    const batches = rounds.flat();
+    const tooLarge = batches.find((batch) => batch.length > 1 && dataBytes(batch) > config.maxAppendBytes);
+    check(
+      tooLarge === undefined,
+      'pipelining',
+      () =>
+        `${what}. Expected at most ${config.maxAppendBytes} bytes or one entry in an append, found ` +
+        `${tooLarge!.length} entries with ${dataBytes(tooLarge!)} bytes.`,
+    );
     const most = Math.max(...rounds.map(({ length }) => length));
     // The probe is in flight alone, but it may have no entries.
-    const [least, limit] = [Math.min(config.maxInflightAppends, sizes.length - 1), config.maxInflightAppends];
+    const [least, limit] = [Math.min(config.maxInflightAppends, batches.length - 1), config.maxInflightAppends];
     check(
       most >= least && most <= limit,
       'pipelining',
@@ -96,7 +102,8 @@ export async function sendsHugeLog(context: ScenarioContext): Promise<void> {
 function catchUp(node: ScriptedNode, lastIndex: number): Entry[][][] {
   const rounds: Entry[][][] = [];
   let match = 0;
-  while (match < lastIndex && rounds.length < ROUND_TRIPS_MAX) {
+  let idle = 0;
+  while (match < lastIndex && idle < IDLE_ROUND_TRIPS_MAX) {
     const appends = takeAppends(node);
     const accepted: Entry[][] = [];
     for (const { index, entries } of appends) {
@@ -105,6 +112,7 @@ function catchUp(node: ScriptedNode, lastIndex: number): Entry[][][] {
       match += entries.length;
     }
     rounds.push(accepted.filter(({ length }) => length > 0));
+    if (rounds.at(-1)!.length === 0) idle++;
     if (appends.length === 0) node.answer(MessageType.MsgHeartbeatResponse, 2);
     else if (accepted.length > 0) node.acknowledge(2, match);
     else node.answer(MessageType.MsgAppendResponse, 2, { reject: true, index: match, logTerm: Math.min(match, 1) });
@@ -112,17 +120,6 @@ function catchUp(node: ScriptedNode, lastIndex: number): Entry[][][] {
   return rounds;
 }
 
-/** The number of entries in each append, if each has as many as fit. */
-function batchSizes(entries: readonly Entry[], maxBytes: number): number[] {
-  const sizes: number[] = [];
-  let bytes = Infinity;
-  for (const { data } of entries) {
-    bytes += data.length;
-    if (bytes <= maxBytes) sizes[sizes.length - 1]!++;
-    else {
-      sizes.push(1);
-      bytes = data.length;
-    }
-  }
-  return sizes;
+function dataBytes(entries: readonly Entry[]): number {
+  return entries.reduce((sum, { data }) => sum + data.length, 0);
 }

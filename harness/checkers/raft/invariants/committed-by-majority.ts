@@ -2,6 +2,7 @@ import type { DurableLog } from '#harness/checkers/raft/durable-log';
 import { printNodes } from '#harness/checkers/raft/invariants/print-nodes';
 import { type NodeChange, type NodeView, groupsOf, termOf } from '#harness/checkers/raft/node-view';
 import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invariant';
+import { breaksCourseRule } from '#harness/verdict/course-rules';
 
 const SECTION = 'figure 2, leaders; sections 5.3 and 5.4.2';
 
@@ -43,6 +44,7 @@ export class CommittedByMajority implements RaftInvariant {
     if (term !== leader.term)
       throw violated('commit', SECTION, `${done} Expected an entry of its own term, ${leader.term}.`, () => ({
         index: commit,
+        ...(leader.members.every((member) => this.has(member, commit, term)) && breaksCourseRule('noCommitByAll')),
       }));
     for (const members of groupsOf(leader)) {
       const holders = this.holders(members, commit, term);
