@@ -24,6 +24,6 @@ export function resultFacts(
   return { ...known, help, title: name, verdict, property: rule, message, cause, stack };
 }
 
-function clueOf({ text, hint, given = '', values = [], ...place }: FailedClause): BrokenClause {
-  return { kind: 'clause', claim: text, place, given, comparison: values, hint };
+function clueOf({ text, hint, given = '', values = [], courseRule, ...place }: FailedClause): BrokenClause {
+  return { kind: 'clause', claim: text, place, given, comparison: values, hint, ...(courseRule && { courseRule }) };
 }

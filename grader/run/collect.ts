@@ -131,6 +131,7 @@ export function failedClause({ explanation, checked }: TestRun): FailedClause | 
         hint: first.hint,
         given: first.given,
         values: first.comparison,
+        ...(first.courseRule && { courseRule: first.courseRule }),
       }
     : undefined;
 }

@@ -2,6 +2,7 @@ import type { FigureValues } from '#harness/scenario/run-scenario';
 import type { ComparedValue } from '#harness/story/comparison';
 import type { PrintedFrame } from '#harness/trace/stack-frame';
 import type { Cause } from '#harness/verdict/cause';
+import type { CourseRule } from '#harness/verdict/course-rules';
 import type { Verdict } from '#harness/verdict/verdict';
 
 /**
@@ -172,4 +173,6 @@ export interface FailedClause {
   readonly given?: string;
   /** The expected values and those of the solution, as text. */
   readonly values?: readonly ComparedValue[];
+  /** The name of the rule, if the promise is a rule of this course that other systems do not have. */
+  readonly courseRule?: CourseRule;
 }

@@ -20,6 +20,13 @@ test.each([
   ['a test without a verdict', failed('lab2b/crashes', 'linearizability', 'unknown')],
   ['a scripted test that may only expect an earlier commit', failed('lab2ab/conflicts', 'commit')],
   ["an instructor's own property of the same name", failed('bank/transfers', 'commit')],
+  [
+    'a broken rule of this course, which other systems do not have,',
+    {
+      ...failed('lab2ab/simulated-replication', 'commit'),
+      failure: { rule: 'commit', cause: { kind: 'course rule' as const, name: 'noCommitByAll' } },
+    },
+  ],
 ])('%s is not called unsafe', (_, outcome) => {
   expect(unsafeProperties([outcome])).toEqual([]);
 });

@@ -2,13 +2,14 @@
 import { Course } from '#grader/catalogue/course';
 import { recordOf } from '#grader/catalogue/properties';
 import { testsOf } from '#grader/catalogue/suites';
+import type { Cause } from '#harness/verdict/cause';
 import type { Verdict } from '#harness/verdict/verdict';
 
 /** The fields that the results of a grade and of a class have in common. */
 interface Outcome {
   readonly id: string;
   readonly verdict: Verdict;
-  readonly failure?: { readonly rule: string };
+  readonly failure?: { readonly rule: string; readonly cause?: Cause };
 }
 
 /** Each property once, in the order of the tests. A broken clause does not count, because it may do no harm. */
@@ -22,7 +23,7 @@ export function describeUnsafe(properties: readonly string[]): string {
 }
 
 function violatesSafety({ id, verdict, failure }: Outcome): boolean {
-  if (verdict !== 'violation' || failure === undefined) return false;
+  if (verdict !== 'violation' || failure === undefined || failure.cause?.kind === 'course rule') return false;
   const { safety } = recordOf(failure.rule);
   return safety === 'in simulation' ? isSimulation(id) : safety === 'always';
 }
