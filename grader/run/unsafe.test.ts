@@ -19,6 +19,7 @@ test.each([
   ['a run that is stuck', failed('lab2b/crashes', 'liveness', 'stuck')],
   ['a test without a verdict', failed('lab2b/crashes', 'linearizability', 'unknown')],
   ['a scripted test that may only expect an earlier commit', failed('lab2ab/conflicts', 'commit')],
+  ['a scripted test that may only find an open reader', failed('lab2b/applied-with-index', 'applied state')],
   ["an instructor's own property of the same name", failed('bank/transfers', 'commit')],
   [
     'a broken rule of this course, which other systems do not have,',

@@ -83,7 +83,7 @@ export const LAB2 = {
   'acknowledged before committed': explainedAt('lab2b#callbacks', { topic: 'answers', safety: 'always' }),
   'applied state': explainedAt(
     { lab2b: 'lab2b#applying', lab2c: 'lab2c#installing', lab3b: 'lab3b#checked-twice' },
-    { topic: 'applied', safety: 'always' },
+    { topic: 'applied', safety: 'in simulation' },
   ),
   'complete answers': explainedAt('lab2b#requests', { topic: 'answers', concern: 'chore' }),
   'durable before acknowledged': explainedAt('lab2b#durability', { topic: 'answers', safety: 'always' }),
