@@ -16,8 +16,8 @@ const VARYING: readonly RegExp[] = [
   /(?<=^\d+ [\d.]+:\d+ \S+ up\S* \d+ )\d+$/g,
 ];
 
-/** What a command says on a busy machine. */
-const WAITING = /^(?:Still w|W)aiting for | \.\.\. \d+ s$/;
+/** What a command says on a busy machine. A cluster cannot tell a slow election from a bug, so it adds two hints. */
+const WAITING = /^(?:Still w|W)aiting for | \.\.\. \d+ s$|^The cause may be a bug in your |^Wrong code may have /;
 
 export interface Comparison {
   /** More patterns for text that differs from run to run, with the flag `g`. */
