@@ -250,14 +250,16 @@ test('log matching: entries with equal index and term have different data or dif
 });
 
 test('log matching: a sole voter that has lost its term in a crash may create other entries in that term', () => {
-  const leadsAgain = (termAfterCrash: number): string[] =>
+  const leadsAgain = (termAfterCrash: number, followers: Partial<NodeView>[] = []): string[] =>
     check(new LogMatching(), [
       leader(1, 2, { log: log([2]) }),
+      ...followers,
       { incarnation: 2, members: [1], term: termAfterCrash },
       leader(1, 2, { incarnation: 2, log: log([2], 'y') }),
     ]);
   expect(leadsAgain(1)).toEqual([]);
   expect(leadsAgain(2)).toEqual(['log matching']);
+  expect(leadsAgain(1, [{ node: 2, term: 2, log: log([2]) }])).toEqual(['log matching']);
 });
 
 test('log matching and state machine safety: entries with equal index and term have different types', () => {

@@ -14,8 +14,8 @@ interface Known {
   readonly node: number;
   readonly entry: ViewedEntry;
   readonly previousTerm: number;
-  /** Whether `node` created the entry, as the leader of its term. */
-  readonly isCreator: boolean;
+  /** Whether `node` created the entry as the leader of its term, and no other node has had it. */
+  isOnlyOnCreator: boolean;
 }
 
 /**
@@ -33,12 +33,15 @@ export class LogMatching implements RaftInvariant {
     for (let index = firstChanged; index <= lastIndexOf(after); index++) {
       const entry = entryAt(after, index)!;
       const { term } = entry;
-      const isCreator = after.role === 'leader' && after.term === term;
-      const found = { node: after.node, entry, previousTerm: termOf(after, index - 1)!, isCreator };
+      const isOnlyOnCreator = after.role === 'leader' && after.term === term;
+      const found = { node: after.node, entry, previousTerm: termOf(after, index - 1)!, isOnlyOnCreator };
       const terms = (this.known[index] ??= new Map<number, Known>());
       const other = terms.get(term);
       if (other === undefined) terms.set(term, found);
-      else compare(other, found, index);
+      else {
+        compare(other, found, index);
+        other.isOnlyOnCreator &&= other.node === after.node;
+      }
     }
   }
 
@@ -48,8 +51,8 @@ export class LogMatching implements RaftInvariant {
    */
   private forgetLostTerms(restarted: NodeView): void {
     this.known.forEach((terms) => {
-      for (const [term, { node, isCreator }] of terms)
-        if (isCreator && node === restarted.node && term > restarted.term) terms.delete(term);
+      for (const [term, { node, isOnlyOnCreator }] of terms)
+        if (isOnlyOnCreator && node === restarted.node && term > restarted.term) terms.delete(term);
     });
   }
 }
