@@ -72,6 +72,12 @@ test.each([
     'Waiting for a leader\nstore 1 is leader in term 7, after 3 s',
     undefined,
   ],
+  [['Up'], 'Waiting for a leader\nWrong code may have damaged it\nUp', undefined],
+  [
+    ['Up'],
+    'Wrong code may have damaged it\nUp',
+    'The page lacks a line that was printed: Wrong code may have damaged it',
+  ],
   [['a …', '…', 'd'], 'a 1\nb\nc\nd', undefined],
   [['hello'], 'Key "greeting" does not exist.', 'The page shows a line that was not printed: hello'],
   [['…', 'b', 'a'], 'a\nb', 'The page shows a line that was not printed: a'],

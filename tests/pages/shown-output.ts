@@ -16,8 +16,10 @@ const VARYING: readonly RegExp[] = [
   /(?<=^\d+ [\d.]+:\d+ \S+ up\S* \d+ )\d+$/g,
 ];
 
-/** What a command says on a busy machine. A cluster cannot tell a slow election from a bug, so it adds two hints. */
-const WAITING = /^(?:Still w|W)aiting for | \.\.\. \d+ s$|^The cause may be a bug in your |^Wrong code may have /;
+/** What a command says on a busy machine. */
+const WAITING = /^(?:Still w|W)aiting for | \.\.\. \d+ s$/;
+/** A cluster cannot tell a slow election from a bug, so these hints can follow a line of `WAITING`. */
+const HINT = /^The cause may be a bug in your |^Wrong code may have /;
 
 export interface Comparison {
   /** More patterns for text that differs from run to run, with the flag `g`. */
@@ -36,7 +38,9 @@ export function difference(
   { varying = [], isWhole = false }: Comparison = {},
 ): string | undefined {
   const plain = (line: string): string => normalize(line, [...VARYING, ...varying]);
-  const rest = printed.split('\n').filter((line) => line.trim() !== '' && !WAITING.test(line));
+  const lines = printed.split('\n');
+  const hasWaited = lines.some((line) => WAITING.test(line));
+  const rest = lines.filter((line) => line.trim() !== '' && !WAITING.test(line) && !(hasWaited && HINT.test(line)));
   let maySkip = !isWhole;
   for (const line of shown.filter((text) => text.trim() !== '')) {
     if (line.trim() === '…') {
