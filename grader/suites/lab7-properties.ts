@@ -5,6 +5,8 @@ export const LAB7 = {
   'read amplification': explainedAt('lab7a#space'),
   'space amplification': explainedAt('lab7a#space'),
   'write amplification': explainedAt('lab7a#space'),
+  'closing an engine': explainedAt('lab7a#the-engine'),
+  'known outcomes': explainedAt('lab7c#outcomes'),
   'needless aborts': explainedAt('lab7c#progress'),
   'progress of transactions': explainedAt('lab7c#progress'),
   'true outcomes': explainedAt('lab7c#outcomes', { safety: 'always' }),

@@ -104,7 +104,7 @@ export class CommitSession {
       const outcome = (await solution.commit({ startTimestamp, beganAtMs, mutations: given })) as Outcome | undefined;
       if (!process.isAlive) return;
       const isOutcome = outcome !== undefined && ['committed', 'aborted', 'unknown'].includes(outcome?.kind);
-      check(isOutcome, 'true outcomes', () => 'commit must return an Outcome: committed, aborted or unknown.');
+      check(isOutcome, 'known outcomes', () => 'commit must return an Outcome: committed, aborted or unknown.');
       ledger.checkOutcome(entry, { ...outcome });
       context.cover(`an outcome was ${outcome.kind}`);
     };

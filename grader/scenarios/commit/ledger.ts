@@ -76,7 +76,7 @@ export class CommitLedger {
     if (outcome.kind === 'unknown')
       check(
         entry.unansweredCommits > 0,
-        'true outcomes',
+        'known outcomes',
         () =>
           'commit returned "unknown", but the client can know the outcome: it has sent no kvCommit, or each one was ' +
           `answered or refused. A refused request has no effect. ${this.tell(entry)}`,

@@ -44,7 +44,7 @@ export const concurrentCommits = gradedTest('lab4b', 'concurrent-commits', {
     for (const response of [first, second])
       check(
         sameResponse('kvCommit', SUCCESS, response),
-        'latches',
+        'repeated requests',
         () => `${when} Expected ${COMMITTED} for both commits, found ${describeCommitResponse(response)}.`,
       );
     const isLocked = errors.length === 0;

@@ -59,7 +59,7 @@ export const concurrentPrewrites = gradedTest('lab4b', 'concurrent-prewrites', {
     }
     check(
       succeeded.length === 1,
-      'latches',
+      succeeded.length === 0 ? 'prewrite' : 'latches',
       () => `${who} Expected that one succeeds, found ${succeeded.length}. ${found()}`,
     );
   },

@@ -225,7 +225,7 @@ class LargeRequestRun {
     const atOnce = { keyPrefix: options.keyPrefix!, lifetimeMs: 1, timestamp: () => Promise.resolve(timestamp) };
     await new GarbageCollector({ ...this.options, ...atOnce }, scheduler.clientFor(this.context.client())).collect();
     const kept = [...changesOn(group.leader()!.disk.tree)].filter((change) => change.commitTimestamp <= timestamp);
-    checkEqual(kept.length, keys, 'snapshot isolation', 'Expected the number of versions after a collection to be');
+    checkEqual(kept.length, keys, 'garbage collection', 'Expected the number of versions after a collection to be');
     for (const name of ['overwritten', 'left to the collector']) await this.checkRange(name);
   }
 

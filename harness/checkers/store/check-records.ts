@@ -3,6 +3,7 @@ import { PeerRole, type Region } from '#kit/wire/meta';
 import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/checkers/check';
 import { equalValues, printBoth } from '#harness/checkers/difference';
+import { breaksCourseRule } from '#harness/verdict/course-rules';
 
 import type { RegionStep } from './batch-steps';
 import type { ExpectedStates } from './expected-states';
@@ -106,7 +107,12 @@ export class RecordCheck {
       () =>
         `${who}: ${this.expected.indexName(found.id)} is ${appliedIndex}. ` +
         `Expected region ${found.id} with ${print().join('; found ')}.`,
-      () => ({ region: found.id, comparison: compareValues(...print(), `region ${found.id}`) }),
+      () => ({
+        region: found.id,
+        comparison: compareValues(...print(), `region ${found.id}`),
+        ...(equalValues(wanted, { ...actual, peers: [...actual.peers].sort((left, right) => left.id - right.id) }) &&
+          breaksCourseRule('sortedPeers')),
+      }),
     );
   }
 }

@@ -58,8 +58,10 @@ function checkEntry(index: number, isThere: boolean, { applyState, raftState }: 
   const { lastIndex } = raftState;
   const isExpected = index > truncatedIndex && index <= lastIndex;
   const entries = lastIndex > truncatedIndex ? `the entries ${truncatedIndex + 1} to ${lastIndex}` : 'no entries';
-  checkLog(
+  check(
     isThere === isExpected,
+    // A discarded entry that is still on the disk only wastes space.
+    index <= truncatedIndex ? 'compaction' : 'log on disk',
     () =>
       `${who}: with the truncated index ${truncatedIndex} and the last index ${lastIndex} of the RaftLocalState, ` +
       `the log has ${entries}. Expected the same on disk, found ` +

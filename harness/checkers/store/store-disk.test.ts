@@ -304,16 +304,16 @@ describe('after a batch', () => {
     ['adds no entry', [putRaftState(7, { hardState, lastIndex: 6, lastTerm: 2 })], 'found no entry 6'],
     ['leaves a gap', [deleteEntry(7, 2)], 'found no entry 2'],
     [
-      'leaves a discarded entry',
-      [putApplyState(7, { ...states, truncatedIndex: 1, truncatedTerm: 2 })],
-      'found entry 1 too',
-    ],
-    [
       'has another last term',
       [putRaftState(7, { hardState, lastIndex: 5, lastTerm: 3 })],
       'the last term in the RaftLocalState on disk is 3',
     ],
   ])('log on disk: a batch that %s', (_, batch, message) => {
     expect(violationAfter(batch)).toEqual(['log on disk', expect.stringContaining(message)]);
+  });
+
+  test('compaction: a batch that leaves a discarded entry', () => {
+    const batch = [putApplyState(7, { ...states, truncatedIndex: 1, truncatedTerm: 2 })];
+    expect(violationAfter(batch)).toEqual(['compaction', expect.stringContaining('found entry 1 too')]);
   });
 });

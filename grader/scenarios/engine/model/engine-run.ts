@@ -93,7 +93,7 @@ export class EngineRun {
         allowDiskError(error);
         if (this.mayFail()) return;
         throw violation(
-          'durability',
+          'closing an engine',
           `The engine does not close, although its disk works: ${(error as Error).message}`,
         );
       }
