@@ -81,6 +81,7 @@ test('the JSON has the shape of schema 1, all tests, and sums that agree', () =>
         earned: json.earned,
         possible: 100,
         assumed: false,
+        unsafe: ['linearizability'],
         tests: lab1.map((test) => resultShape(test.id)),
       },
     ],
