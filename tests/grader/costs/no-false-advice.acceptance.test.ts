@@ -31,6 +31,9 @@ const TRUE_ADVICE: Readonly<Record<string, readonly [part: string, name: string,
   'lab4a/own-record-among-all': ['lab4a', 'currentWrite', 'records read'],
   // The prewrites of one transaction wait for each other, because each takes the latch of the primary key.
   'lab4b/more-latches': ['lab4b', 'kvPrewrite', 'requests at once'],
+  // These two write a batch, and so sync, for each lock that they resolve.
+  'lab4c/one-write-per-resolved-lock': ['lab4c', 'kvResolveLock', 'syncs'],
+  'lab4c/resolve-key-by-key': ['lab4c', 'kvResolveLock', 'syncs'],
   // It reads the whole region for each scan.
   'lab4c/scan-in-one-pass': ['lab4c', 'kvScan', 'records read'],
 };
