@@ -4,6 +4,8 @@ import { join } from 'node:path';
 
 import { transformSync } from '@swc/core';
 
+import { decodeText } from '#kit/decode-text';
+
 /** The code of a part, without comments, types and layout. */
 export function compiledCode(folder: string): string {
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
@@ -13,6 +15,9 @@ export function compiledCode(folder: string): string {
   const jsc = { parser: { syntax: 'typescript' }, target: 'es2022', minify } as const;
   return files
     .sort()
-    .map((name) => `${name}\n${transformSync(readFileSync(join(folder, name), 'utf8'), { jsc, minify: true }).code}`)
+    .map((name) => {
+      const source = decodeText(readFileSync(join(folder, name)));
+      return `${name}\n${transformSync(source, { jsc, minify: true }).code}`;
+    })
     .join('\n');
 }
