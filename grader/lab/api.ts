@@ -71,6 +71,13 @@ export interface World {
   standaloneStore(): NodeHandle<Omit<StoreService, 'status'>>;
   /** Lets a Raft node or a store start elections, until a majority follows it. It must be able to reach one. */
   elect(node: NodeHandle<RaftService> | NodeHandle<StoreService>): Promise<void>;
+  /**
+   * With `on`, the client runs on that node, as an application runs beside its library. Its calls and their answers
+   * bypass the network: each takes 1 ms, and no fault drops, delays or duplicates it. A call still returns `NO_ANSWER`
+   * if the node is down, is starting or crashes, or after `timeoutMs`, which also runs while the node is paused.
+   * Such a client can call no other node, and `partition` takes its node instead of it.
+   */
+  client(options: { readonly on?: NodeHandle<unknown>; readonly timeoutMs?: number }): Client;
   /** Creates a client, which waits `timeoutMs` for each answer. Default: 200. */
   client(options?: { readonly timeoutMs?: number }): Client;
   sleep(milliseconds: number): Promise<void>;
@@ -204,7 +211,7 @@ export interface Refusal {
 }
 
 export interface Client extends Actor {
-  /** Calls a method of a node's service over the network, with at most one argument of plain data. */
+  /** Calls a method of a node's service, with at most one argument of plain data. Without `on`, it uses the network. */
   call<Service, Name extends Method<Service>>(
     node: NodeHandle<Service>,
     method: Name,

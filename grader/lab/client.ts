@@ -6,6 +6,7 @@ import { NO_ANSWER } from './api';
 import {
   type Unfinished,
   checkedRequest,
+  misuse,
   promisesOfClients,
   requireFunction,
   requireInteger,
@@ -30,20 +31,26 @@ export class LabClient {
   private steps = 0;
   private calls = 0;
 
-  /** @param nodesStarted resolves when the new nodes of the world have started */
+  /**
+   * @param on the node on which the client runs, if it does not use the network
+   * @param nodesStarted resolves when the new nodes of the world have started
+   */
   constructor(
     private readonly context: ScenarioContext,
     private readonly log: CallLog,
     private readonly timeoutMs: number,
+    readonly on: LabNode | undefined,
     private readonly nodesStarted: () => Promise<unknown>,
     private readonly unfinished: Unfinished,
   ) {
-    this.simulated = context.client();
+    this.simulated = context.client(on?.simulated.id);
     this.name = this.simulated.actor;
   }
 
   call(node: LabNode, method: string, ...values: unknown[]): Promise<unknown> {
     requireThat(node instanceof LabNode, 'the first argument of call', 'a node', node);
+    if (this.on !== undefined && node !== this.on)
+      throw misuse(`${this.name} runs on ${this.on.name}, so it cannot call ${node.name}. Use another client for that`);
     const request = checkedRequest(method, values);
     const response = this.send(node, method, request, `${method}(${values.map(printData).join()})`);
     return this.handOut('call', response);

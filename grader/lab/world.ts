@@ -149,11 +149,12 @@ export class LabWorld {
     });
   }
 
-  client(options: { readonly timeoutMs?: number } = {}): LabClient {
-    requireKeys('the options of client', options, ['timeoutMs']);
-    const { timeoutMs = DEFAULT_TIMEOUT_MS } = options;
+  client(options: { readonly on?: LabNode; readonly timeoutMs?: number } = {}): LabClient {
+    requireKeys('the options of client', options, ['on', 'timeoutMs']);
+    const { on, timeoutMs = DEFAULT_TIMEOUT_MS } = options;
+    if ('on' in options) requireThat(on instanceof LabNode, 'the option on', 'a node', on);
     requireDuration('timeoutMs', timeoutMs);
-    return new LabClient(this.context, this.calls, timeoutMs, () => this.table.started(), this.unfinished);
+    return new LabClient(this.context, this.calls, timeoutMs, on, () => this.table.started(), this.unfinished);
   }
 
   async sleep(milliseconds: number): Promise<void> {
@@ -271,6 +272,10 @@ function labNodes(nodes: readonly Actor[]): readonly LabNode[] {
 function addressesOf(actors: readonly Actor[]): number[] {
   requireThat(Array.isArray(actors), 'a side of a partition', 'a list', actors);
   return actors.map((actor) => {
+    if (actor instanceof LabClient && actor.on !== undefined)
+      throw misuse(
+        `a partition cannot name ${actor.name}, which does not use the network. Name ${actor.on.name} instead`,
+      );
     if (actor instanceof LabClient) return clientAddress(actor.simulated.id);
     requireThat(actor instanceof LabNode, 'each member of a side', 'a node or a client', actor);
     return actor.simulated.id;

@@ -88,6 +88,8 @@ interface Link {
   readonly key: number;
   readonly from: Address;
   readonly to: Address;
+  /** Whether both ends are on one machine; see `colocate`. */
+  isLocal: boolean;
   sent: number;
   /** The arrival time of the link's last message. Without a reordering fault, no later message arrives before it. */
   lastArrival: number;
@@ -145,6 +147,15 @@ export class SimulatedNetwork {
     return () => {
       if (this.receivers.get(address) === receive) this.receivers.delete(address);
     };
+  }
+
+  /**
+   * Puts two addresses on one machine, so that no fault affects the messages between them. These take the minimal
+   * latency, because a loop of calls that take no time would stop the clock.
+   */
+  colocate(first: Address, second: Address): void {
+    this.link(first, second).isLocal = true;
+    this.link(second, first).isLocal = true;
   }
 
   /**
@@ -270,12 +281,14 @@ export class SimulatedNetwork {
       recent: new SentMessages(this.options.floodLimit),
       past: new PastMessages<Flight>(this.choices, key),
     };
-    link = { key, from, to, sent: 0, lastArrival: 0, ghosts: 0, lastGhostsAt: -Infinity, ...logs };
+    link = { key, from, to, isLocal: false, sent: 0, lastArrival: 0, ghosts: 0, lastGhostsAt: -Infinity, ...logs };
     this.links.set(key, link);
     return link;
   }
 
   private depart(flight: Flight, condition: Readonly<LinkCondition>): void {
+    if (flight.link.isLocal)
+      return void this.simulation.schedule(this.options.latencyMin, () => this.arrive(flight), flight);
     if (condition.cut) return this.lose(flight, 'cut');
     const isOfLostType = flight.messages[0]!.type === condition.lostType;
     if (isOfLostType || this.happens(LOSS, flight, condition.lossPerMille)) return this.lose(flight, 'loss');
@@ -338,7 +351,8 @@ export class SimulatedNetwork {
     const receive = this.receivers.get(link.to);
     if (receive === undefined) return this.drop(messages, 'receiver down', link.to);
     // A partition also drops messages in flight.
-    if (as !== 'ghost' && this.faults.link(link.from, link.to).cut) return this.drop(messages, 'cut', link.to);
+    if (as !== 'ghost' && !link.isLocal && this.faults.link(link.from, link.to).cut)
+      return this.drop(messages, 'cut', link.to);
     flight.isDelivered = true;
     for (const { number } of messages) {
       const data = { message: number!, from: actorName(link.from) };
