@@ -1,47 +1,37 @@
 /** The host of a `RaftNode` in an instructor's own lab. A solution gets this module for `kit/raft/start-raft`. */
-import { bytesOf, textOf } from '#kit/bytes';
 import type { TypedMessage } from '#kit/design/replicated-store';
 import { TypeKVError } from '#kit/errors';
 import type { Node } from '#kit/node';
-import { makeEntry, makeMessage, messageName } from '#kit/raft/message';
-import type { Ready } from '#kit/raft/ready';
 import type { Raft, RaftService } from '#kit/raft/start-raft';
-import { MemoryRaftStorage } from '#kit/raft/storage';
-import { type Entry, type HardState, type Message, MessageType } from '#kit/wire/raft';
+import { type Message, MessageType } from '#kit/wire/raft';
 
-import { exactJson } from './exact-json';
+import { DiskLog, type LogRecord } from './lab-raft/disk-log';
+import {
+  PREFIX,
+  type PlainEntry,
+  type PlainSnapshot,
+  decodeEntry,
+  decodeMessage,
+  decodeSnapshot,
+  encodeCommand,
+  encodeMessage,
+  toJson,
+} from './lab-raft/plain-data';
 import { RaftNode } from './raft-node';
 
 /** These give the paper's election timeouts. An idle group of three has about 20,000 events in the longest run. */
 const TICK_MS = 15;
-const SETTINGS = { electionTicks: 10, heartbeatTicks: 2, sendsSnapshots: false };
+const SETTINGS = { electionTicks: 10, heartbeatTicks: 2 };
 
-/** Begins the types of Raft's messages, and its keys on the disk. */
-const PREFIX = 'raft ';
+/** A run has few commands, so with a realistic interval it would have no snapshot. */
+const DEFAULT_EVERY_ENTRIES = 20;
 
-/** An entry as the disk stores it and reports show it. The first entry of a leader has no command. */
-interface PlainEntry {
-  readonly index: number;
-  readonly term: number;
-  readonly command?: unknown;
-}
-
-/** What one ready persists. It is one value, because the disk has no batches. */
-interface LogRecord {
-  readonly hardState: HardState | undefined;
-  readonly entries: readonly PlainEntry[];
-}
-
-type PlainMessage = TypedMessage & { readonly entries?: readonly PlainEntry[] };
+type Snapshots = NonNullable<RaftService<unknown, TypedMessage, unknown>['snapshots']>;
 
 export async function startRaft(node: Node, service: RaftService<unknown, TypedMessage>): Promise<Raft<unknown>> {
-  const records = (await node.disk.entries<LogRecord>()).filter(([key]) => key.startsWith(PREFIX));
-  const storage = new MemoryRaftStorage();
-  for (const [, { hardState, entries }] of records) {
-    if (hardState !== undefined) storage.setHardState(hardState);
-    storage.append(entries.map(encodeEntry));
-  }
-  const host = new LabRaftHost(node, service, storage, records.length);
+  if (service.snapshots !== undefined) checkSnapshots(service.snapshots);
+  const log = new DiskLog(node.disk, await node.disk.entries<LogRecord>());
+  const host = new LabRaftHost(node, service, log);
   host.start();
   return { propose: (command) => host.propose(command), status: () => host.status() };
 }
@@ -49,19 +39,28 @@ export async function startRaft(node: Node, service: RaftService<unknown, TypedM
 /** The id of a member is its position in the group, from 1 on. */
 class LabRaftHost {
   private readonly raft: RaftNode;
+  private readonly members: readonly number[];
+  /** The last entry that the state of the service includes. Raft's applied index is ahead while a snapshot waits. */
+  private applied = { index: 0, term: 0 };
   private isHandlingReadies = false;
 
   constructor(
     private readonly node: Node,
     private readonly service: RaftService<unknown, TypedMessage>,
-    storage: MemoryRaftStorage,
-    private recordCount: number,
+    private readonly log: DiskLog,
   ) {
-    const [id, members] = [this.idOf(node.name), node.group.map((name) => this.idOf(name))];
-    this.raft = new RaftNode({ ...SETTINGS, id, members, random: (bound) => node.runtime.random(bound) }, storage);
+    this.members = node.group.map((name) => this.idOf(name));
+    const config = {
+      ...SETTINGS,
+      sendsSnapshots: service.snapshots !== undefined,
+      id: this.idOf(node.name),
+      members: this.members,
+      random: (bound: number) => node.runtime.random(bound),
+    };
+    this.raft = new RaftNode(config, log.replay());
   }
 
-  /** Messages wait for the first tick, so that the caller has its `Raft` before the service is called. */
+  /** The snapshot and messages wait for the first tick, so that the caller has its `Raft` before the service is called. */
   start(): void {
     const { node } = this;
     node.onDescribe(() => {
@@ -69,6 +68,7 @@ class LabRaftHost {
       return { role, term };
     });
     node.runtime.setTimer(1 + node.runtime.random(TICK_MS), () => {
+      if (this.log.snapshot !== undefined) this.restore(this.log.snapshot);
       node.onMessage((from, message) => this.receive(from, message));
       this.tick();
     });
@@ -99,7 +99,9 @@ class LabRaftHost {
 
   private receive(from: string, message: TypedMessage): void | Promise<void> {
     if (!message.type.startsWith(PREFIX)) return this.service.onMessage?.(from, message);
-    this.raft.step(decodeMessage(message, this.idOf(from), this.idOf(this.node.name)));
+    this.raft.step(
+      decodeMessage(message, { from: this.idOf(from), to: this.idOf(this.node.name), members: this.members }),
+    );
     this.settle();
   }
 
@@ -118,54 +120,70 @@ class LabRaftHost {
     this.isHandlingReadies = true;
     while (this.raft.hasReady()) {
       const ready = this.raft.ready();
-      if (ready.hardState !== undefined || ready.entries.length > 0) await this.persist(ready);
-      for (const message of ready.messages) this.node.send(this.node.group[message.to - 1]!, encodeMessage(message));
-      for (const { command, index, term } of ready.committedEntries.map(decodeEntry))
-        if (command !== undefined) this.service.apply(command, { index, term });
+      const { hardState, entries, snapshot } = ready;
+      if (hardState !== undefined || entries.length > 0 || snapshot !== undefined) await this.log.persist(ready);
+      for (const message of ready.messages) this.send(message);
+      if (snapshot !== undefined) this.restore(decodeSnapshot(snapshot));
+      for (const entry of ready.committedEntries.map(decodeEntry)) this.apply(entry);
       this.raft.advance(ready);
+      if (this.isSnapshotDue()) await this.compact();
     }
     this.isHandlingReadies = false;
   }
 
-  private persist({ hardState, entries }: Ready): Promise<void> {
-    const record: LogRecord = { hardState: hardState && { ...hardState }, entries: entries.map(decodeEntry) };
-    // The zeros keep the keys in the order of the writes.
-    return this.node.disk.put(PREFIX + String(++this.recordCount).padStart(6, '0'), record);
+  /** lab2c announces a snapshot at the applied index. The one on the disk may be older, so the service saves again. */
+  private send(message: Message): void {
+    const snapshot = message.msgType === MessageType.MsgSnapshot ? this.save() : undefined;
+    this.node.send(this.node.group[message.to - 1]!, encodeMessage(message, snapshot));
+  }
+
+  private isSnapshotDue(): boolean {
+    if (this.service.snapshots === undefined) return false;
+    const { everyEntries = DEFAULT_EVERY_ENTRIES } = this.service.snapshots;
+    return this.applied.index - (this.log.snapshot?.index ?? 0) >= everyEntries;
+  }
+
+  private async compact(): Promise<void> {
+    const snapshot = this.save();
+    await this.log.compact(snapshot);
+    this.raft.compact(snapshot.index);
+  }
+
+  private apply({ command, index, term }: PlainEntry): void {
+    this.applied = { index, term };
+    if (command !== undefined) this.service.apply(command, { index, term });
+  }
+
+  private save(): PlainSnapshot {
+    const { index, term } = this.applied;
+    return { index, term, state: JSON.parse(toJson('the result of snapshots.save', this.snapshots().save())) };
+  }
+
+  private restore({ index, term, state }: PlainSnapshot): void {
+    this.applied = { index, term };
+    this.snapshots().restore(state);
+  }
+
+  private snapshots(): Snapshots {
+    return (
+      this.service.snapshots ??
+      refuse(`${this.node.name} has a snapshot. Pass snapshots to startRaft in each start of each node of its group`)
+    );
   }
 }
 
-function encodeCommand(command: unknown): Uint8Array {
-  const refuse = (): never => {
-    throw new TypeKVError(
-      'InvalidArgument',
-      'a command must be JSON. Use only objects, arrays, texts, finite numbers, booleans and null',
-    );
-  };
-  return bytesOf(exactJson(command, refuse));
+/** A solution runs without a type check. */
+function checkSnapshots(snapshots: Snapshots): void {
+  if (typeof snapshots !== 'object' || snapshots === null) refuse('snapshots must be an object with save and restore');
+  const { save, restore, everyEntries = DEFAULT_EVERY_ENTRIES, ...others } = snapshots;
+  for (const key of Object.keys(others))
+    refuse(`unknown key '${key}' in snapshots. Available keys: save, restore, everyEntries`);
+  for (const [name, value] of Object.entries({ save, restore }))
+    if (typeof value !== 'function') refuse(`snapshots.${name} must be a function`);
+  if (!Number.isSafeInteger(everyEntries) || everyEntries < 1)
+    refuse('snapshots.everyEntries must be a whole number from 1');
 }
 
-function encodeEntry({ term, index, command }: PlainEntry): Entry {
-  return makeEntry(term, index, command === undefined ? undefined : encodeCommand(command));
-}
-
-function decodeEntry({ index, term, data }: Entry): PlainEntry {
-  return data.length === 0 ? { index, term } : { index, term, command: JSON.parse(textOf(data)) };
-}
-
-/** Fields with their default values are left out, so that reports show only the others. */
-function encodeMessage({ msgType, term, index, logTerm, commit, reject, entries }: Message): PlainMessage {
-  const fields = Object.entries({ term, index, logTerm, commit, reject }).filter(([, value]) => Boolean(value));
-  return {
-    type: PREFIX + messageName(msgType),
-    ...Object.fromEntries(fields),
-    ...(entries.length > 0 && { entries: entries.map(decodeEntry) }),
-  };
-}
-
-function decodeMessage({ type, entries = [], ...fields }: PlainMessage, from: number, to: number): Message {
-  const types = Object.values(MessageType).filter((value) => typeof value === 'number');
-  const msgType = types.find((each) => PREFIX + messageName(each) === type);
-  if (msgType === undefined)
-    throw new TypeKVError('InvalidArgument', `'${type}' is no message of Raft, so it cannot begin with '${PREFIX}'`);
-  return makeMessage(msgType, to, { ...fields, from, entries: entries.map(encodeEntry) });
+function refuse(message: string): never {
+  throw new TypeKVError('InvalidArgument', message);
 }

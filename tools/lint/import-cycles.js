@@ -7,7 +7,8 @@ const ORDER = {
   cluster: [
     'coverage|keys|services|cluster-identity|exact-json',
     'raft|raft-node|raw-node',
-    'start-raft',
+    'lab-raft',
+    'start-raft|start-raft-without-snapshots',
     'client',
     'scheduler',
     'members',

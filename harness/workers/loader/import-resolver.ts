@@ -3,12 +3,12 @@ import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { PART_FOLDERS } from '#kit/parts';
 import { findHelpers, isHelperPath, pathFromPart } from '#harness/workers/loader/helper-files';
 import {
-  START_RAFT,
   importedBy,
   laterPartRule,
   partOfImport,
   refusalOfImport,
   refusedPath,
+  replacementFor,
   show,
   standardName,
   unlistedPartRule,
@@ -142,8 +142,7 @@ export class ImportResolver {
     if (name.startsWith('.')) return this.resolveRelative(name, importer);
     const refusal = this.isOfSolution(importer) ? refusalOfImport(name) : undefined;
     if (refusal !== undefined) throw new ForbiddenCall(`${show(importer)}: ${refusal}`);
-    const isStartRaft = name === START_RAFT.name && this.options.parts.has(START_RAFT.part);
-    const [, folder, path = ''] = /^#([^/]+)\/(.+)$/.exec(isStartRaft ? START_RAFT.code : name) ?? [];
+    const [, folder, path = ''] = /^#([^/]+)\/(.+)$/.exec(replacementFor(name, this.options.parts) ?? name) ?? [];
     if (folder === 'labs') return this.resolvePart(name, path, importer);
     const { ownFolders = OF_STORES, root } = this.options;
     if (folder !== undefined && ownFolders.includes(folder))

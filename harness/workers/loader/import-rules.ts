@@ -62,8 +62,14 @@ export function refusalOfImport(name: string): string | undefined {
   );
 }
 
-/** The module of the kit that runs lab2a, and the given code that a solution gets for it. */
-export const START_RAFT = { name: '#kit/raft/start-raft', code: '#cluster/start-raft', part: 'lab2a' };
+/** The module of the kit that runs lab2a. */
+const START_RAFT = { name: '#kit/raft/start-raft', part: 'lab2a' };
+
+/** The given code that a solution with these parts gets for a module of the kit; `undefined` if it gets the module. */
+export function replacementFor(name: string, parts: ReadonlyMap<string, string>): string | undefined {
+  if (name !== START_RAFT.name || !parts.has(START_RAFT.part)) return undefined;
+  return parts.has('lab2c') ? '#cluster/start-raft' : '#cluster/start-raft-without-snapshots';
+}
 
 /** The folder of the part whose code an import runs; `undefined` if it runs none. @param name a standard name */
 export function partOfImport(name: string): string | undefined {
