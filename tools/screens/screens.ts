@@ -3,7 +3,7 @@
  * cover these texts. The name of a screen says what it shows:
  *
  * - `lab1/unsynced-write`: the grade of this mutant of the zoo, with the test and the seed that kill it;
- * - `commit/abort-on-timeout`: the grade of this mutant of the example lab;
+ * - `commit/abort-on-timeout`: the grade of this mutant of an instructor's own lab, which `OWN_LABS` lists;
  * - `exam/lab4b`: the practice exam about this part of the reference, and its key.
  */
 import { execFile } from 'node:child_process';
@@ -23,8 +23,30 @@ import { readMutant } from '#teach/labs/check/mutant-file';
 
 export const SCREENS_FOLDER = join(PROJECT_ROOT, 'tests', 'screens');
 
-const EXAMPLE = join(PROJECT_ROOT, 'teach', 'labs', 'example');
-const EXAMPLE_COURSE = 'timezone: UTC\nlabs: [commit]\nassignments: { a: { parts: [commit] } }\n';
+interface OwnLab {
+  /** The lab's folder, relative to the root of the project. */
+  readonly path: string;
+  /** The parts of TypeKV on which the lab builds. The grade takes them from the reference. */
+  readonly needs: readonly string[];
+  /** The mutants that each test kills. To save time, only that test runs for them. Other mutants get a whole grade. */
+  readonly kills: Readonly<Record<string, readonly string[]>>;
+}
+
+const OWN_LABS: Readonly<Record<string, OwnLab>> = {
+  commit: { path: 'teach/labs/example', needs: [], kills: {} },
+  shards: {
+    path: 'tests/assignments/shards',
+    needs: ['lab2c'],
+    kills: {
+      migration: ['early-handover-confirmed', 'clerk-keeps-configuration'],
+      retries: ['sessions-not-moved', 'retry-with-new-sequence'],
+      'old-leader': ['local-read', 'proposal-term-ignored'],
+      snapshots: ['sessions-not-in-snapshot', 'configuration-not-restored'],
+      faults: ['serves-leaving-shard', 'handover-installed-twice', 'late-handover-refused', 'late-reply-accepted'],
+    },
+  },
+};
+
 const GRADE_OPTIONS = ['--solution', 'mine', '--no-type-check', '--fresh', '--workers', '1'];
 
 export function recordedNames(): readonly string[] {
@@ -46,11 +68,13 @@ export async function makeScreens(names: readonly string[], take: (name: string,
 }
 
 async function makeScreen(name: string, mutants: readonly Mutant[]): Promise<string> {
-  const [group, rest = ''] = name.split('/');
+  const [group = '', rest = ''] = name.split('/');
   const folder = makeTemporaryFolder('typekv-screen-');
   try {
     if (group === 'exam') return await examText(rest, folder);
-    return await (group === 'commit' ? gradeExample(rest, folder) : gradeMutant(name, mutants, folder));
+    return await (group in OWN_LABS
+      ? gradeOwnLab({ lab: group, mutant: rest }, folder)
+      : gradeMutant(name, mutants, folder));
   } finally {
     discardFiles(folder);
   }
@@ -66,13 +90,21 @@ function gradeMutant(id: string, mutants: readonly Mutant[], folder: string): Pr
   return typekv(folder, ['grade', test.split('/')[0]!, '--test', test, '--seed', String(seed ?? 1), ...GRADE_OPTIONS]);
 }
 
-function gradeExample(name: string, folder: string): Promise<string> {
-  const solution = join(folder, 'mine', 'commit');
-  copyFiles(EXAMPLE, join(folder, 'commit'));
-  copyFiles(join(EXAMPLE, 'solution'), solution);
-  for (const [file, text] of readMutant(join(EXAMPLE, 'mutants', `${name}.yml`), solution)) writeFileSync(file, text);
-  writeFiles(folder, new Map([['course.yml', EXAMPLE_COURSE]]));
-  return typekv(folder, ['grade', 'commit', '--course', 'course.yml', ...GRADE_OPTIONS]);
+function gradeOwnLab({ lab, mutant }: { lab: string; mutant: string }, folder: string): Promise<string> {
+  const { path, needs, kills } = OWN_LABS[lab]!;
+  const source = join(PROJECT_ROOT, path);
+  const solution = join(folder, 'mine', lab);
+  copyFiles(source, join(folder, lab));
+  copyFiles(join(source, 'solution'), solution);
+  for (const [file, text] of readMutant(join(source, 'mutants', `${mutant}.yml`), solution)) writeFileSync(file, text);
+  const course = { timezone: 'UTC', labs: [{ folder: lab, needs }], assignments: { a: { parts: [lab] } } };
+  writeFiles(folder, new Map([['course.yml', JSON.stringify(course)]]));
+
+  const words = ['grade', lab, '--course', 'course.yml', ...GRADE_OPTIONS];
+  if (needs.length > 0) words.push('--assume', needs.join(','));
+  const test = Object.keys(kills).find((id) => kills[id]!.includes(mutant));
+  if (test !== undefined) words.push('--test', test);
+  return typekv(folder, words);
 }
 
 async function examText(part: string, folder: string): Promise<string> {
