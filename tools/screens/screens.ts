@@ -36,13 +36,14 @@ const OWN_LABS: Readonly<Record<string, OwnLab>> = {
   commit: { path: 'teach/labs/example', needs: [], kills: {} },
   shards: {
     path: 'tests/assignments/shards',
-    needs: ['lab2c'],
+    needs: ['lab2a', 'lab2c'],
     kills: {
       migration: ['early-handover-confirmed', 'clerk-keeps-configuration'],
+      handover: ['serves-leaving-shard', 'handover-installed-twice', 'late-handover-refused'],
       retries: ['sessions-not-moved', 'retry-with-new-sequence'],
       'old-leader': ['local-read', 'proposal-term-ignored'],
       snapshots: ['sessions-not-in-snapshot', 'configuration-not-restored'],
-      faults: ['serves-leaving-shard', 'handover-installed-twice', 'late-handover-refused', 'late-reply-accepted'],
+      faults: ['late-reply-accepted'],
     },
   },
 };

@@ -76,7 +76,7 @@ export function startCluster(world: World, { snapshotEntries = 1000 } = {}) {
   }
 
   const replicas = [...groups.east, ...groups.west];
-  return { ...groups, replicas, alice, bob, move, workDuringMoves, expectMigrated, checkHistory };
+  return { ...groups, controller, replicas, alice, bob, move, workDuringMoves, expectMigrated, checkHistory };
 }
 
 /** A user calls its own clerk, and requires an answer to every call. */

@@ -13,16 +13,42 @@ test('Clerks get, put and append', { id: 'basic', points: 10, seeds: 3, gate: tr
   await checkHistory();
 });
 
-test('Shards move with their values', { id: 'migration', points: 20, seeds: 5 }, async (world) => {
-  const { east, alice, move, expectMigrated } = startCluster(world);
+test('Shards move with their values', { id: 'migration', points: 15, seeds: 5 }, async (world) => {
+  const { east, west, controller, alice, move, expectMigrated } = startCluster(world);
   await alice.put('x', 'a');
   await alice.put('z', 'b');
-  // These configurations appear at once. In the end, west owns every shard, so it must work without east.
-  for (const key of ['z', 'x', 'y', 'z']) move(key);
+
+  // Four configurations appear at once, and west learns of them later than east.
+  world.partition([controller], west);
+  for (const key of ['x', 'z', 'y', 'z']) move(key);
+  await world.sleep(200);
+  await world.heal();
   await expectMigrated();
+
+  // West now owns every shard, so it must work without east.
   for (const replica of east) replica.stop();
   await alice.expectValue('Migration', { key: 'x', value: 'a' });
   await alice.expectValue('Migration', { key: 'z', value: 'b' });
+});
+
+test('A handover survives lost messages', { id: 'handover', points: 15, seeds: 3 }, async (world) => {
+  const { alice, move, expectMigrated } = startCluster(world);
+  await alice.put('x', 'a');
+
+  // East cannot learn whether the shard has arrived, while west may serve it and apply the next configuration.
+  const deliver = world.intercept((_, from, to) => {
+    if (from.startsWith('west') && to.startsWith('east')) return 'drop';
+  });
+  move('x');
+  await world.sleep(300);
+  const appended = alice.append('x', 'b');
+  await world.sleep(200);
+  move('z');
+  await world.sleep(200);
+  deliver();
+  await appended;
+  await expectMigrated();
+  await alice.expectValue('Migration', { key: 'x', value: 'ab' });
 });
 
 test('A retried append takes effect once', { id: 'retries', points: 15, seeds: 5 }, async (world) => {
@@ -79,7 +105,7 @@ test('Values and sessions survive in snapshots', { id: 'snapshots', points: 15, 
 
 const faults: TestOptions['faults'] = ['crash', 'pause', 'duplication', 'reordering', 'partition'];
 
-test('The store is linearizable under faults', { id: 'faults', points: 25, seeds: 20, faults }, async (world) => {
+test('The store is linearizable under faults', { id: 'faults', points: 15, seeds: 10, faults }, async (world) => {
   const { replicas, workDuringMoves, expectMigrated, checkHistory } = startCluster(world, { snapshotEntries: 10 });
   // A random fault hits only one of many links, so every link also loses and delays some messages.
   world.network({ loss: 0.05 });
