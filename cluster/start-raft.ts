@@ -1,4 +1,5 @@
 /** The host of a `RaftNode` in an instructor's own lab. A solution gets this module for `kit/raft/start-raft`. */
+import { textOf } from '#kit/bytes';
 import type { TypedMessage } from '#kit/design/replicated-store';
 import { TypeKVError } from '#kit/errors';
 import type { Node } from '#kit/node';
@@ -6,6 +7,7 @@ import type { Raft, RaftService } from '#kit/raft/start-raft';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 import { DiskLog, type LogRecord } from './lab-raft/disk-log';
+import { observe } from './lab-raft/observer';
 import {
   PREFIX,
   type PlainEntry,
@@ -30,6 +32,7 @@ type Snapshots = NonNullable<RaftService<unknown, TypedMessage, unknown>['snapsh
 
 export async function startRaft(node: Node, service: RaftService<unknown, TypedMessage>): Promise<Raft<unknown>> {
   if (service.snapshots !== undefined) checkSnapshots(service.snapshots);
+  observe(node, { call: 'start', group: node.group.join(), prefix: PREFIX });
   const log = new DiskLog(node.disk, await node.disk.entries<LogRecord>());
   const host = new LabRaftHost(node, service, log);
   host.start();
@@ -43,6 +46,8 @@ class LabRaftHost {
   /** The last entry that the state of the service includes. Raft's applied index is ahead while a snapshot waits. */
   private applied = { index: 0, term: 0 };
   private isHandlingReadies = false;
+  /** The status that the observer knows. */
+  private observed: ReturnType<Raft<unknown>['status']>;
 
   constructor(
     private readonly node: Node,
@@ -58,6 +63,7 @@ class LabRaftHost {
       random: (bound: number) => node.runtime.random(bound),
     };
     this.raft = new RaftNode(config, log.replay());
+    this.observed = this.status();
   }
 
   /** The snapshot and messages wait for the first tick, so that the caller has its `Raft` before the service is called. */
@@ -78,6 +84,7 @@ class LabRaftHost {
     const data = encodeCommand(command);
     if (this.status().role !== 'leader') return undefined;
     const { index, term } = this.raft.propose(data);
+    observe(this.node, { call: 'propose', index, term, json: textOf(data) });
     this.node.runtime.setTimer(0, () => this.settle());
     return { index, term };
   }
@@ -105,7 +112,14 @@ class LabRaftHost {
     this.settle();
   }
 
+  private observeStatus(): void {
+    const [before, { role, term, leader }] = [this.observed, (this.observed = this.status())];
+    if (role === before.role && term === before.term && leader === before.leader) return;
+    observe(this.node, { call: role === 'leader' ? 'lead' : 'follow', term });
+  }
+
   private settle(): void {
+    this.observeStatus();
     if (this.isHandlingReadies) return;
     // A timer throws the error, because a rejected promise would be reported as a missing `await` of the solution.
     this.handleReadies().catch((error: unknown) =>
@@ -151,17 +165,24 @@ class LabRaftHost {
 
   private apply({ command, index, term }: PlainEntry): void {
     this.applied = { index, term };
-    if (command !== undefined) this.service.apply(command, { index, term });
+    if (command === undefined) return;
+    observe(this.node, { call: 'apply', index, term, json: JSON.stringify(command) });
+    this.service.apply(command, { index, term });
+    observe(this.node, { call: 'return' });
   }
 
   private save(): PlainSnapshot {
     const { index, term } = this.applied;
-    return { index, term, state: JSON.parse(toJson('the result of snapshots.save', this.snapshots().save())) };
+    const json = toJson('the result of snapshots.save', this.snapshots().save());
+    observe(this.node, { call: 'save', index, term, json });
+    return { index, term, state: JSON.parse(json) };
   }
 
   private restore({ index, term, state }: PlainSnapshot): void {
     this.applied = { index, term };
+    observe(this.node, { call: 'restore', index, term, json: JSON.stringify(state) });
     this.snapshots().restore(state);
+    observe(this.node, { call: 'return' });
   }
 
   private snapshots(): Snapshots {

@@ -32,6 +32,11 @@ export interface Part {
    */
   readonly optional?: boolean;
   /**
+   * Whether the part's code neither sends Raft's messages nor writes its log, although Raft may run in its tests.
+   * Stories and reports then fold these events away. Default false.
+   */
+  readonly isAboveRaft?: boolean;
+  /**
    * Whether an instructor has written the part as a lab of their own. Such a lab is optional, and builds only on
    * the parts that the course file lists for it. Default false.
    */

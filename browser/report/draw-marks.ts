@@ -16,7 +16,7 @@ export function drawTicks(frame: Frame, times: readonly number[]): void {
   for (let i = lowerBound(times, from); i < times.length && times[i]! <= to; i++) {
     const event = view.events[i]!;
     const lane = layout.byActor.get(event.actor);
-    const mark = lane && markOf(event, view.showsDisk);
+    const mark = lane && markOf(event, view.showsDiskAt(i));
     const at = x(event.at);
     if (lane === undefined || mark === undefined || at < GUTTER) continue;
     context.fillStyle = palette.color(mark.color);
@@ -24,12 +24,17 @@ export function drawTicks(frame: Frame, times: readonly number[]): void {
   }
 }
 
+/** A call of the test, or one between Raft and the code above it. */
+function isCall({ kind, data }: ReportEvent): boolean {
+  return kind === 'call' || (kind === 'raft' && data.call !== 'start' && data.call !== 'follow');
+}
+
 function isFault({ kind, data }: ReportEvent): boolean {
   return kind === 'fault' || (kind === 'file done' && data.error !== undefined);
 }
 
 function markOf(event: ReportEvent, disk: boolean): { color: string; width: number; height: number } | undefined {
-  if (event.kind === 'call') return { color: 'ink', width: 3, height: 7 };
+  if (isCall(event)) return { color: 'ink', width: 3, height: 7 };
   if (event.kind === 'log' || event.kind === 'output') return { color: 'blue', width: 4, height: 4 };
   if (isFault(event)) return { color: 'red', width: 3, height: 9 };
   if (!disk) return undefined;
@@ -39,8 +44,8 @@ function markOf(event: ReportEvent, disk: boolean): { color: string; width: numb
 }
 
 /**
- * Draws text labels above the tick marks of events, where there is space. Labelled events are the calls that a scripted
- * test makes, faults that act at one moment, and disk writes if they are shown.
+ * Draws text labels above the tick marks of events, where there is space. Labelled events are calls,
+ * faults that act at one moment, and disk writes if they are shown.
  */
 export function drawLabels(frame: Frame, times: readonly number[]): void {
   const { context, layout, palette, view, width, x } = frame;
@@ -69,7 +74,7 @@ function labelledInView({ view }: Frame, times: readonly number[]): number[] {
   const found: number[] = [];
   for (let i = lowerBound(times, from); i < times.length && times[i]! <= to; i++) {
     const event = view.events[i]!;
-    if (event.kind === 'call' || isFault(event) || (view.showsDisk && changesDisk(view.run, i))) found.push(i);
+    if (isCall(event) || isFault(event) || (view.showsDiskAt(i) && changesDisk(view.run, i))) found.push(i);
   }
   return found;
 }

@@ -16,7 +16,7 @@ const LABEL_PLACES = [0.5, 0.28, 0.72];
 const HEAD = 7;
 
 /** The groups of routine messages, which are drawn thin and pale. */
-const PALE: ReadonlySet<string> = new Set(['heartbeat', 'periodic']);
+const PALE: ReadonlySet<string> = new Set(['heartbeat', 'periodic', 'Raft']);
 
 /** Draws the messages group by group, so that thousands of them are drawn fast. */
 export function drawTransmissions(frame: Frame, transmissions: readonly Transmission[]): void {

@@ -26,7 +26,7 @@ const SPARE_COLORS = ['other-1', 'other-2', 'other-3'];
  */
 export function colorOfGroup(group: string, groups: readonly string[]): string {
   if (OWN_COLOR.has(group)) return group;
-  if (group === 'periodic') return 'heartbeat';
+  if (group === 'periodic' || group === 'Raft') return 'heartbeat';
   const others = groups.filter((other) => !OWN_COLOR.has(other) && other !== 'periodic');
   // A protocol of the solution's own design has many other groups. They also get the colours that the run does not use.
   const spare = [...SPARE_COLORS, ...['append', 'vote', 'snapshot'].filter((color) => !groups.includes(color))];

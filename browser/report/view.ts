@@ -14,6 +14,9 @@ import { quantity } from '#kit/quantity';
 /** The kinds of changes of the view. */
 export type ViewChange = 'window' | 'selection' | 'filters' | 'axis' | 'theme';
 
+/** The group of the folded messages. Its switch also shows the other folded events. */
+const FOLDED: Routine = 'Raft';
+
 /**
  * The state of the page: the visible window, the filters and the selection. The page's components change the state
  * through this class, and listen to all changes.
@@ -22,7 +25,7 @@ export class View {
   readonly routine: readonly (Routine | undefined)[];
   readonly groups: readonly string[];
   readonly hiddenActors: Set<string>;
-  readonly hiddenGroups = new Set<string>();
+  readonly hiddenGroups = new Set<string>([FOLDED]);
   showsDisk: boolean;
   onlyPast = false;
   /** The run, with its events positioned on the current axis (virtual time or step numbers). */
@@ -54,7 +57,8 @@ export class View {
     this.showsDisk = this.first.showsDisk;
     this.hiddenActors = new Set(report.actors.filter((actor) => !this.first.actors.includes(actor)));
     this.run = this.axis === 'time' ? timed : this.runOnAxis();
-    this.groups = [...new Set([...this.run.messages.values()].map((message) => this.groupOf(message)))];
+    const groups = [...this.run.messages.values()].map((message) => this.groupOf(message));
+    this.groups = [...new Set(this.routine.includes(FOLDED) ? [...groups, FOLDED] : groups)];
     this.window = this.endWindow();
   }
 
@@ -136,9 +140,15 @@ export class View {
     return this.run.report.actors.filter((actor) => !this.hiddenActors.has(actor));
   }
 
-  /** The group of a message; see `messageGroup`. Periodic messages of all types are one group. */
+  /** The group of a message; see `messageGroup`. Periodic messages of all types are one group, as are folded ones. */
   groupOf(message: SentMessage): string {
-    return this.routine[message.sentIndex] === 'periodic' ? 'periodic' : messageGroup(message);
+    const routine = this.routine[message.sentIndex];
+    return routine === 'periodic' || routine === FOLDED ? routine : messageGroup(message);
+  }
+
+  /** Whether the filters show this event, if it is one of a disk or a timer. */
+  showsDiskAt(index: number): boolean {
+    return this.routine[index] === FOLDED ? !this.hiddenGroups.has(FOLDED) : this.showsDisk;
   }
 
   /**
@@ -159,6 +169,7 @@ export class View {
     const event = this.events[index]!;
     if (this.hiddenActors.has(event.actor) || this.isUnchanged(index) || this.routine[index] === 'refused')
       return false;
+    if (this.routine[index] === FOLDED) return !this.hiddenGroups.has(FOLDED);
     if (DISK_KINDS.has(event.kind) || event.kind === 'timer')
       return this.showsDisk || this.routine[index] === undefined;
     const message = this.messageOf(index);

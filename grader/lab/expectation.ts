@@ -1,10 +1,10 @@
 import { check } from '#harness/checkers/check';
 import { capitalized } from '#harness/report/story/wording';
 import type { Property } from '#harness/verdict/property';
-import { valuesIn } from '#harness/trace/print-message';
 
-import { type Actor, type Expectation, NO_ANSWER } from './api';
+import type { Actor, Expectation } from './api';
 import { misuse, requireAwaited, requireFunction, requireKeys, requireText, requireThat } from './arguments';
+import { comparedValues } from './compared-values';
 import { isSameData, printData } from './data';
 
 /** The clock of the current run, the time at which a check has last passed in it, and its last call of `inspect`. */
@@ -63,18 +63,14 @@ export function checkExpectation<Value>(property: string, expectation: Expectati
     () => `${capitalized(what)}: expected ${printExpected()}, found ${printData(found)}.`,
     () => ({
       actors: [at].flat().map(({ name }) => name),
-      values: {
-        asked: textsIn(run?.inspected?.at === run?.clock.now ? run?.inspected?.request : undefined),
-        expected: textsIn(holds === undefined ? expected : undefined),
-        yours: found === NO_ANSWER ? undefined : textsIn(found),
-      },
+      ...comparedValues({
+        asked: run?.inspected?.at === run?.clock.now ? run?.inspected?.request : undefined,
+        allowed: holds === undefined ? [expected] : [],
+        found,
+      }),
       acceptedAtMicros: run?.acceptedAtMicros,
       comparison: [{ label: '', expected: printExpected(), yours: printData(found) }],
     }),
   );
   if (run !== undefined) run.acceptedAtMicros = run.clock.now;
-}
-
-function textsIn(data: unknown): string[] {
-  return valuesIn(data).map(String);
 }

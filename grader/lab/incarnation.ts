@@ -1,4 +1,5 @@
 /** What the code of a node gets for one incarnation: its `Node`, and its connections to other nodes. */
+import { type Crossing, type ObservedNode, RAFT_OBSERVER } from '#cluster/lab-raft/observer';
 import type { NodeDescription } from '#harness/scenario/node-description';
 import { ownFunction } from '#harness/simulation/own-data';
 import type { NodeInterfaces } from '#harness/simulation/simulated-node';
@@ -43,6 +44,7 @@ export function nodeFor(
   interfaces: NodeInterfaces,
   description: NodeDescription,
   neighbours: Neighbours,
+  observeRaft: (crossing: Crossing) => void,
 ): Node {
   const { engine, runtime, messages, isAlive } = interfaces;
   const inbox = new Inbox(isAlive, (...failed) => neighbours.fail(...failed));
@@ -62,7 +64,7 @@ export function nodeFor(
     const summary = (body: TypedMessage) => ({ ...ownMessageNote(body), ...(isChanged() && { isReplaced: true }) });
     messages.send(receiver.simulated.id, message === copy ? type : message.type, message, { summary, heldMs });
   };
-  const node = Object.freeze<Node>({
+  const node = Object.freeze<ObservedNode>({
     name,
     group: Object.freeze([...neighbours.group]),
     runtime,
@@ -70,6 +72,7 @@ export function nodeFor(
     send,
     onMessage: (receive) => inbox.open(ownFunction(receive)),
     onDescribe: (describe) => void (description.describe = describe),
+    [RAFT_OBSERVER]: observeRaft,
   });
   interfacesOfNodes.set(node, interfaces);
   return node;

@@ -8,6 +8,7 @@ import type { Property } from '#harness/verdict/property';
 
 import { type Model, NO_ANSWER } from './api';
 import { misuse, requireFunction, requireKeys, requireThat } from './arguments';
+import { comparedValues } from './compared-values';
 import { canonical, isSameData, printData } from './data';
 import type { LabNode, Methods } from './node';
 
@@ -136,6 +137,11 @@ function describeIllegal(
     message: `${name} by client ${illegal.client} at ${node.name}: expected ${expected}, found ${found}. ${reason}`,
     named: other === undefined ? [] : [other],
     comparison: [{ label: '', expected, yours: found }],
+    ...comparedValues({
+      asked: model.partition?.(illegal.input),
+      allowed: allowed.map(({ response }) => response),
+      found: illegal.output!.response,
+    }),
   };
 }
 

@@ -12,6 +12,7 @@ import { printData } from './data';
 import { type Neighbours, nodeFor } from './incarnation';
 import { Interceptors } from './interceptors';
 import { LabNode, type Methods } from './node';
+import { raftObserver } from './raft-notes';
 import { type ScopeHost, startInScope } from './solution-module';
 
 const NODES_MAX = 100;
@@ -65,7 +66,8 @@ export class NodeTable {
     const simulated: SimulatedNode<Methods> = this.context.store<Methods>(async (interfaces, code) => {
       const description = new NodeDescription(this.simulation, interfaces);
       this.descriptions.set(name, description);
-      const given = nodeFor(name, interfaces, description, neighbours);
+      const observeRaft = raftObserver(this.simulation, interfaces, description);
+      const given = nodeFor(name, interfaces, description, neighbours, observeRaft);
       await interfaces.engine.open();
       const methods = await startInScope(given, code, this.hostOf(node, interfaces), start);
       description.note();

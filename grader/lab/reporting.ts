@@ -1,7 +1,7 @@
 import type { Reporting } from '#harness/simulation/simulation';
 import { PLAIN_PRINTERS } from '#harness/trace/printers';
 import type { RecordFacts } from '#harness/trace/facts';
-import { valuesIn } from '#harness/trace/print-message';
+import { namesIn, valuesIn } from '#harness/trace/print-message';
 
 import { printData } from './data';
 import { decodeKey, decodeValue } from './disk';
@@ -28,7 +28,7 @@ export const LAB_REPORTING: Reporting = {
     answer: printData,
     key: printKey,
     record: printRecord,
-    requestFacts: ({ request }) => ({ values: valuesIn(request) }),
+    requestFacts: ({ method, request }) => ({ method, values: valuesIn(request), names: namesIn(request) }),
     recordFacts,
   },
 };

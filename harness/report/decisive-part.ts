@@ -1,4 +1,5 @@
 import { type FailingPart, failingPart } from '#harness/report/failing-part';
+import { foldRaft } from '#harness/report/fold-raft';
 import type { ClientOperation } from '#harness/verdict/verdict';
 import { type TraceEvent, omission } from '#harness/trace/trace';
 
@@ -8,6 +9,10 @@ import { type TraceEvent, omission } from '#harness/trace/trace';
  */
 const EVENTS_MAX = 10_000;
 const CHARACTERS_MAX = 1_500_000;
+const WHOLE = { events: EVENTS_MAX, characters: CHARACTERS_MAX };
+
+/** Folded events fill a report up to this share. The rest is for older events to which they refer. */
+const FILLED = 0.9;
 
 /**
  * If a report shows an earlier section of the run as well as its end, each of the two may use this share of
@@ -34,9 +39,26 @@ interface Range {
 export function reportedPart(
   trace: readonly TraceEvent[],
   illegal: readonly ClientOperation[] | undefined,
+  { isAboveRaft = false }: { readonly isAboveRaft?: boolean } = {},
 ): FailingPart {
   const part = failingPart(trace);
-  return { ...part, events: decisivePart(part.events, illegal) };
+  const events = isAboveRaft ? withoutOldFolded(foldRaft(part.events)) : part.events;
+  return { ...part, events: decisivePart(events, illegal) };
+}
+
+/** A long run loses its oldest folded events first, because its story may need any of the others. */
+function withoutOldFolded(events: readonly TraceEvent[]): readonly TraceEvent[] {
+  const folded = events.filter(({ isFolded }) => isFolded);
+  const shown = events.filter(({ isFolded }) => !isFolded);
+  const sizes = [...folded, ...shown].map(({ data }) => sizeOf(data));
+  if (folded.length === 0 || startOf(sizes, WHOLE) === 0) return events;
+  const count = startOf(sizes, { events: EVENTS_MAX * FILLED, characters: CHARACTERS_MAX * FILLED });
+  const gap = folded.slice(0, count);
+  const needed = new Set(stillTrue(gap, referredBy(folded.slice(count))));
+  const end = events.indexOf(gap.at(-1)!) + 1;
+  const before = events.slice(0, end).filter((event) => !event.isFolded || needed.has(event));
+  const placeholder = omission(gap, gap.length - (end - before.length));
+  return [...before, { ...placeholder, isFolded: true }, ...events.slice(end)];
 }
 
 /**
@@ -50,11 +72,10 @@ export function decisivePart(
   illegal: readonly ClientOperation[] = [],
 ): readonly TraceEvent[] {
   const sizes = events.map(({ data }) => sizeOf(data));
-  const whole = { events: EVENTS_MAX, characters: CHARACTERS_MAX };
-  if (startOf(sizes, whole) === 0) return events;
+  if (startOf(sizes, WHOLE) === 0) return events;
   const focus = firstIllegal(events, illegal) ?? floodStart(events);
   const half = { events: EVENTS_MAX * SHARE, characters: CHARACTERS_MAX * SHARE };
-  const last = { from: startOf(sizes, focus === undefined ? whole : half), to: events.length };
+  const last = { from: startOf(sizes, focus === undefined ? WHOLE : half), to: events.length };
   if (focus === undefined || focus >= last.from) return withoutGaps(events, [last]);
   const from = Math.max(0, focus - EVENTS_BEFORE);
   return withoutGaps(events, [{ from, to: Math.min(last.from, endOf(sizes, from, half)) }, last]);
@@ -118,9 +139,12 @@ function withoutGaps(events: readonly TraceEvent[], ranges: readonly Range[]): T
  * later events refer to. One `omitted` event counts the rest.
  */
 function summaryOf(gap: readonly TraceEvent[], next: readonly TraceEvent[]): TraceEvent[] {
-  const referred = new Set(next.filter(({ kind }) => ENDS.has(kind)).map(subjectOf));
-  const kept = stillTrue(gap, referred);
+  const kept = stillTrue(gap, referredBy(next));
   return [...kept, omission(gap, kept.length)];
+}
+
+function referredBy(events: readonly TraceEvent[]): ReadonlySet<string> {
+  return new Set(events.filter(({ kind }) => ENDS.has(kind)).map(subjectOf));
 }
 
 const CONDITIONS: ReadonlySet<string> = new Set(['start', 'crash', 'pause', 'resume']);
@@ -148,7 +172,8 @@ function stillTrue(gap: readonly TraceEvent[], referred: ReadonlySet<string>): T
     .toReversed()
     .flatMap((event) => {
       if (event.kind === 'state') return newFields(event, isNew);
-      const isStanding = CONDITIONS.has(event.kind) || STATES.has(event.kind);
+      const isStanding =
+        CONDITIONS.has(event.kind) || STATES.has(event.kind) || (event.kind === 'raft' && event.data.call === 'start');
       const isReferred = BEGINNINGS.has(event.kind) && referred.has(subjectOf(event));
       return (isStanding || isReferred) && isNew(subjectOf(event)) ? [event] : [];
     })

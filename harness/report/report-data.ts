@@ -85,6 +85,7 @@ export type ReportEvent<Kind extends AnyKind = AnyKind> = {
     readonly actor: string;
     readonly kind: Each;
     readonly data: WithoutBytes<KindData[Each]>;
+    readonly isFolded?: true;
   };
 }[Kind];
 

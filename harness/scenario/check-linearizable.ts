@@ -11,7 +11,7 @@ const STEPS = 1_000_000;
 
 /** A message, with the operations that it names as its proof and the values that it compares. */
 export type Described<Input, Output> = Pick<IllegalExplanation<Input, Output>, 'message' | 'named'> &
-  Pick<CheckSubject, 'comparison'>;
+  Pick<CheckSubject, 'comparison' | 'values' | 'difference'>;
 
 /**
  * Throws a violation if the history is not linearizable. If the checker exceeds its step budget, it runs again with ten
@@ -31,11 +31,11 @@ export function checkLinearizable<State, Input, Output>(
       const { explanation } = result;
       const text = describe(explanation);
       const described: Described<Input, Output> = typeof text === 'string' ? { ...explanation, message: text } : text;
-      const { message, named, comparison } = described;
+      const { message, named, comparison, values, difference } = described;
       const illegal = explanation.stuck.slice(0, 1).flatMap((operation) => history.nameOf(operation) ?? []);
       throw violation(property, message, illegal, () => ({
         requests: named.flatMap((operation) => history.nameOf(operation) ?? []),
-        ...(comparison && { comparison }),
+        ...{ comparison, values, difference },
       }));
     }
     if (result.verdict === 'linearizable') return;

@@ -14,8 +14,8 @@ export interface Story {
   readonly steps: readonly Step[];
   /** The expected and the found value, if the failed check has them. */
   readonly comparison?: Comparison;
-  /** Whether a table names the machine above a column of state, even if no other machine has any state. */
-  readonly namesColumns?: boolean;
+  /** The machines that have broken the rule, if these are known. A table shows their state first. */
+  readonly blamed?: readonly string[];
 }
 
 export const STEPS_MAX = 7;

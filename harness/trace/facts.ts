@@ -12,10 +12,17 @@ export type DataFacts = {
   value?: string;
   /** The values by which a story recognizes the same data in other events. */
   values?: readonly PlainValue[];
+  /** The names of the fields of nested objects, because a solution may use its clients' keys as such names. */
+  names?: readonly string[];
 };
 
 /** Only a raw request has a `verb`, and a column `family`. That is empty if the request names none. */
-export type RequestFacts = DataFacts & { verb?: 'get' | 'scan' | 'put' | 'delete'; family?: string; isRead?: boolean };
+export type RequestFacts = DataFacts & {
+  method?: string;
+  verb?: 'get' | 'scan' | 'put' | 'delete';
+  family?: string;
+  isRead?: boolean;
+};
 
 /** `ok` is a success without any data. A `refusal` is an error or a rejection. */
 export type AnswerFacts = DataFacts & { is?: 'ok' | 'refusal' };
@@ -34,7 +41,7 @@ export type RecordFacts = DataFacts & {
   /** `data` is the record of a raw request. `lock`, `write` and `value` are those of a transaction. */
   record: 'data' | 'lock' | 'write' | 'value' | 'entry' | 'raft state' | 'apply state' | 'region' | 'store identity';
   family: string;
-  /** The index of an entry, or the last index of a Raft state. */
+  /** The index of an entry, the last index of a Raft state, or the applied index of an apply state. */
   index?: number;
   /** The printed start timestamp of a lock or a write. */
   transaction?: string;
@@ -50,6 +57,24 @@ export type EntryPosition = readonly [index: number, term: number];
 
 /** The last entries of a log, and the last entry of its snapshot. */
 export type LogFacts = { entries: readonly EntryPosition[]; snapshot?: EntryPosition };
+
+/**
+ * A call crosses the boundary between Raft and the code above it. `lead` and `follow` are changes of the role or the
+ * term. The values are those of the command, or of the state in the snapshot.
+ */
+export type RaftNote = DataFacts & {
+  call: 'start' | 'lead' | 'follow' | 'propose' | 'apply' | 'save' | 'restore';
+  /** For `start`: a name that all members share, and the beginning of the types of Raft's messages and of its keys. */
+  group?: string;
+  prefix?: string;
+  region?: number;
+  /** The entry, or the last entry of the snapshot. */
+  index?: number;
+  term?: number;
+  summary?: string;
+  /** The whole command or state, unless it is long. */
+  json?: string;
+};
 
 /** The test calls the solution. */
 export type CallNote = {

@@ -16,6 +16,9 @@ const DETAILS = [
   { items: 2, depth: 0 },
 ];
 
+/** Stands for a part that the caller has left out. */
+export const OMITTED = Symbol('omitted');
+
 type Detail = (typeof DETAILS)[number];
 
 /**
@@ -32,35 +35,60 @@ export function printMessage(message: object): string {
   return `${text.slice(0, MESSAGE_MAX - 1)}…`;
 }
 
-export function ownMessageNote(message: object): MessageNote {
-  return { summary: printMessage(message), values: valuesIn({ ...message, type: undefined }) };
+/** Prints any JSON value. An object is printed like a message, after its `type` if it has one. */
+export function printCommand(command: unknown): string {
+  if (!isRecord(command)) return shorten(print(command, DETAILS[0]!), MESSAGE_MAX);
+  const { type } = command;
+  const name = type === undefined ? '' : typeof type === 'string' ? shorten(type) : `type ${print(type, DETAILS[1]!)}`;
+  return [name, printMessage(command)].filter(Boolean).join(': ') || '{}';
 }
 
-/** The limits of `valuesIn`: the number of values and objects that it visits, and the length of a text. */
+export function isRecord(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null && !(Symbol.iterator in value);
+}
+
+export function ownMessageNote(message: object): MessageNote {
+  const names = namesIn(message);
+  const values = valuesIn({ ...message, type: undefined });
+  return { summary: printMessage(message), values, ...(names.length > 0 && { names }) };
+}
+
+/** The default number of values and objects that a search visits, and the length of a text that it returns. */
 const VISITS_MAX = 96;
 const VALUE_MAX = 200;
 
 /** The first texts, numbers, booleans and printed bytes in any data, depth first. Empty ones are left out. */
-export function valuesIn(data: unknown): PlainValue[] {
-  const values: PlainValue[] = [];
-  let visits = 0;
-  const visit = (value: unknown): void => {
-    if (typeof value === 'boolean') values.push(value);
+export function valuesIn(data: unknown, visitsMax = VISITS_MAX, lengthMax = VALUE_MAX): PlainValue[] {
+  const values = partsOf(data, visitsMax).map((value): PlainValue => {
+    if (typeof value === 'boolean') return value;
     // JSON has no Infinity and no NaN.
-    else if (typeof value === 'number') values.push(Number.isFinite(value) ? value : String(value));
-    else if (typeof value === 'string' || typeof value === 'bigint') values.push(shorten(String(value), VALUE_MAX));
-    else if (value instanceof Uint8Array) values.push(value.length === 0 ? '' : printBytes(value));
-    else if (typeof value === 'object' && value !== null) {
-      for (const item of Array.isArray(value) || value instanceof Set || value instanceof Map
-        ? value
-        : Object.values(value)) {
-        if (++visits > VISITS_MAX) return;
-        visit(item);
-      }
+    if (typeof value === 'number') return Number.isFinite(value) ? value : String(value);
+    if (typeof value === 'string' || typeof value === 'bigint') return shorten(String(value), lengthMax);
+    return value instanceof Uint8Array && value.length > 0 ? printBytes(value) : '';
+  });
+  return values.filter((value) => value !== '');
+}
+
+/** The first names of fields in the objects that are nested in any data. */
+export function namesIn(data: unknown, visitsMax = VISITS_MAX): string[] {
+  const names = partsOf(data, visitsMax).slice(1).filter(isRecord).flatMap(Object.keys);
+  return [...new Set(names)].slice(0, visitsMax).map((name) => shorten(name, VALUE_MAX));
+}
+
+/** The data and their first parts, depth first. */
+function partsOf(data: unknown, visitsMax: number): unknown[] {
+  const parts: unknown[] = [];
+  const visit = (value: unknown): void => {
+    parts.push(value);
+    if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return;
+    const isCollection = Array.isArray(value) || value instanceof Set || value instanceof Map;
+    for (const item of isCollection ? value : Object.values(value)) {
+      if (parts.length > visitsMax) return;
+      visit(item);
     }
   };
   visit(data);
-  return values.filter((value) => value !== '');
+  return parts;
 }
 
 function printFields(fields: readonly (readonly [string, unknown])[], detail: Detail): string[] {
@@ -68,6 +96,7 @@ function printFields(fields: readonly (readonly [string, unknown])[], detail: De
 }
 
 function print(value: unknown, { items, depth }: Detail): string {
+  if (value === OMITTED) return '…';
   if (typeof value === 'string') return JSON.stringify(shorten(value));
   if (typeof value !== 'object' || value === null) return String(value);
   if (value instanceof Uint8Array) return value.length > TEXT_MAX ? `${value.length} bytes` : printBytes(value);

@@ -8,7 +8,7 @@ import { WriteKind, decodeWrite } from '#kit/mvcc/write';
 import { decodeCommand } from '#kit/store/command';
 import { batchItems } from '#kit/store/describe-record';
 import { RAFT_COLUMN_FAMILY, parseRecordKey } from '#kit/store/layout';
-import { decodeEntry, decodeRaftState } from '#kit/store/records';
+import { decodeApplyState, decodeEntry, decodeRaftState } from '#kit/store/records';
 import { printTimestamp } from '#kit/timestamp';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
@@ -51,6 +51,7 @@ export function joinData(all: readonly DataFacts[]): DataFacts {
 function ofRaft(family: string, key: Uint8Array, value: Uint8Array | undefined): RecordFacts | undefined {
   const { kind: record, index } = parseRecordKey(key) ?? {};
   if (record === 'raft state' && value) return { record, family, index: decodeRaftState(value).lastIndex };
+  if (record === 'apply state' && value) return { record, family, index: decodeApplyState(value).appliedIndex };
   const data = record === 'entry' && value && attempt(() => commandFacts(decodeCommand(decodeEntry(value).data)));
   return record && { record, family, index, ...data };
 }

@@ -9,9 +9,11 @@ export interface CheckSubject {
   readonly actors?: readonly string[] | undefined;
   /**
    * The values in a check of `typekv/lab`; see `valuesIn`. `asked` is the argument with which the test has inspected a
-   * node. `yours` is missing if the check has found no answer.
+   * node, or the key of the model. `yours` is missing if the check has found no answer.
    */
   readonly values?: Readonly<{ asked: readonly string[]; expected: readonly string[]; yours?: readonly string[] }>;
+  /** The values that only one of the two sides has. Two long texts are cut around their first difference. */
+  readonly difference?: Readonly<{ expected: readonly string[]; yours: readonly string[] }>;
   /** The virtual time at which a check of `typekv/lab` has last passed. */
   readonly acceptedAtMicros?: number | undefined;
   readonly region?: number | undefined;
@@ -108,6 +110,7 @@ function optional(test: Test): Test {
 const FIELDS: Readonly<Record<keyof CheckSubject, Test>> = {
   actors: optional(listOf(isText)),
   values: optional(objectWith({ asked: listOf(isText), expected: listOf(isText), yours: optional(listOf(isText)) })),
+  difference: optional(objectWith({ expected: listOf(isText), yours: listOf(isText) })),
   acceptedAtMicros: optional(Number.isFinite),
   region: optional(Number.isSafeInteger),
   key: optional(isText),

@@ -1,12 +1,14 @@
 import type { End, Explained } from '#cli/debug/messages';
+import type { Course } from '#grader/catalogue/course';
 import { recordOf } from '#grader/catalogue/properties';
+import { isStoryAboveRaft } from '#grader/catalogue/story-level';
 import { withExcerpt } from '#grader/output/excerpt';
 import { PROJECT_ROOT } from '#grader/root';
 import { failureClue } from '#grader/worker/failure-clue';
 import { studentView } from '#grader/worker/student-view';
 import { reportedPart } from '#harness/report/decisive-part';
 import { failureView } from '#harness/report/failure-view';
-import type { HelpLevel, ReportEvent } from '#harness/report/report-data';
+import type { ReportEvent } from '#harness/report/report-data';
 import { reportEvents } from '#harness/report/report-events';
 import { reportFault } from '#harness/report/report-fault';
 import { explainRun } from '#harness/report/story/explain-run';
@@ -16,16 +18,22 @@ import type { SteppedRun } from './stepped-run';
 
 type Placed<Event> = Event & { readonly step?: number };
 
-/**
- * Tells the story of a run that has failed, from the same events as its report.
- * @param solution the folders of the solution
- */
-export function explain(run: SteppedRun, end: End, help: HelpLevel, solution: readonly string[] = []): Explained {
+interface Debugged {
+  readonly course: Course;
+  readonly test: { readonly id: string };
+  /** The folders of the solution. */
+  readonly solution?: readonly string[];
+}
+
+/** Tells the story of a run that has failed, from the same events as its report. */
+export function explain(run: SteppedRun, end: End, { course, test, solution = [] }: Debugged): Explained {
   const { failure, scriptedFaults, faults } = run.result!;
   const trace: Placed<TraceEvent>[] = [];
   for (let step = 0; step <= run.step; step++) for (const event of run.traceOf(step)) trace.push({ ...event, step });
+  const shown = studentView(failure!, { root: PROJECT_ROOT, solution, ...run.result });
+  const isAboveRaft = isStoryAboveRaft(course.suiteOfTest(test.id), shown);
   // The selections keep all fields of an event, so each event still has its position in the run.
-  const part = reportedPart(trace, failure!.operations);
+  const part = reportedPart(trace, failure!.operations, { isAboveRaft });
   const events = reportEvents(part.events);
   const { story, clues } = explainRun({
     ...end,
@@ -42,8 +50,14 @@ export function explain(run: SteppedRun, end: End, help: HelpLevel, solution: re
     const position = event === undefined || event === events.length - 1 ? undefined : placed[event]!.step;
     return position === undefined ? step : { ...step, event: position };
   });
-  const known = failureClue(studentView(failure!, { root: PROJECT_ROOT, solution, ...run.result }));
+  const known = failureClue(shown);
   const withCode = (known === undefined ? clues : [known, ...clues]).map((clue) => solution.reduce(withExcerpt, clue));
-  const view = failureView({ ...end, help, title: end.property, story: { ...story, steps }, clues: withCode });
+  const view = failureView({
+    ...end,
+    help: course.help,
+    title: end.property,
+    story: { ...story, steps },
+    clues: withCode,
+  });
   return { kind: 'explained', view };
 }

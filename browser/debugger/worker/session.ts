@@ -132,7 +132,7 @@ export class WorkerSession {
     const options = { scenario: test, code, seed, variation, decisions, onStart };
     const run = (this.run = new SteppedRun({ ...options, untracedSteps: 0, keepEvents: true }));
     await run.runWhile(() => true);
-    return explain(run, this.endOf(run), this.course.help, this.options.solution);
+    return explain(run, this.endOf(run), { ...this.options, course: this.course });
   }
 
   private async save(decisions: readonly DecisionAt[]): Promise<Saved> {

@@ -3,7 +3,7 @@ import { withSubject } from '#harness/verdict/subject';
 import type { DurableLogs } from '#harness/checkers/raft/durable-log';
 import { raftInvariants } from '#harness/checkers/raft/invariants';
 import { type NodeView, isUnchanged, viewNode } from '#harness/checkers/raft/node-view';
-import type { RaftInvariant } from '#harness/checkers/raft/raft-invariant';
+import { type ActorOfNode, type RaftInvariant, nodeActor } from '#harness/checkers/raft/raft-invariant';
 import type { Entry } from '#kit/wire/raft';
 
 /** A node to check after the event, unless it has crashed by then. */
@@ -21,8 +21,12 @@ export class GroupWatcher {
   private readonly touched = new Map<number, Watched>();
 
   /** @param more the test's additional invariants, and observers that report coverage */
-  constructor(durable: DurableLogs, more: readonly RaftInvariant[]) {
-    this.invariants = [...raftInvariants(durable), ...more];
+  constructor(
+    durable: DurableLogs,
+    more: readonly RaftInvariant[],
+    private readonly actorOf: ActorOfNode = nodeActor,
+  ) {
+    this.invariants = [...raftInvariants(durable, actorOf), ...more];
   }
 
   touch(touched: Watched): void {
@@ -50,7 +54,7 @@ export class GroupWatcher {
     this.views.set(state.config.id, change.after);
     if (isUnchanged(change)) return;
     withSubject(
-      () => ({ actors: [`node ${state.config.id}`] }),
+      () => ({ actors: [this.actorOf(state.config.id)] }),
       () => {
         for (const invariant of this.invariants) invariant.check(change);
       },

@@ -10,7 +10,7 @@ import { Monotonic } from '#harness/checkers/raft/invariants/monotonic';
 import { OneVote } from '#harness/checkers/raft/invariants/one-vote';
 import { StateMachineSafety } from '#harness/checkers/raft/invariants/state-machine-safety';
 import { UpToDateCandidate } from '#harness/checkers/raft/invariants/up-to-date-candidate';
-import type { RaftInvariant } from '#harness/checkers/raft/raft-invariant';
+import type { ActorOfNode, RaftInvariant } from '#harness/checkers/raft/raft-invariant';
 
 /**
  * Creates the invariants for one run: the properties of Raft (Ongaro & Ousterhout 2014, figure 3), and the rules of
@@ -18,13 +18,13 @@ import type { RaftInvariant } from '#harness/checkers/raft/raft-invariant';
  * its consequence. The invariants of messages and readies are in `invariants/persisted-before-sent` and
  * `invariants/ready-order`.
  */
-export function raftInvariants(durable: DurableLogs): readonly RaftInvariant[] {
+export function raftInvariants(durable: DurableLogs, actorOf?: ActorOfNode): readonly RaftInvariant[] {
   return [
     new Monotonic(durable),
     new OneVote(),
     new UpToDateCandidate(),
     new ElectedByMajority(durable),
-    new ElectionSafety(),
+    new ElectionSafety(actorOf),
     new LeaderAppendOnly(),
     new EntryOrigin(durable),
     new LogMatching(),

@@ -16,6 +16,11 @@ export interface RaftInvariant {
   sendsEntries?(state: Readonly<RaftState>, entries: readonly Entry[]): void;
 }
 
+/** The actor that runs the Raft node with this id, as a report names it. */
+export type ActorOfNode = (id: number) => string;
+
+export const nodeActor: ActorOfNode = (id) => `node ${id}`;
+
 /** @param section the place in the Raft paper: `figure 3; section 5.2` */
 export function violated(property: Property, section: string, message: string, about?: DescribeSubject): RunFailed {
   const references = `Ongaro & Ousterhout (2014), ${section}`;

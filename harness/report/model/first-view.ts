@@ -37,7 +37,7 @@ export function firstView(run: RunModel, routine: readonly (Routine | undefined)
   // Writes are often the subject of a short run, of a test that calls the solution directly, and of a run with files.
   const showsDisk = events.length <= FEW_EVENTS || run.report.axis === 'step' || run.fileCalls.size > 0;
   const notable = [...events.keys()].filter(
-    (index) => routine[index] === undefined || (showsDisk && changesDisk(run, index)),
+    (index) => routine[index] === undefined || (showsDisk && routine[index] === 'disk' && changesDisk(run, index)),
   );
   const actors = decisiveActors(run, notable);
   const steps = notable

@@ -12,12 +12,13 @@ import { DISK_KINDS, isHeartbeat } from '#harness/trace/vocabulary';
 export const FEW_EVENTS = 250;
 
 /** The kind of a routine event, which the report folds or hides. */
-export type Routine = 'disk' | 'timer' | 'heartbeat' | 'periodic' | 'state' | 'refused';
+export type Routine = 'Raft' | 'disk' | 'timer' | 'heartbeat' | 'periodic' | 'state' | 'refused';
 
 /**
  * Classifies each event of a run as a kind of routine event, or `undefined` if it is interesting. These events are
  * routine:
  *
+ * - the messages and the disk of Raft, if the story is about code above it;
  * - disk operations that succeed, timers and changes of internal state;
  * - heartbeats that did not change the receiver's public status;
  * - lost heartbeats, because the report already shows the fault that caused the loss;
@@ -34,11 +35,13 @@ export function routineEvents(run: RunModel): (Routine | undefined)[] {
   const changesStatus = statusChangingEvents(events);
   const periodic = run.hasOwnProtocol ? periodicMessages(run) : undefined;
   return events.map((event, index) => {
+    if (event.isFolded && event.kind !== 'omitted') return 'Raft';
     if (refused.has(index)) return 'refused';
     if (DISK_KINDS.has(event.kind))
       return event.kind === 'file done' && event.data.error !== undefined ? undefined : 'disk';
     if (event.kind === 'crashed file') return isUntouched(event.data) ? 'state' : undefined;
     if (event.kind === 'description') return changesOnlyNumbers(run, index) ? 'state' : undefined;
+    if (event.kind === 'raft' && event.data.call === 'follow') return 'Raft';
     if (event.kind === 'timer') return 'timer';
     if (event.kind === 'state') return Object.keys(event.data).every((field) => field === 'timer') ? 'timer' : 'state';
     if (event.kind === 'reader' && !showsReaders) return 'state';

@@ -3,11 +3,12 @@ import type { ReportEvent } from '#harness/report/report-data';
 import type { ActorState, Cell } from '#harness/story/story';
 import type { EntryPosition, LogFacts } from '#harness/trace/facts';
 
-import { type Telling, answerText } from './deeds';
+import { answerText } from './deeds';
 import { KeyRecords } from './key-records';
 import { plainPut } from './plain-keys';
 import { type Reaction, eventsOfKind, namesKey } from './reactions';
 import { type Subject, isField } from './subject';
+import type { Telling } from './telling';
 import { clipped } from './wording';
 
 const ROWS_MAX = 3;
@@ -42,7 +43,7 @@ export class ActorStates {
     private readonly telling: Telling,
   ) {
     const { subject, told, focus } = telling;
-    const { key, isOwnLab, region } = (this.subject = subject);
+    const { key, level, region } = (this.subject = subject);
     const accesses = [...told, focus?.request ?? []]
       .flat()
       .flatMap((each) => eventsOfKind(each, 'write', 'get', 'next'));
@@ -52,7 +53,7 @@ export class ActorStates {
     const written = accesses.flatMap(
       (each) => (each.kind === 'write' && each.actor === actor && each.data.batch) || [],
     );
-    const keys = new Set(isOwnLab ? written.flatMap(({ keys: own = [] }) => own) : []);
+    const keys = new Set(level.quotesData ? written.flatMap(({ keys: own = [] }) => own) : []);
     this.disk = [...keys].slice(-OWN_MAX).map((each) => new KeyRecords(each, undefined));
     this.region = region ?? regionIn((focus?.clause ?? focus?.culprit)?.events ?? []) ?? regionIn(events);
   }
@@ -66,6 +67,8 @@ export class ActorStates {
 
   private add(event: ReportEvent): void {
     const { kind, data } = event;
+    // Above Raft, an actor still shows its role, but not its log.
+    if (event.isFolded && kind !== 'status') return;
     for (const records of [this.records, ...this.disk]) records?.add(event);
     if (kind === 'invoke')
       [this.call, this.put] = [{ text: 'waits', is: 'pending' }, plainPut(data.request, this.subject)];
@@ -75,7 +78,7 @@ export class ActorStates {
       this.call = { text: clipped(`believes ${this.put}`, TEXT_MAX) };
     if (kind === 'crash') this.condition = 'down';
     // A description is complete, and is lost with the memory.
-    if (kind === 'description' || (kind === 'crash' && this.subject.isOwnLab)) this.fields.clear();
+    if (kind === 'description' || (kind === 'crash' && this.subject.level.quotesData)) this.fields.clear();
     if (kind === 'pause') this.condition = 'paused';
     if (kind === 'resume') this.condition = '';
     if (kind === 'start')
@@ -92,7 +95,7 @@ export class ActorStates {
   private describe(): ActorState {
     if (isClientActor(this.actor)) return { rows: { '': this.call === undefined ? [] : [this.call] } };
     const isOff = this.condition === 'down' || this.condition === 'paused';
-    if (this.subject.isOwnLab) return { standing: this.condition, isOff, rows: this.ownRows() };
+    if (this.subject.level.quotesData) return { standing: this.condition, isOff, rows: this.ownRows() };
     const [role, term] = STANDING.map((name) => this.fields.get(name));
     const standing =
       isOff || role === undefined ? this.condition : `${role}${term === undefined ? '' : `, term ${term}`}`;

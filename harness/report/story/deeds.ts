@@ -6,7 +6,7 @@ import { isAnswer, messageFamily } from '#harness/trace/vocabulary';
 import { DEFAULT_COLUMN_FAMILY } from '#kit/column-family';
 import { quantity } from '#kit/quantity';
 
-import type { Evidence } from './evidence';
+import { tellProposal, tellReplicatedChange } from './commands';
 import { wordsIn } from './focus';
 import { plainPut } from './plain-keys';
 import {
@@ -20,32 +20,14 @@ import {
   namesKey,
   requestIn,
 } from './reactions';
+import { handledBy, questionOf } from './relays';
 import { type Subject, isField } from './subject';
+import type { Deed, Telling } from './telling';
 import { listed, quoted } from './wording';
 
 /** The number of characters up to which a batch is quoted, and of entries or records that are named. */
 const BATCH_MAX = 56;
 const NAMES_MAX = 3;
-
-/** What a step needs to know about the rest of the story. */
-export interface Telling extends Evidence {
-  readonly subject: Subject;
-  readonly all: readonly Reaction[];
-  /** Whether it matters that a write is not synced. */
-  readonly showsSync?: boolean;
-  /** 1 leaves out the content of batches and of Raft's messages, and 2 that of all messages and calls. */
-  readonly brevity?: number;
-}
-
-export interface Deed {
-  readonly text: string;
-  /** Its position in the run. */
-  readonly index: number;
-  /** Whether the step makes no sense without it. */
-  readonly isNeeded?: boolean;
-  /** Whether a reader who knows Raft can tell from it which message has caused it. */
-  readonly impliesCause?: boolean;
-}
 
 type Send = IndexedEvent<'send' | 'attempt'>;
 
@@ -53,26 +35,31 @@ type Send = IndexedEvent<'send' | 'attempt'>;
 export function deedsOf(reaction: Reaction, telling: Telling): Deed[] {
   const { subject, focus } = telling;
   // What a store does for a request is its routine, unless that is the mistake.
-  const isPlain = reaction.cause === 'request' && !subject.isOwnLab && reaction !== focus?.clause;
+  const isPlain = reaction.cause === 'request' && !subject.level.opensRequests && reaction !== focus?.clause;
   if (isPlain && !(telling.showsSync && isUnsynced(reaction))) return [];
+  // So is what a clerk does before a group decides.
+  const isRelayed = (each: Reaction): boolean => each.serves === reaction && each.group !== undefined;
+  if (reaction.cause === 'request' && reaction.group === undefined && telling.all.some(isRelayed)) return [];
   const byKind = { change: tellChange, message: tellMessage, write: tellWrite, answer: tellAnswer };
   const first = isElection(reaction) ? (['change'] as const) : [];
   const kinds = new Set([...first, ...subject.deeds, 'answer', 'message', 'change', 'write'] as const);
-  return [...kinds]
-    .flatMap((kind) => byKind[kind](reaction, telling) ?? [])
+  return [...[...kinds].map((kind) => byKind[kind](reaction, telling)), tellProposal(reaction, telling)]
+    .filter((deed) => deed !== undefined)
     .map((deed, i) => ({ ...deed, isNeeded: deed.isNeeded === true || i === 0 }));
 }
 
 function tellChange(reaction: Reaction, telling: Telling): Deed | undefined {
+  if (reaction.group !== undefined) return tellReplicatedChange(reaction, telling);
   const [{ changes, index }, { subject, focus }] = [reaction, telling];
   const sets = (name: string, label = name): string => `sets ${label} to ${quoted(changes.get(name) || 'none')}`;
-  if (eventsOfKind(reaction, 'description').length > 0 && (subject.isOwnLab || !changes.has('role'))) {
+  if (eventsOfKind(reaction, 'description').length > 0 && (subject.level.quotesData || !changes.has('role'))) {
     const wanted = [...(focus?.found ?? []), ...(focus?.topic ?? [])];
     const having = (value: string) => [...changes].filter((field) => wordsIn(field).includes(value));
     const [[name] = []] = [...wanted.flatMap(having), ...changes];
     // A short write says the same, and also that the value is durable.
     const isWritten =
-      subject.isOwnLab && (tellWrite(reaction, { ...telling, brevity: 0 })?.text.length ?? Infinity) <= BATCH_MAX / 2;
+      subject.level.quotesData &&
+      (tellWrite(reaction, { ...telling, brevity: 0 })?.text.length ?? Infinity) <= BATCH_MAX / 2;
     return name === undefined || isWritten ? undefined : { text: sets(name), index };
   }
   // The test sets the state of a peer that has a fake Raft node.
@@ -127,16 +114,32 @@ export function chosenSend(reaction: Reaction, { told, subject }: Telling): Send
     ({ actor, data }) => !isClientActor(data.to) && !isClientActor(actor),
   );
   const followed = told.findLast((each) => each !== reaction && sends.includes(each.input?.send as Send))?.input?.send;
-  const duringWrite = subject.isOwnLab ? earlySend(reaction) : undefined;
+  const duringWrite = subject.level.tellsEarlySends ? earlySend(reaction) : undefined;
   const early = sends.find((send) => send.kind === 'attempt' || send === duringWrite);
   return followed ?? early ?? sends.findLast(({ data }) => subject.actors.includes(data.to)) ?? sends[0];
 }
 
 function tellMessage(reaction: Reaction, telling: Telling): Deed | undefined {
   const send = chosenSend(reaction, telling);
-  if (send === undefined) return undefined;
+  if (send === undefined) {
+    const isAsked =
+      reaction.cause === 'apply' &&
+      handledBy(reaction)?.by.group !== undefined &&
+      questionOf(handledBy(reaction)!) === undefined;
+    const isSilent = isAsked && reaction.changes.size === 0 && eventsOfKind(reaction, 'send').length === 0;
+    return isSilent ? { text: 'sends nothing', index: reaction.index, isNeeded: true } : undefined;
+  }
   const { input, node } = reaction;
   const { to, type } = send.data;
+  // What a member of a group replies is the only sign of its decision.
+  if (reaction.group !== undefined && handledBy(reaction)?.send.actor === to) {
+    const { content = type === 'reply' ? messageDetail(send.data) : contentOf(send) } = send.data;
+    return {
+      text: `replies ${quoted(content)}`,
+      index: send.index,
+      isNeeded: reaction.changes.size === 0 || reaction.displaced !== undefined,
+    };
+  }
   const copies = eventsOfKind(reaction, 'send').filter((each) => contentOf(each) === contentOf(send));
   const receivers = new Set(copies.map(({ data }) => data.to));
   const whom = receivers.size > 1 ? quantity(receivers.size, 'node') : to;
@@ -156,7 +159,7 @@ function tellMessage(reaction: Reaction, telling: Telling): Deed | undefined {
 function earliness(reaction: Reaction, send: Send, { subject }: Telling): string {
   const count = (kind: 'write' | 'written') =>
     eventsOfKind(reaction, kind).filter(({ index }) => index < send.index).length;
-  const isEarly = (subject.isOwnLab || subject.rejects === 'message') && count('written') < count('write');
+  const isEarly = (subject.level.tellsEarlySends || subject.rejects === 'message') && count('written') < count('write');
   return isEarly ? ' before the write is durable' : '';
 }
 
@@ -167,6 +170,8 @@ export function quotedMessage(
   const { type, term, request } = message;
   const detail = detailOf(message, subject);
   if (request !== undefined) return quoted(detail);
+  if (type === 'response' && subject.level.quotesData && message.content)
+    return `the answer ${quoted(message.content)}`;
   if (term !== undefined && brevity > 0 && isAnswer(type)) return quoted(message.content || type);
   if (detail === '' || brevity > (term === undefined ? 1 : 0)) return quoted(type);
   return quoted(`${type}${term !== undefined && needsTerm(subject) ? ',' : ':'} ${detail}`);
@@ -216,7 +221,7 @@ function tellWrite(reaction: Reaction, telling: Telling): Deed | undefined {
   const { length } = eventsOfKind(reaction, 'write');
   const count = isMistake && length > 1 ? ` (1 of ${length} writes)` : '';
   const text = `${tellBatch(batch, telling)}${isRisky ? ' without sync' : ''}${count}`;
-  return { text, index, isNeeded: isMistake || (subject.isOwnLab && earlySend(reaction) !== undefined) };
+  return { text, index, isNeeded: isMistake || (subject.level.tellsEarlySends && earlySend(reaction) !== undefined) };
 }
 
 /** Names what a batch deletes apart from what it writes, so that the reader sees which of the two is missing. */
@@ -233,7 +238,7 @@ function quotedBatch(batch: readonly OperationFacts[], { subject, brevity }: Tel
   const isWanted = (each: OperationFacts): boolean =>
     namesKey(each, subject.key) || (each.record === 'entry' && each.index === subject.index);
   const part = [batch, batch.filter(isWanted)].find((each) => each.length > 0 && printBatch(each).length <= BATCH_MAX);
-  return part && !brevity && !subject.isOwnLab ? quoted(printBatch(part)) : undefined;
+  return part && !brevity && !subject.level.quotesData ? quoted(printBatch(part)) : undefined;
 }
 
 /** Many records of one kind are counted. */
@@ -261,8 +266,12 @@ function tellAnswer(reaction: Reaction, telling: Telling): Deed | undefined {
   const send = sends.find((each) => each === wanted) ?? sends[0];
   if (send !== undefined) {
     const [isOwn, content] = [send === reaction.answer?.send, quoted(answerText(send.data))];
-    const toOther = subject.isOwnLab || !telling.brevity ? `${send.data.to} with ${content}` : send.data.to;
-    const whom = isOwn ? content : sends.length > 1 && !subject.isOwnLab ? quantity(sends.length, 'client') : toOther;
+    const toOther = subject.level.quotesData || !telling.brevity ? `${send.data.to} with ${content}` : send.data.to;
+    const whom = isOwn
+      ? content
+      : sends.length > 1 && !subject.level.quotesData
+        ? quantity(sends.length, 'client')
+        : toOther;
     return { text: `answers ${whom}${earliness(reaction, send, telling)}`, index: send.index, isNeeded: true };
   }
   // If the batch is written in the same step, the write tells its operations.

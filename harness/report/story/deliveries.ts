@@ -1,5 +1,5 @@
 /** Compares each message with the others on its link, to tell news from repetitions. */
-import { type IndexedEvent, type Reaction, changesState, contentOf, eventsOfKind } from './reactions';
+import { type IndexedEvent, type Reaction, changesState, contentOf, crossingIn, eventsOfKind } from './reactions';
 
 /**
  * - `routine`: a periodic message that brings nothing new, or the loss of a message whose content arrives anyway.
@@ -49,6 +49,15 @@ export function latencyOf({ at, input }: Reaction): number {
 
 export function textOnLink(send: IndexedEvent<'send'>): string {
   return `${send.actor}\n${send.data.to}\n${contentOf(send)}`;
+}
+
+/** Whether a later reaction gets the same message on the same link, or the same command in another entry. */
+export function isRepeatedBy(first: Reaction, again: Reaction): boolean {
+  if (first.cause !== again.cause || first.index >= again.index) return false;
+  if (first.cause === 'delivery' && first.input && again.input)
+    return textOnLink(first.input.send) === textOnLink(again.input.send);
+  const json = first.entry === again.entry ? undefined : crossingIn(first, 'apply')?.json;
+  return json !== undefined && json === crossingIn(again, 'apply')?.json;
 }
 
 /** The messages that one incarnation of a node has received. */

@@ -17,6 +17,7 @@ interface Mark {
   /** The line to show, if it is not the event's own. */
   readonly lines?: LineFields;
   readonly claim: string;
+  readonly isGuess?: boolean;
 }
 
 const WITHOUT_SYNC = 'This line made the write without sync.';
@@ -30,7 +31,7 @@ export function findClue(run: FailedRun, subject: Subject, steps: readonly (Reac
   if (line === undefined) return undefined;
   const step = steps.findIndex((reaction) => reaction?.events.some(({ index }) => index === mark.event.index)) + 1;
   return {
-    kind: subject.isOwnLab ? 'guess' : 'fact',
+    kind: mark.isGuess === true ? 'guess' : 'fact',
     claim: mark.claim,
     ...(step > 0 && { step }),
     place: placeAt(line, by),
@@ -40,7 +41,7 @@ export function findClue(run: FailedRun, subject: Subject, steps: readonly (Reac
 
 function findMark(run: FailedRun, subject: Subject, told: readonly Reaction[]): Mark | undefined {
   const { rejects, actors } = subject;
-  if (subject.isOwnLab) return sentBeforeCrash(told);
+  if (subject.level.tellsEarlySends) return sentBeforeCrash(told);
   if (rejects === 'answer' && run.property === 'durability') return lostWrite(subject, told);
   const events = run.events.map((event, index) => ({ ...event, index })).filter(({ actor }) => actors.includes(actor));
   if (rejects === 'write') return splitBatch(subject, events);
@@ -68,7 +69,7 @@ function sentBeforeCrash(told: readonly Reaction[]): Mark | undefined {
   const [event] = told.flatMap((each) => (hit.includes(each) && earlySend(each)) || []);
   const { line, by, sentLine = line, sentBy = by, type } = event?.data ?? {};
   const claim = `This line sent the ${type} before the write was durable.`;
-  return event && { event, lines: { line: sentLine, by: sentBy }, claim };
+  return event && { event, lines: { line: sentLine, by: sentBy }, claim, isGuess: true };
 }
 
 /** A batch that lacks an entry, if the next write has it. Otherwise the code that fills the batch may be wrong. */

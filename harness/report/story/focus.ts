@@ -15,7 +15,9 @@ import {
   isFault,
   namesKey,
   requestIn,
+  textsIn,
 } from './reactions';
+import { sourceOfAnswer } from './relays';
 import { type Subject, isField } from './subject';
 
 /** A test may make a few calls at once, and then check their results. */
@@ -28,6 +30,8 @@ export interface Focus {
   readonly request: Reaction | undefined;
   /** The reaction in which the violation shows: it has answered that request, or the run has ended in it. */
   readonly culprit: Reaction | undefined;
+  /** The reaction that has decided the wrong answer. The culprit may only have passed it on. */
+  readonly source: Reaction | undefined;
   /** The reaction that has broken a clause, if it can be a cause of the violation. */
   readonly clause: Reaction | undefined;
   /** The position in the run after which nothing can be a cause. */
@@ -46,9 +50,13 @@ export function focusOf(run: FailedRun, subject: Subject, all: readonly Reaction
   const request = wrongRequest(run, subject, acts);
   const shown = request === undefined ? findCulprit(run, subject, acts) : request.answer?.by;
   const fallback = (request ?? shown ?? acts.at(-1))?.node;
-  const nodes = named.length > 0 || fallback === undefined ? named : [fallback];
-  const asked = request === undefined ? (values?.asked ?? []) : textsIn(requestIn(request));
-  const carried = new Set(all.flatMap(({ cause, input }) => (cause === 'delivery' ? textsIn(input?.send.data) : [])));
+  const source = request && subject.level.opensRequests ? sourceOfAnswer(request) : shown;
+  const checked = named.length > 0 || fallback === undefined ? named : [fallback];
+  const nodes = source === shown ? checked : [...new Set([source!.node, ...checked])];
+  const own = request === undefined ? (values?.asked ?? []) : textsIn(requestIn(request));
+  const asked = [...own.filter((value) => values?.asked.includes(value)), ...own];
+  const inputs = all.flatMap((each) => (each.cause === 'delivery' || each.cause === 'apply' ? inputOf(each) : []));
+  const carried = new Set(inputs.flatMap(textsIn));
   const yours = values?.yours ?? textsIn(request?.end?.data);
   const end = request?.answer?.send.index ?? run.events.length;
   const broken = all.find((each) => eventsOfKind(each, 'clause').length > 0);
@@ -56,7 +64,7 @@ export function focusOf(run: FailedRun, subject: Subject, all: readonly Reaction
   // A scripted test may deliver more messages before it looks. They add nothing to the call that made the mistake.
   const isLater = subject.isScripted && clause !== undefined && shown?.cause === 'delivery' && !subject.rejects;
   return {
-    ...{ nodes, request, clause, end },
+    ...{ nodes, request, clause, end, source: request && source },
     culprit: isLater && !changesFields(shown, subject.fields.slice(0, 1), subject) ? clause : shown,
     topic: asked.filter((value) => carried.has(value)),
     found: yours.filter((value) => !values?.expected.includes(value)),
@@ -68,7 +76,7 @@ export function focusOf(run: FailedRun, subject: Subject, all: readonly Reaction
 function isEmpty(reaction: Reaction): boolean {
   const { cause, end } = reaction;
   if (cause === 'timer')
-    return eventsOfKind(reaction, 'send', 'attempt', 'write', 'description', 'clause').length === 0;
+    return eventsOfKind(reaction, 'send', 'attempt', 'write', 'description', 'clause', 'raft').length === 0;
   return end?.data.outcome === 'refused' && end.data.result === '';
 }
 
@@ -94,7 +102,10 @@ function findCulprit(
   const { write, key, actors, fields, isScripted, rejects } = subject;
   const last = acts.at(-1);
   const rejected = acts.find((each) => each.events.some(({ index }) => index === write));
-  if (rejected !== undefined || verdict === 'crash') return rejected ?? last;
+  // A timer that throws at once leaves no event, and the act before it may be that of any node.
+  const hasThrown =
+    isScripted || !subject.level.opensRequests || (last && events[endIndex(last)]!.at === events.at(-1)!.at);
+  if (rejected !== undefined || verdict === 'crash') return rejected ?? (hasThrown ? last : undefined);
   const own = acts.filter((each) => takesPart(each, actors));
   if (rejects === 'answer') return own.findLast(({ cause }) => cause === 'request' || cause === 'call');
   const withKey = own.slice(-CHECKED_TOGETHER).findLast((each) => hasKey(each, key));
@@ -155,12 +166,12 @@ export function changesFields({ changes }: Reaction, fields: readonly string[], 
 
 /** Whether a reaction only keeps a node of Raft going, and has no part in the violation. */
 export function isRoutine(reaction: Reaction, subject: Subject): boolean {
-  const { fields, isAboutHeartbeats, isOwnLab } = subject;
+  const { fields, isAboutHeartbeats } = subject;
   const { method } = callIn(reaction) ?? {};
   // Every tick advances the timer of a transfer until it ends.
   const isTimer = (field: string) => method === 'tick' && field === 'transfer' && reaction.changes.get(field) !== '';
   const others = fields.filter((field) => !isTimer(field));
-  if (isOwnLab || changesFields(reaction, others, subject)) return false;
+  if (changesFields(reaction, others, subject)) return false;
   if (method === 'hasReady' || method === 'ready' || method === 'advance') return !fields.includes('stable');
   const isIdle = (type = ''): boolean => isHeartbeat(type) && isAboutHeartbeats !== true;
   const sends = eventsOfKind(reaction, 'send', 'attempt');
@@ -169,20 +180,21 @@ export function isRoutine(reaction: Reaction, subject: Subject): boolean {
 
 /** The values that a reaction receives, writes, sends or shows in the description of its node. */
 export function valuesOf(reaction: Reaction): ReadonlySet<string> {
-  const { input, changes } = reaction;
-  const messages = [...(input === undefined ? [] : [input.send]), ...eventsOfKind(reaction, 'send')];
+  const { changes } = reaction;
+  const sent = eventsOfKind(reaction, 'send').map(({ data }) => data.request ?? data);
   const written = eventsOfKind(reaction, 'write').flatMap(({ data }) => data.batch ?? []);
   const described = eventsOfKind(reaction, 'description').length > 0 ? [...changes].flatMap(wordsIn) : [];
-  const facts = [...messages.map(({ data }) => data.request ?? data), ...written];
-  return new Set([...facts.flatMap(textsIn), ...described]);
+  const facts = [...inputOf(reaction), ...sent, ...written];
+  return new Set([...facts.flatMap((each) => [...textsIn(each), ...(each.names ?? [])]), ...described]);
+}
+
+/** The message, command or snapshot that a reaction gets. A command comes with the message that has caused it. */
+export function inputOf({ cause, input, origin, events: [first] }: Reaction): DataFacts[] {
+  const message = (cause === 'apply' ? origin?.input : input)?.send.data;
+  return [message?.request ?? message ?? [], first?.kind === 'raft' ? first.data : []].flat();
 }
 
 /** A solution can describe itself only with texts and numbers, so an id is often a word in one: `transaction 7`. */
 export function wordsIn(field: readonly [name: string, value: string]): string[] {
   return field.flatMap((text) => [text, ...text.split(/\W+/)]);
-}
-
-/** Values are compared as texts, because the keys of a disk are texts. */
-export function textsIn({ values = [] }: DataFacts = {}): string[] {
-  return values.map(String);
 }

@@ -6,7 +6,9 @@ import { stepsOf } from '#harness/report/model/steps';
 import type { ReportEvent } from '#harness/report/report-data';
 import type { LogFacts } from '#harness/trace/facts';
 
-import { type Cause, type IndexedEvent, type Reaction, type Sent, callerOf } from './reactions';
+import { RaftBoundary } from './raft-boundary';
+import { type Cause, type IndexedEvent, type Reaction, type Sent, callerOf, targetOf } from './reactions';
+import { linkToRequests } from './relays';
 
 /** Events that tell nothing about the solution's behaviour. */
 const IGNORED: ReadonlySet<string> = new Set(['log', 'output', 'crashed file', 'crashed name']);
@@ -14,10 +16,15 @@ const IGNORED: ReadonlySet<string> = new Set(['log', 'output', 'crashed file', '
 /** The reactions of a run, in the order of their positions. */
 export function reactionsIn(events: readonly ReportEvent[]): readonly Reaction[] {
   const grouping = new Grouping(events);
-  for (const [index, event] of events.entries())
-    if (!IGNORED.has(event.kind) && (!isSimulation(event.actor) || event.kind === 'fault'))
-      grouping.add({ ...event, index });
-  return grouping.reactions.sort((left, right) => left.index - right.index);
+  // A story has either the events of Raft, or the notes that stand for them.
+  const isAboveRaft = events.some(({ isFolded }) => isFolded);
+  for (const [index, event] of events.entries()) {
+    const isHidden = IGNORED.has(event.kind) || (isAboveRaft ? event.isFolded : event.kind === 'raft');
+    if (!isHidden && (!isSimulation(event.actor) || event.kind === 'fault')) grouping.add({ ...event, index });
+  }
+  const reactions = grouping.raft.complete(grouping.reactions).sort((left, right) => left.index - right.index);
+  linkToRequests(reactions);
+  return reactions;
 }
 
 /** What is known about one incarnation of a node. */
@@ -37,6 +44,7 @@ class NodeActivity {
 
 class Grouping {
   readonly reactions: Reaction[] = [];
+  readonly raft = new RaftBoundary();
   private readonly periodic: ReadonlySet<number>;
   private readonly sent = new Map<unknown, Sent>();
   private readonly nodes = new Map<string, NodeActivity>();
@@ -49,6 +57,7 @@ class Grouping {
   private readonly requests = new Map<string, Map<number, Reaction>>();
   private lastAnswer: Sent | undefined;
   private readonly fields = new Map<string, Map<string, string>>();
+  private readonly descriptions = new Map<string, Reaction['description']>();
   private readonly logs = new Map<string, LogFacts>();
 
   constructor(events: readonly ReportEvent[]) {
@@ -74,6 +83,9 @@ class Grouping {
     if (kind === 'pause') node.held ??= [];
     if (kind === 'pause' || kind === 'receive') node.held?.push(reaction);
     if (kind === 'send') this.addSend(event, reaction);
+    if (kind === 'raft') this.raft.add(event, reaction);
+    if (kind === 'description') this.descriptions.set(actor, event.data);
+    reaction.description = this.descriptions.get(actor);
     this.noteChanges(event, reaction, node);
   }
 
@@ -94,6 +106,12 @@ class Grouping {
         return this.calls.get(actor) ?? this.continued(event, node);
       case 'receive':
         return this.arrival(event);
+      case 'send':
+        return this.raft.repliedFor(event) ?? this.continued(event, node);
+      case 'raft':
+        return data.call === 'start' || data.call === 'propose' || data.call === 'save'
+          ? this.continued(event, node)
+          : this.begin(data.call, event);
       case 'written':
       case 'file done': {
         const name = `${kind === 'written' ? 'write' : 'file'} ${data.number}`;
@@ -126,10 +144,9 @@ class Grouping {
   /** A request to one node continues at that node. */
   private arrival(event: IndexedEvent<'receive'>): Reaction {
     const input = this.sent.get(event.data.message);
-    const [first] = input?.by.events ?? [];
-    const isRequest = first?.kind === 'invoke' && first.data.to !== undefined && input!.by.node === first.actor;
+    const isRequest = input !== undefined && targetOf(input.by) !== undefined && input.by.node === callerOf(input.by);
     if (!isRequest) return this.begin('delivery', event);
-    return Object.assign(input!.by, { node: event.actor, index: event.index, at: event.at, input });
+    return Object.assign(input.by, { node: event.actor, index: event.index, at: event.at, input, loss: undefined });
   }
 
   private continued(event: IndexedEvent, node: NodeActivity): Reaction {
@@ -147,7 +164,16 @@ class Grouping {
     const arrival = this.reactions.at(-1);
     const isDown = event.kind === 'drop' && event.data.why === 'receiver down';
     if (isDown && arrival?.index === event.index - 1 && arrival.cause === 'delivery') this.reactions.pop();
-    this.begin(event.kind === 'drop' ? 'loss' : 'fault', event).events.push(event);
+    const fault = this.begin(event.kind === 'drop' ? 'loss' : 'fault', event);
+    fault.events.push(event);
+    const { input } = fault;
+    const isHit = (request: Reaction): boolean =>
+      targetOf(request) !== undefined &&
+      (request.input === undefined ? request === input?.by : request.answer === input);
+    const open = [input?.send.actor, input?.send.data.to].flatMap((end) => [
+      ...(this.requests.get(end!)?.values() ?? []),
+    ]);
+    for (const request of open.filter(isHit)) request.loss = fault;
   }
 
   private addSend(send: IndexedEvent<'send'>, by: Reaction): void {
@@ -169,7 +195,8 @@ class Grouping {
     this.requests.get(event.actor)!.delete(event.data.operation);
     const isAnswered = event.data.outcome !== 'unknown' && this.lastAnswer?.send.data.to === event.actor;
     [request.end, request.answer] = [event, isAnswered ? this.lastAnswer : undefined];
-    if (request.node === event.actor) [request.index, request.at] = [event.index, event.at];
+    if (isAnswered) request.loss = undefined;
+    if (targetOf(request) === undefined) [request.index, request.at] = [event.index, event.at];
   }
 
   private noteChanges(event: IndexedEvent, reaction: Reaction, node: NodeActivity): void {

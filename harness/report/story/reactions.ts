@@ -1,6 +1,6 @@
 /** The unit of a story: one input with its direct effects. A step tells one reaction. */
 import type { ReportEvent, ReportFault } from '#harness/report/report-data';
-import type { CallNote, DataFacts, LogFacts, RequestFacts } from '#harness/trace/facts';
+import type { CallNote, DataFacts, LogFacts, RaftNote, RequestFacts } from '#harness/trace/facts';
 import { ofKind } from '#harness/trace/trace';
 import type { AnyKind } from '#harness/trace/vocabulary';
 
@@ -9,8 +9,12 @@ import type { AnyKind } from '#harness/trace/vocabulary';
  * - `call`: the test calls the solution.
  * - `delivery`: a message arrives.
  * - `timer`: a node acts without a visible input, or the test prepares a state.
+ * - `apply`, `restore`, `lead`, `follow`: a folded Raft calls the code above it, or changes its role.
  */
-export type Cause = 'request' | 'call' | 'delivery' | 'timer' | 'start' | 'loss' | 'crash' | 'pause' | 'fault' | 'heal';
+export type Cause =
+  | ('request' | 'call' | 'delivery' | 'timer' | 'start')
+  | ('apply' | 'restore' | 'lead' | 'follow')
+  | ('loss' | 'crash' | 'pause' | 'fault' | 'heal');
 
 /** One input of a node, with everything that the node does until it waits for something other than its disk. */
 export interface Reaction {
@@ -33,12 +37,31 @@ export interface Reaction {
   /** For a request, the message with its answer, and the event with which it ends. */
   answer?: Sent | undefined;
   end?: IndexedEvent<'return'> | undefined;
+  /** For a request to one node that gets no answer, the loss of its message or of the answer. */
+  loss?: Reaction | undefined;
   /** For a crash, the reactions whose writes were in flight, and the node's next start. */
   interrupted?: readonly Reaction[];
   restart?: Reaction;
   /** For a pause, and for a message that arrives during one, the time at which the pause ends. */
   resumedAt?: number;
   readonly planned?: ReportFault;
+  /** What the node says about itself afterwards. */
+  description?: ReportEvent<'description'>['data'] | undefined;
+  /** The request of which it handles a copy; see `linkToRequests`. */
+  serves?: Reaction | undefined;
+  /** The group of a node that runs `startRaft`, and whether the node believes that it leads. */
+  group?: string | undefined;
+  isLeader?: boolean;
+  /** Those of the changed fields that must be equal at all members of the group. */
+  replicated?: readonly string[];
+  /** For an applied command, a name of its entry that is unique in the run. */
+  entry?: string;
+  /** The reaction that has proposed the applied command, or saved the restored snapshot. */
+  origin?: Reaction | undefined;
+  /** For an applied command, the reaction in which this node has proposed another one at the same index. */
+  displaced?: Reaction | undefined;
+  /** For a restored snapshot, the fields of the description that had other values when it was saved. */
+  unrestored?: readonly string[];
 }
 
 export interface Sent {
@@ -70,6 +93,15 @@ export function callIn({ events: [first] }: Reaction): CallNote | undefined {
   return first?.kind === 'call' ? first.data : undefined;
 }
 
+export function crossingIn(reaction: Reaction, call: RaftNote['call']): RaftNote | undefined {
+  return eventsOfKind(reaction, 'raft').find(({ data }) => data.call === call)?.data;
+}
+
+/** Values are compared as texts, because the keys of a disk are texts. */
+export function textsIn({ values = [] }: DataFacts = {}): string[] {
+  return values.map(String);
+}
+
 /** The facts of the request or call that causes a reaction. */
 export function requestIn({ events: [first] }: Reaction): RequestFacts {
   return (first?.kind === 'invoke' || first?.kind === 'call' ? first.data.request : undefined) ?? {};
@@ -78,6 +110,11 @@ export function requestIn({ events: [first] }: Reaction): RequestFacts {
 /** The client of a request. For any other reaction, the actor of its first event. */
 export function callerOf({ events: [first], node }: Reaction): string {
   return first?.actor ?? node;
+}
+
+/** The node that a client calls; `undefined` if the client chooses it itself, and for any other reaction. */
+export function targetOf({ events: [first] }: Reaction): string | undefined {
+  return first?.kind === 'invoke' ? first.data.to : undefined;
 }
 
 /** Whether a request, or an operation of a batch, has this key. */
@@ -90,7 +127,7 @@ export function isFault({ cause }: Reaction): boolean {
 }
 
 export function isElection(reaction: Reaction | undefined): boolean {
-  return reaction?.changes.get('role') === 'leader';
+  return reaction?.cause === 'lead' || reaction?.changes.get('role') === 'leader';
 }
 
 /** A message without its sender and receiver: `vote: id 4, yes false`. */

@@ -4,11 +4,23 @@ import type { ReportFault } from '#harness/report/report-data';
 import { SENTENCE_MAX } from '#harness/story/story';
 import { quantity } from '#kit/quantity';
 
-import { type Deed, type Telling, answerText, deedsOf, plainWrite, quotedMessage } from './deeds';
-import { latencyOf, textOnLink } from './deliveries';
+import { tellApplied, tellRestored } from './commands';
+import { answerText, deedsOf, plainWrite, quotedMessage } from './deeds';
+import { isRepeatedBy, latencyOf } from './deliveries';
 import { plainRequest } from './plain-keys';
-import { type Reaction, callIn, callerOf, eventsOfKind, inputText, isFault, requestIn } from './reactions';
+import {
+  type Reaction,
+  callIn,
+  callerOf,
+  crossingIn,
+  eventsOfKind,
+  inputText,
+  isFault,
+  requestIn,
+  targetOf,
+} from './reactions';
 import type { Subject } from './subject';
+import type { Deed, Telling } from './telling';
 import { capitalized, listed, quoted } from './wording';
 
 /** The number of characters in a line of a step in the terminal. */
@@ -30,13 +42,14 @@ const LOSSES: Readonly<Record<string, string>> = {
  * their names. But a step whose values may decide the failure can take two lines.
  */
 export function sentenceFor(reaction: Reaction, telling: Telling): string {
+  const silence = reaction === telling.lastWord ? ' It sends nothing afterwards.' : '';
   const tell = (brevity: number, isShort: boolean): string => {
     const brief = { ...telling, brevity };
     const deeds = deedsOf(reaction, brief).filter(({ isNeeded }, i) => isNeeded || (!isShort && i < 2));
-    return `${capitalized(tellTime(reaction, telling) + tellReaction(reaction, deeds, brief))}.`;
+    return `${capitalized(tellTime(reaction, telling) + tellReaction(reaction, deeds, brief))}.${silence}`;
   };
   const { focus, subject } = telling;
-  const isDeciding = subject.isOwnLab || reaction === focus?.clause || reaction === focus?.culprit;
+  const isDeciding = subject.level.quotesData || reaction === focus?.clause || reaction === focus?.culprit;
   const [deed] = isDeciding || telling.remarks?.has(reaction) ? [] : deedsOf(reaction, telling);
   const isMessage = reaction.cause === 'delivery' || callIn(reaction)?.fake !== undefined;
   if (isMessage && deed?.impliesCause === true) return `${capitalized(reaction.node)} ${deed.text}.`;
@@ -46,11 +59,11 @@ export function sentenceFor(reaction: Reaction, telling: Telling): string {
   return fitting ?? shorter.slice(isDeciding ? 0 : 1).find(({ length }) => length <= room) ?? shorter[2];
 }
 
-/** Only the protocol of an own lab may depend on times that the story does not show otherwise. */
 function tellTime(reaction: Reaction, { told, subject }: Telling): string {
-  const { cause, at } = reaction;
+  const { cause, at, loss, events } = reaction;
   const isAfterGap = at - (told[told.indexOf(reaction) - 1]?.at ?? at) >= LONG_GAP_MICROS;
-  return subject.isOwnLab && (cause === 'timer' || cause === 'pause' || isAfterGap) ? `at ${inMs(at)}, ` : '';
+  const isTimed = cause === 'timer' || cause === 'pause' || (isAfterGap && cause !== 'apply' && cause !== 'restore');
+  return (subject.level.tellsTimes && isTimed) || loss !== undefined ? `at ${inMs(loss ? events[0]!.at : at)}, ` : '';
 }
 
 function inMs(micros: number): string {
@@ -78,8 +91,18 @@ function tellReaction(reaction: Reaction, deeds: readonly Deed[], telling: Telli
       const byTest = isReplaced || isDelayed ? ` (the test has ${isReplaced ? 'changed' : 'delayed'} it)` : '';
       const isSilent = reaction === telling.deadEnd && effects.length === 0;
       const silence = tellSilence(reaction, telling);
-      const arrival = `${node} receives ${message} from ${sender}${remark}${byTest}`;
+      const arrival = `${node}${reaction.isLeader === false ? ', which does not lead,' : ''} receives ${message} from ${sender}${remark}${byTest}`;
+      if (reaction.group !== undefined && effects.length === 0) return joined(arrival, ['proposes nothing']) + silence;
       return joined(arrival, isSilent && silence === '' ? ['sends nothing'] : effects) + silence;
+    }
+    case 'apply':
+      return joined(tellApplied(reaction, telling), effects);
+    case 'restore':
+      return tellRestored(reaction, telling);
+    case 'lead':
+    case 'follow': {
+      const { term, region } = crossingIn(reaction, cause)!;
+      return `${node} leads ${region === undefined ? '' : `region ${region} in `}term ${term}`;
     }
     case 'timer':
       return `${node} ${listed(effects) || 'runs'}`;
@@ -88,12 +111,8 @@ function tellReaction(reaction: Reaction, deeds: readonly Deed[], telling: Telli
         `${node} starts${events[0]!.kind === 'start' && events[0]!.data.incarnation! > 1 ? ' again' : ''}`,
         effects.length > 0 ? effects : tellReads(reaction),
       );
-    case 'loss': {
-      const { byTest, why } = eventsOfKind(reaction, 'drop')[0]!.data;
-      const what = `${message} from ${sender} to ${node}`;
-      const loss = byTest === true ? `the test drops ${what}` : `${what} is lost${LOSSES[why] ?? ''}`;
-      return loss + tellSilence(reaction, telling);
-    }
+    case 'loss':
+      return tellLoss(reaction, `${message} from ${sender} to ${node}`) + tellSilence(reaction, telling);
     case 'crash':
       return `${tellCrash(reaction, telling)}${tellRestart(reaction, telling)}`;
     case 'pause':
@@ -103,6 +122,11 @@ function tellReaction(reaction: Reaction, deeds: readonly Deed[], telling: Telli
     case 'heal':
       return 'the partition heals';
   }
+}
+
+function tellLoss(loss: Reaction, what: string): string {
+  const { byTest, why } = eventsOfKind(loss, 'drop')[0]!.data;
+  return byTest === true ? `the test drops ${what}` : `${what} is lost${LOSSES[why] ?? ''}`;
 }
 
 function joined(cause: string, effects: readonly string[]): string {
@@ -115,12 +139,14 @@ export function quotedRequest(request: Reaction, subject: Subject): string {
 
 function tellRequest(request: Reaction, effects: readonly string[], telling: Telling): string {
   const { subject, told, focus } = telling;
-  const { node, answer, end } = request;
+  const { node, answer, end, loss } = request;
   const write = plainWrite(request, telling);
   if (write !== undefined) return `${node} writes ${quoted(write)} without sync`;
-  const isNamed = node !== callerOf(request) && (subject.isOwnLab || effects.length > 0);
-  const call = `${callerOf(request)} calls ${quotedRequest(request, subject)}${isNamed ? ` on ${node}` : ''}`;
+  const target = targetOf(request);
+  const isNamed = target !== undefined && (subject.level.opensRequests || effects.length > 0 || loss !== undefined);
+  const call = `${callerOf(request)} calls ${quotedRequest(request, subject)}${isNamed ? ` on ${target}` : ''}`;
   const which = effects.length === 0 ? call : `${call}, which ${listed(effects)}`;
+  if (loss !== undefined) return `${which}, but ${tellLoss(loss, request.input ? 'the answer' : 'the request')}`;
   // Another step tells the answer.
   if (answer?.by === request ? effects.length > 0 : request === focus?.request || told.includes(answer?.by as Reaction))
     return which;
@@ -155,18 +181,13 @@ function tellCall(call: Reaction, effects: readonly string[], telling: Telling):
   return `${called}${effects.length === 0 ? '' : `, which ${listed(effects)}`}${isPlain ? `: ${data.what}` : ''}`;
 }
 
-function tellRemark(reaction: Reaction, { remarks, told, subject }: Telling): string {
+function tellRemark(reaction: Reaction, { remarks, told }: Telling): string {
   const remark = remarks?.get(reaction);
   if (remark === 'late') return ` ${inMs(latencyOf(reaction))} after it was sent`;
   if (remark === 'held') return `, but is paused until ${inMs(reaction.resumedAt!)}`;
   if (remark === 'overtaken') return ' after a newer message';
   if (remark === 'duplicate') return ' again';
-  const isSame = ({ cause, input, index }: Reaction): boolean =>
-    cause === 'delivery' &&
-    index < reaction.index &&
-    input !== undefined &&
-    textOnLink(input.send) === textOnLink(reaction.input!.send);
-  return subject.isOwnLab && reaction.input !== undefined && told.some(isSame) ? ' once more' : '';
+  return told.some((each) => isRepeatedBy(each, reaction)) ? ' once more' : '';
 }
 
 function tellSilence(reaction: Reaction, { silence }: Telling): string {
@@ -202,7 +223,7 @@ function tellCrash(crash: Reaction, { told }: Telling): string {
 
 /** The start after a crash, with the fields of the node's description that have changed, or else its reads. */
 function tellRestart({ restart }: Reaction, { subject, told, focus }: Telling): string {
-  if (restart === undefined || !subject.isOwnLab || told.includes(restart)) return '';
+  if (restart === undefined || !subject.level.tellsTimes || told.includes(restart)) return '';
   const changed = [...restart.changes]
     .filter(([name, value]) => ![value, ''].includes(restart.before.get(name)!))
     .slice(-2);
@@ -210,7 +231,8 @@ function tellRestart({ restart }: Reaction, { subject, told, focus }: Telling): 
     ([name, value]) => `${name} ${quoted(value || 'none')} (was ${quoted(restart.before.get(name)!)})`,
   );
   const start = `. It starts again at ${inMs(restart.at)}`;
-  if (fields.length > 0) return `${start} with ${listed(fields)}`;
+  // A member of a group gets its state back only after its start.
+  if (fields.length > 0 && restart.group === undefined) return `${start} with ${listed(fields)}`;
   const actsLater = told.some((each) => each.node === restart.node && each.index > restart.index && !isFault(each));
   return joined(start, actsLater || focus?.nodes.includes(restart.node) ? tellReads(restart) : []);
 }

@@ -2,10 +2,11 @@ import type { CheckSubject } from '#harness/verdict/subject';
 import { ofKind } from '#harness/trace/trace';
 
 import type { FailedRun } from './failed-run';
-import { TOPICS, type Topic } from './topics';
+import { type Level, chooseLevel } from './levels';
+import type { Topic } from './topics';
 
 /** What a violation is about: the subject of the failed check, completed with the topic of its property. */
-export interface Subject extends Topic, Omit<CheckSubject, 'fields'> {
+export interface Subject extends Omit<Topic, 'level'>, Omit<CheckSubject, 'fields'> {
   /** Only those that take part in the run. */
   readonly actors: readonly string[];
   /** The position in the run of the write that the check rejects. */
@@ -14,14 +15,13 @@ export interface Subject extends Topic, Omit<CheckSubject, 'fields'> {
   readonly family?: string | undefined;
   /** The fields of the run's states for which `progress` stands in `fields`. */
   readonly progressFields: ReadonlySet<string>;
-  /** Whether the test calls the solution itself, and whether its nodes are those of `typekv/lab`. */
+  /** Whether the test calls the solution itself. */
   readonly isScripted: boolean;
-  readonly isOwnLab: boolean;
+  readonly level: Level;
 }
 
 export function subjectIn({ topic: name, subject = {}, events, illegalOperations: [illegal] }: FailedRun): Subject {
-  const isOwnLab = ofKind(events, 'start').some(({ data }) => data.isLabNode === true);
-  const topic: Topic = TOPICS[isOwnLab ? 'own' : (name ?? 'general')];
+  const { level, topic } = chooseLevel(events, name);
   const { region, rejects, call, fields = [] } = subject;
   const present = new Set(events.map(({ actor }) => actor));
   const called = ofKind(events, 'call', 'result').findLast(({ data }) => call !== undefined && data.name === call);
@@ -36,8 +36,9 @@ export function subjectIn({ topic: name, subject = {}, events, illegalOperations
     ...topic,
     ...subject,
     actors,
-    isOwnLab,
-    isScripted: !isOwnLab && events.some(({ kind }) => kind === 'call'),
+    level,
+    // Nodes that start by themselves are called directly only for an inspection.
+    isScripted: ofKind(events, 'call').length > 0 && ofKind(events, 'started').length === 0,
     key: subject.key ?? request?.data.request?.keys?.[0],
     write: rejects === 'write' ? lastCompletedWrite(events, actors) : undefined,
     fields: [...new Set([...fields, ...topic.fields])],

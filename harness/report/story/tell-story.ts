@@ -4,7 +4,7 @@ import { shortLabel } from '#harness/report/model/messages';
 import { ACTORS_MAX, type ActorState, STEPS_MAX, type Step, type Story, type StoryMessage } from '#harness/story/story';
 
 import { ActorStates } from './actor-states';
-import { type Telling, answerText, chosenSend } from './deeds';
+import { answerText, chosenSend } from './deeds';
 import type { Evidence } from './evidence';
 import type { FailedRun } from './failed-run';
 import { onlyFamily, plainRequest } from './plain-keys';
@@ -12,6 +12,7 @@ import { type IndexedEvent, type Reaction, callIn, callerOf, contentOf, eventsOf
 import { sentenceFor } from './sentences';
 import type { Subject } from './subject';
 import { withoutDetails, wrongAnswerIn } from './violation';
+import type { Telling } from './telling';
 import { clipped } from './wording';
 
 const LABEL_MAX = 28;
@@ -44,7 +45,9 @@ export function tellStory(run: FailedRun, about: Subject, evidence: Evidence, al
     evidence.told.some(({ cause }) => cause === 'crash');
   const subject = { ...about, family };
   // The last step tells a store's wrong answer with its request.
-  const told = evidence.told.filter((each) => each !== request || subject.isOwnLab);
+  const told = evidence.told.filter(
+    (each) => each !== request || subject.level.opensRequests || each.loss !== undefined,
+  );
   const telling = { ...evidence, told, subject, all, showsSync };
   const wrong = wrongAnswerIn(telling);
   const steps: Step[] = [
@@ -65,6 +68,8 @@ export function tellStory(run: FailedRun, about: Subject, evidence: Evidence, al
       after.push({ ...after.pop(), [callerOf(request)]: { rows: { '': [{ text, is: 'bad' }] } } });
   }
   const isCast = ({ from, to }: StoryMessage): boolean => from !== to && names.includes(from) && names.includes(to);
+  const suspects = [focus?.clause?.node, focus?.source?.node, ...subject.actors, focus?.culprit?.node];
+  const blamed = [...new Set(suspects)].filter((name): name is string => names.includes(name!) && !isClient(name!));
   const story = {
     ...(wrong?.summary !== undefined && { summary: wrong.summary }),
     actors: names.map((name) => ({
@@ -77,7 +82,7 @@ export function tellStory(run: FailedRun, about: Subject, evidence: Evidence, al
       state: changesBetween(i === 0 ? before! : after[i - 1]!, after[i]!),
       messages: messages.filter(isCast),
     })),
-    ...(subject.isOwnLab && { namesColumns: true }),
+    ...(blamed.length > 0 && { blamed }),
   };
   return { story, reactions: [...told, request] };
 }
@@ -102,7 +107,8 @@ function arrowsOf(reaction: Reaction, telling: Telling): StoryMessage[] {
   const { cause, node, input } = reaction;
   const { subject } = telling;
   const sent = chosenSend(reaction, telling);
-  if (cause === 'request' && (sent === undefined || !subject.isOwnLab)) return arrowsOfRequest(reaction, subject);
+  if (cause === 'request' && (sent === undefined || !subject.level.opensRequests))
+    return arrowsOfRequest(reaction, subject);
   const { what, method = what, fake } = callIn(reaction) ?? {};
   const label = clipped(fake?.type ?? method ?? '', LABEL_MAX);
   const output = sent ?? eventsOfKind(reaction, 'send')[0];
@@ -118,7 +124,9 @@ function arrowsOf(reaction: Reaction, telling: Telling): StoryMessage[] {
 function arrowsOfRequest(request: Reaction, subject: Subject, is?: 'wrong'): StoryMessage[] {
   const asked = eventsOfKind(request, 'send').findLast(({ actor }) => actor === callerOf(request));
   return [
-    ...(asked === undefined ? [] : [arrowFor(asked, subject)]),
+    ...(asked === undefined
+      ? []
+      : [{ ...arrowFor(asked, subject), ...(request.loss?.input?.send === asked && { is: 'lost' as const }) }]),
     ...(request.answer === undefined ? [] : [{ ...arrowFor(request.answer.send, subject), ...(is && { is }) }]),
   ];
 }
@@ -126,8 +134,9 @@ function arrowsOfRequest(request: Reaction, subject: Subject, is?: 'wrong'): Sto
 function arrowFor(send: IndexedEvent<'send' | 'attempt'>, subject: Subject): StoryMessage {
   const { to, is, value, request, type } = send.data;
   const own = isClientActor(to) ? answerText(send.data) : contentOf(send);
-  const label = subject.isOwnLab ? own : (plainRequest(request, subject) ?? value ?? shortLabel(send.data));
-  const outcome = is === undefined || subject.isOwnLab ? {} : ({ is: is === 'ok' ? 'ok' : 'refused' } as const);
+  if (subject.level.quotesData) return { from: send.actor, to, label: clipped(own || type, LABEL_MAX) };
+  const label = plainRequest(request, subject) ?? value ?? shortLabel(send.data);
+  const outcome = is === undefined ? {} : ({ is: is === 'ok' ? 'ok' : 'refused' } as const);
   return { from: send.actor, to, label: clipped(label || type, LABEL_MAX), ...outcome };
 }
 

@@ -1,4 +1,5 @@
-export type Protocol = 'store' | 'raft';
+/** See `LEVELS`. */
+export type LevelName = 'raft' | 'replicated store' | 'store' | 'cluster' | 'protocol' | 'service';
 
 /** What a property is about. It decides which events witness a violation, and which state a story shows. */
 export interface Topic {
@@ -6,40 +7,43 @@ export interface Topic {
   readonly fields: readonly string[];
   /** The effects that a step tells first. */
   readonly deeds: readonly ('change' | 'message' | 'write' | 'answer')[];
-  /** The protocols whose rules of evidence apply. See `PROTOCOL_RULES`. */
-  readonly protocols: readonly Protocol[];
+  /** The level to which its properties belong. Missing if code of any level can violate them. */
+  readonly level?: LevelName;
   /** Otherwise a story leaves out the heartbeats that change nothing. */
   readonly isAboutHeartbeats?: boolean | undefined;
 }
 
-const BOTH = ['store', 'raft'] as const;
-
 export const TOPICS = {
-  election: { fields: ['role', 'votes', 'term', 'vote'], deeds: ['change'], protocols: ['raft'] },
-  vote: { fields: ['vote', 'log', 'term'], deeds: ['message', 'change'], protocols: ['raft'] },
-  timer: { fields: ['timer', 'role'], deeds: ['change'], protocols: ['raft'] },
-  log: { fields: ['log', 'commit'], deeds: ['change'], protocols: BOTH },
-  commit: { fields: ['commit', 'log', 'progress'], deeds: ['change'], protocols: BOTH },
-  flow: { fields: ['progress', 'log'], deeds: ['message'], protocols: ['raft'] },
-  heartbeats: { fields: ['progress', 'log'], deeds: ['message'], isAboutHeartbeats: true, protocols: ['raft'] },
-  ready: { fields: ['stable', 'applied', 'log'], deeds: ['change'], protocols: ['raft'] },
-  members: { fields: ['members', 'change', 'role', 'configuration'], deeds: ['change'], protocols: BOTH },
-  transfer: { fields: ['transfer', 'role'], deeds: ['message', 'change'], protocols: BOTH },
+  election: { fields: ['role', 'votes', 'term', 'vote'], deeds: ['change'], level: 'raft' },
+  vote: { fields: ['vote', 'log', 'term'], deeds: ['message', 'change'], level: 'raft' },
+  timer: { fields: ['timer', 'role'], deeds: ['change'], level: 'raft' },
+  log: { fields: ['log', 'commit'], deeds: ['change'], level: 'replicated store' },
+  commit: { fields: ['commit', 'log', 'progress'], deeds: ['change'], level: 'replicated store' },
+  flow: { fields: ['progress', 'log'], deeds: ['message'], level: 'raft' },
+  heartbeats: { fields: ['progress', 'log'], deeds: ['message'], isAboutHeartbeats: true, level: 'raft' },
+  ready: { fields: ['stable', 'applied', 'log'], deeds: ['change'], level: 'raft' },
+  members: { fields: ['members', 'change', 'role', 'configuration'], deeds: ['change'], level: 'replicated store' },
+  transfer: { fields: ['transfer', 'role'], deeds: ['message', 'change'], level: 'replicated store' },
   reads: {
     fields: ['reads', 'lease', 'commit'],
     deeds: ['change', 'answer'],
     isAboutHeartbeats: true,
-    protocols: BOTH,
+    level: 'replicated store',
   },
-  persisted: { fields: ['raftState', 'log'], deeds: ['write'], protocols: BOTH },
-  applied: { fields: ['applyState', 'commit', 'log'], deeds: ['write'], protocols: BOTH },
-  answers: { fields: ['proposals', 'log', 'commit'], deeds: ['answer'], protocols: BOTH },
-  written: { fields: [], deeds: ['write'], protocols: ['store'] },
-  read: { fields: [], deeds: [], protocols: ['store'] },
+  persisted: { fields: ['raftState', 'log'], deeds: ['write'], level: 'replicated store' },
+  applied: { fields: ['applyState', 'commit', 'log'], deeds: ['write'], level: 'replicated store' },
+  answers: { fields: ['proposals', 'log', 'commit'], deeds: ['answer'], level: 'replicated store' },
+  written: { fields: [], deeds: ['write'], level: 'store' },
+  read: { fields: [], deeds: [], level: 'store' },
   /** For a property that any part of a system can violate, such as linearizability or liveness. */
-  general: { fields: ['log', 'commit'], deeds: [], protocols: BOTH },
+  general: { fields: ['log', 'commit'], deeds: [] },
   /** For the nodes of `typekv/lab`, whose protocol is unknown. */
-  own: { fields: [], deeds: ['change', 'write', 'answer', 'message'], protocols: [] },
+  own: { fields: [], deeds: ['change', 'write', 'answer', 'message'], isAboutHeartbeats: true },
 } satisfies Record<string, Topic>;
 
 export type TopicName = keyof typeof TOPICS;
+
+export function isAboutRaft(name: TopicName = 'general'): boolean {
+  const { level }: Topic = TOPICS[name];
+  return level === 'raft' || level === 'replicated store';
+}

@@ -4,9 +4,9 @@ import { abridge } from '#harness/report/abridge';
 import { type Comparison, aroundDifference, differs } from '#harness/story/comparison';
 import { SENTENCE_MAX } from '#harness/story/story';
 
-import type { Telling } from './deeds';
 import { type Reaction, namesKey, requestIn } from './reactions';
 import { quotedRequest } from './sentences';
+import type { Telling } from './telling';
 import { capitalized, clipped, quoted } from './wording';
 
 /** The number of lines that a message may take in a step. */

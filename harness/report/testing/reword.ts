@@ -9,7 +9,7 @@ import type { TraceEvent } from '#harness/trace/trace';
 const FACTS: ReadonlySet<string> = new Set([
   ...['to', 'from', 'type', 'why', 'outcome', 'role', 'property', 'kind', 'name', 'call', 'before', 'after', 'sectors'],
   ...['cf', 'key', 'line', 'by', 'callerLine', 'callerBy', 'sentLine', 'sentBy'],
-  ...['keys', 'value', 'values', 'verb', 'family', 'transaction', 'at', 'change'],
+  ...['keys', 'value', 'values', 'names', 'json', 'group', 'prefix', 'verb', 'family', 'transaction', 'at', 'change'],
   ...['is', 'deed', 'method', 'actorKind', 'answer', 'error'],
 ]);
 

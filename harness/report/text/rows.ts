@@ -93,6 +93,7 @@ function shownRoutine(run: RunModel): (Routine | undefined)[] {
   const isShown = (what: Routine, index: number): boolean => {
     const { kind } = run.report.events[index]!;
     const call = run.fileCalls.get(index);
+    if (what === 'Raft') return false;
     // The section about the files lists those that a power failure did not change.
     if (kind === 'crashed file') return false;
     // It matters when a sync completes, because only then is anything durable.

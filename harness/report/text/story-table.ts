@@ -53,23 +53,26 @@ export function numbered(number: number | undefined, lines: readonly string[]): 
   return lines.map((line, i) => `${(i === 0 ? `  ${number ?? ''}` : '').padEnd(NUMBER_WIDTH)}${line}`);
 }
 
-/** For each row of a machine whose cells differ between the shown steps: its title, and its text in each step. */
+/**
+ * For each row of a machine whose cells differ between the shown steps: its title, and its text in each step. The state
+ * of an innocent machine would mislead if it stood alone, so it only follows that of a blamed one.
+ */
 function stateColumns(story: Story, numbers: readonly number[]): string[][] {
   const states = statesAfterSteps(story);
-  const machines = story.actors.filter(
-    ({ kind, name }) => kind === 'machine' && labels(states.at(-1)!.get(name)).length > 0,
-  );
-  return machines.flatMap(({ name }) =>
+  const machines = story.actors.filter(({ kind }) => kind === 'machine').map(({ name }) => name);
+  const columnsOf = (name: string): string[][] =>
     labels(states.at(-1)!.get(name))
       .map((label) => [
-        machines.length === 1 && story.namesColumns !== true ? label : `${name} ${label}`,
+        machines.length === 1 ? label : `${name} ${label}`,
         ...states.map((state) => {
           const cells = state.get(name)?.rows?.[label] ?? [];
           return cells.map(({ text, is }) => (is === 'lost' ? 'lost' : text)).join(' ') || '-';
         }),
       ])
-      .filter((column) => column[0] === 'disk' || new Set(numbers.map((number) => column[number])).size > 1),
-  );
+      .filter((column) => column[0] === 'disk' || new Set(numbers.map((number) => column[number])).size > 1);
+  const { blamed = machines } = story;
+  const own = blamed.flatMap(columnsOf);
+  return own.length === 0 ? [] : [...own, ...machines.filter((name) => !blamed.includes(name)).flatMap(columnsOf)];
 }
 
 function labels(state: ActorState | undefined): string[] {

@@ -1,6 +1,7 @@
 import type { RaftNode } from '#cluster/raft-node';
 import type { DurableLog } from '#harness/checkers/raft/durable-log';
 import { check } from '#harness/scenario/check';
+import { actorName } from '#harness/simulation/address';
 import { describeMessage } from '#kit/raft/message';
 import type { Entry, Message } from '#kit/wire/raft';
 
@@ -23,6 +24,7 @@ export class ReplicatorChecks {
       index === next,
       'order of applying',
       () => `${actor} applies entry ${index}. Expected entry ${next}: each entry once, in the order of the log.`,
+      () => ({ actors: [actor] }),
     );
     const copies = this.copiesOf(index, term);
     check(
@@ -31,6 +33,7 @@ export class ReplicatorChecks {
       () =>
         `${actor} applies entry ${index} of term ${term}, and answers its clients. ` +
         `Expected the entry on the disks of a majority, found it on ${copies} of ${this.logs.length}.`,
+      () => ({ actors: [actor] }),
     );
   }
 
@@ -49,6 +52,7 @@ export class ReplicatorChecks {
         `store ${message.from} sends the message "${describeMessage(message)}". Expected a commit index up to ` +
         `which a majority of the disks has the log, found that ${copies} of ${this.logs.length} have entry ` +
         `${message.commit}.`,
+      () => ({ actors: [actorName(message.from)] }),
     );
   }
 

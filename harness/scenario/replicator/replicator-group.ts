@@ -2,6 +2,7 @@ import { wholeRegion } from '#cluster/keys/whole-region';
 import { GroupWatcher } from '#harness/checkers/raft/group-watcher';
 import type { RaftInvariant } from '#harness/checkers/raft/raft-invariant';
 import { DurableDisk } from '#harness/checkers/store/durable-disk';
+import { actorName } from '#harness/simulation/address';
 import type { ModuleScope } from '#harness/simulation/code-source';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { describeStatus } from '#harness/scenario/raft/describe-status';
@@ -49,7 +50,7 @@ export class ReplicatorGroup {
     );
     this.incarnations = this.stores.map(() => 0);
     const checks = new ReplicatorChecks(this.stores.map(({ disk }) => new DurableDisk(disk, region.id)));
-    const watcher = new GroupWatcher((node) => checks.durable(node), [...options.invariants, observations]);
+    const watcher = new GroupWatcher((node) => checks.durable(node), [...options.invariants, observations], actorName);
     this.home = {
       simulation,
       watcher,

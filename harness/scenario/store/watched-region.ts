@@ -18,6 +18,7 @@ import { type Entry, type Message, MessageType } from '#kit/wire/raft';
 export class WatchedRegion {
   private readonly watcher: GroupWatcher;
   private readonly incarnations = new WeakMap<ObservedPeer, number>();
+  private readonly storesOfPeers = new Map<number, number>();
   private created = 0;
   /** The highest commit index that any message has carried. */
   private announced = 0;
@@ -39,7 +40,7 @@ export class WatchedRegion {
     private readonly isRemoved: (peerId: number) => boolean,
     private readonly profile: Profile,
   ) {
-    this.watcher = new GroupWatcher(durable, invariants);
+    this.watcher = new GroupWatcher(durable, invariants, (id) => actorName(this.storesOfPeers.get(id)!));
   }
 
   /**
@@ -58,6 +59,7 @@ export class WatchedRegion {
     const state = peer.inspect();
     this.map.committed(this.regionId, this.safelyCommitted(state));
     this.noteCommit(state);
+    this.storesOfPeers.set(peer.self.id, peer.self.storeId);
     this.watcher.touch({ state, incarnation: this.incarnationOf(peer), isAlive });
     if (this.map.changesRegions) checkMembers(peer);
   }

@@ -1,9 +1,11 @@
 import type { NodeChange } from '#harness/checkers/raft/node-view';
-import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invariant';
+import { type ActorOfNode, type RaftInvariant, nodeActor, violated } from '#harness/checkers/raft/raft-invariant';
 
 /** At most one leader can be elected in a given term. */
 export class ElectionSafety implements RaftInvariant {
   private readonly leaders = new Map<number, number>();
+
+  constructor(private readonly actorOf: ActorOfNode = nodeActor) {}
 
   check({ after: { node, role, term } }: NodeChange): void {
     if (role !== 'leader') return;
@@ -15,7 +17,7 @@ export class ElectionSafety implements RaftInvariant {
         'figure 3; section 5.2',
         `Expected at most one leader in term ${term}, found that node ${known} was its leader before, and that ` +
           `node ${node} is now.`,
-        () => ({ actors: [`node ${node}`, `node ${known}`] }),
+        () => ({ actors: [this.actorOf(node), this.actorOf(known)] }),
       );
   }
 }

@@ -3,9 +3,11 @@ import type { ReportFault } from '#harness/report/report-data';
 import { ofKind } from '#harness/trace/trace';
 
 import type { CauseSearch } from './cause-search';
-import type { FailedRun } from './failed-run';
-import { valuesOf } from './focus';
-import { type Reaction, eventsOfKind } from './reactions';
+import type { FailedRun } from '../failed-run';
+import { isRepeatedBy } from '../deliveries';
+import { questionOf } from '../relays';
+import { valuesOf } from '../focus';
+import { type Reaction, changesState, eventsOfKind } from '../reactions';
 
 const PARTITIONS: ReadonlySet<string> = new Set(['partition', 'asymmetric partition']);
 /** The other kinds without events. A lost, repeated or reordered message is told by itself. */
@@ -41,7 +43,10 @@ export function neededFaults(search: CauseSearch, chosen: readonly Reaction[]): 
   // A dropped reply may not name the key, and may be sent again. It is still the fault that the test is about.
   const drops = [...search.onTopic, ...search.earlier].filter((each) => eventsOfKind(each, 'drop')[0]?.data.byTest);
   const isMissed = (drop: Reaction): boolean => focus.missed.some((value) => valuesOf(drop).has(value));
-  const dropped = chosen.some(({ cause }) => cause === 'loss') ? undefined : (drops.find(isMissed) ?? drops[0]);
+  const retried = search.all.find((each) => causesRetry(each, chosen));
+  const dropped = chosen.some(({ cause }) => cause === 'loss')
+    ? undefined
+    : (retried ?? drops.find(isMissed) ?? drops[0]);
   return [
     ...search.faultsAround(chosen),
     ...[...told, ...others].map((fault) => planned('fault', fault, fault.fromMicros, run)),
@@ -50,6 +55,33 @@ export function neededFaults(search: CauseSearch, chosen: readonly Reaction[]): 
       .slice(0, FAULTS_MAX),
     ...healed.map((fault) => planned('heal', fault, endOf(fault, run), run)),
   ];
+}
+
+/** Whether a reaction is the loss of a reply, after which a step handles the same input again. */
+function causesRetry({ cause, input }: Reaction, steps: readonly Reaction[]): boolean {
+  if (cause !== 'loss' || input === undefined || questionOf(input) === undefined) return false;
+  const { by } = input;
+  const isRetry = (step: Reaction): boolean =>
+    isRepeatedBy(by, step) || (by.serves !== undefined && step.serves === by.serves && step.index > by.index);
+  return (steps.includes(by) || changesState(by)) && steps.some(isRetry);
+}
+
+/** Whether a fault has no visible part in these steps. Raft hides most faults from the code above it. */
+export function isBesideStory(fault: Reaction, steps: readonly Reaction[], { run, focus }: CauseSearch): boolean {
+  const { cause, node, index, resumedAt, planned: plan } = fault;
+  const own = steps.filter((step) => step.node === node);
+  const isInvolved = focus.nodes.includes(node) || own.length > 0;
+  if (cause === 'pause') return resumedAt !== undefined && !isInvolved;
+  if (steps.every(({ group }) => group === undefined)) return false;
+  if (plan !== undefined) return !steps.some(({ at }) => at >= plan.fromMicros && at <= endOf(plan, run));
+  if (cause === 'loss') return !causesRetry(fault, steps);
+  // The step in which a node restores its own snapshot tells the crash.
+  const isTold = steps.some(
+    (step) => step.cause === 'restore' && step.origin?.node === step.node && step.index > index,
+  );
+  // What a member has applied is safe at the others.
+  const isMissed = focus.nodes.includes(node) || own.some((step) => step.index > index || step.cause !== 'apply');
+  return !isMissed || (cause === 'crash' && isTold);
 }
 
 function endOf({ fromMicros, toMicros }: ReportFault, { events }: FailedRun): number {

@@ -1,8 +1,7 @@
-/** The rules of evidence that know Raft and the store. The topic of a property chooses among them. */
-import type { Rule } from './cause-search';
-import { changesFields } from './focus';
-import { type Reaction, callIn, endIndex, eventsOfKind, isElection, namesKey, requestIn } from './reactions';
-import type { Protocol } from './topics';
+/** The rules of evidence that know Raft and the store. */
+import type { Rule, Rules } from './cause-search';
+import { changesFields, takesPart } from '../focus';
+import { type Reaction, callIn, endIndex, eventsOfKind, isElection, isFault, namesKey, requestIn } from '../reactions';
 
 /** The call that the check names, and the reactions that have answered it. */
 const namedCall: Rule = ({ past, subject: { call } }) => {
@@ -15,7 +14,7 @@ const namedCall: Rule = ({ past, subject: { call } }) => {
 const lastWrites: Rule = ({ earlier, subject: { key } }) => {
   const requests = earlier.filter((each) => namesKey(requestIn(each), key) && !requestIn(each).isRead);
   const writes = earlier.filter((each) => eventsOfKind(each, 'write').some(({ data }) => namesKey(data.batch, key)));
-  const isReplicated = requests.length > 0 && writes.some(({ cause }) => cause === 'delivery');
+  const isReplicated = requests.length > 0 && writes.some(({ cause }) => cause === 'delivery' || cause === 'apply');
   const both = new Set([...requests, ...(isReplicated ? [] : writes)]);
   return earlier.filter((each) => both.has(each)).slice(0, 2);
 };
@@ -45,7 +44,7 @@ const changesOfEntry: Rule = ({ all, focus: { nodes, clause }, subject: { index:
 
 /** The last election if it has replaced a leader. A run that is stuck also needs the last change of any role. */
 const lastElection: Rule = ({ past, run: { verdict } }) => {
-  const changes = past.filter((each) => each.changes.has('role'));
+  const changes = past.filter((each) => each.cause === 'lead' || each.changes.has('role'));
   const [last, before] = changes.filter(isElection);
   if (verdict === 'stuck') return [last, changes[0]];
   return before !== undefined && before.node !== last!.node ? [last] : [];
@@ -64,7 +63,20 @@ const lastChanges: Rule = ({ past, focus: { nodes, request }, subject }) => {
   return fields.slice(0, 2).flatMap((field) => nodes.slice(0, 2).map((node) => lastAt(node, field)));
 };
 
-export const PROTOCOL_RULES: Readonly<Record<Protocol, readonly Rule[]>> = {
-  store: [namedCall, lastWrites, concurrentRequest],
-  raft: [changesOfEntry, lastChanges, decidingVotes, lastElection],
+/** What a test gave to the solution before the mistake. */
+const lastInputs: Rule = ({ past, subject, focus: { clause, culprit = clause, request } }, chosen) => {
+  const mistake = clause ?? request ?? culprit;
+  const isInput = (each: Reaction): boolean =>
+    each.cause === 'call' || (each.input !== undefined && !isFault(each) && each.node === mistake?.node);
+  const inputs = past.filter((each) => each.index < (mistake?.index ?? Infinity) && isInput(each));
+  if (subject.key !== undefined && chosen.length > 0) return [];
+  return [
+    mistake?.input?.by.cause === 'request' ? undefined : mistake?.input?.by,
+    ...inputs.filter((each) => subject.call === undefined || takesPart(each, subject.actors)),
+  ];
 };
+
+export const STORE: Rules = { namedCall, lastWrites, concurrentRequest };
+export const RAFT: Rules = { changesOfEntry, lastChanges, decidingVotes };
+export const LEADERS: Rules = { lastElection };
+export const INPUTS: Rules = { lastInputs };

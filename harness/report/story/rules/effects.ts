@@ -1,6 +1,7 @@
 /** Follows a request forward: the messages that it causes, and where these chains end. */
-import { type Remark, textOnLink } from './deliveries';
-import { type Reaction, eventsOfKind } from './reactions';
+import { type Remark, textOnLink } from '../deliveries';
+import { type Reaction, eventsOfKind } from '../reactions';
+import { questionOf } from '../relays';
 
 /** After `last`, a message that has arrived or is lost, the node that wants something sends nothing to the other. */
 export interface Silence {
@@ -12,13 +13,14 @@ export interface Silence {
 /** @param end the virtual time at which the run ends */
 export function silenceAfter(last: Reaction, all: readonly Reaction[], end: number): Silence | undefined {
   if (last.input === undefined) return undefined;
-  const { send, by, isPeriodic } = last.input;
-  const isReply = by.input?.send.actor === last.node;
+  const { send, isPeriodic } = last.input;
+  const question = questionOf(last.input);
+  const isReply = question !== undefined;
   if (isReply && last.cause !== 'loss') return undefined;
   const [from, to] = isReply ? [last.node, send.actor] : [send.actor, last.node];
   const sends = all.flatMap((each) => eventsOfKind(each, 'send'));
   const own = sends.filter(({ actor, data }) => actor === from && data.to === to);
-  const asked = isReply ? by.input!.send : send;
+  const asked = question?.send ?? send;
   const isAnswered =
     !isReply &&
     last.cause !== 'loss' &&
@@ -43,9 +45,9 @@ export class RequestEffects {
   ) {
     const [effects, texts] = [new Set<Reaction>(), new Set<string>()];
     for (const each of all) {
-      const by = each.input?.by;
-      const isRetry = by?.cause === 'timer' && texts.has(textOnLink(each.input!.send));
-      if (each !== request && !isRetry && !effects.has(by!)) continue;
+      const by = each.cause === 'apply' ? each.origin : each.input?.by;
+      const isRetry = each.input?.by.cause === 'timer' && texts.has(textOnLink(each.input.send));
+      if (each.serves !== request && !isRetry && !effects.has(by!)) continue;
       effects.add(each);
       for (const send of eventsOfKind(each, 'send')) texts.add(textOnLink(send));
     }
@@ -81,7 +83,7 @@ export class RequestEffects {
   deadEnd(): Reaction | undefined {
     const arrivals = this.reactions.filter(({ cause }) => cause === 'delivery');
     const nodes = [...new Set(arrivals.map(({ node }) => node))];
-    const silent = arrivals.filter((each) => eventsOfKind(each, 'send').length === 0);
+    const silent = arrivals.filter((each) => eventsOfKind(each, 'send', 'raft').length === 0);
     return silent.sort((left, right) => nodes.indexOf(left.node) - nodes.indexOf(right.node)).at(-1);
   }
 

@@ -1,20 +1,37 @@
 /** Questions about the past of a failure. The rules of evidence are made from them. */
 import { isClientActor } from '#harness/report/model/event-data';
 
-import type { Remark } from './deliveries';
+import type { Remark } from '../deliveries';
 import { RequestEffects, type Silence, silenceAfter } from './effects';
-import type { FailedRun } from './failed-run';
-import { type Focus, isRequest, isRoutine, valuesOf } from './focus';
-import { type Reaction, changesState, eventsOfKind, isFault } from './reactions';
-import type { Subject } from './subject';
+import type { FailedRun } from '../failed-run';
+import { type Focus, isRequest, isRoutine, valuesOf } from '../focus';
+import { type Reaction, changesState, eventsOfKind, isFault } from '../reactions';
+import type { Subject } from '../subject';
 
 export type Found = readonly (Reaction | undefined)[];
 
 /** Finds one kind of evidence, the most important first. @param chosen what earlier rules have found */
 export type Rule = (search: CauseSearch, chosen: readonly Reaction[]) => Found;
 
+/** Rules by what they find, the strongest first. */
+export type Rules = Readonly<Record<string, Rule>>;
+
+/** A story with fewer steps gets some context, even if no rule finds it important. */
+export const SHORT_STORY = 3;
+
+/** Applies each filter that leaves something. */
+export function narrowed<Item>(items: readonly Item[], ...filters: readonly ((item: Item) => boolean)[]): Item[] {
+  return filters.reduce((left, isWanted) => (left.some(isWanted) ? left.filter(isWanted) : left), [...items]);
+}
+
+/** Whether two reactions apply the same entry, and change the replicated state in the same way. */
+export function hasSameEffect(one: Reaction, other: Reaction): boolean {
+  if (one.entry === undefined || one.entry !== other.entry) return one === other;
+  return [...one.replicated!, ...other.replicated!].every((name) => one.changes.get(name) === other.changes.get(name));
+}
+
 /** No story has room for a longer chain of causes. */
-const CHAIN_MAX = 8;
+export const CHAIN_MAX = 8;
 
 type Givens = Pick<CauseSearch, 'run' | 'subject' | 'all' | 'focus' | 'remarks'>;
 
@@ -67,7 +84,9 @@ export class CauseSearch {
     this.proofs = (subject.requests ?? []).flatMap((name) => all.find((each) => isRequest(each, name)) ?? []);
     const follow = (each: Reaction): RequestEffects => new RequestEffects(each, this.all, remarks);
     this.unanswered =
-      request !== undefined && request.answer === undefined && subject.isOwnLab ? follow(request) : undefined;
+      request !== undefined && request.answer === undefined && subject.level.opensRequests
+        ? follow(request)
+        : undefined;
     this.silence = this.findSilence();
     const isBefore = (each: Reaction): boolean =>
       each.answer !== undefined && (each.end?.index ?? Infinity) < request!.events[0]!.index;
@@ -87,6 +106,60 @@ export class CauseSearch {
     if (cause === 'request')
       return changesState(reaction) || answer?.by !== reaction || eventsOfKind(reaction, 'send').length > 2;
     return this.remarks.get(reaction) !== 'routine' && !isRoutine(reaction, this.subject);
+  }
+
+  /** Whether a node would have repeated this by now, because it lies before the last quarter of the run. */
+  isOver({ at }: Pick<Reaction, 'at'>): boolean {
+    return at < 0.75 * this.run.events.at(-1)!.at;
+  }
+
+  /** The arrival after which nothing happens: that of a request without an answer, or of a waiting node's question. */
+  get deadEnd(): Reaction | undefined {
+    const {
+      unanswered,
+      earlier,
+      waiting,
+      focus: { topic },
+    } = this;
+    if (unanswered !== undefined || waiting === undefined) return unanswered?.deadEnd();
+    const isQuestion = (each: Reaction): boolean =>
+      each.cause === 'delivery' &&
+      each.input?.send.actor === waiting &&
+      topic.length > 0 &&
+      valuesOf(each).has(topic[0]!);
+    const last = earlier.find(isQuestion);
+    return last && !this.isOver(last) && !changesState(last) && eventsOfKind(last, 'send').length === 0
+      ? last
+      : undefined;
+  }
+
+  /** The node whose state is wrong, if it has not just become so. The check has then waited for a change. */
+  get waiting(): string | undefined {
+    const { focus, subject } = this;
+    const isAtRest = focus.request === undefined && !(focus.culprit && changesState(focus.culprit));
+    return subject.values !== undefined && isAtRest ? subject.actors[0] : undefined;
+  }
+
+  groupOf(node: string): string | undefined {
+    return this.all.find((each) => each.node === node)?.group;
+  }
+
+  /**
+   * Every member applies each entry, and again after a restart. This keeps one of these reactions: that of the node
+   * whose state is wrong if it has another effect than the proposer's, and otherwise the one that replies.
+   */
+  oncePerEntry(reactions: readonly Reaction[]): Reaction[] {
+    const copies = new Map<unknown, Reaction[]>();
+    for (const each of reactions) copies.set(each.entry ?? each, [...(copies.get(each.entry ?? each) ?? []), each]);
+    return [...copies.values()].flatMap((alike) => {
+      const own = alike.findLast(({ node }) => node === this.nodes[0]);
+      const [first] = narrowed(
+        alike,
+        (each) => eventsOfKind(each, 'send').length > 0,
+        ({ node }) => node === own?.node,
+      );
+      return own === undefined || hasSameEffect(own, first!) ? first! : [first!, own];
+    });
   }
 
   private actsOf(node: string): Reaction[] {
