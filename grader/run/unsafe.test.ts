@@ -35,3 +35,7 @@ test.each([
 test('in a simulation, a wrong commit is unsafe', () => {
   expect(unsafeProperties([failed('lab2ab/simulated-replication', 'commit')])).toEqual(['commit']);
 });
+
+test('a free run is a simulation too', () => {
+  expect(unsafeProperties([failed('lab2b/free-run-3-1', 'commit')])).toEqual(['commit']);
+});

@@ -1,7 +1,7 @@
 /** Finds the safety properties that the runs of a grade have violated. Without any, safety is unknown, not proved. */
 import { Course } from '#grader/catalogue/course';
 import { recordOf } from '#grader/catalogue/properties';
-import { testsOf } from '#grader/catalogue/suites';
+import { findTest } from '#grader/catalogue/suites';
 import type { Cause } from '#harness/verdict/cause';
 import type { Verdict } from '#harness/verdict/verdict';
 
@@ -30,8 +30,6 @@ function violatesSafety({ id, verdict, failure }: Outcome): boolean {
 
 /** Only TypeKV's own tests count, because an instructor's test can use the name of a property for another check. */
 function isSimulation(testId: string): boolean {
-  const course = new Course();
-  const suite = course.suiteOfTest(testId);
-  const test = suite && testsOf(suite, course).find(({ id }) => id === testId);
+  const test = findTest(testId, new Course());
   return test?.kind === 'simulated' && test.method !== 'scripted';
 }
