@@ -4,14 +4,15 @@
  */
 import type { FailedClause, TestResult } from '#grader/run/results';
 import type { FailureFacts } from '#harness/report/failure-view';
-import type { HelpLevel } from '#harness/report/report-data';
+import type { FailureReport, HelpLevel } from '#harness/report/report-data';
 import type { BrokenClause } from '#harness/story/clue';
 
 /** What a report knows about a failure in addition to the test's result. */
 export type Explanation = Pick<
   FailureFacts,
-  'headline' | 'story' | 'clues' | 'earlier' | 'hint' | 'replay' | 'debug' | 'settings' | 'isShrunk' | 'isScripted'
->;
+  'headline' | 'story' | 'clues' | 'earlier' | 'hint' | 'debug' | 'settings' | 'isShrunk' | 'isScripted'
+> &
+  Partial<Pick<FailureReport, 'replay'>>;
 
 /** The facts without hints and commands. */
 export function resultFacts(

@@ -6,7 +6,13 @@ import { type GradedCode, hintCommand } from '#grader/run/explain/replay-command
 import { partOf } from '#grader/run/gates';
 import type { TestResult } from '#grader/run/results';
 import { breakCommand } from '#grader/shell-command';
-import { type Action, type FailureFacts, type FailureView, failureView } from '#harness/report/failure-view';
+import {
+  type Action,
+  type FailureFacts,
+  type FailureView,
+  failureView,
+  readReplay,
+} from '#harness/report/failure-view';
 import { viewParagraphs } from '#harness/report/text/view-lines';
 import { wrap, wrapCell } from '#harness/report/text/wrap';
 import { STEPS_MAX } from '#harness/story/story';
@@ -78,7 +84,7 @@ export function failureFacts(test: TestResult, explanation: Explanation | undefi
       ? { first: hintCommand(id, code, { more: false }), next: hintCommand(id, code) }
       : undefined,
     docs: pagePaths(failure!.docs, course),
-    replay: ofReport ?? failure!.replay,
+    repeat: readReplay(ofReport ?? failure!.replay),
     // The pages and the reports of TypeKV's own tests name the debugger, which is enough with full help.
     debug:
       course.help !== 'full' || extraTestsOf(course).some((extra) => extra.id === id) ? explanation?.debug : undefined,

@@ -2,7 +2,7 @@ import type { BrokenClause, LineClue } from '#harness/story/clue';
 import type { Step, Story } from '#harness/story/story';
 import { breaksCourseRule } from '#harness/verdict/course-rules';
 
-import { type FailureFacts, failureView } from './failure-view';
+import { type FailureFacts, failureView, readReplay } from './failure-view';
 
 const place = (name: string, line = 1) => ({ file: 'a.ts', line, function: name });
 
@@ -52,8 +52,9 @@ test('a scripted test has a story only if the harm comes later than the wrong ca
 
 test('a clause that is no step of the story hides the violation and its headline', () => {
   const facts = { headline: 'Headline', story: story(on('node 1'), CRASH) };
-  expect(view({ ...facts, clues: [CLAUSE] })).toMatchObject({ title: 'Title', symptom: undefined, clause: CLAUSE });
-  expect(view(facts)).toMatchObject({ title: 'Headline', symptom: { message: 'It is lost.' }, clause: undefined });
+  const { title, symptom, clause } = view({ ...facts, clues: [CLAUSE] });
+  expect([title, symptom, clause]).toEqual(['Title', undefined, CLAUSE]);
+  expect(view(facts)).toMatchObject({ title: 'Headline', symptom: { message: 'It is lost.' } });
 });
 
 test('the marked line names no caller that belongs to another call than that of the clause', () => {
@@ -126,7 +127,7 @@ test('a stub has no story and no marked line', () => {
 });
 
 test('a failure offers its first hint, or else the command for hints and the page', () => {
-  const facts = { hintCommands: { first: 'a', next: 'b' }, docs: 'c', replay: 'd', reportPath: 'e' };
+  const facts = { hintCommands: { first: 'a', next: 'b' }, docs: 'c', repeat: readReplay('d'), reportPath: 'e' };
   const labels = (more: Partial<FailureFacts>) => view({ ...facts, ...more }).actions.map(({ label }) => label);
   const hint = { text: 'Why?', count: 2 };
   expect(labels({})).toEqual(['Hint', 'Read', 'Repeat', 'Report']);
@@ -137,7 +138,7 @@ test('a failure offers its first hint, or else the command for hints and the pag
 describe('with the symptom first', () => {
   const help = 'symptom-first';
   const EFFECT: LineClue = { kind: 'fact', claim: 'This line wrote it.', place: place('write', 7) };
-  const COMMANDS = { replay: 'grade', hintCommands: { first: 'next', next: 'next --more' } };
+  const COMMANDS = { repeat: readReplay('grade'), hintCommands: { first: 'next', next: 'next --more' } };
   const STACK = [{ name: 'write', method: 'write', file: 'a.ts', line: 7 }];
 
   test('one wrong call has its story, and the clause and then the line wait until the reader asks', () => {

@@ -20,6 +20,11 @@ export interface BrokenClause extends Omit<LineClue, 'kind' | 'claim' | 'isOfFun
   readonly effect?: LineClue | undefined;
 }
 
+/** A broken clause on a screen, which may leave out its inputs or its step. */
+export interface ShownClause extends Omit<BrokenClause, 'given'> {
+  readonly given?: string;
+}
+
 export interface LineClue {
   /** A `fact` was recorded in the run: this line did what `claim` says. A `guess` can be wrong. */
   readonly kind: 'fact' | 'guess';
@@ -51,7 +56,7 @@ export interface Excerpt {
   readonly lines: readonly string[];
 }
 
-export function clauseSentence({ claim, step }: BrokenClause): string {
+export function clauseSentence({ claim, step }: ShownClause): string {
   return step === undefined ? claim : `In step ${step}, ${claim}`;
 }
 

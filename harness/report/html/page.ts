@@ -1,6 +1,6 @@
 import { commandLine } from '#harness/look/copy-button';
 import { entryNotation } from '#harness/report/entry-notation';
-import { type FailureView, type ReportView, type Symptom, reportView } from '#harness/report/failure-view';
+import { type ReportView, type Symptom, reportView } from '#harness/report/failure-view';
 import { renderView } from '#harness/report/html/render-view';
 import { jsonForScript, escapeMarkup as text } from '#harness/story/html/escape';
 import { renderPowerFailures } from '#harness/report/html/files-picture';
@@ -62,7 +62,7 @@ ${trace(report)}
 /** A longer headline is set in smaller type. */
 const SHORT_HEADLINE_MAX = 50;
 
-function header({ testId, seed }: FailureReport, { isStub, title, isShrunk, notices, symptom }: FailureView): string {
+function header({ testId, seed }: FailureReport, { isStub, title, isShrunk, notices, symptom }: ReportView): string {
   const about = `${testId}, seed ${seed}${isShrunk ? ' (shrunk)' : ''}${symptom && !isStub ? `, ${symptom.name}` : ''}`;
   return `<header>
   <p class="verdict"><strong class="badge">${isStub ? 'To do' : 'Failed'}</strong> ${text(about)}</p>

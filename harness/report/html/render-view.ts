@@ -1,9 +1,9 @@
-import type { FailureView, Pointer } from '#harness/report/failure-view';
+import type { Evidence, Pointer } from '#harness/report/failure-view';
 import { renderClue, renderDifference, renderSuspect } from '#harness/story/html/render-clue';
 import { renderStory } from '#harness/story/html/render-story';
 
 /** The story of a failure, with its clause and its marked line. A page has room for all steps. */
-export function renderView(view: FailureView): string {
+export function renderView(view: Evidence): string {
   const { symptom, clause, withheld = [] } = view;
   const comparison = clause === undefined ? symptom?.story?.comparison : undefined;
   const cards = [...(comparison === undefined ? [] : [renderDifference(comparison)]), ...renderPointer(view)];

@@ -2,7 +2,7 @@ import type { FailureView, Pointer, Symptom } from '#harness/report/failure-view
 import { comparisonLines } from '#harness/report/text/comparison-table';
 import { NUMBER_WIDTH, numbered, storyTable } from '#harness/report/text/story-table';
 import { wrap, wrapCell, wrapText } from '#harness/report/text/wrap';
-import { type BrokenClause, type LineClue, clauseSentence, dedent } from '#harness/story/clue';
+import { type LineClue, type ShownClause, clauseSentence, dedent } from '#harness/story/clue';
 
 type Paint = (text: string) => string;
 
@@ -64,7 +64,7 @@ function symptomLines(symptom: Symptom, { columns, colors, rest }: Required<View
   ];
 }
 
-function clauseLines(clause: BrokenClause, line: LineClue | undefined, { columns, colors }: Style): string[] {
+function clauseLines(clause: ShownClause, line: LineClue | undefined, { columns, colors }: Style): string[] {
   const { place, given, comparison } = clause;
   const [what, where] = [clauseSentence(clause).replaceAll('`', ''), `${place.file}:${place.line}`];
   const gap = columns - what.length - where.length;
@@ -77,7 +77,9 @@ function clauseLines(clause: BrokenClause, line: LineClue | undefined, { columns
       : gap >= 2
         ? [heading[0] + ' '.repeat(gap) + colors.cyan(where)]
         : [...heading, colors.cyan(where)]),
-    ...(given === '' ? [] : wrapCell(given.replaceAll('`', ''), columns - 2, Infinity).map((text) => `  ${text}`)),
+    ...(given === undefined
+      ? []
+      : wrapCell(given.replaceAll('`', ''), columns - 2, Infinity).map((text) => `  ${text}`)),
     ...(comparison.length === 0 ? [] : comparisonLines(comparison, columns).map(colors.yellow)),
   ];
 }

@@ -1,10 +1,10 @@
 import type { Comparison } from '#harness/story/comparison';
 import { escapeMarkup } from '#harness/story/html/escape';
 import {
-  type BrokenClause,
-  type Clue,
   type Excerpt,
+  type LineClue,
   type Place,
+  type ShownClause,
   clauseSentence,
   dedent,
   isDocComment,
@@ -35,7 +35,7 @@ export function renderSuspect({ file, function: name }: Omit<Place, 'line'>): st
 }
 
 /** The lines of the solution around a clue, with its claim below the marked line. */
-export function renderClue(clue: Clue): string {
+export function renderClue(clue: LineClue | ShownClause): string {
   if (clue.kind === 'clause') return renderClause(clue);
   const { kind, place, caller, excerpt } = clue;
   const title = kind === 'fact' ? '<b>Your code</b>' : GUESS;
@@ -45,11 +45,11 @@ export function renderClue(clue: Clue): string {
 ${caller === undefined ? '' : `<p class="story-caller">Called by ${renderPlace(caller)}</p>`}</figure>`;
 }
 
-function renderClause(clause: BrokenClause): string {
+function renderClause(clause: ShownClause): string {
   const { place, given, comparison } = clause;
   return `<figure ${classes('clue', 'clause')}><figcaption><b>${inline(clauseSentence(clause))}</b> \
 ${renderPlace({ ...place, function: '' })}</figcaption><div class="story-values">\
-${given === '' ? '' : `<p>${inline(given)}</p>`}\
+${given === undefined ? '' : `<p>${inline(given)}</p>`}\
 ${comparison.length === 0 ? '' : renderComparison(comparison)}</div></figure>`;
 }
 
@@ -58,7 +58,7 @@ function renderPlace({ file, line, function: name }: Place): string {
   return name === '' ? location : `<code>${escapeMarkup(name)}</code>, ${location}`;
 }
 
-function renderClaim({ claim, step }: Clue): string {
+function renderClaim({ claim, step }: LineClue): string {
   const number = step === undefined ? '' : `<span class="story-number">${spoken('Step ')}${step}</span> `;
   return `<p ${classes('claim', 'marked')}>${number}<span>${inline(claim)}</span></p>`;
 }

@@ -1,0 +1,66 @@
+/** The title of a failure, and the notices below it. */
+import type { CauseKind, Diagnosis } from '#harness/verdict/cause';
+import { describeCourseRule, isCourseRule } from '#harness/verdict/course-rules';
+
+import { type FailureFacts, brokenClause, isStub, isSymptomFirst } from './facts';
+
+export interface Heading {
+  /** Whether the test has only called a stub. That is work to do, and no mistake. */
+  readonly isStub: boolean;
+  readonly title: string;
+  /** Whether the values come from a smaller run than that of the seed. */
+  readonly isShrunk: boolean;
+  readonly notices: readonly string[];
+}
+
+/** The headline is about the symptom, so it is the title only if the symptom is shown. */
+export function chooseHeading(facts: FailureFacts, { hasSymptom }: { hasSymptom: boolean }): Heading {
+  return {
+    isStub: isStub(facts),
+    title: titleOfCause(facts) ?? (hasSymptom ? facts.headline : undefined) ?? facts.title,
+    isShrunk: facts.isShrunk === true,
+    notices: [...earlierTestNotice(facts), ...settingsNotice(facts), ...courseRuleNotice(facts)],
+  };
+}
+
+const ENDLESS = new Map<CauseKind, string>([
+  ['endless loop', 'The code runs in an endless loop'],
+  ['endless messages', 'The nodes send too many messages'],
+  ['endless run', 'The run does not finish within its limits'],
+]);
+
+export function isEndless({ cause }: Pick<Diagnosis, 'cause'>): boolean {
+  return cause !== undefined && ENDLESS.has(cause.kind);
+}
+
+/** If the code is missing or does not terminate, the test's own title would be misleading. */
+function titleOfCause({ cause, property }: FailureFacts): string | undefined {
+  if (property === 'does not load') return 'The code does not load';
+  if (cause?.kind === 'missing export') return `The solution does not export ${cause.name}`;
+  // A loop that has reached a limit of the run may be finite. Only one that never waits is taken to be endless.
+  if (cause?.kind === 'endless loop' && property === 'liveness') return 'The code does too much work';
+  return cause && ENDLESS.get(cause.kind);
+}
+
+function earlierTestNotice(facts: FailureFacts): string[] {
+  const { earlier } = facts;
+  if (earlier === undefined) return [];
+  const [part, name] = earlier.testId.split('/');
+  return [
+    earlier.isCause && !isSymptomFirst(facts)
+      ? `The cause is in ${part}, whose test ${name} fails too.`
+      : `This run uses your ${part}, which fails its own test ${name}. Correct that first.`,
+  ];
+}
+
+function settingsNotice({ settings = [] }: FailureFacts): string[] {
+  const named = settings.map(({ name, value, default: usual }) => `${name} is ${value} instead of ${usual}`);
+  return named.length === 0 ? [] : [`In this run, ${named.join(', and ')}.`];
+}
+
+/** It is shown even if the clause is withheld, because a student cannot find such a rule by debugging. */
+function courseRuleNotice(facts: FailureFacts): string[] {
+  const { cause } = facts;
+  const rule = brokenClause(facts)?.courseRule ?? (cause?.kind === 'course rule' ? cause.name : undefined);
+  return isCourseRule(rule) ? [describeCourseRule(rule)] : [];
+}

@@ -1,0 +1,75 @@
+/** Shortens what the test has observed, so that it fits a screen. */
+import { abridge } from '#harness/report/abridge';
+import { type Comparison, aroundDifference } from '#harness/story/comparison';
+import { STEPS_MAX, type Story } from '#harness/story/story';
+
+import { type FailureFacts, brokenClause } from './facts';
+
+/** What the test has observed. */
+export interface Symptom {
+  /** The verdict and the property: `violation: durability`. */
+  readonly name: string;
+  /** The whole story, whose last step is the violation. Missing if the message is enough. */
+  readonly story?: Story | undefined;
+  /** The numbers of the steps that a short screen shows before the violation, from 1. */
+  readonly steps: readonly number[];
+  /** Whole sentences and lines that say what went wrong. */
+  readonly message: string;
+  /** Whether the failure's own message has more. */
+  readonly isAbridged: boolean;
+  /** The values that differ, if `message` may have lost them. */
+  readonly comparison?: Comparison | undefined;
+}
+
+export interface ViewOptions {
+  /** A story shows at most this many steps, apart from those that it needs. Default: `STEPS_MAX`. */
+  readonly stepsMax?: number;
+  /** Whether the last step of a story with a summary always replaces the message. Default: only beside a clause. */
+  readonly prefersSummary?: boolean;
+}
+
+interface SymptomOptions extends ViewOptions {
+  readonly story?: Story | undefined;
+  /** Whether a clause shares the screen, and has the values. Default: false. */
+  readonly isBesideClause?: boolean;
+}
+
+/** The room for a message, in lines of a standard terminal. */
+const MESSAGE_LINES = { besideClause: 3, afterSteps: 6, alone: 14 };
+
+export function describeSymptom(facts: FailureFacts, options: SymptomOptions): Symptom {
+  const { story, isBesideClause = false, prefersSummary = false } = options;
+  const name = `${facts.verdict}: ${facts.property}`;
+  const steps = story === undefined ? [] : chooseSteps(story, brokenClause(facts)?.step, options);
+
+  // A story with a summary tells the violation in its own words, which are shorter.
+  const retold = story?.summary === undefined ? undefined : story.steps.at(-1)!.say;
+  if (isBesideClause && retold !== undefined) return { name, story, steps, message: retold, isAbridged: false };
+
+  const room = MESSAGE_LINES[isBesideClause ? 'besideClause' : steps.length > 0 ? 'afterSteps' : 'alone'];
+  const abridged = abridge(facts.message, room);
+  const isAbridged = abridged !== facts.message.trimEnd();
+  const comparison = isAbridged && !isBesideClause ? story?.comparison?.map(aroundDifference) : undefined;
+  return { name, story, steps, message: prefersSummary ? (retold ?? abridged) : abridged, isAbridged, comparison };
+}
+
+/** Leaves out minor steps first, then the earliest. The decisive step and the faults stay as long as possible. */
+function chooseSteps(
+  { actors, steps }: Story,
+  decisive: number | undefined,
+  { isBesideClause, stepsMax = STEPS_MAX }: SymptomOptions,
+): number[] {
+  // A story without actors only repeats the sentences of the message.
+  if (actors.length === 0) return [];
+  const ranked = steps.slice(0, -1).map(({ isMinor, fault }, i) => ({
+    number: i + 1,
+    rank: i + 1 === decisive ? 3 : isMinor === true ? 0 : fault === undefined ? 1 : 2,
+  }));
+  // Without a clause, any step that is not minor may be the decisive one.
+  const needed = ranked.filter(({ rank }) => rank >= (isBesideClause ? 2 : 1)).length;
+  return ranked
+    .sort((one, other) => other.rank - one.rank || other.number - one.number)
+    .slice(0, Math.min(STEPS_MAX - 1, Math.max(stepsMax - 1, needed)))
+    .map(({ number }) => number)
+    .sort((one, other) => one - other);
+}
