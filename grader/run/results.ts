@@ -149,7 +149,10 @@ export interface TestFailure {
   readonly unshrunk?: true;
   /** The first promise of a doc comment that a function broke in this run. Present only if one is known. */
   readonly clause?: FailedClause;
-  /** The id of a failing test of an earlier part whose code this run uses. Present only if there is one. */
+  /**
+   * The id of a failing test of an earlier part whose code this run uses.
+   * Present only if there is one, and if no clause of another part is broken.
+   */
   readonly earlierTest?: string;
   /**
    * The last lines that the solution printed in the run of the report. Present only if there are any, and the test is

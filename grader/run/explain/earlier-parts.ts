@@ -1,11 +1,14 @@
+import type { Course } from '#grader/catalogue/course';
 import type { GradedTest } from '#grader/catalogue/graded-test';
+import { findTask } from '#grader/next/task-section';
 import type { RememberedResults } from '#grader/remembered/remembered-results';
-import { testResult } from '#grader/run/collect';
+import { failedClause, testResult } from '#grader/run/collect';
 import type { GradePool } from '#grader/run/make-pool';
 import { type PlannedTest, select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
 import type { TestRun } from '#grader/run/test-run';
 import type { PartFolders } from '#grader/worker/task';
+import type { Place } from '#harness/story/clue';
 import type { Part } from '#kit/parts';
 
 import type { FailureKind } from './basic-first';
@@ -43,16 +46,19 @@ export class EarlierParts {
     }
   }
 
-  /** In the order of the course, except that the part with a broken clause comes first. */
-  private suspects({ test, smallestFailure, explanation, checked = explanation?.checked }: TestRun): readonly Part[] {
+  /** In the order of the course. A broken clause is a known mistake, so only its own part remains a suspect. */
+  private suspects(run: TestRun): readonly Part[] {
+    const { test, smallestFailure, explanation, checked = explanation?.checked } = run;
     if (checked === undefined || smallestFailure!.failure.property === 'not implemented') return [];
-    const { used, clues } = checked;
-    const earlier = this.code.course
+    const { course, assumed } = this.code;
+    const earlier = course
       .suiteOfTest(test.id)!
       .buildsOn()
-      .filter(({ name, folder }) => used.includes(folder) && !this.code.assumed.has(name));
-    const isBlamed = ({ folder }: Part): boolean => clues[0]?.place.file.split('/').at(-2) === folder;
-    return [...earlier.filter(isBlamed), ...earlier.filter((part) => !isBlamed(part))];
+      .filter(({ name, folder }) => checked.used.includes(folder) && !assumed.has(name));
+    const clause = failedClause(run);
+    if (clause === undefined) return earlier;
+    const owner = partOfFunction(clause, course);
+    return earlier.filter(({ name }) => name === owner?.name);
   }
 
   /** The id of the test to work on first. A stub does not count: a run that calls one fails for that reason. */
@@ -84,6 +90,15 @@ export class EarlierParts {
     this.remembered?.save(plans, results);
     return runs;
   }
+}
+
+/** The part in which students write a function. If parts share its file, that is the last one whose tasks name it. */
+function partOfFunction(place: Place, course: Course): Part | undefined {
+  const [folder, file] = place.file.split('/').slice(-2);
+  const owners = course.parts
+    .filter((part) => part.folder === folder)
+    .filter(({ files, continues = [] }) => files === undefined || [...files, ...continues].includes(file!));
+  return owners.length === 1 ? owners[0] : owners.findLast((part) => findTask(part.readPage(), place.function));
 }
 
 /** An own lab does not mark tests as scripted, so all of them count. */

@@ -25,6 +25,19 @@ export function breakReference(changes: Readonly<Record<string, ((text: string) 
   return { folder, file, discard: () => rmSync(folder, { recursive: true, force: true }) };
 }
 
+export type Replacement = readonly [file: string, from: string, to: string];
+
+/** A copy of the reference with changes to any files, such as `lab2b/propose.ts`. */
+export function withReplacements(replacements: readonly Replacement[]): BrokenSolution {
+  const solution = breakReference({});
+  for (const [file, from, to] of replacements) {
+    const path = join(solution.folder, file);
+    const text = changed(decodeText(readFileSync(path)), (old) => old.replace(from, to));
+    writeFileSync(path, text);
+  }
+  return solution;
+}
+
 function changed(text: string, change: (text: string) => string): string {
   const result = change(text);
   assert(result !== text, 'the change has no effect: the reference no longer contains the changed text');
