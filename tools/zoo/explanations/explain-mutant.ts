@@ -11,7 +11,7 @@ import type { Files } from '#grader/zoo/files';
 import type { KnownKills } from '#grader/zoo/known-kills';
 import type { Mutant } from '#grader/zoo/mutants';
 import { type FailureView, failureView } from '#harness/report/failure-view';
-import type { Clue } from '#harness/story/clue';
+import type { Clue, ShownClause } from '#harness/story/clue';
 import { COURSE_PARTS } from '#kit/parts';
 import { writeFiles } from '#server/system/files';
 
@@ -159,7 +159,7 @@ function mutate(mutant: Mutant | PatchMutant, files: Files): Files | string {
   }
 }
 
-function judge(clue: Clue | undefined, functions: readonly string[], files: Files): JudgedClue | null {
+function judge(clue: Clue | ShownClause | undefined, functions: readonly string[], files: Files): JudgedClue | null {
   if (clue === undefined) return null;
   const { file, line, function: name } = clue.place;
   const mutated = functions.find((each) => `/${file} ${name}`.endsWith(`/${each}`));
