@@ -40,6 +40,8 @@ function commandId(command: RaftCmdRequest): string {
 export class Step {
   readonly command?: RaftCmdRequest;
   private readonly id: string;
+  /** Whether `checkApply` got the command in an earlier phase, whose result no longer counts. */
+  wasCheckedEarly = false;
   /** The result of `applyAdmin`. `afterWrites` counts the calls of its `afterWrite`, if they can be counted. */
   admin: { readonly result: AppliedAdmin; readonly added: WriteBatch; afterWrites: number | undefined } | undefined;
 
@@ -50,6 +52,11 @@ export class Step {
     const data = commandOf(entry);
     this.command = data.length > 0 ? decodeCommand(data) : undefined;
     this.id = this.command ? commandId(this.command) : '';
+  }
+
+  enter(phase: Phase): void {
+    this.wasCheckedEarly ||= this.isChecked;
+    this.phase = phase;
   }
 
   get isChecked(): boolean {
@@ -129,7 +136,7 @@ export class AppliedPeer {
       this.watchAfterWrite(step);
       this.afterAdmin = this.peer.applyState;
       this.phase = { region: this.peer.region, checked: new Map() };
-      for (const later of this.steps) if (later.entry.index > entry.index) later.phase = this.phase;
+      for (const later of this.steps) if (later.entry.index > entry.index) later.enter(this.phase);
     });
   }
 
@@ -154,11 +161,12 @@ export class AppliedPeer {
 
   checkAfterWrite(step: Step): void {
     const calls = step.admin?.afterWrites ?? 1;
-    this.check(calls === 1, clauses.RUNS_AFTER_WRITE, () => ({ 'calls of afterWrite': [1, calls] }), { step });
+    this.check(calls === 1, clauses.RUNS_AFTER_WRITE, () => ({ 'calls of afterWrite so far': [1, calls] }), { step });
   }
 
   private checkAsked(step: Step): void {
-    this.check(step.isChecked, clauses.ASKS_FIRST, () => ({ checkApply: ['called', 'not called'] }), { step });
+    const yours = step.wasCheckedEarly ? 'called before an earlier admin command' : 'not yet called';
+    this.check(step.isChecked, clauses.ASKS_FIRST, () => ({ checkApply: ['called just before', yours] }), { step });
   }
 
   /**
@@ -177,7 +185,7 @@ export class AppliedPeer {
     for (const step of steps) {
       this.checkAsked(step);
       const isMissing = step.command?.adminRequest && !step.refusal && !step.admin;
-      this.check(!isMissing, clauses.APPLIES_ADMIN, () => ({ calls: [1, 0] }), { step });
+      this.check(!isMissing, clauses.APPLIES_ADMIN_IN_TIME, () => ({ 'calls so far': [1, 0] }), { step });
     }
   }
 

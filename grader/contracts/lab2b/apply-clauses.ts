@@ -7,8 +7,12 @@ export const ASKS_FIRST: Clause = {
   hint: 'An admin command can change the region at any entry. Which commands have to be checked, and when?',
 };
 export const APPLIES_ADMIN: Clause = {
-  broken: 'called `applyAdmin` too many times, too few times, or with the wrong command',
+  broken: 'called `applyAdmin` too many times, or with the wrong command',
   hint: 'If `checkApply` accepts an admin command, does every peer pass it to `applyAdmin`, with the right entry?',
+};
+export const APPLIES_ADMIN_IN_TIME: Clause = {
+  broken: 'wrote the batch before it had called `applyAdmin` for an admin command',
+  hint: '`applyAdmin` adds the effects of an accepted command to the batch. Which peers must call it, and when?',
 };
 export const INDEX_IS_CURRENT: Clause = {
   broken: 'called `applyAdmin` while `peer.applyState` had a wrong applied index',
@@ -17,6 +21,10 @@ export const INDEX_IS_CURRENT: Clause = {
 export const WRITES_ONCE: Clause = {
   broken: 'did not use exactly one disk write to apply the entries',
   hint: 'What does a crash leave if the effects and the applied indexes are not all in one batch?',
+};
+export const WRITES_IN_TIME: Clause = {
+  broken: 'returned before it had begun to write the applied entries',
+  hint: 'What must be on the disk when your promise resolves, even if the entries change no data?',
 };
 export const DOES_NOT_SYNC: Clause = {
   courseRule: 'twoWrites',
@@ -70,10 +78,10 @@ export const ANSWERS_AFTER_WRITE: Clause = {
 };
 export const ANSWERS_DECIDED: Clause = {
   courseRule: 'answerWhenKnown',
-  broken: 'did not answer a proposal, although the applied entries have decided its outcome',
+  broken: 'had not yet answered a decided proposal when `advance` was called',
   hint:
     'Any entry can decide a proposal, even a no-op or an entry at another index. Can this proposal still take ' +
-    'effect?',
+    'effect? If not, when is its answer due?',
   exam: {
     rule:
       'A proposal is answered once its index is applied. An applied entry of a later term also decides it: it ' +

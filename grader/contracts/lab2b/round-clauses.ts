@@ -50,6 +50,10 @@ export const SENDS_ALL: Clause = {
   broken: 'did not send exactly the messages of a ready, in the same order as in the ready',
   hint: 'Do you pass each message to `send` of its own peer, exactly once? What if the ready has nothing else?',
 };
+export const SENDS_IN_TIME: Clause = {
+  broken: 'returned before it had sent all messages of a ready',
+  hint: 'Does each message reach `send`, even if the ready has nothing else? Do you await every step before that?',
+};
 export const APPLIES_COMMITTED: Clause = {
   broken: 'applied a list of entries that differs from the committed entries of the ready',
   hint: 'Which field of a ready has the entries to apply? Does every round apply them for all peers, in one call?',
@@ -81,7 +85,11 @@ export const ADVANCES_ONCE: Clause = {
   broken: "did not call `advance` exactly once, with the peer's ready",
   hint: 'How does each Raft node learn which work is done, even if its ready had little to do?',
 };
+export const ADVANCES_IN_TIME: Clause = {
+  broken: 'returned before it had called `advance` for a ready',
+  hint: 'The next round can begin when you return. Does each Raft node know by then which work is done?',
+};
 export const STORES_COMMIT: Clause = {
-  broken: 'did not store the hard state of a ready',
-  hint: 'A hard state has three fields. Does it reach the disk if just one of them has changed?',
+  broken: 'returned before it had stored the hard state of a ready',
+  hint: 'A hard state has three fields. Does it reach the disk in this round, even if just one of them has changed?',
 };

@@ -202,8 +202,10 @@ export class TakenReady {
   checkDone(disk: MemTree): void {
     const { sent, advanced } = this;
     const { messages, hardState } = this.ready;
-    this.check(sent >= messages.length, clauses.SENDS_ALL, () => ({ 'messages sent': [messages.length, sent] }));
-    this.check(advanced === 1, clauses.ADVANCES_ONCE, () => ({ calls: [1, advanced] }));
+    this.check(sent >= messages.length, clauses.SENDS_IN_TIME, () => ({
+      'messages sent so far': [messages.length, sent],
+    }));
+    this.check(advanced > 0, clauses.ADVANCES_IN_TIME, () => ({ 'calls so far': [1, advanced] }));
     if (hardState === undefined || equalValues(hardState, this.before.hardState) || this.isReplacedBySplit(disk))
       return;
     const stored = storedRaftState(disk, this.peer.regionId).hardState;

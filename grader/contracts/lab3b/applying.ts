@@ -7,6 +7,7 @@ import { RAFT_COLUMN_FAMILY, parseRecordKey } from '#kit/store/layout';
 import type { RegionState } from '#kit/store/records';
 import type { RegionPeer } from '#kit/store/region-peer';
 import type { AppliedAdmin } from '#kit/store/store-peer';
+import type { Region } from '#kit/wire/meta';
 import { AdminCmdType } from '#kit/wire/raft-command';
 
 import { regionFields, sideBySide } from './fields';
@@ -19,9 +20,15 @@ const KEEPS_OLD_REGION: Clause = {
   broken: 'modified the old region object instead of building a new object',
   hint: 'Who else still holds the old region object, its epoch or its list of peers?',
 };
+const UPDATES_REGION_IN_TIME: Clause = {
+  broken: 'returned before it had updated `peer.region`',
+  hint: 'The next entry of the batch is checked before `afterWrite` runs. Which region must it find?',
+};
 const STORES_RECORDS: Clause = {
-  broken: 'did not add a required record to the batch',
-  hint: 'After a restart, the store knows only its disk. Which records must show the result of this command?',
+  broken: 'returned before it had added a required record to the batch',
+  hint:
+    'After a restart, the store knows only its disk, and the batch is written before `afterWrite` runs. ' +
+    'Which records must show the result of this command?',
 };
 const STORES_NOTHING_ELSE: Clause = {
   broken: 'added an unexpected operation to the batch',
@@ -50,6 +57,7 @@ export interface HostCall {
 /** Records what a call does with its peer and its batch. */
 export class Applying {
   private readonly earlier: ReadonlySet<WriteOperation>;
+  private readonly oldRegion: Region;
 
   constructor(
     private readonly call: Call,
@@ -61,8 +69,15 @@ export class Applying {
       call.expect(WAITS_FOR_WRITE, { [effect.method]: ['no call yet', 'called'] }, effect),
     );
     const { region } = peer;
+    this.oldRegion = region;
     const fields = regionFields(region);
     call.onReturn(() => call.expect(KEEPS_OLD_REGION, sideBySide(fields, regionFields(region))));
+  }
+
+  /** Checks only that `peer.region` was replaced. A wrong new region is another mistake. */
+  expectRegionUpdated(expected: Region): void {
+    if (this.peer.region === this.oldRegion)
+      this.call.expect(UPDATES_REGION_IN_TIME, sideBySide(regionFields(expected), regionFields(this.oldRegion)));
   }
 
   /** The disk as the batch leaves it. */

@@ -84,13 +84,17 @@ export class Proposing {
   ) {
     this.waiting = peer.proposals.map(showPosition);
     this.encoded = encodeCommand(command);
-    this.term = roleOf(peer.raft).term;
+    const { role, term } = roleOf(peer.raft);
+    this.term = term;
+    const sentTerm = command.header?.term || term;
     const { region, self } = peer;
     call.given(
       () =>
-        `Peer ${self.id} leads region ${region.id} (${printRange(region)}; peers on stores: ` +
+        `Peer ${self.id} ${role === 'leader' ? 'leads' : `is a ${role} in`} region ${region.id} ` +
+        `(${printRange(region)}; peers on stores: ` +
         `${showList(region.peers.map(showPeer))}). It got the command: ${describeCommand(this.encoded)}.` +
-        (this.refusal === undefined ? '' : ` Raft threw ${this.refusal}.`),
+        (sentTerm === term ? '' : ` The command has term ${sentTerm}, and the peer is in term ${term}.`) +
+        (role === 'leader' && this.refusal === 'NotLeader' ? ' The peer is transferring its leadership.' : ''),
     );
     call.watch(callback, 'answer', (_, response) => this.answers.push(showAnswer((this.response = response))));
     call.watch(callback, 'outcomeUnknown', () => this.answers.push('outcomeUnknown'));
@@ -123,7 +127,7 @@ export class Proposing {
   expectAnswer(clause: Clause, answer: string): void {
     const { call, peer, answers, response } = this;
     const values = {
-      answer: [[answer], answers],
+      answer: [[answer], answers.length > 0 ? answers : 'none before the return'],
       'new entries': [[], this.entries.map(({ name }) => name)],
     } as const;
     call.check(answers[0] === answer, clause, () => values);

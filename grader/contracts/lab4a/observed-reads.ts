@@ -29,6 +29,7 @@ interface Snapshot {
   data: PeekedReader | undefined;
   /** What its failed reads have thrown. */
   readonly errors: Set<unknown>;
+  readonly inFlight: Set<Effect>;
 }
 
 /** The snapshot behind each reader, and behind each of its stand-ins. */
@@ -51,9 +52,14 @@ export class ObservedReads {
     transaction: MvccTransaction,
   ) {
     const { reader } = transaction;
-    this.snapshot = snapshots.get(reader) ?? { reader, data: peekReader(reader), errors: new Set() };
+    this.snapshot = snapshots.get(reader) ?? {
+      reader,
+      data: peekReader(reader),
+      errors: new Set(),
+      inFlight: new Set(),
+    };
     const standIn = call.standIn(this.snapshot.reader, {
-      get: (effect) => effect.onThrow((error) => this.failed(error)),
+      get: (effect) => this.observeRead(effect),
       iterator: (effect, cf, range) => {
         effect.onThrow((error) => this.failed(error));
         effect.replaceResult((iterator) => this.opened(effect, iterator, cf, range));
@@ -74,6 +80,11 @@ export class ObservedReads {
    */
   get data(): PeekedReader | undefined {
     return this.snapshot.data;
+  }
+
+  /** The number of the snapshot's reads that have not ended, in whichever call. */
+  get readsInFlight(): number {
+    return this.snapshot.inFlight.size;
   }
 
   /** Whether a read of the snapshot has thrown `error`, in whichever call. */
@@ -111,8 +122,8 @@ export class ObservedReads {
     this.open.set(opening, cf);
     return this.call.standIn(iterator, {
       next: (effect) => {
+        this.observeRead(effect);
         effect.onThrow((error) => {
-          this.failed(error);
           if (closing) this.lateRead = { error, closing };
         });
         effect.onReturn((entry) => {
@@ -123,6 +134,16 @@ export class ObservedReads {
         closing = effect;
         this.open.delete(opening);
       },
+    });
+  }
+
+  private observeRead(effect: Effect): void {
+    const { inFlight } = this.snapshot;
+    inFlight.add(effect);
+    effect.onReturn(() => inFlight.delete(effect));
+    effect.onThrow((error) => {
+      inFlight.delete(effect);
+      this.failed(error);
     });
   }
 

@@ -27,6 +27,11 @@ const AWAITS_STORE: Clause = {
   exam: notes.ANSWERS_AFTER_WRITE,
 };
 
+const AWAITS_READS: Clause = {
+  broken: 'gave the store a function that returned while it was still reading',
+  hint: 'The store takes the batch and the result when your function returns. Do you await the work for every key?',
+};
+
 const PASSES_ERRORS: Clause = {
   broken: 'returned a response, although the store had thrown an error',
   hint: 'If the store throws, what do you know about the batch? What will the client conclude from your response?',
@@ -79,6 +84,8 @@ interface Access {
   readonly effect: Effect;
   reads?: ObservedReads;
   batch: WriteBatch;
+  /** The number of reads that were in flight when the solution's function returned. */
+  readsLeft?: number;
   /** What the solution's function has returned or thrown. */
   own?: unknown;
   /** `replaced` and `failed`: the store has returned or thrown something else than that. */
@@ -128,6 +135,7 @@ function observeAccess(
     running.onThrow((error) => (access.own = error));
     running.onReturn((result) => {
       access.own = result;
+      access.readsLeft = reads.readsInFlight;
       access.batch = [...transaction.batch];
       blame(call, findUnlatched(given, access, latched));
       if (closesIterators) reads.checkIteratorsClosed(given);
@@ -186,6 +194,9 @@ function findWrongOutcome<Response>(
   const breaches = snapshots.map((data) => judge({ response, batch, data, snapshots }));
   const breach = breaches.at(writer);
   if (breach === undefined || (writer < 0 && breaches.includes(undefined))) return undefined;
+  // The work that the outcome lacks may only be late.
+  const { readsLeft = 0 } = accesses.at(writer)!;
+  if (readsLeft > 0) return { ...breach, clause: AWAITS_READS, values: { 'reads in flight': [0, readsLeft] } };
   const wasRightEarlier = breaches.slice(0, writer).includes(undefined);
   const hasMixed = writer < 0 && breaches.some((other) => !equalValues(other?.values, breach.values));
   return wasRightEarlier || hasMixed ? { ...breach, clause: ONE_MOMENT } : breach;

@@ -1,0 +1,90 @@
+/**
+ * Goal: a broken clause does not call late work missing, and names the state that makes a result wrong. Method: inject
+ * one mistake into the reference, and run the scripted tests of its part with the contracts, until a clause breaks.
+ */
+import { EDITION } from '#grader/catalogue/course';
+import { testsOf } from '#grader/catalogue/suites';
+import { select } from '#grader/run/plan/plan';
+import { foldersFor } from '#grader/run/plan/solution';
+import { type Replacement, withReplacements } from '#grader/run/testing/broken-solution';
+import { newLoader } from '#grader/worker/run-task';
+
+import { CheckedSolution } from './checked-solution';
+
+/** The claim, the inputs, the solution's values and the hint of the first broken clause. */
+async function clauseText(...replacements: Replacement[]): Promise<string> {
+  const { folder, discard } = withReplacements(replacements);
+  try {
+    const { parts } = select({ parts: [replacements[0]![0].split('/')[0]!] }, EDITION);
+    const folders = foldersFor({ name: 'labs', folder }, parts, new Set());
+    const checked = new CheckedSolution(folders, (compile) => newLoader(folders, EDITION, compile));
+    for (const test of testsOf(parts[0]!, EDITION)) {
+      if (test.kind !== 'simulated' || test.method !== 'scripted') continue;
+      const [clue] = (await checked.run(test, { seed: 1 })).clues;
+      if (clue?.kind === 'clause')
+        return [clue.claim, clue.given, ...clue.comparison.map(({ yours }) => yours), clue.hint].join(' | ');
+    }
+    return 'no clause';
+  } finally {
+    discard();
+  }
+}
+
+const TELL_RAFT = 'peer.raft.applyConfChange(confChange(request.changeType, request.peer!));';
+
+test.each([TELL_RAFT, 'peer.region = region;', 'batch.push(putRegion(region));'])(
+  'if afterWrite runs `%s`, the clause and its hint are about the time',
+  async (statement) => {
+    const file = 'lab3b/change-peer.ts';
+    const late = `return { response, afterWrite() { ${statement} } };`;
+    const text = await clauseText([file, statement, ''], [file, 'return { response };', late]);
+    expect(text).toMatch(/returned before it had .*`afterWrite`/);
+  },
+);
+
+test.each([
+  ['lab2b/handle-readies.ts', 'peer.send(message);', /returned before it had sent/],
+  ['lab2b/handle-readies.ts', 'peer.raft.advance(ready);', /returned before it had called `advance`/],
+  ['lab2b/apply.ts', 'step();', /had not yet answered/],
+  ['lab2b/apply.ts', 'peer.checkApply(command);', /not yet called/],
+  ['lab2c/install-snapshot.ts', 'callback.outcomeUnknown();', /returned before it had answered/],
+  ['lab2c/compact-log.ts', 'peer.raft.compact(compactIndex);', /returned before it had compacted/],
+  ['lab3b/split.ts', 'peer.region = left;', /returned before it had updated/],
+  ['lab3b/split.ts', 'peer.startPeer(initial);', /did not start .* in `afterWrite`/],
+])('if %s runs `%s` late, the clause names the deadline', async (file, statement, expected) => {
+  const late = `void (async () => { for (let i = 0; i < 20; i++) await null; ${statement} })();`;
+  expect(await clauseText([file, statement, late])).toMatch(expected);
+});
+
+test.each([
+  ['lab2c/install-snapshot.ts', 'replaceData('],
+  ['lab4b/commit.ts', 'commitKey('],
+])('if %s does not await `%s…)`, the clause says that a read was in flight', async (file, call) => {
+  expect(await clauseText([file, `await ${call}`, `void ${call}`])).toMatch(/still reading/);
+});
+
+test('a check that comes before an earlier admin command is called early', async () => {
+  const file = 'lab2b/apply.ts';
+  const checkAll =
+    'for (const e of entries) if (e.data.length > 0) early.set(e, peer.checkApply(decodeCommand(e.data)));';
+  const text = await clauseText(
+    [file, 'peer.checkApply(command)', 'early.get(entry)'],
+    [file, 'const steps = entries', `${checkAll} const steps = entries`],
+    [file, 'type Step =', 'const early = new Map(); type Step ='],
+  );
+  expect(text).toMatch(/called before an earlier admin command/);
+});
+
+test.each([
+  [
+    'lab2b/propose.ts',
+    'regionId, undefined)',
+    'regionId, leaderPeer)',
+    /transferring its leadership.*`propose` threw NotLeader/,
+  ],
+  ['lab3b/change-peer.ts', "'NotLeader'", "'Other'", /transferring its leadership/],
+  ['lab3a/leader-transfer.ts', 'state.transferElapsed = 0;', '', /`transferTarget` was \d/],
+  ['lab2c/install-snapshot.ts', '} finally {', '} finally {} {', /left a reader open.*threw DiskError/],
+])('a mistake in %s is shown with the state that it depends on', async (file, from, to, expected) => {
+  expect(await clauseText([file, from, to])).toMatch(expected);
+});
