@@ -126,6 +126,13 @@ export interface World {
   /** Like `check`, but it asks `found` again and again, and fails only if the value is still wrong after `withinMs`. */
   eventually<Value>(
     property: string,
+    expectation: Expectation<Found<Value>> & {
+      readonly found: () => Value | Promise<Value>;
+      readonly withinMs: number;
+    },
+  ): Promise<void>;
+  eventually<Value>(
+    property: string,
     expectation: Expectation<Value> & { readonly found: () => Value | Promise<Value>; readonly withinMs: number },
   ): Promise<void>;
   /** Checks that all calls of clients to `nodes` so far are linearizable. Methods that the model lacks are ignored. */
@@ -234,6 +241,23 @@ export interface Expectation<Value> {
   /** The nodes whose state is wrong. The story of a failure follows the messages that led to their state. */
   readonly at?: Actor | readonly Actor[];
 }
+
+/**
+ * A value as `holds` gets it. In an object or an array, TypeScript widens the type of `NO_ANSWER` to `symbol`, which no
+ * comparison can exclude. Results have no other symbols, so this type undoes that. It is always assignable to `Value`,
+ * as a generic helper of a test needs it.
+ */
+export type Found<Value> =
+  Value extends Unwidened<Value> ? Value : Unwidened<Value> extends infer Narrow extends Value ? Narrow : Value;
+
+/** The depth is limited, because TypeScript would follow a recursive type, such as that of JSON, forever. */
+type Unwidened<Value, Depth extends 0[] = []> = Value extends symbol
+  ? typeof NO_ANSWER
+  : Value extends (...values: never) => unknown
+    ? Value
+    : [Value, Depth['length']] extends [object, 0 | 1 | 2 | 3]
+      ? { [Key in keyof Value]: Unwidened<Value[Key], [...Depth, 0]> }
+      : Value;
 
 /** What the methods of a service would answer if it ran on one machine, and handled one request at a time. */
 export interface Model<Service, State> {

@@ -1,5 +1,5 @@
 /** `typekv/lab`: the API for the tests of instructors and students. `docs/write-a-lab.md` teaches it. */
-import type { Expectation, TestOptions, World } from './api';
+import type { Expectation, Found, TestOptions, World } from './api';
 import { declareTest } from './declare-test';
 import { checkExpectation } from './expectation';
 
@@ -22,6 +22,11 @@ export function test(title: string, ...rest: readonly unknown[]): void {
  *
  * @param property the heading of the page that states the rule
  */
+export function check<Value>(
+  property: string,
+  expectation: Expectation<Found<Value>> & { readonly found: Value },
+): void;
+export function check<Value>(property: string, expectation: Expectation<Value> & { readonly found: Value }): void;
 export function check<Value>(property: string, expectation: Expectation<Value> & { readonly found: Value }): void {
   checkExpectation(property, expectation);
 }
