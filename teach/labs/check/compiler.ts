@@ -70,8 +70,9 @@ export function compileErrors(program: ts.Program, files: readonly ts.SourceFile
     const ofSyntax = program.getSyntacticDiagnostics(file);
     const errors: readonly ts.Diagnostic[] = ofSyntax.length > 0 ? ofSyntax : program.getSemanticDiagnostics(file);
     return errors.map(({ start = 0, code, messageText }) => {
+      const reason = code === NO_OVERLOAD_MATCHES ? errorOfFirstOverload(messageText) : messageText;
       // The second line names the property that is wrong or missing.
-      const lines = ts.flattenDiagnosticMessageText(messageText, '\n').split(/\n\s*/, 2);
+      const lines = ts.flattenDiagnosticMessageText(reason, '\n').split(/\n\s*/, 2);
       const { line } = file.getLineAndCharacterOfPosition(start);
       return {
         text: `${shown(file.fileName)}:${line + 1}: ${lines.join(' ')}`,
@@ -79,6 +80,13 @@ export function compileErrors(program: ts.Program, files: readonly ts.SourceFile
       };
     });
   });
+}
+
+const NO_OVERLOAD_MATCHES = 2769;
+
+/** The first two lines of such an error say only that there are overloads, as `check` has them. */
+function errorOfFirstOverload(message: ts.Diagnostic['messageText']): ts.Diagnostic['messageText'] {
+  return typeof message === 'string' ? message : (message.next?.[0]?.next?.[0] ?? message);
 }
 
 function isInType(file: ts.SourceFile, offset: number): boolean {
