@@ -20,7 +20,9 @@ type StartRaft = typeof StartRaftFile.startRaft;
 function load(solution: string, names = ['lab2a', 'lab2c']): StartRaft {
   const parts = new Map(names.map((name) => [name, join(PROJECT_ROOT, solution, name)]));
   const loader = new ModuleLoader({ root: PROJECT_ROOT, parts, requireShared: require });
-  return loader.instance({ forbidden: assert.fail, output: assert.fail }).load<typeof StartRaftFile>('#kit/raft/start-raft').startRaft;
+  return loader
+    .instance({ forbidden: assert.fail, output: assert.fail })
+    .load<typeof StartRaftFile>('#kit/raft/start-raft').startRaft;
 }
 
 /** @param options replace fields of `snapshots`; `null` for a service without snapshots */
@@ -142,7 +144,7 @@ describe('the option snapshots', () => {
   const run = (options: object | null, start = startRaft) =>
     runInWorld((world) => startGroup(world, start, options).add(150));
 
-  test.each([
+  test.each<readonly [object, string]>([
     [{ every: 3 }, "unknown key 'every' in snapshots"],
     [{ save: undefined }, 'snapshots.save must be a function'],
     [{ restore: 1 }, 'snapshots.restore must be a function'],
@@ -159,6 +161,17 @@ describe('the option snapshots', () => {
     expect((await run(null, onLab2a)).failure).toBeUndefined();
     expect((await run({}, onLab2a)).failure?.message).toContain('does not list lab2c under needs');
   });
+
+  test('restore can declare the type of its state, with and without type arguments', () =>
+    passes(async (world) => {
+      const apply = (): void => undefined;
+      const snapshots = { save: () => [1], restore: (state: number[]) => void state.length };
+      world.node('one', (node) => startRaft<number>(node, { apply, snapshots }));
+      world.node('two', (node) => startRaft<number, { type: 'ping' }>(node, { apply, snapshots }));
+      // @ts-expect-error Without type arguments, save and restore must agree.
+      world.node('none', (node) => startRaft(node, { apply, snapshots: { ...snapshots, save: () => 'text' } }));
+      await world.sleep(1);
+    }));
 
   test('a node without the option refuses the snapshot on its disk', async () => {
     const { failure } = await runInWorld(async (world) => {
