@@ -66,7 +66,7 @@ class LabRaftHost {
     this.observed = this.status();
   }
 
-  /** The snapshot and messages wait for the first tick, so that the caller has its `Raft` before the service is called. */
+  /** The snapshot and messages wait for the first tick, so that the caller has its `Raft` before any callback. */
   start(): void {
     const { node } = this;
     node.onDescribe(() => {
