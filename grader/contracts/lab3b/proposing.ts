@@ -127,7 +127,7 @@ export class Proposing {
   expectAnswer(clause: Clause, answer: string): void {
     const { call, peer, answers, response } = this;
     const values = {
-      answer: [[answer], answers.length > 0 ? answers : 'none before the return'],
+      answer: [[answer], answers.length + this.entries.length > 0 ? answers : 'none before the return'],
       'new entries': [[], this.entries.map(({ name }) => name)],
     } as const;
     call.check(answers[0] === answer, clause, () => values);

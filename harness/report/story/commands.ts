@@ -78,7 +78,7 @@ export function tellReplicatedChange(reaction: Reaction, telling: Telling): Deed
     const method = ({ serves }: Reaction): string | undefined => serves && requestIn(serves).method;
     const isAlike = (each: Reaction): boolean => each.cause === 'apply' && method(each) === method(reaction);
     const isUnusual = cause === 'apply' && telling.all.some((each) => changesState(each) && isAlike(each));
-    return isUnusual ? { text: 'shows no change', index } : undefined;
+    return isUnusual && !telling.hidesValues ? { text: 'shows no change', index } : undefined;
   }
   const names = byRelevance([...changes.keys()], reaction, telling).slice(0, FIELDS_MAX - (telling.brevity ?? 0));
   const texts = names.map((name) => {

@@ -14,6 +14,7 @@ import { isBesideStory, neededFaults } from './rules/faults';
 import { GROUPS, GROUP_CONTEXT, REPLICAS, STANDSTILL } from './rules/groups';
 import { EXPECTATIONS, MESSAGES, MESSAGE_CONTEXT } from './rules/messages';
 import { PROOFS } from './rules/proofs';
+import { trailOf } from './rules/value-trail';
 import { REPETITIONS, VALUES, WRITERS } from './rules/values';
 import type { Subject } from './subject';
 
@@ -48,70 +49,88 @@ export interface Evidence {
   readonly silence?: Silence | undefined;
   /** The last step of a node that waits, if the node has not sent anything since. */
   readonly lastWord?: Reaction | undefined;
+  /** Whether the story follows a value that no description shows, so that a step can change it invisibly. */
+  readonly hidesValues?: boolean;
+}
+
+/** The reactions that the rules have found, each list the strongest first. */
+interface Findings {
+  readonly proofs: readonly Reaction[];
+  readonly causes: readonly Reaction[];
+  readonly context: readonly Reaction[];
+  /** The faults that these steps need, and those that have no visible part in them. */
+  readonly faults: readonly Reaction[];
+  readonly otherFaults: readonly Reaction[];
 }
 
 /** @param stepsMax the limit for a story whose proofs and faults need more than `STEPS_MAX` steps */
 export function findEvidence(run: FailedRun, subject: Subject, all: readonly Reaction[], stepsMax: number): Evidence {
   const [focus, remarks] = [focusOf(run, subject, all), remarksOn(all)];
   const search = CauseSearch.of({ run, subject, all, focus, remarks });
-  const ranked: Reaction[] = [];
-  // The step of a request tells the loss of its message.
-  const isNew = (found: Reaction): boolean => !ranked.some((each) => hasSameEffect(each, found) || each.loss === found);
-  const take = ({ rules, stepsMax: limit }: Stage): number => {
-    for (const rule of rules.flatMap((name) => Object.values(RULES[name])))
-      for (const each of ranked.length < limit ? rule(search, [...ranked]) : [])
-        if (each !== undefined && ranked.length < limit && isNew(each)) ranked.push(each);
-    return ranked.length;
-  };
-  const { level } = subject;
-  const [proofs, strong] = [take(level.proofs), take(level.causes)];
-  take(level.context);
-  const found = neededFaults(search, ranked);
-  const aside = found.filter((each) => isNew(each) && isBesideStory(each, ranked.slice(0, strong), search));
-  const faults = found.filter((each) => isNew(each) && !aside.includes(each));
+  const findings = applyRules(search);
+  const { proofs, causes, context, faults, otherFaults } = findings;
+
   // Faults take the place of the weakest causes. These stay in a report if it has room.
-  const major = Math.max(proofs, Math.min(strong, STEPS_MAX - 1 - faults.length));
-  const byRank = [
-    ...ranked.slice(0, proofs),
-    ...faults,
-    ...ranked.slice(proofs),
-    ...aside.filter(({ cause }) => cause !== 'loss'),
-  ];
-  const room = Math.min(stepsMax - 1, Math.max(STEPS_MAX - 1, faults.length + strong));
-  const isDisorder = (each: Reaction): boolean => ['duplicate', 'overtaken'].includes(remarks.get(each)!);
-  const needed = new Set([
-    ...ranked.slice(0, proofs),
-    ...[...ranked, ...faults].filter((each) => isDisorder(each) || isFault(each)),
-  ]);
-  const told = level.tellsEveryChange ? withChanges(byRank, needed, room, search) : byRank.slice(0, room);
+  const ranked = [...proofs, ...faults, ...causes, ...context];
+  const room = Math.min(stepsMax - 1, Math.max(STEPS_MAX - 1, ranked.length - context.length));
+  const needed = new Set([...proofs, ...ranked.filter((each) => isFault(each) || isDisorder(each, search))]);
+  ranked.push(...otherFaults);
+  const told = subject.level.tellsEveryChange ? withChanges(ranked, needed, room, search) : ranked.slice(0, room);
+  // A fault of the plan begins before the event that has its position.
+  told.sort(
+    (left, right) => left.index - right.index || left.events.length - right.events.length || left.at - right.at,
+  );
+
+  const { deadEnd, silence } = search;
+  const trail = subject.values && trailOf(search);
+  const hidesValues = (trail?.lost ?? trail?.surplus) !== undefined && !trail!.showsValues;
+  const minor = minorSteps(findings, search);
+  return { told, minor, focus, remarks, deadEnd, silence, lastWord: lastWordIn(told, search), hidesValues };
+}
+
+function applyRules(search: CauseSearch): Findings {
+  const chosen: Reaction[] = [];
+  // The step of a request tells the loss of its message.
+  const isNew = (found: Reaction): boolean => !chosen.some((each) => hasSameEffect(each, found) || each.loss === found);
+  const take = ({ rules, stepsMax }: Stage): Reaction[] => {
+    const start = chosen.length;
+    for (const rule of rules.flatMap((name) => Object.values(RULES[name])))
+      for (const each of chosen.length < stepsMax ? rule(search, [...chosen]) : [])
+        if (each !== undefined && chosen.length < stepsMax && isNew(each)) chosen.push(each);
+    return chosen.slice(start);
+  };
+  const { level } = search.subject;
+  const [proofs, causes, context] = [take(level.proofs), take(level.causes), take(level.context)];
+
+  const all = neededFaults(search, chosen).filter(isNew);
+  const faults = all.filter((each) => !isBesideStory(each, [...proofs, ...causes], search));
+  // Among thousands of messages, an unrelated loss would only distract.
+  const otherFaults = all.filter((each) => !faults.includes(each) && each.cause !== 'loss');
+  return { proofs, causes, context, faults, otherFaults };
+}
+
+function minorSteps({ proofs, causes, context, faults, otherFaults }: Findings, search: CauseSearch): Set<Reaction> {
+  const { focus, subject } = search;
+  const strong = [...proofs, ...causes];
   // Once the wrong call is known, a heartbeat that changes only the leader's bookkeeping explains nothing.
   const isIdle = ({ cause, input, changes }: Reaction): boolean =>
     cause === 'delivery' &&
     isHeartbeat(input?.send.data.type ?? '') &&
     [...changes.keys()].every((name) => subject.progressFields.has(name));
-  const isLossOfStep = ({ cause, input }: Reaction): boolean =>
-    cause === 'loss' && ranked.slice(0, strong).includes(input!.by);
-  const minor = [
-    ...told.filter((each) => focus.clause && each !== focus.clause && !subject.isAboutHeartbeats && isIdle(each)),
-    ...ranked.slice(major, strong).filter((each) => !isFault(each) && !isDisorder(each)),
-    ...ranked.slice(strong).filter((each) => !isDisorder(each) && !found.includes(each) && !isLossOfStep(each)),
-    // A short screen keeps faults rather than other steps, but it must not lose a proof.
-    ...faults.filter((each, i) => each.cause === 'heal' || proofs + i >= STEPS_MAX - 1),
-    ...aside,
-  ];
-  // A fault of the plan begins before the event that has its position.
-  told.sort(
-    (left, right) => left.index - right.index || left.events.length - right.events.length || left.at - right.at,
-  );
-  return {
-    told,
-    minor: new Set(minor),
-    focus,
-    remarks,
-    deadEnd: search.deadEnd,
-    silence: search.silence,
-    lastWord: lastWordIn(told, search),
-  };
+  const isLossOfStep = ({ cause, input }: Reaction): boolean => cause === 'loss' && strong.includes(input!.by);
+  // A short screen keeps faults rather than other steps, but it must not lose a proof.
+  const room = STEPS_MAX - 1 - proofs.length;
+  return new Set([
+    ...strong.filter((each) => focus.clause && each !== focus.clause && !subject.isAboutHeartbeats && isIdle(each)),
+    ...causes.slice(Math.max(0, room - faults.length)).filter((each) => !isFault(each) && !isDisorder(each, search)),
+    ...context.filter((each) => !isLossOfStep(each) && !isDisorder(each, search)),
+    ...faults.filter(({ cause }, i) => cause === 'heal' || i >= room),
+    ...otherFaults,
+  ]);
+}
+
+function isDisorder(reaction: Reaction, { remarks }: CauseSearch): boolean {
+  return ['duplicate', 'overtaken'].includes(remarks.get(reaction)!);
 }
 
 function lastWordIn(told: readonly Reaction[], search: CauseSearch): Reaction | undefined {

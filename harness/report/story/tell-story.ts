@@ -68,8 +68,7 @@ export function tellStory(run: FailedRun, about: Subject, evidence: Evidence, al
       after.push({ ...after.pop(), [callerOf(request)]: { rows: { '': [{ text, is: 'bad' }] } } });
   }
   const isCast = ({ from, to }: StoryMessage): boolean => from !== to && names.includes(from) && names.includes(to);
-  const suspects = [focus?.clause?.node, focus?.source?.node, ...subject.actors, focus?.culprit?.node];
-  const blamed = [...new Set(suspects)].filter((name): name is string => names.includes(name!) && !isClient(name!));
+  const blamed = blamedIn(telling).filter((name) => names.includes(name));
   const story = {
     ...(wrong?.summary !== undefined && { summary: wrong.summary }),
     actors: names.map((name) => ({
@@ -89,6 +88,13 @@ export function tellStory(run: FailedRun, about: Subject, evidence: Evidence, al
 
 function isClient(name: string): boolean {
   return name === TEST || isClientActor(name);
+}
+
+/** The machine that has decided the wrong answer, or those that the check names, or the one that has acted last. */
+function blamedIn({ focus, subject }: Telling): readonly string[] {
+  const candidates = [[focus?.source?.node], subject.actors, [focus?.clause?.node], [focus?.culprit?.node]];
+  const machines = candidates.map((names) => names.filter((name): name is string => !!name && !isClient(name)));
+  return machines.find(({ length }) => length > 0) ?? [];
 }
 
 function stepFor(reaction: Reaction, telling: Telling): Step {

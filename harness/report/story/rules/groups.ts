@@ -2,7 +2,7 @@
 import { inputOf } from '../focus';
 import { type Reaction, type Sent, changesState, contentOf, crossingIn, eventsOfKind, textsIn } from '../reactions';
 import { type CauseSearch, type Rule, type Rules, hasSameEffect, narrowed } from './cause-search';
-import { trailOf } from './values';
+import { trailOf } from './value-trail';
 
 /** A story without a value to follow shows the state at which the groups have arrived, and what they keep trying. */
 function atStandstill(rule: Rule): Rule {

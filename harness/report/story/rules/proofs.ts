@@ -1,6 +1,6 @@
 import { changesState } from '../reactions';
+import { decisionOf } from '../relays';
 import type { Rules } from './cause-search';
-import { decisionOf } from './values';
 
 /** The reactions without which the violation cannot be understood, the strongest first. */
 export const PROOFS: Rules = {
@@ -12,7 +12,7 @@ export const PROOFS: Rules = {
     if (source === request) return changesState(request) || request.group !== undefined ? [request] : [];
     if (source === undefined) return [request];
     // The rules of values decide whether a story needs a read that has taken the usual way through the log.
-    const decision = decisionOf(request).filter((each) => each !== undefined);
+    const decision = decisionOf(request);
     if (source.cause === 'apply') return decision.length > 1 ? decision : [];
     return source.node === request.node ? [...decision, request] : decision;
   },
