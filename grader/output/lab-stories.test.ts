@@ -360,7 +360,7 @@ test('a story has the partition that the test has made, and the call whose value
     check('Copies', { what: 'the values', expected, found: second!.inspect('read'), at: second! });
   });
   expect(steps.slice(0, 2)).toEqual([
-    'Peer 2 is cut off.',
+    'Peer 2 is cut off until 16 ms.',
     'Client 1 calls `add(100)` on peer 1, which answers `undefined`.',
   ]);
   expect(story.actors.map(({ name }) => name)).toEqual(['client 1', 'peer 1', 'peer 2']);

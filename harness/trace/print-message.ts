@@ -92,7 +92,9 @@ function partsOf(data: unknown, visitsMax: number): unknown[] {
 }
 
 function printFields(fields: readonly (readonly [string, unknown])[], detail: Detail): string[] {
-  return fields.flatMap(([name, value]) => (value === undefined ? [] : [`${shorten(name)} ${print(value, detail)}`]));
+  // Without quotes, the name `clerk 1` would run into its value.
+  const printName = (name: string): string => (/^\S+$/.test(name) ? shorten(name) : print(name, detail));
+  return fields.flatMap(([name, value]) => (value === undefined ? [] : [`${printName(name)} ${print(value, detail)}`]));
 }
 
 function print(value: unknown, { items, depth }: Detail): string {

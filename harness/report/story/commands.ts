@@ -10,30 +10,34 @@ import { listed, ordinal, quoted } from './wording';
 
 /** A command or snapshot with more characters is reduced to the part that has the key. */
 const COMMAND_MAX = 100;
+/** A longer snapshot is not quoted if the description shows what is wrong with it. */
+const STATE_MAX = 120;
 /** The number of fields that a step names. */
 const FIELDS_MAX = 3;
+/** More copies of a command show that its sender is stuck. */
+const REPETITIONS_MIN = 5;
 
 export function tellApplied(apply: Reaction, telling: Telling): string {
-  const { node, displaced, entry } = apply;
   const note = crossingIn(apply, 'apply')!;
-  if (note.summary === undefined) return `${node} applies entry ${note.index}`;
+  if (note.summary === undefined) return `${apply.node} applies entry ${note.index}`;
   const before = telling.told.filter(({ index }) => index < apply.index);
-  const same = before.findLast((each) => each.entry === entry || isRepeatedBy(each, apply));
-  const command = same === undefined ? quotedData(note, telling) : `the same ${nameOf(note)}`;
-  const isClear =
-    before.findLast((each) => each.cause === 'apply' && nameOf(crossingIn(each, 'apply')!) === nameOf(note)) === same;
-  const what = isClear ? command : quotedData(note, telling);
-  const times = new Set(telling.all.flatMap((each) => (isRepeatedBy(each, apply) ? each.entry : []))).size + 1;
-  const remark =
-    same !== undefined
-      ? same.entry !== entry && (same.group === apply.group || apply.serves)
-        ? ' again'
-        : ''
-      : times > 2 && !changesState(apply)
-        ? ` for the ${ordinal(times)} time`
-        : '';
-  const place = displaced !== undefined && before.includes(displaced) ? ` as entry ${note.index} instead` : '';
-  return `${node} applies ${what}${remark}${place}`;
+  const same = before.findLast((each) => each.entry === apply.entry || isRepeatedBy(each, apply));
+  const commands = before.filter(({ cause }) => cause === 'apply');
+  const lastOfKind = commands.findLast((each) => nameOf(crossingIn(each, 'apply')!) === nameOf(note));
+  const command = same !== undefined && same === lastOfKind ? `the same ${nameOf(note)}` : quotedData(note, telling);
+  const place = apply.displaced && before.includes(apply.displaced) ? ` as entry ${note.index} instead` : '';
+  return `${apply.node} applies ${command}${tellRepetition(apply, same, telling)}${place}`;
+}
+
+/** @param same an earlier step with the same command */
+function tellRepetition(apply: Reaction, same: Reaction | undefined, { all }: Telling): string {
+  // Every group applies a configuration, but a client's command should take effect only in one.
+  if (same && same.entry !== apply.entry && (same.group === apply.group || apply.serves)) return ' again';
+  const copies = all.filter((each) => each.group === apply.group && isRepeatedBy(each, apply));
+  const times = new Set(copies.map(({ entry }) => entry)).size + 1;
+  // A command that has never had an effect is no duplicate, so a few copies of it are not counted.
+  const isTelling = times > REPETITIONS_MIN || (times > 1 && copies.some(changesState));
+  return isTelling && !changesState(apply) ? ` for the ${ordinal(times)} time` : '';
 }
 
 /** What a solution calls this kind of command. */
@@ -44,14 +48,17 @@ function nameOf({ json = 'null' }: RaftNote): string {
 
 export function tellRestored(restore: Reaction, telling: Telling): string {
   const { node, origin, description, unrestored = [] } = restore;
-  const whose =
-    origin === undefined ? 'the snapshot' : origin.node === node ? 'its snapshot' : `the snapshot of ${origin.node},`;
+  const deed =
+    origin?.node === node
+      ? `after a crash, ${node} restores its snapshot`
+      : `${node} restores a snapshot${origin === undefined ? '' : ` of ${origin.node}`}`;
   const valueIn = (fields: Reaction['description'], name: string): string => shown(String(fields?.[name] ?? ''));
   const differences = byRelevance(unrestored, restore, telling)
     .slice(0, FIELDS_MAX - 1)
     .map((name) => `${name} is ${valueIn(description, name)} (${valueIn(origin!.description, name)} when saved)`);
-  const restored = `${origin?.node === node ? 'after a crash, ' : ''}${node} restores ${whose} ${quotedData(crossingIn(restore, 'restore')!, telling)}`;
-  return differences.length === 0 ? restored : `${restored}. Now ${listed(differences)}`;
+  const state = quotedData(crossingIn(restore, 'restore')!, telling);
+  if (differences.length === 0) return `${deed}: ${state}`;
+  return `${deed}${state.length > STATE_MAX ? '' : `: ${state}`}. Now ${listed(differences)}`;
 }
 
 export function tellProposal(reaction: Reaction, telling: Telling): Deed | undefined {
@@ -78,7 +85,7 @@ export function tellReplicatedChange(reaction: Reaction, telling: Telling): Deed
     const method = ({ serves }: Reaction): string | undefined => serves && requestIn(serves).method;
     const isAlike = (each: Reaction): boolean => each.cause === 'apply' && method(each) === method(reaction);
     const isUnusual = cause === 'apply' && telling.all.some((each) => changesState(each) && isAlike(each));
-    return isUnusual && !telling.hidesValues ? { text: 'shows no change', index } : undefined;
+    return isUnusual && !telling.hidesValues ? { text: 'changes nothing visible', index } : undefined;
   }
   const names = byRelevance([...changes.keys()], reaction, telling).slice(0, FIELDS_MAX - (telling.brevity ?? 0));
   const texts = names.map((name) => {
@@ -86,7 +93,7 @@ export function tellReplicatedChange(reaction: Reaction, telling: Telling): Deed
     return `${name}${old === '' ? '' : ` from ${shown(old)}`} to ${shown(value)}`;
   });
   const isOutside = cause !== 'apply' && names.some((name) => reaction.replicated!.includes(name));
-  return { text: `sets ${texts.join(', ')}${isOutside ? ' outside of `apply`' : ''}`, index };
+  return { text: `${isOutside ? 'outside of `apply` ' : ''}sets ${texts.join(', ')}`, index };
 }
 
 function shown(value: string): string {

@@ -104,8 +104,8 @@ function applyRules(search: CauseSearch): Findings {
 
   const all = neededFaults(search, chosen).filter(isNew);
   const faults = all.filter((each) => !isBesideStory(each, [...proofs, ...causes], search));
-  // Among thousands of messages, an unrelated loss would only distract.
-  const otherFaults = all.filter((each) => !faults.includes(each) && each.cause !== 'loss');
+  // Any other unrelated fault would only distract, but a pause may explain a delay.
+  const otherFaults = all.filter((each) => !faults.includes(each) && each.cause === 'pause');
   return { proofs, causes, context, faults, otherFaults };
 }
 
@@ -137,6 +137,8 @@ function lastWordIn(told: readonly Reaction[], search: CauseSearch): Reaction | 
   const { waiting, earlier } = search;
   const step = told.findLast((each) => each.node === waiting && (!isFault(each) || each.restart !== undefined));
   const sender = earlier.find((each) => each.node === waiting && eventsOfKind(each, 'send').length > 0);
+  // A node that has never heard of the topic has no reason to send.
+  if (!search.onTopic.some((each) => each.node === waiting && !isFault(each))) return undefined;
   const isLast = step !== undefined && sender !== undefined && sender.index <= step.index && step.group === undefined;
   return isLast && search.isOver(step.restart ?? step) ? step : undefined;
 }

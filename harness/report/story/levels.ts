@@ -71,7 +71,7 @@ const LEVELS: Readonly<Record<LevelName, Level>> = {
     ...OWN_DESIGN,
     proofs: { rules: ['violation', 'values', 'replicas', 'standstill'], stepsMax: FULL },
     causes: { rules: ['repetitions', 'groups'], stepsMax: FULL - 1 },
-    context: { rules: ['writers', 'more commands'], stepsMax: FULL },
+    context: { rules: ['writers', 'more commands'], stepsMax: FULL - 2 },
   },
 };
 

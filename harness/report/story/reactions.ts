@@ -42,7 +42,7 @@ export interface Reaction {
   /** For a crash, the reactions whose writes were in flight, and the node's next start. */
   interrupted?: readonly Reaction[];
   restart?: Reaction;
-  /** For a pause, and for a message that arrives during one, the time at which the pause ends. */
+  /** For a pause or a fault of the plan, and for a message that arrives during a pause, the time at which that ends. */
   resumedAt?: number;
   readonly planned?: ReportFault;
   /** What the node says about itself afterwards. */

@@ -53,15 +53,17 @@ export function sourceOfAnswer(request: Reaction): Reaction | undefined {
   return source;
 }
 
-/**
- * The steps that have decided an answer: its source, the proposal that this has displaced, and the node that has passed
- * the reply on, if it has changed the reply or taken that of another request.
- */
+/** The steps that have decided an answer: its source, the proposal that this has displaced, and a wrong relay. */
 export function decisionOf(request: Reaction): Reaction[] {
+  const source = sourceOfAnswer(request);
+  return [source, source?.displaced, misreportOf(request)].filter((each) => each !== undefined);
+}
+
+/** The reaction that has passed a reply on, if it has changed the reply or taken that of another request. */
+export function misreportOf(request: Reaction): Reaction | undefined {
   const [source, relay] = [sourceOfAnswer(request), request.answer?.by];
-  const replied = textsIn(relay?.input?.send.data);
-  const isFaithful = textsIn(request.end?.data).every((value) => replied.includes(value));
-  const isOwn = (source?.displaced ?? source)?.serves === request;
-  const steps = new Set([source, source?.displaced, isOwn && isFaithful ? undefined : relay]);
-  return [...steps].filter((each) => each !== undefined);
+  if (source === relay) return undefined;
+  const [replied, answered] = [textsIn(relay?.input?.send.data), textsIn(request.end?.data)];
+  const isFaithful = answered.every((value) => replied.includes(value));
+  return isFaithful && (source?.displaced ?? source)?.serves === request ? undefined : relay;
 }

@@ -118,7 +118,7 @@ function tellReaction(reaction: Reaction, deeds: readonly Deed[], telling: Telli
     case 'pause':
       return `${node} is paused${resumedAt === undefined ? '' : ` until ${inMs(resumedAt)}`}`;
     case 'fault':
-      return planned === undefined ? inputText(reaction) : tellPlanned(planned, telling);
+      return planned === undefined ? inputText(reaction) : tellPlanned(planned, resumedAt, telling);
     case 'heal':
       return 'the partition heals';
   }
@@ -146,7 +146,9 @@ function tellRequest(request: Reaction, effects: readonly string[], telling: Tel
   const isNamed = target !== undefined && (subject.level.opensRequests || effects.length > 0 || loss !== undefined);
   const call = `${callerOf(request)} calls ${quotedRequest(request, subject)}${isNamed ? ` on ${target}` : ''}`;
   const which = effects.length === 0 ? call : `${call}, which ${listed(effects)}`;
-  if (loss !== undefined) return `${which}, but ${tellLoss(loss, request.input ? 'the answer' : 'the request')}`;
+  // A lost answer is told with its request, unless another step sends it.
+  if (loss !== undefined && (loss.input!.by === request || !told.includes(loss.input!.by)))
+    return `${which}, but ${tellLoss(loss, request.input ? 'the answer' : 'the request')}`;
   // Another step tells the answer.
   if (answer?.by === request ? effects.length > 0 : request === focus?.request || told.includes(answer?.by as Reaction))
     return which;
@@ -238,12 +240,18 @@ function tellRestart({ restart }: Reaction, { subject, told, focus }: Telling): 
 }
 
 /** A partition lists every client on its side. Those that the story does not mention would bury the nodes. */
-function tellPlanned({ label, actors, others }: ReportFault, { told, subject, focus }: Telling): string {
-  if (others === undefined) return label;
+function tellPlanned(
+  { label, actors, others }: ReportFault,
+  end: number | undefined,
+  { told, subject, focus }: Telling,
+): string {
+  const until = end !== undefined && subject.level.tellsTimes ? ` until ${inMs(end)}` : '';
+  if (others === undefined) return label + until;
   const mentioned = new Set([...subject.actors, ...[...told, focus?.request ?? []].flat().map(callerOf)]);
   const named = (side: readonly string[]): string[] =>
     side.filter((name, i) => i === 0 || !isClientActor(name) || mentioned.has(name));
   const side = named(actors);
-  const rest = others.length === 0 ? '' : ` from ${listed(named(others))}`;
-  return `${listed(side)} ${side.length > 1 ? 'are' : 'is'} cut off${rest}`;
+  const isGroup = side.filter((name) => !isClientActor(name)).length > 1;
+  const rest = others.length === 0 ? (isGroup ? ' from the rest' : '') : ` from ${listed(named(others))}`;
+  return `${listed(side)} ${side.length > 1 ? 'are' : 'is'} cut off${rest}${until}`;
 }

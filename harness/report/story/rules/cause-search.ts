@@ -53,7 +53,7 @@ export class CauseSearch {
   /** The requests that the check names. */
   readonly proofs: readonly Reaction[];
   readonly unanswered: RequestEffects | undefined;
-  /** Who has stopped sending, if a request has no answer. */
+  /** Who has stopped sending, if a request has no answer or a check has waited in vain. */
   readonly silence: Silence | undefined;
   /** The updates that a wrong answer should agree with: the last one answered before, and one that the check names. */
   readonly updates: readonly RequestEffects[];
@@ -87,7 +87,7 @@ export class CauseSearch {
       request !== undefined && request.answer === undefined && subject.level.opensRequests
         ? follow(request)
         : undefined;
-    this.silence = this.findSilence();
+    this.silence = this.silenceAfterRequest() ?? this.silenceDuringWait();
     const isBefore = (each: Reaction): boolean =>
       each.answer !== undefined && (each.end?.index ?? Infinity) < request!.events[0]!.index;
     const updates = request?.answer && [
@@ -108,29 +108,20 @@ export class CauseSearch {
     return this.remarks.get(reaction) !== 'routine' && !isRoutine(reaction, this.subject);
   }
 
-  /** Whether a node would have repeated this by now, because it lies before the last quarter of the run. */
-  isOver({ at }: Pick<Reaction, 'at'>): boolean {
-    return at < 0.75 * this.run.events.at(-1)!.at;
+  /** Whether a node would have repeated this by now, because it lies before the last quarter of the wait. */
+  isOver({ at }: Reaction): boolean {
+    const [start, end] = [this.unanswered?.request.at ?? 0, this.run.events.at(-1)!.at];
+    return at < end - (end - start) / 4;
   }
 
-  /** The arrival after which nothing happens: that of a request without an answer, or of a waiting node's question. */
+  /** The arrival after which nothing happens: of a request without an answer, or of a waiting node's question. */
   get deadEnd(): Reaction | undefined {
-    const {
-      unanswered,
-      earlier,
-      waiting,
-      focus: { topic },
-    } = this;
-    if (unanswered !== undefined || waiting === undefined) return unanswered?.deadEnd();
-    const isQuestion = (each: Reaction): boolean =>
-      each.cause === 'delivery' &&
-      each.input?.send.actor === waiting &&
-      topic.length > 0 &&
-      valuesOf(each).has(topic[0]!);
-    const last = earlier.find(isQuestion);
-    return last && !this.isOver(last) && !changesState(last) && eventsOfKind(last, 'send').length === 0
-      ? last
-      : undefined;
+    const { unanswered, earlier, waiting, focus } = this;
+    if (waiting === undefined) return unanswered?.deadEnd();
+    const arrivals = earlier.filter(({ cause, input }) => cause === 'delivery' && input?.send.actor === waiting);
+    const last = arrivals.find((each) => valuesOf(each).has(focus.topic[0]!));
+    const isIgnored = last !== undefined && !changesState(last) && eventsOfKind(last, 'send').length === 0;
+    return isIgnored && !this.isOver(last) ? last : undefined;
   }
 
   /** The node whose state is wrong, if it has not just become so. The check has then waited for a change. */
@@ -183,7 +174,7 @@ export class CauseSearch {
   }
 
   /** A request without effects may wait behind the lost message of an earlier one. */
-  private findSilence(): Silence | undefined {
+  private silenceAfterRequest(): Silence | undefined {
     const { unanswered, all, earlier, remarks, run } = this;
     if (unanswered === undefined) return undefined;
     const reached = unanswered.reactions.flatMap(({ cause, node }) => (cause === 'loss' ? [] : node));
@@ -198,15 +189,30 @@ export class CauseSearch {
     return undefined;
   }
 
+  /** A question that is lost and never repeated: by the waiting node, or by a leader to a node outside of all groups. */
+  private silenceDuringWait(): Silence | undefined {
+    const { all, past, onTopic, waiting, unanswered, run } = this;
+    if ((waiting ?? unanswered) === undefined) return undefined;
+    const linkOf = ({ node, input }: Reaction): string => `${input!.send.actor}\n${node}`;
+    const losses = past.filter((each) => each.cause === 'loss' && each.input !== undefined && this.isOver(each));
+    for (const last of new Map(losses.reverse().map((each) => [linkOf(each), each])).values()) {
+      const silence = silenceAfter(last, all, run.events.at(-1)!.at);
+      if (silence === undefined || isClientActor(silence.to) || this.groupOf(silence.to) !== undefined) continue;
+      const { group, isLeader } = all.findLast(({ node }) => node === silence.from) ?? {};
+      if (group === undefined ? silence.from === waiting && onTopic.includes(last) : isLeader) return silence;
+    }
+    return undefined;
+  }
+
   /** The last change of the node's state, preferably to the value that the check has found. */
   lastChange(node: string): Reaction | undefined {
     const changes = this.actsOf(node).filter(changesState);
     return changes.find((each) => this.focus.found.some((value) => valuesOf(each).has(value))) ?? changes[0];
   }
 
-  /** The last loss of a message to the node. */
-  lastLoss(node: string): Reaction | undefined {
-    return this.onTopic.find((each) => each.cause === 'loss' && each.node === node && each.input !== undefined);
+  /** The losses of messages to the node, the latest first. */
+  lossesTo(node: string): Reaction[] {
+    return this.onTopic.filter((each) => each.cause === 'loss' && each.node === node && each.input !== undefined);
   }
 
   /** The last crash and the last pause of the nodes that take part, or else of any node. */

@@ -53,7 +53,8 @@ export function neededFaults(search: CauseSearch, chosen: readonly Reaction[]): 
     ...[...new Set([held, ...notes.filter(isRecent), dropped])]
       .filter((each) => each !== undefined)
       .slice(0, FAULTS_MAX),
-    ...healed.map((fault) => planned('heal', fault, endOf(fault, run), run)),
+    // A story with times tells the end of a partition together with its beginning.
+    ...(search.subject.level.tellsTimes ? [] : healed).map((fault) => planned('heal', fault, endOf(fault, run), run)),
   ];
 }
 
@@ -91,9 +92,19 @@ function endOf({ fromMicros, toMicros }: ReportFault, { events }: FailedRun): nu
   );
 }
 
-function planned(cause: 'fault' | 'heal', fault: ReportFault, at: number, { events }: FailedRun): Reaction {
+function planned(cause: 'fault' | 'heal', fault: ReportFault, at: number, run: FailedRun): Reaction {
+  const { events } = run;
   // A test starts a fault after the call that has returned at the same moment.
   const index = events.findIndex((event) => event.at > at || (event.at === at && event.kind === 'invoke'));
   const place = { index: index < 0 ? events.length - 1 : index, at, node: fault.actors[0] ?? '' };
-  return { cause, ...place, events: [], changes: new Map(), before: new Map(), planned: fault };
+  const end = endOf(fault, run);
+  return {
+    cause,
+    ...place,
+    ...(end < events.at(-1)!.at && { resumedAt: end }),
+    events: [],
+    changes: new Map(),
+    before: new Map(),
+    planned: fault,
+  };
 }

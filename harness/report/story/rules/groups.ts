@@ -1,7 +1,7 @@
 /** The rules of evidence for services on Raft. The members of a group have one state, so they count as one machine. */
 import { inputOf } from '../focus';
-import { type Reaction, type Sent, changesState, contentOf, crossingIn, eventsOfKind, textsIn } from '../reactions';
-import { type CauseSearch, type Rule, type Rules, hasSameEffect, narrowed } from './cause-search';
+import { type Reaction, type Sent, changesState, contentOf, crossingIn, textsIn } from '../reactions';
+import { type CauseSearch, type Rule, type Rules, SHORT_STORY, hasSameEffect, narrowed } from './cause-search';
 import { trailOf } from './value-trail';
 
 /** A story without a value to follow shows the state at which the groups have arrived, and what they keep trying. */
@@ -17,18 +17,22 @@ function atStandstill(rule: Rule): Rule {
 }
 
 export const REPLICAS: Rules = {
-  'the first step after which a member has another state than the others': ({ all }) => {
-    const firsts = new Map<string | undefined, Reaction>();
-    for (const each of all) {
-      const { cause, entry, replicated = [], unrestored = [] } = each;
-      if (cause === 'apply' && !firsts.has(entry)) firsts.set(entry, each);
-      if (cause === 'apply' && !hasSameEffect(firsts.get(entry)!, each)) return [each, firsts.get(entry)];
-      if (cause !== 'apply' && cause !== 'start' && (cause === 'restore' ? unrestored : replicated).length > 0)
-        return [each];
-    }
-    return [];
-  },
+  'the first step after which the members of a group differ': (search, chosen) =>
+    chosen.some(({ unrestored = [] }) => unrestored.length > 0) ? [] : findDivergence(search),
 };
+
+/** An entry with different effects, a snapshot that was not restored as it was saved, or a change outside of the log. */
+function findDivergence({ all }: CauseSearch): Reaction[] {
+  const firsts = new Map<string, Reaction>();
+  for (const each of all.filter(({ cause }) => cause !== 'start')) {
+    const { cause, entry, replicated = [], unrestored = [] } = each;
+    if (entry === undefined) {
+      if ((cause === 'restore' ? unrestored : replicated).length > 0) return [each];
+    } else if (!firsts.has(entry)) firsts.set(entry, each);
+    else if (!hasSameEffect(firsts.get(entry)!, each)) return [each, firsts.get(entry)!];
+  }
+  return [];
+}
 
 export const STANDSTILL: Rules = {
   'the last attempt of a request without an answer': atStandstill((search) => {
@@ -39,32 +43,39 @@ export const STANDSTILL: Rules = {
     const reply = earlier.find(({ input }) => last !== undefined && input?.by === last);
     return [last, reply && search.isOver(reply) ? reply : undefined];
   }),
+  'a lost question that is never repeated': atStandstill(({ silence }) =>
+    silence?.last.cause === 'loss' ? [silence.last] : [],
+  ),
+  'what the groups have tried in vain, the state that it has met, and the effect of its reply': atStandstill((search) =>
+    attemptsOfGroups(search)
+      .filter((copies) => isInVain(copies, search))
+      .slice(0, 2)
+      .flatMap((copies) => {
+        // If the sender has stopped, a reply is the reason.
+        const effect = search.all.find(
+          (each) => changesState(each) && copies.includes(messageOf(each)?.by as Reaction),
+        );
+        const isOver = effect !== undefined && search.isOver(copies[0]!);
+        const attempt = isOver ? messageOf(effect)!.by : farthest(copies, search)!;
+        const met = changesAt(attempt.node, search).find(({ index }) => index < attempt.index);
+        return [attempt, met, isOver ? effect : undefined];
+      }),
+  ),
   'the last change of the group at fault': atStandstill((search, chosen) => {
     const [changes = []] = lastChanges(search, chosen);
     const hasKey = (each: Reaction): boolean => search.focus.topic.length > 0 && trailOf(search).concernsKey(each);
-    return narrowed(changes, hasKey).slice(0, 1);
-  }),
-  'what the groups have tried in vain': atStandstill((search) => {
-    const inVain = attemptsOfGroups(search).filter((copies) => {
-      const isRepeated = !search.isOver(copies[0]!) && !changesState(farthest(copies, search)!);
-      return isRepeated || !copies.some(changesState);
-    });
-    return inVain.slice(0, 2).map((copies) => farthest(copies, search));
+    return chosen.length < SHORT_STORY || search.unanswered ? narrowed(changes, hasKey).slice(0, 1) : [];
   }),
 };
 
 export const GROUPS: Rules = {
-  'the last change of a node that waits for a group': atStandstill(({ earlier, unanswered }) => [
-    earlier.find((each) => each.node === unanswered?.request.node && each.cause !== 'request' && changesState(each)),
-  ]),
-  'the last changes of the groups': atStandstill((search, chosen) => lastChanges(search, chosen).map(([last]) => last)),
-  'the last input of a leader that has become silent': atStandstill((search, chosen) => {
-    const group = lastChanges(search, chosen)[0]?.[0]?.group;
-    const lead = lastElection(search, group, Infinity);
-    const own = search.earlier.filter(
-      ({ node, input, serves }) => !serves && [node, input?.send.actor].includes(lead?.node),
+  'the last changes of a waiting clerk and of the groups': atStandstill((search, chosen) => {
+    const ofClerk = search.earlier.filter(
+      ({ node, cause }) => node === search.unanswered?.request.node && cause !== 'request',
     );
-    return lead !== undefined && search.isOver(own[0]!) ? [own[0]] : [];
+    const isExplained =
+      chosen.length >= SHORT_STORY + Number(search.unanswered !== undefined) || findDivergence(search).length > 0;
+    return isExplained ? [] : [ofClerk.find(changesState), ...lastChanges(search, chosen).map(([last]) => last)];
   }),
   'the election that has deposed a node which still acts as the leader': (search, chosen) =>
     chosen.filter(actsAsLeader).map(({ node, group, index }) => {
@@ -74,23 +85,23 @@ export const GROUPS: Rules = {
 };
 
 export const GROUP_CONTEXT: Rules = {
-  'a change of the leader between two steps': (search, chosen) =>
-    chosen.map(({ group, index }) => {
-      const lead = lastElection(search, group, index);
-      return lead && chosen.some((each) => each.group === group && each.index < lead.index && actsAsLeader(each))
-        ? lead
-        : undefined;
+  'the elections since a step': (search, chosen) =>
+    chosen.filter(actsAsLeader).map(({ group, index }) => {
+      const lead = lastElection(search, group, Infinity);
+      return lead !== undefined && lead.index > index ? lead : undefined;
     }),
-  'the read': ({ focus }) => [focus.source],
-  'earlier changes of the groups': atStandstill((search, chosen) =>
-    [1, 2].flatMap((age) => lastChanges(search, chosen).map((changes) => changes[age])),
+  'earlier changes of the groups, in a short story': atStandstill((search, chosen) =>
+    chosen.length < SHORT_STORY ? lastChanges(search, chosen).map(([, before]) => before) : [],
   ),
 };
 
-function actsAsLeader(step: Reaction): boolean {
-  return (
-    step.group !== undefined && (eventsOfKind(step, 'send').length > 0 || crossingIn(step, 'propose') !== undefined)
-  );
+/** Whether no copy of an attempt has had an effect, or it is still repeated without one. */
+function isInVain(copies: readonly Reaction[], search: CauseSearch): boolean {
+  return !copies.some(changesState) || (!search.isOver(copies[0]!) && !changesState(farthest(copies, search)!));
+}
+
+function actsAsLeader({ isLeader }: Reaction): boolean {
+  return isLeader === true;
 }
 
 function lastElection({ earlier }: CauseSearch, group: string | undefined, before: number): Reaction | undefined {
@@ -101,7 +112,7 @@ function messageOf({ cause, origin, input }: Reaction): Sent | undefined {
   return cause === 'apply' ? origin?.input : input;
 }
 
-/** The messages between groups, and the commands that no client has asked for. Each has its copies, the latest first. */
+/** The copies of each message between groups, and of each command that no client has asked for, the latest first. */
 function attemptsOfGroups({ earlier }: CauseSearch): Reaction[][] {
   const attempts = new Map<string, Reaction[]>();
   for (const each of earlier.filter(({ group, serves }) => group !== undefined && serves === undefined)) {
@@ -132,24 +143,22 @@ function farthest(attempts: readonly Reaction[], search: CauseSearch): Reaction 
     : search.oncePerEntry(own.filter(({ entry }) => entry === last.entry).reverse())[0];
 }
 
-/** For each group, the changes that no client has asked for, the latest first. The group at fault comes first. */
+/** The changes of one member of each group. The group at fault comes first. */
 function lastChanges(search: CauseSearch, chosen: readonly Reaction[]): Reaction[][] {
-  const { earlier, nodes } = search;
+  const steps = [...chosen, ...search.earlier.filter(({ cause }) => cause === 'lead')];
   const members = new Map<string | undefined, string>();
-  for (const node of [
-    ...nodes,
-    ...[...chosen, ...earlier.filter(({ cause }) => cause === 'lead')].map((each) => each.node),
-  ])
+  for (const node of [...search.nodes, ...steps.map((each) => each.node)])
     if (!members.has(search.groupOf(node))) members.set(search.groupOf(node), node);
   members.delete(undefined);
-  return [...members.values()].map((node) => {
-    const own = earlier.filter((each) => each.node === node && each.cause !== 'start');
-    const inputs = own.filter((each) => each.cause === 'apply' || each.cause === 'restore' || changesState(each));
-    const changes = narrowed(inputs, ({ serves }) => serves === undefined, changesState);
-    // Without a description, the first copy of a command is taken for the one that has had an effect.
-    const firsts = new Map(
-      changes.map((each) => [changesState(each) ? each : inputOf(each).map(textsIn).join(), each]),
-    );
-    return [...firsts.values()].sort((left, right) => right.index - left.index);
-  });
+  return [...members.values()].map((node) => changesAt(node, search));
+}
+
+/** The changes of a member that no client has asked for, the latest first. */
+function changesAt(node: string, { earlier }: CauseSearch): Reaction[] {
+  const own = earlier.filter((each) => each.node === node && each.cause !== 'start');
+  const inputs = own.filter((each) => each.cause === 'apply' || each.cause === 'restore' || changesState(each));
+  const changes = narrowed(inputs, ({ serves }) => serves === undefined, changesState);
+  // Without a description, the first copy of a command is taken for the one that has had an effect.
+  const firsts = new Map(changes.map((each) => [changesState(each) ? each : inputOf(each).map(textsIn).join(), each]));
+  return [...firsts.values()].sort((left, right) => right.index - left.index);
 }

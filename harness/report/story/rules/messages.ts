@@ -8,20 +8,15 @@ const NEAR_CAUSES = 2;
 
 /** What a client has asked for or was promised, and has not got. */
 export const EXPECTATIONS: Rules = {
-  'the request without an answer, and where its effects end': ({ unanswered, silence }) => {
+  'the request or the question without an answer, and where its effects end': ({ unanswered, silence, deadEnd }) => {
     const last = silence?.last;
     // The last loss of a message says more than the first.
     const ends = unanswered?.ends().filter((end) => end?.cause !== 'loss' || last?.cause !== 'loss') ?? [];
-    return [unanswered?.request, last, ...ends];
+    return [unanswered?.request, last, ...ends, deadEnd];
   },
-  'the last question of a node that waits': ({ deadEnd }) => [deadEnd],
   'the step that has first had the expected value, such as the answer that has promised it': (search) => {
-    const {
-      onTopic,
-      past,
-      unanswered,
-      focus: { missed, topic },
-    } = search;
+    const { onTopic, past, unanswered } = search;
+    const { missed, topic } = search.focus;
     const isPromise = (each: Reaction): boolean =>
       textsIn(each.end?.data).some((value) => missed.includes(value)) &&
       topic.slice(0, 1).every((value) => textsIn(requestIn(each)).includes(value));
@@ -84,7 +79,14 @@ export const MESSAGES: Rules = {
     const crash = past.find(({ cause, interrupted }) => cause === 'crash' && interrupted!.some(isEarly));
     return [crash?.interrupted!.findLast(isEarly), crash];
   },
-  'losses on the way to the nodes': (search) => search.nodes.map((node) => search.lastLoss(node)),
+  'losses on the way to the nodes': (search) =>
+    search.nodes.flatMap((node) => {
+      const losses = search.lossesTo(node);
+      // Without a topic, the first loss may be that of any message.
+      return [losses[0], search.focus.topic.length > 0 ? losses.at(-1) : undefined];
+    }),
+  'the senders of lost messages': ({ silence }, chosen) =>
+    chosen.map((each) => (each.cause === 'loss' && each !== silence?.last ? each.input?.by : undefined)),
   'the last inputs of the nodes': ({ starts }) => starts,
   'the senders of the inputs': ({ chains }) => chains.map(([sender]) => sender),
   'what a node did before its crash': (search, chosen) =>
@@ -96,9 +98,7 @@ export const MESSAGES: Rules = {
 /** What helps to follow the story, if it has room. */
 export const MESSAGE_CONTEXT: Rules = {
   'near causes': ({ chains }) => chains.flatMap((chain) => chain.slice(0, NEAR_CAUSES)),
-  'losses on the way to other nodes': (search, chosen) => chosen.map(({ node }) => search.lastLoss(node)),
-  'the senders of lost messages': (search, chosen) =>
-    chosen.map((each) => (each.cause === 'loss' && each !== search.silence?.last ? each.input?.by : undefined)),
+  'losses on the way to other nodes': (search, chosen) => chosen.map(({ node }) => search.lossesTo(node)[0]),
   'distant causes': ({ chains, updates }) => [...updates.map(({ request }) => request), ...chains.flat()],
   'the past of a short story': (search, chosen) =>
     chosen.length < SHORT_STORY ? chosen.map((each) => search.previous(each)) : [],

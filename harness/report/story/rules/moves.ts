@@ -3,6 +3,7 @@
  * hand-over of a shard, a snapshot, a late copy. This finds the moves between a write and the wrong result.
  */
 import { type Reaction, changesState, isFault } from '../reactions';
+import { misreportOf } from '../relays';
 import { CHAIN_MAX, type Found, narrowed } from './cause-search';
 import type { ValueTrail } from './value-trail';
 
@@ -16,6 +17,8 @@ export function findMoves(trail: ValueTrail): Found {
 
   const [written, node] = [lost === undefined ? first : lost.executions[0], search.nodes[0]];
   if (written === undefined || node === undefined) return [];
+  // If the write was refused, and its relay has reported a success, there is no value to follow.
+  if (lost !== undefined && !trail.isVisiblyWritten(lost) && written.group && misreportOf(lost.request)) return [];
   const moves = new Moves(trail, written);
   const isIgnored = lost?.value !== undefined && trail.showsValues && !trail.isVisiblyWritten(lost);
   return isIgnored ? moves.beforeWrite() : moves.untilRead(search.focus.source ?? { node, index: search.focus.end });
@@ -106,7 +109,11 @@ class Moves {
 
   /** What can have changed the state of a node, the latest first. A snapshot replaces everything before it. */
   private inputsBefore({ node, index }: Moment): Reaction[] {
-    const own = this.trail.search.past.filter((each) => each.node === node && each.index < index && !isFault(each));
+    const { search } = this.trail;
+    const all = search.groupOf(node) === undefined ? search.past : search.earlier;
+    const own = all.filter(
+      (each) => each.node === node && each.index < index && !isFault(each) && each.cause !== 'start',
+    );
     const current = own.slice(0, own.findIndex(({ cause }) => cause === 'restore') + 1 || own.length);
     return current.filter((each) => each.group === undefined || each.cause === 'apply' || hasEffect(each));
   }
