@@ -20,7 +20,7 @@ export type Crossing =
 export const RAFT_OBSERVER = Symbol.for('typekv: observer of Raft');
 
 export interface ObservedNode extends Node {
-  /** Missing if a solution has built its own `Node`. A story then shows Raft's messages. */
+  /** Missing if a solution has built a `Node` field by field. A story then shows Raft's messages. */
   readonly [RAFT_OBSERVER]?: (crossing: Crossing) => void;
 }
 

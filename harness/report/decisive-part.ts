@@ -159,6 +159,7 @@ export const ENDS: ReadonlySet<string> = new Set(['receive', 'drop', 'return', '
  */
 export function subjectOf({ actor, kind, data }: TraceEvent): string {
   if (kind === 'status' || kind === 'region') return `${actor} ${kind} ${data.region}`;
+  if (kind === 'raft') return `${actor} ${data.call === 'start' ? 'group' : 'role'} ${data.region}`;
   if (kind === 'file' || kind === 'file done') return `${actor} file ${data.number}`;
   if (kind === 'invoke' || kind === 'return') return `${actor} operation ${data.operation}`;
   if (kind === 'send' || kind === 'receive' || kind === 'drop') return `message ${data.message}`;
@@ -173,7 +174,9 @@ function stillTrue(gap: readonly TraceEvent[], referred: ReadonlySet<string>): T
     .flatMap((event) => {
       if (event.kind === 'state') return newFields(event, isNew);
       const isStanding =
-        CONDITIONS.has(event.kind) || STATES.has(event.kind) || (event.kind === 'raft' && event.data.call === 'start');
+        CONDITIONS.has(event.kind) ||
+        STATES.has(event.kind) ||
+        (event.kind === 'raft' && event.data.index === undefined);
       const isReferred = BEGINNINGS.has(event.kind) && referred.has(subjectOf(event));
       return (isStanding || isReferred) && isNew(subjectOf(event)) ? [event] : [];
     })

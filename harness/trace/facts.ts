@@ -29,9 +29,14 @@ export type AnswerFacts = DataFacts & { is?: 'ok' | 'refusal' };
 
 /**
  * `content` describes a message of Raft without its type, sender, receiver and `term`, or a response without its
- * request. `request` is the request that the message carries.
+ * request. `request` is the request that the message carries. A request and its response have the same `callNumber`.
  */
-export type MessageFacts = AnswerFacts & { term?: number; content?: string; request?: RequestFacts };
+export type MessageFacts = AnswerFacts & {
+  term?: number;
+  content?: string;
+  request?: RequestFacts;
+  callNumber?: number;
+};
 
 /** A message with its description in one line. */
 export type MessageNote = MessageFacts & { summary: string };

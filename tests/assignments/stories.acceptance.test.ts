@@ -172,6 +172,23 @@ test.each([
   expect(sentences).toContainEqual(expect.stringMatching(`^At 1000 ms, client 1 calls .* the ${part} is lost`));
 });
 
+test('a call to a node that is down is a step, after the crash', async () => {
+  const { causes } = await tell(async ({ stores: [at], client }) => {
+    at!.crash();
+    check('Progress', { what: 'the answer', expected: '', found: await client.call(at!, 'get', { key: 'k' }) });
+  });
+  expect(causes.map(({ kind }) => kind)).toEqual(['crash', 'invoke']);
+});
+
+test('two equal calls are not told as one command that is applied again', async () => {
+  const script: Script = async ({ append, expectValue }) => {
+    await append('x;');
+    await append('x;');
+    await expectValue('x;x;x;');
+  };
+  expect((await tell(script, { describes: true })).crossings).toEqual(['apply append k x;']);
+});
+
 test("only Raft's messages and writes are folded, and only above Raft", async () => {
   const script: Script = async ({ client, leader, expectValue }) => {
     await client.call(leader(), 'note');

@@ -4,7 +4,15 @@ import { OMITTED, isRecord, namesIn, printCommand, valuesIn } from '#harness/tra
 
 import { isRepeatedBy } from './deliveries';
 import { wordsIn } from './focus';
-import { type Reaction, changesState, crossingIn, eventsOfKind, requestIn, textsIn } from './reactions';
+import {
+  type IndexedEvent,
+  type Reaction,
+  changesState,
+  crossingIn,
+  eventsOfKind,
+  requestIn,
+  textsIn,
+} from './reactions';
 import type { Deed, Telling } from './telling';
 import { listed, ordinal, quoted } from './wording';
 
@@ -62,18 +70,31 @@ export function tellRestored(restore: Reaction, telling: Telling): string {
 }
 
 export function tellProposal(reaction: Reaction, telling: Telling): Deed | undefined {
-  const event = eventsOfKind(reaction, 'raft').find(({ data }) => data.call === 'propose');
-  if (event === undefined) return undefined;
-  const { index, data } = event;
+  const proposals = proposalsIn(reaction);
+  const ofInput = proposals.find(({ data }) => hasInputOf(reaction, data));
+  const { index, data } = ofInput ?? proposals[0] ?? {};
+  if (data === undefined || index === undefined) return undefined;
   if (data.summary === undefined) return { text: `proposes entry ${data.index}`, index };
-  const given = reaction.input?.send.data;
-  const values = textsIn(given?.request ?? given);
-  const isInput = values.length > 0 && values.every((value) => textsIn(data).includes(value));
   return {
-    text: `proposes ${isInput ? 'it' : quotedData(data, telling)} as entry ${data.index}`,
+    text: `proposes ${ofInput ? 'it' : quotedData(data, telling)} as entry ${data.index}`,
     index,
     isNeeded: true,
   };
+}
+
+/** Whether a member of a group proposes nothing with the values of a message, not even later in a batch. */
+export function isNeverProposed(delivery: Reaction, { all }: Telling): boolean {
+  const later = all.filter(({ node, index }) => node === delivery.node && index >= delivery.index);
+  return delivery.group !== undefined && !later.flatMap(proposalsIn).some(({ data }) => hasInputOf(delivery, data));
+}
+
+function proposalsIn(reaction: Reaction): IndexedEvent<'raft'>[] {
+  return eventsOfKind(reaction, 'raft').filter(({ data }) => data.call === 'propose');
+}
+
+function hasInputOf({ input }: Reaction, command: RaftNote): boolean {
+  const values = textsIn(input?.send.data.request ?? input?.send.data);
+  return values.length > 0 && values.every((value) => textsIn(command).includes(value));
 }
 
 /** The changes of a member's description. A reader cannot see all its commands, so the old values are told, too. */
@@ -85,7 +106,9 @@ export function tellReplicatedChange(reaction: Reaction, telling: Telling): Deed
     const method = ({ serves }: Reaction): string | undefined => serves && requestIn(serves).method;
     const isAlike = (each: Reaction): boolean => each.cause === 'apply' && method(each) === method(reaction);
     const isUnusual = cause === 'apply' && telling.all.some((each) => changesState(each) && isAlike(each));
-    return isUnusual && !telling.hidesValues ? { text: 'changes nothing visible', index } : undefined;
+    return isUnusual && !telling.hidesValues && reaction !== telling.thrower
+      ? { text: 'changes nothing visible', index }
+      : undefined;
   }
   const names = byRelevance([...changes.keys()], reaction, telling).slice(0, FIELDS_MAX - (telling.brevity ?? 0));
   const texts = names.map((name) => {
@@ -116,7 +139,7 @@ function quotedData({ json, summary = '' }: RaftNote, { focus }: Telling): strin
   return quoted(printCommand(data));
 }
 
-/** Leaves out the objects that lack the key, at this depth of the way to the key. */
+/** Descends `depth` levels into the parts that have the key. There, it leaves out the nested objects without it. */
 function aroundKey(data: unknown, key: string, depth: number): unknown {
   const hasKey = (part: unknown): boolean =>
     [...valuesIn(part, Infinity), ...namesIn([part], Infinity)].map(String).includes(key);

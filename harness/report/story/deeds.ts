@@ -37,7 +37,7 @@ export function deedsOf(reaction: Reaction, telling: Telling): Deed[] {
   // What a store does for a request is its routine, unless that is the mistake.
   const isPlain = reaction.cause === 'request' && !subject.level.opensRequests && reaction !== focus?.clause;
   if (isPlain && !(telling.showsSync && isUnsynced(reaction))) return [];
-  // So is what a clerk does before a group decides.
+  // A clerk only passes its request on, and other steps tell what the group does with it.
   const isRelayed = (each: Reaction): boolean => each.serves === reaction && each.group !== undefined;
   if (reaction.cause === 'request' && reaction.group === undefined && telling.all.some(isRelayed)) return [];
   const byKind = { change: tellChange, message: tellMessage, write: tellWrite, answer: tellAnswer };
@@ -121,14 +121,7 @@ export function chosenSend(reaction: Reaction, { told, subject }: Telling): Send
 
 function tellMessage(reaction: Reaction, telling: Telling): Deed | undefined {
   const send = chosenSend(reaction, telling);
-  if (send === undefined) {
-    const isAsked =
-      reaction.cause === 'apply' &&
-      handledBy(reaction)?.by.group !== undefined &&
-      questionOf(handledBy(reaction)!) === undefined;
-    const isSilent = isAsked && reaction.changes.size === 0 && eventsOfKind(reaction, 'send').length === 0;
-    return isSilent ? { text: 'sends nothing', index: reaction.index, isNeeded: true } : undefined;
-  }
+  if (send === undefined) return tellMissingReply(reaction, telling);
   const { input, node } = reaction;
   const { to, type } = send.data;
   // What a member of a group replies is the only sign of its decision.
@@ -153,6 +146,14 @@ function tellMessage(reaction: Reaction, telling: Telling): Deed | undefined {
   const suffix = earliness(reaction, send, telling);
   const isRejected = send.kind === 'attempt' || (isReply && reaction === telling.focus?.clause);
   return { text: text + suffix, index: send.index, isNeeded: suffix !== '' || isRejected };
+}
+
+/** Another group has sent a command, which has neither an effect nor a reply. */
+function tellMissingReply(reaction: Reaction, { thrower }: Telling): Deed | undefined {
+  const message = reaction.cause === 'apply' && reaction !== thrower ? handledBy(reaction) : undefined;
+  if (message?.by.group === undefined || isClientActor(message.send.actor) || questionOf(message)) return undefined;
+  const isSilent = reaction.changes.size === 0 && eventsOfKind(reaction, 'send').length === 0;
+  return isSilent ? { text: 'sends nothing', index: reaction.index, isNeeded: true } : undefined;
 }
 
 /** Raft may send some messages during a write, so this is told only if the check rejects a message. */

@@ -56,6 +56,8 @@ export function isRepeatedBy(first: Reaction, again: Reaction): boolean {
   if (first.cause !== again.cause || first.index >= again.index) return false;
   if (first.cause === 'delivery' && first.input && again.input)
     return textOnLink(first.input.send) === textOnLink(again.input.send);
+  // Two calls of a client may be equal.
+  if (first.serves !== again.serves) return false;
   const json = first.entry === again.entry ? undefined : crossingIn(first, 'apply')?.json;
   return json !== undefined && json === crossingIn(again, 'apply')?.json;
 }

@@ -117,7 +117,8 @@ function minorSteps({ proofs, causes, context, faults, otherFaults }: Findings, 
     cause === 'delivery' &&
     isHeartbeat(input?.send.data.type ?? '') &&
     [...changes.keys()].every((name) => subject.progressFields.has(name));
-  const isLossOfStep = ({ cause, input }: Reaction): boolean => cause === 'loss' && strong.includes(input!.by);
+  const isLossOfStep = ({ cause, input }: Reaction): boolean =>
+    cause === 'loss' && strong.some((step) => step === input?.by);
   // A short screen keeps faults rather than other steps, but it must not lose a proof.
   const room = STEPS_MAX - 1 - proofs.length;
   return new Set([

@@ -45,7 +45,9 @@ export interface Focus {
 
 export function focusOf(run: FailedRun, subject: Subject, all: readonly Reaction[]): Focus {
   const { values, actors } = subject;
-  const acts = all.filter((each) => !isFault(each) && !isEmpty(each)).sort((a, b) => endIndex(a) - endIndex(b));
+  const acts = all
+    .filter((each) => !isFault(each) && !isEmpty(each, subject))
+    .sort((a, b) => endIndex(a) - endIndex(b));
   const named = actors.filter((actor) => acts.some(({ node }) => node === actor));
   const request = wrongRequest(run, subject, acts);
   const shown = request === undefined ? findCulprit(run, subject, acts) : request.answer?.by;
@@ -72,12 +74,12 @@ export function focusOf(run: FailedRun, subject: Subject, all: readonly Reaction
   };
 }
 
-/** A timer without an effect, or a request to a store that is down. */
-function isEmpty(reaction: Reaction): boolean {
+/** A timer without an effect, or a request to a store that is down, which its client repeats elsewhere. */
+function isEmpty(reaction: Reaction, { level }: Subject): boolean {
   const { cause, end } = reaction;
   if (cause === 'timer')
     return eventsOfKind(reaction, 'send', 'attempt', 'write', 'description', 'clause', 'raft').length === 0;
-  return end?.data.outcome === 'refused' && end.data.result === '';
+  return level.opensRequests !== true && end?.data.outcome === 'refused' && end.data.result === '';
 }
 
 /** The request that is not linearizable, or the last one to the nodes whose result the check rejects. */
@@ -90,7 +92,9 @@ function wrongRequest(run: FailedRun, subject: Subject, acts: readonly Reaction[
   const recent = asks.filter(({ end }) => end && (actors.length === 0 || end.at === run.events.at(-1)!.at));
   const isFound = (found: readonly string[]): boolean =>
     found.slice(0, SUBJECT_LIMITS.items).join('\n') === values.yours?.join('\n');
-  return recent.findLast(({ end, answer }) => (answer ? isFound(textsIn(end!.data)) : values.yours === undefined));
+  return recent.findLast(({ end, answer }) =>
+    answer && end!.data.outcome !== 'refused' ? isFound(textsIn(end!.data)) : values.yours === undefined,
+  );
 }
 
 /** @param acts in the order in which they ended */

@@ -45,6 +45,8 @@ class NodeActivity {
 class Grouping {
   readonly reactions: Reaction[] = [];
   readonly raft = new RaftBoundary();
+  /** The replicated stores whose Raft is folded. */
+  private readonly stores: ReadonlySet<string>;
   private readonly periodic: ReadonlySet<number>;
   private readonly sent = new Map<unknown, Sent>();
   private readonly nodes = new Map<string, NodeActivity>();
@@ -62,6 +64,7 @@ class Grouping {
 
   constructor(events: readonly ReportEvent[]) {
     const { messages, transmissions } = transmissionsOf(events);
+    this.stores = new Set(events.flatMap(({ kind, actor, isFolded }) => (kind === 'status' && isFolded ? actor : [])));
     const byNumber = new Map(messages.map((message) => [message.number, message]));
     this.periodic = periodicMessages({ report: { events }, steps: stepsOf(events), transmissions, messages: byNumber });
   }
@@ -83,6 +86,7 @@ class Grouping {
     if (kind === 'pause') node.held ??= [];
     if (kind === 'pause' || kind === 'receive') node.held?.push(reaction);
     if (kind === 'send') this.addSend(event, reaction);
+    if (kind === 'receive' && this.stores.has(actor)) this.raft.addCall(reaction);
     if (kind === 'raft') this.raft.add(event, reaction);
     if (kind === 'description') this.descriptions.set(actor, event.data);
     reaction.description = this.descriptions.get(actor);
@@ -153,6 +157,9 @@ class Grouping {
     const { actor, at } = event;
     const [reaction = this.lastCall, last] = this.current.get(actor) ?? [];
     if (reaction?.cause === 'call') return belongsToCall(event, reaction, last) ? reaction : this.begin('timer', event);
+    // A change of the role calls no code above Raft.
+    if (['lead', 'follow'].includes(reaction?.cause ?? '') && event.kind !== 'description')
+      return this.begin('timer', event);
     if (reaction !== undefined && (last!.at === at || isClientActor(actor))) return reaction;
     const [reader = node.starting] = node.reading;
     if (reader !== undefined) node.reading.delete(reader);

@@ -1,15 +1,18 @@
 /** Links the reactions of code above Raft. Raft's messages are folded, so the entries of its log are the links. */
-import type { IndexedEvent, Reaction } from './reactions';
+import { type IndexedEvent, type Reaction, crossingIn } from './reactions';
 
 export class RaftBoundary {
   private readonly groups = new Map<string, string>();
-  /** The reactions that have proposed an entry or saved a snapshot, by `entryName`. */
+  private readonly leaders = new Set<string>();
+  /** The reactions that have proposed an entry or saved a snapshot, by the name of the entry. */
   private readonly proposers = new Map<string, Reaction>();
   private readonly savers = new Map<string, Reaction[]>();
   /** By node, the proposals of its current incarnation, by index. */
   private readonly proposals = new Map<string, Map<number, Reaction>>();
   /** By node, the last commands that it has applied at one moment. */
   private readonly batches = new Map<string, Reaction[]>();
+  /** The calls of TypeKV's stores, by caller, store and number. */
+  private readonly calls = new Map<string, Reaction>();
 
   add({ actor, at, data }: IndexedEvent<'raft'>, reaction: Reaction): void {
     const { call, group, index = 0, term } = data;
@@ -17,6 +20,8 @@ export class RaftBoundary {
       this.groups.set(actor, group);
       this.proposals.set(actor, new Map());
     }
+    if (call === 'lead') this.leaders.add(actor);
+    if (call === 'follow' || call === 'start') this.leaders.delete(actor);
     if (!this.groups.has(actor)) return;
 
     const entry = `${this.groups.get(actor)} ${index}@${term}`;
@@ -25,7 +30,9 @@ export class RaftBoundary {
       this.proposers.set(entry, reaction);
       proposals.set(index, reaction);
     }
-    if (call === 'save') this.savers.set(entry, [...savers, reaction]);
+    // A snapshot of another node comes from a leader.
+    if (call === 'save')
+      this.savers.set(entry, this.leaders.has(actor) ? [...savers, reaction] : [reaction, ...savers]);
     if (call === 'restore') reaction.origin = savers.findLast(({ node }) => node === actor) ?? savers.at(-1);
     if (call !== 'apply') return;
 
@@ -36,47 +43,59 @@ export class RaftBoundary {
     else this.batches.set(actor, [reaction]);
   }
 
-  /** A service that awaits its proposals replies only after a whole batch. This finds the command of a reply. */
-  repliedFor({ actor, at, data }: IndexedEvent<'send'>): Reaction | undefined {
+  /** A store answers a call when Raft has done its work, so the answer continues the reaction to the call. */
+  addCall(reaction: Reaction): void {
+    const { actor, data } = reaction.input?.send ?? {};
+    if (data?.type === 'request') this.calls.set(`${actor} ${data.to} ${data.callNumber}`, reaction);
+  }
+
+  /** The reaction to which a reply belongs. A service that awaits its proposals replies only after a whole batch. */
+  repliedFor(reply: IndexedEvent<'send'>): Reaction | undefined {
+    const { actor, at, data } = reply;
+    const call = data.type === 'response' ? this.calls.get(`${data.to} ${actor} ${data.callNumber}`) : undefined;
+    if (call !== undefined) return call;
     return this.batches.get(actor)?.find((apply) => {
       const proposal = apply.displaced ?? apply.origin;
-      const isOwed = apply.at === at && proposal?.node === actor && proposal.input?.send.actor === data.to;
+      const isOwed = apply.at === at && proposal?.node === actor && isReplyTo(reply, proposal);
       return isOwed && !apply.events.some(({ kind }) => kind === 'send');
     });
   }
 
-  /** Completes the reactions of a run. The fields that change with the role describe Raft, so they are left out. */
+  /** Adds what only the whole run shows. A change to another role than the leader's is no step, so it is left out. */
   complete(reactions: readonly Reaction[]): Reaction[] {
     const members = reactions.filter(({ node }) => this.groups.has(node));
     const ofRole = members.filter(({ cause }) => cause === 'lead' || cause === 'follow');
-    const raftFields = new Set(ofRole.flatMap(({ changes }) => [...changes.keys()]));
+    const roleFields = new Set(ofRole.flatMap(({ changes }) => [...changes.keys()]));
+    const stateFields = this.stateFields(members);
+    // A field that shows both the state and the role differs between the members.
+    const replicated = [...stateFields].filter((name) => !roleFields.has(name));
     const leaders = new Set<string>();
     for (const reaction of members) {
-      const { cause, node, changes } = reaction;
-      if (cause === 'lead') leaders.add(node);
+      const { cause, node, changes, origin, description } = reaction;
+      if (cause === 'lead' || crossingIn(reaction, 'propose')) leaders.add(node);
       if (cause === 'follow' || cause === 'crash') leaders.delete(node);
       [reaction.group, reaction.isLeader] = [this.groups.get(node), leaders.has(node)];
-      for (const name of raftFields) changes.delete(name);
-    }
-    const fields = replicatedFields(members);
-    for (const reaction of members) {
-      const { cause, changes, origin, description } = reaction;
-      reaction.replicated = [...changes.keys()].filter((name) => fields.has(name));
+      for (const name of roleFields) if (cause === 'lead' || !stateFields.has(name)) changes.delete(name);
+      reaction.replicated = replicated.filter((name) => changes.has(name));
       if (cause === 'restore' && origin !== undefined)
-        reaction.unrestored = [...fields].filter((name) => origin.description?.[name] !== description?.[name]);
+        reaction.unrestored = replicated.filter((name) => origin.description?.[name] !== description?.[name]);
     }
     return reactions.filter(({ cause }) => cause !== 'follow');
   }
+
+  /** The fields that one entry changes at several members. Others are a member's own, such as its open proposals. */
+  private stateFields(reactions: readonly Reaction[]): ReadonlySet<string> {
+    const [firstNodes, fields] = [new Map<string, string>(), new Set<string>()];
+    for (const { entry, node, changes } of reactions.filter(({ cause }) => cause === 'apply')) {
+      for (const name of changes.keys()) {
+        if (!firstNodes.has(`${entry} ${name}`)) firstNodes.set(`${entry} ${name}`, node);
+        else if (firstNodes.get(`${entry} ${name}`) !== node) fields.add(name);
+      }
+    }
+    return fields;
+  }
 }
 
-/** The fields that one entry changes at several members. Others are a member's own, such as its waiting proposals. */
-function replicatedFields(reactions: readonly Reaction[]): ReadonlySet<string> {
-  const [firstNodes, fields] = [new Map<string, string>(), new Set<string>()];
-  for (const { entry, node, changes } of reactions.filter(({ cause }) => cause === 'apply')) {
-    for (const name of changes.keys()) {
-      if (!firstNodes.has(`${entry} ${name}`)) firstNodes.set(`${entry} ${name}`, node);
-      else if (firstNodes.get(`${entry} ${name}`) !== node) fields.add(name);
-    }
-  }
-  return fields;
+function isReplyTo({ data }: IndexedEvent<'send'>, { input }: Reaction): boolean {
+  return input?.send.actor === data.to && input.send.data.callNumber === data.callNumber;
 }

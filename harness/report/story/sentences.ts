@@ -4,7 +4,7 @@ import type { ReportFault } from '#harness/report/report-data';
 import { SENTENCE_MAX } from '#harness/story/story';
 import { quantity } from '#kit/quantity';
 
-import { tellApplied, tellRestored } from './commands';
+import { isNeverProposed, tellApplied, tellRestored } from './commands';
 import { answerText, deedsOf, plainWrite, quotedMessage } from './deeds';
 import { isRepeatedBy, latencyOf } from './deliveries';
 import { plainRequest } from './plain-keys';
@@ -89,10 +89,11 @@ function tellReaction(reaction: Reaction, deeds: readonly Deed[], telling: Telli
       const remark = tellRemark(reaction, telling);
       const { isDelayed, isReplaced } = input?.send.data ?? {};
       const byTest = isReplaced || isDelayed ? ` (the test has ${isReplaced ? 'changed' : 'delayed'} it)` : '';
-      const isSilent = reaction === telling.deadEnd && effects.length === 0;
+      const isSilent = reaction === telling.deadEnd && reaction.group === undefined && effects.length === 0;
       const silence = tellSilence(reaction, telling);
       const arrival = `${node}${reaction.isLeader === false ? ', which does not lead,' : ''} receives ${message} from ${sender}${remark}${byTest}`;
-      if (reaction.group !== undefined && effects.length === 0) return joined(arrival, ['proposes nothing']) + silence;
+      if (effects.length === 0 && isNeverProposed(reaction, telling))
+        return joined(arrival, ['proposes nothing']) + silence;
       return joined(arrival, isSilent && silence === '' ? ['sends nothing'] : effects) + silence;
     }
     case 'apply':
@@ -145,6 +146,7 @@ function tellRequest(request: Reaction, effects: readonly string[], telling: Tel
   const target = targetOf(request);
   const isNamed = target !== undefined && (subject.level.opensRequests || effects.length > 0 || loss !== undefined);
   const call = `${callerOf(request)} calls ${quotedRequest(request, subject)}${isNamed ? ` on ${target}` : ''}`;
+  if (end?.data.outcome === 'refused' && subject.level.opensRequests) return `${call}, which is down or starting`;
   const which = effects.length === 0 ? call : `${call}, which ${listed(effects)}`;
   // A lost answer is told with its request, unless another step sends it.
   if (loss !== undefined && (loss.input!.by === request || !told.includes(loss.input!.by)))

@@ -48,7 +48,8 @@ export function tellStory(run: FailedRun, about: Subject, evidence: Evidence, al
   const told = evidence.told.filter(
     (each) => each !== request || subject.level.opensRequests || each.loss !== undefined,
   );
-  const telling = { ...evidence, told, subject, all, showsSync };
+  const thrower = run.verdict === 'crash' ? focus?.culprit : undefined;
+  const telling = { ...evidence, told, subject, all, showsSync, thrower };
   const wrong = wrongAnswerIn(telling);
   const steps: Step[] = [
     ...told.map((each) => ({ ...stepFor(each, telling), ...(minor?.has(each) && { isMinor: true }) })),

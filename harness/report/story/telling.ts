@@ -6,6 +6,8 @@ import type { Subject } from './subject';
 export interface Telling extends Evidence {
   readonly subject: Subject;
   readonly all: readonly Reaction[];
+  /** The reaction that has thrown the run's error, and so has not finished. */
+  readonly thrower?: Reaction | undefined;
   /** Whether it matters that a write is not synced. */
   readonly showsSync?: boolean;
   /** 1 leaves out the content of batches and of Raft's messages, and 2 that of all messages and calls. */

@@ -124,7 +124,7 @@ export class CauseSearch {
     return isIgnored && !this.isOver(last) ? last : undefined;
   }
 
-  /** The node whose state is wrong, if it has not just become so. The check has then waited for a change. */
+  /** The node whose state the check rejects, unless its last event has made that wrong. Then a change is missing. */
   get waiting(): string | undefined {
     const { focus, subject } = this;
     const isAtRest = focus.request === undefined && !(focus.culprit && changesState(focus.culprit));

@@ -76,9 +76,10 @@ export function isBesideStory(fault: Reaction, steps: readonly Reaction[], { run
   if (steps.every(({ group }) => group === undefined)) return false;
   if (plan !== undefined) return !steps.some(({ at }) => at >= plan.fromMicros && at <= endOf(plan, run));
   if (cause === 'loss') return !causesRetry(fault, steps);
-  // The step in which a node restores its own snapshot tells the crash.
+  // The step in which a node restores its own snapshot tells that its group has crashed.
   const isTold = steps.some(
-    (step) => step.cause === 'restore' && step.origin?.node === step.node && step.index > index,
+    (step) =>
+      step.cause === 'restore' && step.origin?.node === step.node && step.group === fault.group && step.index > index,
   );
   // What a member has applied is safe at the others.
   const isMissed = focus.nodes.includes(node) || own.some((step) => step.index > index || step.cause !== 'apply');

@@ -8,11 +8,14 @@ import { trailOf } from './value-trail';
 function atStandstill(rule: Rule): Rule {
   return (search, chosen) => {
     const { lost, surplus } = trailOf(search);
-    // If the request was lost, or a clerk has given up, the groups are not to blame.
+    // If the request has not arrived, or a clerk has given up, the groups are not to blame.
     const isGivenUp = chosen.some(
       (each) => each.input?.by.group && each.group === undefined && search.isOver(each) && each.input.by.serves,
     );
-    return (lost ?? surplus ?? search.unanswered?.request.loss) === undefined && !isGivenUp ? rule(search, chosen) : [];
+    const { loss, end } = search.focus.request ?? {};
+    return (lost ?? surplus ?? loss) === undefined && end?.data.outcome !== 'refused' && !isGivenUp
+      ? rule(search, chosen)
+      : [];
   };
 }
 
@@ -71,7 +74,7 @@ export const STANDSTILL: Rules = {
 export const GROUPS: Rules = {
   'the last changes of a waiting clerk and of the groups': atStandstill((search, chosen) => {
     const ofClerk = search.earlier.filter(
-      ({ node, cause }) => node === search.unanswered?.request.node && cause !== 'request',
+      ({ node, cause }) => node === search.unanswered?.request.node && cause === 'delivery',
     );
     const isExplained =
       chosen.length >= SHORT_STORY + Number(search.unanswered !== undefined) || findDivergence(search).length > 0;

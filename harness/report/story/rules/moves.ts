@@ -35,7 +35,7 @@ class Moves {
     return narrowed(this.chainTo(again), (move) => this.trail.carriesKey(move)).slice(0, 2);
   }
 
-  /** The state that a write has met. */
+  /** The last move of the key before the write, which may explain why that had no effect. */
   beforeWrite(): Found {
     return [this.lastBefore(this.written)].filter((move) => move && this.trail.concernsKey(move));
   }
@@ -48,7 +48,7 @@ class Moves {
     const decisive = narrowed(lacking, (move) => trail.carriesKey(move)).at(-1) ?? chain[0];
     const cause = decisive && chain[chain.indexOf(decisive) + 1];
 
-    // If the state has left before the write, the writer should have known that.
+    // If the key was handed over before the write, we show how the writer has learned of that.
     const isLateWrite = decisive === undefined || (senderOf(decisive) ?? decisive).index < written.index;
     if (isLateWrite)
       return [decisive, cause ?? (this.isAtWriter(read) ? undefined : this.lastBefore(written)), chain[0]];

@@ -9,7 +9,10 @@ export const PROOFS: Rules = {
     if (request === undefined) return [culprit];
     if (!subject.level.opensRequests) return request.loss === undefined ? [] : [request];
     // A node that answers from its state adds nothing to the last step, which shows the request and the answer.
-    if (source === request) return changesState(request) || request.group !== undefined ? [request] : [];
+    if (source === request)
+      return changesState(request) || request.end?.data.outcome === 'refused' || request.group !== undefined
+        ? [request]
+        : [];
     if (source === undefined) return [request];
     // The rules of values decide whether a story needs a read that has taken the usual way through the log.
     const decision = decisionOf(request);

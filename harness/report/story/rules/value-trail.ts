@@ -75,7 +75,7 @@ export class ValueTrail {
     return this.carriesKey(reaction) || [...reaction.changes.keys()].some((name) => this.keyFields.has(name));
   }
 
-  /** A text that grows by appending is a beginning of the expected one. */
+  /** Whether a reaction has the lost value, in the expected text or in its beginning, as before an append. */
   hasLostValue(reaction: Reaction): boolean {
     const [value, expected] = [this.lost?.value, this.search.subject.values?.expected ?? []];
     const versions = [...valuesOf(reaction)].filter((text) => expected.some((each) => each.startsWith(text)));
@@ -118,7 +118,7 @@ export class ValueTrail {
     const movesKey = (each: Reaction): boolean =>
       this.carriesKey(each) || [...each.changes.keys()].some((name) => this.valueFields.has(name));
     const moves = this.search.earlier.filter((each) => each.cause === 'apply' && !each.serves && movesKey(each));
-    // A number, such as that of a configuration, counts for all keys.
+    // Numbers are left out, because that of a configuration changes for all keys.
     const phases = moves.flatMap(({ changes, description }) =>
       [...changes.keys()].filter((name) => typeof description?.[name] === 'string'),
     );
