@@ -2,7 +2,6 @@ import { wholeRegion } from '#cluster/keys/whole-region';
 import { GroupWatcher } from '#harness/checkers/raft/group-watcher';
 import type { RaftInvariant } from '#harness/checkers/raft/raft-invariant';
 import { DurableDisk } from '#harness/checkers/store/durable-disk';
-import { actorName } from '#harness/simulation/address';
 import type { ModuleScope } from '#harness/simulation/code-source';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { describeStatus } from '#harness/scenario/raft/describe-status';
