@@ -498,3 +498,53 @@ test('a story tells that the test has moved a clock and wiped a disk', async () 
   expect(steps[0]).toBe('The test moves the clock of keeper forward by 500 ms.');
   expect(steps).toContain('The test wipes the disk of keeper while it is down.');
 });
+
+/** A clerk retries at a server, which repeats each value until a backup acks. The backup acks each value only once. */
+function replicated(world: World) {
+  const repeat = async (node: Node<Copy>, to: string, value: number, acks: Set<number>): Promise<void> => {
+    while (!acks.has(value)) await (node.send(to, { type: 'copy', value }), node.runtime.sleep(20));
+  };
+  world.node('backup', (node: Node<Copy>) => {
+    let last = 0;
+    node.onMessage(
+      (from, { value }) => void (value !== last && node.send(from, { type: 'ack', value: (last = value) })),
+    );
+  });
+  world.node('server', (node: Node<Copy>) => {
+    const acks = new Set<number>();
+    let last = 0;
+    node.onDescribe(() => ({ last }));
+    node.onMessage(async (from, { type, value }) => {
+      if (type === 'ack') acks.add(value);
+      if (value === last) return;
+      await repeat(node, 'backup', (last = value), acks);
+      node.send(from, { type: 'ack', value });
+    });
+  });
+  const clerk = world.node('clerk', (node: Node<Copy>) => {
+    const acks = new Set<number>();
+    node.onMessage((_, { value }) => void acks.add(value));
+    return { set: (value: number) => repeat(node, 'server', value, acks).then(() => 'ok') };
+  });
+  return { clerk, client: world.client() };
+}
+
+test('a call that waits behind an earlier one has the message that is still repeated for that', async () => {
+  const { steps } = await failureOf(async (world) => {
+    const { clerk, client } = replicated(world);
+    world.intercept((_, from) => (from === 'backup' ? 'drop' : undefined));
+    await client.call(clerk, 'set', 7);
+    check('Progress', { what: 'it', expected: 'ok', found: await client.call(clerk, 'set', 7) });
+  });
+  expect(steps).toContainEqual(expect.stringMatching(/ackup receives `copy: value 7` .* time, and sends nothing/));
+});
+
+test('a story has the lost question that a waiting node never repeats', async () => {
+  const { steps } = await failureOf(async (world) => {
+    world.intercept(() => 'drop');
+    world.node('keeper', () => ({}));
+    const at = world.node('asker', (node: Node<Copy>) => node.send('keeper', { type: 'ping', value: 7 }));
+    await world.eventually('Progress', { what: 'it', expected: 1, found: () => 0, withinMs: 100, at });
+  });
+  expect(steps).toContainEqual(expect.stringContaining('Asker sends nothing to keeper afterwards.'));
+});

@@ -2,7 +2,7 @@
 import type { RaftNote } from '#harness/trace/facts';
 import { OMITTED, isRecord, namesIn, printCommand, valuesIn } from '#harness/trace/print-message';
 
-import { isRepeatedBy } from './deliveries';
+import { REPETITIONS_MIN, isRepeatedBy } from './deliveries';
 import { wordsIn } from './focus';
 import {
   type IndexedEvent,
@@ -22,8 +22,6 @@ const COMMAND_MAX = 100;
 const STATE_MAX = 120;
 /** The number of fields that a step names. */
 const FIELDS_MAX = 3;
-/** More copies of a command show that its sender is stuck. */
-const REPETITIONS_MIN = 5;
 
 export function tellApplied(apply: Reaction, telling: Telling): string {
   const note = crossingIn(apply, 'apply')!;

@@ -20,7 +20,7 @@ import {
   namesKey,
   requestIn,
 } from './reactions';
-import { handledBy, questionOf } from './relays';
+import { handledBy, isRelayed, questionOf } from './relays';
 import { type Subject, isField } from './subject';
 import type { Deed, Telling } from './telling';
 import { listed, quoted } from './wording';
@@ -37,9 +37,10 @@ export function deedsOf(reaction: Reaction, telling: Telling): Deed[] {
   // What a store does for a request is its routine, unless that is the mistake.
   const isPlain = reaction.cause === 'request' && !subject.level.opensRequests && reaction !== focus?.clause;
   if (isPlain && !(telling.showsSync && isUnsynced(reaction))) return [];
-  // A clerk only passes its request on, and other steps tell what the group does with it.
-  const isRelayed = (each: Reaction): boolean => each.serves === reaction && each.group !== undefined;
-  if (reaction.cause === 'request' && reaction.group === undefined && telling.all.some(isRelayed)) return [];
+  // A clerk only passes its request on, and other steps tell what becomes of it.
+  const isPassedOn = isRelayed(reaction) || telling.all.some(({ serves, group }) => serves === reaction && group);
+  if (reaction.cause === 'request' && subject.level.opensRequests && reaction.group === undefined && isPassedOn)
+    return [];
   const byKind = { change: tellChange, message: tellMessage, write: tellWrite, answer: tellAnswer };
   const first = isElection(reaction) ? (['change'] as const) : [];
   const kinds = new Set([...first, ...subject.deeds, 'answer', 'message', 'change', 'write'] as const);
@@ -50,6 +51,7 @@ export function deedsOf(reaction: Reaction, telling: Telling): Deed[] {
 
 function tellChange(reaction: Reaction, telling: Telling): Deed | undefined {
   if (reaction.group !== undefined) return tellReplicatedChange(reaction, telling);
+  if (reaction === telling.ignored) return { text: 'changes nothing visible', index: reaction.index };
   const [{ changes, index }, { subject, focus }] = [reaction, telling];
   const sets = (name: string, label = name): string => `sets ${label} to ${quoted(changes.get(name) || 'none')}`;
   if (eventsOfKind(reaction, 'description').length > 0 && (subject.level.quotesData || !changes.has('role'))) {
@@ -124,8 +126,11 @@ function tellMessage(reaction: Reaction, telling: Telling): Deed | undefined {
   if (send === undefined) return tellMissingReply(reaction, telling);
   const { input, node } = reaction;
   const { to, type } = send.data;
-  // What a member of a group replies is the only sign of its decision.
-  if (reaction.group !== undefined && handledBy(reaction)?.send.actor === to) {
+  // What a server replies is the only sign of its decision.
+  const isServer =
+    reaction.group !== undefined ||
+    (telling.subject.level.opensRequests && reaction.serves && isRelayed(reaction.serves));
+  if (isServer && handledBy(reaction)?.send.actor === to) {
     const { content = type === 'reply' ? messageDetail(send.data) : contentOf(send) } = send.data;
     return {
       text: `replies ${quoted(content)}`,

@@ -13,6 +13,9 @@ export type Remark = 'routine' | 'duplicate' | 'overtaken' | 'late' | 'held';
 /** A message is late if it takes this many times the median latency of the run. */
 const LATE_FACTOR = 4;
 
+/** More copies of a message or command show that its sender is stuck, so a step counts them. */
+export const REPETITIONS_MIN = 5;
+
 export function remarksOn(reactions: readonly Reaction[]): ReadonlyMap<Reaction, Remark> {
   const remarks = new Map<Reaction, Remark>();
   const uses = new Map<string, number>();

@@ -2,11 +2,11 @@
 import { STEPS_MAX } from '#harness/story/story';
 import { isHeartbeat } from '#harness/trace/vocabulary';
 
-import { type Remark, remarksOn } from './deliveries';
+import { type Remark, remarksOn, textOnLink } from './deliveries';
 import type { FailedRun } from './failed-run';
 import { type Focus, focusOf } from './focus';
 import type { RuleSet, Stage } from './levels';
-import { type Reaction, eventsOfKind, isFault } from './reactions';
+import { type Reaction, isFault } from './reactions';
 import { CauseSearch, type Rules, hasSameEffect } from './rules/cause-search';
 import { INPUTS, LEADERS, RAFT, STORE } from './rules/database';
 import type { Silence } from './rules/effects';
@@ -16,6 +16,7 @@ import { EXPECTATIONS, MESSAGES, MESSAGE_CONTEXT } from './rules/messages';
 import { PROOFS } from './rules/proofs';
 import { trailOf } from './rules/value-trail';
 import { REPETITIONS, VALUES, WRITERS } from './rules/values';
+import { findDeadEnds, findLastWord, findSilence } from './rules/waits';
 import type { Subject } from './subject';
 
 const RULES: Readonly<Record<RuleSet, Rules>> = {
@@ -44,13 +45,15 @@ export interface Evidence {
   readonly minor?: ReadonlySet<Reaction>;
   readonly focus?: Focus;
   readonly remarks?: ReadonlyMap<Reaction, Remark>;
-  /** The reaction at which a request without an answer has stopped. */
-  readonly deadEnd?: Reaction | undefined;
+  /** The arrivals after which a node should have sent something. */
+  readonly deadEnds?: readonly Reaction[];
   readonly silence?: Silence | undefined;
   /** The last step of a node that waits, if the node has not sent anything since. */
   readonly lastWord?: Reaction | undefined;
   /** Whether the story follows a value that no description shows, so that a step can change it invisibly. */
   readonly hidesValues?: boolean;
+  /** The arrival of the lost value, if it has had no effect. */
+  readonly ignored?: Reaction | undefined;
 }
 
 /** The reactions that the rules have found, each list the strongest first. */
@@ -75,23 +78,22 @@ export function findEvidence(run: FailedRun, subject: Subject, all: readonly Rea
   const room = Math.min(stepsMax - 1, Math.max(STEPS_MAX - 1, ranked.length - context.length));
   const needed = new Set([...proofs, ...ranked.filter((each) => isFault(each) || isDisorder(each, search))]);
   ranked.push(...otherFaults);
-  const told = subject.level.tellsEveryChange ? withChanges(ranked, needed, room, search) : ranked.slice(0, room);
+  const trail = subject.values && trailOf(search);
+  const fillsGaps = subject.level.tellsEveryChange === true && trail?.isVisible !== true;
+  const told = fillsGaps ? withChanges(ranked, needed, room, search) : ranked.slice(0, room);
   // A fault of the plan begins before the event that has its position.
   told.sort(
     (left, right) => left.index - right.index || left.events.length - right.events.length || left.at - right.at,
   );
 
-  const { deadEnd, silence } = search;
-  const trail = subject.values && trailOf(search);
-  const hidesValues = (trail?.lost ?? trail?.surplus) !== undefined && !trail!.showsValues;
-  const minor = minorSteps(findings, search);
-  return { told, minor, focus, remarks, deadEnd, silence, lastWord: lastWordIn(told, search), hidesValues };
+  const waits = { deadEnds: findDeadEnds(search), silence: findSilence(search), lastWord: findLastWord(told, search) };
+  const values = { hidesValues: trail?.isFound === true && !trail.showsValues, ignored: trail?.ignored };
+  return { told, minor: minorSteps(findings, search), focus, remarks, ...waits, ...values };
 }
 
 function applyRules(search: CauseSearch): Findings {
   const chosen: Reaction[] = [];
-  // The step of a request tells the loss of its message.
-  const isNew = (found: Reaction): boolean => !chosen.some((each) => hasSameEffect(each, found) || each.loss === found);
+  const isNew = (found: Reaction): boolean => !chosen.some((step) => tellsToo(step, found));
   const take = ({ rules, stepsMax }: Stage): Reaction[] => {
     const start = chosen.length;
     for (const rule of rules.flatMap((name) => Object.values(RULES[name])))
@@ -109,6 +111,14 @@ function applyRules(search: CauseSearch): Findings {
   return { proofs, causes, context, faults, otherFaults };
 }
 
+/** A step stands for the same entry at other members, for the loss of its request, and for equal losses. */
+function tellsToo(step: Reaction, other: Reaction): boolean {
+  const [lost, otherLost] = [step, other].map(
+    ({ cause, input }) => cause === 'loss' && input && textOnLink(input.send),
+  );
+  return hasSameEffect(step, other) || step.loss === other || (Boolean(lost) && lost === otherLost);
+}
+
 function minorSteps({ proofs, causes, context, faults, otherFaults }: Findings, search: CauseSearch): Set<Reaction> {
   const { focus, subject } = search;
   const strong = [...proofs, ...causes];
@@ -119,29 +129,19 @@ function minorSteps({ proofs, causes, context, faults, otherFaults }: Findings, 
     [...changes.keys()].every((name) => subject.progressFields.has(name));
   const isLossOfStep = ({ cause, input }: Reaction): boolean =>
     cause === 'loss' && strong.some((step) => step === input?.by);
-  // A short screen keeps faults rather than other steps, but it must not lose a proof.
-  const room = STEPS_MAX - 1 - proofs.length;
-  return new Set([
-    ...strong.filter((each) => focus.clause && each !== focus.clause && !subject.isAboutHeartbeats && isIdle(each)),
-    ...causes.slice(Math.max(0, room - faults.length)).filter((each) => !isFault(each) && !isDisorder(each, search)),
-    ...context.filter((each) => !isLossOfStep(each) && !isDisorder(each, search)),
-    ...faults.filter(({ cause }, i) => cause === 'heal' || i >= room),
-    ...otherFaults,
-  ]);
+  const isMajor = (each: Reaction): boolean => {
+    if (focus.clause && each !== focus.clause && !subject.isAboutHeartbeats && isIdle(each)) return false;
+    return context.includes(each) ? isLossOfStep(each) || isDisorder(each, search) : each.cause !== 'heal';
+  };
+  const ranked = [...proofs, ...faults, ...causes, ...context];
+  const disturbances = ranked.filter((each) => isFault(each) || isDisorder(each, search));
+  // A screen would cut the earliest steps of a longer story, which may be proofs.
+  const major = [...new Set([...proofs, ...disturbances, ...ranked])].filter(isMajor).slice(0, STEPS_MAX - 1);
+  return new Set([...ranked.filter((each) => !major.includes(each)), ...otherFaults]);
 }
 
 function isDisorder(reaction: Reaction, { remarks }: CauseSearch): boolean {
   return ['duplicate', 'overtaken'].includes(remarks.get(reaction)!);
-}
-
-function lastWordIn(told: readonly Reaction[], search: CauseSearch): Reaction | undefined {
-  const { waiting, earlier } = search;
-  const step = told.findLast((each) => each.node === waiting && (!isFault(each) || each.restart !== undefined));
-  const sender = earlier.find((each) => each.node === waiting && eventsOfKind(each, 'send').length > 0);
-  // A node that has never heard of the topic has no reason to send.
-  if (!search.onTopic.some((each) => each.node === waiting && !isFault(each))) return undefined;
-  const isLast = step !== undefined && sender !== undefined && sender.index <= step.index && step.group === undefined;
-  return isLast && search.isOver(step.restart ?? step) ? step : undefined;
 }
 
 /**

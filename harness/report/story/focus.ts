@@ -54,7 +54,7 @@ export function focusOf(run: FailedRun, subject: Subject, all: readonly Reaction
   const fallback = (request ?? shown ?? acts.at(-1))?.node;
   const source = request && subject.level.opensRequests ? sourceOfAnswer(request) : shown;
   const checked = named.length > 0 || fallback === undefined ? named : [fallback];
-  const nodes = source === shown ? checked : [...new Set([source!.node, ...checked])];
+  const nodes = source === shown ? checked : [source!.node];
   const own = request === undefined ? (values?.asked ?? []) : textsIn(requestIn(request));
   const asked = [...own.filter((value) => values?.asked.includes(value)), ...own];
   const inputs = all.flatMap((each) => (each.cause === 'delivery' || each.cause === 'apply' ? inputOf(each) : []));

@@ -61,9 +61,9 @@ const LEVELS: Readonly<Record<LevelName, Level>> = {
   /** Nodes with their own messages and their own disks. */
   protocol: {
     ...OWN_DESIGN,
-    proofs: { rules: ['violation', 'expectations', 'writers', 'values'], stepsMax: FULL },
+    proofs: { rules: ['violation', 'expectations', 'values'], stepsMax: FULL },
     causes: { rules: ['messages', 'repetitions'], stepsMax: FULL },
-    context: { rules: ['more messages'], stepsMax: FULL },
+    context: { rules: ['writers', 'more messages'], stepsMax: FULL },
     tellsEveryChange: true,
   },
   /** A state machine on `startRaft`. Its steps are long, because they quote commands. */

@@ -49,6 +49,8 @@ export interface Reaction {
   description?: ReportEvent<'description'>['data'] | undefined;
   /** The request of which it handles a copy; see `linkToRequests`. */
   serves?: Reaction | undefined;
+  /** For a request, the nodes to which its node has passed it on. */
+  asked?: Set<string>;
   /** The group of a node that runs `startRaft`, and whether the node believes that it leads. */
   group?: string | undefined;
   isLeader?: boolean;

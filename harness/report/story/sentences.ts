@@ -6,7 +6,7 @@ import { quantity } from '#kit/quantity';
 
 import { isNeverProposed, tellApplied, tellRestored } from './commands';
 import { answerText, deedsOf, plainWrite, quotedMessage } from './deeds';
-import { isRepeatedBy, latencyOf } from './deliveries';
+import { REPETITIONS_MIN, isRepeatedBy, latencyOf } from './deliveries';
 import { plainRequest } from './plain-keys';
 import {
   type Reaction,
@@ -19,9 +19,10 @@ import {
   requestIn,
   targetOf,
 } from './reactions';
+import { isRelayed } from './relays';
 import type { Subject } from './subject';
 import type { Deed, Telling } from './telling';
-import { capitalized, listed, quoted } from './wording';
+import { capitalized, listed, ordinal, quoted } from './wording';
 
 /** The number of characters in a line of a step in the terminal. */
 const LINE_MAX = 75;
@@ -89,9 +90,10 @@ function tellReaction(reaction: Reaction, deeds: readonly Deed[], telling: Telli
       const remark = tellRemark(reaction, telling);
       const { isDelayed, isReplaced } = input?.send.data ?? {};
       const byTest = isReplaced || isDelayed ? ` (the test has ${isReplaced ? 'changed' : 'delayed'} it)` : '';
-      const isSilent = reaction === telling.deadEnd && reaction.group === undefined && effects.length === 0;
+      const isSilent = telling.deadEnds?.includes(reaction) && reaction.group === undefined && effects.length === 0;
       const silence = tellSilence(reaction, telling);
-      const arrival = `${node}${reaction.isLeader === false ? ', which does not lead,' : ''} receives ${message} from ${sender}${remark}${byTest}`;
+      const role = reaction.isLeader === false ? ', which does not lead,' : '';
+      const arrival = `${node}${role} receives ${message} from ${sender}${remark}${byTest}`;
       if (effects.length === 0 && isNeverProposed(reaction, telling))
         return joined(arrival, ['proposes nothing']) + silence;
       return joined(arrival, isSilent && silence === '' ? ['sends nothing'] : effects) + silence;
@@ -155,8 +157,9 @@ function tellRequest(request: Reaction, effects: readonly string[], telling: Tel
   if (answer?.by === request ? effects.length > 0 : request === focus?.request || told.includes(answer?.by as Reaction))
     return which;
   if (end?.data.outcome === 'unknown') return `${which}, and gets no answer`;
+  const andThen = subject.level.opensRequests && isRelayed(request) ? ', and later' : ', and';
   if (end !== undefined && end.index <= (focus?.end ?? Infinity) + 2)
-    return `${which}${effects.length === 0 ? ', and' : '. It later'} gets ${quoted(answerText(end.data))}`;
+    return `${which}${effects.length > 0 ? '. It later' : andThen} gets ${quoted(answerText(end.data))}`;
   if (answer?.by === request) return `${which}, and ${node} answers ${quoted(answerText(answer.send.data))}`;
   return effects.length === 0 ? `${which}, and waits` : which;
 }
@@ -185,12 +188,14 @@ function tellCall(call: Reaction, effects: readonly string[], telling: Telling):
   return `${called}${effects.length === 0 ? '' : `, which ${listed(effects)}`}${isPlain ? `: ${data.what}` : ''}`;
 }
 
-function tellRemark(reaction: Reaction, { remarks, told }: Telling): string {
+function tellRemark(reaction: Reaction, { remarks, told, all, subject }: Telling): string {
   const remark = remarks?.get(reaction);
   if (remark === 'late') return ` ${inMs(latencyOf(reaction))} after it was sent`;
   if (remark === 'held') return `, but is paused until ${inMs(reaction.resumedAt!)}`;
   if (remark === 'overtaken') return ' after a newer message';
   if (remark === 'duplicate') return ' again';
+  const times = subject.level.quotesData ? all.filter((each) => isRepeatedBy(each, reaction)).length + 1 : 1;
+  if (times > REPETITIONS_MIN) return ` for the ${ordinal(times)} time`;
   return told.some((each) => isRepeatedBy(each, reaction)) ? ' once more' : '';
 }
 

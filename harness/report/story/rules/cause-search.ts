@@ -1,8 +1,6 @@
 /** Questions about the past of a failure. The rules of evidence are made from them. */
-import { isClientActor } from '#harness/report/model/event-data';
-
 import type { Remark } from '../deliveries';
-import { RequestEffects, type Silence, silenceAfter } from './effects';
+import { RequestEffects } from './effects';
 import type { FailedRun } from '../failed-run';
 import { type Focus, isRequest, isRoutine, valuesOf } from '../focus';
 import { type Reaction, changesState, eventsOfKind, isFault } from '../reactions';
@@ -53,8 +51,6 @@ export class CauseSearch {
   /** The requests that the check names. */
   readonly proofs: readonly Reaction[];
   readonly unanswered: RequestEffects | undefined;
-  /** Who has stopped sending, if a request has no answer or a check has waited in vain. */
-  readonly silence: Silence | undefined;
   /** The updates that a wrong answer should agree with: the last one answered before, and one that the check names. */
   readonly updates: readonly RequestEffects[];
 
@@ -87,7 +83,6 @@ export class CauseSearch {
       request !== undefined && request.answer === undefined && subject.level.opensRequests
         ? follow(request)
         : undefined;
-    this.silence = this.silenceAfterRequest() ?? this.silenceDuringWait();
     const isBefore = (each: Reaction): boolean =>
       each.answer !== undefined && (each.end?.index ?? Infinity) < request!.events[0]!.index;
     const updates = request?.answer && [
@@ -112,23 +107,6 @@ export class CauseSearch {
   isOver({ at }: Reaction): boolean {
     const [start, end] = [this.unanswered?.request.at ?? 0, this.run.events.at(-1)!.at];
     return at < end - (end - start) / 4;
-  }
-
-  /** The arrival after which nothing happens: of a request without an answer, or of a waiting node's question. */
-  get deadEnd(): Reaction | undefined {
-    const { unanswered, earlier, waiting, focus } = this;
-    if (waiting === undefined) return unanswered?.deadEnd();
-    const arrivals = earlier.filter(({ cause, input }) => cause === 'delivery' && input?.send.actor === waiting);
-    const last = arrivals.find((each) => valuesOf(each).has(focus.topic[0]!));
-    const isIgnored = last !== undefined && !changesState(last) && eventsOfKind(last, 'send').length === 0;
-    return isIgnored && !this.isOver(last) ? last : undefined;
-  }
-
-  /** The node whose state the check rejects, unless its last event has made that wrong. Then a change is missing. */
-  get waiting(): string | undefined {
-    const { focus, subject } = this;
-    const isAtRest = focus.request === undefined && !(focus.culprit && changesState(focus.culprit));
-    return subject.values !== undefined && isAtRest ? subject.actors[0] : undefined;
   }
 
   groupOf(node: string): string | undefined {
@@ -159,49 +137,18 @@ export class CauseSearch {
 
   /** The reactions from which causes are followed back: the last change, disturbed input and input of the nodes. */
   get starts(): Found {
-    const { culprit, request } = this.focus;
+    const { culprit, request, source = culprit } = this.focus;
     // An input may have changed variables that the run does not show, or have been ignored.
     const inputs = this.nodes.flatMap((node) => [
       this.actsOf(node).find((each) => this.remarks.has(each)),
       this.actsOf(node)[0],
     ]);
     const changes = this.nodes.map((node) => this.lastChange(node));
-    return [...new Set([culprit === request ? undefined : culprit, ...changes, ...inputs])];
+    return [...new Set([source === request ? undefined : source, ...changes, ...inputs])];
   }
 
   get chains(): Reaction[][] {
     return this.starts.map((start) => this.causesOf(start));
-  }
-
-  /** A request without effects may wait behind the lost message of an earlier one. */
-  private silenceAfterRequest(): Silence | undefined {
-    const { unanswered, all, earlier, remarks, run } = this;
-    if (unanswered === undefined) return undefined;
-    const reached = unanswered.reactions.flatMap(({ cause, node }) => (cause === 'loss' ? [] : node));
-    const deadEnd = unanswered.deadEnd();
-    const isLost = (each: Reaction): boolean => each.cause === 'loss' && remarks.get(each) !== 'routine';
-    const hasOwnEnd = deadEnd !== undefined || unanswered.disturbances().length > 0;
-    const losses = earlier.filter((each) => isLost(each) && (!hasOwnEnd || unanswered.reactions.includes(each)));
-    for (const last of [...losses, deadEnd ?? []].flat()) {
-      const silence = silenceAfter(last, all, run.events.at(-1)!.at);
-      if (silence !== undefined && reached.includes(silence.from) && !isClientActor(silence.to)) return silence;
-    }
-    return undefined;
-  }
-
-  /** A question that is lost and never repeated: by the waiting node, or by a leader to a node outside of all groups. */
-  private silenceDuringWait(): Silence | undefined {
-    const { all, past, onTopic, waiting, unanswered, run } = this;
-    if ((waiting ?? unanswered) === undefined) return undefined;
-    const linkOf = ({ node, input }: Reaction): string => `${input!.send.actor}\n${node}`;
-    const losses = past.filter((each) => each.cause === 'loss' && each.input !== undefined && this.isOver(each));
-    for (const last of new Map(losses.reverse().map((each) => [linkOf(each), each])).values()) {
-      const silence = silenceAfter(last, all, run.events.at(-1)!.at);
-      if (silence === undefined || isClientActor(silence.to) || this.groupOf(silence.to) !== undefined) continue;
-      const { group, isLeader } = all.findLast(({ node }) => node === silence.from) ?? {};
-      if (group === undefined ? silence.from === waiting && onTopic.includes(last) : isLeader) return silence;
-    }
-    return undefined;
   }
 
   /** The last change of the node's state, preferably to the value that the check has found. */
@@ -220,7 +167,16 @@ export class CauseSearch {
     const nodes = new Set([...this.focus.nodes, ...chosen.flatMap(({ node, input }) => [node, input?.by.node])]);
     return ['crash', 'pause'].flatMap((cause) => {
       const faults = this.past.filter((each) => each.cause === cause);
-      const own = [...nodes].flatMap((name) => faults.find(({ node }) => node === name) ?? []);
+      const isBetweenSteps = (fault: Reaction): boolean => {
+        const steps = chosen.filter((step) => step.node === fault.node && !isFault(step));
+        return steps.some(({ index }) => index < fault.index) && steps.some(({ index }) => index > fault.index);
+      };
+      const own = [...nodes].flatMap((name) =>
+        narrowed(
+          faults.filter(({ node }) => node === name),
+          isBetweenSteps,
+        ).slice(0, 1),
+      );
       // A node that is still down or paused is the reason why others act.
       const lasting = faults.filter(({ restart, resumedAt }) => (restart ?? resumedAt) === undefined);
       return [...new Set([...own, ...lasting, ...(own.length > 0 ? [] : faults.slice(0, 1))])].slice(0, 2);

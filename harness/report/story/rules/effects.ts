@@ -33,9 +33,20 @@ export function silenceAfter(last: Reaction, all: readonly Reaction[], end: numb
   return end - asked.at > 2 * (asked.at - previous.at) ? { last, from, to } : undefined;
 }
 
+export function kindOfArrival({ node, input }: Reaction): string {
+  return `${node}\n${input?.send.data.type}`;
+}
+
+/** The kinds of arrivals after which a node has sent something at least once. */
+export function repliedKinds(all: readonly Reaction[]): ReadonlySet<string> {
+  const replying = all.filter((each) => each.cause === 'delivery' && eventsOfKind(each, 'send').length > 0);
+  return new Set(replying.map(kindOfArrival));
+}
+
 export class RequestEffects {
   /** In the order of the run. A message that a timer sends again is an effect, too. */
   readonly reactions: readonly Reaction[];
+  private readonly replied: ReadonlySet<string>;
 
   /** @param all the reactions that can be causes of the failure */
   constructor(
@@ -52,6 +63,7 @@ export class RequestEffects {
       for (const send of eventsOfKind(each, 'send')) texts.add(textOnLink(send));
     }
     this.reactions = [...effects];
+    this.replied = repliedKinds(all);
   }
 
   /** The first message that is lost for good, and the first one that arrives after a newer one. */
@@ -64,11 +76,6 @@ export class RequestEffects {
   /** Where the effects of a request without an answer end. */
   ends(): (Reaction | undefined)[] {
     return [...this.disturbances(), this.crash(), this.deadEnd()];
-  }
-
-  /** How far the request has come: its first effect on one of the nodes, or else its last one. */
-  reach(nodes: readonly string[]): Reaction | undefined {
-    return this.reactions.find(({ node }) => nodes.includes(node)) ?? this.reactions.at(-1);
   }
 
   /** The first crash of a node that the request has reached, before the request ends. */
@@ -84,7 +91,11 @@ export class RequestEffects {
     const arrivals = this.reactions.filter(({ cause }) => cause === 'delivery');
     const nodes = [...new Set(arrivals.map(({ node }) => node))];
     const silent = arrivals.filter((each) => eventsOfKind(each, 'send', 'raft').length === 0);
-    return silent.sort((left, right) => nodes.indexOf(left.node) - nodes.indexOf(right.node)).at(-1);
+    // A node that has never replied to such a message may be right to ignore it.
+    const unusual = silent.filter((each) => this.replied.has(kindOfArrival(each)));
+    return (unusual.length > 0 ? unusual : silent)
+      .sort((left, right) => nodes.indexOf(left.node) - nodes.indexOf(right.node))
+      .at(-1);
   }
 
   /** The last `length` effects that lead to one of them, the nearest first. */

@@ -82,7 +82,9 @@ export function isBesideStory(fault: Reaction, steps: readonly Reaction[], { run
       step.cause === 'restore' && step.origin?.node === step.node && step.group === fault.group && step.index > index,
   );
   // What a member has applied is safe at the others.
-  const isMissed = focus.nodes.includes(node) || own.some((step) => step.index > index || step.cause !== 'apply');
+  const isMissed =
+    focus.nodes.includes(node) ||
+    own.some((step) => step.cause !== 'lead' && (step.index > index || step.cause !== 'apply'));
   return !isMissed || (cause === 'crash' && isTold);
 }
 

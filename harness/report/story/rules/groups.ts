@@ -1,22 +1,33 @@
 /** The rules of evidence for services on Raft. The members of a group have one state, so they count as one machine. */
 import { inputOf } from '../focus';
 import { type Reaction, type Sent, changesState, contentOf, crossingIn, textsIn } from '../reactions';
-import { type CauseSearch, type Rule, type Rules, SHORT_STORY, hasSameEffect, narrowed } from './cause-search';
+import {
+  type CauseSearch,
+  type Found,
+  type Rule,
+  type Rules,
+  SHORT_STORY,
+  hasSameEffect,
+  narrowed,
+} from './cause-search';
 import { trailOf } from './value-trail';
+import { findSilence } from './waits';
 
 /** A story without a value to follow shows the state at which the groups have arrived, and what they keep trying. */
 function atStandstill(rule: Rule): Rule {
   return (search, chosen) => {
-    const { lost, surplus } = trailOf(search);
-    // If the request has not arrived, or a clerk has given up, the groups are not to blame.
-    const isGivenUp = chosen.some(
-      (each) => each.input?.by.group && each.group === undefined && search.isOver(each) && each.input.by.serves,
-    );
     const { loss, end } = search.focus.request ?? {};
-    return (lost ?? surplus ?? loss) === undefined && end?.data.outcome !== 'refused' && !isGivenUp
-      ? rule(search, chosen)
-      : [];
+    const hasArrived = loss === undefined && end?.data.outcome !== 'refused';
+    const isOfClerk = chosen.some((step) => isMistakeOfClerk(step, search));
+    return hasArrived && !isOfClerk && !trailOf(search).isFound ? rule(search, chosen) : [];
   };
+}
+
+/** Whether a step shows that a clerk has given up after a reply, or that it keeps asking a follower. */
+function isMistakeOfClerk(step: Reaction, search: CauseSearch): boolean {
+  const { cause, group, input, serves, isLeader } = step;
+  if (group !== undefined) return cause === 'delivery' && serves !== undefined && !isLeader;
+  return input?.by.group !== undefined && input.by.serves !== undefined && search.isOver(step);
 }
 
 export const REPLICAS: Rules = {
@@ -24,7 +35,7 @@ export const REPLICAS: Rules = {
     chosen.some(({ unrestored = [] }) => unrestored.length > 0) ? [] : findDivergence(search),
 };
 
-/** An entry with different effects, a snapshot that was not restored as it was saved, or a change outside of the log. */
+/** An entry with different effects, a snapshot that was restored wrongly, or a change outside of the log. */
 function findDivergence({ all }: CauseSearch): Reaction[] {
   const firsts = new Map<string, Reaction>();
   for (const each of all.filter(({ cause }) => cause !== 'start')) {
@@ -46,23 +57,16 @@ export const STANDSTILL: Rules = {
     const reply = earlier.find(({ input }) => last !== undefined && input?.by === last);
     return [last, reply && search.isOver(reply) ? reply : undefined];
   }),
-  'a lost question that is never repeated': atStandstill(({ silence }) =>
-    silence?.last.cause === 'loss' ? [silence.last] : [],
+  'a lost question that is never repeated': atStandstill((search) =>
+    [findSilence(search)?.last].filter((last) => last?.cause === 'loss'),
   ),
-  'what the groups have tried in vain, the state that it has met, and the effect of its reply': atStandstill((search) =>
+  'what the groups have tried in vain': atStandstill((search) =>
     attemptsOfGroups(search)
       .filter((copies) => isInVain(copies, search))
+      // The first attempt that fails can block the later ones.
+      .sort((one, other) => one.at(-1)!.index - other.at(-1)!.index)
       .slice(0, 2)
-      .flatMap((copies) => {
-        // If the sender has stopped, a reply is the reason.
-        const effect = search.all.find(
-          (each) => changesState(each) && copies.includes(messageOf(each)?.by as Reaction),
-        );
-        const isOver = effect !== undefined && search.isOver(copies[0]!);
-        const attempt = isOver ? messageOf(effect)!.by : farthest(copies, search)!;
-        const met = changesAt(attempt.node, search).find(({ index }) => index < attempt.index);
-        return [attempt, met, isOver ? effect : undefined];
-      }),
+      .flatMap((copies, i) => courseOf(copies, search).slice(0, i === 0 ? undefined : 1)),
   ),
   'the last change of the group at fault': atStandstill((search, chosen) => {
     const [changes = []] = lastChanges(search, chosen);
@@ -80,11 +84,13 @@ export const GROUPS: Rules = {
       chosen.length >= SHORT_STORY + Number(search.unanswered !== undefined) || findDivergence(search).length > 0;
     return isExplained ? [] : [ofClerk.find(changesState), ...lastChanges(search, chosen).map(([last]) => last)];
   }),
-  'the election that has deposed a node which still acts as the leader': (search, chosen) =>
-    chosen.filter(actsAsLeader).map(({ node, group, index }) => {
-      const lead = lastElection(search, group, index);
-      return lead?.node === node ? undefined : lead;
-    }),
+  'the election of another leader than the node that is asked': (search, chosen) =>
+    chosen
+      .filter((each) => each.isLeader || (each.group && each.serves && each.cause === 'delivery'))
+      .map(({ node, group, index }) => {
+        const lead = lastElection(search, group, index);
+        return lead?.node === node ? undefined : lead;
+      }),
 };
 
 export const GROUP_CONTEXT: Rules = {
@@ -97,6 +103,23 @@ export const GROUP_CONTEXT: Rules = {
     chosen.length < SHORT_STORY ? lastChanges(search, chosen).map(([, before]) => before) : [],
   ),
 };
+
+/**
+ * An attempt, and the changes around it: the one that has ended it at its sender, the last one of its receiver, and the
+ * one that has begun it.
+ * @param copies the latest first
+ */
+function courseOf(copies: readonly Reaction[], search: CauseSearch): Found {
+  const sends = copies.flatMap((each) => messageOf(each)?.by ?? []).filter(({ group }) => group !== undefined);
+  const [first, last] = [sends.at(-1), sends[0]];
+  const start = first && changesAt(first.node, search).find(({ index }) => index <= first.index);
+  const since =
+    last && search.isOver(last) ? changesAt(last.node, search).filter(({ index }) => index > last.index) : [];
+  const end = since.at(-1);
+  // If a reply has ended the attempt, the copy that has got this reply matters.
+  const attempt = copies.find((each) => end && each === messageOf(end)?.by) ?? farthest(copies, search)!;
+  return [attempt, end, changesAt(attempt.node, search).find(({ index }) => index < attempt.index), start];
+}
 
 /** Whether no copy of an attempt has had an effect, or it is still repeated without one. */
 function isInVain(copies: readonly Reaction[], search: CauseSearch): boolean {
@@ -137,8 +160,9 @@ function attemptsOfGroups({ earlier }: CauseSearch): Reaction[][] {
 function farthest(attempts: readonly Reaction[], search: CauseSearch): Reaction | undefined {
   // The last attempt may still be on its way through the log when the run ends.
   const [applied] = attempts.filter((each) => each.cause === 'apply' && !search.isOver(each));
-  const group = (applied ?? attempts.find((each) => each.group !== undefined))?.group;
-  const own = attempts.filter((each) => each.group === group);
+  const recent = narrowed(attempts, (each) => !search.isOver(each));
+  const group = (applied ?? recent.find((each) => each.group !== undefined))?.group;
+  const own = recent.filter((each) => each.group === group);
   const leader = lastElection(search, group, own[0]?.index ?? 0)?.node;
   const last = applied ?? narrowed(own, ({ node }) => node === leader)[0];
   return last?.entry === undefined

@@ -1,22 +1,25 @@
 /** The rules of evidence that know no protocol, and follow its messages. */
 import { valuesOf } from '../focus';
 import { type Reaction, contentOf, earlySend, eventsOfKind, isFault, requestIn, textsIn } from '../reactions';
-import { type Rules, SHORT_STORY, narrowed } from './cause-search';
+import { type Rule, type Rules, SHORT_STORY, narrowed } from './cause-search';
+import { trailOf } from './value-trail';
+import { findDeadEnds, findSilence } from './waits';
 
 /** The search follows this many messages before it looks for other evidence. It continues if steps are left. */
 const NEAR_CAUSES = 2;
 
 /** What a client has asked for or was promised, and has not got. */
 export const EXPECTATIONS: Rules = {
-  'the request or the question without an answer, and where its effects end': ({ unanswered, silence, deadEnd }) => {
-    const last = silence?.last;
+  'the request or the question without an answer, and where its effects end': (search) => {
+    const [{ unanswered }, last] = [search, findSilence(search)?.last];
     // The last loss of a message says more than the first.
     const ends = unanswered?.ends().filter((end) => end?.cause !== 'loss' || last?.cause !== 'loss') ?? [];
-    return [unanswered?.request, last, ...ends, deadEnd];
+    return [unanswered?.request, last, ...ends, ...findDeadEnds(search)];
   },
   'the step that has first had the expected value, such as the answer that has promised it': (search) => {
     const { onTopic, past, unanswered } = search;
     const { missed, topic } = search.focus;
+    if (trailOf(search).lost?.value !== undefined) return [];
     const isPromise = (each: Reaction): boolean =>
       textsIn(each.end?.data).some((value) => missed.includes(value)) &&
       topic.slice(0, 1).every((value) => textsIn(requestIn(each)).includes(value));
@@ -24,11 +27,11 @@ export const EXPECTATIONS: Rules = {
     const first = narrowed(having, ({ node }) => node === search.nodes[0]).at(-1);
     return unanswered === undefined ? [past.find(isPromise)?.answer?.by ?? first] : [];
   },
-  'the step that has first sent the wrong value': ({ focus: { culprit, found, topic } }) => {
+  'the step that has first sent the wrong value': ({ focus: { culprit, source = culprit, found, topic } }) => {
     const isWrong = (value: string): boolean => found.includes(value) && !topic.includes(value);
-    let origin = culprit;
+    let origin = source;
     while (origin?.cause === 'delivery' && textsIn(origin.input?.send.data).some(isWrong)) origin = origin.input!.by;
-    return origin === culprit ? [] : [origin];
+    return origin === source ? [] : [origin];
   },
 };
 
@@ -39,9 +42,9 @@ export const MESSAGES: Rules = {
       unanswered.ends().find((end) => end?.input !== undefined),
       NEAR_CAUSES,
     ) ?? [],
-  'the sender of the message that has caused the wrong answer': ({ focus: { request, culprit } }) =>
-    request !== undefined && culprit?.cause === 'delivery' ? [culprit.input?.by] : [],
-  'the last changes of the nodes': (search) => search.nodes.map((node) => search.lastChange(node)),
+  'the sender of the message that has caused the wrong answer': ({ focus: { source } }) =>
+    source?.cause === 'delivery' && source.input?.by.node !== source.serves?.node ? [source.input?.by] : [],
+  'the last changes of the nodes': withoutTrail((search) => search.nodes.map((node) => search.lastChange(node))),
   'a call that a crashed node has answered like a write, without writing': (search, chosen) => {
     const calls = search.earlier.filter(({ cause, answer }) => cause === 'request' && answer !== undefined);
     const writes = (each: Reaction): boolean => eventsOfKind(each, 'write').length > 0;
@@ -60,7 +63,6 @@ export const MESSAGES: Rules = {
           calls.find((each) => each.node === restart.node && each.index < restart.index && isUnwritten(each)),
       );
   },
-  'how far the updates have come': ({ updates, focus }) => updates.map((each) => each.reach(focus.nodes)),
   'what has disturbed the updates': ({ updates }) => updates.flatMap((each) => each.disturbances()),
   'a message that the test has changed, or has let another one overtake': ({ onTopic, remarks }) => [
     onTopic.find((each) => each.input?.send.data.isReplaced),
@@ -85,24 +87,31 @@ export const MESSAGES: Rules = {
       // Without a topic, the first loss may be that of any message.
       return [losses[0], search.focus.topic.length > 0 ? losses.at(-1) : undefined];
     }),
-  'the senders of lost messages': ({ silence }, chosen) =>
-    chosen.map((each) => (each.cause === 'loss' && each !== silence?.last ? each.input?.by : undefined)),
-  'the last inputs of the nodes': ({ starts }) => starts,
-  'the senders of the inputs': ({ chains }) => chains.map(([sender]) => sender),
-  'what a node did before its crash': (search, chosen) =>
+  'the senders of lost messages': (search, chosen) =>
+    chosen.map((each) => (each.cause === 'loss' && each !== findSilence(search)?.last ? each.input?.by : undefined)),
+  'the last inputs of the nodes': withoutTrail(({ starts }) => starts),
+  'the senders of the inputs': withoutTrail(({ chains }) => chains.map(([sender]) => sender)),
+  'what a node did before its crash': withoutTrail((search, chosen) =>
     search.faultsAround(chosen).flatMap((fault) => (fault.cause === 'crash' ? [search.previous(fault)] : [])),
-  'messages that disagree, such as the only vote against': (search, chosen) =>
+  ),
+  'messages that disagree, such as the only vote against': withoutTrail((search, chosen) =>
     chosen.map((each) => search.previous(each, (other) => disagree(each, other))),
+  ),
 };
 
 /** What helps to follow the story, if it has room. */
 export const MESSAGE_CONTEXT: Rules = {
-  'near causes': ({ chains }) => chains.flatMap((chain) => chain.slice(0, NEAR_CAUSES)),
+  'near causes': withoutTrail(({ chains }) => chains.flatMap((chain) => chain.slice(0, NEAR_CAUSES))),
   'losses on the way to other nodes': (search, chosen) => chosen.map(({ node }) => search.lossesTo(node)[0]),
-  'distant causes': ({ chains, updates }) => [...updates.map(({ request }) => request), ...chains.flat()],
+  'distant causes': withoutTrail(({ chains, updates }) => [...updates.map(({ request }) => request), ...chains.flat()]),
   'the past of a short story': (search, chosen) =>
     chosen.length < SHORT_STORY ? chosen.map((each) => search.previous(each)) : [],
 };
+
+/** A search among all recent messages would only add noise to a story that has followed its value. */
+function withoutTrail(rule: Rule): Rule {
+  return (search, chosen) => (trailOf(search).isVisible ? [] : rule(search, chosen));
+}
 
 function hasAny(reaction: Reaction, values: readonly string[]): boolean {
   return values.some((value) => valuesOf(reaction).has(value));

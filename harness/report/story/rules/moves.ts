@@ -16,7 +16,7 @@ export function findMoves(trail: ValueTrail): Found {
   if (repeats.length > 0) return new Moves(trail, first!).untilRepetition(repeats.at(-1)!);
 
   const [written, node] = [lost === undefined ? first : lost.executions[0], search.nodes[0]];
-  if (written === undefined || node === undefined) return [];
+  if (written === undefined || node === undefined || trail.ignored !== undefined) return [];
   // If the write was refused, and its relay has reported a success, there is no value to follow.
   if (lost !== undefined && !trail.isVisiblyWritten(lost) && written.group && misreportOf(lost.request)) return [];
   const moves = new Moves(trail, written);

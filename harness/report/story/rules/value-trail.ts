@@ -50,6 +50,15 @@ export class ValueTrail {
     [this.lost, this.surplus] = lost || surplus || !isWrongAnswer ? [lost, surplus] : this.guessWrites();
   }
 
+  get isFound(): boolean {
+    return (this.lost ?? this.surplus) !== undefined;
+  }
+
+  /** Whether the descriptions show the followed value, so that the story needs no other changes of the state. */
+  get isVisible(): boolean {
+    return [this.lost, this.surplus].some((write) => write !== undefined && this.isVisiblyWritten(write));
+  }
+
   /** Whether the descriptions show what clients write, so that a step without a change has done nothing. */
   get showsValues(): boolean {
     return this.valueFields.size > 0;
@@ -63,6 +72,14 @@ export class ValueTrail {
 
   isVisiblyWritten({ executions, value }: Write): boolean {
     return executions.some((each) => this.gain(each, value) > 0);
+  }
+
+  /** The last copy of the lost write at the node that lacks it, if the description shows that no copy had an effect. */
+  get ignored(): Reaction | undefined {
+    const { lost, search, showsValues } = this;
+    if (lost?.value === undefined || !showsValues) return undefined;
+    const copies = search.earlier.filter(({ serves, node }) => serves === lost.request && node === search.nodes[0]);
+    return copies.some(changesState) ? undefined : copies.find(({ cause, group }) => cause === 'delivery' && !group);
   }
 
   /** Whether the input of a reaction brings a state of the key. */
@@ -156,8 +173,9 @@ export class ValueTrail {
     if (applied.length === 0) {
       // A member of a group that has not changed has only refused or proposed the request.
       const others = copies.filter((each) => each.group === undefined || changesState(each));
-      const node = [search.nodes[0], source?.node].find((name) => others.some((each) => each.node === name));
-      const own = others.filter((each) => each.node === node);
+      const effective = narrowed(others, (each) => this.gain(each, value) > 0);
+      const node = [search.nodes[0], source?.node].find((name) => effective.some((each) => each.node === name));
+      const own = effective.filter((each) => each.node === node);
       return { request, value, executions: narrowed(own, changesState) };
     }
 

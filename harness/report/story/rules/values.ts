@@ -1,7 +1,7 @@
 /** The rules that follow a value: to the step that wrote it, and to the step that lost it or applied it again. */
 import { isRepeatedBy } from '../deliveries';
 import { changesState } from '../reactions';
-import { decisionOf, sourceOfAnswer } from '../relays';
+import { decisionOf, isRelayed, sourceOfAnswer } from '../relays';
 import { type Rules, narrowed } from './cause-search';
 import { findMoves } from './moves';
 import { trailOf } from './value-trail';
@@ -9,8 +9,12 @@ import { trailOf } from './value-trail';
 export const VALUES: Rules = {
   'where the lost value was written, or only acknowledged': (search) => {
     const trail = trailOf(search);
-    if (trail.lost === undefined) return [];
-    return [...(trail.isVisiblyWritten(trail.lost) ? [] : decisionOf(trail.lost.request)), trail.lost.executions[0]];
+    const { lost, ignored } = trail;
+    if (lost === undefined) return [];
+    const [written] = lost.executions;
+    // If the value has not reached the reader, the acknowledgement was too early.
+    const isSafe = trail.isVisiblyWritten(lost) && (written?.group !== undefined || written?.node === search.nodes[0]);
+    return [written, ignored, ...(isSafe || ignored ? [] : decisionOf(lost.request))];
   },
   'where the surplus value was applied last and first': (search) => {
     const { lost, surplus } = trailOf(search);
@@ -18,6 +22,10 @@ export const VALUES: Rules = {
     // An old value that was written once, before the lost one, explains nothing.
     const isOld = lost !== undefined && first === last && (last?.index ?? 0) < (lost.executions[0]?.index ?? Infinity);
     return isOld ? [] : [last, first];
+  },
+  'the calls that have brought these values, unless a clerk or a log has only passed them on': (search) => {
+    const { lost, surplus } = trailOf(search);
+    return [lost?.request, surplus?.request].filter((each) => each && each.group === undefined && !isRelayed(each));
   },
   'the steps that have moved or lost the value': (search) => findMoves(trailOf(search)),
   'the read, unless the last step has produced the state that it returns': ({ focus: { source }, subject }, chosen) => {
@@ -28,6 +36,7 @@ export const VALUES: Rules = {
   'the update before a write that had no effect, which may be the reason': (search) => {
     const trail = trailOf(search);
     const { lost, showsValues } = trail;
+    if (trail.ignored !== undefined) return [search.previous(trail.ignored, changesState)];
     const ignored = lost && !trail.isVisiblyWritten(lost) ? sourceOfAnswer(lost.request) : undefined;
     if (ignored?.cause !== 'apply' || ignored.serves !== lost!.request) return [];
     if (!showsValues && findMoves(trail).some(Boolean)) return [];
