@@ -62,3 +62,13 @@ test('a partition affects its side, a fault of a link its known ends', () => {
   expect(reportFault({ kind: 'partition', side: [2], ...window }).actors).toEqual(['store 2']);
   expect(reportFault({ kind: 'cut', from: 1, to: 'any', ...window }).actors).toEqual(['store 1']);
 });
+
+test('the lanes of a group stay together', () => {
+  const events = ['east 1', 'west 1', 'east 2', 'controller'].map((actor) => ({
+    at: 0,
+    actor,
+    kind: 'start' as const,
+    data: {},
+  }));
+  expect(actorsOf(events)).toEqual(['controller', 'east 1', 'east 2', 'west 1']);
+});

@@ -26,7 +26,13 @@ export function reportEvents(trace: readonly TraceEvent[]): ReportEvent[] {
  */
 export function actorsOf(events: readonly ReportEvent[]): string[] {
   const actors = [...new Set(events.map((event) => event.actor))].filter((actor) => laneRank(actor) >= 0);
-  return actors.sort((left, right) => laneRank(left) - laneRank(right) || numberOf(left) - numberOf(right));
+  // The members of a group stay together, after the nodes without a number.
+  const groups = ['', ...actors.map(groupOf)];
+  const groupRank = (actor: string): number => groups.indexOf(groupOf(actor));
+  return actors.sort(
+    (left, right) =>
+      laneRank(left) - laneRank(right) || groupRank(left) - groupRank(right) || numberOf(left) - numberOf(right),
+  );
 }
 
 /**
@@ -49,6 +55,10 @@ export function laneKind(actor: string): string {
   const [kind = ''] = actor.split(' ');
   if (kind.endsWith('.ts')) return 'file';
   return LANE_ORDER.includes(kind) ? kind : 'other';
+}
+
+function groupOf(actor: string): string {
+  return numberOf(actor) === 0 ? '' : actor.split(' ')[0]!;
 }
 
 function numberOf(actor: string): number {

@@ -85,6 +85,23 @@ describeInBrowser('the report page', () => {
     await close(page);
   });
 
+  it('skips the folded events, until the reader opens them', async () => {
+    const event = { at: 0, actor: 'store 1' };
+    const page = await open(
+      tinyReport([
+        { ...event, kind: 'start', data: {} },
+        { ...event, kind: 'write', data: { number: 1, sync: true, operations: 'an entry' }, isFolded: true },
+        { ...event, kind: 'raft', data: { call: 'apply', index: 2 } },
+      ]),
+    );
+    await press(page, 'Home', 'ArrowRight');
+    expect(await now(page).textContent()).toBe('applies entry 2');
+    await page.getByRole('button', { name: 'Raft', exact: true }).click();
+    await press(page, 'Home', 'ArrowRight');
+    expect(await now(page).textContent()).toContain('an entry');
+    await close(page);
+  });
+
   it('opens on the story, and a step leads to its event in the trace', async () => {
     const page = await openStory(sampleReport());
     expect(await page.locator('h1').textContent()).toBe('All answers must fit one order of the requests.');

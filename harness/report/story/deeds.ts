@@ -133,7 +133,7 @@ function tellMessage(reaction: Reaction, telling: Telling): Deed | undefined {
   if (isServer && handledBy(reaction)?.send.actor === to) {
     const { content = type === 'reply' ? messageDetail(send.data) : contentOf(send) } = send.data;
     return {
-      text: `replies ${quoted(content)}`,
+      text: `replies ${quoted(content)}${earliness(reaction, send, telling)}`,
       index: send.index,
       isNeeded: reaction.changes.size === 0 || reaction.displaced !== undefined,
     };

@@ -131,12 +131,20 @@ function minorSteps({ proofs, causes, context, faults, otherFaults }: Findings, 
     cause === 'loss' && strong.some((step) => step === input?.by);
   const isMajor = (each: Reaction): boolean => {
     if (focus.clause && each !== focus.clause && !subject.isAboutHeartbeats && isIdle(each)) return false;
+    // A crash without a restart already says that the node stays down.
+    const isStop = ({ cause, node, at, restart }: Reaction): boolean =>
+      cause === 'crash' && restart === undefined && node === each.node && at === each.at;
+    if (each.cause === 'fault' && each.planned === undefined && subject.level.tellsTimes && faults.some(isStop))
+      return false;
     return context.includes(each) ? isLossOfStep(each) || isDisorder(each, search) : each.cause !== 'heal';
   };
   const ranked = [...proofs, ...faults, ...causes, ...context];
+  const crashes = causes.filter(({ cause }) => cause === 'crash');
   const disturbances = ranked.filter((each) => isFault(each) || isDisorder(each, search));
   // A screen would cut the earliest steps of a longer story, which may be proofs.
-  const major = [...new Set([...proofs, ...disturbances, ...ranked])].filter(isMajor).slice(0, STEPS_MAX - 1);
+  const major = [...new Set([...proofs, ...crashes, ...disturbances, ...ranked])]
+    .filter(isMajor)
+    .slice(0, STEPS_MAX - 1);
   return new Set([...ranked.filter((each) => !major.includes(each)), ...otherFaults]);
 }
 

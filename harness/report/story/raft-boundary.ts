@@ -83,12 +83,18 @@ export class RaftBoundary {
     return reactions.filter(({ cause }) => cause !== 'follow');
   }
 
-  /** The fields that one entry changes at several members. Others are a member's own, such as its open proposals. */
+  /**
+   * The fields that commands change. One that proposals change too, such as the number of waiting calls, counts only if
+   * an entry changes it at several members.
+   */
   private stateFields(reactions: readonly Reaction[]): ReadonlySet<string> {
+    const proposals = reactions.filter((each) => crossingIn(each, 'propose') !== undefined);
+    const ofProposals = new Set(proposals.flatMap(({ changes }) => [...changes.keys()]));
     const [firstNodes, fields] = [new Map<string, string>(), new Set<string>()];
     for (const { entry, node, changes } of reactions.filter(({ cause }) => cause === 'apply')) {
       for (const name of changes.keys()) {
-        if (!firstNodes.has(`${entry} ${name}`)) firstNodes.set(`${entry} ${name}`, node);
+        if (!ofProposals.has(name)) fields.add(name);
+        else if (!firstNodes.has(`${entry} ${name}`)) firstNodes.set(`${entry} ${name}`, node);
         else if (firstNodes.get(`${entry} ${name}`) !== node) fields.add(name);
       }
     }

@@ -1,6 +1,7 @@
 /** Follows a client's request through the nodes that pass it on, such as a clerk, and its answer back. */
 import type { PlainValue } from '#harness/trace/facts';
 
+import { textOnLink } from './deliveries';
 import { type Reaction, type Sent, crossingIn, eventsOfKind, requestIn, textsIn } from './reactions';
 
 /**
@@ -9,6 +10,8 @@ import { type Reaction, type Sent, crossingIn, eventsOfKind, requestIn, textsIn 
  */
 export function linkToRequests(reactions: readonly Reaction[]): void {
   const relayed = new Map<string, Reaction[]>();
+  // A timer may repeat a copy.
+  const copies = new Map<string, Reaction>();
   const carriedBy = (sent: Sent): Reaction | undefined => {
     const { send, by } = sent;
     if (questionOf(sent)?.by.node === send.data.to && by.serves !== undefined) return undefined;
@@ -27,7 +30,11 @@ export function linkToRequests(reactions: readonly Reaction[]): void {
     const { cause, node, input, origin, group } = reaction;
     if (cause === 'request') reaction.serves = reaction;
     else if (cause === 'apply') reaction.serves = origin?.serves;
-    else if (input !== undefined) reaction.serves = carriedBy(input);
+    else if (input !== undefined) {
+      reaction.serves =
+        carriedBy(input) ?? (input.by.cause === 'timer' ? copies.get(textOnLink(input.send)) : undefined);
+      if (reaction.serves !== undefined) copies.set(textOnLink(input.send), reaction.serves);
+    }
     if (cause === 'delivery' && reaction.serves && input!.send.actor === reaction.serves.node)
       (reaction.serves.asked ??= new Set()).add(node);
     // A member of a group repeats no request: it waits for its proposal.

@@ -190,7 +190,7 @@ function tellCall(call: Reaction, effects: readonly string[], telling: Telling):
 
 function tellRemark(reaction: Reaction, { remarks, told, all, subject }: Telling): string {
   const remark = remarks?.get(reaction);
-  if (remark === 'late') return ` ${inMs(latencyOf(reaction))} after it was sent`;
+  if (remark === 'late') return `, ${inMs(latencyOf(reaction))} after it was sent`;
   if (remark === 'held') return `, but is paused until ${inMs(reaction.resumedAt!)}`;
   if (remark === 'overtaken') return ' after a newer message';
   if (remark === 'duplicate') return ' again';

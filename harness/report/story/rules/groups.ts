@@ -49,13 +49,17 @@ function findDivergence({ all }: CauseSearch): Reaction[] {
 }
 
 export const STANDSTILL: Rules = {
-  'the last attempt of a request without an answer': atStandstill((search) => {
+  'the last attempt of a request without an answer, and the one that had an effect': atStandstill((search) => {
     const { unanswered, earlier } = search;
     const attempts = earlier.filter(({ serves }) => serves !== undefined && serves === unanswered?.request);
     const last = farthest(attempts, search);
     // If nothing follows the reply, the node that waits for it has stopped.
     const reply = earlier.find(({ input }) => last !== undefined && input?.by === last);
-    return [last, reply && search.isOver(reply) ? reply : undefined];
+    return [
+      last,
+      reply && search.isOver(reply) ? reply : undefined,
+      attempts.findLast((each) => each.cause === 'apply' && changesState(each)),
+    ];
   }),
   'a lost question that is never repeated': atStandstill((search) =>
     [findSilence(search)?.last].filter((last) => last?.cause === 'loss'),
@@ -76,13 +80,14 @@ export const STANDSTILL: Rules = {
 };
 
 export const GROUPS: Rules = {
-  'the last changes of a waiting clerk and of the groups': atStandstill((search, chosen) => {
-    const ofClerk = search.earlier.filter(
-      ({ node, cause }) => node === search.unanswered?.request.node && cause === 'delivery',
+  'the last change of a waiting clerk, or else those of the groups': atStandstill((search, chosen) => {
+    const { earlier, unanswered } = search;
+    const isExplained = chosen.length >= SHORT_STORY + (unanswered ? 1 : 0) || findDivergence(search).length > 0;
+    if (isExplained) return [];
+    const ofClerk = earlier.find(
+      (each) => each.node === unanswered?.request.node && each.cause === 'delivery' && changesState(each),
     );
-    const isExplained =
-      chosen.length >= SHORT_STORY + Number(search.unanswered !== undefined) || findDivergence(search).length > 0;
-    return isExplained ? [] : [ofClerk.find(changesState), ...lastChanges(search, chosen).map(([last]) => last)];
+    return ofClerk ? [ofClerk] : lastChanges(search, chosen).map(([last]) => last);
   }),
   'the election of another leader than the node that is asked': (search, chosen) =>
     chosen
@@ -184,7 +189,11 @@ function lastChanges(search: CauseSearch, chosen: readonly Reaction[]): Reaction
 function changesAt(node: string, { earlier }: CauseSearch): Reaction[] {
   const own = earlier.filter((each) => each.node === node && each.cause !== 'start');
   const inputs = own.filter((each) => each.cause === 'apply' || each.cause === 'restore' || changesState(each));
-  const changes = narrowed(inputs, ({ serves }) => serves === undefined, changesState);
+  const changes = narrowed(
+    inputs.filter((each) => each.serves === undefined || changesState(each)),
+    ({ serves }) => serves === undefined,
+    changesState,
+  );
   // Without a description, the first copy of a command is taken for the one that has had an effect.
   const firsts = new Map(changes.map((each) => [changesState(each) ? each : inputOf(each).map(textsIn).join(), each]));
   return [...firsts.values()].sort((left, right) => right.index - left.index);

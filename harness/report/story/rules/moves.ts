@@ -16,7 +16,9 @@ export function findMoves(trail: ValueTrail): Found {
   if (repeats.length > 0) return new Moves(trail, first!).untilRepetition(repeats.at(-1)!);
 
   const [written, node] = [lost === undefined ? first : lost.executions[0], search.nodes[0]];
-  if (written === undefined || node === undefined || trail.ignored !== undefined) return [];
+  if (written === undefined || node === undefined) return [];
+  // The value has stopped on its way to the reader, so nothing has removed it there.
+  if (trail.isVisible && written.node !== node && trail.copyForReader !== undefined) return [];
   // If the write was refused, and its relay has reported a success, there is no value to follow.
   if (lost !== undefined && !trail.isVisiblyWritten(lost) && written.group && misreportOf(lost.request)) return [];
   const moves = new Moves(trail, written);

@@ -74,12 +74,18 @@ export class ValueTrail {
     return executions.some((each) => this.gain(each, value) > 0);
   }
 
-  /** The last copy of the lost write at the node that lacks it, if the description shows that no copy had an effect. */
+  /** How far the lost write has come on its way to the node that lacks it, if no log carries it there. */
+  get copyForReader(): Reaction | undefined {
+    const { lost, search } = this;
+    const own = search.earlier.filter(({ node, group }) => node === search.nodes[0] && group === undefined);
+    const copies = own.filter(({ serves }) => lost?.value !== undefined && serves === lost.request);
+    return narrowed(copies, ({ cause }) => cause === 'delivery', changesState)[0];
+  }
+
+  /** That copy, if the description shows that it had no effect. */
   get ignored(): Reaction | undefined {
-    const { lost, search, showsValues } = this;
-    if (lost?.value === undefined || !showsValues) return undefined;
-    const copies = search.earlier.filter(({ serves, node }) => serves === lost.request && node === search.nodes[0]);
-    return copies.some(changesState) ? undefined : copies.find(({ cause, group }) => cause === 'delivery' && !group);
+    const copy = this.copyForReader;
+    return this.showsValues && copy?.cause === 'delivery' && !changesState(copy) ? copy : undefined;
   }
 
   /** Whether the input of a reaction brings a state of the key. */

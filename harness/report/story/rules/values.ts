@@ -9,12 +9,12 @@ import { trailOf } from './value-trail';
 export const VALUES: Rules = {
   'where the lost value was written, or only acknowledged': (search) => {
     const trail = trailOf(search);
-    const { lost, ignored } = trail;
+    const { lost, copyForReader } = trail;
     if (lost === undefined) return [];
     const [written] = lost.executions;
     // If the value has not reached the reader, the acknowledgement was too early.
     const isSafe = trail.isVisiblyWritten(lost) && (written?.group !== undefined || written?.node === search.nodes[0]);
-    return [written, ignored, ...(isSafe || ignored ? [] : decisionOf(lost.request))];
+    return isSafe ? [written] : [written, copyForReader, ...decisionOf(lost.request)];
   },
   'where the surplus value was applied last and first': (search) => {
     const { lost, surplus } = trailOf(search);

@@ -68,7 +68,8 @@ function ignoredRepetition(sender: string, search: CauseSearch): Reaction | unde
 }
 
 /** A request without effects may wait behind the lost message of an earlier one. */
-function silenceAfterRequest({ unanswered, all, earlier, remarks, run }: CauseSearch): Silence | undefined {
+function silenceAfterRequest(search: CauseSearch): Silence | undefined {
+  const { unanswered, all, earlier, remarks, run } = search;
   if (unanswered === undefined) return undefined;
   const reached = unanswered.reactions.flatMap(({ cause, node }) => (cause === 'loss' ? [] : node));
   const deadEnd = unanswered.deadEnd();
@@ -77,7 +78,9 @@ function silenceAfterRequest({ unanswered, all, earlier, remarks, run }: CauseSe
   const losses = earlier.filter((each) => isLost(each) && (!hasOwnEnd || unanswered.reactions.includes(each)));
   for (const last of [...lastOnEachLink(losses), deadEnd ?? []].flat()) {
     const silence = silenceAfter(last, all, run.events.at(-1)!.at);
-    if (silence !== undefined && reached.includes(silence.from) && !isClientActor(silence.to)) return silence;
+    if (silence === undefined || !reached.includes(silence.from) || isClientActor(silence.to)) continue;
+    // A clerk that has turned to another server is not silent.
+    if (!recentArrivalsFrom(silence.from, search).some(({ serves }) => serves === unanswered.request)) return silence;
   }
   return undefined;
 }
