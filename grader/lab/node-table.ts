@@ -1,6 +1,7 @@
 /** Creates the nodes of a world, and connects each to the others, to the test and to the solution. */
 import type { ScenarioContext } from '#harness/scenario/context';
 import { NodeDescription } from '#harness/scenario/node-description';
+import { raftObserver } from '#harness/scenario/raft/boundary-notes';
 import { stackOf } from '#harness/simulation/failure-from';
 import type { NodeInterfaces, SimulatedNode } from '#harness/simulation/simulated-node';
 import type { Simulation } from '#harness/simulation/simulation';
@@ -12,7 +13,6 @@ import { printData } from './data';
 import { type Neighbours, nodeFor } from './incarnation';
 import { Interceptors } from './interceptors';
 import { LabNode, type Methods } from './node';
-import { raftObserver } from './raft-notes';
 import { type ScopeHost, startInScope } from './solution-module';
 
 const NODES_MAX = 100;

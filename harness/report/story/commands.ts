@@ -80,10 +80,12 @@ export function tellProposal(reaction: Reaction, telling: Telling): Deed | undef
   };
 }
 
-/** Whether a member of a group proposes nothing with the values of a message, not even later in a batch. */
+/** Whether a member of a group proposes nothing for a message. A later timer might do that, in a batch. */
 export function isNeverProposed(delivery: Reaction, { all }: Telling): boolean {
   const later = all.filter(({ node, index }) => node === delivery.node && index >= delivery.index);
-  return delivery.group !== undefined && !later.flatMap(proposalsIn).some(({ data }) => hasInputOf(delivery, data));
+  const mayPropose = (each: Reaction): boolean =>
+    proposalsIn(each).some(({ data }) => each.cause === 'timer' || hasInputOf(delivery, data));
+  return delivery.group !== undefined && !later.some(mayPropose);
 }
 
 function proposalsIn(reaction: Reaction): IndexedEvent<'raft'>[] {

@@ -57,10 +57,10 @@ export function textOnLink(send: IndexedEvent<'send'>): string {
 /** Whether a later reaction gets the same message on the same link, or the same command in another entry. */
 export function isRepeatedBy(first: Reaction, again: Reaction): boolean {
   if (first.cause !== again.cause || first.index >= again.index) return false;
+  // Two calls of a client may be equal.
+  if (first.serves && again.serves && first.serves !== again.serves) return false;
   if (first.cause === 'delivery' && first.input && again.input)
     return textOnLink(first.input.send) === textOnLink(again.input.send);
-  // Two calls of a client may be equal.
-  if (first.serves !== again.serves) return false;
   const json = first.entry === again.entry ? undefined : crossingIn(first, 'apply')?.json;
   return json !== undefined && json === crossingIn(again, 'apply')?.json;
 }

@@ -140,7 +140,7 @@ function minorSteps({ proofs, causes, context, faults, otherFaults }: Findings, 
   };
   const ranked = [...proofs, ...faults, ...causes, ...context];
   const crashes = causes.filter(({ cause }) => cause === 'crash');
-  const disturbances = ranked.filter((each) => isFault(each) || isDisorder(each, search));
+  const disturbances = [...faults, ...causes].filter((each) => isFault(each) || isDisorder(each, search));
   // A screen would cut the earliest steps of a longer story, which may be proofs.
   const major = [...new Set([...proofs, ...crashes, ...disturbances, ...ranked])]
     .filter(isMajor)

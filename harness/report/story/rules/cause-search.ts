@@ -162,14 +162,16 @@ export class CauseSearch {
     return this.onTopic.filter((each) => each.cause === 'loss' && each.node === node && each.input !== undefined);
   }
 
-  /** The last crash and the last pause of the nodes that take part, or else of any node. */
+  /** The last crash and pause of the nodes that take part, preferably between their steps, or else of any node. */
   faultsAround(chosen: readonly Reaction[]): Reaction[] {
     const nodes = new Set([...this.focus.nodes, ...chosen.flatMap(({ node, input }) => [node, input?.by.node])]);
     return ['crash', 'pause'].flatMap((cause) => {
       const faults = this.past.filter((each) => each.cause === cause);
       const isBetweenSteps = (fault: Reaction): boolean => {
         const steps = chosen.filter((step) => step.node === fault.node && !isFault(step));
-        return steps.some(({ index }) => index < fault.index) && steps.some(({ index }) => index > fault.index);
+        // The violation is the last step of its nodes.
+        const isBeforeStep = this.focus.nodes.includes(fault.node) || steps.some(({ index }) => index > fault.index);
+        return isBeforeStep && steps.some(({ index }) => index < fault.index);
       };
       const own = [...nodes].flatMap((name) =>
         narrowed(
