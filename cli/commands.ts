@@ -11,7 +11,7 @@ type Descriptions = Readonly<Record<string, string>>;
 
 /**
  * All commands with their descriptions, grouped by their users, in the order of the help. A description fits into one
- * line of the help. The command NAME is in the file `commands/NAME.ts` of `cli/`, `teach/` or `tools/`, so a new
+ * line of the help. The command NAME is in the file `commands/NAME.ts` of its group's folder (see `FOLDERS`), so a new
  * command is one new file and one line here.
  */
 const GROUPS = {
@@ -52,6 +52,14 @@ const GROUPS = {
 } satisfies Record<string, Descriptions>;
 
 type Group = keyof typeof GROUPS;
+
+/** The top-level folder that has the commands of each group. */
+const FOLDERS: Readonly<Record<Group, string>> = {
+  students: 'cli',
+  instructors: 'teach',
+  operators: 'operations',
+  contributors: 'tools',
+};
 
 /** The smallest kind of edition that has the files of each group. */
 const KINDS: Readonly<Record<Group, EditionKind>> = {
@@ -114,9 +122,7 @@ export interface CommandFile {
 export function fileOf(name: string, kind = KIND): string {
   // A checkout has more benchmarks than a project.
   if (name === 'bench' && kind === 'checkout') return '#tools/commands/bench';
-  const group = findGroup(name);
-  if (group === 'instructors') return `#teach/commands/${name}`;
-  return group === 'contributors' ? `#tools/commands/${name}` : `#cli/commands/${name}`;
+  return `#${FOLDERS[findGroup(name)!]}/commands/${name}`;
 }
 
 /** Loads the file of a command. Only the command that runs is loaded, so that grading starts fast. */

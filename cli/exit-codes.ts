@@ -1,5 +1,5 @@
 /**
- * The exit codes of the command line. Only code in `cli/` uses them. Lower layers return data or throw errors instead.
+ * The exit codes of the command line. Only the commands use them. Lower layers return data or throw errors instead.
  */
 export const EXIT = {
   /** The solution earned all points, or the command succeeded. */

@@ -51,7 +51,7 @@ function compiledKv() {
   if (ROOT.split(path.sep).includes('node_modules'))
     return require('node:fs').readFileSync(`${ROOT}/dist/kv.js`, 'utf8');
   try {
-    return require('#harness/typescript/bundled-program').bundleProgram(ROOT, 'cli/kv/main.ts').code;
+    return require('#harness/typescript/bundled-program').bundleProgram(ROOT, 'operations/kv/main.ts').code;
   } catch {
     // The bundle only saves time. Without it, the command works or reports its own problem.
     return undefined;

@@ -1,4 +1,4 @@
-import type { PageState } from '#cli/cluster/status-page/page-state';
+import type { PageState } from '#operations/cluster/status-page/page-state';
 
 const STORAGE_KEY = 'typekv-token';
 

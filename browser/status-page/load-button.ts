@@ -1,5 +1,5 @@
 import { byId } from '#browser/report/element';
-import type { LoadState } from '#cli/cluster/status-page/sample-load';
+import type { LoadState } from '#operations/cluster/status-page/sample-load';
 
 import { setText } from './keyed-list';
 

@@ -1,6 +1,6 @@
 import { byId, element } from '#browser/report/element';
-import type { Activity } from '#cli/cluster/status-page/activity-log';
-import type { PageState } from '#cli/cluster/status-page/page-state';
+import type { Activity } from '#operations/cluster/status-page/activity-log';
+import type { PageState } from '#operations/cluster/status-page/page-state';
 import { quantity } from '#kit/quantity';
 
 import { ClusterConnection } from './connection';

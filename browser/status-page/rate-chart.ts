@@ -1,5 +1,5 @@
 import { byId, element } from '#browser/report/element';
-import type { Activity } from '#cli/cluster/status-page/activity-log';
+import type { Activity } from '#operations/cluster/status-page/activity-log';
 
 import { setText } from './keyed-list';
 import type { Rates } from './rates';

@@ -1,4 +1,4 @@
-import type { PageState } from '#cli/cluster/status-page/page-state';
+import type { PageState } from '#operations/cluster/status-page/page-state';
 
 /** The rates of the stores between two polls of the cluster. */
 export interface Rates {

@@ -1,5 +1,5 @@
 import { byId, element } from '#browser/report/element';
-import type { PageState } from '#cli/cluster/status-page/page-state';
+import type { PageState } from '#operations/cluster/status-page/page-state';
 import type { RegionStatus } from '#server/supervisor/cluster-status';
 import { quantity } from '#kit/quantity';
 

@@ -1,5 +1,5 @@
 import { button, byId, element } from '#browser/report/element';
-import type { PageState, ProcessState } from '#cli/cluster/status-page/page-state';
+import type { PageState, ProcessState } from '#operations/cluster/status-page/page-state';
 import type { RegionStatus, StoreStatus } from '#server/supervisor/cluster-status';
 
 import { type ItemView, KeyedList, setText } from './keyed-list';

@@ -24,7 +24,7 @@ function importedIn(folders: readonly string[]): ReadonlySet<string> {
 
 test('the package has the dependencies of teach/, and an edition lacks exactly those that only teach/ imports', () => {
   const { dependencies } = JSON.parse(readProjectFile('package.json')) as { dependencies: object };
-  const ofStudents = importedIn(['kit', 'cluster', 'server', 'sql', 'harness', 'grader', 'cli']);
+  const ofStudents = importedIn(['kit', 'cluster', 'server', 'sql', 'harness', 'grader', 'cli', 'operations']);
   // The example of a lab imports TypeKV itself.
   const ofTeach = [...importedIn(['teach'])].filter((name) => name !== 'typekv');
   expect(ofTeach.filter((name) => !(name in dependencies))).toEqual([]);

@@ -21,7 +21,7 @@ import { isInstalled } from '#tools/bench/programs';
 import { BulkBench, type BulkWork, COUNT_AND_SUM, CREATE_INDEX } from '#tools/bench/sql/bulk-bench';
 import { SqlLatencyBench } from '#tools/bench/sql/sql-latency-bench';
 import { SysbenchBench } from '#tools/bench/sql/sysbench-bench';
-import { benchedSolutionOption, benchEngines } from '#cli/engine/bench-engines';
+import { benchedSolutionOption, benchEngines } from '#operations/engine/bench-engines';
 import { Interrupted, unlessInterrupted } from '#cli/interrupted';
 import { manyRegions } from '#tools/bench/many-regions';
 import { storeSimulation } from '#tools/bench/store-simulation';

@@ -2,6 +2,8 @@
 
 /** @import { IConfiguration, IForbiddenRuleType } from 'dependency-cruiser' with { 'resolution-mode': 'import' } */
 
+const { areaRules } = require('./areas');
+
 /** The modules and folders of these top folders, from the bottom up. Each may import only those before it. */
 const ORDER = {
   cluster: [
@@ -88,6 +90,7 @@ module.exports = {
     },
     ...oneWay,
     protocolFreeCore,
+    ...areaRules,
   ],
   options: {
     // Also count type-only imports, which compilation removes.

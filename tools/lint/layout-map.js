@@ -15,7 +15,7 @@ const PART_FOLDERS = ['labs', 'reference'];
  * The upper layers of the repository, from the lowest to the highest. Each of these folders may import itself, the ones
  * before it, and all of `LOWER`.
  */
-const UPPER = ['harness', 'grader', 'cli', 'browser', 'teach', 'tools', 'tests'];
+const UPPER = ['harness', 'grader', 'cli', 'operations', 'browser', 'teach', 'tools', 'tests'];
 
 const LOWER = ['kit', 'part', 'cluster', 'server', 'sql', 'releases'];
 

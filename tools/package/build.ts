@@ -15,7 +15,7 @@ import { join, posix } from 'node:path';
 
 import { type BuildOptions, buildSync } from 'esbuild';
 
-import { STATUS_PAGE_SCRIPT } from '#cli/cluster/status-page/status-page';
+import { STATUS_PAGE_SCRIPT } from '#operations/cluster/status-page/status-page';
 import { htmlBundle } from '#grader/output/html-bundle';
 import { withLicences } from '#grader/output/licence-notices';
 import { bundleProgram } from '#harness/typescript/bundled-program';
@@ -76,7 +76,7 @@ export function compilePrograms(output: string): void {
   compileKit(output);
   const client = { entryPoints: [`${CLIENT_MODULE}.ts`], outfile: join(output, 'index.js') };
   buildSync({ ...FOR_NODE, ...client, bundle: true, packages: 'external', external: ['#kit/*'] });
-  const kv = bundleProgram(ROOT, 'cli/kv/main.ts');
+  const kv = bundleProgram(ROOT, 'operations/kv/main.ts');
   writeFileSync(join(output, 'kv.js'), withLicences(kv.code, kv.inputs));
   writeFileSync(join(output, 'report-page.js'), htmlBundle());
   writeFileSync(join(output, 'status-page.js'), htmlBundle(STATUS_PAGE_SCRIPT));

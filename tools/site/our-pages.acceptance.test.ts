@@ -102,7 +102,7 @@ test('the page on the course shows the points of every part', () => {
 
 /** Matches repository paths that pages mention as inline code, outside of links. */
 const TREE =
-  /^(?:kit|reference|labs|cluster|server|sql|harness|grader|docs|cli|browser|tools|teach|tests)\/[\w./-]*\w$/;
+  /^(?:kit|reference|labs|cluster|server|sql|harness|grader|docs|cli|operations|browser|tools|teach|tests)\/[\w./-]*\w$/;
 
 test('every file and folder that a page names in code style exists', () => {
   // The examples of "Adding a part" name files of a part that does not exist.

@@ -6,7 +6,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { storeProgram } from '#cli/store-program';
+import { storeProgram } from '#operations/store-program';
 import { LevelEngine } from '#kit/engines/level-engine';
 import { ClusterClient } from '#server/connect/cluster-client';
 import { freePorts } from '#server/supervisor/free-ports';

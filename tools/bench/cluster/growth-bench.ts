@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { storeProgram } from '#cli/store-program';
+import { storeProgram } from '#operations/store-program';
 import { connect, type Database, OutcomeUnknown, Unavailable } from '#server/connect/connect';
 import { freePorts } from '#server/supervisor/free-ports';
 import { LocalCluster } from '#server/supervisor/local-cluster';

@@ -6,7 +6,7 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { storeProgram } from '#cli/store-program';
+import { storeProgram } from '#operations/store-program';
 import { decodeText } from '#kit/decode-text';
 import { freePorts } from '#server/supervisor/free-ports';
 import type { LocalCluster } from '#server/supervisor/local-cluster';

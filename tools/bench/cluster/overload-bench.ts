@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { storeProgram } from '#cli/store-program';
+import { storeProgram } from '#operations/store-program';
 import { bytesOf, concatBytes } from '#kit/bytes';
 import { connect, type Data, NotCommitted, Unavailable } from '#server/connect/connect';
 import { freePorts } from '#server/supervisor/free-ports';

@@ -3,7 +3,7 @@ import { chmodSync, chownSync, existsSync, mkdirSync, statSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 
-import { until } from '#cli/torture/machines/commands';
+import { until } from '#operations/torture/machines/commands';
 import { SqlClient } from '#sql/protocol/sql-client';
 import type { BenchPrograms } from '#tools/bench/programs';
 

@@ -1,6 +1,6 @@
-import { storeProgram } from '#cli/store-program';
-import { Commands } from '#cli/torture/machines/commands';
-import { startSqlServer } from '#cli/torture/sql-transfers';
+import { storeProgram } from '#operations/store-program';
+import { Commands } from '#operations/torture/machines/commands';
+import { startSqlServer } from '#operations/torture/sql-transfers';
 import type { LocalCluster } from '#server/supervisor/local-cluster';
 import { startsOf } from '#tools/bench/cluster/benched-regions';
 import { makeDividedCluster } from '#tools/bench/cluster/divided-cluster';

@@ -1,5 +1,0 @@
-/** The entry point of `npx typekv kv`. It is bundled into one file that contains no other command. */
-import { define, optionRules } from '#cli/commands/kv';
-import { main } from '#cli/main';
-
-main(process.argv.slice(2), () => ({ define, optionRules }));

@@ -1,0 +1,161 @@
+import type { PositionTooOld } from '#cluster/changes/change-reader';
+import { COPY_ORIGIN, ClusterTarget, clusterName } from '#cluster/changes/cluster-target';
+import { NotOffered, RequestRefused } from '#cluster/client/request-refused';
+import { NoTransactions } from '#cluster/client/transactions/transaction-errors';
+import { EDITION } from '#grader/catalogue/course';
+import { ClusterClient, type ReachableCluster } from '#server/connect/cluster-client';
+import { ClusterError } from '#server/system/cluster-error';
+import { type ClusterPlace, reachCluster } from '#server/connect/find-cluster';
+import { GaveUp } from '#server/system/waiting';
+import { TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
+import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { ByteNotation } from '#operations/byte-notation';
+import { printError, printErrorUnwrapped } from '#cli/print';
+import { findParts, loadModules } from '#operations/solution-code';
+import { hasReferenceOf } from '#grader/edition';
+import { pagePaths } from '#grader/output/page-path';
+import { UsageError } from '#grader/usage-error';
+import { EMPTY_BYTES, concatBytes } from '#kit/bytes';
+import type { KeyRange } from '#kit/engine';
+import { rangeOfPrefix } from '#kit/store/key-range';
+import { Unavailable } from '#kit/unavailable';
+
+import { copier } from './copier';
+import { type Feed, follow } from './follow';
+import { KeyLines } from './key-lines';
+import { PositionFile } from './position-file';
+import { printer } from './printer';
+import { openTable } from './table-rows';
+
+export interface ChangefeedFlags extends ClusterPlace {
+  readonly from?: bigint;
+  readonly position?: string;
+  readonly prefix?: string;
+  readonly table?: string;
+  readonly skipCopies?: boolean;
+  readonly resolved?: boolean;
+  readonly once?: boolean;
+  readonly copyTo?: string;
+  readonly hex?: boolean;
+  readonly solution: string;
+}
+
+/** The timeout for connecting to any store, in milliseconds. */
+const CONNECT_MS = 2_000;
+
+const COPY_AGAIN =
+  'Begin again with an empty cluster, an export and an import. Read: ' +
+  `${pagePaths('docs/cluster-operation.md#copy-a-cluster', EDITION)}`;
+
+/** Prints the changes of a cluster, or copies them into another one, until the process is told to stop. */
+export async function changefeed(flags: ChangefeedFlags): Promise<ExitCode> {
+  const clients: ClusterClient[] = [];
+  const open = async (place: ClusterPlace, name: string): Promise<ClusterClient> => {
+    const client = new ClusterClient(await find(place, name));
+    clients.push(client);
+    if (await client.connection.reachesAny(CONNECT_MS)) return client;
+    throw new UsageError(
+      `No store of the cluster ${name} can be reached. If it does not run, start it with npx typekv cluster.`,
+    );
+  };
+  try {
+    const source = await open(flags, flags.address ?? flags.directory);
+    return await (flags.copyTo === undefined
+      ? print(source, flags)
+      : copy(source, await open(placeOf(flags), flags.copyTo), flags));
+  } catch (error) {
+    if (error instanceof GaveUp) {
+      printError(error.message);
+      return EXIT.failed;
+    }
+    if (error instanceof NoTransactions) throw new UsageError(`A change feed needs transactions: ${error.message}.`);
+    // Compare the error's name: the change feed reader is loaded with its own copy of the class `PositionTooOld`, so
+    // `instanceof` would fail.
+    if (!(error instanceof RequestRefused) && (error as Error).name !== 'PositionTooOld') throw error;
+    const { message } = error as Error;
+    printError(`The feed cannot continue: ${message}.`);
+    const { safePoint } = error as Partial<PositionTooOld>;
+    if (safePoint !== undefined)
+      printError(flags.copyTo === undefined ? `To leave them out, begin with --from ${safePoint}.` : COPY_AGAIN);
+    if (error instanceof NotOffered)
+      printError(
+        'The stores run a solution without lab6c. Start the cluster again ' +
+          `${hasReferenceOf(['lab6c']) ? 'with --assume lab6c, or ' : ''}when you have written it.`,
+      );
+    return EXIT.failed;
+  } finally {
+    for (const client of clients) client.close();
+  }
+}
+
+async function find(place: ClusterPlace, name: string): Promise<ReachableCluster> {
+  try {
+    const cluster = await reachCluster(place);
+    if (cluster !== undefined) return cluster;
+  } catch (error) {
+    throw error instanceof ClusterError || error instanceof Unavailable ? new UsageError(error.message) : error;
+  }
+  throw new UsageError(
+    `There is no cluster in ${name}. Start one with npx typekv cluster, or name its directory with --directory.`,
+  );
+}
+
+/** How to connect to the target of `--copy-to`. It uses the same certificates and token as the source cluster. */
+function placeOf({ copyTo = '', ca, tokenFile }: ChangefeedFlags): ClusterPlace {
+  const isAddress = /:\d+$/.test(copyTo);
+  return { directory: copyTo, ca, tokenFile, ...(isAddress && { address: copyTo }) };
+}
+
+async function print(source: ClusterClient, flags: ChangefeedFlags): Promise<ExitCode> {
+  const file = flags.position === undefined ? undefined : new PositionFile(flags.position);
+  const from = laterOf(file?.read(), flags.from) ?? (await now(source));
+  const table = flags.table === undefined ? undefined : await openTable(source, flags.table, flags.solution);
+  const feed = await feedOf(source, { range: table?.range ?? rangeOf(flags), from, flags });
+  const lines = table ?? new KeyLines(flags.hex === true);
+  return follow(feed, printer({ lines, file, showsResolved: flags.resolved === true }));
+}
+
+async function copy(source: ClusterClient, other: ClusterClient, flags: ChangefeedFlags): Promise<ExitCode> {
+  const name = `${await clusterName(source.transactions({ keyPrefix: EMPTY_BYTES }))}/${flags.prefix ?? ''}`;
+  const target = new ClusterTarget(
+    other.transactions({ keyPrefix: EMPTY_BYTES, origin: COPY_ORIGIN, usesOnePhaseCommit: true }),
+    name,
+  );
+  const from = laterOf(await target.position(), flags.from) ?? 0n;
+  const feed = await feedOf(source, { range: rangeOf(flags), from, flags: { ...flags, skipCopies: true } });
+  return follow(feed, copier(target, flags.solution));
+}
+
+/** Where a feed resumes: at its saved position, or at `from` if the user wants to skip changes. */
+function laterOf(position: bigint | undefined, from: bigint | undefined): bigint | undefined {
+  return position === undefined || (from !== undefined && from > position) ? from : position;
+}
+
+function rangeOf({ prefix = '', hex = false }: ChangefeedFlags): KeyRange {
+  return rangeOfPrefix(concatBytes(TRANSACTION_PREFIX, new ByteNotation(hex).parse(prefix)));
+}
+
+interface FeedOptions {
+  readonly range: KeyRange;
+  readonly from: bigint;
+  readonly flags: ChangefeedFlags;
+}
+
+async function feedOf(source: ClusterClient, { range, from, flags }: FeedOptions): Promise<Feed> {
+  const { folders } = findParts(flags.solution, ['lab6c'], 'A change feed');
+  const present = await now(source);
+  if (from > present)
+    throw new UsageError(
+      `The position ${from} is ahead of this cluster, whose timestamp is ${present}, so the feed would skip changes. ` +
+        'It may belong to another cluster. Begin without the saved position, or with an earlier --from.',
+    );
+  const { load } = loadModules(folders, ['cluster'], printErrorUnwrapped);
+  const { ChangeReader } = load('#cluster/changes/change-reader');
+  const reader = new ChangeReader(source.changes({ range, from, skipsCopies: flags.skipCopies === true }));
+  return { next: () => reader.next(), from, present, until: flags.once === true ? present : undefined };
+}
+
+function now({ scheduler }: ClusterClient): Promise<bigint> {
+  if (scheduler === undefined) throw new NoTransactions();
+  return scheduler.client.timestamp();
+}

@@ -1,0 +1,68 @@
+import type { ClusterStatus } from '#server/supervisor/cluster-status';
+import type { LocalCluster } from '#server/supervisor/local-cluster';
+import { requestCount, type StoreMetrics } from '#server/store-process/store-metrics';
+
+import { adviceFor, reasonsOf } from '#operations/cluster/advice';
+
+import type { Activity, ActivityLog } from './activity-log';
+import type { LoadState, SampleLoad } from './sample-load';
+import type { StoreWatch } from './store-watch';
+
+/** The data that the status page shows. The page's script polls for it. */
+export interface PageState {
+  /** In milliseconds since 1970. */
+  readonly at: number;
+  readonly cluster: ClusterStatus;
+  /** Why stores do not work, and what to do. */
+  readonly advice: readonly string[];
+  /** The stores that have a process, by their ids. */
+  readonly processes: Readonly<Record<number, ProcessState>>;
+  readonly activities: readonly Activity[];
+  readonly load: LoadState;
+}
+
+export interface ProcessState {
+  /** Whether the process answers. A paused process does not; the other fields then come from its last answer. */
+  readonly answers: boolean;
+  /** The requests that the process has executed since its start. Refused ones do not count. */
+  readonly requests: number;
+  /** The total since the start of the process. */
+  readonly cpuSeconds: number;
+  readonly memoryBytes: number;
+}
+
+export async function pageState(
+  cluster: LocalCluster,
+  watch: StoreWatch,
+  log: ActivityLog,
+  load: SampleLoad,
+): Promise<PageState> {
+  const stores = await watch.look();
+  const processes = stores.flatMap(({ id, answers, inspection }) =>
+    inspection === undefined ? [] : [[id, processState(answers, inspection.metrics)] as const],
+  );
+  const status = cluster.statusFrom(stores);
+  const isDisturbed = hasDisturbance(log.activities, Date.now());
+  return {
+    at: Date.now(),
+    cluster: status,
+    advice: [...reasonsOf(status), ...adviceFor(status, { record: cluster.record, isDisturbed })],
+    processes: Object.fromEntries(processes),
+    activities: log.activities,
+    load: load.state,
+  };
+}
+
+/** More than an election takes, in milliseconds. */
+const SETTLING_MS = 10_000;
+
+/** Whether the user's own experiment explains trouble: a store is paused, or one has just been killed or started. */
+export function hasDisturbance(activities: readonly Pick<Activity, 'at' | 'kind'>[], nowMs: number): boolean {
+  const last = activities.findLast(({ kind }) => ['paused', 'resumed', 'killed', 'started'].includes(kind));
+  return last !== undefined && (last.kind === 'paused' || nowMs - last.at < SETTLING_MS);
+}
+
+export function processState(answers: boolean, { requests, cpuSeconds, memoryBytes }: StoreMetrics): ProcessState {
+  const count = Object.values(requests).reduce((sum, request) => sum + requestCount(request) - request.refused, 0);
+  return { answers, requests: count, cpuSeconds, memoryBytes };
+}

@@ -1,0 +1,96 @@
+import { join } from 'node:path';
+
+import { type Command, Option } from 'commander';
+
+import { EDITION } from '#grader/catalogue/course';
+import { startServer } from '#server/grpc/serve/serve';
+import type { RawNode } from '#cluster/raw-node';
+import { ModuleLoader } from '#harness/workers/loader/module-loader';
+import { failureOf } from '#server/store-process/store-messages';
+import { problemKind } from '#server/supervisor/start-failures';
+import { codeHint } from '#operations/cluster/code-hints';
+import { UsageError } from '#grader/usage-error';
+import { PROJECT_ROOT } from '#grader/root';
+import { findSolution } from '#grader/run/plan/solution';
+import type { Engine } from '#kit/engine';
+import { withRemedy } from '#kit/engines/level-error';
+import { MemEngine } from '#kit/engines/mem-engine';
+import type { Action } from '#cli/commands';
+import { ENGINE_KINDS, type EngineKind, findEngine, loadEngine } from '#operations/engine/engine-code';
+import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always } from '#cli/option-rules';
+import { solutionOption } from '#cli/options';
+import { print, printError, printUnwrapped } from '#cli/print';
+import { warnAboutEncodings } from '#cli/warn-about-encodings';
+
+interface ServeFlags {
+  readonly engine: 'mem' | EngineKind;
+  readonly dir?: string;
+  readonly listen: string;
+  readonly solution: string;
+}
+
+export function define(command: Command): Action {
+  command
+    .addOption(
+      new Option('--engine <mem|level|lab7a>', 'in memory, on disk in LevelDB, or on disk in the engine of lab7a')
+        .choices(['mem', ...ENGINE_KINDS])
+        .default('mem'),
+    )
+    .option('--dir <dir>', 'where the data are stored; required with --engine level or lab7a')
+    .option('--listen <host:port>', 'address to listen on; port 0 selects any free port', '127.0.0.1:20160')
+    .addOption(solutionOption('labs'));
+  return serve;
+}
+
+export const optionRules: OptionRules<ServeFlags> = {
+  ...always('engine', 'listen', 'solution'),
+  dir: ({ engine }) => engine === 'mem' && 'on data in memory. To store them on disk, add --engine level',
+};
+
+/** Serves lab1 over gRPC until the process is told to stop. */
+async function serve(flags: ServeFlags): Promise<ExitCode> {
+  const node = makeNode(flags, makeEngine(flags));
+  try {
+    await node.start();
+  } catch (error) {
+    const { code, message, name, stack = message } = failureOf(error);
+    if (code === 'DiskError') throw new UsageError(`--dir ${flags.dir}: ${withRemedy(message)}`);
+    if (flags.solution === 'reference' || problemKind({ code, message, name, stack }) !== 'crashed') throw error;
+    for (const line of [`The server cannot start: ${stack}`, ...codeHint(flags.solution)]) printError(line);
+    return EXIT.failed;
+  }
+  const server = await startServer({ listen: flags.listen, handlers: node }).catch((error: Error) => {
+    throw new UsageError(`--listen ${flags.listen}: ${error.message}`);
+  });
+  const where = flags.engine === 'mem' ? 'in memory, lost when the server stops' : `on disk in ${flags.dir}`;
+  print(
+    `TypeKV serves raw requests on ${server.address} (service tinykvpb.TinyKv; data ${where}). Press Ctrl-C to stop.`,
+  );
+  await new Promise((resolve) => process.once('SIGINT', resolve).once('SIGTERM', resolve));
+  await server.stop();
+  await node.stop();
+  print('Stopped.');
+  return EXIT.pass;
+}
+
+function makeNode(flags: ServeFlags, engine: Engine): RawNode {
+  const lab1 = join(findSolution(flags.solution, EDITION).folder, 'lab1');
+  warnAboutEncodings({ lab1 });
+  const loader = new ModuleLoader({
+    root: PROJECT_ROOT,
+    parts: new Map([['lab1', lab1]]),
+    requireShared: require,
+  });
+  const scope = loader.instance({
+    forbidden: () => undefined,
+    output: printUnwrapped,
+  });
+  return new (scope.load('#cluster/raw-node').RawNode)(engine);
+}
+
+function makeEngine({ engine, dir, solution }: ServeFlags): Engine {
+  if (engine === 'mem') return new MemEngine();
+  if (dir === undefined) throw new UsageError(`--engine ${engine} needs --dir DIR, the folder for the data.`);
+  return loadEngine(findEngine({ engine, solution }), printUnwrapped).make({ directory: dir });
+}

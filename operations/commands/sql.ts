@@ -1,0 +1,106 @@
+import { type Command, Option } from 'commander';
+
+import { formatListenAddress, tryToListen } from '#server/grpc/listen-address';
+import { ProcessRuntime } from '#server/system/process-runtime';
+import { THIS_SYSTEM } from '#server/system/system';
+import { tuneForServing } from '#server/system/tune-v8';
+import { GaveUp } from '#server/system/waiting';
+import { UsageError } from '#grader/usage-error';
+import { SqlError } from '#kit/sql/errors';
+import { Unavailable } from '#kit/unavailable';
+import type { Action } from '#cli/commands';
+import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { type OptionRules, always } from '#cli/option-rules';
+import { PLACE_RULES, addPlaceOptions } from '#operations/cluster-place';
+import { clientHint, SEE_STATUS } from '#operations/cluster/code-hints';
+import { port, workingSolutionOption } from '#cli/options';
+import { print, printError, printErrorUnwrapped } from '#cli/print';
+import { type SqlFlags, openData } from '#operations/sql/open-data';
+import { protectionOf } from '#operations/sql/protection';
+import { loadSqlCode } from '#operations/sql/sql-code';
+import { waitFor } from '#cli/progress/waits';
+
+export function define(command: Command): Action {
+  addPlaceOptions(command)
+    .addOption(new Option('--port <n>', 'the port for clients').argParser(port).default(4000))
+    .option(
+      '--listen <host>',
+      'the address for clients; from other machines, they need TLS and a password',
+      '127.0.0.1',
+    )
+    .addOption(
+      new Option('--ca <file>', 'the certificate of the authority that signs those of the cluster').env('TYPEKV_CA'),
+    )
+    .option(
+      '--cert <file>',
+      'the certificate of this server. Clients then need TLS, even on loopback (default: none on loopback, ' +
+        'otherwise that of the cluster)',
+    )
+    .option('--key <file>', 'the private key of --cert')
+    .addOption(
+      new Option(
+        '--token-file <file>',
+        'a file with the token of the cluster, which is the password of all users, even on loopback',
+      ).env('TYPEKV_TOKEN_FILE'),
+    )
+    .addOption(workingSolutionOption('lab6b', 'whose lab6 to run, and whose lab4 if the data are in memory'));
+  const isGiven = (option: string): boolean => command.getOptionValueSource(option) === 'cli';
+  return (flags: SqlFlags) => serve(flags, isGiven('directory') || isGiven('address'));
+}
+
+export const optionRules: OptionRules<SqlFlags> = {
+  ...PLACE_RULES,
+  // The token is the password, even if the cluster has no TLS.
+  ...always('ca', 'tokenFile', 'port', 'listen', 'solution'),
+  cert: ({ key }) => key === undefined && 'without --key',
+  key: ({ cert }) => cert === undefined && 'without --cert',
+};
+
+/** How long a stop waits for the cluster, in milliseconds. */
+const STOP_MS = 10_000;
+
+/**
+ * Serves MySQL clients until the process is told to stop.
+ * @param isNamed whether the user has named a cluster; if so, that cluster must be running
+ */
+async function serve(flags: SqlFlags, isNamed: boolean): Promise<ExitCode> {
+  tuneForServing();
+  const code = loadSqlCode(flags.solution, printErrorUnwrapped);
+  const listen = { host: flags.listen, port: flags.port };
+  const address = formatListenAddress(listen);
+  await tryToListen(listen).catch((error: Error) => {
+    throw new UsageError(error.message);
+  });
+  const runtime = new ProcessRuntime((error) => printError(`sql: ${String(error)}`));
+  const data = await openData(flags, runtime, isNamed, code);
+  const { password, identity } = protectionOf(flags, data.security);
+  const server = new code.SqlServer({
+    ...data,
+    runtime,
+    now: Date.now,
+    log: printErrorUnwrapped,
+    connectionsMax: () => THIS_SYSTEM.connectionsMax(),
+    ...(password && { password }),
+    ...(identity && { identity }),
+  });
+  const starting = { what: 'the cluster to send the schema' };
+  const advice = [SEE_STATUS, ...clientHint(flags)].join('\n');
+  await waitFor(server.start(listen), () => starting, { say: printError, advice }).catch((error: Error) => {
+    if (error instanceof GaveUp) throw new UsageError(error.message);
+    if (error instanceof Unavailable) throw new UsageError(`The server cannot start: ${error.message}. ${advice}`);
+    throw error instanceof SqlError ? new UsageError(`${error.message}.`) : error;
+  });
+  print(`TypeKV serves SQL on ${address}: ${data.description}.`);
+  const fromReference = [...(data.fromReference ?? []), ...code.fromReference];
+  if (fromReference.length > 0)
+    print(`Your solution has no ${fromReference.join(', ')} yet: this code is the reference's.`);
+  const login = `${password === undefined ? '' : ' -p'}${identity === undefined ? '' : ' --ssl'}`;
+  print(`Connect with: mariadb -h ${flags.listen} -P ${flags.port} -u root${login}. Press Ctrl-C to stop.`);
+  await new Promise((resolve) => process.once('SIGINT', resolve).once('SIGTERM', resolve));
+  const stopping = { what: "the cluster to take back this server's lease of the schema" };
+  const options = { say: printError, patienceMs: STOP_MS, advice: 'The lease expires by itself.' };
+  await waitFor(server.stop(), () => stopping, options).catch((error: Error) => printError(error.message));
+  data.close();
+  print('Stopped.');
+  return EXIT.pass;
+}

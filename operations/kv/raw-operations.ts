@@ -1,0 +1,123 @@
+/** Runs an operation of `DATA_OPERATIONS` on raw data, as a command of its own: `npx typekv kv get greeting`. */
+import { OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
+import type { CallTimes, ClusterClient } from '#server/connect/cluster-client';
+import type { ClusterPlace } from '#server/connect/find-cluster';
+import { RawData } from '#server/connect/raw-data';
+import { MAX_MESSAGE_BYTES } from '#server/grpc/limits';
+import { isOutputUseful, outputWritten } from '#server/store-process/process-output';
+import { ByteNotation } from '#operations/byte-notation';
+import { clientHint, SEE_STATUS } from '#operations/cluster/code-hints';
+import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { printError } from '#cli/print';
+import { waitFor } from '#cli/progress/waits';
+import { concatBytes } from '#kit/bytes';
+import type { KeyValue } from '#kit/engine';
+import { Unavailable } from '#kit/unavailable';
+
+import { type DataOperation, type OperationResult, formatRow } from './data-operations';
+import type { KvFlags } from './flags';
+
+export interface RawCommand {
+  readonly name: string;
+  readonly operation: DataOperation;
+  readonly words: readonly string[];
+}
+
+/** If the last word that the operation needs is missing, it is read from standard input. */
+export async function runRawCommand(
+  cluster: ClusterClient,
+  { name, operation, words }: RawCommand,
+  flags: KvFlags,
+  times: CallTimes,
+): Promise<ExitCode> {
+  const { cf, limit, prefix = '', hex = false } = flags;
+  const { isWrite = false } = operation;
+  const notation = new ByteNotation(hex);
+  const bytes = words.map((word) => notation.parse(word));
+  if (bytes.length < operation.wordsMin) bytes.push(await readInput());
+  if (bytes.reduce((sum, { length }) => sum + length, 0) > MAX_MESSAGE_BYTES)
+    return complain(
+      `${name} failed: the key and the value have more than ${MAX_MESSAGE_BYTES} bytes together. It was not applied.`,
+    );
+  try {
+    const data = new RawData(cluster.keys(times), cf);
+    const result = await announced(operation.run(data, bytes, { limit, prefix: notation.parse(prefix) }));
+    return await printResult(result, words, notation);
+  } catch (error) {
+    if (error instanceof OutcomeUnknown)
+      return complainOfSilence(
+        flags,
+        `${name} ended without an answer: a store received it, and it is not known whether it was applied. ` +
+          'It may be applied later. Read the key with get before you try again.',
+      );
+    if (!(error instanceof Unavailable)) throw error;
+    const reason = isWrite ? 'no store accepted it in time. It was not applied' : 'no answer in time';
+    return complainOfSilence(flags, `${name} failed: ${reason}. ${SEE_STATUS}`);
+  }
+}
+
+/** Reads all bytes of standard input, unchanged. If the value is too large, it stops as soon as this is certain. */
+async function readInput(): Promise<Uint8Array> {
+  if (process.stdin.isTTY) printError('Type the value. Press Ctrl-D at the beginning of a line to end it.');
+  const pieces: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const piece of process.stdin as AsyncIterable<Uint8Array>) {
+    pieces.push(piece);
+    bytes += piece.length;
+    if (bytes > MAX_MESSAGE_BYTES) break;
+  }
+  return concatBytes(...pieces);
+}
+
+async function printResult(
+  result: OperationResult,
+  [key]: readonly string[],
+  notation: ByteNotation,
+): Promise<ExitCode> {
+  if (result.kind === 'written') process.stdout.write('OK\n');
+  else if (result.kind === 'entries') await printEntries(result.entries[Symbol.asyncIterator](), notation);
+  else if (result.value !== undefined) process.stdout.write(`${notation.show(result.value)}\n`);
+  else return complain(`Key ${JSON.stringify(key)} does not exist.`);
+  return EXIT.pass;
+}
+
+/** Prints no faster than the output is read, so a long scan needs little memory. */
+async function printEntries(entries: AsyncIterator<KeyValue>, notation: ByteNotation): Promise<void> {
+  while (isOutputUseful() && (await announced(printChunk(entries, notation)))) await outputWritten();
+}
+
+/** Rows are collected until they have this many characters, because a write for each row would be slow. */
+const CHUNK_LENGTH = 64 * 1024;
+
+/**
+ * Prints the next rows. If the scan fails, it prints the rows before the failure.
+ * @returns whether more entries may follow
+ */
+async function printChunk(entries: AsyncIterator<KeyValue>, notation: ByteNotation): Promise<boolean> {
+  let rows = '';
+  try {
+    while (rows.length < CHUNK_LENGTH) {
+      const next = await entries.next();
+      if (next.done === true) return false;
+      rows += formatRow(next.value, notation);
+    }
+    return true;
+  } finally {
+    process.stdout.write(rows);
+  }
+}
+
+/** Says that the command waits, if `--timeout` is long. The request gives up by itself. */
+export function announced<Result>(request: Promise<Result>, what = 'a majority of the stores'): Promise<Result> {
+  return waitFor(request, () => ({ what }), { say: printError, patienceMs: Infinity });
+}
+
+/** Like `complain`, if the cluster has not answered. The cause can be the code that it runs. */
+export function complainOfSilence(place: ClusterPlace, message: string): ExitCode {
+  return complain([message, ...clientHint(place)].join('\n'));
+}
+
+export function complain(message: string): ExitCode {
+  printError(message);
+  return EXIT.failed;
+}

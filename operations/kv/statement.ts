@@ -1,0 +1,107 @@
+import { ByteNotation } from '#operations/byte-notation';
+import type { Data, ScanOptions } from '#server/connect/data';
+import type { RawOperations } from '#server/connect/raw-data';
+import { UsageError } from '#grader/usage-error';
+import { bytesOf } from '#kit/bytes';
+
+import { DATA_OPERATIONS, type DataOperation, type OperationResult, formatRow } from './data-operations';
+
+/** An operation on data, as a person types it in a transaction: `put greeting "hello world"`. */
+export interface Statement {
+  readonly isWrite: boolean;
+  /** @returns the output: lines, or nothing */
+  run(data: Data): Promise<string>;
+}
+
+export interface StatementOptions {
+  /** The default limit of a scan. */
+  readonly limit: number;
+  /** Keys and values are hexadecimal, in the input and in the output. */
+  readonly hex?: boolean | undefined;
+}
+
+/** The form in which an operation is typed: `get <key>`. */
+export function statementUsage(name: string, { words, takesScanOptions = false }: DataOperation): string {
+  return `${name} ${words}${takesScanOptions ? ' [--prefix <key>] [--limit <n>]' : ''}`;
+}
+
+/** @throws UsageError */
+export function parseStatement(line: string, { limit, hex = false }: StatementOptions): Statement {
+  const [name = '', ...rest] = wordsOf(line);
+  if (!Object.hasOwn(DATA_OPERATIONS, name))
+    throw new UsageError(`Unknown operation '${name}'. Available: ${Object.keys(DATA_OPERATIONS).join(', ')}.`);
+  const operation = DATA_OPERATIONS[name as keyof RawOperations];
+  const usage = statementUsage(name, operation);
+  const { words, options } =
+    operation.takesScanOptions === true ? takeOptions(rest, usage, limit, hex) : { words: rest, options: {} };
+  if (words.length < operation.wordsMin || words.length > operation.wordsMax)
+    throw new UsageError(`Usage: ${usage}. Put a text with spaces in double quotes.`);
+  const bytes = words.map((word) => bytesIn(word, hex));
+  return {
+    isWrite: operation.isWrite === true,
+    async run(data) {
+      if (!hasOperation(data, name)) throw new UsageError(`${name} works only on raw data, not in a transaction.`);
+      return formatResult(await operation.run(data, bytes, options), new ByteNotation(hex));
+    },
+  };
+}
+
+/** A transaction need not have every operation that raw data have. */
+function hasOperation(data: Data, name: string): data is RawOperations {
+  return name in data;
+}
+
+async function formatResult(result: OperationResult, notation: ByteNotation): Promise<string> {
+  if (result.kind === 'written') return '';
+  if (result.kind === 'value') {
+    const { key, value } = result;
+    return value === undefined ? `${notation.showInRow(key)} does not exist\n` : formatRow({ key, value }, notation);
+  }
+  const rows: string[] = [];
+  for await (const entry of result.entries) rows.push(formatRow(entry, notation));
+  return rows.join('');
+}
+
+/** Splits a line into words. A word is text between spaces, or a JSON string. */
+function wordsOf(line: string): string[] {
+  return line.match(/"(?:[^"\\]|\\.)*"(?!\S)|\S+/g) ?? [];
+}
+
+/** Parses a word in the notation of scan output: `0x00ff` is hexadecimal, and any other word is text unless `hex`. */
+function bytesIn(word: string, hex: boolean): Uint8Array {
+  if (/^0x/.test(word) || (hex && word !== '""')) return new ByteNotation(true).parse(word);
+  if (!word.startsWith('"')) return bytesOf(word);
+  try {
+    return bytesOf(JSON.parse(word) as string);
+  } catch {
+    throw new UsageError(`${word} is not a text in double quotes. Write " as \\" and \\ as \\\\ in it.`);
+  }
+}
+
+function takeOptions(
+  all: readonly string[],
+  usage: string,
+  defaultLimit: number,
+  hex: boolean,
+): { words: string[]; options: ScanOptions } {
+  const words = [...all];
+  const take = (name: string): string | undefined => {
+    const at = words.indexOf(name);
+    const value = at < 0 ? undefined : words.splice(at, 2)[1];
+    if (at >= 0 && value === undefined) throw new UsageError(`${name} needs a value.`);
+    return value;
+  };
+  const [prefix, limit] = [take('--prefix'), take('--limit')];
+  const other = words.find((word) => /^--(?:prefix|limit|cf|hex|timeout)(?:=|$)/.test(word));
+  if (other !== undefined)
+    throw new UsageError(`${other} has no effect here. Usage: ${usage}. To use it as a key, put it in double quotes.`);
+  if (limit !== undefined && !/^[1-9]\d{0,14}$/.test(limit))
+    throw new UsageError(`--limit needs a whole number above 0, not '${limit}'.`);
+  return {
+    words,
+    options: {
+      limit: limit === undefined ? defaultLimit : Number(limit),
+      ...(prefix !== undefined && { prefix: bytesIn(prefix, hex) }),
+    },
+  };
+}

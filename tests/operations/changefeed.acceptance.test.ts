@@ -1,0 +1,193 @@
+/**
+ * Goal: the command `changefeed` prints each change once (even if a store is killed), resumes where it stopped, and can
+ * copy one cluster into another. Method: start two clusters of real processes, and compare the output with the
+ * transactions that ran.
+ */
+import type { ChildProcess } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { EXIT } from '#cli/exit-codes';
+import { storeProgram } from '#operations/store-program';
+import { bytesOf, textOf } from '#kit/bytes';
+import { ClusterClient } from '#server/connect/cluster-client';
+import { freePorts } from '#server/supervisor/free-ports';
+import { LocalCluster } from '#server/supervisor/local-cluster';
+
+import { ended, runTypekv, startTypekv } from '../cli/testing/run-typekv';
+
+const TRANSACTIONS = 60;
+
+interface Place {
+  readonly directory: string;
+  readonly cluster: LocalCluster;
+  readonly client: ClusterClient;
+}
+
+let source: Place;
+let target: Place;
+
+beforeAll(async () => {
+  source = await start(3);
+  target = await start(1);
+});
+
+afterAll(async () => {
+  for (const { client, cluster, directory } of [source, target]) {
+    client.close();
+    await cluster.stop();
+    rmSync(directory, { recursive: true, force: true });
+  }
+});
+
+async function start(stores: number): Promise<Place> {
+  const directory = mkdtempSync(join(tmpdir(), 'typekv-changefeed-'));
+  const cluster = new LocalCluster({
+    directory,
+    stores,
+    basePort: await freePorts(stores),
+    program: storeProgram('reference'),
+  });
+  await cluster.start();
+  return { directory, cluster, client: new ClusterClient(cluster.record) };
+}
+
+/** Runs transactions with two keys each. */
+async function write({ client }: Place, prefix: string, count: number): Promise<void> {
+  const transactions = client.transactions();
+  for (let i = 1; i <= count; i++)
+    await transactions.run(async (transaction) => {
+      for (const key of ['a', 'b']) transaction.put(bytesOf(`${prefix}/${key}`), bytesOf(String(i)));
+    });
+}
+
+async function dataOf({ client }: Place): Promise<Record<string, string>> {
+  const entries = await (await client.transactions().begin()).scan({ limit: 100 });
+  return Object.fromEntries(entries.map(({ key, value }) => [textOf(key), textOf(value)]));
+}
+
+interface Line {
+  readonly key: string;
+  readonly value: string | null;
+  readonly timestamp: string;
+}
+
+function linesIn(output: string): Line[] {
+  return output
+    .trimEnd()
+    .split('\n')
+    .map((line) => JSON.parse(line) as Line);
+}
+
+/** Completes when the process has printed `count` lines. */
+function printed(child: ChildProcess, count: number): Promise<void> {
+  let lines = 0;
+  return new Promise((resolve) =>
+    child.stdout!.on('data', (chunk: Buffer) => {
+      lines += chunk.toString().split('\n').length - 1;
+      if (lines >= count) resolve();
+    }),
+  );
+}
+
+test('it prints each change once, in commit order, while the store that leads the region is killed', async () => {
+  const feed = startTypekv('changefeed', '--directory', source.directory, '--prefix', 'killed/', '--from', '0');
+  const [end, isPrinted] = [ended(feed), printed(feed, 2 * TRANSACTIONS)];
+  await write(source, 'killed', TRANSACTIONS / 2);
+  const { regions } = await source.cluster.status();
+  await source.cluster.kill(regions[0]!.leader!);
+  await write(source, 'killed', TRANSACTIONS / 2);
+  const all = await runTypekv(
+    'changefeed',
+    '--directory',
+    source.directory,
+    '--prefix',
+    'killed/',
+    '--from',
+    '0',
+    '--once',
+  );
+  await isPrinted;
+  feed.kill('SIGINT');
+  const { status, stdout } = await end;
+  expect([status, all.status]).toEqual([EXIT.pass, EXIT.pass]);
+  const lines = linesIn(stdout);
+  const values = Array.from({ length: TRANSACTIONS }, (_, i) => String((i % (TRANSACTIONS / 2)) + 1));
+  expect(lines.map(({ key, value }) => `${key} ${value}`)).toEqual(
+    values.flatMap((value) => [`killed/a ${value}`, `killed/b ${value}`]),
+  );
+  expect(all.stdout).toBe(stdout);
+});
+
+test('with a position file, it continues where it was', async () => {
+  const words = [
+    'changefeed',
+    '--directory',
+    source.directory,
+    '--prefix',
+    'later/',
+    '--position',
+    join(source.directory, 'position'),
+    '--once',
+  ];
+  await runTypekv(...words);
+  await write(source, 'later', 1);
+  const first = await runTypekv(...words);
+  expect(linesIn(first.stdout)).toMatchObject([{ key: 'later/a' }, { key: 'later/b' }]);
+  expect((await runTypekv(...words)).stdout).toBe('');
+});
+
+test('a later --from leaves out changes after the position', async () => {
+  const words = [
+    'changefeed',
+    '--directory',
+    source.directory,
+    '--prefix',
+    'out/',
+    '--position',
+    join(source.directory, 'left-out'),
+    '--once',
+  ];
+  await runTypekv(...words);
+  await write(source, 'out', 2);
+  const all = linesIn(
+    (await runTypekv('changefeed', '--directory', source.directory, '--prefix', 'out/', '--from', '0', '--once'))
+      .stdout,
+  );
+  expect(linesIn((await runTypekv(...words, '--from', all[0]!.timestamp)).stdout)).toEqual(all.slice(2));
+});
+
+test('two clusters that copy each other have the same data, and copy each transaction once', async () => {
+  const copy = async (from: Place, to: Place): Promise<void> => {
+    const { status, stderr } = await runTypekv(
+      'changefeed',
+      '--directory',
+      from.directory,
+      '--copy-to',
+      to.directory,
+      '--once',
+    );
+    expect([status, stderr]).toEqual([EXIT.pass, '']);
+  };
+  await write(source, 'source', 2);
+  await write(target, 'target', 2);
+  for (let i = 0; i < 2; i++) {
+    await copy(source, target);
+    await copy(target, source);
+  }
+  const data = await dataOf(source);
+  expect(data).toMatchObject({ 'source/a': '2', 'target/b': '2' });
+  expect(await dataOf(target)).toEqual(data);
+  const feed = await runTypekv(
+    'changefeed',
+    '--directory',
+    source.directory,
+    '--prefix',
+    'source/',
+    '--from',
+    '0',
+    '--once',
+  );
+  expect(linesIn(feed.stdout)).toHaveLength(4);
+});

@@ -1,0 +1,206 @@
+/**
+ * Goal: the commands that a cluster in trouble prints work, and keep the acknowledged writes. Method: a machine is a
+ * folder with a loopback address. Each test loses some stores of real processes, and types the printed commands on the
+ * machines that the advice names. `server/supervisor/diagnosis.test.ts` has all combinations, in a model.
+ */
+import { spawn } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { connect, textOf } from '#server/connect/connect';
+import { readClusterFile } from '#server/directory/cluster-file';
+import type { ClusterStatus } from '#server/supervisor/cluster-status';
+import { callCluster } from '#server/supervisor/control-client';
+import { freePorts } from '#server/supervisor/free-ports';
+import { waitUntil } from '#server/system/waiting';
+
+import { ended, withoutNpm } from '../cli/testing/run-typekv';
+
+const START = 'cluster --detach --solution reference';
+let home: string;
+
+const directoryOf = (machine: string): string => join(home, machine, '.cluster');
+const storesOf = (machine: string): number[] => [...readClusterFile(directoryOf(machine))!.addresses.keys()];
+const recordOf = (machine: string): string => readFileSync(join(directoryOf(machine), 'cluster.json'), 'utf8');
+
+/** @param answer if given, the command believes that it runs in a terminal, and reads this line */
+async function type(machine: string, command: string, answer?: string): Promise<{ status: number; text: string }> {
+  const cwd = join(home, machine);
+  mkdirSync(cwd, { recursive: true });
+  const terminal =
+    answer === undefined ? [] : ['--import=data:text/javascript,process.stdin.isTTY=process.stderr.isTTY=true'];
+  const words = [...terminal, join(PROJECT_ROOT, 'typekv'), ...command.split(' ')];
+  const child = spawn(process.execPath, words, { cwd, env: withoutNpm() });
+  if (answer !== undefined) child.stdin.write(`${answer}\n`);
+  const { status, stdout, stderr } = await ended(child);
+  return { status: status!, text: stdout + stderr };
+}
+
+async function succeed(machine: string, command: string): Promise<string> {
+  const result = await type(machine, command);
+  expect({ command, ...result }).toMatchObject({ status: 0 });
+  return result.text;
+}
+
+/** Types each command of the advice on the machine that it names. @returns the actions, such as `stop` */
+async function follow(here: string, advice: string): Promise<string[]> {
+  const commands = [...advice.matchAll(/^To .*, run(?: on the machine of store (\d+) .*?)?: npx typekv (.*)$/gm)];
+  for (const [, storeId, command] of commands) {
+    const hasStore = (machine: string): boolean => storesOf(machine).includes(Number(storeId));
+    await succeed(storeId === undefined ? here : machines().find(hasStore)!, command!);
+  }
+  return commands.map(([, , command]) => command!.split(' ')[1]!);
+}
+
+function machines(): string[] {
+  return readdirSync(home).filter((name) => name !== 'saved');
+}
+
+function lose(machine: string, stores = storesOf(machine)): void {
+  for (const id of stores) rmSync(join(directoryOf(machine), `store-${id}`), { recursive: true });
+}
+
+async function stop(...names: string[]): Promise<void> {
+  const directories = names.flatMap((name) => [directoryOf(name), `${directoryOf(name)}-new`]);
+  await Promise.all(directories.map((directory) => callCluster(directory, 'POST', '/stop')));
+}
+
+async function start(...names: string[]): Promise<void> {
+  await Promise.all(names.map((name) => succeed(name, START)));
+}
+
+/** Reads the key, after writing it if a value is given. */
+async function valueOn(machine: string, written?: string): Promise<string | undefined> {
+  const database = await connect({ directory: directoryOf(machine), timeoutMs: 60_000 });
+  try {
+    if (written !== undefined) await database.put('key', written);
+    return textOf(await database.get('key'));
+  } finally {
+    await database.close();
+  }
+}
+
+/** Waits until the region and the scheduler have `replicas` replicas that run, on as many machines as there are. */
+function untilReplicated(machine: string, replicas: number): Promise<void> {
+  const look = async () => {
+    const status = (await callCluster<ClusterStatus>(directoryOf(machine), 'GET', '/status'))!;
+    const up = status.stores.filter(({ state }) => state === 'up');
+    const hosts = (stores: typeof up): number => new Set(stores.map((store) => store.machine)).size;
+    const isSpread = (ids: readonly number[]): boolean =>
+      ids.length === replicas &&
+      ids.every((id) => up.some((store) => store.id === id)) &&
+      hosts(up.filter(({ id }) => ids.includes(id))) === hosts(up);
+    const isDone =
+      isSpread(status.schedulerMembers) &&
+      status.regions.every(
+        ({ stores, pending, learners }) => isSpread(stores) && pending.length + learners.length === 0,
+      );
+    return isDone ? { result: undefined } : { what: `all replicas: ${JSON.stringify(status)}` };
+  };
+  return waitUntil(look, { patienceMs: 120_000 });
+}
+
+/**
+ * Gives each test of a group the same stopped cluster, with the machines a, b and c.
+ * @param stores the number of stores on machine a. The other machines have one
+ */
+function withCluster(stores: number, others: readonly string[]): void {
+  beforeAll(async () => {
+    home = mkdtempSync(join(tmpdir(), 'typekv-advice-'));
+    const port = await freePorts(8);
+    await succeed('a', `${START} --stores ${stores} --listen 127.0.0.1:${port}`);
+    for (const [i, name] of others.entries())
+      await succeed(name, `${START} join 127.0.0.1:${port} --listen 127.0.0.${i + 2}:${port + 6 + i}`);
+    await untilReplicated('a', Math.min(3, stores + others.length));
+    await valueOn('a', 'old');
+    await stop(...machines());
+    for (const name of machines()) cpSync(join(home, name), join(home, 'saved', name), { recursive: true });
+  });
+
+  afterEach(async () => {
+    await stop(...machines());
+    for (const name of machines()) rmSync(join(home, name), { recursive: true });
+    cpSync(join(home, 'saved'), home, { recursive: true });
+  });
+
+  afterAll(async () => {
+    await stop(...machines());
+    rmSync(home, { recursive: true });
+  });
+}
+
+describe('one machine with three stores', () => {
+  withCluster(3, []);
+
+  test('if one store is lost, --detach says why, and its command replaces the store', async () => {
+    lose('a', [2]);
+    const advice = await succeed('a', START);
+    expect(advice).toContain('store-2 has no data');
+    expect(await follow('a', advice)).toEqual(['replace-store']);
+    expect(await valueOn('a')).toBe('old');
+  });
+
+  test('if two stores are lost, the start advises a recovery, which asks nothing', async () => {
+    lose('a', [1, 2]);
+    expect(await follow('a', (await type('a', START)).text)).toEqual(['recover']);
+    await start('a');
+    expect(await valueOn('a')).toBe('old');
+  });
+});
+
+describe('two machines with one store each', () => {
+  withCluster(1, ['b']);
+
+  test('if one store is lost, its machine advises a recovery on the other one', async () => {
+    await start('a', 'b');
+    await stop('b');
+    lose('b');
+    expect(await follow('b', (await type('b', START)).text)).toEqual(['stop', 'recover']);
+    await start('a');
+    expect(await valueOn('a')).toBe('old');
+  });
+});
+
+describe('three machines, the first with two stores', () => {
+  withCluster(2, ['b', 'c']);
+
+  test('if both stores of a machine are lost, the start names both, and the machine joins again', async () => {
+    lose('a');
+    await start('b', 'c');
+    const { text } = await type('a', START);
+    expect(text.match(/has no data/g)).toHaveLength(2);
+    expect(text).not.toContain('recover');
+    expect(await follow('a', text)).toEqual(['remove-store', 'remove-store', 'join']);
+    await untilReplicated('b', 3);
+    expect(await valueOn('b')).toBe('old');
+  });
+
+  test('recover changes nothing on a machine that lags, while the others serve or if the user declines', async () => {
+    await start('a', 'b');
+    await valueOn('a', 'new');
+    const before = recordOf('c');
+    expect(await type('c', 'cluster recover')).toEqual({
+      status: 1,
+      text: expect.stringContaining('needs no recovery'),
+    });
+    await stop('a', 'b');
+    const declined = await type('c', 'cluster recover', 'n');
+    expect(declined).toEqual({ status: 1, text: expect.stringMatching(/does not answer[^]*Recover anyway\?/) });
+    expect(recordOf('c')).toBe(before);
+    await start('b', 'c');
+    expect(await valueOn('c')).toBe('new');
+  });
+
+  test('if two machines are silent, status advises to start them, and a recovery only if they are gone', async () => {
+    await start('b', 'c');
+    await stop('b');
+    const [first, ifGone] = (await succeed('c', 'cluster status')).split('gone for good:');
+    expect(first!.match(/^Start the machine of/gm)).toHaveLength(2);
+    expect(first).not.toContain('recover');
+    expect(await follow('c', ifGone!)).toEqual(['stop', 'recover']);
+    await start('c');
+    expect(await valueOn('c')).toBe('old');
+  });
+});
