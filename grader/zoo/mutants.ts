@@ -1,7 +1,9 @@
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 
 import { SUITES } from '#grader/catalogue/course-part';
 import { PROJECT_ROOT } from '#grader/root';
+import { UsageError } from '#grader/usage-error';
+import { treeFiles } from '#server/system/list-files';
 
 import { DESIGNS_FOLDER, designWith } from './designs';
 import { type Mutant, readMutantsFolder } from './mutants-file';
@@ -28,8 +30,24 @@ export function partWith(path: string): string | undefined {
   return /^reference\/([^/]+)\//.exec(path)?.[1] ?? designWith(path)?.split('/')[0];
 }
 
-/** All mutants of the zoo, in the order of parts and names. */
-export function findMutants(): readonly Mutant[] {
-  const parts = new Set(SUITES.map(({ folder }) => folder));
-  return [...parts].flatMap((part) => readMutantsFolder(join(PROJECT_ROOT, ZOO_FOLDER, part)));
+/**
+ * All mutants of the zoo, in the order of parts and names.
+ *
+ * @throws UsageError if a part has no mutant, or a file of mutants belongs to no part. Otherwise, a moved file or
+ *   folder would take its mutants out of every check, and nobody would notice.
+ */
+export function findMutants(zoo = join(PROJECT_ROOT, ZOO_FOLDER)): readonly Mutant[] {
+  const parts = [...new Set(SUITES.map(({ folder }) => folder))];
+  const stray = treeFiles(zoo).find((path) => path.endsWith('.mutants') && !parts.includes(posix.dirname(path)));
+  if (stray !== undefined)
+    throw new UsageError(`${ZOO_FOLDER}/${stray} is not read. Move it into the folder of a part: ${parts.join(', ')}.`);
+
+  return parts.flatMap((part) => {
+    const mutants = readMutantsFolder(join(zoo, part));
+    if (mutants.length === 0)
+      throw new UsageError(
+        `${ZOO_FOLDER}/${part}/ has no mutant. Restore the folder, or add one: npx typekv zoo --import --bug NAME`,
+      );
+    return mutants;
+  });
 }

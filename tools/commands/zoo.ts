@@ -33,6 +33,7 @@ import { printAll } from '#tools/zoo/print-all';
 import { printShrinking, printUse, printZoo, printZooResult } from '#tools/zoo/print-zoo';
 import { type Rename, rebaseZoo } from '#tools/zoo/rebase-command';
 import { courseParts, selectMutants, selectSuites } from '#tools/zoo/select-mutants';
+import { parseShard, takeShard } from '#tools/zoo/shard';
 
 interface ZooFlags extends GradingFlags {
   readonly update?: boolean;
@@ -126,18 +127,21 @@ export function define(command: Command): Action {
     )
     .option('--sample <n>', 'only this many mutants, evenly drawn from all selected parts', positiveInteger)
     .option('--sample-seed <text>', 'with --sample: another text draws other mutants')
+    .option('--shard <K/N>', 'divide the mutants among N machines, and grade only those of machine K', parseShard)
     .option('--patches <folder>', 'with --explanations: the .patch files in this folder instead of the zoo')
     .option('--solution <PATH>', 'with --patches: the correct solution that they change (default: reference)');
   return (parts: readonly string[], flags: ZooFlags) => {
     if (flags.import !== undefined) return importDiff(parts, flags);
     if (flags.generated === true) return gradeGenerated(parts, flags);
-    return (flags.rebase === true ? rebase : flags.explanations === true ? explain : zoo)(parts, flags);
+    if (flags.rebase === true) return rebase(parts, flags);
+    return flags.explanations === true ? explain(parts, flags) : zoo(parts, flags);
   };
 }
 
 export const optionRules: OptionRules<ZooFlags> = {
   ...always('quick', 'update', 'all', 'shrink', 'bug', 'json', 'import', 'rebase', 'explanations', 'generated'),
   sample: withoutGrading,
+  shard: withoutGrading,
   sampleSeed: ({ sample }) => sample === undefined && 'without --sample',
   variation: (flags) => flags.import === undefined && 'without --import',
   ...sameRule(['half', 'patches'], ({ explanations }: ZooFlags) => explanations !== true && 'without --explanations'),
@@ -192,7 +196,7 @@ function rebase(parts: readonly string[], { bug, base, rename, resolved }: ZooFl
 async function zoo(parts: readonly string[], flags: ZooFlags): Promise<ExitCode> {
   checkWritable(flags);
   const drawn = evenSample(selectMutants(parts, flags.bug, findMutants()), flags.sample, flags.sampleSeed);
-  const results = await grade(drawn, flags);
+  const results = await grade(takeShard(drawn, flags.shard), flags);
   process.stdout.write(printZoo(results));
   if (flags.shrink === true) process.stdout.write(printShrinking(results));
   if (flags.all === true) process.stdout.write(printUse(testIds(parts), results));
@@ -213,7 +217,7 @@ async function explain(parts: readonly string[], flags: ZooFlags): Promise<ExitC
   const all: readonly (Mutant | PatchMutant)[] = patches === undefined ? findMutants() : readMutants(patches);
   const selected = selectMutants(names, bug, all);
   const inHalf = selected.filter((mutant) => half === undefined || halfWith(mutant) === half);
-  const drawn = evenSample(inHalf, sample, flags.sampleSeed);
+  const drawn = takeShard(evenSample(inHalf, sample, flags.sampleSeed), flags.shard);
   const results = await printAll(flags, drawn.length, printExplanation, (pool, folder) =>
     measureExplanations(drawn, { pool, folder, solution, isZoo: patches === undefined }),
   );

@@ -5,6 +5,7 @@ import { asJson, checkWritable, writeFile } from '#grader/output/write-results';
 import { evenSample } from '#tools/zoo/explanations/choose-mutants';
 import { printAll } from '#tools/zoo/print-all';
 import { courseParts, selectMutants, selectSuites } from '#tools/zoo/select-mutants';
+import { type Shard, takeShard } from '#tools/zoo/shard';
 
 import { generateMutants } from './generate';
 import { harmlessProblems, readHarmless } from './harmless';
@@ -17,13 +18,14 @@ export interface GradingFlags {
   readonly bug?: string;
   readonly sample?: number;
   readonly sampleSeed?: string;
+  readonly shard?: Shard;
   readonly json?: string;
   readonly workers?: number;
 }
 
 /** Grades the generated mutants. It also fails if a list of harmless mutants is wrong. */
 export async function gradeGenerated(parts: readonly string[], flags: GradingFlags): Promise<ExitCode> {
-  const { bug, sample, all = false, quick = false, workers } = flags;
+  const { bug, sample, shard, all = false, quick = false, workers } = flags;
   checkWritable(flags);
   const names = courseParts(parts, '--generated mutates');
   showProgress('Generating the mutants');
@@ -31,11 +33,12 @@ export async function gradeGenerated(parts: readonly string[], flags: GradingFla
   const [mutants, harmless] = [generateMutants(suites), readHarmless(suites)];
   const selected = selectMutants(names, bug, mutants);
   const due = selected.filter(({ id }) => all || !harmless.some((listed) => listed.id === id));
-  const drawn = evenSample(due, sample, flags.sampleSeed);
+  const drawn = takeShard(evenSample(due, sample, flags.sampleSeed), shard);
+  const skipped = selected.filter((mutant) => !due.includes(mutant));
   const results = await printAll(flags, drawn.length, printGeneratedResult, (pool, folder) =>
     killGenerated(drawn, { pool, folder, harmless, isQuick: quick, workers }),
   );
-  process.stdout.write(printGenerated(results, selected.length - due.length));
+  process.stdout.write(printGenerated(results, takeShard(skipped, shard).length));
   const mistakes = harmlessProblems(harmless, mutants);
   const problems = writeFile('json', flags.json, () => asJson(results));
   for (const problem of [...mistakes, ...problems]) printError(problem);
