@@ -1,9 +1,10 @@
 /**
- * Six projects:
+ * The end of a test file's name decides its project, and so the job of `.ci/run` that runs it:
  *
- * - `unit`: tests of TypeKV itself, fast enough for every change (`npm test`).
- * - `acceptance`: slower checks of TypeKV itself, in files `*.acceptance.test.ts` (`npm run test:acceptance`).
- * - `sandboxed`: those that mock modules, in files `*.sandboxed.test.ts` (`npm run test:acceptance`, too).
+ * - `unit`: tests of TypeKV itself, fast enough for every change (`npm test`). The default job runs them.
+ * - `acceptance`: slower checks, in files `*.acceptance.test.ts`. The default job runs them.
+ * - `sandboxed`: those that mock modules, in files `*.sandboxed.test.ts`. The default job runs them.
+ * - `product`, `grader`: the slower checks of these two jobs, in files `*.product.test.ts` and `*.grader.test.ts`.
  * - `nightly`: checks that take too long for every change, or load the machine on purpose (`npm run test:nightly`).
  * - `graded`: the graded tests of the labs (`npx jest -t lab2b`).
  * - `own`: students' tests beside their files in `labs/` (`npx jest labs/lab2a`).
@@ -68,6 +69,27 @@ const inNode = {
 const needsSandbox = words.some((word) => /^--(?:coverage|collectCoverage|detectOpenHandles)(?:=true)?$/.test(word));
 const usual = needsSandbox ? inSandbox : inNode;
 
+/**
+ * The project of the files `*.NAME.test.ts`.
+ * @param {string} name
+ * @param {object} settings
+ */
+const namedProject = (name, settings) => ({
+  ...settings,
+  displayName: name,
+  testMatch: endingWith(`.${name}.test.ts`),
+});
+
+const slow = [
+  namedProject('acceptance', usual),
+  namedProject('sandboxed', inSandbox),
+  namedProject('product', usual),
+  namedProject('grader', usual),
+  namedProject('nightly', usual),
+];
+
+const graded = namedProject('graded', { ...shared, testEnvironment: 'node' });
+
 const unit = {
   ...usual,
   displayName: 'unit',
@@ -77,13 +99,9 @@ const unit = {
     inRoot('labs/'),
     // It imports typekv/lab, so it needs the project of a student. See tests/cli/test-file.acceptance.test.ts.
     inRoot('docs/examples/partition.test.ts'),
-    '\\.(?:graded|acceptance|sandboxed|nightly)\\.test\\.ts$',
+    ...[...slow, graded].map(({ displayName }) => `\\.${displayName}\\.test\\.ts$`),
   ],
 };
-
-const acceptance = { ...usual, displayName: 'acceptance', testMatch: endingWith('.acceptance.test.ts') };
-const nightly = { ...usual, displayName: 'nightly', testMatch: endingWith('.nightly.test.ts') };
-const sandboxed = { ...inSandbox, displayName: 'sandboxed', testMatch: endingWith('.sandboxed.test.ts') };
 
 /** The project for students' own tests, as in a project of their own. Imports of lab code resolve to `labs/`. */
 const own = {
@@ -92,14 +110,7 @@ const own = {
   displayName: 'own',
 };
 
-const graded = {
-  ...shared,
-  displayName: 'graded',
-  testEnvironment: 'node',
-  testMatch: endingWith('.graded.test.ts'),
-};
-
-const projects = [unit, acceptance, sandboxed, nightly, graded, own];
+const projects = [unit, ...slow, graded, own];
 
 // jest treats all words after --selectProjects as project names, and silently ignores unknown ones. A file name in that
 // position would be ignored and every test would run, so reject it.
@@ -113,16 +124,21 @@ if (noProject !== undefined)
     `${noProject} is not a project of jest. For some files of a project: --testPathPatterns=${noProject}`,
   );
 
-// Acceptance tests get more workers than there are cores, because many of them mostly wait for other processes.
-// Nightly test files run one after another, because one of them loads the machine and others need an idle one.
 /** @param {string} project */
 const selects = (project) => words.some((word) => word.endsWith(`=${project}`));
-const maxWorkers = selects('nightly') ? 1 : Math.ceil(availableParallelism() * (selects('acceptance') ? 1.5 : 1));
+
+function countWorkers() {
+  // One nightly test loads the machine, and others need an idle one.
+  if (selects('nightly')) return 1;
+  // Many of these tests mostly wait for other processes, so they get more workers than there are cores.
+  if (['acceptance', 'product', 'grader'].some(selects)) return Math.ceil(availableParallelism() * 1.5);
+  return availableParallelism();
+}
 
 module.exports = {
   // Far longer than any test takes, so that a busy machine does not fail it.
   testTimeout: 300_000,
-  maxWorkers,
+  maxWorkers: countWorkers(),
   // On a busy machine, a worker needs more than the default of 500 ms to exit, and jest would report a leak.
   workerGracefulExitTimeout: 5_000,
   testSequencer: './tools/jest/slow-first.js',

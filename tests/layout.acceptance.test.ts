@@ -66,7 +66,7 @@ test('only `needing` skips a test for a missing program, so that CI fails instea
     // It needs Linux.
     'kit/engines/make-folder.test.ts',
     // It needs root.
-    'tests/cli/elsewhere.acceptance.test.ts',
+    'tests/cli/elsewhere.product.test.ts',
   ]);
 });
 

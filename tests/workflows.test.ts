@@ -1,4 +1,4 @@
-/** Goal: each job on GitHub has the programs that its tests need. */
+/** Goal: each job on GitHub has the programs that its tests need, and no shard is missing. */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -9,6 +9,7 @@ import { PROJECT_ROOT } from '#grader/root';
 interface Job {
   readonly container?: string | { readonly image: string };
   readonly env?: Readonly<Record<string, string>>;
+  readonly strategy?: { readonly matrix: { readonly shard?: readonly number[] } };
 }
 
 const FOLDER = join(PROJECT_ROOT, '.github', 'workflows');
@@ -36,4 +37,13 @@ test('on Ubuntu, .ci/run gets a browser that is no snap, and bubblewrap may crea
   const onUbuntu = jobsWith(/\.ci\/run/).filter(({ container }) => container === undefined);
   const prepared = onUbuntu.filter(({ env, text }) => env?.['CHROMIUM'] && text.includes('unprivileged_userns=0'));
   expect(names(prepared)).toEqual(names(onUbuntu));
+});
+
+test('a job with N shards runs each of the shards 1 to N', () => {
+  const sharded = jobsWith(/--shard/);
+  expect(sharded).not.toEqual([]);
+  for (const { name, text, strategy } of sharded) {
+    const count = Number(/--shard \$\{\{ matrix\.shard \}\}\/(\d+)/.exec(text)?.[1]);
+    expect([name, strategy?.matrix.shard]).toEqual([name, Array.from({ length: count }, (_, i) => i + 1)]);
+  }
 });

@@ -16,12 +16,14 @@ concurrency:
 
 jobs:
   checks:
-    name: ${{ matrix.name }}
+    name: ${{ matrix.name }} ${{ matrix.shard }}/3
     runs-on: ubuntu-latest
     timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
+        name: [Main, Grader]
+        shard: [1, 2, 3]
         include:
           - { name: Main, command: bash .ci/run }
           - { name: Grader, command: bash .ci/run grader }
@@ -38,18 +40,22 @@ jobs:
           cache: npm
       - name: Allow bubblewrap to create namespaces
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: ${{ matrix.command }}
+      - run: ${{ matrix.command }} --shard ${{ matrix.shard }}/3
       - name: Keep the reports of failures
         if: failure()
         uses: actions/upload-artifact@v6
         with:
-          name: reports-${{ matrix.name }}
+          name: reports-${{ matrix.name }}-${{ matrix.shard }}
           path: reports/
           if-no-files-found: ignore
 
   product:
-    name: Product
+    name: Product ${{ matrix.shard }}/2
     runs-on: ubuntu-latest
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2]
     # The tests use Debian's browsers, Django and WordPress. Ubuntu has other versions, and its browsers are snaps.
     container:
       image: node:24-bookworm
@@ -63,18 +69,22 @@ jobs:
       - name: Let the container's user read the repository
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       # Firefox refuses to run as root in the home folder of another user.
-      - run: HOME=/root bash .ci/run product
+      - run: HOME=/root bash .ci/run product --shard ${{ matrix.shard }}/2
       - name: Keep the reports of failures
         if: failure()
         uses: actions/upload-artifact@v6
         with:
-          name: reports-Product
+          name: reports-Product-${{ matrix.shard }}
           path: reports/
           if-no-files-found: ignore
 
   wine:
-    name: Node for Windows, under Wine
+    name: Node for Windows, under Wine ${{ matrix.shard }}/2
     runs-on: ubuntu-latest
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2]
     # The job is written for the Wine of Debian 12.
     container: node:24-bookworm
     timeout-minutes: 45
@@ -84,7 +94,7 @@ jobs:
           persist-credentials: false
       - name: Let the container's user read the repository
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: bash .ci/run windows
+      - run: bash .ci/run windows --shard ${{ matrix.shard }}/2
 
   other-node:
     name: Tests and grade, Node ${{ matrix.node }}

@@ -12,7 +12,7 @@ afterAll(() => rmSync(output, { recursive: true, force: true }));
 
 /**
  * In a separate process, because jest's context cannot load shiki. `docs --check` is tested in
- * tests/cli/elsewhere.acceptance.test.ts.
+ * tests/cli/elsewhere.product.test.ts.
  */
 async function runDocs(): Promise<string> {
   const { stdout } = await runTypekv('docs', '--output', output);

@@ -1,6 +1,6 @@
 /**
  * Goal: the edition works with every supported package manager, and can be updated from a file. Method: as in
- * `edition.acceptance.test.ts`. Each test here needs one more installation, or a grade with all seeds.
+ * `edition.grader.test.ts`. Each test here needs one more installation, or a grade with all seeds.
  */
 import { join } from 'node:path';
 

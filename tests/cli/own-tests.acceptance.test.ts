@@ -1,6 +1,6 @@
 /**
  * Goal: an instructor's tests run wherever graded tests run. Method: take the example of `docs/course-file.md` and a
- * hidden test, try them with `grade`, and grade a class. `edition.acceptance.test.ts` runs them in an edition.
+ * hidden test, try them with `grade`, and grade a class. `edition.grader.test.ts` runs them in an edition.
  */
 import { cpSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-/** The property of terms in `random-class.acceptance.test.ts`, with many more draws. */
+/** The property of terms in `random-class.grader.test.ts`, with many more draws. */
 import fc from 'fast-check';
 
 import { checkTerm } from '#teach/class/testing/check-term';

@@ -1,7 +1,7 @@
 /**
  * Goal: every graded test fails on the stubs and passes on the reference, and a grade is a function of the code and the
  * seeds. Method: grade generated stubs and the reference; then grade one seed of each test again, alone and with one
- * worker. `optional-labs.acceptance.test.ts` grades the reference of the optional labs.
+ * worker. `optional-labs.grader.test.ts` grades the reference of the optional labs.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -16,15 +16,15 @@ import {
   writeUnsyncedLab1,
 } from './reader-work';
 
-const EDITION = 'tests/cli/edition.acceptance.test.ts packs and installs an edition, and runs it there';
-const AUTOGRADER = 'tests/cli/package.acceptance.test.ts makes the archive, and runs its scripts';
+const EDITION = 'tests/cli/edition.grader.test.ts packs and installs an edition, and runs it there';
+const AUTOGRADER = 'tests/cli/package.grader.test.ts makes the archive, and runs its scripts';
 const LABS_1_TO_3 = ['lab1', 'lab2a', 'lab2b', 'lab2c', 'lab3a', 'lab3b', 'lab3c'];
-const SITES = 'sql/sites.acceptance.test.ts installs WordPress, and writes a post';
+const SITES = 'sql/sites.product.test.ts installs WordPress, and writes a post';
 
 /** The number of the line that a failure marks. It depends on the length of the comments in the reader's file. */
 const MARKED_LINE = [/(?<=\.ts:)\d+(?=, in )/g, /^\d+(?= \| )/g];
 
-/** What `pages.acceptance.test.ts` follows, each entry in a fresh folder. */
+/** What `pages.product.test.ts` follows, each entry in a fresh folder. */
 export const WALKS: readonly Walk[] = [
   {
     page: 'README.md',
@@ -141,7 +141,7 @@ export const WALKS: readonly Walk[] = [
 /** The pages and sections that `WALKS` lacks, each with the test that runs its commands, or the reason why none can. */
 export const NOT_WALKED: Readonly<Record<string, string>> = {
   'CONTRIBUTING.md': "its commands check or change the checkout, and most of them need a contributor's edit",
-  'docs/cluster-operation.md#several-machines': 'tests/operations/several-machines.acceptance.test.ts',
+  'docs/cluster-operation.md#several-machines': 'tests/operations/several-machines.product.test.ts',
   'docs/exam.md': 'tests/cli/exam.nightly.test.ts, because each sheet takes several seconds',
   'docs/lab6b.md#run-a-blog-on-your-database': `the reader works in a browser; ${SITES}, but with its own commands`,
 };

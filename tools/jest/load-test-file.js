@@ -18,7 +18,7 @@ refuseUnsupported();
  */
 module.exports = function loadTestFile(file) {
   const name = path.relative(process.cwd(), file);
-  const isSlow = /\.(?:acceptance|nightly)\.test\.ts$/.test(file);
+  const isSlow = /\.(?:acceptance|product|grader|nightly)\.test\.ts$/.test(file);
   // Unit tests share their modules, which saves more time than they need themselves.
   if (isSlow) forgetOurModules();
 

@@ -1,4 +1,4 @@
-/** Runs the bundled program as the autograder does. package.acceptance.test.ts runs the whole archive. */
+/** Runs the bundled program as the autograder does. package.grader.test.ts runs the whole archive. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';

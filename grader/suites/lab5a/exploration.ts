@@ -9,7 +9,7 @@ const NODE_3_ANSWERS = (node: number) => ({ ...PRE_VOTE_CONFIG, preVote: node ==
 
 /**
  * The groups to explore. The number of states that the reference reaches in each is recorded in
- * tests/grader/optional-labs.acceptance.test.ts.
+ * tests/grader/optional-labs.grader.test.ts.
  */
 const GROUPS: readonly ExploredGroup[] = [
   { replicates: true, led: false, config: ALL_ASK, bounds: { ...NO_INPUTS, inputs: 8, campaigns: 2, restarts: 1 } },

@@ -23,7 +23,7 @@ function groupOf(
  * The groups to explore. In the first, a node that still has the old configuration can be elected while the new
  * configuration is committed; twelve inputs are enough to reach that state. In the second, node 1 is removed, even if
  * it is the leader. The number of states that the reference reaches is recorded in
- * tests/grader/optional-labs.acceptance.test.ts.
+ * tests/grader/optional-labs.grader.test.ts.
  */
 const GROUPS: readonly ExploredGroup[] = [
   {

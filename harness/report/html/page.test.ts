@@ -1,6 +1,6 @@
 /**
  * Goal: the page never interprets text from a solution as markup, and sends no requests. Method: put markup into every
- * field of a report and search for it in the page. `page.browser.acceptance.test.ts` opens the same page in a browser.
+ * field of a report and search for it in the page. `page.browser.product.test.ts` opens the same page in a browser.
  */
 import MarkdownIt from 'markdown-it';
 

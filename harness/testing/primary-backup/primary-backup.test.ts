@@ -1,5 +1,5 @@
 /**
- * A short version of `primary-backup.acceptance.test.ts`, with few seeds and few injected bugs, that is fast enough to
+ * A short version of `primary-backup.grader.test.ts`, with few seeds and few injected bugs, that is fast enough to
  * run after every change.
  */
 import { runScenario } from '#harness/scenario/run-scenario';
