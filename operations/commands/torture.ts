@@ -46,9 +46,9 @@ export function define(command: Command): Action {
     .addOption(new Option('--stores <n>', 'number of stores').argParser(positiveInteger).default(5))
     .addOption(new Option('--replicas <n>', 'number of copies of each region').argParser(positiveInteger).default(3))
     .addOption(
-      new Option('--faults <list>', `some of these, comma-separated: ${FAULT_KINDS.join(', ')}`)
+      new Option('--faults <list>', `some of these kinds, comma-separated: ${FAULT_KINDS.join(', ')}`)
         .argParser(faultKinds)
-        .default(FAULT_KINDS, 'all'),
+        .default(FAULT_KINDS, 'every kind; the kind named all only kills all stores at once'),
     )
     .option('--keep', 'keep the data, logs and histories even if all checks pass')
     .addOption(workingSolutionOption('lab4c', 'whose labs 1 to 4 to run'))
