@@ -30,7 +30,9 @@ function guarded(name: string, instead: string, real: Callable): Callable {
     return real(...values);
   };
   const promisified = Reflect.get(real, PROMISIFIED) as Callable | undefined;
-  return Object.assign(guard, promisified && { [PROMISIFIED]: guarded(name, instead, promisified) });
+  // `util.promisify` marks the function that it returns as its own promisified version.
+  if (promisified === undefined || promisified === real) return guard;
+  return Object.assign(guard, { [PROMISIFIED]: guarded(name, instead, promisified) });
 }
 
 /** The methods of these objects need the real object as `this`. */
