@@ -99,6 +99,11 @@ export function crossingIn(reaction: Reaction, call: RaftNote['call']): RaftNote
   return eventsOfKind(reaction, 'raft').find(({ data }) => data.call === call)?.data;
 }
 
+/** The message that a reaction handles. For an applied command, it is the message that has led to the proposal. */
+export function messageOf({ cause, origin, input }: Reaction): Sent | undefined {
+  return cause === 'apply' ? origin?.input : input;
+}
+
 /** Values are compared as texts, because the keys of a disk are texts. */
 export function textsIn({ values = [] }: DataFacts = {}): string[] {
   return values.map(String);

@@ -1,6 +1,6 @@
 /** The rules of evidence for services on Raft. The members of a group have one state, so they count as one machine. */
 import { inputOf } from '../focus';
-import { type Reaction, type Sent, changesState, contentOf, crossingIn, textsIn } from '../reactions';
+import { type Reaction, changesState, contentOf, crossingIn, messageOf, textsIn } from '../reactions';
 import {
   type CauseSearch,
   type Found,
@@ -137,10 +137,6 @@ function actsAsLeader({ isLeader }: Reaction): boolean {
 
 function lastElection({ earlier }: CauseSearch, group: string | undefined, before: number): Reaction | undefined {
   return earlier.find((each) => each.cause === 'lead' && each.group === group && each.index < before);
-}
-
-function messageOf({ cause, origin, input }: Reaction): Sent | undefined {
-  return cause === 'apply' ? origin?.input : input;
 }
 
 /** The copies of each message between groups, and of each command that no client has asked for, the latest first. */

@@ -2,7 +2,7 @@
  * A **move** is a step that brings, replaces or removes the state of a key, without being an ordinary write: the
  * hand-over of a shard, a snapshot, a late copy. This finds the moves between a write and the wrong result.
  */
-import { type Reaction, changesState, isFault } from '../reactions';
+import { type Reaction, changesState, isFault, messageOf } from '../reactions';
 import { misreportOf } from '../relays';
 import { CHAIN_MAX, type Found, narrowed } from './cause-search';
 import type { ValueTrail } from './value-trail';
@@ -135,6 +135,6 @@ function hasEffect(reaction: Reaction): boolean {
 }
 
 /** The reaction that has sent the message, or saved the snapshot, that a step handles. */
-function senderOf({ cause, origin, input }: Reaction): Reaction | undefined {
-  return cause === 'apply' ? origin?.input?.by : (origin ?? input?.by);
+function senderOf(step: Reaction): Reaction | undefined {
+  return step.cause === 'restore' ? step.origin : messageOf(step)?.by;
 }
