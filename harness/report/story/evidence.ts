@@ -70,7 +70,8 @@ interface Findings {
 export function findEvidence(run: FailedRun, subject: Subject, all: readonly Reaction[], stepsMax: number): Evidence {
   const [focus, remarks] = [focusOf(run, subject, all), remarksOn(all)];
   const search = CauseSearch.of({ run, subject, all, focus, remarks });
-  const findings = applyRules(search);
+  const silence = findSilence(search);
+  const findings = applyRules(search, silence);
   const { proofs, causes, context, faults, otherFaults } = findings;
 
   // Faults take the place of the weakest causes. These stay in a report if it has room.
@@ -86,18 +87,18 @@ export function findEvidence(run: FailedRun, subject: Subject, all: readonly Rea
     (left, right) => left.index - right.index || left.events.length - right.events.length || left.at - right.at,
   );
 
-  const waits = { deadEnds: findDeadEnds(search), silence: findSilence(search), lastWord: findLastWord(told, search) };
+  const waits = { deadEnds: findDeadEnds(search), silence, lastWord: findLastWord(told, search) };
   const values = { hidesValues: trail?.isFound === true && !trail.showsValues, ignored: trail?.ignored };
   return { told, minor: minorSteps(findings, search), focus, remarks, ...waits, ...values };
 }
 
-function applyRules(search: CauseSearch): Findings {
+function applyRules(search: CauseSearch, silence: Silence | undefined): Findings {
   const chosen: Reaction[] = [];
   const isNew = (found: Reaction): boolean => !chosen.some((step) => tellsToo(step, found));
   const take = ({ rules, stepsMax }: Stage): Reaction[] => {
     const start = chosen.length;
     for (const rule of rules.flatMap((name) => Object.values(RULES[name])))
-      for (const each of chosen.length < stepsMax ? rule(search, [...chosen]) : [])
+      for (const each of chosen.length < stepsMax ? rule(search, [...chosen], silence) : [])
         if (each !== undefined && chosen.length < stepsMax && isNew(each)) chosen.push(each);
     return chosen.slice(start);
   };

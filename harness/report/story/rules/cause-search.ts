@@ -1,6 +1,6 @@
 /** Questions about the past of a failure. The rules of evidence are made from them. */
 import type { Remark } from '../deliveries';
-import { RequestEffects } from './effects';
+import { RequestEffects, type Silence } from './effects';
 import type { FailedRun } from '../failed-run';
 import { type Focus, isRequest, isRoutine, valuesOf } from '../focus';
 import { type Reaction, changesState, eventsOfKind, isFault } from '../reactions';
@@ -8,8 +8,12 @@ import type { Subject } from '../subject';
 
 export type Found = readonly (Reaction | undefined)[];
 
-/** Finds one kind of evidence, the most important first. @param chosen what earlier rules have found */
-export type Rule = (search: CauseSearch, chosen: readonly Reaction[]) => Found;
+/**
+ * Finds one kind of evidence, the most important first.
+ * @param chosen what earlier rules have found
+ * @param silence the result of `findSilence` for this search
+ */
+export type Rule = (search: CauseSearch, chosen: readonly Reaction[], silence: Silence | undefined) => Found;
 
 /** Rules by what they find, the strongest first. */
 export type Rules = Readonly<Record<string, Rule>>;

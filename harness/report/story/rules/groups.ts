@@ -11,15 +11,14 @@ import {
   narrowed,
 } from './cause-search';
 import { trailOf } from './value-trail';
-import { findSilence } from './waits';
 
 /** A story without a value to follow shows the state at which the groups have arrived, and what they keep trying. */
 function atStandstill(rule: Rule): Rule {
-  return (search, chosen) => {
+  return (search, chosen, silence) => {
     const { loss, end } = search.focus.request ?? {};
     const hasArrived = loss === undefined && end?.data.outcome !== 'refused';
     const isOfClerk = chosen.some((step) => isMistakeOfClerk(step, search));
-    return hasArrived && !isOfClerk && !trailOf(search).isFound ? rule(search, chosen) : [];
+    return hasArrived && !isOfClerk && !trailOf(search).isFound ? rule(search, chosen, silence) : [];
   };
 }
 
@@ -61,8 +60,8 @@ export const STANDSTILL: Rules = {
       attempts.findLast((each) => each.cause === 'apply' && changesState(each)),
     ];
   }),
-  'a lost question that is never repeated': atStandstill((search) =>
-    [findSilence(search)?.last].filter((last) => last?.cause === 'loss'),
+  'a lost question that is never repeated': atStandstill((_search, _chosen, silence) =>
+    silence?.last.cause === 'loss' ? [silence.last] : [],
   ),
   'what the groups have tried in vain': atStandstill((search) =>
     attemptsOfGroups(search)

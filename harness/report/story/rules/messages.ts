@@ -3,15 +3,16 @@ import { valuesOf } from '../focus';
 import { type Reaction, contentOf, earlySend, eventsOfKind, isFault, requestIn, textsIn } from '../reactions';
 import { type Rule, type Rules, SHORT_STORY, narrowed } from './cause-search';
 import { trailOf } from './value-trail';
-import { findDeadEnds, findSilence } from './waits';
+import { findDeadEnds } from './waits';
 
 /** The search follows this many messages before it looks for other evidence. It continues if steps are left. */
 const NEAR_CAUSES = 2;
 
 /** What a client has asked for or was promised, and has not got. */
 export const EXPECTATIONS: Rules = {
-  'the request or the question without an answer, and where its effects end': (search) => {
-    const [{ unanswered }, last] = [search, findSilence(search)?.last];
+  'the request or the question without an answer, and where its effects end': (search, _chosen, silence) => {
+    const { unanswered } = search;
+    const last = silence?.last;
     // The last loss of a message says more than the first.
     const ends = unanswered?.ends().filter((end) => end?.cause !== 'loss' || last?.cause !== 'loss') ?? [];
     return [unanswered?.request, last, ...ends, ...findDeadEnds(search)];
@@ -87,8 +88,8 @@ export const MESSAGES: Rules = {
       // Without a topic, the first loss may be that of any message.
       return [losses[0], search.focus.topic.length > 0 ? losses.at(-1) : undefined];
     }),
-  'the senders of lost messages': (search, chosen) =>
-    chosen.map((each) => (each.cause === 'loss' && each !== findSilence(search)?.last ? each.input?.by : undefined)),
+  'the senders of lost messages': (_search, chosen, silence) =>
+    chosen.map((each) => (each.cause === 'loss' && each !== silence?.last ? each.input?.by : undefined)),
   'the last inputs of the nodes': withoutTrail(({ starts }) => starts),
   'the senders of the inputs': withoutTrail(({ chains }) => chains.map(([sender]) => sender)),
   'what a node did before its crash': withoutTrail((search, chosen) =>
@@ -110,7 +111,7 @@ export const MESSAGE_CONTEXT: Rules = {
 
 /** A search among all recent messages would only add noise to a story that has followed its value. */
 function withoutTrail(rule: Rule): Rule {
-  return (search, chosen) => (trailOf(search).isVisible ? [] : rule(search, chosen));
+  return (search, chosen, silence) => (trailOf(search).isVisible ? [] : rule(search, chosen, silence));
 }
 
 function hasAny(reaction: Reaction, values: readonly string[]): boolean {
