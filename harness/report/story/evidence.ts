@@ -120,33 +120,39 @@ function tellsToo(step: Reaction, other: Reaction): boolean {
   return hasSameEffect(step, other) || step.loss === other || (Boolean(lost) && lost === otherLost);
 }
 
-function minorSteps({ proofs, causes, context, faults, otherFaults }: Findings, search: CauseSearch): Set<Reaction> {
-  const { focus, subject } = search;
-  const strong = [...proofs, ...causes];
-  // Once the wrong call is known, a heartbeat that changes only the leader's bookkeeping explains nothing.
-  const isIdle = ({ cause, input, changes }: Reaction): boolean =>
-    cause === 'delivery' &&
-    isHeartbeat(input?.send.data.type ?? '') &&
-    [...changes.keys()].every((name) => subject.progressFields.has(name));
+/** The steps that a short screen leaves out. A screen would cut the earliest steps instead, which may be proofs. */
+function minorSteps(findings: Findings, search: CauseSearch): Set<Reaction> {
+  const { proofs, causes, context, faults, otherFaults } = findings;
   const isLossOfStep = ({ cause, input }: Reaction): boolean =>
-    cause === 'loss' && strong.some((step) => step === input?.by);
-  const isMajor = (each: Reaction): boolean => {
-    if (focus.clause && each !== focus.clause && !subject.isAboutHeartbeats && isIdle(each)) return false;
-    // A crash without a restart already says that the node stays down.
-    const isStop = ({ cause, node, at, restart }: Reaction): boolean =>
-      cause === 'crash' && restart === undefined && node === each.node && at === each.at;
-    if (each.cause === 'fault' && each.planned === undefined && subject.level.tellsTimes && faults.some(isStop))
-      return false;
-    return context.includes(each) ? isLossOfStep(each) || isDisorder(each, search) : each.cause !== 'heal';
-  };
-  const ranked = [...proofs, ...faults, ...causes, ...context];
-  const crashes = causes.filter(({ cause }) => cause === 'crash');
-  const disturbances = [...faults, ...causes].filter((each) => isFault(each) || isDisorder(each, search));
-  // A screen would cut the earliest steps of a longer story, which may be proofs.
-  const major = [...new Set([...proofs, ...crashes, ...disturbances, ...ranked])]
-    .filter(isMajor)
-    .slice(0, STEPS_MAX - 1);
-  return new Set([...ranked.filter((each) => !major.includes(each)), ...otherFaults]);
+    cause === 'loss' && [...proofs, ...causes].some((step) => step === input?.by);
+  // The most important steps come first. A step that is listed twice keeps its first place.
+  const ranking = new Set([
+    ...proofs,
+    ...causes.filter(({ cause }) => cause === 'crash'),
+    ...faults,
+    ...causes.filter((each) => isFault(each) || isDisorder(each, search)),
+    ...causes,
+    ...context.filter((each) => isLossOfStep(each) || isDisorder(each, search)),
+  ]);
+  const major = [...ranking].filter((each) => !addsNothing(each, faults, search)).slice(0, STEPS_MAX - 1);
+  const all = [...proofs, ...causes, ...context, ...faults, ...otherFaults];
+  return new Set(all.filter((each) => !major.includes(each)));
+}
+
+/** Whether a step is minor even if the screen has room for it. */
+function addsNothing(step: Reaction, faults: readonly Reaction[], { focus, subject }: CauseSearch): boolean {
+  if (step.cause === 'heal') return true;
+
+  // A crash without a restart already says that the node stays down.
+  if (step.cause === 'fault' && step.planned === undefined && subject.level.tellsTimes) {
+    const finalCrashes = faults.filter(({ cause, restart }) => cause === 'crash' && restart === undefined);
+    return finalCrashes.some(({ node, at }) => node === step.node && at === step.at);
+  }
+
+  // Once the wrong call is known, a heartbeat that changes only the leader's bookkeeping explains nothing.
+  if (focus.clause === undefined || step === focus.clause || subject.isAboutHeartbeats) return false;
+  const receivesHeartbeat = step.cause === 'delivery' && isHeartbeat(step.input?.send.data.type ?? '');
+  return receivesHeartbeat && [...step.changes.keys()].every((name) => subject.progressFields.has(name));
 }
 
 function isDisorder(reaction: Reaction, { remarks }: CauseSearch): boolean {
