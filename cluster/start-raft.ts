@@ -4,15 +4,13 @@ import type { TypedMessage } from '#kit/design/replicated-store';
 import { TypeKVError } from '#kit/errors';
 import type { Node } from '#kit/node';
 import type { Raft, RaftService } from '#kit/raft/start-raft';
-import { type Message, MessageType } from '#kit/wire/raft';
+import { type Entry, type Message, MessageType } from '#kit/wire/raft';
 
 import { DiskLog, type LogRecord } from './lab-raft/disk-log';
 import { observe } from './lab-raft/observer';
 import {
   PREFIX,
-  type PlainEntry,
   type PlainSnapshot,
-  decodeEntry,
   decodeMessage,
   decodeSnapshot,
   encodeCommand,
@@ -138,7 +136,8 @@ class LabRaftHost {
       if (hardState !== undefined || entries.length > 0 || snapshot !== undefined) await this.log.persist(ready);
       for (const message of ready.messages) this.send(message);
       if (snapshot !== undefined) this.restore(decodeSnapshot(snapshot));
-      for (const entry of ready.committedEntries.map(decodeEntry)) this.apply(entry);
+      // This copies the entries, because a solution's Raft may return its log itself, which grows if `apply` proposes.
+      for (const entry of ready.committedEntries.slice()) this.apply(entry);
       this.raft.advance(ready);
       if (this.isSnapshotDue()) await this.compact();
     }
@@ -163,11 +162,16 @@ class LabRaftHost {
     this.raft.compact(snapshot.index);
   }
 
-  private apply({ command, index, term }: PlainEntry): void {
+  private apply({ data, index, term }: Entry): void {
     this.applied = { index, term };
-    if (command === undefined) return;
-    observe(this.node, { call: 'apply', index, term, json: JSON.stringify(command) });
-    this.service.apply(command, { index, term });
+    // The first entry of a leader has no command.
+    if (data.length === 0) return;
+
+    // The entry holds the JSON that `encodeCommand` wrote, so the note needs no second serialization. The same text
+    // serves the note and the service, and notes are not hashed, so a run is the same whether or not events are kept.
+    const json = textOf(data);
+    observe(this.node, { call: 'apply', index, term, json });
+    this.service.apply(JSON.parse(json), { index, term });
     observe(this.node, { call: 'return' });
   }
 
