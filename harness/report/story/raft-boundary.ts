@@ -72,6 +72,7 @@ export class RaftBoundary {
     const leaders = new Set<string>();
     for (const reaction of members) {
       const { cause, node, changes, origin, description } = reaction;
+      // Unlike `this.leaders`, this also finds a leader whose election is in the omitted part of a long run.
       if (cause === 'lead' || crossingIn(reaction, 'propose')) leaders.add(node);
       if (cause === 'follow' || cause === 'crash') leaders.delete(node);
       [reaction.group, reaction.isLeader] = [this.groups.get(node), leaders.has(node)];
