@@ -95,23 +95,23 @@ export function printNext(next: NextTest): string {
 export function printAssignment(next: NextTest): string[] {
   const shown = visibleTexts(next);
   const { test, view, stub, columns } = shown;
-  const { id, points } = test;
+  const shrunk = view.isShrunk && !view.isStub ? ', in a shrunk run' : '';
+  const title = `${view.title}  (${test.id}, ${quantity(test.points, 'point')})${shrunk}`;
+
+  const lines: string[] = [];
+  if (stub === undefined) {
+    lines.push(...paragraph('Next test', title, columns));
+    const failure = viewParagraphs(view, { columns, rest: 'in the report of a grade' });
+    for (const each of failure) lines.push(...each, '');
+  } else {
+    const file = withSlashes(relative(process.cwd(), stub.file));
+    lines.push(`Write ${stub.name} in ${file}:${stub.line}.`, '');
+    lines.push(...paragraph('Test', title, columns));
+  }
   const printed = printPrinted(test, { colors: createColors(false), columns });
-  const title = [
-    view.title,
-    `(${id}, ${quantity(points, 'point')})${view.isShrunk && !view.isStub ? ', in a shrunk run' : ''}`,
-  ];
-  return [
-    ...(stub === undefined
-      ? []
-      : [`Write ${stub.name} in ${withSlashes(relative(process.cwd(), stub.file))}:${stub.line}.`, '']),
-    ...paragraph(stub === undefined ? 'Next test' : 'Test', title.join('  '), columns),
-    ...(stub === undefined ? viewParagraphs(view, { columns, rest: 'in the report of a grade' }) : []).flatMap(
-      (lines) => [...lines, ''],
-    ),
-    ...(printed.length === 0 ? [] : [...printed, '']),
-    ...about(shown),
-  ];
+  if (printed.length > 0) lines.push(...printed, '');
+  lines.push(...about(shown));
+  return lines;
 }
 
 function about({ page, docs, toOpen, section, columns }: NextTest): string[] {

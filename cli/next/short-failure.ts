@@ -33,22 +33,20 @@ export function shortFailure(failing: Failing, style: FailureStyle): readonly Bl
   const { colors, columns } = style;
   const test = visibleTexts(failing.test);
   const view = failureView(failureFacts(test, failing.explanation, style));
-  const { clause, line, suspect, notices } = view;
-  const said = clause && wrapCell(clause.claim.replaceAll('`', ''), columns, Infinity).map(colors.bold);
-  const one = (rank: number, lines: readonly string[]): Block => [{ rank, lines }];
-  const hint = view.actions.find(({ label, isCommand }) => label === 'Hint' && !isCommand);
+  const { clause, line, suspect } = view;
+  const comparison = clause === undefined ? view.symptom?.comparison : clause.comparison;
   return [
-    one(RANK.verdict, verdictLines(failing, style)),
-    one(RANK.context, wrap(view.title, columns).map(colors.bold)),
-    growing(notices.flatMap((notice) => wrap(notice, columns)).map(colors.yellow), () => RANK.cause),
+    wholeBlock(RANK.verdict, verdictLines(failing, style)),
+    wholeBlock(RANK.context, wrap(view.title, columns).map(colors.bold)),
+    noticesBlock(view, style),
     symptomBlock(view, style),
-    growing(said ?? [], (count) => (count <= 2 ? RANK.sentence : RANK.details)),
-    one(RANK.details, clause?.given ? indented(clause.given.replaceAll('`', ''), columns) : []),
-    valuesBlock(clause === undefined ? (view.symptom?.comparison ?? []) : clause.comparison, style),
+    claimBlock(view, style),
+    wholeBlock(RANK.details, givenLines(view, columns)),
+    valuesBlock(comparison ?? [], style),
     markBlock(pointerLines({ line }, style), pointerLines({ suspect }, style)),
     ...findingBlocks(failing, style),
     printedBlock(test, style),
-    one(RANK.context, hint === undefined ? [] : wrap(`Hint: ${hint.text}`, columns)),
+    wholeBlock(RANK.context, hintLines(view, columns)),
   ];
 }
 
@@ -64,8 +62,31 @@ export function verdictLines({ test: given, explanation }: Failing, style: Failu
   return fits ? [`${label}  ${test.id}  ${colors.cyan(place)}`] : [`${label}  ${test.id}`, colors.cyan(place)];
 }
 
-function indented(text: string, columns: number): string[] {
-  return wrapCell(text, columns - 2, Infinity).map((line) => `  ${line}`);
+/** A block that is shown completely or not at all. */
+function wholeBlock(rank: number, lines: readonly string[]): Block {
+  return [{ rank, lines }];
+}
+
+function noticesBlock({ notices }: FailureView, { colors, columns }: FailureStyle): Block {
+  const lines = notices.flatMap((notice) => wrap(notice, columns));
+  return growing(lines.map(colors.yellow), () => RANK.cause);
+}
+
+function claimBlock({ clause }: FailureView, { colors, columns }: FailureStyle): Block {
+  if (clause === undefined) return [];
+  const lines = wrapCell(clause.claim.replaceAll('`', ''), columns, Infinity);
+  return growing(lines.map(colors.bold), (count) => (count <= 2 ? RANK.sentence : RANK.details));
+}
+
+function givenLines({ clause }: FailureView, columns: number): string[] {
+  if (!clause?.given) return [];
+  const lines = wrapCell(clause.given.replaceAll('`', ''), columns - 2, Infinity);
+  return lines.map((line) => `  ${line}`);
+}
+
+function hintLines({ actions }: FailureView, columns: number): string[] {
+  const hint = actions.find(({ label, isCommand }) => label === 'Hint' && !isCommand);
+  return hint === undefined ? [] : wrap(`Hint: ${hint.text}`, columns);
 }
 
 /** In a terminal of ten rows, this leaves one row for a printed line. */

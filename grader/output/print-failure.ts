@@ -50,25 +50,34 @@ export function printFailure(
   room: number,
   style: FailureStyle,
 ): string[] {
-  const rest = test.failure!.report === null ? 'in the results of --json' : 'in the report';
   const facts = failureFacts(test, explanation, style);
-  const printed = printPrinted(test, style);
-  const print = (view: FailureView): string[] => [
-    ...printHeading(test, view, style),
-    // The notices belong to the heading.
-    ...viewParagraphs(view, { ...style, rest }).flatMap((lines, i) =>
-      i === 0 && view.notices.length > 0 ? lines : ['', ...lines],
-    ),
-    ...(printed.length === 0 ? [] : ['', ...printed]),
-    '',
-    ...view.actions.flatMap((action) => printAction(action, style)),
-  ];
-  const spaced = fitted(facts, room, print);
+  const printSpaced = (view: FailureView): string[] => printView(test, view, style);
+  const spaced = fitted(facts, room, printSpaced);
   if (spaced.length <= room) return spaced;
-  const printDense = (view: FailureView): string[] => print(view).filter((line) => line !== '');
+
+  const printDense = (view: FailureView): string[] => printSpaced(view).filter((line) => line !== '');
   const dense = fitted(facts, room, printDense);
+  if (dense.length <= room) return dense;
+
   // If the reader must scroll anyway, leaving out a step gains nothing.
-  return dense.length <= room ? dense : printDense(failureView(facts));
+  return printDense(failureView(facts));
+}
+
+/** Prints one view of a failure, with empty lines between its paragraphs. */
+function printView(test: TestResult, view: FailureView, style: FailureStyle): string[] {
+  const rest = test.failure!.report === null ? 'in the results of --json' : 'in the report';
+  const lines = printHeading(test, view, style);
+  for (const [i, paragraph] of viewParagraphs(view, { ...style, rest }).entries()) {
+    // The notices belong to the heading.
+    const isNotices = i === 0 && view.notices.length > 0;
+    if (!isNotices) lines.push('');
+    lines.push(...paragraph);
+  }
+  const printed = printPrinted(test, style);
+  if (printed.length > 0) lines.push('', ...printed);
+  lines.push('');
+  for (const action of view.actions) lines.push(...printAction(action, style));
+  return lines;
 }
 
 /** The facts with the hints and the commands. */

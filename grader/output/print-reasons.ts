@@ -26,16 +26,25 @@ export function printReasons(
 /** `3 more tests fail in getValue, and 1 in currentWrite.` */
 export function describeOthers(tests: readonly TestResult[], help: HelpLevel): string {
   const counts = new Map<string, number>();
-  for (const place of tests.map((test) => placeOf(test, help))) counts.set(place, (counts.get(place) ?? 0) + 1);
-  const named = [...counts].slice(0, PLACES_MAX);
-  const rest = named.reduce((left, [, count]) => left - count, tests.length);
-  const parts = [
-    ...named.map(
-      ([place, count], i) => `${count} ${i > 0 ? '' : count === 1 ? 'more test fails ' : 'more tests fail '}${place}`,
-    ),
-    ...(rest === 0 ? [] : [`${rest} for ${rest === 1 ? 'another reason' : 'other reasons'}`]),
-  ];
-  return `${parts.map((part, i) => (i > 0 && i === parts.length - 1 ? `and ${part}` : part)).join(', ')}.`;
+  for (const test of tests) {
+    const place = placeOf(test, help);
+    counts.set(place, (counts.get(place) ?? 0) + 1);
+  }
+
+  const phrases: string[] = [];
+  let unnamed = tests.length;
+  for (const [place, count] of [...counts].slice(0, PLACES_MAX)) {
+    if (phrases.length > 0) phrases.push(`${count} ${place}`);
+    else if (count === 1) phrases.push(`1 more test fails ${place}`);
+    else phrases.push(`${count} more tests fail ${place}`);
+    unnamed -= count;
+  }
+  if (unnamed === 1) phrases.push('1 for another reason');
+  if (unnamed > 1) phrases.push(`${unnamed} for other reasons`);
+
+  const last = phrases.pop() ?? '';
+  if (phrases.length === 0) return `${last}.`;
+  return `${phrases.join(', ')}, and ${last}.`;
 }
 
 /** The function in which a test fails, or else what is wrong. */

@@ -63,74 +63,84 @@ export function printResults(graded: GradeResults, options: PrintOptions): strin
   ].join('\n');
 }
 
+type FindingsStyle = Omit<FailureStyle, keyof GradedCode>;
+
 const INDENT = '    ';
 
 /** Prints the files in unknown encodings, the slips and the type errors. */
 export function printFindings(
-  {
-    typeErrors,
-    slips = [],
-    slipsSkipped,
-    encodings = [],
-  }: Pick<PrintOptions, 'typeErrors' | 'encodings'> & SlipFindings,
-  { colors, columns }: Omit<FailureStyle, keyof GradedCode>,
+  findings: Pick<PrintOptions, 'typeErrors' | 'encodings'> & SlipFindings,
+  style: FindingsStyle,
 ): string[] {
-  const print = ({ title, lines }: Findings): string[] => [
-    ...wrap(title, columns).map((line) => colors.yellow(line)),
-    ...lines.flatMap((text) => wrap(visibleText(text), columns - INDENT.length)).map((line) => `${INDENT}${line}`),
-    '',
-  ];
-  return [
-    ...(encodings.length === 0 ? [] : print(firstEncodings(encodings))),
-    ...(slips.length === 0 ? [] : print(firstSlips(slips))),
-    ...(slipsSkipped === undefined
-      ? []
-      : print({
-          title: slipsSkipped,
-          lines: [`read: ${pagePaths('docs/javascript.md#slips-of-javascript', EDITION)}`],
-        })),
-    ...(typeErrors.length === 0 ? [] : print(firstTypeErrors(typeErrors))),
-  ];
+  const { typeErrors, slips = [], slipsSkipped, encodings = [] } = findings;
+  const sections: Findings[] = [];
+  if (encodings.length > 0) sections.push(firstEncodings(encodings));
+  if (slips.length > 0) sections.push(firstSlips(slips));
+  if (slipsSkipped !== undefined) {
+    const page = pagePaths('docs/javascript.md#slips-of-javascript', EDITION);
+    sections.push({ title: slipsSkipped, lines: [`read: ${page}`] });
+  }
+  if (typeErrors.length > 0) sections.push(firstTypeErrors(typeErrors));
+  return sections.flatMap((section) => printSection(section, style));
+}
+
+function printSection({ title, lines }: Findings, { colors, columns }: FindingsStyle): string[] {
+  const heading = wrap(title, columns).map(colors.yellow);
+  const body = lines.flatMap((text) => wrap(visibleText(text), columns - INDENT.length));
+  return [...heading, ...body.map((line) => `${INDENT}${line}`), ''];
 }
 
 const REMEMBERED = 'remembered: passed before with the same code; --fresh runs all tests';
 
+/** Prints the total, and the notes that explain it. */
 function printSum(results: GradeResults, failed: readonly TestResult[], paint: Paint): string[] {
+  const { colors, columns, remembered } = paint;
+  const lines = printTotal(results, failed, paint);
+  lines.push(...printUnsafe(results, columns).map(colors.red));
+  for (const part of gradedParts(results)) lines.push(...printWithheld(part, columns).map(colors.yellow));
+  if (results.interrupted) lines.push(colors.yellow('interrupted: tests that had not finished are not shown'));
+  lines.push(...printUnknown(results, columns).map(colors.yellow));
+  if (failed.length > 0) return lines;
+
+  if (remembered.size > 0) lines.push(...wrap(REMEMBERED, columns).map(colors.dim));
+  lines.push(colors.dim(printCpu(results)));
+  return lines;
+}
+
+/** Prints the total. Its details stand beside it if they fit, and otherwise below it. */
+function printTotal(results: GradeResults, failed: readonly TestResult[], paint: Paint): string[] {
   const { course, colors, columns, remembered } = paint;
-  const graded = results.parts.filter((part) => !part.assumed);
-  const { sum, of, all } = graded.some(({ part }) => course.isWithoutPoints(part))
-    ? passOrFail(results, course)
-    : points(results);
+  const graded = gradedParts(results);
+  const isWithoutPoints = graded.some(({ part }) => course.isWithoutPoints(part));
+  const { total, breakdown, isSuccess } = isWithoutPoints ? passOrFail(results, course) : points(results);
+  const paintedTotal = isSuccess ? colors.green(total) : colors.red(total);
+
   // Times would distract from a failure. The results of `--json` have them.
-  const about = failed.length === 0 ? `(${of}) in ${results.wallSeconds} s` : `(${countPassed(graded)})`;
+  const about = failed.length === 0 ? `(${breakdown}) in ${results.wallSeconds} s` : `(${countPassed(graded)})`;
   const details = `${about}${countRemembered(results, remembered)}`;
-  const fits = `${sum}  ${details}`.length <= columns;
-  const dim = (text: string): string[] => wrap(text, columns).map((line) => colors.dim(line));
-  return [
-    `${all ? colors.green(sum) : colors.red(sum)}${fits ? `  ${colors.dim(details)}` : ''}`,
-    ...(fits ? [] : dim(details)),
-    ...printUnsafe(results, columns).map((line) => colors.red(line)),
-    ...graded.flatMap((part) => printWithheld(part, columns)).map((line) => colors.yellow(line)),
-    ...(results.interrupted ? [colors.yellow('interrupted: tests that had not finished are not shown')] : []),
-    ...printUnknown(results, columns).map((line) => colors.yellow(line)),
-    ...(remembered.size === 0 || failed.length > 0 ? [] : dim(REMEMBERED)),
-    ...(failed.length === 0 ? [colors.dim(printCpu(results))] : []),
-  ];
+  if (`${total}  ${details}`.length <= columns) return [`${paintedTotal}  ${colors.dim(details)}`];
+  return [paintedTotal, ...wrap(details, columns).map(colors.dim)];
+}
+
+function gradedParts({ parts }: GradeResults): PartResult[] {
+  return parts.filter((part) => !part.assumed);
 }
 
 interface Summary {
-  readonly sum: string;
-  /**
-   * The detail that is printed with the total: the points of each part, or the number of seeds for a suite without a
-   * score.
-   */
-  readonly of: string;
-  readonly all: boolean;
+  readonly total: string;
+  /** The points of each part, or the number of seeds for a suite without a score. */
+  readonly breakdown: string;
+  readonly isSuccess: boolean;
 }
 
-function points({ earned, possible, parts, interrupted }: GradeResults): Summary {
-  const of = parts.filter((part) => !part.assumed).map((part) => `${part.part} ${part.earned}/${part.possible}`);
-  return { sum: `${earned} of ${possible} points`, of: of.join(', '), all: earned === possible && !interrupted };
+function points(results: GradeResults): Summary {
+  const { earned, possible, interrupted } = results;
+  const scores = gradedParts(results).map((part) => `${part.part} ${part.earned}/${part.possible}`);
+  return {
+    total: `${earned} of ${possible} points`,
+    breakdown: scores.join(', '),
+    isSuccess: earned === possible && !interrupted,
+  };
 }
 
 /** The summary of a student's own tests, or of a suite that has no score. Such a suite always runs alone. */
@@ -138,9 +148,12 @@ function passOrFail({ parts, interrupted }: GradeResults, { files }: Course): Su
   const part = files?.ungraded === true ? 'your tests' : parts[0]!.part;
   const tests = parts.flatMap((each) => each.tests);
   const hasFailed = tests.some(({ verdict }) => verdict !== 'pass' && verdict !== 'unknown');
-  const all = tests.length > 0 && tests.every(({ verdict }) => verdict === 'pass') && !interrupted;
+  const isSuccess = tests.length > 0 && tests.every(({ verdict }) => verdict === 'pass') && !interrupted;
+  let outcome = 'no result';
+  if (hasFailed) outcome = 'fail';
+  else if (isSuccess) outcome = 'pass';
   const seeds = tests.reduce((total, { seedsRun }) => total + seedsRun, 0);
-  return { sum: `${part}: ${hasFailed ? 'fail' : all ? 'pass' : 'no result'}`, of: quantity(seeds, 'seed'), all };
+  return { total: `${part}: ${outcome}`, breakdown: quantity(seeds, 'seed'), isSuccess };
 }
 
 /**

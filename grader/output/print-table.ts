@@ -2,7 +2,7 @@ import Table from 'cli-table3';
 import type { createColors } from 'picocolors';
 
 import type { Course } from '#grader/catalogue/course';
-import type { GradeResults, PartResult } from '#grader/run/results';
+import type { GradeResults, PartResult, TestResult } from '#grader/run/results';
 
 export interface TableStyle {
   readonly course: Course;
@@ -29,13 +29,16 @@ function tableOf([head, ...rows]: readonly string[][]): string {
   return table.toString();
 }
 
-function partRows(part: PartResult, { course, colors, remembered }: TableStyle): string[][] {
+function partRows(part: PartResult, style: TableStyle): string[][] {
   if (part.assumed) return [[part.part, '', 'assumed', '', '']];
-  return part.tests.map((test) => [
-    test.id,
-    (course.isWithoutPoints(part.part) ? 'none' : `${test.earned}/${test.points}`).padStart(5),
-    test.verdict === 'pass' ? colors.green(remembered.has(test.id) ? 'remembered' : 'pass') : colors.red(test.verdict),
-    test.traceHash === null ? 'real' : String(test.seedsRun),
-    String(test.events),
-  ]);
+  return part.tests.map((test) => {
+    const points = style.course.isWithoutPoints(part.part) ? 'none' : `${test.earned}/${test.points}`;
+    const seeds = test.traceHash === null ? 'real' : String(test.seedsRun);
+    return [test.id, points.padStart(5), printVerdict(test, style), seeds, String(test.events)];
+  });
+}
+
+function printVerdict({ id, verdict }: TestResult, { colors, remembered }: TableStyle): string {
+  if (verdict !== 'pass') return colors.red(verdict);
+  return colors.green(remembered.has(id) ? 'remembered' : 'pass');
 }

@@ -62,18 +62,26 @@ function printRest({ story }: FailureReport, view: ReportView, width: number): s
 }
 
 function printActions(report: FailureReport, { withheld, actions, hintCommands }: ReportView, width: number): string {
-  // The text does not have the first hint, which the terminal has shown.
-  const hints = hintCommands?.[report.hint !== undefined && withheld === undefined ? 'first' : 'next'];
-  const labelled = (label: string, lines: readonly string[]): string[] =>
-    lines.map((line, i) => `${(i === 0 ? `${label}:` : '').padEnd(LABEL_WIDTH)}${line}`);
-  return [
-    ...actions.flatMap(({ label, purpose, text }) => [
-      ...(purpose === undefined ? [] : wrap(purpose, width)),
-      ...labelled(label, [text]),
-    ]),
-    ...labelled('Read', wrap(whatToRead(report), width - LABEL_WIDTH)),
-    ...labelled('Hints', hints === undefined ? [] : [hints]),
-  ].join('\n');
+  const lines: string[] = [];
+  for (const { label, purpose, text } of actions) {
+    if (purpose !== undefined) lines.push(...wrap(purpose, width));
+    lines.push(...labelled(label, [text]));
+  }
+  lines.push(...labelled('Read', wrap(whatToRead(report), width - LABEL_WIDTH)));
+  if (hintCommands !== undefined) {
+    // The text does not have the first hint, which the terminal has shown.
+    const offersFirst = report.hint !== undefined && withheld === undefined;
+    lines.push(...labelled('Hints', [offersFirst ? hintCommands.first : hintCommands.next]));
+  }
+  return lines.join('\n');
+}
+
+/** Indents lines, and puts a label before the first. */
+function labelled(label: string, lines: readonly string[]): string[] {
+  return lines.map((line, i) => {
+    const margin = i === 0 ? `${label}:` : '';
+    return margin.padEnd(LABEL_WIDTH) + line;
+  });
 }
 
 /** The section that lists the changes of the regions; empty if there were none. */

@@ -1,6 +1,6 @@
 import { commandLine } from '#harness/look/copy-button';
 import { entryNotation } from '#harness/report/entry-notation';
-import { type ReportView, type Symptom, reportView } from '#harness/report/failure-view';
+import { type Action, type ReportView, type Symptom, reportView } from '#harness/report/failure-view';
 import { renderView } from '#harness/report/html/render-view';
 import { jsonForScript, escapeMarkup as text } from '#harness/story/html/escape';
 import { renderPowerFailures } from '#harness/report/html/files-picture';
@@ -98,13 +98,10 @@ function notes(sentences: readonly string[]): string {
 }
 
 function renderActions(report: FailureReport, view: ReportView, site: string | undefined): string {
-  const { references, docs } = report;
   const actions = [
-    ...view.actions.map(({ label, purpose, text: words, isCommand }) =>
-      action(label, notes(purpose ? [purpose] : []) + (isCommand ? commandLine(text(words)) : text(words))),
-    ),
+    ...view.actions.map(viewAction),
     hintAction(report, view),
-    action('Read', (docs ? docsLink(docs, site) : '') + notes(references ? [references] : [])),
+    readAction(report, site),
     view.title === report.title ? '' : action('Test', text(report.title)),
   ];
   return `<dl class="actions">${actions.join('\n')}</dl>`;
@@ -112,6 +109,18 @@ function renderActions(report: FailureReport, view: ReportView, site: string | u
 
 function action(name: string, markup: string): string {
   return `<div><dt>${name}</dt><dd>${markup}</dd></div>`;
+}
+
+function viewAction({ label, purpose, text: words, isCommand }: Action): string {
+  const introduction = purpose ? notes([purpose]) : '';
+  const content = isCommand ? commandLine(text(words)) : text(words);
+  return action(label, introduction + content);
+}
+
+function readAction({ docs, references }: FailureReport, site: string | undefined): string {
+  const link = docs ? docsLink(docs, site) : '';
+  const literature = references ? notes([references]) : '';
+  return action('Read', link + literature);
 }
 
 function hintAction({ hint }: FailureReport, { hintCommands, withheld }: ReportView): string {

@@ -1,8 +1,6 @@
 import { wrapCell } from '#harness/report/text/wrap';
 import { type ComparedValue, type Comparison, differs, firstDifference } from '#harness/story/comparison';
 
-const ROWS = ['before', 'expected', 'yours'] as const;
-
 /** The width of the titles of the rows, with their margins. */
 const TITLE_WIDTH = 12;
 const GAP = '  ';
@@ -36,16 +34,23 @@ function blank({ label, before = '', expected, yours }: ComparedValue): string {
   return ' '.repeat(Math.max(label.length, before.length, expected.length, yours.length));
 }
 
+/** Prints each value as a column. The rows `expected` and `yours` appear even if they are empty. */
 function sideBySide(values: Comparison): string[] {
-  const row = (title: string, text: (value: ComparedValue) => string): string[] => {
-    const cells = values.map((value) => text(value).padEnd(blank(value).length)).join(GAP);
-    return cells.trim() === '' && title !== 'expected' && title !== 'yours' ? [] : [titled(title, cells)];
-  };
-  return [
-    ...row('', ({ label }) => label),
-    ...ROWS.flatMap((title) => row(title, (value) => value[title] ?? '')),
-    ...row('', (value) => (differs(value) ? carets(value) : '')),
-  ];
+  const row = (cell: (value: ComparedValue) => string): string =>
+    values.map((value) => cell(value).padEnd(blank(value).length)).join(GAP);
+  const labels = row((value) => value.label);
+  const before = row((value) => value.before ?? '');
+  const expected = row((value) => value.expected);
+  const yours = row((value) => value.yours);
+  const marks = row((value) => (differs(value) ? carets(value) : ''));
+
+  const lines: string[] = [];
+  if (labels.trim() !== '') lines.push(titled('', labels));
+  if (before.trim() !== '') lines.push(titled('before', before));
+  lines.push(titled('expected', expected));
+  lines.push(titled('yours', yours));
+  if (marks.trim() !== '') lines.push(titled('', marks));
+  return lines;
 }
 
 /** Whether two values are so short, or so different, that a mark would not help. */
@@ -69,20 +74,24 @@ function carets(value: ComparedValue): string {
 /** Prints one value. Its label stands before it, unless that costs a line. */
 function stacked(value: ComparedValue, room: number): string[] {
   const { label, before = '', expected, yours } = value;
-  const isInline = label !== '' && label.length + 2 + Math.max(before.length, expected.length, yours.length) <= room;
-  const prefix = isInline ? `${label}: ` : '';
-  const rows = (title: string, text: string): string[] =>
-    (text.length <= room ? [text] : wrapCell(text, room, Infinity)).map((line, i) =>
-      titled(i === 0 ? title : '', line),
-    );
+  const inlineLabel = label === '' ? '' : `${label}: `;
+  const longest = Math.max(before.length, expected.length, yours.length);
+  const prefix = inlineLabel.length + longest <= room ? inlineLabel : '';
+
+  const lines: string[] = [];
+  if (label !== '' && prefix === '') lines.push(...wrappedRow('', label, room));
+  if (before !== '' && before.length <= room) lines.push(...wrappedRow('before', prefix + before, room));
+  lines.push(...wrappedRow('expected', prefix + expected, room));
+  lines.push(...wrappedRow('yours', prefix + yours, room));
   const isMarked = differs(value) && yours.length <= room && !isObvious(value);
-  return [
-    ...(label === '' || isInline ? [] : rows('', label)),
-    ...(before === '' || before.length > room ? [] : rows('before', prefix + before)),
-    ...rows('expected', prefix + expected),
-    ...rows('yours', prefix + yours),
-    ...(isMarked ? [titled('', ' '.repeat(prefix.length) + carets(value))] : []),
-  ];
+  if (isMarked) lines.push(titled('', ' '.repeat(prefix.length) + carets(value)));
+  return lines;
+}
+
+/** Prints a text in as many lines as it needs. Only the first line has the title. */
+function wrappedRow(title: string, text: string, room: number): string[] {
+  if (text.length <= room) return [titled(title, text)];
+  return wrapCell(text, room, Infinity).map((line, i) => titled(i === 0 ? title : '', line));
 }
 
 function titled(title: string, text: string): string {

@@ -60,21 +60,31 @@ export function numbered(number: number | undefined, lines: readonly string[]): 
 function stateColumns(story: Story, numbers: readonly number[]): string[][] {
   const states = statesAfterSteps(story);
   const machines = story.actors.filter(({ kind }) => kind === 'machine').map(({ name }) => name);
-  const columnsOf = (name: string): string[][] =>
-    labels(states.at(-1)!.get(name))
-      .map((label) => [
-        machines.length === 1 ? label : `${name} ${label}`,
-        ...states.map((state) => {
-          const cells = state.get(name)?.rows?.[label] ?? [];
-          return cells.map(({ text, is }) => (is === 'lost' ? 'lost' : text)).join(' ') || '-';
-        }),
-      ])
-      .filter((column) => column[0] === 'disk' || new Set(numbers.map((number) => column[number])).size > 1);
+  const machineColumns = (name: string): string[][] => {
+    const columns: string[][] = [];
+    for (const label of labels(states.at(-1)!.get(name))) {
+      const title = machines.length === 1 ? label : `${name} ${label}`;
+      const texts = states.map((state) => rowText(state.get(name), label));
+      const shownTexts = new Set(numbers.map((number) => texts[number - 1]));
+      if (title === 'disk' || shownTexts.size > 1) columns.push([title, ...texts]);
+    }
+    return columns;
+  };
+
   const { blamed = machines } = story;
-  const own = blamed.flatMap(columnsOf);
-  return own.length === 0 ? [] : [...own, ...machines.filter((name) => !blamed.includes(name)).flatMap(columnsOf)];
+  const blamedColumns = blamed.flatMap(machineColumns);
+  if (blamedColumns.length === 0) return [];
+  const innocent = machines.filter((name) => !blamed.includes(name));
+  return [...blamedColumns, ...innocent.flatMap(machineColumns)];
 }
 
 function labels(state: ActorState | undefined): string[] {
   return Object.keys(state?.rows ?? {});
+}
+
+/** The cells of one row of a state, or `-` if the row is empty. */
+function rowText(state: ActorState | undefined, label: string): string {
+  const cells = state?.rows?.[label] ?? [];
+  const texts = cells.map((cell) => (cell.is === 'lost' ? 'lost' : cell.text));
+  return texts.join(' ') || '-';
 }

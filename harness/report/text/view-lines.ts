@@ -46,42 +46,65 @@ export function pointerLines(
 type Style = Required<Omit<ViewStyle, 'rest'>>;
 
 function symptomLines(symptom: Symptom, { columns, colors, rest }: Required<ViewStyle>): string[] {
-  const { name, story, steps, message, isAbridged, comparison } = symptom;
-  const table = story === undefined || steps.length === 0 ? undefined : storyTable(story, columns, steps);
-  const header = table?.header ?? '';
+  const { name, story, steps, message, comparison } = symptom;
+  const showsSteps = story !== undefined && steps.length > 0;
+  const table = showsSteps ? storyTable(story, columns, steps) : { header: '', steps: [] };
+  const lines = [...nameLines(name, table.header, colors), ...table.steps.flat()];
+
+  // Below the steps of a story, the message stands for the last step, and gets its number.
+  const stepCount = showsSteps ? story.steps.length : undefined;
+  const room = columns - NUMBER_WIDTH;
+  lines.push(...numbered(stepCount, wrapText(message, room).split('\n')).map(colors.red));
+  if (comparison !== undefined) lines.push(...comparisonLines(comparison, columns).map(colors.yellow));
+
+  const note = omissionNote(symptom, stepCount, rest);
+  if (note !== undefined) lines.push(...numbered(undefined, wrap(note, room)).map(colors.dim));
+  return lines;
+}
+
+/** Prints the name of a symptom and the header of its table. They share a line if the header begins after the name. */
+function nameLines(name: string, header: string, colors: Style['colors']): string[] {
   const hasRoom = header.slice(0, name.length + 1).trim() === '';
-  const count = table === undefined ? undefined : story!.steps.length;
-  const omitted = count === undefined ? 0 : count - 1 - steps.length;
-  const missing = [...(omitted > 0 ? [`All ${count} steps`] : []), ...(isAbridged ? ['the whole message'] : [])];
-  const note = `(${missing.join(' and ')} ${omitted > 0 ? 'are' : 'is'} ${rest}.)`.replace('(t', '(T');
-  return [
-    `${colors.red(name)}${hasRoom ? colors.dim(header.slice(name.length)) : ''}`,
-    ...(hasRoom ? [] : [colors.dim(header)]),
-    ...(table?.steps.flat() ?? []),
-    ...numbered(count, wrapText(message, columns - NUMBER_WIDTH).split('\n')).map(colors.red),
-    ...(comparison === undefined ? [] : comparisonLines(comparison, columns).map(colors.yellow)),
-    ...(missing.length === 0 ? [] : numbered(undefined, wrap(note, columns - NUMBER_WIDTH)).map(colors.dim)),
-  ];
+  if (hasRoom) return [colors.red(name) + colors.dim(header.slice(name.length))];
+  return [colors.red(name), colors.dim(header)];
+}
+
+/**
+ * Says where the reader finds the omitted steps and the whole message; `undefined` if nothing is omitted.
+ * @param stepCount the length of the story; `undefined` if none of its steps is shown
+ */
+function omissionNote({ steps, isAbridged }: Symptom, stepCount: number | undefined, rest: string): string | undefined {
+  const omitsSteps = stepCount !== undefined && steps.length + 1 < stepCount;
+  if (omitsSteps && isAbridged) return `(All ${stepCount} steps and the whole message are ${rest}.)`;
+  if (omitsSteps) return `(All ${stepCount} steps are ${rest}.)`;
+  if (isAbridged) return `(The whole message is ${rest}.)`;
+  return undefined;
 }
 
 function clauseLines(clause: ShownClause, line: LineClue | undefined, { columns, colors }: Style): string[] {
-  const { place, given, comparison } = clause;
-  const [what, where] = [clauseSentence(clause).replaceAll('`', ''), `${place.file}:${place.line}`];
-  const gap = columns - what.length - where.length;
-  // The marked line has a more exact place. A path stays on one line, so that a terminal can link it.
-  const isPlaced = line?.place.file === place.file && line.place.function === place.function;
-  const heading = wrapCell(what, columns, Infinity).map(colors.bold);
-  return [
-    ...(isPlaced
-      ? heading
-      : gap >= 2
-        ? [heading[0] + ' '.repeat(gap) + colors.cyan(where)]
-        : [...heading, colors.cyan(where)]),
-    ...(given === undefined
-      ? []
-      : wrapCell(given.replaceAll('`', ''), columns - 2, Infinity).map((text) => `  ${text}`)),
-    ...(comparison.length === 0 ? [] : comparisonLines(comparison, columns).map(colors.yellow)),
-  ];
+  const { given, comparison } = clause;
+  const lines = clauseHeading(clause, line, { columns, colors });
+  if (given !== undefined) {
+    const givenLines = wrapCell(given.replaceAll('`', ''), columns - 2, Infinity);
+    lines.push(...givenLines.map((text) => `  ${text}`));
+  }
+  if (comparison.length > 0) lines.push(...comparisonLines(comparison, columns).map(colors.yellow));
+  return lines;
+}
+
+/** Prints the sentence of a clause, and its place at the right margin or below. */
+function clauseHeading(clause: ShownClause, line: LineClue | undefined, { columns, colors }: Style): string[] {
+  const { place } = clause;
+  const sentence = clauseSentence(clause).replaceAll('`', '');
+  const heading = wrapCell(sentence, columns, Infinity).map(colors.bold);
+  // A marked line in the same function has a more exact place.
+  if (line?.place.file === place.file && line.place.function === place.function) return heading;
+
+  // A path stays on one line, so that a terminal can link it.
+  const where = `${place.file}:${place.line}`;
+  const gap = columns - sentence.length - where.length;
+  if (gap >= 2) return [heading[0] + ' '.repeat(gap) + colors.cyan(where)];
+  return [...heading, colors.cyan(where)];
 }
 
 /** Prints a marked line as a compiler prints an error. */

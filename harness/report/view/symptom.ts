@@ -1,7 +1,7 @@
 /** Shortens what the test has observed, so that it fits a screen. */
 import { abridge } from '#harness/report/abridge';
 import { type Comparison, aroundDifference } from '#harness/story/comparison';
-import { STEPS_MAX, type Story } from '#harness/story/story';
+import { STEPS_MAX, type Step, type Story } from '#harness/story/story';
 
 import { type FailureFacts, brokenClause } from './facts';
 
@@ -53,6 +53,9 @@ export function describeSymptom(facts: FailureFacts, options: SymptomOptions): S
   return { name, story, steps, message: prefersSummary ? (retold ?? abridged) : abridged, isAbridged, comparison };
 }
 
+/** If there is no room for all steps, those with a higher priority stay. */
+const PRIORITY = { minor: 0, ordinary: 1, fault: 2, decisive: 3 };
+
 /** Leaves out minor steps first, then the earliest. The decisive step and the faults stay as long as possible. */
 function chooseSteps(
   { actors, steps }: Story,
@@ -61,15 +64,25 @@ function chooseSteps(
 ): number[] {
   // A story without actors only repeats the sentences of the message.
   if (actors.length === 0) return [];
-  const ranked = steps.slice(0, -1).map(({ isMinor, fault }, i) => ({
-    number: i + 1,
-    rank: i + 1 === decisive ? 3 : isMinor === true ? 0 : fault === undefined ? 1 : 2,
-  }));
+  // The last step is the violation. It is always shown, and counts towards the limits.
+  const candidates = steps.slice(0, -1).map((step, i) => {
+    const number = i + 1;
+    return { number, priority: stepPriority(step, number === decisive) };
+  });
+
   // Without a clause, any step that is not minor may be the decisive one.
-  const needed = ranked.filter(({ rank }) => rank >= (isBesideClause ? 2 : 1)).length;
-  return ranked
-    .sort((one, other) => other.rank - one.rank || other.number - one.number)
-    .slice(0, Math.min(STEPS_MAX - 1, Math.max(stepsMax - 1, needed)))
-    .map(({ number }) => number)
-    .sort((one, other) => one - other);
+  const neededPriority = isBesideClause ? PRIORITY.fault : PRIORITY.ordinary;
+  const needed = candidates.filter(({ priority }) => priority >= neededPriority).length;
+  const wanted = Math.max(stepsMax - 1, needed);
+  const count = Math.min(STEPS_MAX - 1, wanted);
+
+  candidates.sort((one, other) => other.priority - one.priority || other.number - one.number);
+  const chosen = candidates.slice(0, count).map(({ number }) => number);
+  return chosen.sort((one, other) => one - other);
+}
+
+function stepPriority({ isMinor, fault }: Step, isDecisive: boolean): number {
+  if (isDecisive) return PRIORITY.decisive;
+  if (isMinor === true) return PRIORITY.minor;
+  return fault === undefined ? PRIORITY.ordinary : PRIORITY.fault;
 }
