@@ -48,6 +48,9 @@ const OF_STORES = ['cluster', 'sql'];
 /** The path from a student's project to TypeKV's sources, or to their compiled copy. */
 const INSTALLED_PACKAGE = /^node_modules\/typekv\/(?:dist\/)?/;
 
+/** The import names of tests, of type declarations, and of the files that only tests use. */
+const TEST_OR_DECLARATION = /\.(?:test|spec|d)$|\/testing\//;
+
 /** Finds the module that an import means, and refuses the imports that a solution may not have. */
 export class ImportResolver {
   /** Keyed by importer, then by name. An exploration looks up millions of imports. */
@@ -63,26 +66,28 @@ export class ImportResolver {
   resolve(written: string, importer: string | undefined): ResolvedImport {
     const known = this.resolved.get(importer)?.get(written);
     if (known !== undefined) return known;
-    const name = this.nameFor(currentImport(written), importer);
+    const name = this.nameFor(written, importer);
     const file = this.findFile(name, importer);
     const found = {
       name: file === undefined ? name : this.importName(file),
       file,
       isBySolution: this.isOfSolution(importer),
     };
-    this.resolved.set(importer, (this.resolved.get(importer) ?? new Map<string, ResolvedImport>()).set(written, found));
+    const imports = this.resolved.get(importer) ?? new Map<string, ResolvedImport>();
+    imports.set(written, found);
+    this.resolved.set(importer, imports);
     return found;
   }
 
   /** Why a file of the solution may not have this import; `undefined` if it may. */
   refusal(written: string, importer: string): string | undefined {
-    const name = this.nameFor(currentImport(written), importer);
+    const name = this.nameFor(written, importer);
     if (this.importsLaterPart(written, importer)) return this.refusalOfPart(name);
-    return name.startsWith('.') ? undefined : refusalOfImport(name);
+    return isRelative(name) ? undefined : refusalOfImport(name);
   }
 
   importsLaterPart(written: string, importer: string): boolean {
-    const part = partOfImport(this.nameFor(currentImport(written), importer));
+    const part = partOfImport(this.nameFor(written, importer));
     return part !== undefined && this.isPart(part) && !this.options.parts.has(part);
   }
 
@@ -97,88 +102,108 @@ export class ImportResolver {
   }
 
   private isPart(folder: string): boolean {
-    return (this.options.courseFolders ?? PART_FOLDERS).includes(folder);
+    const { courseFolders = PART_FOLDERS } = this.options;
+    return courseFolders.includes(folder);
+  }
+
+  /** The paths of the folders of the loaded parts. */
+  private partFolders(): string[] {
+    return [...this.options.parts.values()];
   }
 
   /** The source files of the parts, without the student's tests, and the helpers that they import. */
   solutionFiles(): readonly string[] {
-    const parts = [...this.options.parts.values()];
-    const files = new Set([...parts.flatMap((part) => filesBelow(part)), ...this.helpers().keys()]);
-    return [...files].filter(
-      (file) =>
-        /\.ts$/.test(file) && !/\.(?:test|spec|d)$|\/testing\//.test(this.importName(file)) && !this.isAssumed(file),
-    );
+    const files = new Set(this.partFolders().flatMap((folder) => filesBelow(folder)));
+    for (const helper of this.helpers().keys()) files.add(helper);
+    return [...files].filter((file) => this.isSource(file) && !this.isAssumed(file));
+  }
+
+  private isSource(file: string): boolean {
+    return file.endsWith('.ts') && !TEST_OR_DECLARATION.test(this.importName(file));
   }
 
   /** The name of a file as an import: `#cluster/raft-node`, `#labs/lab2a/log` or `#labs/util`. */
   importName(file: string): string {
-    return `#${this.importPath(file).split(sep).join('/').replace(/\.ts$/, '')}`;
+    const path = this.importPath(file).replaceAll(sep, '/');
+    return `#${path.replace(/\.ts$/, '')}`;
   }
 
   private importPath(file: string): string {
     // The folder of a part may have another name than the part, as the solution of an instructor's own lab has.
-    for (const [name, folder] of this.options.parts)
-      if (file.startsWith(folder + sep)) return join('labs', name, relative(folder, file));
-    const beside = this.nearestPart(file);
-    return beside === undefined ? relative(this.options.root, file) : join('labs', relative(dirname(beside), file));
+    const part = this.findPart(file);
+    if (part !== undefined) return join('labs', part.name, relative(part.folder, file));
+    const besideHelper = this.nearestPart(file);
+    if (besideHelper !== undefined) return join('labs', relative(dirname(besideHelper), file));
+    return relative(this.options.root, file);
+  }
+
+  /** The standard spelling of an import. A path to a file of the same part, or to a helper, stays a path. */
+  private nameFor(written: string, importer: string | undefined): string {
+    const name = currentImport(written);
+    const part = this.nearestPart(importer);
+    if (importer === undefined || part === undefined) return name;
+    if (!isRelative(name)) return standardName(name);
+    const target = resolve(dirname(importer), name);
+    return this.nameForPath(pathFromPart(part, target)) ?? name;
   }
 
   /**
    * Editors also import other parts and the kit by relative paths. Such a path stands for the name, because the part
    * may come from another folder, and a solution may be graded far from the kit.
+   *
+   * @param path starts at the folder of a part: `../lab1/raw-api` or `../../kit/bytes`
+   * @returns `undefined` if the path leads neither to another part nor to the kit
    */
-  private nameFor(written: string, importer: string | undefined): string {
-    const part = this.nearestPart(importer);
-    if (part === undefined) return written;
-    if (!written.startsWith('.')) return standardName(written);
-    const [up, folder = '', ...rest] = pathFromPart(part, resolve(dirname(importer!), written)).split('/');
-    if (up !== '..') return written;
+  private nameForPath(path: string): string | undefined {
+    const [first, second = '', ...rest] = path.split('/');
+    const leavesPart = first === '..';
+    if (!leavesPart) return undefined;
+    const leavesSolution = second === '..';
     const inPackage = rest.join('/').replace(INSTALLED_PACKAGE, '');
-    if (folder === '..' && inPackage.startsWith('kit/')) return standardName(`#${inPackage}`);
-    return this.isPart(folder) ? ['#labs', folder, ...rest].join('/') : written;
-  }
-
-  private findFile(name: string, importer: string | undefined): string | undefined {
-    if (name.startsWith('.')) return this.resolveRelative(name, importer);
-    const refusal = this.isOfSolution(importer) ? refusalOfImport(name) : undefined;
-    if (refusal !== undefined) throw new ForbiddenCall(`${show(importer)}: ${refusal}`);
-    const [, folder, path = ''] = /^#([^/]+)\/(.+)$/.exec(replacementFor(name, this.options.parts) ?? name) ?? [];
-    if (folder === 'labs') return this.resolvePart(name, path, importer);
-    const { ownFolders = OF_STORES, root } = this.options;
-    if (folder !== undefined && ownFolders.includes(folder))
-      return this.existing(join(root, folder, path), name, importer);
+    if (leavesSolution && inPackage.startsWith('kit/')) return standardName(`#${inPackage}`);
+    if (this.isPart(second)) return ['#labs', second, ...rest].join('/');
     return undefined;
   }
 
-  /** @param path the import without its prefix: `lab1/raw-api` */
+  /** @returns `undefined` for a module that the host loads, and for a part without a folder */
+  private findFile(name: string, importer: string | undefined): string | undefined {
+    if (isRelative(name)) return this.resolveRelative(name, importer);
+    if (this.isOfSolution(importer)) {
+      const refusal = refusalOfImport(name);
+      if (refusal !== undefined) throw new ForbiddenCall(`${show(importer)}: ${refusal}`);
+    }
+    const { root, parts, ownFolders = OF_STORES } = this.options;
+    const target = splitName(replacementFor(name, parts) ?? name);
+    if (target === undefined) return undefined;
+    if (target.folder === 'labs') return this.resolvePart(name, target.path, importer);
+    if (ownFolders.includes(target.folder))
+      return this.existing(join(root, target.folder, target.path), name, importer);
+    return undefined;
+  }
+
+  /** @param path the import without its prefix: `lab1/raw-api`, or `util` for a helper */
   private resolvePart(name: string, path: string, importer: string | undefined): string | undefined {
-    const [part = '', ...file] = path.split('/');
-    const home = this.options.parts.get(part);
-    if (home !== undefined) return this.existing(join(home, ...file), name, importer);
-    if (!this.isOfSolution(importer) || this.isPart(part)) return undefined;
-    return this.resolveHelper(join(this.nearestPart(importer)!, '..', path), name, importer);
+    const [part = '', ...pathInPart] = path.split('/');
+    const folder = this.options.parts.get(part);
+    if (folder !== undefined) return this.existing(join(folder, ...pathInPart), name, importer);
+    // The name is that of a part which is not loaded, or of a helper. Only a solution has helpers.
+    const importingPart = this.nearestPart(importer);
+    if (importingPart === undefined || this.isPart(part)) return undefined;
+    return this.resolveHelper(join(importingPart, '..', path), name, importer);
   }
 
   private resolveRelative(name: string, importer: string | undefined): string {
     const target = resolve(dirname(importer ?? ''), name);
-    const home = this.nearestPart(importer);
-    const isInOwnPart = home !== undefined && (target + sep).startsWith(home + sep);
-    if (isInOwnPart || !this.isOfSolution(importer)) return this.existing(target, name, importer);
-    return this.resolveHelper(target, name, importer);
+    const part = this.nearestPart(importer);
+    const leavesPart = part !== undefined && target !== part && !isInside(target, part);
+    return leavesPart ? this.resolveHelper(target, name, importer) : this.existing(target, name, importer);
   }
 
   /** Resolves an import by which a solution leaves its part, without naming another part as `#labs/lab1/…`. */
   private resolveHelper(target: string, name: string, importer: string | undefined): string {
     const part = this.nearestPart(importer)!;
-    const home = dirname(part);
-    const index = join(target, 'index.ts');
-    if (
-      !isHelperPath(pathFromPart(part, index), this.options.courseFolders) ||
-      this.partOf(index) !== undefined ||
-      this.isOfTypeKV(index, part)
-    )
-      throw new ForbiddenCall(refusedPath(name, importer));
-    const file = typescriptFile(target, home);
+    if (!this.mayBeHelper(target, part)) throw new ForbiddenCall(refusedPath(name, importer));
+    const file = typescriptFile(target, dirname(part));
     if (file === undefined) throw this.missing(target, name, importer);
     if (!this.helpers().has(file))
       throw new ForbiddenCall(
@@ -187,24 +212,33 @@ export class ImportResolver {
     return file;
   }
 
+  /** Whether `target` lies beside the folder of `part`, and belongs neither to another part nor to TypeKV. */
+  private mayBeHelper(target: string, part: string): boolean {
+    // The target may be a folder, such as that of a part. A file inside it is what the checks below recognize.
+    const file = join(target, 'index.ts');
+    if (!isHelperPath(pathFromPart(part, file), this.options.courseFolders)) return false;
+    return this.partOf(file) === undefined && !this.isOfTypeKV(file, part);
+  }
+
   /**
    * The helpers, each with the folder of a part that lies beside it. Only those that `findHelpers` finds count, because
    * only they are copied and hashed with the solution.
    */
   private helpers(): ReadonlyMap<string, string> {
-    return (this.foundHelpers ??= new Map(
-      [...this.options.parts.values()].flatMap((part) =>
-        [...findHelpers([part], this.options.courseFolders).values()]
-          .filter((file) => !this.isOfTypeKV(file, part))
-          .map((file) => [file, part]),
-      ),
-    ));
+    if (this.foundHelpers !== undefined) return this.foundHelpers;
+    const helpers = new Map<string, string>();
+    for (const part of this.partFolders()) {
+      const files = findHelpers([part], this.options.courseFolders).values();
+      for (const file of files) if (!this.isOfTypeKV(file, part)) helpers.set(file, part);
+    }
+    this.foundHelpers = helpers;
+    return helpers;
   }
 
   /** The solution's folder may contain TypeKV itself, with the reference solution. */
   private isOfTypeKV(file: string, part: string): boolean {
-    const root = this.options.root + sep;
-    return file.startsWith(root) && !dirname(part).startsWith(root);
+    const { root } = this.options;
+    return isInside(file, root) && !isInside(dirname(part), root);
   }
 
   /** Whether the file belongs to a part or is a helper. The same restrictions apply to both. */
@@ -214,40 +248,69 @@ export class ImportResolver {
 
   /** Whether the file is of the reference solution, and stands in for a part of another solution. */
   isAssumed(file: string): boolean {
-    const reference = join(this.options.root, 'reference') + sep;
+    if (!this.isOfReference(file)) return false;
+    // If all parts are of the reference, then the reference is itself the solution.
+    return this.partFolders().some((folder) => !this.isOfReference(folder + sep));
+  }
+
+  private isOfReference(path: string): boolean {
+    if (isInside(path, join(this.options.root, 'reference'))) return true;
     // The reference of an own lab can also be in its author's `solution/`, or in the `reference/` of a job.
-    const ofOwnLabs = [...this.options.parts].flatMap(([name, folder]) =>
-      this.isOwnLab(name) && (basename(folder) === 'solution' || basename(dirname(folder)) === 'reference')
-        ? folder + sep
-        : [],
-    );
-    const isReference = (path: string): boolean => [reference, ...ofOwnLabs].some((each) => path.startsWith(each));
-    return isReference(file) && [...this.options.parts.values()].some((part) => !isReference(part + sep));
+    for (const [name, folder] of this.options.parts) {
+      if (!this.isOwnLab(name) || !isInside(path, folder)) continue;
+      if (basename(folder) === 'solution' || basename(dirname(folder)) === 'reference') return true;
+    }
+    return false;
   }
 
   /** The folder of the part that `file` belongs to or, for a helper, of a part beside it. */
   nearestPart(file: string | undefined): string | undefined {
-    return this.partOf(file) ?? this.foundHelpers?.get(file ?? '');
+    if (file === undefined) return undefined;
+    return this.partOf(file) ?? this.foundHelpers?.get(file);
   }
 
   /** The folder of the part that `file` belongs to. */
-  partOf(file: string | undefined): string | undefined {
-    return [...this.options.parts.values()].find((folder) => file?.startsWith(folder + sep));
+  partOf(file: string): string | undefined {
+    return this.findPart(file)?.folder;
   }
 
+  private findPart(file: string): { readonly name: string; readonly folder: string } | undefined {
+    for (const [name, folder] of this.options.parts) if (isInside(file, folder)) return { name, folder };
+    return undefined;
+  }
+
+  /** The file of a part, or of given code, that `target` means. It throws if there is none. */
   private existing(target: string, name: string, importer: string | undefined): string {
-    const path = [...this.options.parts.values()].includes(target) ? join(target, 'index') : target;
-    const file = typescriptFile(path, this.partOf(path));
+    const path = this.partFolders().includes(target) ? join(target, 'index') : target;
+    const part = this.partOf(path);
+    const file = typescriptFile(path, part);
     if (file !== undefined) return file;
-    if (this.partOf(path) !== undefined) throw this.missing(path, name, importer);
+    if (part !== undefined) throw this.missing(path, name, importer);
     throw brokenInstallation(`${show(path)}.ts is missing${importedBy(name, importer)}.`);
   }
 
+  /** The error for a file of a part, or a helper, that does not exist. */
   private missing(path: string, name: string, importer: string | undefined): SolutionError {
-    const { parts } = this.options;
-    const [folder, home] = [...parts].find(([, each]) => each === this.partOf(path)) ?? [];
+    const message = describeMissing(path, importedBy(name, importer), this.partFolders());
+    const part = this.findPart(path);
+    if (part === undefined) return new SolutionError(message);
     const file = `${path.replace(/\.js$/, '')}.ts`;
-    const missing = folder === undefined ? undefined : { folder, name: relative(home!, file).replaceAll(sep, '/') };
-    return new SolutionError(describeMissing(path, importedBy(name, importer), [...parts.values()]), missing);
+    const pathInPart = relative(part.folder, file).replaceAll(sep, '/');
+    return new SolutionError(message, { folder: part.name, name: pathInPart });
   }
+}
+
+function isRelative(name: string): boolean {
+  return name.startsWith('.');
+}
+
+function isInside(path: string, folder: string): boolean {
+  return path.startsWith(folder + sep);
+}
+
+/** Splits `#cluster/store/peer` into `cluster` and `store/peer`; `undefined` for a name such as `node:assert`. */
+function splitName(name: string): { readonly folder: string; readonly path: string } | undefined {
+  const match = /^#([^/]+)\/(.+)$/.exec(name);
+  if (match === null) return undefined;
+  return { folder: match[1]!, path: match[2]! };
 }
