@@ -58,7 +58,10 @@ describe('the disk', () => {
 describe('messages', () => {
   test('wait for onMessage, in their order', () =>
     passes(async (world) => {
-      const late = world.node('late', async (node) => (await node.runtime.sleep(50), peer(node)));
+      const late = world.node('late', async (node) => {
+        await node.runtime.sleep(50);
+        return peer(node);
+      });
       world.node('early', (node) => [1, 2, 3].forEach((number) => peer(node).send({ to: 'late', number })));
       await world.sleep(0);
       expect(late.inspect('got')).toEqual([1, 2, 3]);
@@ -117,7 +120,10 @@ describe('scripted faults', () => {
 
   test('a restart resolves when the node has started, or has crashed again', () =>
     passes(async (world) => {
-      const node = world.node('n', async (own) => (await own.runtime.sleep(10), peer(own)));
+      const node = world.node('n', async (own) => {
+        await own.runtime.sleep(10);
+        return peer(own);
+      });
       const first = node.restart();
       const second = node.restart();
       await first;
@@ -128,7 +134,10 @@ describe('scripted faults', () => {
 
   test('a node that is paused during its first start does not block the test', () =>
     passes(async (world) => {
-      const node = world.node('n', async (own) => (await own.runtime.sleep(10), peer(own)));
+      const node = world.node('n', async (own) => {
+        await own.runtime.sleep(10);
+        return peer(own);
+      });
       node.pause();
       await world.sleep(50);
       node.resume();
@@ -221,7 +230,12 @@ describe('clients', () => {
   test('a call sends the request as it was at the call, and inspect shares no object with the node', () =>
     passes(async (world) => {
       const kept: object[] = [];
-      const node = world.node('n', () => ({ keep: (request: object) => (kept.push(request), kept) }));
+      const node = world.node('n', () => ({
+        keep: (request: object) => {
+          kept.push(request);
+          return kept;
+        },
+      }));
       const request = { number: 1 };
       const call = world.client().call(node, 'keep', request);
       request.number = 2;
@@ -267,7 +281,10 @@ describe('checks', () => {
   test('an invariant sees no answer while a node starts, and then each state', () =>
     passes(async (world) => {
       const seen = new Set<unknown>();
-      const node = world.node('n', async ({ runtime }) => (await runtime.sleep(1), { isLate: () => world.now > 2 }));
+      const node = world.node('n', async ({ runtime }) => {
+        await runtime.sleep(1);
+        return { isLate: () => world.now > 2 };
+      });
       world.invariant(() => void seen.add(node.inspect('isLate')));
       await world.sleep(5);
       await world.sleep(1);

@@ -86,10 +86,17 @@ test('a story has the dropped reply and both copies of a request that is execute
       async add(value: number) {
         let isDone = false;
         node.onMessage(() => void (isDone = true));
-        while (!isDone) await (node.send('server', { type: 'copy', value }), node.runtime.sleep(20));
+        while (!isDone) {
+          node.send('server', { type: 'copy', value });
+          await node.runtime.sleep(20);
+        }
       },
     }));
-    const stop: () => void = world.intercept(({ type }) => (type === 'ack' ? (stop(), 'drop') : undefined));
+    const stop: () => void = world.intercept(({ type }) => {
+      if (type !== 'ack') return undefined;
+      stop();
+      return 'drop';
+    });
     await world.client().call(clerk, 'add', 7);
     check('Once', { what: 'the sum', expected: 7, found: await world.client().call(server, 'get') });
   });
@@ -502,7 +509,10 @@ test('a story tells that the test has moved a clock and wiped a disk', async () 
 /** A clerk retries at a server, which repeats each value until a backup acks. The backup acks each value only once. */
 function replicated(world: World) {
   const repeat = async (node: Node<Copy>, to: string, value: number, acks: Set<number>): Promise<void> => {
-    while (!acks.has(value)) await (node.send(to, { type: 'copy', value }), node.runtime.sleep(20));
+    while (!acks.has(value)) {
+      node.send(to, { type: 'copy', value });
+      await node.runtime.sleep(20);
+    }
   };
   world.node('backup', (node: Node<Copy>) => {
     let last = 0;

@@ -252,9 +252,14 @@ class RaftSearch {
   /** The local states on the path to a state, in order. */
   private pathTo(state: number): LocalState[] {
     const path: LocalState[] = [];
-    for (let at = state, from = this.states.beforeOf(at); from >= 0; at = from, from = this.states.beforeOf(at)) {
-      const before = this.states.get(from);
-      path.push(this.locals.get(this.states.get(at).find((id, i) => id !== before[i])!));
+    let current = state;
+    while (this.states.beforeOf(current) >= 0) {
+      const previous = this.states.beforeOf(current);
+      // Each step changes the state of exactly one node.
+      const idsBefore = this.states.get(previous);
+      const changedId = this.states.get(current).find((id, i) => id !== idsBefore[i])!;
+      path.push(this.locals.get(changedId));
+      current = previous;
     }
     return [...this.prefix, ...path.reverse()];
   }

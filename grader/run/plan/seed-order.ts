@@ -25,10 +25,14 @@ const MAX_SEEDS = 32;
 export function chunksOf({ test, firstSeed, seeds, failedSeed }: PlannedTest): readonly Chunk[] {
   const chunks: Chunk[] = [];
   // An exhaustive exploration starts later than other tests, because its one run takes as long as many of their seeds.
-  let order = (test.kind === 'simulated' && test.method === 'exploration' ? 2 : 1) + placeOf(test.id);
+  const isExploration = test.kind === 'simulated' && test.method === 'exploration';
+  let order = (isExploration ? 2 : 1) + placeOf(test.id);
   let size = 1;
-  for (let done = 0; done < seeds; done += size, size = Math.min(MAX_SEEDS, size * 4)) {
+  let done = 0;
+  while (done < seeds) {
     chunks.push({ firstSeed: firstSeed + done, seeds: Math.min(size, seeds - done), order });
+    done += size;
+    size = Math.min(MAX_SEEDS, size * 4);
     order = Math.min(LAST, Math.floor(order) + 1);
   }
   return failedSeed === undefined ? chunks : beginWith(failedSeed, chunks);

@@ -71,13 +71,15 @@ async function enumerate(context: ScenarioContext, callsMax: number, experiments
     for (const experiment of experiments) {
       let hasMore = true;
       // The parts are counted to the end, so that a part has the same number when it runs alone.
-      for (let target = 1; target <= (experiment.targetsMax ?? TARGETS_MAX); target++, number++)
+      for (let target = 1; target <= (experiment.targetsMax ?? TARGETS_MAX); target++) {
         await context.part(async () => {
           if (!hasMore) return;
           const run = new EngineRun(context, shortShape(valueBytesMax), number, script);
           hasMore = await runOnce(run, experiment, target);
           calls += run.store.directory.counters.calls;
         });
+        number++;
+      }
     }
   }
 }

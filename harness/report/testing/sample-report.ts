@@ -129,13 +129,19 @@ function play({ simulation, stores, clients, options, faults }: SampleRun): () =
 
 /** The clients take turns until the partition starts. */
 function workload({ simulation, stores, clients, options }: SampleRun): void {
-  const every = options.callEveryMs * 1000;
-  for (let at = 80_000, turn = 0; at < (options.calmMs - 60) * 1000; at += every, turn++) {
+  const startMicros = 80_000;
+  const endMicros = (options.calmMs - 60) * 1000;
+  const intervalMicros = options.callEveryMs * 1000;
+  const [leader, follower] = stores as [SampleStore, SampleStore];
+  const turns = Math.ceil((endMicros - startMicros) / intervalMicros);
+  for (let turn = 0; turn < turns; turn++) {
     const client = clients[turn % clients.length]!;
-    const key = ['x', 'y', 'z'][turn % 2]!;
-    simulation.at(at, () =>
-      turn % 3 === 2 ? client.get(stores[0]!, key) : client.put(stores[turn % 11 === 5 ? 1 : 0]!, key, `v${turn}`),
-    );
+    const key = turn % 2 === 0 ? 'x' : 'y';
+    simulation.at(startMicros + turn * intervalMicros, () => {
+      if (turn % 3 === 2) client.get(leader, key);
+      else if (turn % 11 === 5) client.put(follower, key, `v${turn}`);
+      else client.put(leader, key, `v${turn}`);
+    });
   }
 }
 

@@ -83,7 +83,12 @@ test.each<[string, string, Parameters<typeof codeWith>[0]]>([
   [
     'persisted before sent',
     'does not wait for its disk',
-    withHost(({ persist }) => ({ persist: (changes) => (void persist(changes), Promise.resolve()) })),
+    withHost(({ persist }) => ({
+      persist: (changes) => {
+        void persist(changes);
+        return Promise.resolve();
+      },
+    })),
   ],
   [
     'committed before applied',

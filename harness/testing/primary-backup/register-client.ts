@@ -81,8 +81,11 @@ export class RegisterClient {
     for (let i = 0; i < tries; i++) {
       const outcome = await send();
       if (outcome.kind === 'unknown') kind = 'unknown';
-      if (outcome.kind !== 'answered' || !good(outcome.response)) await simulation.sleep(pauseMs);
-      else return (ended(), outcome);
+      if (outcome.kind === 'answered' && good(outcome.response)) {
+        ended();
+        return outcome;
+      }
+      await simulation.sleep(pauseMs);
     }
     ended();
     if (kind === 'unknown') this.context.cover('an outcome was unknown');

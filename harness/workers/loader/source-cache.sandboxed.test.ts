@@ -20,7 +20,10 @@ function inNewProcess(texts: readonly string[]): number {
     /* eslint-enable @typescript-eslint/no-require-imports */
     keepValuesIn(new CompiledFiles());
     for (const text of texts) {
-      const value = cached('length', `/solution/${NAME}/log.ts`, text, () => (made++, { length: text.length }));
+      const value = cached('length', `/solution/${NAME}/log.ts`, text, () => {
+        made++;
+        return { length: text.length };
+      });
       expect(value).toEqual({ length: text.length });
     }
   });

@@ -80,7 +80,9 @@ function cycleThrough(
   free: number,
 ): Edge[] | undefined {
   const cameBy = new Map<number, Edge>();
-  for (let level = [root], next: number[] = []; level.length > 0; level = next, next = []) {
+  let level = [root];
+  while (level.length > 0) {
+    const next: number[] = [];
     // The loop also visits the vertices that it appends to `level`.
     for (const point of level) {
       for (const edge of successors[point]!) {
@@ -90,6 +92,7 @@ function cycleThrough(
         (edge.to < free ? next : level).push(edge.to);
       }
     }
+    level = next;
   }
   return undefined;
 }
