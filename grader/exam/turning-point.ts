@@ -62,19 +62,36 @@ function isFakePeer(reaction: Reaction): boolean {
 /** What the solution does in a reaction, by label. The effects that are easier to ask about come first. */
 function effectsOf(reaction: Reaction): ReadonlyMap<string, string> {
   const isRequest = reaction.cause === 'request';
-  const results = eventsOfKind(reaction, 'result').flatMap(({ data: { deed, content } }) =>
-    content === undefined || content === '' ? [] : deed === 'returns' ? content : `${deed} ${content}`,
-  );
-  const sent = isRequest ? [] : eventsOfKind(reaction, 'send', 'attempt').map(({ data }) => data.summary);
-  const list = (items: readonly (string | undefined)[]): string => items.join('; ') || 'none';
-  const changeOf = (field: string): string =>
-    reaction.changes.has(field) && !isFakePeer(reaction) ? list([reaction.changes.get(field)]) : 'unchanged';
-  return new Map([
-    ['result', list(isRequest ? [reaction.end?.data.result] : results)],
-    ...FIELDS.map((field) => [field, changeOf(field)] as const),
-    ['messages', list(sent)],
-    ['writes', list(eventsOfKind(reaction, 'write').map(({ data }) => data.operations))],
-  ]);
+  const results = isRequest ? [reaction.end?.data.result] : callResults(reaction);
+  const sends = isRequest ? [] : eventsOfKind(reaction, 'send', 'attempt');
+  const writes = eventsOfKind(reaction, 'write');
+
+  const effects = new Map<string, string>();
+  effects.set('result', listOrNone(results));
+  for (const field of FIELDS) effects.set(field, describeChange(reaction, field));
+  effects.set('messages', listOrNone(sends.map(({ data }) => data.summary)));
+  effects.set('writes', listOrNone(writes.map(({ data }) => data.operations)));
+  return effects;
+}
+
+/** The results of the calls in a reaction. A returned value stands alone; any other result follows its verb. */
+function callResults(reaction: Reaction): string[] {
+  const results: string[] = [];
+  for (const { data } of eventsOfKind(reaction, 'result')) {
+    const { deed, content } = data;
+    if (content === undefined || content === '') continue;
+    results.push(deed === 'returns' ? content : `${deed} ${content}`);
+  }
+  return results;
+}
+
+function describeChange(reaction: Reaction, field: string): string {
+  if (!reaction.changes.has(field) || isFakePeer(reaction)) return 'unchanged';
+  return listOrNone([reaction.changes.get(field)]);
+}
+
+function listOrNone(items: readonly (string | undefined)[]): string {
+  return items.join('; ') || 'none';
 }
 
 /** The fields of the actor's state that are set before a step. */

@@ -150,16 +150,25 @@ function fail({ origin }: Line, problem: string): never {
 /** The text of a file with these mutants. */
 export function formatMutants(mutants: readonly Mutant[]): string {
   const source = mutants[0]!.edits[0]!.path;
-  const sections = [...mutants].sort(byName).map(({ name, kill, description, edits }) => {
-    const killed =
-      kill === undefined ? '' : `  killed by ${kill.test}${kill.seed === null ? '' : ` seed ${kill.seed}`}`;
-    const body = edits.flatMap(({ path, lines }) => [
-      path === source ? '@' : `@ ${path}`,
-      ...lines.map((line) => (line === ' ' ? '' : line)),
-    ]);
-    return [`## ${name}${killed}`, ...(description === '' ? [] : [description]), ...body].join('\n');
-  });
-  return `${[`@ ${source}`, ...sections].join('\n\n')}\n`;
+  const sections = mutants.toSorted(byName).map((mutant) => formatMutant(mutant, source));
+  return `@ ${source}\n\n${sections.join('\n\n')}\n`;
+}
+
+function formatMutant({ name, kill, description, edits }: Mutant, source: string): string {
+  const lines = [formatHeading(name, kill)];
+  if (description !== '') lines.push(description);
+  for (const edit of edits) {
+    lines.push(edit.path === source ? '@' : `@ ${edit.path}`);
+    // An empty context line is written without its space, which editors would remove.
+    for (const line of edit.lines) lines.push(line === ' ' ? '' : line);
+  }
+  return lines.join('\n');
+}
+
+function formatHeading(name: string, kill: KnownKill | undefined): string {
+  if (kill === undefined) return `## ${name}`;
+  if (kill.seed === null) return `## ${name}  killed by ${kill.test}`;
+  return `## ${name}  killed by ${kill.test} seed ${kill.seed}`;
 }
 
 /** The name of the file for the mutants of a source: `raw-api.mutants`, `cluster.store.peer.mutants`. */

@@ -86,24 +86,42 @@ export class Proposing {
     this.encoded = encodeCommand(command);
     const { role, term } = roleOf(peer.raft);
     this.term = term;
-    const sentTerm = command.header?.term || term;
-    const { region, self } = peer;
-    call.given(
-      () =>
-        `Peer ${self.id} ${role === 'leader' ? 'leads' : `is a ${role} in`} region ${region.id} ` +
-        `(${printRange(region)}; peers on stores: ` +
-        `${showList(region.peers.map(showPeer))}). It got the command: ${describeCommand(this.encoded)}.` +
-        (sentTerm === term ? '' : ` The command has term ${sentTerm}, and the peer is in term ${term}.`) +
-        (role === 'leader' && this.refusal === 'NotLeader' ? ' The peer is transferring its leadership.' : ''),
-    );
-    call.watch(callback, 'answer', (_, response) => this.answers.push(showAnswer((this.response = response))));
-    call.watch(callback, 'outcomeUnknown', () => this.answers.push('outcomeUnknown'));
+    this.describeGiven(role, command);
+    this.watchCallback(callback);
     this.watchRaft(peer.raft);
-    call.onThrow(
-      () => this.refusal && call.expect(ANSWERS_REFUSAL, { answer: [REFUSALS[this.refusal], 'an exception'] }),
-    );
-    const fields = regionFields(region);
-    call.onReturn(() => call.expect(CHANGES_NOTHING, sideBySide(fields, regionFields(peer.region))));
+    call.onThrow(() => {
+      if (this.refusal === undefined) return;
+      call.expect(ANSWERS_REFUSAL, { answer: [REFUSALS[this.refusal], 'an exception'] });
+    });
+    const fieldsBefore = regionFields(peer.region);
+    call.onReturn(() => call.expect(CHANGES_NOTHING, sideBySide(fieldsBefore, regionFields(peer.region))));
+  }
+
+  /** Says what the call got. The text is built only if a clause is broken. */
+  private describeGiven(role: string, command: RaftCmdRequest): void {
+    const { term } = this;
+    const { region, self } = this.peer;
+    const sentTerm = command.header?.term || term;
+    this.call.given(() => {
+      const standing = role === 'leader' ? 'leads' : `is a ${role} in`;
+      const peers = showList(region.peers.map(showPeer));
+      const sentences = [
+        `Peer ${self.id} ${standing} region ${region.id} (${printRange(region)}; peers on stores: ${peers}).`,
+        `It got the command: ${describeCommand(this.encoded)}.`,
+      ];
+      if (sentTerm !== term) sentences.push(`The command has term ${sentTerm}, and the peer is in term ${term}.`);
+      const isTransferring = role === 'leader' && this.refusal === 'NotLeader';
+      if (isTransferring) sentences.push('The peer is transferring its leadership.');
+      return sentences.join(' ');
+    });
+  }
+
+  private watchCallback(callback: Callback): void {
+    this.call.watch(callback, 'answer', (_, response) => {
+      this.response = response;
+      this.answers.push(showAnswer(response));
+    });
+    this.call.watch(callback, 'outcomeUnknown', () => this.answers.push('outcomeUnknown'));
   }
 
   private watchRaft(raft: RegionRaft): void {

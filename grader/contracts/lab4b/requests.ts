@@ -130,9 +130,14 @@ function observeAccess(
   run: Run,
 ): Access {
   const access: Access = { effect, batch: [], ending: 'pending' };
-  const listen = (running: Effect, transaction: MvccTransaction): void => {
-    const reads = (access.reads = new ObservedReads(call, running, transaction));
-    running.onThrow((error) => (access.own = error));
+
+  // The store calls `run`, which is the solution's function.
+  const observeRun = (running: Effect, transaction: MvccTransaction): void => {
+    const reads = new ObservedReads(call, running, transaction);
+    access.reads = reads;
+    running.onThrow((error) => {
+      access.own = error;
+    });
     running.onReturn((result) => {
       access.own = result;
       access.readsLeft = reads.readsInFlight;
@@ -141,9 +146,17 @@ function observeAccess(
       if (closesIterators) reads.checkIteratorsClosed(given);
     });
   };
-  effect.replaceArgument(run, call.standIn({ run }, { run: listen }).run);
-  effect.onReturn((result) => (access.ending = result === access.own ? 'passed on' : 'replaced'));
-  effect.onThrow((error) => (access.ending = error === access.own ? 'passed on' : 'failed'));
+  // A stand-in observes the methods of an object, so `run` is wrapped in one.
+  const standIn = call.standIn({ run }, { run: observeRun });
+  effect.replaceArgument(run, standIn.run);
+
+  // The store itself returns or throws after `run` has ended.
+  effect.onReturn((result) => {
+    access.ending = result === access.own ? 'passed on' : 'replaced';
+  });
+  effect.onThrow((error) => {
+    access.ending = error === access.own ? 'passed on' : 'failed';
+  });
   return access;
 }
 

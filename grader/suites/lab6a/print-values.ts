@@ -31,14 +31,16 @@ export function printRow(row: readonly (Value | undefined)[]): string {
   return `(${Array.from(row, printValue).join(', ')})`;
 }
 
-export function printType({ name, length, precision, scale, isUnsigned = false }: ColumnType): string {
-  const size =
-    precision !== undefined
-      ? `(${precision},${scale ?? 0})`
-      : (length ?? scale) === undefined
-        ? ''
-        : `(${length ?? scale})`;
-  return `${name.toUpperCase()}${size}${isUnsigned ? ' UNSIGNED' : ''}`;
+export function printType(type: ColumnType): string {
+  const sign = type.isUnsigned ? ' UNSIGNED' : '';
+  return `${type.name.toUpperCase()}${printSize(type)}${sign}`;
+}
+
+function printSize({ length, precision, scale }: ColumnType): string {
+  if (precision !== undefined) return `(${precision},${scale ?? 0})`;
+  if (length !== undefined) return `(${length})`;
+  if (scale !== undefined) return `(${scale})`;
+  return '';
 }
 
 /** Formats a key in hexadecimal, because keys are rarely readable as text. */

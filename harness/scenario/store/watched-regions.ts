@@ -176,14 +176,17 @@ export class WatchedRegions {
     { region, isTombstone }: RegionRecord,
     before: RegionRecord | undefined,
   ): void {
-    const own = peerOnStore(isTombstone ? (before?.region ?? region) : region, store.id)?.id;
-    if (own !== undefined && isTombstone) this.removed.add(own);
+    if (isTombstone) {
+      // The region in a tombstone may no longer list the removed peer, so the previous record comes first.
+      const peer = peerOnStore(before?.region ?? region, store.id);
+      if (peer !== undefined) this.removed.add(peer.id);
+    }
     this.cover(region, isTombstone, before);
-    this.context.simulation.note(store.actor, 'region', () => ({
-      region: region.id,
-      what: isTombstone ? 'removed' : before === undefined || before.isTombstone ? 'created' : 'changed',
-      ...(isTombstone ? {} : { state: printRegion(region) }),
-    }));
+    this.context.simulation.note(store.actor, 'region', () => {
+      if (isTombstone) return { region: region.id, what: 'removed' };
+      const isNew = before === undefined || before.isTombstone;
+      return { region: region.id, what: isNew ? 'created' : 'changed', state: printRegion(region) };
+    });
   }
 
   private cover({ id, peers }: Region, isTombstone: boolean, before: RegionRecord | undefined): void {

@@ -98,23 +98,40 @@ export class EngineClients {
   }
 
   private drawActions(step: number): Action[] {
-    const { shape, moments } = this.options;
+    const { shape } = this.options;
     const writers = [2, 3].slice(0, shape.writers - 1);
     const readers = [FRESH_READER, ...READERS].slice(0, shape.readers);
-    return [...writers, ...readers].flatMap((client) => {
-      const [draws, timing] = [this.drawsOf(client, step), this.drawsOf(client, step, TIMING)];
-      if (draws.oneIn(3)) return [];
-      const isWriter = writers.includes(client);
-      const situation = isWriter ? 'write' : this.snapshots.has(client) ? 'old snapshot' : 'new snapshot';
-      let calls = timing.below(4) < (isWriter ? 3 : 1) ? timing.below(isWriter ? 2 : 4) : undefined;
-      return {
-        isDue: (about) =>
-          calls === undefined
-            ? moments.shouldHit(timing, about, situation, about.call !== 'read' || timing.oneIn(4))
-            : calls-- === 0,
-        run: () => (isWriter ? this.write(client, step, draws, false) : this.read(client, step, draws)),
-      };
-    });
+    const actions: Action[] = [];
+    for (const client of [...writers, ...readers]) {
+      const draws = this.drawsOf(client, step);
+      const staysIdle = draws.oneIn(3);
+      if (staysIdle) continue;
+      const timing = this.drawsOf(client, step, TIMING);
+      if (writers.includes(client))
+        actions.push({ isDue: this.drawWriteMoment(timing), run: () => this.write(client, step, draws, false) });
+      else actions.push({ isDue: this.drawReadMoment(timing, client), run: () => this.read(client, step, draws) });
+    }
+    return actions;
+  }
+
+  /** Three of four writes begin during one of the first two calls of their step. */
+  private drawWriteMoment(timing: Draws): Action['isDue'] {
+    if (timing.below(4) < 3) return afterCalls(timing.below(2));
+    return this.atChosenCall(timing, 'write');
+  }
+
+  /** One of four reads begins during one of the first four calls of its step. */
+  private drawReadMoment(timing: Draws, client: number): Action['isDue'] {
+    if (timing.oneIn(4)) return afterCalls(timing.below(4));
+    return this.atChosenCall(timing, this.snapshots.has(client) ? 'old snapshot' : 'new snapshot');
+  }
+
+  /** The action begins during a call that `moments` chooses. */
+  private atChosenCall(timing: Draws, situation: string): Action['isDue'] {
+    return (about) => {
+      const isUseful = about.call !== 'read' || timing.oneIn(4);
+      return this.options.moments.shouldHit(timing, about, situation, isUseful);
+    };
   }
 
   private async write(client: number, step: number, draws: Draws, alwaysSync: boolean): Promise<void> {
@@ -254,6 +271,15 @@ export class EngineClients {
       `The engine answers ${what} with DiskError, although its disk works: ${(error as Error).message}`,
     );
   }
+}
+
+/** The action lets `count` calls pass, and begins during the next one. */
+function afterCalls(count: number): Action['isDue'] {
+  let calls = 0;
+  return () => {
+    calls++;
+    return calls === count + 1;
+  };
 }
 
 function toOperation([{ cf, bytes }, value]: Change): WriteOperation {
