@@ -34,33 +34,45 @@ export interface MomentShown {
 }
 
 /** The actors begin with their state before the last event, so the picture highlights what this event has changed. */
-export function momentStory({ moment, trace, actors, window }: MomentShown): Story {
-  const { step, stores, names = new Map() } = moment;
-  // A lab may have its own node with this name.
-  const isScheduler = (actor: string): boolean => actor === SCHEDULER && ![...names.values()].includes(actor);
+export function momentStory(shown: MomentShown): Story {
+  const { moment, trace } = shown;
+  const boxesNow = boxesAfter(moment.step, moment.stores, shown);
+  const boxesBefore = moment.before.length === 0 ? boxesNow : boxesAfter(moment.step - 1, moment.before, shown);
+
+  const actors: Actor[] = [];
+  const boxesOfStep = new Map<string, ActorState>();
+  for (const [name, now] of boxesNow) {
+    const before = boxesBefore.get(name) ?? now;
+    const kind = isClientActor(name) || isScheduler(name, shown) ? 'client' : 'machine';
+    actors.push({ name, kind, state: withCounts(before) });
+    boxesOfStep.set(name, shortened(now, before));
+  }
+  const step = { say: '', state: Object.fromEntries(boxesOfStep), messages: messagesAt(trace, moment.step) };
+  return { actors, steps: [step] };
+}
+
+/** The box of each actor after a step, by its name. `stores` are the states of the stores after that step. */
+function boxesAfter(step: number, stores: readonly StoreState[], shown: MomentShown): Map<string, ActorState> {
+  const { trace, actors, window } = shown;
+  const events = trace.slice(0, firstAfter(trace, step));
+  const boxes = new Map<string, ActorState>();
+
+  // A crowd of clients gets no boxes. The labels of their messages then name them.
   const clients = actors.filter(isClientActor);
-  const boxesAfter = (position: number, states: readonly StoreState[]): Map<string, ActorState> => {
-    const events = trace.slice(0, firstAfter(trace, position));
-    const described = window === undefined ? withDescriptions(states, trace, position) : states;
-    return new Map([
-      // A crowd of clients gets no boxes. The labels of their messages then name them.
-      ...(clients.length > ACTORS_MAX ? [] : clients).map((name) => [name, clientBox(name, events)] as const),
-      ...described.map(
-        (store) => [store.actor, isScheduler(store.actor) ? head(store, '') : storeBox(store, events, window)] as const,
-      ),
-    ]);
-  };
-  const now = boxesAfter(step, stores);
-  const before = moment.before.length === 0 ? now : boxesAfter(step - 1, moment.before);
-  const drawn = [...now].map(([name, state]): Actor => {
-    const kind = isClientActor(name) || isScheduler(name) ? 'client' : 'machine';
-    return { name, kind, state: before.get(name) ?? state };
-  });
-  const state = Object.fromEntries(drawn.map(({ name, state: old }) => [name, shortened(now.get(name)!, old)]));
-  return {
-    actors: drawn.map((actor) => ({ ...actor, state: withCounts(actor.state) })),
-    steps: [{ say: '', state, messages: messagesAt(trace, step) }],
-  };
+  if (clients.length <= ACTORS_MAX) for (const name of clients) boxes.set(name, clientBox(name, events));
+
+  const described = window === undefined ? withDescriptions(stores, trace, step) : stores;
+  for (const store of described) {
+    const box = isScheduler(store.actor, shown) ? head(store, '') : storeBox(store, events, window);
+    boxes.set(store.actor, box);
+  }
+  return boxes;
+}
+
+/** A lab may have its own node with the scheduler's name. Such a node is drawn like any other. */
+function isScheduler(actor: string, { moment }: MomentShown): boolean {
+  const ownNodes = [...(moment.names?.values() ?? [])];
+  return actor === SCHEDULER && !ownNodes.includes(actor);
 }
 
 function storeBox(store: StoreState, events: readonly StepEvent[], window: LogWindow | undefined): ActorState {
@@ -89,16 +101,24 @@ function clientBox(name: string, events: readonly StepEvent[]): ActorState {
   return { rows: { '': operations.map((operation) => ({ text: describeOperation(operation) })) } };
 }
 
-/** Cuts each long row down to `CELLS_MAX` cells. It prefers new and pending cells, and counts the others. */
+/** Cuts each long row down to `CELLS_MAX` cells. */
 function shortened(state: ActorState, before: ActorState): ActorState {
-  const rows = Object.entries(state.rows ?? {}).map(([label, cells]): [string, readonly Cell[]] => {
-    if (cells.length <= CELLS_MAX) return [label, cells];
-    const old = new Map(before.rows?.[label]?.map((cell) => [cell.text, [cell]]));
-    const ranked = [...cells.filter((cell) => isNew(cell, old.get(cell.text))), ...cells.filter(isPending), ...cells];
-    const kept = new Set([...new Set(ranked)].slice(0, CELLS_MAX - 1));
-    return [label, [...cells.filter((cell) => kept.has(cell)), countCell(cells)]];
-  });
+  const rows = new Map<string, readonly Cell[]>();
+  for (const [label, cells] of Object.entries(state.rows ?? {})) {
+    const cellsBefore = before.rows?.[label] ?? [];
+    rows.set(label, shortenedRow(cells, cellsBefore));
+  }
   return { ...state, rows: Object.fromEntries(rows) };
+}
+
+/** Prefers new cells, and then pending ones. The kept cells stay in their order, and a last cell counts the others. */
+function shortenedRow(cells: readonly Cell[], cellsBefore: readonly Cell[]): readonly Cell[] {
+  if (cells.length <= CELLS_MAX) return cells;
+  const oldByText = new Map(cellsBefore.map((cell) => [cell.text, [cell]]));
+  const newCells = cells.filter((cell) => isNew(cell, oldByText.get(cell.text)));
+  const byImportance = new Set([...newCells, ...cells.filter(isPending), ...cells]);
+  const kept = [...byImportance].slice(0, CELLS_MAX - 1);
+  return [...cells.filter((cell) => kept.includes(cell)), countCell(cells)];
 }
 
 function countCell({ length }: readonly Cell[]): Cell {
@@ -119,15 +139,20 @@ function isPending({ is }: Cell): boolean {
 /** The first messages that arrive, leave or are lost in a step. The panel "State" lists all of them. */
 function messagesAt(trace: readonly StepEvent[], step: number): StoryMessage[] {
   const past = trace.slice(0, firstAfter(trace, step));
-  const events = ofKind(past.slice(firstAfter(trace, step - 1)), 'send', 'receive', 'drop');
+  const eventsOfStep = ofKind(past.slice(firstAfter(trace, step - 1)), 'send', 'receive', 'drop');
+  const messageNumbers = new Set(eventsOfStep.map(({ data }) => data.message));
   const sends = ofKind(past, 'send');
-  const messages = [...new Set(events.map(({ data }) => data.message))].flatMap((number): StoryMessage[] => {
+
+  const messages: StoryMessage[] = [];
+  for (const number of messageNumbers) {
     const sent = sends.findLast(({ data }) => data.message === number);
-    if (sent === undefined) return [];
+    if (sent === undefined) continue;
     const label = [sent.data.type, messageDetail(sent.data)].filter(Boolean).join(': ');
-    const isLost = events.some(({ kind, data }) => kind === 'drop' && data.message === number);
-    return [{ from: sent.actor, to: sent.data.to, label, is: isLost ? 'lost' : undefined }];
-  });
-  const excess = messages.findIndex((_, i) => bundleMessages(messages.slice(0, i + 1)).length > MESSAGES_MAX);
-  return excess === -1 ? messages : messages.slice(0, excess);
+    const isLost = eventsOfStep.some(({ kind, data }) => kind === 'drop' && data.message === number);
+    const message: StoryMessage = { from: sent.actor, to: sent.data.to, label, is: isLost ? 'lost' : undefined };
+    // The picture draws a bundle of messages as one arrow, and has room for only a few arrows.
+    if (bundleMessages([...messages, message]).length > MESSAGES_MAX) break;
+    messages.push(message);
+  }
+  return messages;
 }
