@@ -1,6 +1,7 @@
 /** Writes the screens of `next --watch` to a terminal, or to a pipe or a file. */
 import { isDeepStrictEqual } from 'node:util';
 
+import { changesBetween } from '#grader/line-changes';
 import { canRedraw } from '#grader/output/terminal';
 import { print } from '#cli/print';
 import { CLEAR_SCREEN } from '#cli/watch-solution';
@@ -29,8 +30,13 @@ export class WatchOutput {
 
   /** A log gets the first result of a round at once, and what was added to it at the round's end. */
   private appendToLog({ body, footer }: PrintedScreen, isFinal: boolean): void {
-    if (this.drawn === undefined) print((this.drawn = body).join('\n'));
-    if (isFinal) print([...body.filter((line) => !this.drawn!.includes(line)), ...footer].join('\n'));
+    if (this.drawn === undefined) {
+      this.drawn = body;
+      print(body.join('\n'));
+    }
+    if (!isFinal) return;
+    const added = changesBetween([...this.drawn], [...body]).flatMap(({ lines }) => lines);
+    print([...added, ...footer].join('\n'));
   }
 
   /** Makes the next `draw` write its screen, even if that is the same. */
