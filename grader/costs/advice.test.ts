@@ -36,6 +36,11 @@ test('a cost that grows gets advice before it is three times too high', () => {
   expect(advice).toMatchObject({ value: 80, reference: 40, growth: { unrelated: 'other keys', from: 40 } });
 });
 
+test.each([0, 1])('a cost with an infinite factor gets no advice if that of the reference is %d', (cost) => {
+  const unlimited = { ...SCAN, factors: { 'records read': Infinity } };
+  expect(findAdvice(unlimited, reads(50, 5_000), reads(cost, cost))).toBeUndefined();
+});
+
 test('each part of labs 1 to 4 has workloads, and no other part', () => {
   const parts = EDITION.parts.filter(({ lab }) => ['lab1', 'lab2', 'lab3', 'lab4'].includes(lab));
   expect([...new Set(WORKLOADS.map(({ test }) => test.part))]).toEqual(parts.map(({ name }) => name));

@@ -21,6 +21,8 @@ function compare(
   ofReference: FigureValues,
 ): CostAdvice | undefined {
   const tolerance = { ...TOLERANCES[unit], factor: factors?.[unit] ?? TOLERANCES[unit].factor };
+  // The workload sets no limit for this cost.
+  if (tolerance.factor === Infinity) return undefined;
   const [little, much] = (['little', 'much'] as const).map((data) => ({
     value: figures[figureName(unit, data)] ?? 0,
     reference: ofReference[figureName(unit, data)] ?? 0,
@@ -43,7 +45,6 @@ const GROWN_FACTOR = 1.5;
 
 type Pair = Pick<CostAdvice, 'value' | 'reference'>;
 
-/** An infinite factor turns the comparison off, also if the reference's cost is 0: the product is then `NaN`. */
 function exceeds({ value, reference }: Pair, { factor, margin }: Tolerance): boolean {
   return value >= factor * reference && value >= reference + margin;
 }

@@ -17,7 +17,10 @@ export interface WorkloadDefinition {
   readonly unrelated?: string;
   /** The section that explains the cost: `docs/lab1.md#scans`. */
   readonly docs: string;
-  /** Replaces the factors of `TOLERANCES`, for costs in which good designs differ more, or less. */
+  /**
+   * Replaces the factors of `TOLERANCES`, for costs in which good designs differ more, or less. A cost whose factor is
+   * `Infinity` never gets advice.
+   */
   readonly factors?: Partial<Record<CostUnit, number>>;
   /** Prepares new stores with `size` items of unrelated data, and returns the costs of the calls alone. */
   run(context: ScenarioContext, size: number): Promise<Counts>;
