@@ -12,14 +12,20 @@ export const EXTENSIONS = ['orta.vscode-jest', 'esbenp.prettier-vscode'];
  * @param read returns the text of a file of TypeKV itself
  */
 export function editorFiles(read: (path: string) => string, course: Course): Readonly<Record<string, object>> {
-  const ofCheckout = (path: string): object =>
-    JSON.parse(read(path).replaceAll('}/typekv"', '}/node_modules/typekv/typekv"')) as object;
+  const ofCheckout = (path: string): object => JSON.parse(withPathsOfPackage(read(path))) as object;
   return {
     '.vscode/extensions.json': { recommendations: EXTENSIONS },
     '.vscode/launch.json': debuggerSettings(ofCheckout('.vscode/launch.json') as LaunchFile, course),
     '.vscode/settings.json': EDITOR_SETTINGS,
     '.vscode/tasks.json': ofCheckout('.vscode/tasks.json'),
   };
+}
+
+/** In a project, the program `typekv` and the folder `cli/` are in the package. */
+function withPathsOfPackage(text: string): string {
+  return text
+    .replaceAll('${workspaceFolder}/typekv"', '${workspaceFolder}/node_modules/typekv/typekv"')
+    .replaceAll('${workspaceFolder}/cli/', '${workspaceFolder}/node_modules/typekv/cli/');
 }
 
 interface LaunchFile {

@@ -2,10 +2,11 @@
  * Goal: the files in a project's `.vscode/` work with the grader. Method: run their commands as VS Code would, and
  * apply their patterns and settings to the real output and the real stubs.
  */
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, posix, resolve } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import { runInNewContext } from 'node:vm';
 
 import * as ts from 'typescript';
@@ -27,6 +28,7 @@ import { UserFolder } from './testing/user-folder';
 
 interface Launch {
   readonly args: string[];
+  readonly runtimeArgs: string[];
   readonly customPropertiesGenerator: string;
 }
 
@@ -105,17 +107,46 @@ test('the editor suggests exactly the modules of the kit that the loader allows'
   expect(modules.filter((path) => isForSolutions(`#kit/${path}`))).toEqual(allowed);
 });
 
-// VS Code's debugger does not apply `customDescriptionGenerator` to arrays, so their owner's properties are replaced.
-test('the debugger shows bytes as text, and changes no object', () => {
-  const generator = runInNewContext(`(${launch.customPropertiesGenerator})`) as () => { key: unknown; term: unknown };
-  const scope = { key: bytesOf('key\0\\'), term: 3 };
-  const { key, term } = generator.call(scope);
-  expect([String(key), term]).toEqual([String.raw`bytes(5) "key\x00\x5c"`, 3]);
-  expect(scope.key).toBeInstanceOf(Uint8Array);
-  const map = new Map();
-  expect(generator.call(map)).toBe(map);
-  // JSON has no references, so each configuration has a copy.
-  for (const other of otherLaunches) expect(other.customPropertiesGenerator).toBe(launch.customPropertiesGenerator);
+describe("the debugger's generator of properties", () => {
+  const generator = `(${launch.customPropertiesGenerator})`;
+
+  /** A student's test. As the debugger does, it calls the generator in the context of the object: jest's sandbox. */
+  const TEST = String.raw`test('bytes', () => {
+    const scope = { key: Buffer.from('key\0\\'), long: new Uint8Array(201).fill(97), term: 3 };
+    const { key, long, term } = ${generator}.call(scope);
+    expect([String(key), term]).toEqual(['bytes(5) "key\\x00\\x5c"', 3]);
+    expect(String(long)).toBe('bytes(201) "' + 'a'.repeat(200) + '"…');
+    expect(scope.key).toBe(key.bytes);
+    const map = new Map();
+    expect(${generator}.call(map)).toBe(map);
+  });`;
+
+  test('shows bytes as text, and changes no object', () => {
+    const project = new UserFolder(mkdtempSync(join(tmpdir(), 'typekv-test-')));
+    try {
+      project.write('package.json', '{ "jest": { "transform": {} } }');
+      project.write('bytes.test.js', TEST);
+      // pnpm, too, installs the package as a link.
+      mkdirSync(join(project.path, 'node_modules'));
+      symlinkSync(PROJECT_ROOT, join(project.path, 'node_modules', 'typekv'), 'junction');
+      const options = launch.runtimeArgs.map((word) => word.replace('${workspaceFolder}', project.path));
+      const words = [...options, join(PROJECT_ROOT, 'node_modules/jest/bin/jest.js'), '--runInBand'];
+      const { stderr } = spawnSync(process.execPath, words, { cwd: project.path, encoding: 'utf8' });
+      expect(stripVTControlCharacters(stderr)).toMatch(/^Tests: +1 passed/m);
+    } finally {
+      rmSync(project.path, { recursive: true });
+    }
+  });
+
+  test.each([{}, { process: {} }])('shows the object itself if its script is not loaded, with %j', (globals) => {
+    const scope = { key: bytesOf('key') };
+    expect((runInNewContext(generator, globals) as () => unknown).call(scope)).toBe(scope);
+  });
+
+  test('is the same in all configurations', () => {
+    const { runtimeArgs, customPropertiesGenerator } = launch;
+    for (const other of otherLaunches) expect(other).toMatchObject({ runtimeArgs, customPropertiesGenerator });
+  });
 });
 
 test("VS Code's formatter changes no stub", async () => {
