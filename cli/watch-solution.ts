@@ -23,7 +23,8 @@ export class SolutionWatch {
 
   /**
    * Returns after `stop`, or when the output is closed and the work of the round is done.
-   * @param work gets a signal that is aborted at the end of its round. It need not return after that
+   * @param work gets a signal that is aborted at the end of its round. After that, the watch does not wait for the
+   *   work, and ignores its rejection
    */
   async run(work: (signal: AbortSignal) => Promise<void>): Promise<void> {
     const unread = once(process.stdout, 'error');

@@ -214,9 +214,11 @@ class Grading {
       keepsOutput: this.printsRuns,
       budget: this.budget,
     });
+    const measured = tests.then(() => this.measure());
+    // If the start of the type check throws, nothing awaits the tests, and they reject when a watch ends the round.
+    measured.catch(() => undefined);
     // Start the type check after the first tests are queued, so that it does not delay them.
     this.startTypeCheck();
-    const measured = tests.then(() => this.measure());
     await Promise.race([measured, new Promise<void>((resolve) => (this.stopWaiting = resolve))]);
     signal?.throwIfAborted();
     if (this.state === 'running') this.state = 'complete';

@@ -3,7 +3,7 @@ import type { CoursePart } from '#grader/catalogue/course-part';
 
 import type { Task } from './tasks';
 
-/** Runs tests on the files of one save. After the next save, its promises need not settle. */
+/** Runs tests on the files of one save. After the next save, its promises may reject. */
 export interface TaskGrader {
   fails(task: Task): Promise<boolean>;
   /** A fingerprint of the code that the tests of a part load; `undefined` if a file cannot be read. */

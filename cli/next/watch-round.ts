@@ -81,7 +81,7 @@ export class WatchRound {
   private typeCheckWarning: string | undefined;
   private failing: Failing | undefined;
 
-  /** @param signal ends the round: its processes stop, it saves nothing more, and `run` may never return */
+  /** @param signal ends the round: its processes stop, it saves nothing more, and `run` may reject */
   constructor(
     private readonly watched: WatchedCourse,
     private readonly pool: GradePool,

@@ -13,6 +13,7 @@ import { type GradePool, makePool } from './make-pool';
 export class WarmPool {
   private readonly pool: ReturnType<typeof makePool>;
   private revision = 0;
+  private round = new AbortController();
 
   /** @param size see `makePool` */
   constructor(size: number | undefined) {
@@ -20,30 +21,35 @@ export class WarmPool {
   }
 
   /**
-   * Returns the pool for the files as they are now. Its `close` ends only the round: the workers stay, and its tasks
-   * never end. A round also ends when the next one begins.
+   * Returns the pool for the files as they are now. Its `close` ends only the round: the workers stay, and its
+   * unfinished and later tasks reject with an `AbortError`. A round also ends when the next one begins.
    */
   nextRound(): GradePool {
     this.endRound();
-    const { pool, revision } = this;
-    const isOpen = (): boolean => this.revision === revision;
+    this.round = new AbortController();
+    const { pool } = this;
+    const { signal } = this.round;
+    const revision = ++this.revision;
     const marked = (task: GradeTask): GradeTask => ({ ...task, revision });
-    const never = (): Promise<never> => new Promise(() => undefined);
+    const refuse = async (): Promise<never> => {
+      throw signal.reason;
+    };
     return {
-      submit: (task, options) => (isOpen() ? pool.submit(marked(task), options) : { end: never(), cancel() {} }),
-      runApart: (task, budget) => (isOpen() ? pool.runApart(marked(task), budget) : never()),
-      runFresh: (task) => (isOpen() ? pool.runFresh(marked(task)) : never()),
-      close: () => (isOpen() ? this.endRound() : undefined),
+      submit: (task, options) => (signal.aborted ? { end: refuse(), cancel() {} } : pool.submit(marked(task), options)),
+      runApart: (task, budget) => (signal.aborted ? refuse() : pool.runApart(marked(task), budget)),
+      runFresh: (task) => (signal.aborted ? refuse() : pool.runFresh(marked(task))),
+      close: () => (signal.aborted ? undefined : this.endRound()),
     };
   }
 
-  /** Ends all workers. */
+  /** Ends the round and all workers. */
   close(): void {
+    this.endRound();
     this.pool.close();
   }
 
   private endRound(): void {
-    this.revision++;
-    this.pool.abandonAll();
+    this.round.abort();
+    this.pool.abandonAll(this.round.signal.reason);
   }
 }

@@ -156,30 +156,33 @@ test('a task that uses up its budget is ended, and the next one of the budget do
   expect(await end({ kind: 'answer', value: 'here' })).toEqual({ kind: 'done', result: 'here' });
 });
 
+const REASON = new Error('abandoned');
+
 describe('abandonAll', () => {
-  /** Abandons a running task and a waiting one. Returns the process ids before and after, and the tasks that ended. */
+  /** Abandons a running task and a waiting one. Returns the process ids before and after, and how the tasks ended. */
   async function abandon(order: Order, { isLate }: { isLate: boolean }) {
     const before = await end({ kind: 'process id' });
     const ended: unknown[] = [];
-    await new Promise((onProgress) => void pool.submit(order, { onProgress }).end.then((each) => ended.push(each)));
-    void end({ kind: 'answer', value: 'waiting' }).then((each) => ended.push(each));
+    const record = (outcome: unknown): void => void ended.push(outcome);
+    await new Promise((onProgress) => void pool.submit(order, { onProgress }).end.then(record, record));
+    void end({ kind: 'answer', value: 'waiting' }).then(record, record);
     // The time limit is virtual, so that a busy machine does not matter.
     const timer = jest.spyOn(globalThis, 'setTimeout').mockReturnValue(0 as never);
-    pool.abandonAll();
+    pool.abandonAll(REASON);
     const [expire] = timer.mock.calls[0]!;
     timer.mockRestore();
     if (isLate) expire();
     return { before, after: await end({ kind: 'process id' }), ended };
   }
 
-  test('keeps a worker that stops its task, and no dropped task ends', async () => {
+  test('keeps a worker that stops its task, and rejects the running and the waiting task', async () => {
     const { before, after, ended } = await abandon({ kind: 'count' }, { isLate: false });
-    expect([after, ended]).toEqual([before, []]);
+    expect([after, ended]).toEqual([before, [REASON, REASON]]);
   });
 
   test('replaces a worker in an endless loop, and does not run its task again', async () => {
     const { before, after, ended } = await abandon({ kind: 'spin' }, { isLate: true });
-    expect([after!.kind, ended]).toEqual(['done', []]);
+    expect([after!.kind, ended]).toEqual(['done', [REASON, REASON]]);
     expect(after).not.toEqual(before);
   });
 });
@@ -191,9 +194,10 @@ test('a worker is replaced after a result that spoils it', async () => {
 
 test('a worker that is still starting survives abandonAll', async () => {
   const kill = jest.spyOn(WorkerProcess.prototype, 'kill');
-  pool.submit({ kind: 'spin' });
+  const abandoned = pool.submit({ kind: 'spin' });
   await Promise.resolve();
-  pool.abandonAll();
+  pool.abandonAll(REASON);
+  await expect(abandoned.end).rejects.toBe(REASON);
   expect(await end({ kind: 'answer', value: 'next' })).toEqual({ kind: 'done', result: 'next' });
   expect(kill).not.toHaveBeenCalled();
 });
