@@ -21,11 +21,11 @@ export function editorFiles(read: (path: string) => string, course: Course): Rea
   };
 }
 
-/** In a project, the program `typekv` and the folder `cli/` are in the package. */
+/** A project has the program `typekv` and the folder `cli/` in the package. Their paths follow `${workspaceFolder}`. */
 function withPathsOfPackage(text: string): string {
   return text
-    .replaceAll('${workspaceFolder}/typekv"', '${workspaceFolder}/node_modules/typekv/typekv"')
-    .replaceAll('${workspaceFolder}/cli/', '${workspaceFolder}/node_modules/typekv/cli/');
+    .replaceAll('}/typekv"', '}/node_modules/typekv/typekv"')
+    .replaceAll('}/cli/', '}/node_modules/typekv/cli/');
 }
 
 interface LaunchFile {

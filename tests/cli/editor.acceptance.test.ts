@@ -129,7 +129,7 @@ describe("the debugger's generator of properties", () => {
       // pnpm, too, installs the package as a link.
       mkdirSync(join(project.path, 'node_modules'));
       symlinkSync(PROJECT_ROOT, join(project.path, 'node_modules', 'typekv'), 'junction');
-      const options = launch.runtimeArgs.map((word) => word.replace('${workspaceFolder}', project.path));
+      const options = launch.runtimeArgs.map((word) => word.replace(/^\$\{workspaceFolder\}/, project.path));
       const words = [...options, join(PROJECT_ROOT, 'node_modules/jest/bin/jest.js'), '--runInBand'];
       const { stderr } = spawnSync(process.execPath, words, { cwd: project.path, encoding: 'utf8' });
       expect(stripVTControlCharacters(stderr)).toMatch(/^Tests: +1 passed/m);
