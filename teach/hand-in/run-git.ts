@@ -8,37 +8,52 @@ const GIT_MINUTES_MAX = 10;
 
 const NO_PROMPTS = { GIT_ASKPASS: '', SSH_ASKPASS_REQUIRE: 'never', GCM_INTERACTIVE: 'never' };
 
+interface GitOptions {
+  readonly input?: string | undefined;
+  readonly isFromStudent?: boolean;
+}
+
 /**
  * Runs git, and returns its output. It never asks for a password on behalf of a student.
  * @throws Unreadable
  */
-export async function git(
-  words: readonly string[],
-  { input, isFromStudent = false }: { readonly input?: string | undefined; readonly isFromStudent?: boolean },
-): Promise<Buffer> {
+export async function git(words: readonly string[], { input, isFromStudent = false }: GitOptions): Promise<Buffer> {
   const child = spawn('git', words, {
     timeout: GIT_MINUTES_MAX * 60_000,
     // ssh asks its questions on the terminal, and a detached process has none.
     detached: isFromStudent && process.platform !== 'win32',
-    env: {
-      ...process.env,
-      ...(isFromStudent ? NO_PROMPTS : {}),
-      GIT_TERMINAL_PROMPT: '0',
-      GIT_ALLOW_PROTOCOL: 'file:git:http:https:ssh',
-    },
+    env: gitEnvironment(isFromStudent),
   });
   const pieces: Buffer[] = [];
   let message = '';
   child.stdout.on('data', (piece: Buffer) => pieces.push(piece));
-  child.stderr.on('data', (piece: Buffer) => (message += piece.toString()));
+  child.stderr.on('data', (piece: Buffer) => {
+    message += piece.toString();
+  });
   // If git ends early, its exit code says so.
   child.stdin.on('error', () => undefined).end(input);
-  const code = await new Promise<number | null>((done) => {
-    child.on('error', (error) => ((message = error.message), done(null))).on('close', done);
+  const code = await new Promise<number | null>((resolve) => {
+    child.on('close', resolve);
+    child.on('error', (error) => {
+      message = error.message;
+      resolve(null);
+    });
   });
-  if (code === 0) return Buffer.concat(pieces);
+  if (code !== 0) throw new Unreadable(explainFailure(message));
+  return Buffer.concat(pieces);
+}
+
+function gitEnvironment(isFromStudent: boolean): NodeJS.ProcessEnv {
+  const environment = { ...process.env, GIT_TERMINAL_PROMPT: '0', GIT_ALLOW_PROTOCOL: 'file:git:http:https:ssh' };
+  return isFromStudent ? { ...environment, ...NO_PROMPTS } : environment;
+}
+
+/** @param message the errors that git has printed */
+function explainFailure(message: string): string {
   if (/unknown repository extension[^]*refstorage/i.test(message))
-    throw new Unreadable('It keeps its branches in a reftable, which needs git 2.45 or later on this machine.');
+    return 'It keeps its branches in a reftable, which needs git 2.45 or later on this machine.';
   const said = withoutCredentials(message).replace(/\s+/g, ' ').trim().replace(/\.$/, '');
-  throw new Unreadable(`git cannot read it: ${said || `it took more than ${GIT_MINUTES_MAX} minutes`}.`);
+  // git prints nothing if the timeout ends it.
+  if (said === '') return `git cannot read it: it took more than ${GIT_MINUTES_MAX} minutes.`;
+  return `git cannot read it: ${said}.`;
 }

@@ -9,6 +9,7 @@ import { isSimilar } from '#harness/workers/loader/similar-names';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { isForeign } from '#server/system/list-files';
 
+import type { Origin } from './add-candidate';
 import { formatOf, hasArchiveEnding } from './archives/formats';
 import { ARCHIVE_BYTES_MAX, listArchive } from './archives/list-archive';
 import { type TreeFile, type TreeFolder, type TreeNode, entryFolder, filesOf, foldersOf } from './file-tree';
@@ -16,10 +17,11 @@ import { HandInFindings } from './findings';
 import { GradedCommit } from './graded-commit';
 import type { HandInOptions, RepositoryCommit } from './hand-in';
 import { isSource, decodeSource } from './part-files';
-import { hasStandardFile, readLooseFiles, readLooseHelpers, readPartFolder } from './read-candidates';
+import { readLooseFiles, readLooseHelpers } from './read-loose-files';
+import { hasStandardFile, readPartFolder } from './read-part-folder';
 import { isRemoteAddress, withoutCredentials } from './git-addresses';
 import { type Commit, GitRepository, isRepositoryFolder } from './repository';
-import { Unreadable, reasonOf } from './unreadable';
+import { Unreadable, reasonOf, unlessUnreadable } from './unreadable';
 
 const NESTED_ARCHIVES_MAX = 5;
 const ARCHIVES_MAX = 100;
@@ -174,7 +176,7 @@ export class HandInSearch {
         notes.push(`The files in ${folder.path} were graded, not '${commit.revision}' of ${history.path}.`);
       return;
     }
-    const last = await this.lastCommit(folder, history, before).catch((error: unknown) => void reasonOf(error));
+    const last = await unlessUnreadable(this.lastCommit(folder, history, before));
     if (last === undefined) {
       notes.push(`${folder.path} has files that are not committed.`);
       if (commit !== undefined) await searchHistory();
@@ -282,13 +284,15 @@ export class HandInSearch {
   }
 }
 
-function originOf(part: string, { shadowedBy, repository }: Scope): Parameters<typeof readPartFolder>[2] {
+function originOf(part: string, { shadowedBy, repository }: Scope): Origin {
   return { part, shadowedBy, repository };
 }
 
 async function smallText(file: TreeFile | undefined): Promise<string> {
   if (file?.kind !== 'file' || file.size > 100_000) return '';
-  return decodeSource(await file.read().catch((error: unknown) => (reasonOf(error), new Uint8Array()))) ?? '';
+  const bytes = await unlessUnreadable(file.read());
+  if (bytes === undefined) return '';
+  return decodeSource(bytes) ?? '';
 }
 
 /** Whether a package.json is that of a checkout of TypeKV or of its package. Both have other folders named `lab1`. */

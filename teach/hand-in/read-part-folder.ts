@@ -1,0 +1,198 @@
+/**
+ * Reads the folder of a part, such as `labs/lab1/`. The folder becomes one candidate. If it has several versions of a
+ * file, such as `raw-api.ts` and `raw-api (1).ts`, each further version becomes a candidate of its own.
+ */
+import type { Course } from '#grader/catalogue/course';
+import { findName, folded } from '#harness/workers/loader/find-file';
+import { isForeign } from '#server/system/list-files';
+
+import { type Origin, addCandidate, renamingNote } from './add-candidate';
+import { type TreeFile, type TreeFolder, below, filesOf, foldersOf } from './file-tree';
+import type { HandInFindings } from './findings';
+import { isSource, standardFiles, standsFor } from './part-files';
+import { isImported, readHelperImports, readText } from './read-source';
+
+export function hasStandardFile(folder: TreeFolder, part: string, course: Course): boolean {
+  const standardNames = standardFiles(part, course);
+  return filesOf(folder).some((file) => standardNames.some((wanted) => standsFor(file.name, wanted)));
+}
+
+/**
+ * Reads the TypeScript files below the folder of a part, and the helpers that they import.
+ * @param home the folder that contains `folder`
+ */
+export function readPartFolder(
+  folder: TreeFolder,
+  home: TreeFolder,
+  origin: Origin,
+  findings: HandInFindings,
+): Promise<void> {
+  return new PartFolderReader(folder, origin, findings).read(home);
+}
+
+/** A file whose name in the part already belongs to another file. */
+interface OtherVersion {
+  readonly file: TreeFile;
+  readonly name: string;
+  /** The path of the file that the student's own grade takes instead, if that is certain. */
+  readonly shadowedBy?: string;
+}
+
+class PartFolderReader {
+  /** The files of the folder's candidate, each with its name in the part. */
+  private readonly sources = new Map<TreeFile, string>();
+  private readonly otherVersions: OtherVersion[] = [];
+  private readonly notes: string[] = [];
+  private readonly standardNames: readonly string[];
+
+  constructor(
+    private readonly folder: TreeFolder,
+    private readonly origin: Origin,
+    private readonly findings: HandInFindings,
+  ) {
+    this.standardNames = standardFiles(origin.part, findings.course);
+  }
+
+  async read(home: TreeFolder): Promise<void> {
+    const { folder, origin } = this;
+    if (folded(folder.name) !== origin.part)
+      this.notes.push(`The folder '${folder.name}' was taken for ${origin.part}/.`);
+    this.collectSources(folder, '');
+    this.leaveOutTests();
+    for (const wanted of this.standardNames) await this.chooseStandardFile(wanted);
+    await this.collectHelpers(home);
+    this.setAsideRepeatedNames();
+    await this.addCandidates();
+  }
+
+  /** @param path the path of `folder` from the part's folder */
+  private collectSources(folder: TreeFolder, path: string): void {
+    this.findings.searched.add(folder);
+    for (const node of folder.children()) {
+      if (isForeign(node.name)) continue;
+      const name = below(path, node.name);
+      if (node.kind === 'folder') this.collectSources(node, name);
+      else if (isSource(node.name) || node.kind === 'submodule') this.sources.set(node, name);
+    }
+  }
+
+  private leaveOutTests(): void {
+    for (const [file, name] of this.sources) {
+      if (!/\.test\.ts$/i.test(name)) continue;
+      this.sources.delete(file);
+      this.findings.mark(file, 'ignored', 'No grade runs this test.');
+    }
+  }
+
+  /** Gives the name `wanted` to the file that fits it best, and sets the other versions of that file aside. */
+  private async chooseStandardFile(wanted: string): Promise<void> {
+    const similar = filesOf(this.folder).filter((file) => standsFor(file.name, wanted));
+    const exact = findName(similar, wanted);
+    if (exact !== undefined) {
+      this.sources.set(exact, wanted);
+      await this.setAsideCopies(exact, similar, wanted);
+      return;
+    }
+
+    const [first, ...others] = similar;
+    if (first === undefined) return;
+    this.sources.set(first, wanted);
+    this.notes.push(renamingNote(first, wanted));
+    for (const file of others) this.setAside({ file, name: wanted });
+  }
+
+  /** @param similar the files whose names stand for `name`, including `original` */
+  private async setAsideCopies(original: TreeFile, similar: readonly TreeFile[], name: string): Promise<void> {
+    const copies = new Set(similar.filter((file) => file !== original));
+    for (const file of await this.findRenamedCopies(original)) copies.add(file);
+
+    for (const file of copies) {
+      // `raw-api-2.ts` beside `raw-api.ts` can be a module that the student imports.
+      if (isSource(file.name) && (await isImported(file.name, this.sources))) continue;
+      // An archive can have two files with the same name. Then nobody knows which of them the student has run.
+      const shadowedBy = file.name === original.name ? undefined : original.path;
+      this.setAside({ file, name, shadowedBy });
+    }
+  }
+
+  /** Finds the files that extend a file's name and share an export with it: `raw-api-final.ts` for `raw-api.ts`. */
+  private async findRenamedCopies(original: TreeFile): Promise<readonly TreeFile[]> {
+    const stem = folded(original.name).replace(/\.ts$/, '');
+    const copies: TreeFile[] = [];
+    for (const file of filesOf(this.folder)) {
+      const name = folded(file.name);
+      if (!isSource(file.name) || !name.includes(stem) || this.standardNames.includes(name)) continue;
+      const originalExports = await readExports(original);
+      const exports = await readExports(file);
+      if (exports.some((exported) => originalExports.includes(exported))) copies.push(file);
+    }
+    return copies;
+  }
+
+  private async collectHelpers(home: TreeFolder): Promise<void> {
+    // The loop also visits the helpers that it adds, so it finds the helpers of helpers.
+    for (const [importer, name] of this.sources) {
+      for (const imported of await readHelperImports(importer, name, this.findings.course)) {
+        // The path of a helper begins with `..`, which is `home`.
+        const pathFromHome = imported.split('/').slice(1);
+        for (const { file, path } of findFiles(home, pathFromHome)) this.sources.set(file, `../${path}`);
+      }
+    }
+  }
+
+  /** An archive can have several files with the same path. The first of them stays in the folder's candidate. */
+  private setAsideRepeatedNames(): void {
+    const seen = new Set<string>();
+    for (const [file, name] of this.sources) {
+      if (seen.has(name)) this.setAside({ file, name });
+      seen.add(name);
+    }
+  }
+
+  private setAside(version: OtherVersion): void {
+    this.sources.delete(version.file);
+    this.otherVersions.push(version);
+  }
+
+  private async addCandidates(): Promise<void> {
+    const { folder, origin, sources, notes, findings } = this;
+    await addCandidate({ ...origin, path: folder.path, isLoose: false, notes, sources, place: folder }, findings);
+    for (const { file, name, shadowedBy } of this.otherVersions) {
+      const candidate = {
+        ...origin,
+        shadowedBy: origin.shadowedBy ?? shadowedBy,
+        path: file.path,
+        isLoose: true,
+        notes: [renamingNote(file, name)],
+        sources: new Map([[file, name]]),
+        place: folder,
+      };
+      await addCandidate(candidate, findings);
+    }
+  }
+}
+
+/** Returns the names of the functions and classes that a file exports. */
+async function readExports(file: TreeFile): Promise<readonly string[]> {
+  const text = await readText(file);
+  const matches = text.matchAll(/^export (?:async )?(?:function|class) (\w+)/gm);
+  return Array.from(matches, (match) => match[1]!);
+}
+
+interface FoundFile {
+  readonly file: TreeFile;
+  /** The path as the hand-in spells it. Its case can differ from that of the import. */
+  readonly path: string;
+}
+
+/** Finds the file that the loader would find at a path below `folder`. An archive can have several there. */
+function findFiles(folder: TreeFolder, [name, ...rest]: readonly string[]): FoundFile[] {
+  if (rest.length === 0) {
+    const spelling = findName(filesOf(folder), name!)?.name;
+    const files = filesOf(folder).filter((file) => file.name === spelling);
+    return files.map((file) => ({ file, path: file.name }));
+  }
+  const inner = findName(foldersOf(folder), name!);
+  if (inner === undefined) return [];
+  return findFiles(inner, rest).map(({ file, path }) => ({ file, path: below(inner.name, path) }));
+}
