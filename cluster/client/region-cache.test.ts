@@ -62,9 +62,10 @@ describe('the leader of an outdated region names the current ones', () => {
 
   async function cacheOfWhole() {
     const asked: string[] = [];
-    const cache = new RegionCache(
-      async (key) => (asked.push(new TextDecoder().decode(key)), asked.length === 1 ? WHOLE : HIGH),
-    );
+    const cache = new RegionCache(async (key) => {
+      asked.push(new TextDecoder().decode(key));
+      return asked.length === 1 ? WHOLE : HIGH;
+    });
     const whole = await cache.regionOf(bytesOf('a'));
     whole.leaderIs({ id: 12, storeId: 2 }, FIRST);
     return { cache, asked, whole };

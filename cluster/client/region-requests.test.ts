@@ -71,11 +71,10 @@ test('each attempt is for the region that has the key then, and the reply names 
     lookups++ === 0 ? whole : half,
   );
   const asked: number[] = [];
-  const reply = await cluster.requests.send(
-    'kvCommit',
-    KEY,
-    (context, region) => (asked.push(region.id), commit(context)),
-  );
+  const reply = await cluster.requests.send('kvCommit', KEY, (context, region) => {
+    asked.push(region.id);
+    return commit(context);
+  });
   expect(asked).toEqual([1, 2]);
   expect(reply).toMatchObject({ kind: 'answered', region: half });
   expect(await cluster.requests.regionOf(KEY)).toBe(half);

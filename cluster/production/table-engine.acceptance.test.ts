@@ -26,7 +26,10 @@ async function started(capacityBytes?: number) {
   const snapshot = (): EngineSnapshot => {
     const own = inner.snapshot();
     disk.snapshots++;
-    const iterator: EngineSnapshot['iterator'] = (cf, range) => (disk.iterators++, own.iterator(cf, range));
+    const iterator: EngineSnapshot['iterator'] = (cf, range) => {
+      disk.iterators++;
+      return own.iterator(cf, range);
+    };
     return { get: (cf, key) => own.get(cf, key), iterator, close: () => own.close() };
   };
   const write: Engine['write'] = (batch, options) => disk.around(() => inner.write(batch, options));

@@ -25,7 +25,10 @@ test('concurrent calls share as few requests as possible: one millisecond may no
   const counts: number[] = [];
   const client = new SchedulerCallClient(1, {
     ...calls,
-    tso: (request) => (counts.push(request.count), calls.tso(request)),
+    tso: (request) => {
+      counts.push(request.count);
+      return calls.tso(request);
+    },
   });
   const found = await Promise.all(Array.from({ length: LOGICAL_LIMIT + 3 }, () => client.timestamp()));
   expect(counts).toEqual([LOGICAL_LIMIT, 3]);

@@ -89,7 +89,11 @@ test.each([1, 2, 3, 4].flatMap((atWrite) => [true, false].map((isWritten) => ({ 
 test('timestamps of 50 concurrent clients are unique, and ascend for each client and in real time', async () => {
   const calls = await callsOn(await CrashingEngine.opened());
   let requests = 0;
-  const tso: SchedulerCalls['tso'] = (request) => (requests++ % 3 === 0 && clockMs++, calls.tso(request));
+  const tso: SchedulerCalls['tso'] = (request) => {
+    if (requests % 3 === 0) clockMs++;
+    requests++;
+    return calls.tso(request);
+  };
   const found = await requestAll(new SchedulerCallClient(1, { ...calls, tso }), 50, 200);
   found.forEach(expectAscending);
   expect(new Set(found.flat()).size).toBe(10_000);

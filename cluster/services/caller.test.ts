@@ -88,7 +88,13 @@ test('a large command whose caller has left never starts, and a smaller one take
   const commands = new LargeCommands(10, new VirtualClock());
   const caller = new FakeCaller();
   const started: number[] = [];
-  const run = (bytes: number, own?: FakeCaller) => commands.run(bytes, () => (started.push(bytes), gate().opened), own);
+  const run = (bytes: number, own?: FakeCaller) => {
+    const start = () => {
+      started.push(bytes);
+      return gate().opened;
+    };
+    return commands.run(bytes, start, own);
+  };
   void run(6);
   const dropped = run(9, caller);
   void run(4);

@@ -43,7 +43,10 @@ async function storeWith(histories: readonly History[]) {
   const writes: number[] = [];
   const store = new LatchedStore(new Latches(), async () => ({
     reader: memory.engine.snapshot(),
-    write: (batch) => (writes.push(batch.length), memory.engine.write(batch, { sync: true })),
+    write: (batch) => {
+      writes.push(batch.length);
+      return memory.engine.write(batch, { sync: true });
+    },
   }));
   const readAt = async (version: bigint) => (await kvScan(store, ScanRequest.create({ limit: 1_000, version }))).pairs;
   /**

@@ -22,7 +22,10 @@ class FullLane extends EventEmitter {
   readonly written: Uint8Array[] = [];
   isPaused = false;
   hasRoom = false;
-  write = (message: Uint8Array) => (this.written.push(message), this.hasRoom);
+  write = (message: Uint8Array) => {
+    this.written.push(message);
+    return this.hasRoom;
+  };
   pause = () => (this.isPaused = true);
   resume = () => (this.isPaused = false);
   end = () => undefined;
@@ -58,7 +61,10 @@ test.each([
 
 test('the callers of a connection leave when it closes', async () => {
   const left = jest.fn();
-  const rawGet = (_: RawGetRequest, caller?: Caller) => (caller!.onLeave(left), new Promise<never>(() => undefined));
+  const rawGet = (_: RawGetRequest, caller?: Caller) => {
+    caller!.onLeave(left);
+    return new Promise<never>(() => undefined);
+  };
   const commands = new CommandServer(new FullLane(), { rawGet });
   commands.receive({ commands: [1, 2].map((id) => ({ id, method: 'rawGet', request: new Uint8Array(0) })) });
   expect(left).not.toHaveBeenCalled();
@@ -92,8 +98,11 @@ test('clients that do not read share one limit, which a closed connection frees'
   /** @returns the number of values that wait for a new client */
   const connect = async (): Promise<number> => {
     let values = 0;
-    const rawGet = async (_: RawGetRequest, caller?: Caller) =>
-      caller!.backlog!.isLong ? RawGetResponse.create() : (values++, response);
+    const rawGet = async (_: RawGetRequest, caller?: Caller) => {
+      if (caller!.backlog!.isLong) return RawGetResponse.create();
+      values++;
+      return response;
+    };
     const server = new CommandServer(new FullLane(), { rawGet }, backlogs);
     servers.push(server);
     for (const request of requests) {

@@ -31,10 +31,16 @@ async function serve(security: Security): Promise<void> {
   server = await startStoreServer({
     listen: '127.0.0.1:0',
     security,
-    refused: (reason, caller) => (refusals.push(`${caller.replace(/:\d+$/, '')}: ${reason}`), hears()),
+    refused: (reason, caller) => {
+      refusals.push(`${caller.replace(/:\d+$/, '')}: ${reason}`);
+      hears();
+    },
     handlers: {
       calls: { rawPut: () => Promise.resolve(RawPutResponse.create()) },
-      receive: (messages) => ((received = messages), hears()),
+      receive: (messages) => {
+        received = messages;
+        hears();
+      },
       scheduler: { allocID: () => Promise.resolve({}) } as never,
     },
   });

@@ -37,6 +37,9 @@ test('a wait does not give up because its own process was paused', async () => {
 });
 
 test('a wait for a promise gives up, too', async () => {
-  const look = (): Pending => ((nowMs += 10_000), { what: 'the answer' });
+  const look = (): Pending => {
+    nowMs += 10_000;
+    return { what: 'the answer' };
+  };
   await expect(waitFor(new Promise(() => undefined), look, { intervalMs: 1 })).rejects.toThrow('the answer');
 });

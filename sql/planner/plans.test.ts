@@ -81,7 +81,12 @@ test('each of many nested derived tables with conditions is planned once', async
   const spy = jest.spyOn(QueryPlanner.prototype, 'plan').mockImplementation(function (this: QueryPlanner, ...all) {
     const planned = plan.apply(this, all);
     const inner = planned.filtered!;
-    return Object.assign(planned, { filtered: (on: Parameters<typeof inner>[0]) => (filtered++, inner(on)) });
+    return Object.assign(planned, {
+      filtered: (on: Parameters<typeof inner>[0]) => {
+        filtered++;
+        return inner(on);
+      },
+    });
   });
   const found = await session.run(query).finally(() => spy.mockRestore());
   expect([found, filtered]).toEqual([expected, 20]);

@@ -15,9 +15,10 @@ beforeAll(async () => {
   // statements.
   jest.spyOn(options.runtime, 'now').mockReturnValue(options.runtime.now());
   const send = options.requests.send.bind(options.requests);
-  jest
-    .spyOn(options.requests, 'send')
-    .mockImplementation((method, ...others) => (sent.push(method), send(method, ...others)));
+  jest.spyOn(options.requests, 'send').mockImplementation((method, ...others) => {
+    sent.push(method);
+    return send(method, ...others);
+  });
   const session = (prefetchesTimestamps: boolean): TestSession =>
     new TestSession(
       new SqlNode({

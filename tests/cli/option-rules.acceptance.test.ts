@@ -35,7 +35,10 @@ async function parse(line: string, load = loadCommand): Promise<object | undefin
     ...load(name),
     define(command) {
       load(name).define(command);
-      return () => ((flags = command.opts()), EXIT.pass);
+      return () => {
+        flags = command.opts();
+        return EXIT.pass;
+      };
     },
   });
   await makeProgram(() => undefined, [words[0]!], recording).parseAsync(words, { from: 'user' });

@@ -72,7 +72,10 @@ function scenario(run: Run): Scenario {
               admits: () => Promise.resolve(true),
               wallClock: () => runtime.now(),
               failed: (error) => context.simulation.failWith(error),
-              elected: () => (run.schedulers++, () => undefined),
+              elected: () => {
+                run.schedulers++;
+                return () => undefined;
+              },
             },
           );
           await group.start();

@@ -71,7 +71,10 @@ describe('a site', () => {
 
   test('shows documents as they are after their update, also the wanted page', async () => {
     project = new SmallProject({ 'docs/index.md': '# Before\n' });
-    const updateDocuments = (): boolean => (project.write('docs/index.md', '# After\n'), true);
+    const updateDocuments = (): boolean => {
+      project.write('docs/index.md', '# After\n');
+      return true;
+    };
     const first = { page: 'index.html', ready: () => undefined };
     await project.build(['docs/index.md'], project.output, { first, updateDocuments });
     expect(page('index.html')).toContain('<title>After');

@@ -64,8 +64,13 @@ export class Editor {
   constructor(host: HTMLElement, { edited, run, moved }: EditorOptions) {
     this.moved = moved;
     const root = host.attachShadow({ mode: 'open' });
+    const runByKey = (): boolean => {
+      run();
+      // This tells CodeMirror that the key was handled.
+      return true;
+    };
     this.extensions = [
-      keymap.of([{ key: 'Mod-Enter', run: () => (run(), true) }, indentWithTab]),
+      keymap.of([{ key: 'Mod-Enter', run: runByKey }, indentWithTab]),
       basicSetup,
       TYPE_OVER_LINES,
       MARKED_LINE,

@@ -40,7 +40,10 @@ beforeEach(() => {
   };
   for (const [name, value] of Object.entries(fakes))
     Object.defineProperty(globalThis, name, { value, configurable: true });
-  jest.spyOn(globalThis, 'setInterval').mockImplementation(((run: () => void) => (intervals.add(run), run)) as never);
+  jest.spyOn(globalThis, 'setInterval').mockImplementation(((run: () => void) => {
+    intervals.add(run);
+    return run;
+  }) as never);
   jest.spyOn(globalThis, 'clearInterval').mockImplementation((run) => void intervals.delete(run as never));
 });
 

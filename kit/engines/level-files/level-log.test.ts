@@ -70,7 +70,12 @@ class Observer {
       const native = snapshot.call(this) as ReturnType<typeof snapshot> & { _close(): Promise<void> };
       const release = native['_close'].bind(native);
       observer.snapshots.add(native);
-      return Object.assign(native, { _close: () => (observer.snapshots.delete(native), release()) });
+      return Object.assign(native, {
+        _close: () => {
+          observer.snapshots.delete(native);
+          return release();
+        },
+      });
     });
     jest.spyOn(ClassicLevel.prototype, 'batch').mockImplementation(function (this: ClassicLevel) {
       const chained = (batch as () => { write(options: object): Promise<void> }).call(this);
@@ -168,7 +173,12 @@ test.each([
   await open();
   const steps: string[] = [];
   Object.defineProperty(process, 'platform', { value: platform });
-  jest.spyOn(fs, 'fsync').mockImplementation((_, done) => void sleep(10).then(() => (steps.push('fsync'), done(null))));
+  jest.spyOn(fs, 'fsync').mockImplementation((_, done) => {
+    void sleep(10).then(() => {
+      steps.push('fsync');
+      done(null);
+    });
+  });
   await engine.write([put('a', '1')], NO_SYNC);
   await engine.write([put('a', '2')], SYNC);
   expect([...steps, 'completed']).toEqual(expected);

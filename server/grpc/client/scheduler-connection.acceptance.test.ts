@@ -22,7 +22,10 @@ function serve(allocID: () => Promise<number>): Promise<RunningServer> {
 test('a store that joined later is asked when all the others are gone; a tombstone is not asked', async () => {
   let askedTombstone = 0;
   const first = await serve(async () => 1);
-  const tombstone = await serve(() => (askedTombstone++, Promise.reject(new Unavailable('not the scheduler'))));
+  const tombstone = await serve(() => {
+    askedTombstone++;
+    return Promise.reject(new Unavailable('not the scheduler'));
+  });
   const later = await serve(async () => 3);
   const stores = [
     { id: 1, address: 'an old address', state: StoreState.Up },

@@ -28,7 +28,10 @@ afterEach(async () => {
 async function started(security?: Security) {
   const received: number[] = [];
   const store = { beforeAnswer: async () => {} };
-  const rawGet = async ({ key }: RawGetRequest) => (await store.beforeAnswer(), RawGetResponse.create({ value: key }));
+  const rawGet = async ({ key }: RawGetRequest) => {
+    await store.beforeAnswer();
+    return RawGetResponse.create({ value: key });
+  };
   const server = await startStoreServer({
     listen: '127.0.0.1:0',
     ...(security && { security }),
@@ -107,7 +110,10 @@ describe.each([
 test('a request whose connection breaks has an unknown outcome at once, and the next one is answered', async () => {
   const { get, store } = await started();
   const frames = await untilFramed(bytesOf('marker'), () => get('marker'));
-  store.beforeAnswer = () => (frames.destroy(), new Promise(() => undefined));
+  store.beforeAnswer = () => {
+    frames.destroy();
+    return new Promise(() => undefined);
+  };
   expect(await get('lost')).toBe('unknown');
   store.beforeAnswer = async () => {};
   expect(await get('next')).toBe('next');

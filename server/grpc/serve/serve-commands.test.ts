@@ -49,7 +49,10 @@ test('a client on a slow network gets every answer, if it waits for fewer bytes 
   const lane = new SlowLane(clock);
   const response = { ...RawGetResponse.create(), value: new Uint8Array(MIB) };
   const backlogs: boolean[] = [];
-  const rawGet = async (_: unknown, caller?: Caller) => (backlogs.push(caller!.backlog!.isLong), response);
+  const rawGet = async (_: unknown, caller?: Caller) => {
+    backlogs.push(caller!.backlog!.isLong);
+    return response;
+  };
   const server = new CommandServer(lane, { rawGet });
   for (let round = 0; round < 5; round++) {
     server.receive(gets(7));

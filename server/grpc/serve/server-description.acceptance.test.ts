@@ -31,7 +31,10 @@ test('a server is healthy until it stops, and says so to clients that watch', as
     const watching = client.watch({ service: '' });
     const ended = new Promise((resolve) => watching.on('end', resolve));
     await new Promise<void>((resolve) =>
-      watching.on('data', (response: { status: Status }) => (seen.push(response.status), resolve())),
+      watching.on('data', (response: { status: Status }) => {
+        seen.push(response.status);
+        resolve();
+      }),
     );
     await Promise.all([server.stop(), ended]);
     expect(seen).toEqual([Status.SERVING, Status.NOT_SERVING]);

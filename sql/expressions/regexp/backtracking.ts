@@ -196,9 +196,10 @@ export class BacktrackingMatcher implements Pattern {
       const length = registers[register + 1]! - start;
       const at = isBackward ? this.position - length : this.position;
       if (start < 0 || at < 0 || at + length > text.length) return false;
-      for (let i = 0; i < length; i++, this.stepsLeft--) {
+      for (let i = 0; i < length; i++) {
         const [left, right] = [text[start + i]!, text[at + i]!];
         if (left !== right && !(node.ignoresCase && left.toLowerCase() === right.toLowerCase())) return false;
+        this.stepsLeft--;
       }
       this.position = isBackward ? at : at + length;
       return next;

@@ -143,7 +143,11 @@ export class TreeFile {
 
   private async flush(): Promise<void> {
     const bytes = new Uint8Array(this.pendingBytes);
-    this.pending.reduce((at, node) => (bytes.set(node, at), at + node.length), 0);
+    let at = 0;
+    for (const node of this.pending) {
+      bytes.set(node, at);
+      at += node.length;
+    }
     [this.pending, this.pendingBytes] = [[], 0];
     if (bytes.length > 0) await this.files.write(this.name, this.size - bytes.length, bytes);
   }

@@ -25,7 +25,11 @@ function encode(name: string, changes: Change[]): Uint8Array {
     concatBytes(words(key.length, value ? value.length + 1 : 0), key, value ?? EMPTY_BYTES),
   );
   const record = new Uint8Array(pieces.reduce((sum, piece) => sum + piece.length, 8));
-  pieces.reduce((at, piece) => (record.set(piece, at), at + piece.length), 8);
+  let at = 8;
+  for (const piece of pieces) {
+    record.set(piece, at);
+    at += piece.length;
+  }
   record.set(words(record.length), 4);
   record.set(words(checksum(record.subarray(4), checksum(bytesOf(name)))));
   return record;
