@@ -42,21 +42,11 @@ export function problemGroups(
   account: readonly FileAccount[] = [],
   courseProblems: readonly Problem[] = [],
 ): ProblemGroup[] {
-  const inState = (state: SubmissionState): Problem[] =>
-    rows
-      .filter((row) => row.state === state && needsScore(state === 'missing' ? { ...row, byHand: undefined } : row))
-      .map((row) => ({ subject: nameWithId(row), reason: row.reason ?? '', row }));
-  const withReason = (read: (row: ProblemRow) => string | undefined): Problem[] =>
-    rows.flatMap((row) => {
-      const reason = read(row);
-      return reason === undefined ? [] : [{ subject: nameWithId(row), reason, row }];
-    });
-  const unmatched = withReason(({ rosterProblem, personal }) =>
-    personal?.every(({ state }) => state === 'withdrawn') === true ? undefined : rosterProblem,
-  );
-  const open = withReason(({ state, leftToTerm }) => (state === 'missing' ? undefined : leftToTerm));
-  const doubtful = withReason(({ toCheck }) => toCheck);
-  const noReport = withReason(({ unexplained }) => unexplained);
+  const inState = (state: SubmissionState): Problem[] => findProblems(rows, (row) => reasonForState(row, state));
+  const unmatched = findProblems(rows, reasonOfRoster);
+  const open = findProblems(rows, ({ state, leftToTerm }) => (state === 'missing' ? undefined : leftToTerm));
+  const doubtful = findProblems(rows, ({ toCheck }) => toCheck);
+  const noReport = findProblems(rows, ({ unexplained }) => unexplained);
   const unclaimed = account
     .filter(({ use }) => use === 'ambiguous')
     .map(({ path, reason }) => ({ subject: path, reason }));
@@ -76,6 +66,31 @@ export function problemGroups(
     { title: 'No score here: npx typekv term gives it', exitCode: EXIT.pass, problems: open },
     { title: 'Nothing handed in', exitCode: EXIT.pass, problems: inState('missing') },
   ].filter(({ problems }) => problems.length > 0);
+}
+
+/** Makes a problem of each row for which `readReason` returns a reason. */
+function findProblems(rows: readonly ProblemRow[], readReason: (row: ProblemRow) => string | undefined): Problem[] {
+  const problems: Problem[] = [];
+  for (const row of rows) {
+    const reason = readReason(row);
+    if (reason !== undefined) problems.push({ subject: nameWithId(row), reason, row });
+  }
+  return problems;
+}
+
+/** Why a row is in this state; `undefined` if it is in another one, or if nobody's grade depends on it. */
+function reasonForState(row: ProblemRow, state: SubmissionState): string | undefined {
+  if (row.state !== state) return undefined;
+  // A missing hand-in is listed even if the instructor has given it a score by hand.
+  const judged = state === 'missing' ? { ...row, byHand: undefined } : row;
+  if (!needsScore(judged)) return undefined;
+  return row.reason ?? '';
+}
+
+/** Why a row does not match the roster. That is no problem if all its students have withdrawn. */
+function reasonOfRoster({ rosterProblem, personal }: ProblemRow): string | undefined {
+  const haveAllWithdrawn = personal?.every(({ state }) => state === 'withdrawn') === true;
+  return haveAllWithdrawn ? undefined : rosterProblem;
 }
 
 export function exitCodeOf(groups: readonly ProblemGroup[]): ExitCode {

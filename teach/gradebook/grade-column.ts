@@ -46,18 +46,22 @@ export function headersOf(columns: readonly GradeColumn[]): string {
 }
 
 /** The columns of the roster that have grades. */
-export function gradeColumns({ format, headers, pointsPossible }: Roster): GradeColumn[] {
-  return headers.flatMap((header, index): GradeColumn[] => {
-    const column =
-      format === 'canvas'
-        ? canvasColumn(header, pointsPossible?.[index] ?? '')
-        : format === 'blackboard'
-          ? blackboardColumn(header)
-          : format === 'brightspace'
-            ? brightspaceColumn(header)
-            : moodleColumn(header);
-    return column === undefined ? [] : [{ ...column, index }];
-  });
+export function gradeColumns(roster: Roster): GradeColumn[] {
+  const columns: GradeColumn[] = [];
+  for (const index of roster.headers.keys()) {
+    const column = parseColumn(roster, index);
+    if (column !== undefined) columns.push({ ...column, index });
+  }
+  return columns;
+}
+
+/** @returns `undefined` if the column has no grades */
+function parseColumn({ format, headers, pointsPossible }: Roster, index: number): GradeColumn | undefined {
+  const header = headers[index]!;
+  if (format === 'canvas') return canvasColumn(header, pointsPossible?.[index] ?? '');
+  if (format === 'blackboard') return blackboardColumn(header);
+  if (format === 'brightspace') return brightspaceColumn(header);
+  return moodleColumn(header);
 }
 
 /** Such as `Lab 1 (4711)`. */

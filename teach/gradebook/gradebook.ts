@@ -159,38 +159,66 @@ export class Gradebook {
     return { lines: [wrote, ...this.describe(possible), ...remarks], isComplete };
   }
 
+  /** The people who get the grade of a hand-in, each with the id by which the platform can find them. */
   private recipients(index: number): Recipient[] {
     const student = this.students[index]!;
     const match = this.match?.students[index];
-    const isFromPlatform = student.platform !== undefined && student.platform === PLATFORM_OF_IDS[this.target!.format];
+    // The roster gives this hand-in to nobody.
+    if (match?.people.length === 0) return [];
+
     const { people = [], partners = [] } = match ?? {};
-    const own = people.filter((person) => !partners.includes(person));
-    if (this.exported === undefined) {
-      if (match?.people.length === 0) return [];
-      const authors = student.members ?? [student];
-      const listed = own.map((person) => [person]);
-      const known = authors.map((author) => ({
-        name: author.name,
-        id: isFromPlatform ? author.id : undefined,
-        member: own[authors.length === 1 ? 0 : (indexOfPerson(author, listed) ?? -1)] ?? author,
-      }));
-      // A plain roster can name more members of a group than the download does.
-      if (own.length > authors.length) return people.map((member) => ({ name: member.name, member }));
-      const hasPlatformIds = isFromPlatform && own[0]?.id === student.id;
-      const others = partners.map((member) => ({
-        name: member.name,
-        id: hasPlatformIds ? member.id : undefined,
-        member,
-      }));
-      return [...known, ...others];
-    }
-    return people.map((person) => {
-      // A spreadsheet may have rounded the id in the roster, or removed its zeros. The download has the original.
-      const isAuthor = isFromPlatform && own.length === 1 && own[0] === person && person.handIn === undefined;
-      const isDamaged = person.id === undefined || student.id?.replace(/^0+/, '') === person.id;
-      return { name: person.name, id: isAuthor && isDamaged ? student.id : person.id, person, member: person };
-    });
+    const authors = people.filter((person) => !partners.includes(person));
+    const hasPlatformIds = student.platform !== undefined && student.platform === PLATFORM_OF_IDS[this.target!.format];
+    const handIn = { student, hasPlatformIds, people, authors, partners };
+    return this.exported === undefined ? recipientsByDownload(handIn) : recipientsByExport(handIn);
   }
+}
+
+/** A hand-in with its people on the roster. Without a roster, the lists are empty. */
+interface MatchedHandIn {
+  readonly student: Student;
+  /** Whether the download comes from the platform that imports the grades, so that its ids are valid there. */
+  readonly hasPlatformIds: boolean;
+  /** The authors and the partners. */
+  readonly people: readonly Person[];
+  readonly authors: readonly Person[];
+  /** The people who get the grade only because the roster has them in the group of an author. */
+  readonly partners: readonly Person[];
+}
+
+/** Without the export of a gradebook, the names and ids are those of the download. */
+function recipientsByDownload({ student, hasPlatformIds, people, authors, partners }: MatchedHandIn): Recipient[] {
+  const inDownload = student.members ?? [student];
+  // A plain roster can name more members of a group than the download does.
+  if (authors.length > inDownload.length) return people.map((member) => ({ name: member.name, member }));
+
+  const recipients: Recipient[] = [];
+  for (const author of inDownload) {
+    const onRoster = inDownload.length === 1 ? authors[0] : findPerson(author, authors);
+    recipients.push({ name: author.name, id: hasPlatformIds ? author.id : undefined, member: onRoster ?? author });
+  }
+  // Only the roster knows the partners. Its ids are the platform's if it has the author's id from the download.
+  const hasRosterPlatformIds = hasPlatformIds && authors[0]?.id === student.id;
+  for (const partner of partners)
+    recipients.push({ name: partner.name, id: hasRosterPlatformIds ? partner.id : undefined, member: partner });
+  return recipients;
+}
+
+function findPerson(wanted: Identity, people: readonly Person[]): Person | undefined {
+  const identities = people.map((person) => [person]);
+  const index = indexOfPerson(wanted, identities);
+  return index === undefined ? undefined : people[index];
+}
+
+/** With the export of a gradebook, the names and ids are those of its rows. */
+function recipientsByExport({ student, hasPlatformIds, people, authors }: MatchedHandIn): Recipient[] {
+  return people.map((person) => {
+    // A spreadsheet may have rounded the id in the roster, or removed its zeros. The download has the original.
+    const isDamaged = person.id === undefined || student.id?.replace(/^0+/, '') === person.id;
+    const isOnlyAuthor = authors.length === 1 && authors[0] === person && person.handIn === undefined;
+    const id = hasPlatformIds && isOnlyAuthor && isDamaged ? student.id : person.id;
+    return { name: person.name, id, person, member: person };
+  });
 }
 
 /** Without an export, a file is possible only if the download comes from one platform, and has its ids. */

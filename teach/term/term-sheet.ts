@@ -1,4 +1,5 @@
 /** Collects the hand-ins and the settings of one assignment for each person of the term. */
+import type { Identity } from '#teach/class/downloads/student';
 import type { Assignment, CourseProblem } from '#teach/course/course';
 import { knownGroup } from '#teach/course/group-members';
 import { type KnownRow, matchSettings } from '#teach/course/match-settings';
@@ -61,18 +62,26 @@ export function sheetOf(assignment: Assignment, facts: TermFacts): MatchedSheet 
   };
 }
 
-/** @param people the owners who have no other hand-in */
+/**
+ * The names by which the course file can refer to a hand-in, and to the members of its group.
+ *
+ * @param people the owners who have no other hand-in
+ */
 function knownRow({ row, owners }: OwnedRow, people: readonly TermPerson[], known: TermFacts['known']): KnownRow {
-  const isWhole = people.length === owners.length;
-  const aliases = people.map((person) => [{ name: known.get(person)!.key }, ...known.get(person)!.identities]);
-  // A member may have handed in alone under the same key for another assignment. Here, that key names the group.
-  const members = people.map((person) => [
-    ...namesInCourse(person.identities.filter(({ key }) => key !== row.key)),
-    ...(known.get(person)!.key === row.key ? [] : [{ name: known.get(person)!.key }]),
-  ]);
-  return {
-    key: row.key,
-    identities: [...(isWhole ? [row, ...(row.members ?? [])] : [{ name: row.name }]), ...aliases.flat()],
-    group: knownGroup(isWhole ? row : { name: row.name }, members),
-  };
+  // An owner with several hand-ins must be named only once, so this hand-in then keeps nothing but its name.
+  const hasAllOwners = people.length === owners.length;
+  const handIn: Pick<OwnedRow['row'], 'name' | 'members'> = hasAllOwners ? row : { name: row.name };
+
+  const identities: Identity[] = [handIn, ...(handIn.members ?? [])];
+  const members: Identity[][] = [];
+  for (const person of people) {
+    const inTerm = known.get(person)!;
+    identities.push({ name: inTerm.key }, ...inTerm.identities);
+
+    // A member may have handed in alone under the same key for another assignment. Here, that key names the group.
+    const names = namesInCourse(person.identities.filter(({ key }) => key !== row.key));
+    if (inTerm.key !== row.key) names.push({ name: inTerm.key });
+    members.push(names);
+  }
+  return { key: row.key, identities, group: knownGroup(handIn, members) };
 }

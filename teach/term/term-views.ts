@@ -14,24 +14,68 @@ import type { TermRow, TermTable } from './term-table';
 /** The mark that gradebooks use. */
 const EXCUSED = 'EX';
 
-export function termCsv({ columns, rows, unit }: TermTable): string {
-  const names = columns.map(({ assignment }) => assignment.name);
-  const late = unit === undefined ? [] : [`late ${unit}s used`, `late ${unit}s left`];
-  const about = ({ cells }: TermRow, words: (cell: CellRecord) => string | undefined): string =>
-    cells.flatMap((cell, i) => (words(cell) ? [`${names[i]}: ${words(cell)}`] : [])).join(' ');
-  return csvText([
-    ['name', 'id', 'email', 'login', ...names, 'total', ...late, 'unsettled', 'notes', 'total out of', 'withdrawn'],
-    ...rows.map((row) => [
-      ...[row.name, row.id, row.email, row.login],
-      ...row.cells.map(({ state, score }) => (state === 'excused' ? EXCUSED : score)),
-      row.total,
-      ...(unit === undefined ? [] : [row.budget?.used, row.budget?.left]),
-      [!row.isWithdrawn && row.person.problem, about(row, ({ toDo }) => toDo)].filter(Boolean).join(' '),
-      about(row, (cell) => [cell.notes, trialWarning(cell) ?? []].flat().join(' ')),
-      row.possible,
-      row.isWithdrawn ? 'yes' : undefined,
-    ]),
-  ]);
+/** A column of the CSV file. */
+interface CsvColumn {
+  readonly header: string;
+  readonly value: (row: TermRow) => string | number | undefined;
+}
+
+export function termCsv(table: TermTable): string {
+  const columns = csvColumns(table);
+  const headers = columns.map(({ header }) => header);
+  const rows = table.rows.map((row) => columns.map(({ value }) => value(row)));
+  return csvText([headers, ...rows]);
+}
+
+function csvColumns(table: TermTable): readonly CsvColumn[] {
+  const { unit } = table;
+  const assignments = table.columns.map(({ assignment }) => assignment.name);
+  const columns: CsvColumn[] = [
+    { header: 'name', value: (row) => row.name },
+    { header: 'id', value: (row) => row.id },
+    { header: 'email', value: (row) => row.email },
+    { header: 'login', value: (row) => row.login },
+  ];
+  for (const [i, name] of assignments.entries())
+    columns.push({ header: name, value: (row) => csvScore(row.cells[i]!) });
+  columns.push({ header: 'total', value: (row) => row.total });
+  if (unit !== undefined)
+    columns.push(
+      { header: `late ${unit}s used`, value: (row) => row.budget?.used },
+      { header: `late ${unit}s left`, value: (row) => row.budget?.left },
+    );
+  columns.push(
+    { header: 'unsettled', value: (row) => csvUnsettled(row, assignments) },
+    { header: 'notes', value: (row) => joinByAssignment(row.cells.map(csvNotes), assignments) },
+    { header: 'total out of', value: (row) => row.possible },
+    { header: 'withdrawn', value: (row) => (row.isWithdrawn ? 'yes' : undefined) },
+  );
+  return columns;
+}
+
+function csvScore({ state, score }: CellRecord): string | number | undefined {
+  return state === 'excused' ? EXCUSED : score;
+}
+
+/** What the instructor must still do for a student: first about the person, then about each assignment. */
+function csvUnsettled({ isWithdrawn, person, cells }: TermRow, assignments: readonly string[]): string {
+  const aboutPerson = isWithdrawn ? undefined : person.problem;
+  const toDos = cells.map(({ toDo }) => toDo);
+  return [aboutPerson, joinByAssignment(toDos, assignments)].filter(Boolean).join(' ');
+}
+
+function csvNotes(cell: CellRecord): string {
+  const notes = [...cell.notes];
+  const warning = trialWarning(cell);
+  if (warning !== undefined) notes.push(warning);
+  return notes.join(' ');
+}
+
+/** Joins one remark per assignment, each after the name of its assignment. Empty remarks are left out. */
+function joinByAssignment(remarks: readonly (string | undefined)[], assignments: readonly string[]): string {
+  const named: string[] = [];
+  for (const [i, remark] of remarks.entries()) if (remark) named.push(`${assignments[i]}: ${remark}`);
+  return named.join(' ');
 }
 
 export function pathOfPage({ key }: TermRow): string {
@@ -39,43 +83,49 @@ export function pathOfPage({ key }: TermRow): string {
 }
 
 export function termPage(table: TermTable, groups: readonly ProblemGroup[]): string {
-  const { columns, rows, possible, unit } = table;
-  const head = [
-    'Student',
-    ...columns.map((column) => `${column.assignment.name}${outOf(column.possible)}`),
-    `Total${outOf(possible)}`,
-    ...(unit === undefined ? [] : [`Late ${unit}s used`, 'Left']),
-  ];
-  const scores = rows.map((row) => [
-    linkTo(pathOfPage(row), nameMarkup(nameWithId(row))),
-    ...row.cells.map((cell) => scoreMarkup(cell, unit)),
-    totalMarkup(row, possible),
-    ...(unit === undefined ? [] : [`${row.budget?.used ?? ''}`, `${row.budget?.left ?? ''}`]),
-  ]);
-  const regrades = rows.flatMap((row) =>
-    row.cells.flatMap(({ byHand }, i) =>
-      byHand.map((points) => ({ row, column: i, note: describeHandPoints(points) })),
-    ),
-  );
-  const byHand = regrades
-    .toSorted((one, other) => one.column - other.column)
-    .map(({ row, column, note }) => [text(columns[column]!.assignment.name), nameMarkup(nameWithId(row)), text(note)]);
-  const problems = groups.map(({ title, problems: some }) => {
-    const items = some.map(
-      ({ subject, reason }) => `<p class="note"><b>${nameMarkup(subject)}</b>: ${text(reason)}</p>`,
-    );
-    return `<h2>${text(title)}</h2>\n${items.join('\n')}`;
-  });
   return frame({
     title: 'The term',
     body: `<header><h1>The term</h1><p>${text(completeness(table))} ${linkTo('term.csv', 'term.csv')}</p></header>
 <main>
-${problems.join('\n')}
+${groups.map(problemsMarkup).join('\n')}
 <h2>Scores</h2>
-${tableMarkup(head, scores, 'figures')}
-${byHand.length === 0 ? '' : `<h2>Points by hand</h2>\n${tableMarkup(['Assignment', 'Student', 'Points'], byHand)}`}
+${scoresMarkup(table)}
+${handPointsMarkup(table)}
 </main>`,
   });
+}
+
+function problemsMarkup({ title, problems }: ProblemGroup): string {
+  const items = problems.map(
+    ({ subject, reason }) => `<p class="note"><b>${nameMarkup(subject)}</b>: ${text(reason)}</p>`,
+  );
+  return `<h2>${text(title)}</h2>\n${items.join('\n')}`;
+}
+
+function scoresMarkup({ columns, rows, possible, unit }: TermTable): string {
+  const assignments = columns.map((column) => `${column.assignment.name}${outOf(column.possible)}`);
+  const head = ['Student', ...assignments, `Total${outOf(possible)}`];
+  if (unit !== undefined) head.push(`Late ${unit}s used`, 'Left');
+
+  const lines = rows.map((row) => {
+    const student = linkTo(pathOfPage(row), nameMarkup(nameWithId(row)));
+    const scores = row.cells.map((cell) => scoreMarkup(cell, unit));
+    const line = [student, ...scores, totalMarkup(row, possible)];
+    if (unit !== undefined) line.push(`${row.budget?.used ?? ''}`, `${row.budget?.left ?? ''}`);
+    return line;
+  });
+  return tableMarkup(head, lines, 'figures');
+}
+
+/** Lists the points that were given by hand, in the order of the assignments. It is empty if there are none. */
+function handPointsMarkup({ columns, rows }: TermTable): string {
+  const lines: string[][] = [];
+  for (const [i, { assignment }] of columns.entries())
+    for (const row of rows)
+      for (const points of row.cells[i]!.byHand)
+        lines.push([text(assignment.name), nameMarkup(nameWithId(row)), text(describeHandPoints(points))]);
+  if (lines.length === 0) return '';
+  return `<h2>Points by hand</h2>\n${tableMarkup(['Assignment', 'Student', 'Points'], lines)}`;
 }
 
 export function completeness({ rows }: TermTable): string {

@@ -75,27 +75,40 @@ export function programEnvironment(): Readonly<Record<string, string>> {
  * processes.
  */
 function bubblewrap(): Sandbox {
-  const isOfSystem = (path: string): boolean => SYSTEM.some((folder) => path.startsWith(`${folder}/`));
-  const node = filesOfNode().filter((path) => !isOfSystem(path));
-  const fixed = [
-    'bwrap',
-    ...['--unshare-all', '--die-with-parent', '--new-session', '--cap-drop', 'ALL', '--clearenv'],
-    ...Object.entries({ ...programEnvironment(), HOME: '/tmp' }).flatMap((variable) => ['--setenv', ...variable]),
-    ...['--proc', '/proc', '--dev', '/dev', '--tmpfs', '/tmp'],
-    ...SYSTEM.flatMap(readOnly),
-    // Hide a TypeKV that is inside a folder of the system.
-    ...(isOfSystem(PROJECT_ROOT) ? ['--tmpfs', PROJECT_ROOT] : []),
-    ...[...node, ...OWN.map((path) => join(PROJECT_ROOT, path))].flatMap(readOnly),
-    ...(IS_INSTALLED ? hoistedPackages() : []),
-  ];
+  // The order of the mounts matters: a later one covers an earlier one.
+  const common = ['bwrap', ...isolationArguments(), ...sharedMounts()];
   return {
-    wrap: (folder, words, assumed = []) => [
-      ...fixed,
-      ...assumed.flatMap((part) => readOnly(join(PROJECT_ROOT, 'reference', part))),
-      ...['--bind', folder, folder, '--ro-bind', join(folder, 'labs'), join(folder, 'labs'), '--chdir', folder, '--'],
-      ...words,
-    ],
+    wrap(folder, words, assumed = []) {
+      const references = assumed.flatMap((part) => readOnly(join(PROJECT_ROOT, 'reference', part)));
+      const labs = join(folder, 'labs');
+      const ownFolder = ['--bind', folder, folder, '--ro-bind', labs, labs, '--chdir', folder];
+      return [...common, ...references, ...ownFolder, '--', ...words];
+    },
   };
+}
+
+/** The arguments that take away the network, the other processes, all privileges and our environment variables. */
+function isolationArguments(): readonly string[] {
+  const words = ['--unshare-all', '--die-with-parent', '--new-session', '--cap-drop', 'ALL', '--clearenv'];
+  const environment = { ...programEnvironment(), HOME: '/tmp' };
+  for (const [name, value] of Object.entries(environment)) words.push('--setenv', name, value);
+  return words;
+}
+
+/** The arguments that mount the files which every program needs: the system, Node and TypeKV. */
+function sharedMounts(): readonly string[] {
+  const words = ['--proc', '/proc', '--dev', '/dev', '--tmpfs', '/tmp'];
+  for (const path of SYSTEM) words.push(...readOnly(path));
+  // Hide a TypeKV that is inside a folder of the system.
+  if (isInSystem(PROJECT_ROOT)) words.push('--tmpfs', PROJECT_ROOT);
+  for (const path of filesOfNode()) if (!isInSystem(path)) words.push(...readOnly(path));
+  for (const path of OWN) words.push(...readOnly(join(PROJECT_ROOT, path)));
+  if (IS_INSTALLED) words.push(...hoistedPackages());
+  return words;
+}
+
+function isInSystem(path: string): boolean {
+  return SYSTEM.some((folder) => path.startsWith(`${folder}/`));
 }
 
 /**

@@ -17,15 +17,37 @@ export function readMutant(file: string, solution: string): ReadonlyMap<string, 
   const texts = new Map<string, string>();
   const root = Setting.parse(readLabFile(file), shown(file), 'the mutant');
   for (const edit of root.items()) {
-    const { file: name, find, replace, remove } = edit.fields(['file', 'find', 'replace', 'remove']);
-    const path = resolve(solution, name?.text() ?? edit.refuse('file is missing.'));
-    if (!isBelow(solution, path) || statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
-      name!.refuse(`${shown(solution)}/ has no file ${name!.text()}.`);
-    if (remove !== undefined) (find ?? replace)?.refuse('write either remove, or find and replace.');
-    const old = remove ?? (replace && find) ?? edit.refuse('it needs either remove, or find and replace.');
-    texts.set(path, replaceOnce(texts.get(path) ?? readLabFile(path), old, replace?.text() ?? '', path));
+    const fields = edit.fields(['file', 'find', 'replace', 'remove']);
+    const name = fields.file ?? edit.refuse('file is missing.');
+    const path = findFile(name, solution);
+    const old = textToReplace(edit, fields);
+    const text = texts.get(path) ?? readLabFile(path);
+    const replacement = fields.replace?.text() ?? '';
+    texts.set(path, replaceOnce(text, old, replacement, path));
   }
   return texts.size > 0 ? texts : root.refuse('it has no edits.');
+}
+
+/** Returns the absolute path of a file of the solution. */
+function findFile(name: Setting, solution: string): string {
+  const path = resolve(solution, name.text());
+  const exists = isBelow(solution, path) && statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+  if (!exists) name.refuse(`${shown(solution)}/ has no file ${name.text()}.`);
+  return path;
+}
+
+/** An edit has either `remove`, or both `find` and `replace`. */
+function textToReplace(
+  edit: Setting,
+  { find, replace, remove }: Partial<Record<'find' | 'replace' | 'remove', Setting>>,
+): Setting {
+  if (remove !== undefined) {
+    const surplus = find ?? replace;
+    if (surplus !== undefined) surplus.refuse('write either remove, or find and replace.');
+    return remove;
+  }
+  if (find === undefined || replace === undefined) edit.refuse('it needs either remove, or find and replace.');
+  return find;
 }
 
 /** Any white space matches any other, so that indentation and line breaks do not matter. */
