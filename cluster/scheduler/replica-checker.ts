@@ -43,8 +43,12 @@ export function checkReplicas(info: RegionInfo, stores: StoreView, maxReplicas: 
  * on the machine with the most peers of the region. Among equals, it is the one on the fullest store.
  */
 export function leastUseful(info: RegionInfo, peers: readonly Peer[], stores: StoreView): Peer {
-  const rank = ({ id, storeId }: Peer) =>
-    stores.isDown(storeId) ? 0 : isPending(info, id) ? 1 : stores.isLeaving(storeId) ? 2 : 3;
+  const rank = ({ id, storeId }: Peer): number => {
+    if (stores.isDown(storeId)) return 0;
+    if (isPending(info, id)) return 1;
+    if (stores.isLeaving(storeId)) return 2;
+    return 3;
+  };
   const { machineOf } = stores;
   const neighbours = ({ storeId }: Peer) => countOn(machineOf(storeId), storeIdsOf(info), machineOf);
   const ordered = [...peers].sort(

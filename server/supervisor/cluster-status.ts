@@ -185,19 +185,35 @@ export function isComplete(regions: readonly RegionStatus[]): boolean {
  * removed.
  */
 function regionsOf(known: readonly KnownStore[]): RegionStatus[] {
-  const newest = new Map<number, { readonly storeId: number; readonly peer: PeerInspection }>();
+  const answering = new Set(known.filter(isAnswering).map(({ id }) => id));
+  const regions = newestPeers(known).map((reported) => describeRegion(reported, answering));
+  return regions.sort((left, right) => (left.startKey < right.startKey ? -1 : 1));
+}
+
+interface ReportedPeer {
+  readonly storeId: number;
+  readonly peer: PeerInspection;
+}
+
+/** The most up-to-date peer of each region. */
+function newestPeers(known: readonly KnownStore[]): ReportedPeer[] {
+  const newest = new Map<number, ReportedPeer>();
   for (const { id: storeId, inspection } of known)
     for (const peer of inspection?.peers ?? []) {
-      const other = newest.get(peer.regionId)?.peer;
-      if (peer.stores.length > 0 && (other === undefined || isNewer(peer, other)))
-        newest.set(peer.regionId, { storeId, peer });
+      // A peer that has no data yet does not know its region.
+      if (peer.stores.length === 0) continue;
+      const other = newest.get(peer.regionId);
+      if (other === undefined || isNewer(peer, other.peer)) newest.set(peer.regionId, { storeId, peer });
     }
-  const answering = new Set(known.filter(isAnswering).map(({ id }) => id));
-  const regions = [...newest.values()].map(({ storeId, peer }) => ({
+  return [...newest.values()];
+}
+
+function describeRegion({ storeId, peer }: ReportedPeer, answering: ReadonlySet<number>): RegionStatus {
+  return {
     id: peer.regionId,
     startKey: peer.startKey,
     endKey: peer.endKey,
-    stores: [...peer.stores].sort((left, right) => left - right),
+    stores: peer.stores.toSorted((left, right) => left - right),
     pending: peer.pending,
     learners: peer.learners ?? [],
     joint: peer.joint ?? null,
@@ -205,8 +221,7 @@ function regionsOf(known: readonly KnownStore[]): RegionStatus[] {
     term: peer.term,
     lag: peer.lag,
     bytes: peer.bytes ?? null,
-  }));
-  return regions.sort((left, right) => (left.startKey < right.startKey ? -1 : 1));
+  };
 }
 
 /**

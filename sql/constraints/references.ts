@@ -37,19 +37,30 @@ export function referencesOf(schema: Schema, table: Table): References {
 }
 
 function findReferences(schema: Schema, table: Table): References {
-  const fromChildren = schema.tables.flatMap((child) =>
-    (child.foreignKeys ?? []).filter((key) => isParent(table, key)).map((key) => resolveForeignKey(schema, child, key)),
-  );
-  const nameOf = ({ child, key }: Reference): string => `${child.table.database}/${key.name}`;
-  const keys = [table.primaryKey, ...inCheckOrder(table, table.indexes).map(wholeColumns)];
-  const position = ({ parent }: Reference): number =>
-    keys.findIndex((ids) => parent!.columns.every((id, i) => ids[i] === id));
-  return {
-    toParents: (table.foreignKeys ?? []).map((key) => resolveForeignKey(schema, table, key)),
-    fromChildren: fromChildren
-      .filter(({ parent }) => parent !== undefined)
-      .sort((left, right) => position(left) - position(right) || (nameOf(left) < nameOf(right) ? -1 : 1)),
-  };
+  const toParents = (table.foreignKeys ?? []).map((key) => resolveForeignKey(schema, table, key));
+
+  const fromChildren: Reference[] = [];
+  for (const child of schema.tables)
+    for (const key of child.foreignKeys ?? []) {
+      if (!isParent(table, key)) continue;
+      const reference = resolveForeignKey(schema, child, key);
+      if (reference.parent !== undefined) fromChildren.push(reference);
+    }
+  return { toParents, fromChildren: sortByIndexAndName(fromChildren, table) };
+}
+
+/** @param references foreign keys whose parent is `table` */
+function sortByIndexAndName(references: readonly Reference[], table: Table): readonly Reference[] {
+  const indexes = [table.primaryKey, ...inCheckOrder(table, table.indexes).map(wholeColumns)];
+  // A foreign key uses the first index that begins with the referenced columns.
+  const indexPosition = ({ parent }: Reference): number =>
+    indexes.findIndex((ids) => parent!.columns.every((id, i) => ids[i] === id));
+  const fullName = ({ child, key }: Reference): string => `${child.table.database}/${key.name}`;
+  return references.toSorted((left, right) => {
+    const byIndex = indexPosition(left) - indexPosition(right);
+    if (byIndex !== 0) return byIndex;
+    return fullName(left) < fullName(right) ? -1 : 1;
+  });
 }
 
 /** The columns of an index. A prefix cannot serve a foreign key, so it is `undefined`. */

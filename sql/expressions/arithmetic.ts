@@ -33,15 +33,24 @@ export function numericType(type: SqlType): SqlType {
   if (type.kind === 'decimal') return decimalType(type.scale ?? 0);
   if (type.kind === 'double') return type.scale === undefined ? DOUBLE : { kind: 'double', scale: type.scale };
   if (type.kind === 'null') return { kind: 'double', scale: 0 };
-  if (isTemporal(type))
-    return (type.scale ?? 0) > 0
-      ? decimalType(type.scale!)
-      : type.kind === 'datetime'
-        ? INTEGER
-        : integerType(type.kind === 'date' ? 8 : 7);
-  if (isMemberType(type))
-    return type.declared!.name === 'enum' ? integerType(5) : type.declared!.members!.length < 64 ? INTEGER : UNSIGNED;
+  if (isTemporal(type)) return numericTypeOfTemporal(type);
+  if (isMemberType(type)) return numericTypeOfMembers(type);
   return type.isHexLiteral === true ? UNSIGNED : DOUBLE;
+}
+
+/** A date or a time becomes the number that its digits form: 2024-02-29 is 20240229, and 838:59:59 is 8385959. */
+function numericTypeOfTemporal({ kind, scale = 0 }: SqlType): SqlType {
+  if (scale > 0) return decimalType(scale);
+  if (kind === 'date') return integerType(8);
+  if (kind === 'time') return integerType(7);
+  return INTEGER;
+}
+
+/** An `ENUM` value becomes its position, at most 65535. A `SET` value has one bit per member. */
+function numericTypeOfMembers(type: SqlType): SqlType {
+  const { name, members } = type.declared!;
+  if (name === 'enum') return integerType(5);
+  return members!.length < 64 ? INTEGER : UNSIGNED;
 }
 
 export function buildArithmetic(
@@ -52,7 +61,7 @@ export function buildArithmetic(
 ): Expression {
   const [left, right] = [checkedNumber(first, DOUBLE, session), checkedNumber(second, DOUBLE, session)];
   if (operator in BITS) return bits(operator, left, right);
-  const { type, operandType, compute } = arithmeticOf(operator, left, right);
+  const { type, operandType, compute } = chooseArithmetic(operator, left, right);
   const operands = [convertedTo(operandType, left), convertedTo(operandType, right)];
   if (!['/', 'DIV', '%'].includes(operator)) return strict(type, operands, compute);
   const found = strict(type, operands, (dividend, divisor) => compute(dividend, divisor) ?? divisionByZero(session));
@@ -67,49 +76,93 @@ interface Arithmetic {
   readonly compute: Compute;
 }
 
-function arithmeticOf(operator: BinaryOperator, first: Expression, second: Expression): Arithmetic {
-  const [left, right] = [numericType(first.type), numericType(second.type)];
+/** The types of the operands decide whether an operator calculates with doubles, integers or decimals. */
+function chooseArithmetic(operator: BinaryOperator, first: Expression, second: Expression): Arithmetic {
+  const left = numericType(first.type);
+  const right = numericType(second.type);
+  const operands = { first, second, left, right };
+  if (operator === 'DIV') return integerDivision(operands);
+  if (left.kind === 'double' || right.kind === 'double') return doubleArithmetic(operator, operands);
+  if (left.kind === 'integer' && right.kind === 'integer' && operator !== '/')
+    return integerArithmetic(operator, operands);
+  return decimalArithmetic(operator, operands);
+}
+
+interface Operands {
+  readonly first: Expression;
+  readonly second: Expression;
+  /** The numeric type of `first`. */
+  readonly left: SqlType;
+  /** The numeric type of `second`. */
+  readonly right: SqlType;
+}
+
+function integerDivision({ first, left, right }: Operands): Arithmetic {
+  const isUnsigned = left.isUnsigned === true || right.isUnsigned === true;
+  // Each fractional digit of the divisor can add a digit to the quotient: 5 DIV 0.01 is 500.
+  const digits = isExact(right) ? wholeDigitsOfOperand(first) + (right.scale ?? 0) : Infinity;
+  return {
+    type: integerType(digits, isUnsigned),
+    operandType: decimalType(0),
+    compute: (a, b) => integerQuotient(a as Decimal, b as Decimal, isUnsigned),
+  };
+}
+
+function doubleArithmetic(operator: BinaryOperator, { left, right }: Operands): Arithmetic {
+  const type = doubleResultType([left, right], SHOWN_DIGITS[operator]!);
+  return { type, operandType: DOUBLE, compute: DOUBLES[operator]! };
+}
+
+function integerArithmetic(operator: BinaryOperator, { first, second, left, right }: Operands): Arithmetic {
   // A remainder has the sign of the dividend. A calculation with a date is signed.
   const hasUnsigned = left.isUnsigned === true || (right.isUnsigned === true && operator !== '%');
-  const isUnsigned = hasUnsigned && (operator === 'DIV' || (!isTemporal(first.type) && !isTemporal(second.type)));
-  if (operator === 'DIV')
-    return {
-      type: integerType(isExact(right) ? wholeDigitsOfOperand(first) + (right.scale ?? 0) : Infinity, isUnsigned),
-      operandType: decimalType(0),
-      compute: (a, b) => integerQuotient(a as Decimal, b as Decimal, isUnsigned),
-    };
-  if (left.kind === 'double' || right.kind === 'double')
-    return {
-      type: doubleResultType([left, right], SHOWN_DIGITS[operator]!),
-      operandType: DOUBLE,
-      compute: DOUBLES[operator]!,
-    };
-  if (left.kind === 'integer' && right.kind === 'integer' && operator !== '/') {
-    const [calculate, most] = [INTEGERS[operator]!, Math.max(digitsOf(left), digitsOf(right))];
-    const digits = operator === '*' ? digitsOf(left) + digitsOf(right) : operator === '%' ? most : most + 1;
-    const compute: Compute = (a, b) => {
-      const found = calculate(a as bigint, b as bigint);
-      return found === null ? null : inRange(found, isUnsigned, operator);
-    };
-    // MariaDB counts the sign of a result as a digit.
-    return {
-      type: integerType(digits === 9 && !isUnsigned ? Infinity : digits, isUnsigned),
-      operandType: INTEGER,
-      compute,
-    };
-  }
-  const scales = [left.scale ?? 0, right.scale ?? 0] as const;
-  const scale =
-    operator === '/' ? scales[0] + DIVISION_DIGITS : operator === '*' ? scales[0] + scales[1] : Math.max(...scales);
-  const [a, b] = [wholeDigitsOfOperand(first), wholeDigitsOfOperand(second)];
-  const wholeDigits =
-    operator === '/' ? a + scales[1] : operator === '*' ? a + b : Math.max(a, b) + (operator === '%' ? 0 : 1);
-  const type: ComputedDecimal = {
-    ...decimalType(scale),
-    ...(wholeDigits !== Infinity && { wholeDigits }),
-    isUnsigned: operator !== '-' && isUnsignedNumber(first.type) && (operator === '%' || isUnsignedNumber(second.type)),
+  const isUnsigned = hasUnsigned && !isTemporal(first.type) && !isTemporal(second.type);
+
+  const digits = wholeDigitsOfResult(operator, digitsOf(left), digitsOf(right));
+  // MariaDB counts the sign of a result as a digit, so nine digits with a sign do not fit an INT.
+  const type = digits === 9 && !isUnsigned ? INTEGER : integerType(digits, isUnsigned);
+
+  const calculate = INTEGERS[operator]!;
+  const compute: Compute = (a, b) => {
+    const found = calculate(a as bigint, b as bigint);
+    return found === null ? null : inRange(found, isUnsigned, operator);
   };
+  return { type, operandType: INTEGER, compute };
+}
+
+function decimalArithmetic(operator: BinaryOperator, { first, second, left, right }: Operands): Arithmetic {
+  const rightScale = right.scale ?? 0;
+  const scale = scaleOfResult(operator, left.scale ?? 0, rightScale);
+
+  const leftDigits = wholeDigitsOfOperand(first);
+  const rightDigits = wholeDigitsOfOperand(second);
+  const wholeDigits =
+    operator === '/' ? leftDigits + rightScale : wholeDigitsOfResult(operator, leftDigits, rightDigits);
+  const knownDigits = wholeDigits === Infinity ? {} : { wholeDigits };
+
+  const isUnsigned = isDecimalResultUnsigned(operator, first.type, second.type);
+  const type: ComputedDecimal = { ...decimalType(scale), ...knownDigits, isUnsigned };
   return { type, operandType: decimalType(0), compute: DECIMALS[operator]! };
+}
+
+/** The most digits before the point that the result of `+`, `-`, `*` or `%` can have, given those of the operands. */
+function wholeDigitsOfResult(operator: BinaryOperator, left: number, right: number): number {
+  if (operator === '*') return left + right;
+  if (operator === '%') return Math.max(left, right);
+  return Math.max(left, right) + 1;
+}
+
+/** The number of fractional digits of a decimal result, given those of the operands. */
+function scaleOfResult(operator: BinaryOperator, left: number, right: number): number {
+  if (operator === '/') return left + DIVISION_DIGITS;
+  if (operator === '*') return left + right;
+  return Math.max(left, right);
+}
+
+function isDecimalResultUnsigned(operator: BinaryOperator, left: SqlType, right: SqlType): boolean {
+  if (operator === '-') return false;
+  if (operator === '%') return isUnsignedNumber(left);
+  return isUnsignedNumber(left) && isUnsignedNumber(right);
 }
 
 function wholeDigitsOfOperand(operand: Expression): number {

@@ -8,26 +8,33 @@ import type { QuerySource } from './query-source';
 
 /** Builds the line that `EXPLAIN` prints for a table: the index that is used, and the range of it that is read. */
 export function describePath(source: QuerySource, path: AccessPath): PlanLine {
-  const { index, columns, equal, min, max, start, isCovered } = path;
-  const isWhole = equal.length === 0 && (min ?? max ?? start) === undefined;
-  const isOneRow =
-    equal.length === columns.length && columns.length > 0 && (index === undefined || hasUniqueKeys(index));
-  const where = index === undefined ? 'primary key' : `index ${index.name}${isCovered ? ' only' : ''}`;
-  return {
-    step: isWhole ? (index === undefined ? 'full scan' : 'index scan') : isOneRow ? 'get' : 'range',
-    table: source.alias,
-    access: () => (isWhole ? where : `${where}: ${describeBounds(source, path)}`),
-  };
+  const { index, columns, equal, min, max, start } = path;
+  const table = source.alias;
+  const indexName = describeIndex(path);
+
+  const hasBounds = equal.length > 0 || min !== undefined || max !== undefined || start !== undefined;
+  if (!hasBounds) return { step: index === undefined ? 'full scan' : 'index scan', table, access: () => indexName };
+
+  const fixesAllColumns = columns.length > 0 && equal.length === columns.length;
+  const isOneRow = fixesAllColumns && (index === undefined || hasUniqueKeys(index));
+  return { step: isOneRow ? 'get' : 'range', table, access: () => `${indexName}: ${describeBounds(source, path)}` };
+}
+
+function describeIndex({ index, isCovered }: AccessPath): string {
+  if (index === undefined) return 'primary key';
+  return isCovered ? `index ${index.name} only` : `index ${index.name}`;
 }
 
 function describeBounds({ table }: QuerySource, { columns, equal, min, max, start }: AccessPath): string {
   const named = columns.map((id) => table!.columns[id]!.name);
-  const fixed = equal.map(({ values }, i) =>
+  const bounds = equal.map(({ values }, i) =>
     values.length === 1 ? `${named[i]} = ${printed(values[0]!)}` : `${named[i]} in ${values.length} values`,
   );
   const next = named[equal.length];
-  const bounds = [...(min ? [`${next} >= ${printed(min)}`] : []), ...(max ? [`${next} <= ${printed(max)}`] : [])];
-  return [...fixed, ...bounds, ...(start ? [`${next} starts with ${printed(start)}`] : [])].join(', ');
+  if (min !== undefined) bounds.push(`${next} >= ${printed(min)}`);
+  if (max !== undefined) bounds.push(`${next} <= ${printed(max)}`);
+  if (start !== undefined) bounds.push(`${next} starts with ${printed(start)}`);
+  return bounds.join(', ');
 }
 
 /** Prints a bound for `EXPLAIN`. A value that depends on another table's row is printed as `...`. */

@@ -143,23 +143,24 @@ export function wireColumn(column: ResultColumn, results: string | undefined): W
 }
 
 function flagsOf({ type, origin, isNotNull }: ResultColumn, { name }: ColumnType, code: number): number {
-  return (
-    (FLAGS_OF_TYPE[name] ?? 0) |
-    (isNotNull ? FLAG.notNull : 0) |
-    (type.isUnsigned || type.declared?.isUnsigned ? FLAG.unsigned : 0) |
-    (code === WIRE_TYPE.blob ? FLAG.blob : 0) |
-    (BINARY_KINDS.has(type.kind) || (origin === undefined && type.kind !== 'text') ? FLAG.binary : 0) |
-    (origin === undefined ? 0 : flagsOfOrigin(origin))
-  );
+  let flags = FLAGS_OF_TYPE[name] ?? 0;
+  if (isNotNull) flags |= FLAG.notNull;
+  if (type.isUnsigned || type.declared?.isUnsigned) flags |= FLAG.unsigned;
+  if (code === WIRE_TYPE.blob) flags |= FLAG.blob;
+  const isComputed = origin === undefined;
+  if (BINARY_KINDS.has(type.kind) || (isComputed && type.kind !== 'text')) flags |= FLAG.binary;
+  if (!isComputed) flags |= flagsOfOrigin(origin);
+  return flags;
 }
 
 function flagsOfOrigin({ table, column: id }: ColumnOrigin): number {
   const column = table.columns[id]!;
   const isInKey = table.primaryKey.includes(id) || table.indexes.some(({ columns }) => columns.includes(id));
   const hasDefault = column.isNullable || column.default !== undefined || column.defaultsToNow;
-  return (
-    (isInKey ? FLAG.partOfKey | FLAGS_OF_KEY[keyOf(table, id)] : 0) |
-    (column.isAutoIncrement ? FLAG.autoIncrement : hasDefault ? 0 : FLAG.noDefault) |
-    (column.updatesToNow ? FLAG.updatesToNow : 0)
-  );
+  let flags = 0;
+  if (isInKey) flags |= FLAG.partOfKey | FLAGS_OF_KEY[keyOf(table, id)];
+  if (column.isAutoIncrement) flags |= FLAG.autoIncrement;
+  else if (!hasDefault) flags |= FLAG.noDefault;
+  if (column.updatesToNow) flags |= FLAG.updatesToNow;
+  return flags;
 }

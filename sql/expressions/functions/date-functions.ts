@@ -24,7 +24,7 @@ import { COERCIBLE_TEXT } from '../strings';
 import { canWarn, isParsedAsNumber, warn } from '../warnings';
 import { formatWithPattern, weekOf } from './date-format';
 import { type SqlFunction, strict } from './define-function';
-import { addInterval, fieldsOf, intervalOf, unitsBetween } from './intervals';
+import { type Interval, addInterval, fieldsOf, intervalOf, unitsBetween } from './intervals';
 import { convertTimeZone, findTimeZone } from './time-zones';
 
 type NotNull = Exclude<Value, null>;
@@ -159,39 +159,57 @@ function dateStep(sign: 1 | -1): SqlFunction {
     call([date, amount, unitName], session) {
       const unit = toText(unitName!.evaluate([])!);
       const hasTime = /HOUR|MINUTE|SECOND/.test(unit);
-      const digits = unit.endsWith('MICROSECOND')
-        ? 6
-        : unit !== 'SECOND'
-          ? 0
-          : isParsedAsNumber(amount!.type)
-            ? 6
-            : isString(amount!.type)
-              ? 0
-              : secondsScale(amount!);
+      const digits = scaleOfAmount(amount!, unit);
       const type = typeOfStep(date!.type, hasTime, digits);
       const ownDigits = secondsScale(date!);
+      const scale = type.scale ?? Math.max(digits, ownDigits);
       const read = readerOf(session);
-      const overflow = (): null =>
-        warn(session, sqlError('ER_DATETIME_FUNCTION_OVERFLOW', 'Datetime function: datetime field overflow'));
-      const found = deriveExpression(type, [date!, amount!], (row) => {
-        const [from, by] = [date!.evaluate(row), amount!.evaluate(row)];
-        const interval = from === null || by === null ? undefined : intervalOf(by, amount!.type, unit);
-        if (interval === undefined) return null;
-        if (type.kind === 'time') {
-          const us = parseTime(from as string)! + sign * Number(interval.us);
-          return interval.months !== 0 || Math.abs(us) >= TIME_MAX_US + 1e6 ? overflow() : formatTime(us, type.scale!);
-        }
-        const start = read(from!);
+
+      const stepTime = (from: string, interval: Interval): Value => {
+        const us = parseTime(from)! + sign * Number(interval.us);
+        if (interval.months !== 0 || Math.abs(us) >= TIME_MAX_US + 1e6) return warnOfOverflow(session);
+        return formatTime(us, scale);
+      };
+      const stepDate = (from: NotNull, interval: Interval): Value => {
+        const start = read(from);
         if (start === null) return null;
         const end = addInterval(start, interval, sign);
-        if (end === undefined) return overflow();
-        const isDate =
-          type.kind === 'date' || (type.kind === 'text' && !hasTime && !/:|\d{12}/.test(textToParse(from!)));
-        return isDate ? formatDate(end) : formatDateTime(end, type.scale ?? Math.max(digits, ownDigits));
+        if (end === undefined) return warnOfOverflow(session);
+        if (type.kind === 'date') return formatDate(end);
+        // A text gets a time of day only if it had one, or if the unit has one.
+        if (type.kind === 'text' && !hasTime && !hasTimeOfDay(from)) return formatDate(end);
+        return formatDateTime(end, scale);
+      };
+
+      const found = deriveExpression(type, [date!, amount!], (row) => {
+        const from = date!.evaluate(row);
+        const by = amount!.evaluate(row);
+        if (from === null || by === null) return null;
+        const interval = intervalOf(by, amount!.type, unit);
+        if (interval === undefined) return null;
+        return type.kind === 'time' ? stepTime(from as string, interval) : stepDate(from, interval);
       });
       return canWarn(found, session);
     },
   };
+}
+
+/** The digits of the fraction of a second that the amount of an `INTERVAL` can have. */
+function scaleOfAmount(amount: Expression, unit: string): number {
+  if (unit.endsWith('MICROSECOND')) return 6;
+  if (unit !== 'SECOND') return 0;
+  if (isParsedAsNumber(amount.type)) return 6;
+  if (isString(amount.type)) return 0;
+  return secondsScale(amount);
+}
+
+/** Whether a date is written with a time, as `2024-02-29 13:30` and `240229133000` are. */
+function hasTimeOfDay(date: NotNull): boolean {
+  return /:|\d{12}/.test(textToParse(date));
+}
+
+function warnOfOverflow(session: SessionContext): null {
+  return warn(session, sqlError('ER_DATETIME_FUNCTION_OVERFLOW', 'Datetime function: datetime field overflow'));
 }
 
 function typeOfStep({ kind, scale = 0 }: SqlType, hasTime: boolean, digits: number): SqlType {
