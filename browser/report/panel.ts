@@ -95,19 +95,24 @@ export class Panel {
   private states(index: number): HTMLElement[] {
     const states = statesAt(this.view.run, index).filter((state) => !this.view.hiddenActors.has(state.actor));
     const { actor } = this.view.events[index]!;
-    const rows = (kind: ActorState['kind']): HTMLElement[] =>
-      states
-        .filter((state) => state.kind === kind)
-        .flatMap((state) =>
-          rowsFor(state, this.columns).map((row) =>
-            element('tr', state.actor === actor ? { class: 'current' } : {}, ...row),
-          ),
-        );
+    const stores = states.filter(({ kind }) => kind === 'store');
+    const clients = states.filter(({ kind }) => kind === 'client');
+    const storeHeads = ['', this.hasRoles ? 'role' : 'status', ...this.columns];
     return [
-      ...table('After this event', ['', this.hasRoles ? 'role' : 'status', ...this.columns], rows('store')),
+      ...table('After this event', storeHeads, this.rows(stores, actor)),
       ...detailLists(states, actor),
-      ...table('Clients', ['', 'operation'], rows('client')),
+      ...table('Clients', ['', 'operation'], this.rows(clients, actor)),
     ];
+  }
+
+  /** @param current the actor of the selected event, whose rows are highlighted */
+  private rows(states: readonly ActorState[], current: string): HTMLElement[] {
+    const rows: HTMLElement[] = [];
+    for (const state of states) {
+      const attributes: Record<string, string> = state.actor === current ? { class: 'current' } : {};
+      for (const cells of rowsFor(state, this.columns)) rows.push(element('tr', attributes, ...cells));
+    }
+    return rows;
   }
 
   private around(index: number): HTMLElement[] {

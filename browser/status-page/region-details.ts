@@ -20,33 +20,42 @@ export function rangeEnds({ startKey, endKey }: RegionStatus): [string, string] 
 
 /** The selected region in a sentence or two. @param silent the stores that do not answer now */
 export function describeRegion(region: RegionStatus, silent: ReadonlySet<number>): (Node | string)[] {
-  const { id, leader, term, bytes, stores, pending, learners, joint, lag } = region;
-  const followers = stores
-    .filter((store) => store !== leader)
-    .map((store) => {
-      if (silent.has(store)) return `store ${store} (does not answer)`;
-      const entries = lag.find(({ storeId }) => storeId === store)?.entries ?? 0;
-      const notes = [
-        ...(learners.includes(store) ? ['learner'] : []),
-        ...(pending.includes(store)
-          ? ['receives its data']
-          : entries > 0
-            ? [`${quantity(entries, 'entry', 'entries')} behind`]
-            : []),
-      ];
-      return notes.length === 0 ? `store ${store}` : `store ${store} (${notes.join(', ')})`;
-    });
+  const { id, leader, term, bytes, stores, joint } = region;
+  const size = bytes === null ? '' : `, ${Math.ceil(bytes / 1024).toLocaleString('en')} KiB`;
+  const leadership = leader === null ? `No leader since term ${term}. ` : `Store ${leader} leads it in term ${term}. `;
+
+  const followers = stores.filter((store) => store !== leader).map((store) => describeFollower(store, region, silent));
+  const followersTitle = leader === null ? 'Replicas' : 'Followers';
+  const followersList = followers.length === 0 ? 'none' : followers.join(', ');
+
   return [
     element('strong', {}, `Region ${id}`),
     ' has the keys ',
     element('code', {}, keyRange(region)),
-    bytes === null ? '. ' : `, ${Math.ceil(bytes / 1024).toLocaleString('en')} KiB. `,
-    leader === null ? `No leader since term ${term}. ` : `Store ${leader} leads it in term ${term}. `,
-    `${leader === null ? 'Replicas' : 'Followers'}: ${followers.join(', ') || 'none'}.`,
-    joint === null
-      ? ''
-      : ` Joint configuration: from stores ${joint.old.join(', ')} to stores ${joint.new.join(', ')}.`,
+    `${size}. `,
+    leadership,
+    `${followersTitle}: ${followersList}.`,
+    describeJoint(joint),
   ];
+}
+
+function describeFollower(
+  store: number,
+  { learners, pending, lag }: RegionStatus,
+  silent: ReadonlySet<number>,
+): string {
+  if (silent.has(store)) return `store ${store} (does not answer)`;
+  const entriesBehind = lag.find(({ storeId }) => storeId === store)?.entries ?? 0;
+  const notes: string[] = [];
+  if (learners.includes(store)) notes.push('learner');
+  if (pending.includes(store)) notes.push('receives its data');
+  else if (entriesBehind > 0) notes.push(`${quantity(entriesBehind, 'entry', 'entries')} behind`);
+  return notes.length === 0 ? `store ${store}` : `store ${store} (${notes.join(', ')})`;
+}
+
+function describeJoint(joint: RegionStatus['joint']): string {
+  if (joint === null) return '';
+  return ` Joint configuration: from stores ${joint.old.join(', ')} to stores ${joint.new.join(', ')}.`;
 }
 
 function shownKey(hex: string): string {

@@ -141,25 +141,52 @@ function drawRows(drawing: Drawing, box: Box, all: readonly Box[], { x, y, width
   return y;
 }
 
-function drawCell(drawing: Drawing, cell: Cell, frame: Frame, marks: { isChanged: boolean; isLock?: boolean }): void {
-  const { text, note, is, tint, isBlamed } = cell;
-  const meaning = is === 'lost' || is === 'bad' ? 'red' : tint ? `tint-${tint}` : is === 'safe' ? 'green' : undefined;
-  const solid = marks.isLock ? 'ink' : undefined;
-  const isYellow = marks.isChanged && meaning !== 'red';
-  drawing.rectangle(frame, {
-    fill: solid ?? (meaning ? `${meaning}-soft` : isYellow ? 'yellow-soft' : 'card'),
-    stroke: isBlamed ? 'blue' : isYellow ? 'yellow' : (solid ?? meaning ?? 'edge'),
-    strokeWidth: isBlamed || (isYellow && is !== 'pending') ? 3 : 1.5,
-    isDashed: is === 'pending',
-  });
-  const color = solid ? 'on' : (meaning ?? 'ink');
+interface CellMarks {
+  readonly isChanged: boolean;
+  readonly isLock?: boolean;
+}
+
+function drawCell(drawing: Drawing, cell: Cell, frame: Frame, marks: CellMarks): void {
+  const { text, note, is, isBlamed } = cell;
+  // A change is yellow, but it must not hide that a value is lost or bad.
+  const isYellow = marks.isChanged && colorOfMeaning(cell) !== 'red';
+  const { fill, stroke, color } = cellColors(cell, { isYellow, isLock: marks.isLock === true });
+  const isPending = is === 'pending';
+  const isThick = isBlamed || (isYellow && !isPending);
+  drawing.rectangle(frame, { fill, stroke, strokeWidth: isThick ? 3 : 1.5, isDashed: isPending });
+
+  const middle = frame.y + frame.height / 2;
   const look = { x: frame.x + frame.width / 2, anchor: 'middle' as const, color, room: frame.width - 6 };
-  const y = frame.y + frame.height / 2;
-  const isStacked = note !== undefined && frame.height >= SLOT.withNote;
-  const line = note === undefined || isStacked ? text : `${text}, ${note}`;
-  const size = frame.height < SLOT.plain ? 12.5 : 15;
-  drawing.text(line, { ...look, y: isStacked ? y - 8 : y, size, isBold: true, isCode: !marks.isLock });
-  if (isStacked) drawing.text(note, { ...look, y: y + 10, size: 12.5 });
+  const valueLook = { ...look, size: frame.height < SLOT.plain ? 12.5 : 15, isBold: true, isCode: !marks.isLock };
+  if (note === undefined) {
+    drawing.text(text, { ...valueLook, y: middle });
+  } else if (frame.height < SLOT.withNote) {
+    drawing.text(`${text}, ${note}`, { ...valueLook, y: middle });
+  } else {
+    drawing.text(text, { ...valueLook, y: middle - 8 });
+    drawing.text(note, { ...look, y: middle + 10, size: 12.5 });
+  }
+}
+
+/** The colours of a cell's background, outline and text. A later rule overrides an earlier one. */
+function cellColors(
+  cell: Cell,
+  { isYellow, isLock }: Record<'isYellow' | 'isLock', boolean>,
+): Record<'fill' | 'stroke' | 'color', string> {
+  const meaning = colorOfMeaning(cell);
+  let colors = { fill: isYellow ? 'yellow-soft' : 'card', stroke: 'edge', color: 'ink' };
+  if (meaning !== undefined) colors = { fill: `${meaning}-soft`, stroke: meaning, color: meaning };
+  if (isLock) colors = { fill: 'ink', stroke: 'ink', color: 'on' };
+  if (isYellow) colors.stroke = 'yellow';
+  if (cell.isBlamed) colors.stroke = 'blue';
+  return colors;
+}
+
+function colorOfMeaning({ is, tint }: Cell): string | undefined {
+  if (is === 'lost' || is === 'bad') return 'red';
+  if (tint) return `tint-${tint}`;
+  if (is === 'safe') return 'green';
+  return undefined;
 }
 
 function drawRegions(drawing: Drawing, box: Box, all: readonly Box[], place: Place): number {

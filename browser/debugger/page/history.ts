@@ -47,22 +47,26 @@ class HistoryPicture {
     this.lanes = new Map(geometry.lanes.map((lane) => [lane.actor, lane]));
   }
 
+  /** The order matters, because later shapes cover earlier ones. */
   draw(): string {
     const { lanes, now, height, width } = this.geometry;
-    const { run } = this.recent;
-    return [
-      ...lanes.map(({ top, height: tall }, i) =>
-        i % 2 === 1 ? `<rect class="stripe" x="0" y="${top}" width="${width}" height="${tall}"/>` : '',
-      ),
-      this.axis(),
-      ...lanes.map(({ top }) => `<path class="edge" d="M0 ${top}H${width}"/>`),
-      `<path class="now" d="M${now} 4V${height}"/>`,
-      ...run.transmissions.filter(({ end }) => end !== 'in flight').map((one) => this.message(one)),
-      ...this.waiting(),
-      ...[...run.timelines].flatMap(([actor, timelines]) => this.band(actor, timelines)),
-      ...run.operations.map((operation) => this.call(operation)),
-      ...this.marks(),
-    ].join('');
+    const { transmissions, timelines, operations } = this.recent.run;
+    const edges = lanes.map(({ top }) => `<path class="edge" d="M0 ${top}H${width}"/>`);
+    const present = `<path class="now" d="M${now} 4V${height}"/>`;
+    const messages = transmissions.filter(({ end }) => end !== 'in flight').map((one) => this.message(one));
+    const bands = [...timelines].flatMap(([actor, ofActor]) => this.band(actor, ofActor));
+    const calls = operations.map((operation) => this.call(operation));
+    const layers = [this.stripes(), this.axis(), edges, present, messages, this.waiting(), bands, calls, this.marks()];
+    return layers.flat().join('');
+  }
+
+  /** Draws a background behind every second lane. */
+  private stripes(): readonly string[] {
+    const { lanes, width } = this.geometry;
+    const striped = lanes.filter((_, i) => i % 2 === 1);
+    return striped.map(
+      ({ top, height }) => `<rect class="stripe" x="0" y="${top}" width="${width}" height="${height}"/>`,
+    );
   }
 
   /**

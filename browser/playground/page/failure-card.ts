@@ -40,32 +40,56 @@ export function failureCard(
   details: FailureDetails | undefined,
   actions: FailureActions,
 ): HTMLElement {
-  const { id, verdict, failure } = test;
-  const { report, run } = details ?? {};
-  const view = failure && failureView(resultFacts(test, TYPEKV_GRADER.help, report));
-  const symptom = view?.symptom;
-  const evidence = [view && picture(view, report, actions), symptom && message(failure!.message, actions)];
-  return element(
+  const report = details?.report;
+  const view = test.failure && failureView(resultFacts(test, TYPEKV_GRADER.help, report));
+  const card = element(
     'section',
-    { class: `card ${verdict === 'pass' ? 'passed' : 'failed'}`, 'aria-label': 'Test' },
+    { class: test.verdict === 'pass' ? 'card passed' : 'card failed', 'aria-label': 'Test' },
     element('h2', {}, view?.title ?? test.name),
-    element(
-      'p',
-      { class: 'verdict' },
-      view === undefined ? verdict : view.isStub ? 'to do' : (symptom?.name ?? 'failed'),
-    ),
-    ...(view?.notices ?? []).map((notice) => element('p', {}, notice)),
-    // The message of an exception says more than the steps that led to it.
-    ...(verdict === 'crash' ? evidence.toReversed() : evidence),
-    view?.isShrunk === true ? element('p', {}, 'These values come from a shrunk run.') : undefined,
-    ...(details === undefined ? [] : [help(details.help, actions)]),
-    report && button(`Raw trace: all ${quantity(report.events.length, 'event')}`, {}, () => actions.showTrace(report)),
-    run &&
-      button('Debug the run', { title: 'Go through its events, and decide what happens next' }, () =>
-        actions.debug(run),
-      ),
-    button('Run only this test', { title: id }, () => actions.run(id)),
+    element('p', { class: 'verdict' }, verdictLabel(test, view)),
   );
+  if (view !== undefined) card.append(...explanation(test, view, report, actions));
+  if (details !== undefined) card.append(help(details.help, actions), ...runButtons(details, actions));
+  card.append(button('Run only this test', { title: test.id }, () => actions.run(test.id)));
+  return card;
+}
+
+function verdictLabel({ verdict }: TestResult, view: FailureView | undefined): string {
+  if (view === undefined) return verdict;
+  if (view.isStub) return 'to do';
+  return view.symptom?.name ?? 'failed';
+}
+
+/** The notices and the evidence of a test that has failed. */
+function explanation(
+  { verdict, failure }: TestResult,
+  view: FailureView,
+  report: FailureReport | undefined,
+  actions: FailureActions,
+): HTMLElement[] {
+  const notices = view.notices.map((notice) => element('p', {}, notice));
+
+  const evidence = [picture(view, report, actions)];
+  if (view.symptom !== undefined) evidence.push(message(failure!.message, actions));
+  // The message of an exception says more than the steps that led to it.
+  if (verdict === 'crash') evidence.reverse();
+  if (view.isShrunk) evidence.push(element('p', {}, 'These values come from a shrunk run.'));
+
+  return [...notices, ...evidence];
+}
+
+/** The buttons that open the failing run. */
+function runButtons({ report, run }: FailureDetails, actions: FailureActions): HTMLElement[] {
+  const buttons: HTMLElement[] = [];
+  if (report !== undefined) {
+    const label = `Raw trace: all ${quantity(report.events.length, 'event')}`;
+    buttons.push(button(label, {}, () => actions.showTrace(report)));
+  }
+  if (run !== undefined) {
+    const title = 'Go through its events, and decide what happens next';
+    buttons.push(button('Debug the run', { title }, () => actions.debug(run)));
+  }
+  return buttons;
 }
 
 /** The line that the editor underlines. A stub is no mistake. */

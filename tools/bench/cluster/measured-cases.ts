@@ -1,3 +1,5 @@
+import { quantity } from '#kit/quantity';
+
 import { type Keys, RAW_KEYS, TRANSACTION_KEYS } from './benched-regions';
 import type { MeasuredDatabase } from './measured-database';
 
@@ -19,28 +21,26 @@ export interface Candidate {
   readonly database: MeasuredDatabase;
 }
 
+const OPERATIONS: readonly Operation[] = ['puts', 'gets', 'scans', 'transactions'];
 const CLIENTS = [1, 64];
 const CLIENTS_MAX = Math.max(...CLIENTS);
 
 /** All cases, ordered so that cases that are compared with each other are adjacent. */
 export function measuredCases(candidates: readonly Candidate[]): MeasuredCase[] {
-  const operations = ['puts', 'gets', 'scans', 'transactions'] as const;
-  return operations.flatMap((operation) =>
-    CLIENTS.flatMap((clients) =>
-      candidates.flatMap(({ name, database }) =>
-        regionCounts(name, operation).map((regions) => ({
-          operation,
-          clients,
-          database: name === ETCD ? name : `${name}, ${regions} region${regions === 1 ? '' : 's'}`,
-          operate: operateOn(
-            database,
-            operation,
-            operation === 'transactions' ? TRANSACTION_KEYS : RAW_KEYS.slice(0, regions),
-          ),
-        })),
-      ),
-    ),
-  );
+  const cases: MeasuredCase[] = [];
+  for (const operation of OPERATIONS)
+    for (const clients of CLIENTS)
+      for (const candidate of candidates) cases.push(...casesOfCandidate(candidate, operation, clients));
+  return cases;
+}
+
+/** One case for each number of regions. */
+function casesOfCandidate({ name, database }: Candidate, operation: Operation, clients: number): MeasuredCase[] {
+  return regionCounts(name, operation).map((regions) => {
+    const label = name === ETCD ? name : `${name}, ${quantity(regions, 'region')}`;
+    const keys = operation === 'transactions' ? TRANSACTION_KEYS : RAW_KEYS.slice(0, regions);
+    return { operation, clients, database: label, operate: operateOn(database, operation, keys) };
+  });
 }
 
 /** The numbers of regions to measure with. etcd has no regions, and gets the keys of all regions. */

@@ -14,12 +14,13 @@ const CLASSES = tagHighlighter(CODE_KINDS.map(({ kind, tags }) => ({ tag: tags, 
 export function highlightTypeScript(block: string): string {
   const code = block.replace(/\n$/, '');
   let html = '';
-  highlightCode(
-    code,
-    typescriptLanguage.parser.parse(code),
-    CLASSES,
-    (text, name) => (html += name === '' ? escapeMarkup(text) : `<span class="${name}">${escapeMarkup(text)}</span>`),
-    () => (html += '</span>\n<span class="line">'),
-  );
+  const addText = (text: string, className: string): void => {
+    const escaped = escapeMarkup(text);
+    html += className === '' ? escaped : `<span class="${className}">${escaped}</span>`;
+  };
+  const addLineBreak = (): void => {
+    html += '</span>\n<span class="line">';
+  };
+  highlightCode(code, typescriptLanguage.parser.parse(code), CLASSES, addText, addLineBreak);
   return `<pre tabindex="0"><code><span class="line">${html}</span></code></pre>`;
 }

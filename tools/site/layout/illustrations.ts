@@ -64,18 +64,26 @@ function map(lab: number, label: string, shapes: readonly string[]): string {
   return drawing(280, 220, label, [...LAB_OF_STORE.map((_, place) => store(place, lab)), ...shapes]);
 }
 
+const NO_ANSWER = 'does not answer';
+
 /** A store's card on the status page, and its row in the picture of two regions. */
 function storeStatus(number: number, roles: readonly string[]): string {
-  const [x, y, isDown] = [20 + 176 * (number - 1), 104 + 27 * number, roles[0] === 'does not answer'];
-  const kinds: Readonly<Record<string, string>> = { leader: 'leader', follower: 'follower' };
-  return [
-    box(x, 20, 168, 92, '', isDown ? 'down' : '', 10),
+  const isDown = roles[0] === NO_ANSWER;
+  const look = isDown
+    ? { card: 'down', badge: 'down', badgeKind: 'lost', action: 'Restart' }
+    : { card: '', badge: 'up', badgeKind: 'safe', action: 'Kill' };
+  const x = 20 + 176 * (number - 1);
+  const card = [
+    box(x, 20, 168, 92, '', look.card, 10),
     `<text class="name" x="${x + 14}" y="46">Store ${number}</text>`,
-    box(x + 106, 31, 48, 21, isDown ? 'down' : 'up', isDown ? 'lost' : 'safe', 10),
-    box(x + 14, 68, 140, 30, isDown ? 'Restart' : 'Kill', 'action', 7),
-    `<text class="name small" x="20" y="${y + 15}">Store ${number}</text>`,
-    ...roles.map((role, i) => box(88 + 228 * i, y, 224, 22, role, kinds[role] ?? 'down')),
-  ].join('');
+    box(x + 106, 31, 48, 21, look.badge, look.badgeKind, 10),
+    box(x + 14, 68, 140, 30, look.action, 'action', 7),
+  ];
+
+  const y = 104 + 27 * number;
+  const name = `<text class="name small" x="20" y="${y + 15}">Store ${number}</text>`;
+  const replicas = roles.map((role, i) => box(88 + 228 * i, y, 224, 22, role, role === NO_ANSWER ? 'down' : role));
+  return [...card, name, ...replicas].join('');
 }
 
 /** A store's lane in the debugger: its role so far, and an event that can happen to it next. */
@@ -108,7 +116,7 @@ export const ILLUSTRATIONS: Readonly<Record<string, string>> = {
   ]),
   'status-page': drawing(560, 226, 'A sketch of the status page: store 2 is down, and the other two lead.', [
     storeStatus(1, ['leader', 'follower']),
-    storeStatus(2, ['does not answer', 'does not answer']),
+    storeStatus(2, [NO_ANSWER, NO_ANSWER]),
     storeStatus(3, ['follower', 'leader']),
   ]),
   debugger: drawing(560, 226, 'A sketch of the debugger: three stores, and what can happen to each next.', [

@@ -24,34 +24,45 @@ export interface StatesShown {
 const COLUMNS = ['term', 'vote', 'commit', 'applied'];
 
 /** The panel that shows what the last step did, and the state of each store with its changes highlighted. */
-export function statePanel({
-  recent,
-  stores,
-  before,
-  end,
-  lines,
-  story,
-  session,
-}: StatesShown): readonly HTMLElement[] {
-  const failing =
-    end === undefined || end.verdict === 'pass' ? undefined : recent.run.report.events[recent.lastStep[0]!]?.actor;
-  const columns = COLUMNS.filter((name) => stores.some(({ peers }) => peers.some(({ fields }) => name in fields)));
+export function statePanel(shown: StatesShown): readonly HTMLElement[] {
+  const { recent, stores, before, end, lines, story, session } = shown;
+  const areNodes = session.actor === 'node';
+  const panel = [
+    happened(recent, end, lines),
+    element('h2', {}, areNodes ? 'Nodes after this event' : 'Stores after this event'),
+    stateTable(shown, areNodes ? 'status' : 'role'),
+  ];
+
+  const failing = failingActor(recent, end);
+  for (const store of stores) panel.push(...internals(store, before, store.actor === failing));
+
+  if (story.length > 0) {
+    const steps = story.map((mark) => markItem(session, mark, mark.step === session.step));
+    panel.push(element('h2', {}, 'The story'), element('ol', { class: 'marks' }, ...steps));
+  }
+  return panel;
+}
+
+/** The actor of the last step, if the run has ended there with a failure. */
+function failingActor({ run, lastStep }: Recent, end: End | undefined): string | undefined {
+  if (end === undefined || end.verdict === 'pass') return undefined;
+  return run.report.events[lastStep[0]!]?.actor;
+}
+
+/** The table with one row per peer. A store that is down, or has no peer, gets a single row. */
+function stateTable({ stores, before }: StatesShown, roleTitle: string): HTMLElement {
+  const peers = stores.flatMap((store) => store.peers);
+  const columns = COLUMNS.filter((name) => peers.some(({ fields }) => name in fields));
+  const titles = ['', roleTitle, ...columns].map((name) => element('th', { scope: 'col' }, name));
+
   const rows = stores.flatMap((store) => {
     const old = before.find(({ actor }) => actor === store.actor);
-    return store.peers.length === 0 || store.condition === 'down'
-      ? [row(store, undefined, old, columns)]
-      : store.peers.map((peer, i) => row(i === 0 ? store : { ...store, actor: '' }, peer, old, columns));
+    if (store.peers.length === 0 || store.condition === 'down') return [row(store, undefined, old, columns)];
+    // Only the first row of a store shows its name.
+    const unnamed = { ...store, actor: '' };
+    return store.peers.map((peer, i) => row(i === 0 ? store : unnamed, peer, old, columns));
   });
-  const titles = ['', session.actor === 'node' ? 'status' : 'role', ...columns];
-  const head = element('tr', {}, ...titles.map((name) => element('th', { scope: 'col' }, name)));
-  const steps = story.map((mark) => markItem(session, mark, mark.step === session.step));
-  return [
-    happened(recent, end, lines),
-    element('h2', {}, `${session.actor === 'node' ? 'Nodes' : 'Stores'} after this event`),
-    element('table', {}, element('thead', {}, head), element('tbody', {}, ...rows)),
-    ...stores.flatMap((store) => internals(store, before, store.actor === failing)),
-    ...(story.length === 0 ? [] : [element('h2', {}, 'The story'), element('ol', { class: 'marks' }, ...steps)]),
-  ];
+  return element('table', {}, element('thead', {}, element('tr', {}, ...titles)), element('tbody', {}, ...rows));
 }
 
 /**

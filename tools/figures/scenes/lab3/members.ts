@@ -1,4 +1,5 @@
 import { RaftDisk } from '#harness/scenario/raft/raft-disk';
+import type { ActorState } from '#harness/story/story';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { MemoryRaftStorage } from '#kit/raft/storage';
 import { ConfChange, ConfChangeType, EntryType, MessageType } from '#kit/wire/raft';
@@ -87,22 +88,11 @@ function startNodes(stage: Stage, isSplit: () => boolean): RaftNodes {
   const nodes = new RaftNodes(stage, {
     size: 4,
     config: () => ({ members: [], changesMembers: true }),
-    cell: (_, { entryType, index }, { applied }) =>
-      entryType === EntryType.EntryConfChange
-        ? { text: 'add 4', is: index > applied ? 'pending' : undefined }
-        : undefined,
-    box(state, node) {
-      const { id, members } = node.status();
-      const isNew = !members.includes(id);
-      const entries = state.rows!['log']!.filter(({ text }) => text !== 'snapshot');
-      const rows = {
-        log: id === 4 && !isNew ? [{ text: 'snapshot' }] : entries,
-        members: isNew ? [] : [{ text: members.join(' ') }],
-        reaches: [{ text: isSplit() ? `node ${id % 2 === 1 ? id + 1 : id - 1}` : 'all' }],
-      };
-      const detail = `${state.detail}${isSplit() && id > 2 ? ', cut off' : ''}`;
-      return { ...state, ...(isNew && { standing: 'new' }), detail, rows };
+    cell(_, { entryType, index }, { applied }) {
+      if (entryType !== EntryType.EntryConfChange) return undefined;
+      return { text: 'add 4', is: index > applied ? 'pending' : undefined };
     },
+    box: (state, node) => nodeBox(state, node.status(), isSplit()),
     label(message) {
       if (message.msgType === MessageType.MsgSnapshot) return 'snapshot';
       return message.msgType === MessageType.MsgAppend ? labelMessage(message, () => '“add 4”') : undefined;
@@ -115,4 +105,28 @@ function startNodes(stage: Stage, isSplit: () => boolean): RaftNodes {
     nodes.start(id, new RaftDisk(storage));
   }
   return nodes;
+}
+
+/** Adds to the box of a node the members that it knows, and the nodes that it can reach. */
+function nodeBox(
+  state: ActorState,
+  { id, members }: { readonly id: number; readonly members: readonly number[] },
+  isSplit: boolean,
+): ActorState {
+  const isMember = members.includes(id);
+  // All logs begin with a snapshot, but only the one that node 4 receives belongs to the story.
+  const entries = state.rows!['log']!.filter(({ text }) => text !== 'snapshot');
+  const hasReceivedSnapshot = id === 4 && isMember;
+  // The split leaves nodes 1 and 2 on one side, and nodes 3 and 4 on the other.
+  const neighbour = id % 2 === 1 ? id + 1 : id - 1;
+  const isCutOff = isSplit && id > 2;
+
+  const rows = {
+    log: hasReceivedSnapshot ? [{ text: 'snapshot' }] : entries,
+    members: isMember ? [{ text: members.join(' ') }] : [],
+    reaches: [{ text: isSplit ? `node ${neighbour}` : 'all' }],
+  };
+  const detail = isCutOff ? `${state.detail}, cut off` : `${state.detail}`;
+  const box = { ...state, detail, rows };
+  return isMember ? box : { ...box, standing: 'new' };
 }
