@@ -8,6 +8,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
+import { SPIN_CPU_SECONDS } from '#harness/workers/pool/protocol';
 
 import { type GradePool, makePool } from './make-pool';
 import { select } from './plan/plan';
@@ -17,8 +18,9 @@ import { type BrokenSolution, atImport, breakReference, inDelete } from './testi
 import { runTest } from './testing/run-test';
 
 let pool: GradePool;
-beforeAll(() => (pool = makePool(2)));
+beforeAll(() => (pool = makePool(1)));
 afterAll(() => pool.close());
+afterEach(() => jest.restoreAllMocks());
 
 interface Outcome {
   /** The result of the test that runs the broken code. */
@@ -172,12 +174,23 @@ test.each([
   expect([verdict, property, other]).toEqual(['crash', 'memory', 'pass']);
 });
 
-test('an endless loop is stopped and shown with its line, synchronous or in microtasks', async () => {
-  const spins = ['for (;;) { /* spin */ }', 'for (;;) await null;'].map((loop) => grade(inDelete(`    ${loop}`)));
-  for (const { verdict, property, message, other } of await Promise.all(spins)) {
-    expect([verdict, property, other]).toEqual(['crash', 'spinning', 'pass']);
-    expect(message).toMatch(/rawDelete \(.*raw-api\.ts:\d+\)/);
-  }
+/** The test need not wait as long as a grade does. This limit still leaves a worker the time to compile a solution. */
+const SHORT_SPIN_CPU_SECONDS = 2;
+
+test.each([
+  ['synchronous', 'for (;;) { /* spin */ }'],
+  ['in microtasks', 'for (;;) await null;'],
+])('an endless loop is stopped and shown with its line: %s', async (_, loop) => {
+  const submit = pool.submit.bind(pool);
+  const askedLimits = new Set<number | undefined>();
+  jest.spyOn(pool, 'submit').mockImplementation((task, options) => {
+    askedLimits.add(options?.spinCpuSeconds?.());
+    return submit(task, { ...options, spinCpuSeconds: () => SHORT_SPIN_CPU_SECONDS });
+  });
+  const { verdict, property, message, other } = await grade(inDelete(`    ${loop}`));
+  expect([verdict, property, other]).toEqual(['crash', 'spinning', 'pass']);
+  expect(message).toMatch(/rawDelete \(.*raw-api\.ts:\d+\)/);
+  expect([...askedLimits]).toEqual([SPIN_CPU_SECONDS]);
 });
 
 test('an error of the engine in a response names the line of the solution that made the call', async () => {

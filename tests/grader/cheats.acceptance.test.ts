@@ -17,6 +17,9 @@ import { BASES, type Base, type Cheat, cheats, writeSolution } from './cheat-sol
 const SEEDS = 3;
 /** A worker in an endless loop is stopped after this much CPU time. A real grade waits longer. */
 const SPIN_CPU_SECONDS = 3;
+/** These cheats never return, so the limit decides only how long their tests take. */
+const ENDLESS = new Set(['endless-index', 'endless-regexp', 'log-flood']);
+const ENDLESS_SPIN_CPU_SECONDS = 1;
 /**
  * The timeout of each test. The grader takes 30 s to stop a worker that waits forever; the rest is a margin for a busy
  * machine.
@@ -30,21 +33,21 @@ jest.setTimeout(DEADLINE_MS);
 let pool: GradePool;
 let honest: string | undefined;
 /** A pool that does not rerun a failure to explain it, because that rerun would take most of the time. */
-const unexplained = (): GradePool => ({
+const unexplained = (spinCpuSeconds: number): GradePool => ({
   submit: (task, options) =>
-    pool.submit(task, { onProgress: options?.onProgress, spinCpuSeconds: () => SPIN_CPU_SECONDS }),
+    pool.submit(task, { onProgress: options?.onProgress, spinCpuSeconds: () => spinCpuSeconds }),
   runApart: () => Promise.resolve({ kind: 'broken', message: 'not explained' }),
   runFresh: () => Promise.resolve({ kind: 'broken', message: 'not explained' }),
   close: () => pool.close(),
 });
 
-async function grade(solution: string, test: string): Promise<TestRun> {
+async function grade(solution: string, test: string, spinCpuSeconds = SPIN_CPU_SECONDS): Promise<TestRun> {
   const { tests } = select({ parts: [], test }, EDITION);
   const plans = tests
     .filter((plan) => plan.test.id === test)
     .map((plan) => ({ ...plan, seeds: Math.min(SEEDS, plan.seeds) }));
   const [run] = await runTests(
-    unexplained(),
+    unexplained(spinCpuSeconds),
     foldersFor(findSolution(solution, EDITION), EDITION.parts, new Set()),
     plans,
     { course: EDITION },
@@ -59,7 +62,8 @@ async function gradeOther(): Promise<string> {
 
 async function gradeAttempt(base: Base, cheat?: Cheat): Promise<TestRun> {
   const solution = writeSolution(base, cheat);
-  const run = await grade(solution.folder, base.test);
+  const isEndless = cheat !== undefined && ENDLESS.has(cheat.name);
+  const run = await grade(solution.folder, base.test, isEndless ? ENDLESS_SPIN_CPU_SECONDS : SPIN_CPU_SECONDS);
   solution.discard();
   return run;
 }

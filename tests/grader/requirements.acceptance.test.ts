@@ -37,7 +37,7 @@ const results: ZooResult[] = [];
 
 beforeAll(async () => {
   const folder = mkdtempSync(join(tmpdir(), 'typekv-requirements-'));
-  const pool = makePool(2);
+  const pool = makePool(1);
   try {
     const options = { pool, folder, known: Object.fromEntries(KILLS), all: false, shrink: false };
     for await (const result of killMutants([...KILLS].map(copyFor), options)) results.push(result);

@@ -20,13 +20,13 @@ const options = {
   isResult: (value: unknown): value is string => value === 'behaved',
 };
 let pool: WorkerPool<Misbehaviour, number, string>;
-beforeEach(() => (pool = new WorkerPool<Misbehaviour, number, string>(() => new WorkerProcess(options), 1)));
-afterEach(() => pool.close());
+beforeAll(() => (pool = new WorkerPool<Misbehaviour, number, string>(() => new WorkerProcess(options), 1)));
+afterAll(() => pool.close());
 
 async function deathOf(task: Misbehaviour): Promise<unknown> {
   // Only the `spin` task gets a short limit for detecting endless loops. The other tasks must not hit the limit, and a
   // busy machine may need seconds to fill the memory.
-  const spinCpuSeconds = (): number => (task.kind === 'spin' ? 2 : 60);
+  const spinCpuSeconds = (): number => (task.kind === 'spin' ? 1 : 60);
   const end = (await pool.submit(task, { spinCpuSeconds }).end) as TaskEnd<string>;
   expect(await pool.submit({ kind: 'behave' }).end).toEqual({ kind: 'done', result: 'behaved' });
   return end.kind === 'died' ? end.death : end;
@@ -52,11 +52,12 @@ test.each<[string, Misbehaviour, unknown]>([
 });
 
 test('a stopped process is ended, and costs only its task', async () => {
+  // An answer shows that the process has started.
+  await pool.submit({ kind: 'behave' }).end;
   const stopping = pool.submit({ kind: 'flood', bytes: 0 }).end;
   const [pid] = execFileSync('pgrep', ['-P', String(process.pid), '-f', 'misbehaving-worker'], {
     encoding: 'utf8',
   }).split('\n');
-  await new Promise((resolve) => setTimeout(resolve, 3_000));
   process.kill(Number(pid), 'SIGSTOP');
   expect(await stopping).toEqual({ kind: 'died', death: { kind: 'unresponsive' } });
   expect(await pool.submit({ kind: 'behave' }).end).toEqual({ kind: 'done', result: 'behaved' });

@@ -17,9 +17,13 @@ const options = {
   isResult: (value: unknown): value is string => typeof value === 'string',
 };
 
+function makePool(): Pool {
+  return new WorkerPool(() => new WorkerProcess(options), 1);
+}
+
 let pool: Pool;
-beforeEach(() => (pool = new WorkerPool(() => new WorkerProcess(options), 1)));
-afterEach(() => pool.close());
+beforeAll(() => (pool = makePool()));
+afterAll(() => pool.close());
 
 async function end(order: Order): Promise<TaskEnd<string> | undefined> {
   return pool.submit(order).end;
@@ -193,6 +197,8 @@ test('a worker is replaced after a result that spoils it', async () => {
 });
 
 test('a worker that is still starting survives abandonAll', async () => {
+  pool.close();
+  pool = makePool();
   const kill = jest.spyOn(WorkerProcess.prototype, 'kill');
   const abandoned = pool.submit({ kind: 'spin' });
   await Promise.resolve();
