@@ -17,21 +17,36 @@ import { runTypekv } from '#tests/cli/testing/run-typekv';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { testById } from '#grader/catalogue/suites';
 import { PROJECT_ROOT } from '#grader/root';
+import { select } from '#grader/run/plan/plan';
 import type { ReplayFile } from '#grader/run/plan/replay-file';
-import { loaderFor, onStart } from '#grader/worker/run-task';
+import { findSolution, foldersFor } from '#grader/run/plan/solution';
+import { loaderFor, onStart, runTask } from '#grader/worker/run-task';
+import type { SeedsResult } from '#grader/worker/task';
 import { injectMutant } from '#grader/zoo/inject-mutant';
 import { findMutants } from '#grader/zoo/mutants';
+import { combineHashes } from '#harness/trace/hash';
 import { lengthenStacks } from '#harness/workers/lockdown';
 import { PART_FOLDERS } from '#kit/parts';
 
 const CHOICES_MAX = 25;
+const MUTANTS = findMutants();
 
 const folder = mkdtempSync(join(tmpdir(), 'typekv-scenes-'));
 
 beforeAll(lengthenStacks);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-describe.each(SCENES)('$name', ({ test: testId, mutant, make }) => {
+/** Plans and runs a replay file on the reference, as a grade does. @returns the trace hash */
+async function replayHash(replay: string): Promise<string> {
+  const { parts, tests } = select({ parts: [], replay }, EDITION);
+  const { test, firstSeed, seeds, variation } = tests[0]!;
+  const folders = foldersFor(findSolution('reference', EDITION), parts, new Set());
+  const control = { beats: new Int32Array(2), abandoned: () => false, report: () => undefined };
+  const result = await runTask({ kind: 'seeds', testId: test.id, folders, firstSeed, seeds, variation }, control);
+  return combineHashes((result as SeedsResult).runs.map((run) => run.traceHash));
+}
+
+describe.each(SCENES)('$name', ({ name, test: testId, mutant, make }) => {
   let saved: Saved;
 
   test('a person makes it with few choices, and a grade repeats it with the same hash', async () => {
@@ -43,24 +58,19 @@ describe.each(SCENES)('$name', ({ test: testId, mutant, make }) => {
     await byHand.until({ kind: 'end' });
     const file = join(folder, saved.replay.name);
     writeFileSync(file, saved.replay.text);
-    const { stdout } = await runTypekv(
-      'grade',
-      '--replay',
-      file,
-      '--solution',
-      'reference',
-      '--in-process',
-      '--report',
-      folder,
-    );
-    expect(stdout).toContain(`trace ${byHand.session.moment.traceHash}`);
+    const { traceHash } = byHand.session.moment;
+    expect(await replayHash(file)).toBe(traceHash);
+    // The command treats all scenes alike, so it replays only one.
+    if (name !== SCENES[0]!.name) return;
+    const options = ['--solution', 'reference', '--in-process', '--report', folder];
+    expect((await runTypekv('grade', '--replay', file, ...options)).stdout).toContain(`trace ${traceHash}`);
   });
 
   test('a wrong solution fails in it, and its failure becomes a test', async () => {
     const home = join(folder, mutant.id);
     expect(
       injectMutant(
-        findMutants().find(({ id }) => id === mutant.id)!,
+        MUTANTS.find(({ id }) => id === mutant.id)!,
         home,
       ),
     ).toBeUndefined();

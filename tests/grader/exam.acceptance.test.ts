@@ -14,6 +14,23 @@ let pool: GradePool;
 beforeAll(() => void (pool = makePool(1)));
 afterAll(() => pool.close());
 
+const submitted = new Map<string, ReturnType<GradePool['submit']>>();
+
+/** Exams of the same code repeat most of their tasks. This pool runs each task once, and converts its explanations. */
+function cachingPool(convert = (result: ExplainResult): ExplainResult => result): GradePool {
+  const submit: GradePool['submit'] = (task, options) => {
+    const name = JSON.stringify(task);
+    if (!submitted.has(name)) submitted.set(name, pool.submit(task, options));
+    const end = submitted
+      .get(name)!
+      .end.then((ended) =>
+        ended?.kind === 'done' && ended.result.kind === 'explain' ? { ...ended, result: convert(ended.result) } : ended,
+      );
+    return { ...submitted.get(name)!, end };
+  };
+  return Object.assign(Object.create(pool) as GradePool, { submit });
+}
+
 test('a part with a failing test gets questions from its other tests, and a run confirms each key', async () => {
   const broken = breakReference({ '../lab4a/mvcc.ts': (text) => text.replaceAll('records.close();', '') });
   try {
@@ -29,7 +46,7 @@ test('a part with a failing test gets questions from its other tests, and a run 
 test('a second attempt asks about other lines, even with the same seed', async () => {
   const test = ['get-locked', 'prewrite-conflicts', 'prewrite-repeated', 'commit-repeated', 'commit-all-or-nothing'];
   const linesOf = async (asked: readonly KeyPlace[]): Promise<KeyPlace[]> => {
-    const exam = await examOf(pool, join(PROJECT_ROOT, 'reference'), { parts: ['lab4b'], test }, 1, asked);
+    const exam = await examOf(cachingPool(), join(PROJECT_ROOT, 'reference'), { parts: ['lab4b'], test }, 1, asked);
     return (exam as ExamWithQuestions).questions.map(({ key }) => key.place);
   };
   const first = await linesOf([]);
@@ -56,25 +73,9 @@ test.each([
   ['with contracts', 'lab4b', ['get-locked', 'prewrite-conflicts', 'commit-repeated']],
   ['without contracts', 'lab5a', ['ask-first', 'ignore-requests', 'nodes-in-other-terms']],
 ])('in a part %s, the same questions are asked if all descriptions are reworded', async (_, part, test) => {
-  // Each task runs only once, so the second exam costs little.
-  const submitted = new Map<string, ReturnType<GradePool['submit']>>();
-  const examWith = (convert: (result: ExplainResult) => ExplainResult): Promise<Exam> => {
-    const submit: GradePool['submit'] = (task, options) => {
-      const name = JSON.stringify(task);
-      if (!submitted.has(name)) submitted.set(name, pool.submit(task, options));
-      const end = submitted
-        .get(name)!
-        .end.then((ended) =>
-          ended?.kind === 'done' && ended.result.kind === 'explain'
-            ? { ...ended, result: convert(ended.result) }
-            : ended,
-        );
-      return { ...submitted.get(name)!, end };
-    };
-    const converting = Object.assign(Object.create(pool) as GradePool, { submit });
-    return examOf(converting, join(PROJECT_ROOT, 'reference'), { parts: [part], test }, 1);
-  };
-  const [plain, other] = [await examWith((result) => result), await examWith(rewordedResult)];
+  const examWith = (examining: GradePool): Promise<Exam> =>
+    examOf(examining, join(PROJECT_ROOT, 'reference'), { parts: [part], test }, 1);
+  const [plain, other] = [await examWith(cachingPool()), await examWith(cachingPool(rewordedResult))];
   expect(plain.kind).toBe('questions');
   expect(other).not.toEqual(plain);
   expect(restored(other)).toEqual(restored(plain));

@@ -10,7 +10,7 @@ import { type GradePool, makePool } from '#grader/run/make-pool';
 import type { KnownKills } from '#grader/zoo/known-kills';
 import { type Mutant, isGivenCode } from '#grader/zoo/mutants';
 
-import type { ZooResult } from './kill-mutant';
+import type { KillOptions, ZooResult } from './kill-mutant';
 import { killMutants } from './kill-mutants';
 
 const folder = mkdtempSync(join(tmpdir(), 'typekv-zoo-test-'));
@@ -31,9 +31,13 @@ function makeMutant(name: string, before: string, after: string, file = 'referen
   return { id: `${part}/${name}`, part, name, description: '', edits, file: '' };
 }
 
-async function grade(mutants: readonly Mutant[], known: KnownKills | undefined): Promise<ZooResult[]> {
+async function grade(
+  mutants: readonly Mutant[],
+  known: KnownKills | undefined,
+  order?: KillOptions['order'],
+): Promise<ZooResult[]> {
   const results: ZooResult[] = [];
-  const options = { pool, folder: mkdtempSync(join(folder, 'run-')), known, all: false, shrink: false };
+  const options = { pool, folder: mkdtempSync(join(folder, 'run-')), known, all: false, shrink: false, order };
   for await (const result of killMutants(mutants, options)) results.push(result);
   return results;
 }
@@ -41,7 +45,9 @@ async function grade(mutants: readonly Mutant[], known: KnownKills | undefined):
 test('a mutant is killed by the first test of the catalogue that fails; a change without effect survives', async () => {
   const mutant = makeMutant('limit', 'pairs.length < request.limit', 'pairs.length < request.limit + 1');
   const harmless = makeMutant('harmless', 'const pairs: KvPair[] = [];', 'const pairs: KvPair[] = []; /* the same */');
-  const [killed, survived] = await grade([mutant, harmless], undefined);
+  const [killed] = await grade([mutant], undefined);
+  // The code is that of the reference, so more seeds would only repeat the grade of the reference.
+  const [survived] = await grade([harmless], undefined, (plans) => plans.map((plan) => ({ ...plan, seeds: 1 })));
   expect(killed).toMatchObject({ bug: 'limit', caught: true, by: ['lab1/binary-data'], seed: 1 });
   expect(survived).toMatchObject({ bug: 'harmless', caught: false, by: [], seed: null });
   expect([killed!.broken, survived!.broken]).toEqual([undefined, undefined]);
@@ -76,7 +82,7 @@ test('a mutant that no longer applies, and a mutant without a known kill, are re
 test('stores load mutated given code, and a mutant of a file that no node loads is reported as broken', async () => {
   const loaded = makeMutant('loaded', 'listener = listen;', "throw new Error('mutated');", 'cluster/coverage.ts');
   const unloaded = makeMutant('unloaded', 'createServer(', 'createServer (', 'sql/server.ts');
-  const kill = { test: 'production/everything', seed: 1 };
+  const kill = { test: 'production/overtaken-load', seed: 1 };
   const results = await grade([loaded, unloaded], { [loaded.id]: kill, [unloaded.id]: kill });
   expect(results[0]).toMatchObject({ caught: true, by: [kill.test] });
   expect(results[1]!.broken).toContain('No store and no SQL node loads sql/server.ts');

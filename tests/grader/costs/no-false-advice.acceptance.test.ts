@@ -14,7 +14,7 @@ import type { PartFolders } from '#grader/worker/task';
 import { RELEASES, RELEASES_FOLDER } from '#tools/release/names';
 
 import { VARIATIONS, withVariations } from '../variations';
-import { measureOnly, measuredParts } from './advice-of';
+import { measureOnly, measuredParts, partsWithNewCode } from './advice-of';
 
 let pool: GradePool;
 beforeAll(() => (pool = makePool(1)));
@@ -51,10 +51,14 @@ const SOLUTIONS = [
   ...RELEASES.map((release) => [`release ${release}`, join(RELEASES_FOLDER, release)] as const),
 ].filter(([, folder]) => measuredParts(readdirSync(folder)).length > 0);
 
+/** Most parts of a release differ from those of an earlier solution only in comments. They are measured once. */
+const measuredCode = new Set<string>();
+
 test.each(SOLUTIONS)('the %s gets no false advice', (name, folder) => {
   const names = measuredParts(readdirSync(folder));
   const parts = EDITION.parts.filter((part) => names.includes(part.name));
-  return expectOnlyTrueAdvice(name, foldersFor(findSolution(folder, EDITION), parts, new Set()), names);
+  const folders = foldersFor(findSolution(folder, EDITION), parts, new Set());
+  return expectOnlyTrueAdvice(name, folders, partsWithNewCode(names, folders, measuredCode));
 });
 
 /** The later folders whose workloads run the code of a folder. */
