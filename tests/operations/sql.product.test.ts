@@ -160,10 +160,13 @@ const CLIENTS = 6;
 /** The MySQL error codes after which a transaction has had no effect, and can be retried. */
 const REPEATABLE = [1205, 1213];
 
-async function transfer(until: number, count: () => void): Promise<void> {
+/** The number of transfers that must commit before the death of the leader, and again after it. */
+const COMMITS = 200;
+
+async function transfer(isDone: () => boolean, count: () => void): Promise<void> {
   const client = await SqlClient.connect(port);
   const below = (bound: number): number => Math.floor(Math.random() * bound);
-  while (Date.now() < until) {
+  while (!isDone()) {
     const from = below(ACCOUNTS);
     const to = (from + 1 + below(ACCOUNTS - 1)) % ACCOUNTS;
     try {
@@ -190,14 +193,14 @@ test('money is neither lost nor made if the leader dies during transfers', async
   );
   const leader = /store (\d+) is leader/.exec(output)![1]!;
   const leaderProcess = Number(new RegExp(`store ${leader} .* process (\\d+)`).exec(output)![1]);
-  let [commits, before] = [0, 0];
-  const transfers = Array.from({ length: CLIENTS }, () => transfer(Date.now() + 20_000, () => void commits++));
-  await new Promise((resolve) => setTimeout(resolve, 5_000));
-  before = commits;
-  process.kill(leaderProcess, 'SIGKILL');
-  await Promise.all(transfers);
-  expect(before).toBeGreaterThan(0);
-  expect(commits).toBeGreaterThan(before);
+  let commits = 0;
+  const count = (): void => {
+    if (++commits === COMMITS) process.kill(leaderProcess, 'SIGKILL');
+  };
+  const deadline = Date.now() + 240_000;
+  const isDone = (): boolean => commits >= 2 * COMMITS || Date.now() > deadline;
+  await Promise.all(Array.from({ length: CLIENTS }, () => transfer(isDone, count)));
+  expect(commits).toBeGreaterThanOrEqual(2 * COMMITS);
   expect((await client.query('SELECT SUM(balance), COUNT(*) FROM accounts')).rows).toEqual([['1000', '10']]);
   client.close();
 });
