@@ -23,7 +23,12 @@ import { enableProgress, showRunning } from './progress/progress';
 export function main(words: string[], load = loadCommand): void {
   guardOutput();
   enableProgress();
-  void run(currentWords(words), load).catch(report).then(endCommand);
+  void runCommand(words, load).then(endCommand);
+}
+
+/** Runs a command line, prints its error if it has one, and returns its exit code. */
+export function runCommand(words: string[], load = loadCommand): Promise<ExitCode> {
+  return run(currentWords(words), load).catch(report);
 }
 
 async function run(words: readonly string[], load: typeof loadCommand): Promise<ExitCode> {

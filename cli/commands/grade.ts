@@ -79,7 +79,9 @@ async function grade(parts: readonly string[], flags: GradingFile.GradeFlags): P
   // Start a worker now, so that it boots while this process loads the rest of the program and the tests.
   if (flags.watch !== true) {
     const pool = makePool(flags.workers);
-    return loadGrading().gradeParts(parts, flags, () => pool);
+    return loadGrading()
+      .gradeParts(parts, flags, () => pool)
+      .finally(() => pool.close());
   }
   const warm = new WarmPool(flags.workers);
   return loadGrading()

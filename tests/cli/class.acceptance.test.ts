@@ -11,7 +11,8 @@ import type { ClassResults } from '#teach/class/results';
 import { RedisServer, withRedis } from '#teach/class/testing/redis-server';
 import { PROJECT_ROOT } from '#grader/root';
 
-import { type Ended, runTypekv, startTypekv } from './testing/run-typekv';
+import { callTypekv } from './testing/call-typekv';
+import { runTypekv, startTypekv } from './testing/run-typekv';
 
 let folder: string;
 beforeAll(() => {
@@ -32,20 +33,10 @@ function write(name: string, text: string): void {
   writeFileSync(file, text);
 }
 
-function grade(out: string, ...words: string[]): Promise<Ended> {
-  return runTypekv(
-    'class',
-    join(folder, 'class'),
-    '--out',
-    join(folder, out),
-    '--parts',
-    'lab1',
-    '--test',
-    'delete',
-    '--seeds',
-    '1',
-    ...words,
-  );
+/** The command line that grades the class into the folder `out`. */
+function gradeInto(out: string): string[] {
+  const options = ['--parts', 'lab1', '--test', 'delete', '--seeds', '1'];
+  return ['class', join(folder, 'class'), '--out', join(folder, out), ...options];
 }
 
 /** The output files that must be identical in every run. */
@@ -59,7 +50,7 @@ function filesIn(out: string): ReadonlyMap<string, string> {
 }
 
 test('every submission has a row, and a second run has the same files', async () => {
-  const { status, stdout, stderr } = await grade('first');
+  const { status, stdout, stderr } = await runTypekv(...gradeInto('first'));
   expect([status, stderr]).toEqual([1, '']);
   expect(stdout).toContain('Found 6 submissions.');
   const { submissions } = JSON.parse(readFileSync(join(folder, 'first', 'class.json'), 'utf8')) as ClassResults;
@@ -80,7 +71,7 @@ test('every submission has a row, and a second run has the same files', async ()
   ]);
   const files = filesIn('first');
   // A second run into the same output folder reuses the results, and grades no submission again.
-  expect((await grade('first')).stdout).not.toContain('/6 ');
+  expect((await callTypekv(...gradeInto('first'))).stdout).not.toContain('/6 ');
   expect(filesIn('first')).toEqual(files);
 });
 
@@ -88,7 +79,7 @@ withRedis().test('the workers of a queue write the same files', async () => {
   const server = await RedisServer.start();
   const worker = startTypekv('worker', '--queue', server.url);
   try {
-    expect((await grade('second', '--queue', server.url)).status).toBe(1);
+    expect((await callTypekv(...gradeInto('second'), '--queue', server.url)).status).toBe(1);
     expect(filesIn('second')).toEqual(filesIn('first'));
   } finally {
     worker.kill('SIGTERM');

@@ -8,7 +8,9 @@ import { EXIT } from '#cli/exit-codes';
 import { PROJECT_ROOT } from '#grader/root';
 import { inDelete } from '#grader/run/testing/broken-solution';
 
-import { type Ended, repeatCommand, runTypekv } from './testing/run-typekv';
+import { callTypekv } from './testing/call-typekv';
+import { type Ended, repeatCommand } from './testing/run-typekv';
+
 const folder = mkdtempSync(join(tmpdir(), 'typekv outputs '));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const path = (name: string): string => join(folder, name);
@@ -31,11 +33,17 @@ function gradeDelete(...options: string[]): Promise<Ended> {
     path('solution'),
     ...options,
   ];
-  return runTypekv(...words, ...(options.includes('--report') ? [] : ['--report', path('reports')]));
+  return callTypekv(...words, ...(options.includes('--report') ? [] : ['--report', path('reports')]));
 }
 
-test('a full disk costs the file, not the results: the table is printed, then one sentence', async () => {
-  const { status, stdout, stderr } = await gradeDelete('--json', '/dev/full', '--junit', path('junit.xml'));
+/** A grade of one seed, with its JSON file on a full disk. */
+let graded: Ended;
+beforeAll(async () => {
+  graded = await gradeDelete('--seed', '2', '--json', '/dev/full', '--junit', path('junit.xml'));
+});
+
+test('a full disk costs the file, not the results: the table is printed, then one sentence', () => {
+  const { status, stdout, stderr } = graded;
   expect([status, stderr]).toEqual([
     EXIT.internalError,
     '--json /dev/full: the results were not written (the disk is full).\n',
@@ -55,9 +63,8 @@ test('a file in the place of the folder for reports costs the reports, not the r
   expect(stdout).not.toMatch(/^Report /m);
 });
 
-test('--seed shows what the solution wrote, without terminal commands: when, which store, and the line', async () => {
-  const { stdout } = await gradeDelete('--seed', '3');
-  expect(stdout).toMatch(
+test('--seed shows what the solution wrote, without terminal commands: when, which store, and the line', () => {
+  expect(graded.stdout).toMatch(
     new RegExp(
       /lab1\/delete: \d+ events, [\d.]+ virtual seconds, trace [0-9a-f]{16}\n/.source +
         /( {2}[\d.]+ ms {2}store 1: �\[2Jdeletes \d+ bytes\n)+/.source,
@@ -72,7 +79,7 @@ function runInShell(command: string): Promise<string> {
 }
 
 test('the replay commands of a failure, on the terminal and in the report, fail the same way if pasted', async () => {
-  const { stdout } = await gradeDelete('--seed', '2');
+  const { stdout } = graded;
   const onTerminal = repeatCommand(stdout);
   const inReport = /^Repeat: (npx .*)$/m.exec(readFileSync(path('reports/lab1-delete-2.txt'), 'utf8'))![1]!;
   const reason = /^rawDelete [^]*?^ {2}yours .*/m.exec(stdout)![0];
@@ -80,7 +87,7 @@ test('the replay commands of a failure, on the terminal and in the report, fail 
 });
 
 test('a grade that passes shows each test once', async () => {
-  const { stdout } = await runTypekv(
+  const { stdout } = await callTypekv(
     'grade',
     'lab1',
     '--solution',

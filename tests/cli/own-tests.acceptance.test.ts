@@ -17,7 +17,7 @@ import type { ClassResults } from '#teach/class/results';
 import { courseToGrade, publicCourse } from '#teach/own-tests/own-tests';
 import { SECRET, sampleCourse, sampleLab, testSource, writeCourse } from '#teach/own-tests/testing/sample-course';
 
-import { runTypekv } from './testing/run-typekv';
+import { callTypekv } from './testing/call-typekv';
 
 const folder = mkdtempSync(join(tmpdir(), 'typekv-test-'));
 const course = writeCourse(join(folder, 'course'), sampleCourse());
@@ -44,12 +44,12 @@ const read = (...path: string[]): string => readFileSync(join(folder, ...path), 
 test('grade --course shows a failure of a hidden test with a report whose command replays it', async () => {
   const common = ['--report', join(folder, 'reports'), '--no-type-check', '--workers', '1'];
   const options = ['--course', course, '--solution', ben, '--json', join(folder, 'ben.json')];
-  const { status } = await runTypekv('grade', 'lab1', '--test', 'overwrite', ...options, ...common);
+  const { status } = await callTypekv('grade', 'lab1', '--test', 'overwrite', ...options, ...common);
   const [test] = (JSON.parse(read('ben.json')) as GradeResults).parts[0]!.tests;
   expect([status, test]).toMatchObject([EXIT.pointsLost, { hidden: true, failure: { rule: 'requests' } }]);
   expect(test!.failure!.eventsShrunk).not.toBeNull();
   const [, words] = /^Repeat: npx typekv (.*)$/m.exec(read('reports', 'lab1-overwrite-1.txt'))!;
-  const replayed = await runTypekv(...words!.split(' '), ...common, '--json', join(folder, 'replayed.json'));
+  const replayed = await callTypekv(...words!.split(' '), ...common, '--json', join(folder, 'replayed.json'));
   const [again] = (JSON.parse(read('replayed.json')) as GradeResults).parts[0]!.tests;
   expect([replayed.status, again!.failure!.rule]).toEqual([EXIT.pointsLost, 'requests']);
 });
@@ -79,7 +79,7 @@ test("a mistake in a test gives no verdict, but a failed check or the solution's
     'lab1/raw-api.ts': 'export const rawGet = async (storage) => storage.gone[0];',
   });
   const options = ['--course', file, '--solution', home, '--json', join(home, 'own.json'), '--report', home];
-  const { status } = await runTypekv(
+  const { status } = await callTypekv(
     'grade',
     'lab1',
     '--test',
@@ -106,13 +106,13 @@ test('class makes no guess if the course file switches guesses off', async () =>
     // `guesser.acceptance.test.ts` shows that this bug gets a guess.
     'class/cy/lab1/raw-api.ts': code.replace('pairs.length < request.limit', 'pairs.length <= request.limit'),
   });
-  await runTypekv('class', join(home, 'class'), '--course', file, '--out', join(home, 'out'), '--seeds', '1');
+  await callTypekv('class', join(home, 'class'), '--course', file, '--out', join(home, 'out'), '--seeds', '1');
   expect(read('no-guesses', 'out', 'submissions', 'cy', 'reports', 'lab1-scan-bounds-1.txt')).not.toContain('A guess');
 });
 
 test('class counts public and hidden tests, and gives students no source or command of a hidden one', async () => {
   const out = join(folder, 'out');
-  const ended = await runTypekv('class', join(folder, 'class'), '--course', course, '--out', out, '--seeds', '1');
+  const ended = await callTypekv('class', join(folder, 'class'), '--course', course, '--out', out, '--seeds', '1');
   expect(ended).toMatchObject({ status: EXIT.pass });
   const { possible, submissions } = JSON.parse(read('out', 'class.json')) as ClassResults;
   expect([possible, submissions[0]!.earned]).toEqual([112, 112]);
@@ -160,11 +160,11 @@ describe("a test that the instructor's solution fails", () => {
   test('has no verdict in a grade of a student, which prints the command that repeats the failure', async () => {
     const common = ['--report', join(home, 'reports'), '--no-type-check', '--workers', '1'];
     const options = ['--course', file, '--solution', ada, '--json', join(home, 'ada.json')];
-    const { status, stdout } = await runTypekv('grade', 'add-one', ...options, ...common);
+    const { status, stdout } = await callTypekv('grade', 'add-one', ...options, ...common);
     const { tests } = (JSON.parse(read('wrong', 'ada.json')) as GradeResults).parts[0]!;
     expect([status, stdout, tests]).toMatchObject([EXIT.internalError, expect.stringMatching(NOTICE), UNDECIDED]);
     const [, words] = /^Repeat: npx typekv (.*)$/m.exec(stdout)!;
-    const repeated = await runTypekv(...words!.split(' '), ...common);
+    const repeated = await callTypekv(...words!.split(' '), ...common);
     expect([repeated.status, repeated.stdout]).toEqual([EXIT.pointsLost, expect.stringContaining('violation: Sum')]);
   });
 
@@ -180,7 +180,7 @@ describe("a test that the instructor's solution fails", () => {
   test('leaves a class without grades, except while it is dropped', async () => {
     const grade = async (more: string) => {
       writeFileSync(file, courseFile(more));
-      const ended = await runTypekv('class', join(home, 'class'), '--course', file, '--out', out, '--workers', '1');
+      const ended = await callTypekv('class', join(home, 'class'), '--course', file, '--out', out, '--workers', '1');
       expect(ended.stdout).toMatch(NOTICE);
       expect(read('wrong', 'out', 'class.json')).not.toMatch(new RegExp(`${SECRET}|more\\.ts`));
       return [ended.status, (JSON.parse(read('wrong', 'out', 'class.json')) as ClassResults).submissions[0]];
@@ -193,7 +193,7 @@ describe("a test that the instructor's solution fails", () => {
 test('pack refuses a test that imports a file which only a checkout has', async () => {
   const source = `import '#server/grpc/testing/without-waiting';\n${testSource('own')}`;
   const file = writeCourse(join(folder, 'helpers'), { ...sampleCourse(), 'tests/large-value.ts': source });
-  expect(await runTypekv('pack', '--course', file, '--out', join(folder, 'own.tgz'))).toMatchObject({
+  expect(await callTypekv('pack', '--course', file, '--out', join(folder, 'own.tgz'))).toMatchObject({
     status: EXIT.usage,
     stderr: expect.stringContaining('it is not available wherever tests run') as string,
   });

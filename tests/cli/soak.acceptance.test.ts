@@ -8,7 +8,7 @@ import { EXIT } from '#cli/exit-codes';
 import { ended, runTypekv, startTypekv } from './testing/run-typekv';
 
 test('a soak runs the code of labs unless another solution is named, and says so first', async () => {
-  const { status, stdout } = await runTypekv('soak', 'lab1', '--minutes', '5');
+  const { status, stdout } = await runTypekv('soak', 'lab1', '--minutes', '5', '--workers', '1');
   expect(stdout).toMatch(
     /^Soaking lab1 with the code of labs, 5 minutes, seeds from 1000000 on …\nround 1: .*, a failure, /,
   );
@@ -34,7 +34,8 @@ test('a soak ends when its time is over, in the middle of a round, and names the
 });
 
 test('a soak takes assumed parts from the reference, and so does the command that replays its failure', async () => {
-  const { stdout } = await runTypekv('soak', '--part', 'lab4', '--assume', 'lab4a,lab4c', '--minutes', '5');
+  const options = ['--assume', 'lab4a,lab4c', '--minutes', '5', '--workers', '1'];
+  const { stdout } = await runTypekv('soak', '--part', 'lab4', ...options);
   expect(stdout).toContain('not implemented yet: lab4b: ');
   expect(stdout).not.toContain('not implemented yet: lab4a: ');
   expect(stdout).toContain('--assume lab4a,lab4c');

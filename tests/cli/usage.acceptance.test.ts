@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { EXIT } from '#cli/exit-codes';
 import { makeProgram } from '#cli/program';
 
+import { callTypekv } from './testing/call-typekv';
 import { runNpm, runNpx, runTypekv } from './testing/run-typekv';
 
 test.each([
@@ -33,10 +34,10 @@ test.each([
   ['a solution without parts', ['grade', '--solution', '/bin'], ['labs/lab1/']],
   [
     'results that cannot be written',
-    ['grade', '--json', '/no/such/folder/r.json'],
+    ['grade', 'lab1', '--json', '/no/such/folder/r.json'],
     ['--json /no/such/folder/r.json: '],
   ],
-  ['a folder for results', ['grade', '--junit', tmpdir()], ['--junit ']],
+  ['a folder for results', ['grade', 'lab1', '--junit', tmpdir()], ['--junit ']],
   ['an unknown mutant', ['zoo', '--bug', 'nonesuch'], ["No mutant matches 'nonesuch'", 'lab1/delete-does-nothing']],
   ['--base without --rebase', ['zoo', '--base', 'HEAD'], ['--base has no effect without --rebase.']],
   [
@@ -46,7 +47,7 @@ test.each([
   ],
   ['unknown figures', ['bench', '--only', 'nonesuch'], ['Allowed choices are grade, simulation']],
 ] as const)('%s', async (_, words, expected) => {
-  const { status, stdout, stderr } = await runTypekv(...words);
+  const { status, stdout, stderr } = await callTypekv(...words);
   expect([status, stdout]).toEqual([EXIT.usage, '']);
   for (const text of expected) expect(stderr).toContain(text);
   // The message contains no stack trace and no name of an error class.
@@ -72,7 +73,8 @@ test.each([
 });
 
 test('the suggestion for a mistyped command does not scroll away', async () => {
-  const { stderr } = await runTypekv('grad');
+  const { status, stdout, stderr } = await runTypekv('grad');
+  expect([status, stdout]).toEqual([EXIT.usage, '']);
   expect(stderr).toBe("unknown command 'grad'\n(Did you mean grade?)\nFor help, run: npx typekv --help\n");
 });
 

@@ -154,6 +154,7 @@ needing('pgrep (Debian: procps)', hasPgrep).test.each(['next', 'grade'])(
     const file = solution.file('raw-api.ts');
     const line = readFileSync(file, 'utf8').split('\n').indexOf("throw new Error('mine');") + 1;
     const options = ['--solution', solution.folder, '--workers', '1'];
+    if (command === 'grade') options.push('--no-type-check');
     const child = startTypekv(command, 'lab1', '--watch', '--test', 'lab1/delete', ...options);
     const until = reader(child);
     try {
@@ -182,7 +183,8 @@ test("the editor's background task underlines a mistake, and clears the mark aft
   const solution = inDelete("throw new Error('mine');");
   const file = solution.file('raw-api.ts');
   const code = readFileSync(file, 'utf8');
-  const child = startTypekv(...args.slice(1), 'lab1', '--test', 'lab1/delete', '--solution', solution.folder);
+  const options = ['--solution', solution.folder, '--workers', '1'];
+  const child = startTypekv(...args.slice(1), 'lab1', '--test', 'lab1/delete', ...options);
   const until = reader(child);
   const marks = async (): Promise<string[][]> => {
     const text = await until(new RegExp(`${beginsPattern}[^]*?${endsPattern}`, 'm'));

@@ -7,12 +7,15 @@ import { OPERATIONS } from '#operations/commands/kv';
 import { EXIT } from '#cli/exit-codes';
 import { freePorts } from '#server/supervisor/free-ports';
 
+import { callTypekv } from '../cli/testing/call-typekv';
 import { type Ended, ended, runTypekv, startTypekv } from '../cli/testing/run-typekv';
 
 const directory = mkdtempSync(join(tmpdir(), 'typekv-kv-options-'));
 const [emptyExport, file] = [join(directory, 'empty.jsonl'), join(directory, 'export.jsonl')];
 
-function kv(words: readonly string[], input = ''): Promise<Ended> {
+/** Only an operation that reads standard input needs a process. */
+function kv(words: readonly string[], input?: string): Promise<Ended> {
+  if (input === undefined) return callTypekv('kv', '--directory', directory, ...words);
   const child = startTypekv('kv', '--directory', directory, ...words);
   child.stdin!.on('error', () => undefined).end(input);
   return ended(child);
@@ -48,7 +51,7 @@ const VALUES = { cf: ['nonesuch'], hex: [], limit: ['1'], prefix: ['x'], skip: [
 
 test.each(Object.entries(OPERATIONS))('each option that %s lists changes its output', async (name, { options }) => {
   const output = async (...more: string[]): Promise<string> => {
-    const { stdout, stderr } = await kv([name, ...ARGUMENTS[name]!, ...more], 'scan\n');
+    const { stdout, stderr } = await kv([name, ...ARGUMENTS[name]!, ...more], name === 'shell' ? 'scan\n' : undefined);
     return (stdout + stderr).replaceAll(/"(?:timestamp|crc)":"\w+"/g, '');
   };
   const plain = await output();

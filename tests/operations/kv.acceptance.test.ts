@@ -18,6 +18,7 @@ import { readClusterFile } from '#server/directory/cluster-file';
 import { MAX_MESSAGE_BYTES } from '#server/grpc/limits';
 import { freePorts } from '#server/supervisor/free-ports';
 
+import { callTypekv } from '../cli/testing/call-typekv';
 import { type Ended, ended, runTypekv, startTypekv } from '../cli/testing/run-typekv';
 
 const MINUTE = 60_000;
@@ -60,7 +61,7 @@ async function printed(child: ChildProcess, text: string): Promise<void> {
 }
 
 function kv(...words: string[]): Promise<Ended> {
-  return runTypekv('kv', '--directory', directory, '--timeout', '60', ...words);
+  return callTypekv('kv', '--directory', directory, '--timeout', '60', ...words);
 }
 
 /** The output of a request that must succeed. */
@@ -227,14 +228,14 @@ test.each([
   ['a key that is not hexadecimal', ['kv', '--hex', 'get', 'xyz'], "'xyz' is not hexadecimal."],
   ['an unknown operation', ['kv', 'take', 'x'], "Unknown operation 'take'."],
 ])('%s is a usage error', async (_, words, expected) => {
-  const { status, stderr } = await runTypekv(...words, '--directory', directory);
+  const { status, stderr } = await callTypekv(...words, '--directory', directory);
   expect([status, stderr]).toEqual([EXIT.usage, expect.stringContaining(expected)]);
 });
 
 test('a directory without a cluster is a usage error, and is not changed', async () => {
   const other = join(directory, 'other');
   mkdirSync(other);
-  const { status, stderr } = await runTypekv('kv', 'get', 'x', '--directory', other);
+  const { status, stderr } = await callTypekv('kv', 'get', 'x', '--directory', other);
   expect([status, stderr]).toEqual([
     EXIT.usage,
     `There is no cluster in ${other}. Start one with npx typekv cluster, or name its directory with --directory.\n`,
