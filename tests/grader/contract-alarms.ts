@@ -1,12 +1,11 @@
 /** Runs correct solutions with the contracts, which must neither fire, nor throw, nor change a run. */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { testsOf } from '#grader/catalogue/suites';
 import { CheckedSolution } from '#grader/contracts/checked-solution';
-import { PROJECT_ROOT } from '#grader/root';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import { newLoader } from '#grader/worker/run-task';
 import type { PartFolders } from '#grader/worker/task';
@@ -15,13 +14,7 @@ import { COURSE_PARTS } from '#kit/parts';
 
 import { type Variation, combinations } from './variations';
 
-const RELEASES = join(PROJECT_ROOT, 'tests', 'releases', 'fixtures');
-
 export const SECOND_SOLUTION = foldersIn(join(__dirname, 'second-solution'));
-
-export const RELEASED_REFERENCES: readonly (readonly [name: string, folders: PartFolders])[] = readdirSync(RELEASES)
-  .map((name) => [name, foldersIn(join(RELEASES, name))] as const)
-  .filter(([, folders]) => 'lab1' in folders);
 
 /** Solutions that together have each variation of labs 1 to 4. */
 export function variedSolutions(): readonly (readonly Variation[])[] {
@@ -32,7 +25,7 @@ export function variedSolutions(): readonly (readonly Variation[])[] {
     .filter((variations) => seen.size < variations.reduce((all, each) => all.add(each), seen).size);
 }
 
-function foldersIn(solution: string): PartFolders {
+export function foldersIn(solution: string): PartFolders {
   const folders = COURSE_PARTS.map(({ folder }) => [folder, join(solution, folder)] as const);
   return Object.fromEntries(folders.filter(([, path]) => existsSync(path)));
 }

@@ -2,10 +2,19 @@
  * Goal: no contract fires for correct code. Method: run the tests of labs 1 to 4 on every correct solution that we
  * have.
  */
-import { RELEASED_REFERENCES, SECOND_SOLUTION, alarmsOf, variedSolutions } from './contract-alarms';
+import { join } from 'node:path';
+
+import { RELEASED_FILES } from '#harness/testing/released-files';
+import { discardFiles, makeTemporaryFolder } from '#server/system/files';
+import { RELEASES } from '#tools/release/names';
+
+import { SECOND_SOLUTION, alarmsOf, foldersIn, variedSolutions } from './contract-alarms';
 import { withVariations } from './variations';
 
 jest.setTimeout(1_200_000);
+
+const restored = makeTemporaryFolder('typekv-released-');
+afterAll(() => discardFiles(restored));
 
 const methods = ['scripted', 'simulation'] as const;
 
@@ -14,7 +23,8 @@ test('no contract fires for the second solution, or changes its runs', async () 
   expect(await alarmsOf(SECOND_SOLUTION, options)).toEqual([]);
 });
 
-test.each(RELEASED_REFERENCES)('no contract fires for the reference of the release %s', async (name, folders) => {
+test.each(RELEASES)('no contract fires for the reference of the release %s', async (name) => {
+  const folders = foldersIn(RELEASED_FILES.restore(name, join(restored, name)));
   // That reference has a real bug, which costs it two tests: it ignores a vote that follows a rejection.
   const isKnownBug = (alarm: string): boolean => name === 'first' && alarm.includes('`handleRequestVoteResponse`');
   expect((await alarmsOf(folders, { methods })).filter((alarm) => !isKnownBug(alarm))).toEqual([]);

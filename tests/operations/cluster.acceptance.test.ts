@@ -5,7 +5,6 @@
  * The load is a number of puts, not a duration, so the verdict does not depend on the machine.
  */
 import {
-  cpSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -19,11 +18,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { storeProgram } from '#operations/store-program';
+import { RELEASED_FILES } from '#harness/testing/released-files';
 import { ClusterClient } from '#server/connect/cluster-client';
 import { freePorts } from '#server/supervisor/free-ports';
 import { LocalCluster } from '#server/supervisor/local-cluster';
 import { readClusterFile } from '#server/directory/cluster-file';
-import { RELEASES_FOLDER } from '#tools/release/names';
 
 import { kvClient, type PutOutcomes, WriteLoad } from './testing/write-load';
 
@@ -48,10 +47,7 @@ class Leader {
   };
 }
 
-/** The data directory that a released version wrote. The same requests were run on every release. */
-const released = (release: string): string => join(RELEASES_FOLDER, release, 'data');
-
-/** `key-3` and `key-8` were deleted, and `key-2` was put twice. */
+/** The same requests were run on every release: `key-3` and `key-8` were deleted, and `key-2` was put twice. */
 const RELEASED_ENTRIES = [1, 2, 4, 5, 6, 7, 9].map((i) => [`key-${i}`, i === 2 ? 'changed' : `value-${i}`]);
 
 async function entriesOf({ record }: LocalCluster): Promise<ReadonlyMap<string, string>> {
@@ -77,7 +73,7 @@ function check(entries: ReadonlyMap<string, string>, { acknowledged, refused, un
 }
 
 test('every acknowledged write survives kill -9 of the leader, its restart, and a restart of all stores', async () => {
-  cpSync(released('first'), directory, { recursive: true });
+  RELEASED_FILES.restore('first', directory, 'data');
   const leader = new Leader();
   const basePort = await freePorts(STORES);
   const options = { directory, basePort, program: storeProgram('reference'), events: { leads: leader.heard } };
@@ -114,7 +110,7 @@ test('every acknowledged write survives kill -9 of the leader, its restart, and 
 });
 
 test('a store with lost or damaged data says why it does not start; only a majority starts and serves', async () => {
-  cpSync(released('second'), directory, { recursive: true });
+  RELEASED_FILES.restore('second', directory, 'data');
   let problems: string[] = [];
   const basePort = await freePorts(STORES);
   const events = { notStarted: ({ message }: Error) => void problems.push(message) };

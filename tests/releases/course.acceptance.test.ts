@@ -2,7 +2,7 @@
  * Goal: an instructor can upgrade in the middle of a term. Method: continue the course that each release has recorded.
  * One student is graded again and one hands in late, and then `term` and `exam` run on the same folders.
  */
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -12,24 +12,29 @@ import { EXIT } from '#cli/exit-codes';
 import { pagesIn } from '#grader/exam/sheets/paper';
 import { PROJECT_ROOT } from '#grader/root';
 import { VERSION } from '#grader/version';
+import { RELEASED_FILES } from '#harness/testing/released-files';
 import { treeFiles } from '#server/system/list-files';
 import type { ClassResults } from '#teach/class/results';
 import { CheckoutProgram } from '#tools/release/checkout-program';
-import { RELEASES, RELEASES_FOLDER, readJson } from '#tools/release/names';
+import { RELEASES, readJson } from '#tools/release/names';
 import { COURSE_COMMANDS, COURSE_FOLDER } from '#tools/release/sample-course';
 
-const RECORDED = RELEASES.filter((release) => existsSync(join(RELEASES_FOLDER, release, COURSE_FOLDER)));
+const RECORDED = RELEASES.filter((release) => RELEASED_FILES.has(release, COURSE_FOLDER));
 
 test('versions 0.4.0 and 0.5.0 have recorded a course', () => {
   expect(RECORDED).toEqual(expect.arrayContaining(['0.4.0', '0.5.0']));
 });
 
 describe.each(RECORDED)('the course of version %s', (release) => {
-  const recorded = join(RELEASES_FOLDER, release, COURSE_FOLDER);
+  const recorded = mkdtempSync(join(tmpdir(), 'typekv-recorded-'));
   const home = mkdtempSync(join(tmpdir(), 'typekv-course-'));
   const typekv = new CheckoutProgram(PROJECT_ROOT, home);
-  beforeAll(() => cpSync(recorded, home, { recursive: true }));
-  afterAll(() => rmSync(home, { recursive: true }));
+  beforeAll(() => {
+    for (const folder of [recorded, home]) RELEASED_FILES.restore(release, folder, COURSE_FOLDER);
+  });
+  afterAll(() => {
+    for (const folder of [recorded, home]) rmSync(folder, { recursive: true });
+  });
 
   const read = (name: string, folder = home): string => readFileSync(join(folder, name), 'utf8');
   const oneLine = (text: string): string => text.replace(/\s+/g, ' ');

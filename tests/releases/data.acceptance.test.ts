@@ -2,11 +2,12 @@
  * Goal: the data and the exports of every release open whole. Method: start a cluster on a directory which the release
  * wrote (`sampleCluster`). Read everything, then continue to write.
  */
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
+import { RELEASED_FILES } from '#harness/testing/released-files';
 import { textOf } from '#kit/bytes';
 import { connect } from '#server/connect/connect';
 import type { Data } from '#server/connect/data';
@@ -14,7 +15,7 @@ import type { Database } from '#server/connect/database';
 import { freePorts } from '#server/supervisor/free-ports';
 import { SqlClient } from '#sql/protocol/sql-client';
 import { CheckoutProgram } from '#tools/release/checkout-program';
-import { readNames, RELEASES, RELEASES_FOLDER } from '#tools/release/names';
+import { readNames, RELEASES } from '#tools/release/names';
 
 /** `key-3` and `key-8` were deleted, and `key-2` was put twice. */
 const RAW = [1, 2, 4, 5, 6, 7, 9].map((i) => [`key-${i}`, i === 2 ? 'changed' : `value-${i}`]);
@@ -51,7 +52,7 @@ describe.each(RELEASES)('release %s', (release) => {
   }
 
   beforeAll(async () => {
-    cpSync(join(RELEASES_FOLDER, release, 'data'), directory, { recursive: true });
+    RELEASED_FILES.restore(release, directory, 'data');
     const basePort = await freePorts(4);
     sqlPort = basePort + 3;
     const settings = ['--base-port', String(basePort), '--solution', 'reference'];
@@ -96,7 +97,7 @@ describe.each(RELEASES)('release %s', (release) => {
     await database.raw.delete('key-9');
     expect(await entriesOf(database)).toContainEqual(['account-10', '0']);
     await rows('DROP TABLE orders');
-    await typekv.run(['kv', 'import', join(RELEASES_FOLDER, release, 'export.jsonl'), ...inDirectory]);
+    await typekv.run(['kv', 'import', RELEASED_FILES.locate(release, 'export.jsonl'), ...inDirectory]);
     expect([await entriesOf(database.raw), await entriesOf(database)]).toEqual([RAW, ACCOUNTS]);
     // An export of version 0.1.0 has no tables.
     if (release !== '0.1.0') expect(await rows(ALL_ORDERS)).toEqual(ORDERS);

@@ -2,26 +2,30 @@
  * Goal: a lab that was written for a release still compiles. Method: look up the recorded signatures of `typekv/lab`
  * and `typekv/kit/node`. To extend a signature, add an overload or an optional member, and keep the old one.
  */
-import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
+import { RELEASED_FILES } from '#harness/testing/released-files';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
-import { labApi, labApiFile } from '#tools/release/lab-api';
-import { missingNames, type Names, readJson, RELEASES_FOLDER } from '#tools/release/names';
+import { CURRENT_LAB_API, LAB_API_FILE, labApi } from '#tools/release/lab-api';
+import { missingNames, type Names, readJson, RELEASES } from '#tools/release/names';
 
-const RECORDED = readdirSync(RELEASES_FOLDER).filter((release) => existsSync(labApiFile(release)));
+const RECORDED = RELEASES.filter((release) => RELEASED_FILES.has(release, LAB_API_FILE));
 
 let today: Names;
 beforeAll(() => void (today = labApi(PROJECT_ROOT)));
 
 test.each(RECORDED)('the API of labs has every signature of version %s', (release) => {
-  expect(missingNames(readJson(labApiFile(release)), today)).toEqual([]);
+  expect(missingNames(readJson(RELEASED_FILES.locate(release, LAB_API_FILE)), today)).toEqual([]);
+});
+
+test('the API of labs has every signature in the record of this version', () => {
+  expect(missingNames(readJson(CURRENT_LAB_API), today)).toEqual([]);
 });
 
 test('the record of this version has every signature: `npm run record:lab-api` adds new ones', () => {
-  const { version } = readJson<{ version: string }>(PROJECT_ROOT, 'package.json');
-  expect(missingNames(today, readJson(labApiFile(version)))).toEqual([]);
+  expect(missingNames(today, readJson(CURRENT_LAB_API))).toEqual([]);
 });
 
 describe('a change of a small API', () => {

@@ -3,13 +3,13 @@
  * Method: merge today's stubs into the solutions of `releases/`, with a note in every comment.
  */
 import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 
 import { guidedStubs, stubTexts } from '#cli/pack/stub-texts';
 import { mergeFile } from '#cli/project/merge/merge-file';
 import { type Piece, piecesOf } from '#cli/project/merge/pieces';
 import { EDITION } from '#grader/catalogue/course';
-import { RELEASES, RELEASES_FOLDER } from '#tools/release/names';
+import { RELEASED_FILES } from '#harness/testing/released-files';
+import { RELEASES } from '#tools/release/names';
 import { wrapComments } from '#tools/stubs/layout';
 
 const NOTE = 'Ask about this.';
@@ -24,7 +24,7 @@ describe.each([
     const plain = await stubTexts(EDITION);
     let compared = 0;
     for (const [path, given] of await stubs(EDITION)) {
-      const file = join(RELEASES_FOLDER, path.replace('labs', release));
+      const file = RELEASED_FILES.locate(release, path.replace('labs/', ''));
       if (!existsSync(file)) continue;
       const own = readFileSync(file, 'utf8').replaceAll(/^( *)\/\*\*$/gm, `$&\n$1 * ${NOTE}`);
       const text = mergeFile(path, { base: plain.get(path), own, given }).text!;

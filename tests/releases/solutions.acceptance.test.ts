@@ -4,19 +4,24 @@
  * fault. Also skip a part that has the same code as in today's reference, which has its own test, or in another
  * release.
  */
-import { existsSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { cacheFolder, unfinishedName } from '#grader/cache-folder';
 import { EDITION } from '#grader/catalogue/course';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { PROJECT_ROOT } from '#grader/root';
+import { compilerCommand } from '#grader/run/compiler';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { startTypeCheck } from '#grader/run/type-check';
+import { RELEASED_FILES } from '#harness/testing/released-files';
 import { PART_FOLDERS } from '#kit/parts';
-import { RELEASES, RELEASES_FOLDER } from '#tools/release/names';
+import { discardFiles } from '#server/system/files';
+import { RELEASES } from '#tools/release/names';
 
 import { compiledCode } from './released-code';
 
@@ -25,6 +30,11 @@ jest.setTimeout(600_000);
 let pool: GradePool;
 beforeAll(() => (pool = makePool(1)));
 afterAll(() => pool.close());
+
+/** Has a folder per release. It is inside the project, so that the compiler resolves imports such as `#kit/bytes`. */
+const restored = join(cacheFolder('releases'), unfinishedName('solutions'));
+for (const release of RELEASES) RELEASED_FILES.restore(release, join(restored, release));
+afterAll(() => discardFiles(restored));
 
 const REJECTED_EARLIER = 'If a member rejects an earlier request and then grants its vote, the vote does not count.';
 
@@ -49,7 +59,7 @@ const REFERENCE = codeOf(join(PROJECT_ROOT, 'reference'));
 const covered = new Set<string>();
 
 function changedParts(release: string): string[] {
-  const code = codeOf(join(RELEASES_FOLDER, release));
+  const code = codeOf(join(restored, release));
   return [...code.keys()].filter((part) => {
     const earlier = EDITION.partsNamed(part)!.flatMap((each) => each.buildsOn());
     const key = JSON.stringify([part, ...earlier.map(({ folder }) => folder)].map((folder) => code.get(folder)));
@@ -69,7 +79,7 @@ test('the first release has other code in lab2a', () => {
 
 test.each(CHANGED)('the solution of release %s keeps its points in %j', async (release, parts) => {
   const selection = select({ parts, seeds: 2 }, EDITION);
-  const solution = findSolution(join(RELEASES_FOLDER, release), EDITION);
+  const solution = findSolution(join(restored, release), EDITION);
   const quick = selection.tests.filter(({ test }) => isQuick(test));
   const runs = await runTests(pool, foldersFor(solution, selection.parts, new Set()), quick, {
     course: EDITION,
@@ -80,9 +90,21 @@ test.each(CHANGED)('the solution of release %s keeps its points in %j', async (r
   expect(runs.length).toBeGreaterThanOrEqual(parts.length);
 });
 
-// Later releases need no such test, because the repository's own type check covers their solutions.
 test('the type check accepts the solution of the first release', async () => {
   const { parts } = select({ parts: ['lab1', 'lab2'] }, EDITION);
-  const folders = foldersFor(findSolution(join(RELEASES_FOLDER, 'first'), EDITION), parts, new Set());
+  const folders = foldersFor(findSolution(join(restored, 'first'), EDITION), parts, new Set());
   expect(await startTypeCheck(folders, parts).errors()).toEqual([]);
+});
+
+test("the solutions of all later releases compile with today's kit and stubs", () => {
+  const later = RELEASES.filter((release) => release !== 'first');
+  const project = {
+    extends: join(PROJECT_ROOT, 'tsconfig.json'),
+    compilerOptions: { incremental: false, tsBuildInfoFile: null },
+    include: later.map((release) => `${release}/lab*/**/*`),
+  };
+  writeFileSync(join(restored, 'tsconfig.json'), JSON.stringify(project));
+  const [program, ...first] = compilerCommand();
+  const { status, stdout } = spawnSync(program, [...first, '-p', restored], { encoding: 'utf8' });
+  expect({ status, stdout }).toEqual({ status: 0, stdout: '' });
 });

@@ -2,14 +2,14 @@
  * Goal: a replay file of a release gives its former run. Method: such a file has the default settings, so grade the
  * release's reference with a seed that has them too, and compare the trace hashes with the recorded ones.
  */
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
+import { RELEASED_FILES } from '#harness/testing/released-files';
 import { COURSE_PARTS } from '#kit/parts';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { CheckoutProgram } from '#tools/release/checkout-program';
-import { RELEASES, RELEASES_FOLDER, readJson } from '#tools/release/names';
+import { RELEASES, readJson } from '#tools/release/names';
 import { TRACES_FILE, type Traces, sampleTraces } from '#tools/release/sample-runs';
 
 import { compiledCode } from './released-code';
@@ -23,7 +23,7 @@ jest.setTimeout(900_000);
 const folder = makeTemporaryFolder('typekv-traces-');
 afterAll(() => discardFiles(folder));
 
-const recorded = RELEASES.filter((release) => existsSync(join(RELEASES_FOLDER, release, TRACES_FILE)));
+const recorded = RELEASES.filter((release) => RELEASED_FILES.has(release, TRACES_FILE));
 
 const tracesByCode = new Map<string, Promise<Traces>>();
 
@@ -36,7 +36,7 @@ function tracesOf(solution: string): Promise<Traces> {
 }
 
 test.each(recorded)('with the default settings, the tests run as in release %s', async (release) => {
-  const released = readJson<Traces>(RELEASES_FOLDER, release, TRACES_FILE);
-  const today = await tracesOf(join(RELEASES_FOLDER, release));
+  const released = readJson<Traces>(RELEASED_FILES.locate(release, TRACES_FILE));
+  const today = await tracesOf(RELEASED_FILES.restore(release, join(folder, release)));
   expect(Object.keys(released).filter((id) => today[id] !== released[id])).toEqual(CORRECTED[release] ?? []);
 });

@@ -10,10 +10,15 @@ import { dirname, join } from 'node:path';
 
 import ts from 'typescript';
 
+import { PROJECT_ROOT } from '#grader/root';
+
 import { compile } from './exported-names';
-import { type Names, RELEASES_FOLDER } from './names';
+import type { Names } from './names';
 
 export const LAB_API_FILE = 'lab-api.json';
+
+/** The record of this checkout. It is committed, so that a review shows each change of the API. */
+export const CURRENT_LAB_API = join(PROJECT_ROOT, 'tests/releases', LAB_API_FILE);
 
 const MODULES = { 'typekv/lab': 'grader/lab/index.ts', 'typekv/kit/node': 'kit/node.ts' };
 
@@ -21,10 +26,6 @@ const MODULES = { 'typekv/lab': 'grader/lab/index.ts', 'typekv/kit/node': 'kit/n
 const WRITTEN_BY_USERS = ['Expectation', 'FaultPeriod', 'Model', 'TestOptions', 'TypedMessage'];
 
 const PRINTER = ts.createPrinter({ removeComments: true });
-
-export function labApiFile(release: string): string {
-  return join(RELEASES_FOLDER, release, LAB_API_FILE);
-}
 
 /** Writes the record of the checkout in `root`, unless it is older than the API. */
 export function recordLabApi(root: string, file: string): void {

@@ -1,8 +1,9 @@
 /** The names that a release offers to programs, as its `names.json` stores them. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
+import { RELEASED_FILES } from '#harness/testing/released-files';
 import { decodeText } from '#kit/decode-text';
 
 /** Lists of names, by their owner. Example: `{ 'typekv proto': ['--check'] }`. */
@@ -26,12 +27,8 @@ export interface ReleasedNames {
   readonly testImports?: Names;
 }
 
-export const RELEASES_FOLDER = join(PROJECT_ROOT, 'tests/releases/fixtures');
-
 /** The names of all recorded releases: `first`, `second`, and then their versions. Each is the name of a folder. */
-export const RELEASES: readonly string[] = readdirSync(RELEASES_FOLDER)
-  .filter((name) => existsSync(join(RELEASES_FOLDER, name, 'names.json')))
-  .sort();
+export const RELEASES: readonly string[] = RELEASED_FILES.releases();
 
 /** The abbreviated commit of each release, by its name, from the table in `releases/README.md`. */
 export function releaseCommits(): ReadonlyMap<string, string> {
@@ -45,7 +42,7 @@ export function readJson<Value>(...path: string[]): Value {
 }
 
 export function readNames(release: string): ReleasedNames {
-  return readJson(RELEASES_FOLDER, release, 'names.json');
+  return readJson(RELEASED_FILES.locate(release, 'names.json'));
 }
 
 /** JSON with one line per owner. */

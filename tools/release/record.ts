@@ -20,6 +20,7 @@ import { basename, join } from 'node:path';
 
 import { commentHashes, RELEASED_COMMENTS_FILE } from '#cli/project/merge/merge-doc-comment';
 import { PROJECT_ROOT } from '#grader/root';
+import { RELEASED_FILES } from '#harness/testing/released-files';
 import { decodeText } from '#kit/decode-text';
 
 import { recordAnchors } from '../site/old-links/released-anchors';
@@ -27,7 +28,7 @@ import { CheckoutProgram } from './checkout-program';
 import { commandNames } from './command-names';
 import { ExportedNames } from './exported-names';
 import { LAB_API_FILE, recordLabApi } from './lab-api';
-import { formatNames, projectNames, readJson, releaseCommits, RELEASES_FOLDER } from './names';
+import { formatNames, projectNames, readJson, releaseCommits } from './names';
 import { publicModules, resultModules } from './public-modules';
 import { COURSE_FOLDER, recordCourse } from './sample-course';
 import { TRACES_FILE, sampleCluster, sampleGrades, sampleTraces } from './sample-runs';
@@ -51,7 +52,7 @@ const NOT_RECORDED = /\.test\.ts$|^(?:LOCK|LOG(?:\.old)?|store-\d+\.log)$/;
 async function record(revision: string, folder: string): Promise<string> {
   const commit = git('rev-parse', '--verify', `${revision}^{commit}`).toString().trim();
   const root = join(folder, 'checkout');
-  const release = join(RELEASES_FOLDER, releaseName(commit));
+  const release = releaseName(commit);
   checkOut(commit, root);
   const typekv = new CheckoutProgram(root);
   const commands = await commandNames(typekv.print);
@@ -77,11 +78,10 @@ async function record(revision: string, folder: string): Promise<string> {
   const leak = filesBelow(staged).find((file) => readFileSync(file).includes(basename(folder)));
   if (leak !== undefined) throw new Error(`${leak} contains a path of this machine: add it to NOT_RECORDED`);
 
-  for (const name of readdirSync(staged))
-    if (!existsSync(join(release, name))) cpSync(join(staged, name), join(release, name), { recursive: true });
+  RELEASED_FILES.add(release, staged);
   addComments([...filesBelow(join(root, 'labs')), ...filesBelow(join(root, 'reference'))]);
   await recordAnchors(PROJECT_ROOT, publishedPages(commit, root));
-  return release;
+  return join(RELEASED_FILES.root, release);
 }
 
 /** The name of a commit in the table of releases. A new release is named after its version. */

@@ -2,12 +2,13 @@
  * Goal: recovery finds all data that survived. Method: copy the disks of a cluster that an earlier release wrote,
  * delete some of them, and run the recovery.
  */
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
 import { SchedulerDisk } from '#cluster/scheduler/scheduler-disk';
+import { RELEASED_FILES } from '#harness/testing/released-files';
 import { LevelEngine } from '#kit/engines/level-engine';
 import { TypeKVError } from '#kit/errors';
 import { versionKey } from '#kit/mvcc/keys';
@@ -21,7 +22,7 @@ let directory: string;
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'typekv-recovery-'));
-  cpSync(join(__dirname, '../../../tests/releases/fixtures/second/data'), directory, { recursive: true });
+  RELEASED_FILES.restore('second', directory, 'data');
 });
 
 afterEach(() => rmSync(directory, { recursive: true }));

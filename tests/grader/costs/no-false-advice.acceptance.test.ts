@@ -11,7 +11,9 @@ import { PROJECT_ROOT } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import type { PartFolders } from '#grader/worker/task';
-import { RELEASES, RELEASES_FOLDER } from '#tools/release/names';
+import { RELEASED_FILES } from '#harness/testing/released-files';
+import { discardFiles, makeTemporaryFolder } from '#server/system/files';
+import { RELEASES } from '#tools/release/names';
 
 import { VARIATIONS, withVariations } from '../variations';
 import { measureOnly, measuredParts, partsWithNewCode } from './advice-of';
@@ -45,10 +47,15 @@ async function expectOnlyTrueAdvice(solution: string, folders: PartFolders, part
   expect(found).toEqual(solution in TRUE_ADVICE ? [TRUE_ADVICE[solution]] : []);
 }
 
+const restored = makeTemporaryFolder('typekv-released-');
+afterAll(() => discardFiles(restored));
+
 const SOLUTIONS = [
   ['reference', join(PROJECT_ROOT, 'reference')] as const,
   ['second solution', join(PROJECT_ROOT, 'tests/grader/second-solution')] as const,
-  ...RELEASES.map((release) => [`release ${release}`, join(RELEASES_FOLDER, release)] as const),
+  ...RELEASES.map(
+    (release) => [`release ${release}`, RELEASED_FILES.restore(release, join(restored, release))] as const,
+  ),
 ].filter(([, folder]) => measuredParts(readdirSync(folder)).length > 0);
 
 /** Most parts of a release differ from those of an earlier solution only in comments. They are measured once. */
