@@ -12,6 +12,8 @@ import { textOf } from '#kit/bytes';
 import { connect } from '#server/connect/connect';
 import type { Data } from '#server/connect/data';
 import type { Database } from '#server/connect/database';
+import type { ClusterStatus } from '#server/supervisor/cluster-status';
+import { callCluster } from '#server/supervisor/control-client';
 import { freePorts } from '#server/supervisor/free-ports';
 import { SqlClient } from '#sql/protocol/sql-client';
 import { CheckoutProgram } from '#tools/release/checkout-program';
@@ -75,8 +77,8 @@ describe.each(RELEASES)('release %s', (release) => {
 
   test('all regions and transactions are there', async () => {
     expect(await entriesOf(database)).toEqual(ACCOUNTS);
-    const status = await typekv.run(['cluster', 'status', '--json', ...inDirectory]);
-    expect((JSON.parse(status) as { regions: unknown[] }).regions.length).toBeGreaterThan(4);
+    const status = await callCluster<ClusterStatus>(directory, 'GET', '/status');
+    expect(status!.regions.length).toBeGreaterThan(4);
   });
 
   test('the table has its rows, its indexes and its counter', async () => {

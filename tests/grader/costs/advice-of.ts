@@ -1,16 +1,10 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-
-import { type Options, transformSync } from '@swc/core';
-
 import { EDITION } from '#grader/catalogue/course';
 import { measureCosts, planWorkloads } from '#grader/costs/measure-costs';
 import type { GradePool } from '#grader/run/make-pool';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import type { CostAdvice, TestResult } from '#grader/run/results';
 import type { PartFolders } from '#grader/worker/task';
-import { decodeText } from '#kit/decode-text';
-import { treeFiles } from '#server/system/list-files';
+import { compiledCode } from '#tests/releases/released-code';
 
 export interface Measured {
   readonly advice: Readonly<Record<string, CostAdvice>>;
@@ -25,25 +19,11 @@ export function measuredParts(folders: readonly string[]): string[] {
   return names.filter((name) => planWorkloads([name], EDITION).length > 0);
 }
 
-const WITHOUT_COMMENTS: Options = {
-  jsc: { parser: { syntax: 'typescript' }, target: 'es2022', minify: { format: { comments: false } } },
-  minify: true,
-  swcrc: false,
-};
-
-/** The names and the code of the files in a folder, without types, comments and layout. */
-function compileFolder(folder: string): string {
-  const compile = (file: string): string =>
-    transformSync(decodeText(readFileSync(join(folder, file))), WITHOUT_COMMENTS).code;
-  const files = treeFiles(folder).filter((file) => file.endsWith('.ts'));
-  return JSON.stringify(files.map((file) => [file, compile(file)]));
-}
-
 /**
  * The parts whose code, together with that of the parts that they build on, is not in `seen`. Adds that code to `seen`.
  */
 export function partsWithNewCode(parts: readonly string[], folders: PartFolders, seen: Set<string>): string[] {
-  const code = Object.fromEntries(Object.entries(folders).map(([name, folder]) => [name, compileFolder(folder)]));
+  const code = Object.fromEntries(Object.entries(folders).map(([name, folder]) => [name, compiledCode(folder)]));
   const keyOf = (part: string): string => JSON.stringify([part, foldersUpTo(part, code, EDITION)]);
   const unseen = parts.filter((part) => !seen.has(keyOf(part)));
   for (const part of unseen) seen.add(keyOf(part));
