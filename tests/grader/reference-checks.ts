@@ -59,7 +59,7 @@ export function describeReference(parts: readonly Part[], states: Readonly<Recor
     });
 
     test('has the recorded figures (npx typekv figures PART records them)', async () => {
-      const measured = [...whole, ...(await gradeReference(planWorkloads(names, EDITION), 2))];
+      const measured = [...whole, ...(await gradeReference(planWorkloads(names, EDITION), 1))];
       const otherParts = EDITION.parts.map(({ name }) => name).filter((name) => !names.includes(name));
       const others = new Set([
         ...CATALOGUE.map(({ id }) => id).filter((id) => !ids.includes(id)),

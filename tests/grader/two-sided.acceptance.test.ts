@@ -26,7 +26,7 @@ let stubs: string;
 let pool: GradePool;
 
 beforeAll(async () => {
-  pool = makePool(2);
+  pool = makePool(1);
   stubs = mkdtempSync(join(tmpdir(), 'typekv-stubs-'));
   const { files } = await generateStubs({ root: PROJECT_ROOT, check: true });
   for (const [name, text] of files) {

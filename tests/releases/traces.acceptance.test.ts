@@ -4,13 +4,16 @@
  */
 import { join } from 'node:path';
 
-import { PROJECT_ROOT } from '#grader/root';
+import { EDITION } from '#grader/catalogue/course';
+import { type GradePool, makePool } from '#grader/run/make-pool';
+import { select } from '#grader/run/plan/plan';
+import { findSolution, foldersFor } from '#grader/run/plan/solution';
+import { runTests } from '#grader/run/run-tests';
 import { RELEASED_FILES } from '#harness/testing/released-files';
 import { COURSE_PARTS } from '#kit/parts';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
-import { CheckoutProgram } from '#tools/release/checkout-program';
 import { RELEASES, readJson } from '#tools/release/names';
-import { TRACES_FILE, type Traces, sampleTraces } from '#tools/release/sample-runs';
+import { TRACES_FILE, TRACES_SEED, type Traces } from '#tools/release/sample-runs';
 
 import { compiledCode } from './released-code';
 
@@ -23,6 +26,10 @@ jest.setTimeout(900_000);
 const folder = makeTemporaryFolder('typekv-traces-');
 afterAll(() => discardFiles(folder));
 
+let pool: GradePool;
+beforeAll(() => (pool = makePool(1)));
+afterAll(() => pool.close());
+
 const recorded = RELEASES.filter((release) => RELEASED_FILES.has(release, TRACES_FILE));
 
 const tracesByCode = new Map<string, Promise<Traces>>();
@@ -30,9 +37,17 @@ const tracesByCode = new Map<string, Promise<Traces>>();
 function tracesOf(solution: string): Promise<Traces> {
   const parts = new Set(COURSE_PARTS.map((part) => join(solution, part.folder)));
   const code = JSON.stringify([...parts].map(compiledCode));
-  const traces = tracesByCode.get(code) ?? sampleTraces(new CheckoutProgram(PROJECT_ROOT), solution, folder);
+  const traces = tracesByCode.get(code) ?? gradeOneSeed(solution);
   tracesByCode.set(code, traces);
   return traces;
+}
+
+async function gradeOneSeed(solution: string): Promise<Traces> {
+  const { parts, tests } = select({ parts: COURSE_PARTS.map(({ name }) => name), seed: TRACES_SEED }, EDITION);
+  const folders = foldersFor(findSolution(solution, EDITION), parts, new Set());
+  const runs = await runTests(pool, folders, tests, { course: EDITION, confirm: false });
+  expect(runs.filter((run) => run.verdict() !== 'pass').map((run) => run.test.id)).toEqual([]);
+  return Object.fromEntries(runs.map((run) => [run.test.id, run.summary().traceHash]));
 }
 
 test.each(recorded)('with the default settings, the tests run as in release %s', async (release) => {

@@ -6,9 +6,9 @@ import SlowFirst from './slow-first';
 const ROOT = join(__dirname, '..', '..');
 const FOLDERS = ['browser', 'grader', 'harness', 'tests', 'tools'];
 
-test('each name in the list of slow files is that of an acceptance test', () => {
+test('each name in the list of slow files is that of a slow test', () => {
   const names = FOLDERS.flatMap((folder) => readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }))
-    .filter((path) => path.endsWith('.acceptance.test.ts'))
+    .filter((path) => /\.(?:acceptance|product|grader)\.test\.ts$/.test(path))
     .map((path) => basename(path).split('.')[0]);
   expect(SlowFirst.SLOW.filter((name) => !names.includes(name))).toEqual([]);
 });

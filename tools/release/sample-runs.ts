@@ -60,13 +60,16 @@ export async function sampleGrades(typekv: CheckoutProgram, has: HasName, folder
 /** The file of a release that has the result of `sampleTraces`. Releases before version 0.4.0 have none. */
 export const TRACES_FILE = 'traces.json';
 
+/** This seed has the default settings, as a released replay file has. */
+export const TRACES_SEED = 4;
+
 /**
- * Grades a correct solution of the four labs with a seed that has the default settings, as a released replay file has.
+ * Grades a correct solution of the four labs with `TRACES_SEED`.
  * @returns the trace hash of each test, by its id
  */
 export async function sampleTraces(typekv: CheckoutProgram, solution: string, folder: string): Promise<Traces> {
   const file = join(folder, 'traces');
-  const options = ['--solution', solution, '--seed', '4', '--no-type-check', '--json', file];
+  const options = ['--solution', solution, '--seed', String(TRACES_SEED), '--no-type-check', '--json', file];
   await typekv.run(['grade', 'lab1', 'lab2', 'lab3', 'lab4', ...options]);
   const tests = readJson<GradeResults>(file).parts.flatMap((part) => part.tests);
   return Object.fromEntries(tests.map(({ id, traceHash }) => [id, traceHash]));
