@@ -1,6 +1,9 @@
 /**
  * The shape of a workload: its keys, and the distributions of its batches. Each run draws a shape of its own, because a
  * run that does few things often reaches states that an even mixture never does (Groce et al., Swarm Testing, 2012).
+ *
+ * `shaping` is the stream that draws the shape, and `draws` the one that draws a batch. Both are sequential, so a
+ * change in the order of the draws changes the runs. A value that a list has several times is drawn more often.
  */
 import { EMPTY_BYTES, bytesOf, compareBytes, concatBytes, printBytes } from '#kit/bytes';
 import { COLUMN_FAMILIES, type ColumnFamily } from '#kit/column-family';
@@ -34,14 +37,20 @@ export interface Shape {
 }
 
 export function printKey({ cf, bytes }: Key): string {
-  const ending = bytes.length > 24 ? `a key of ${bytes.length} bytes that ends with ` : '';
-  return `${ending}${printBytes(bytes.subarray(ending === '' ? 0 : -8))} in ${cf}`;
+  if (bytes.length <= 24) return `${printBytes(bytes)} in ${cf}`;
+  return `a key of ${bytes.length} bytes that ends with ${printBytes(bytes.subarray(-8))} in ${cf}`;
 }
 
+function compareKeys(left: Key, right: Key): number {
+  const byFamily = COLUMN_FAMILIES.indexOf(left.cf) - COLUMN_FAMILIES.indexOf(right.cf);
+  if (byFamily !== 0) return byFamily;
+  return compareBytes(left.bytes, right.bytes);
+}
+
+/** Sorts the keys, and removes duplicates. */
 export function sortKeys(keys: readonly Key[]): Key[] {
-  const compare = (left: Key, right: Key): number =>
-    COLUMN_FAMILIES.indexOf(left.cf) - COLUMN_FAMILIES.indexOf(right.cf) || compareBytes(left.bytes, right.bytes);
-  return keys.toSorted(compare).filter((key, i, sorted) => i === 0 || compare(sorted[i - 1]!, key) !== 0);
+  const sorted = keys.toSorted(compareKeys);
+  return sorted.filter((key, i) => i === 0 || compareKeys(sorted[i - 1]!, key) !== 0);
 }
 
 export function numberedKeys(
@@ -59,39 +68,63 @@ export function numberedKeys(
 /** Appended to the same prefix, these have the same checksum: they differ by the polynomial of CRC-32C. */
 const COLLIDING = [Uint8Array.of(0, 0, 0, 0, 0), Uint8Array.of(0xf1, 0x76, 0xec, 0x05, 0x01)];
 
+const EXTREME_BYTES = [0, 0, 1, 0x80, 0xfe, 0xff, 0xff];
+
 /** Keys of extreme bytes after a common prefix. Many are prefixes of others, or occur in several column families. */
-function binaryKeys(draws: Draws, count: number, families: readonly ColumnFamily[], prefix: Uint8Array): Key[] {
-  const ending = (): Uint8Array =>
-    Uint8Array.from({ length: draws.below(count > 50 ? 6 : 4) }, () => draws.oneOf([0, 0, 1, 0x80, 0xfe, 0xff, 0xff]));
-  const keys = Array.from({ length: count }, () => ({
-    cf: draws.oneOf(families),
-    bytes: concatBytes(prefix, ending()),
-  }));
-  const colliding = COLLIDING.map((bytes) => ({ cf: families[0]!, bytes: concatBytes(prefix, bytes) }));
-  return sortKeys([...keys, ...colliding, { cf: families[0]!, bytes: EMPTY_BYTES }]);
+function binaryKeys(shaping: Draws, count: number, families: readonly ColumnFamily[], prefix: Uint8Array): Key[] {
+  const keys: Key[] = [];
+  const endingLengthBound = count > 50 ? 6 : 4;
+  for (let i = 0; i < count; i++) {
+    const cf = shaping.oneOf(families);
+    const length = shaping.below(endingLengthBound);
+    const ending = Uint8Array.from({ length }, () => shaping.oneOf(EXTREME_BYTES));
+    keys.push({ cf, bytes: concatBytes(prefix, ending) });
+  }
+  const firstFamily = families[0]!;
+  for (const ending of COLLIDING) keys.push({ cf: firstFamily, bytes: concatBytes(prefix, ending) });
+  keys.push({ cf: firstFamily, bytes: EMPTY_BYTES });
+  return sortKeys(keys);
+}
+
+function drawKeys(shaping: Draws, count: number): Key[] {
+  const familyCount = shaping.oneOf([1, 2, 4]);
+  const families = shaping.some(COLUMN_FAMILIES, familyCount);
+  const prefixLength = shaping.oneOf([0, 0, 20, 300]);
+  const prefix = noise(1, prefixLength);
+  if (shaping.oneIn(2)) return numberedKeys(count, families, prefix);
+  return binaryKeys(shaping, count, families, prefix);
 }
 
 /** Mostly noise. Zeros look like a sector that was never written, and 0xff like the marker of a deletion. */
 export function drawValue(draws: Draws, length: number): Uint8Array {
   const seed = draws.below(2 ** 30);
-  return seed % 16 === 0 ? new Uint8Array(length).fill(seed % 64 === 0 ? 0xff : 0) : noise(seed, length);
+  if (seed % 64 === 0) return new Uint8Array(length).fill(0xff);
+  if (seed % 16 === 0) return new Uint8Array(length);
+  return noise(seed, length);
 }
 
+/** Short values have fewer bytes than this. */
+const SHORT_LENGTH_BOUND = 60;
+
+/** Mostly below `usualMax`, but some values are empty, and a few are long. */
 function drawLength(draws: Draws, usualMax: number): number {
   if (draws.oneIn(12)) return 0;
-  return draws.below(draws.oneIn(24) ? 6000 : usualMax);
+  if (draws.oneIn(24)) return draws.below(6000);
+  return draws.below(usualMax);
 }
 
-/** Returns a function that draws the position of the first key of a batch. */
-function drawPlacement(shaping: Draws, count: number): (draws: Draws, step: number) => number {
+/** Draws the position of the first key of a batch. A position after the last key wraps around. */
+type Placement = (draws: Draws, step: number) => number;
+
+function drawPlacement(shaping: Draws, count: number): Placement {
   const stride = shaping.oneOf([-3, 1, 3]);
   const hot = shaping.below(count);
-  return shaping.oneOf([
-    (draws: Draws) => draws.below(count),
-    // Most keys stay as they are for long, so that no later batch hides the loss of one.
-    (draws: Draws) => (draws.oneIn(3) ? draws.below(count) : hot + draws.below(4)),
-    (draws: Draws, step: number) => 1000 * count + stride * step + draws.below(6),
-  ]);
+  const uniform: Placement = (draws) => draws.below(count);
+  // Most keys stay as they are for long, so that no later batch hides the loss of one.
+  const mostlyHot: Placement = (draws) => (draws.oneIn(3) ? draws.below(count) : hot + draws.below(4));
+  // The multiple of `count` keeps the position positive if the stride is negative.
+  const moving: Placement = (draws, step) => 1000 * count + stride * step + draws.below(6);
+  return shaping.oneOf([uniform, mostlyHot, moving]);
 }
 
 /**
@@ -100,55 +133,117 @@ function drawPlacement(shaping: Draws, count: number): (draws: Draws, step: numb
  */
 export function drawQueue(shaping: Draws): Pick<Shape, 'keys' | 'drawBatch'> {
   const keys = numberedKeys(150, shaping.some(COLUMN_FAMILIES, 2));
-  const [lagMax, lengthMax] = [shaping.oneOf([2, 6]), shaping.oneOf([300, 300, 1000, 8000])];
+  const lagMax = shaping.oneOf([2, 6]);
+  const lengthMax = shaping.oneOf([300, 300, 1000, 8000]);
+  const busyKey = keys[0]!;
+  const queue = keys.slice(1);
+  // The first steps delete the keys of negative steps. Adding `lagMax` keeps their positions in the queue.
+  const keyOfStep = (step: number): Key => queue[(step + lagMax) % queue.length]!;
+
   const drawBatch = (draws: Draws, step: number): Change[] => {
-    const keyOf = (at: number): Key => keys[1 + ((at + lagMax) % (keys.length - 1))]!;
+    const busyValue = drawValue(draws, draws.below(lengthMax));
+    const queuedValue = drawValue(draws, draws.below(SHORT_LENGTH_BOUND));
+    const lag = draws.between(1, lagMax);
     return [
-      [keys[0]!, drawValue(draws, draws.below(lengthMax))],
-      [keyOf(step), drawValue(draws, draws.below(60))],
-      [keyOf(step - draws.between(1, lagMax)), undefined],
+      [busyKey, busyValue],
+      [keyOfStep(step), queuedValue],
+      [keyOfStep(step - lag), undefined],
     ];
   };
   return { keys, drawBatch };
 }
 
+/** The distributions of the batches of a workload that is not a queue. */
+interface BatchMix {
+  readonly keys: readonly Key[];
+  readonly place: Placement;
+  /** See `drawLength`. */
+  readonly usualLengthMax: number;
+  /** If set, all values have this length. */
+  readonly fixedLength: number | undefined;
+  /** The maximum number of changes in an ordinary batch. */
+  readonly changesMax: number;
+  /** One of so many changes of an ordinary batch is a deletion. */
+  readonly deleteOneIn: number;
+}
+
+function drawBatchMix(shaping: Draws, count: number): BatchMix {
+  const keys = drawKeys(shaping, count);
+  const place = drawPlacement(shaping, keys.length);
+  // With the largest values, even a design that compacts only every few hundred kilobytes does so.
+  const usualLengthMax = shaping.oneOf(count <= 50 ? [40, 200, 700, 5000] : [40, 200, 700]);
+  const fixedLength = shaping.oneIn(5) ? shaping.between(1, 400) : undefined;
+  const changesMax = fixedLength === undefined ? Math.max(4, Math.floor(count / 16)) : 1;
+  const deleteOneIn = shaping.oneOf([3, 4, 10]);
+  return { keys, place, usualLengthMax, fixedLength, changesMax, deleteOneIn };
+}
+
+function drawMixedBatch(mix: BatchMix, draws: Draws, step: number): Change[] {
+  const first = mix.place(draws, step);
+  if (draws.oneIn(16)) return [];
+  if (draws.oneIn(30)) return drawMassDeletion(mix, draws, first);
+  if (step === 1 || draws.oneIn(30)) return drawMassPut(mix, draws, first);
+  return drawOrdinaryBatch(mix, draws, first);
+}
+
+/** Whole pages and files become empty, and sometimes the whole engine. */
+function drawMassDeletion({ keys }: BatchMix, draws: Draws, first: number): Change[] {
+  const deleted = draws.oneIn(3) ? keys : drawAdjacentKeys(keys, draws, first);
+  return deleted.map((key) => [key, undefined]);
+}
+
+function drawMassPut({ keys, fixedLength }: BatchMix, draws: Draws, first: number): Change[] {
+  return drawAdjacentKeys(keys, draws, first).map((key) => {
+    const length = fixedLength ?? draws.below(SHORT_LENGTH_BOUND);
+    return [key, drawValue(draws, length)];
+  });
+}
+
+/** Changes the key at `first`, and some keys that are less than `spread` positions after it. */
+function drawOrdinaryBatch(mix: BatchMix, draws: Draws, first: number): Change[] {
+  const spread = draws.oneOf([4, mix.changesMax, mix.keys.length]);
+  const changeCount = draws.between(1, mix.changesMax);
+  const changes: Change[] = [];
+  for (let i = 0; i < changeCount; i++) {
+    const offset = i === 0 ? 0 : draws.below(spread);
+    const value = drawValueOrDeletion(mix, draws);
+    changes.push([keyAt(mix.keys, first + offset), value]);
+  }
+  return changes;
+}
+
+function drawValueOrDeletion(mix: BatchMix, draws: Draws): Value {
+  if (draws.oneIn(mix.deleteOneIn)) return undefined;
+  const length = mix.fixedLength ?? drawLength(draws, mix.usualLengthMax);
+  return drawValue(draws, length);
+}
+
+function drawAdjacentKeys(keys: readonly Key[], draws: Draws, first: number): Key[] {
+  const length = draws.between(1, keys.length);
+  return Array.from({ length }, (_, offset) => keyAt(keys, first + offset));
+}
+
+function keyAt(keys: readonly Key[], position: number): Key {
+  return keys[position % keys.length]!;
+}
+
 /** @param sizes the numbers of keys from which the shape draws one */
 export function drawShape(shaping: Draws, sizes: readonly number[]): Shape {
   const count = shaping.oneOf(sizes);
-  const families = shaping.some(COLUMN_FAMILIES, shaping.oneOf([1, 2, 4]));
-  const prefix = noise(1, shaping.oneOf([0, 0, 20, 300]));
-  const keys = shaping.oneIn(2) ? numberedKeys(count, families, prefix) : binaryKeys(shaping, count, families, prefix);
-  const place = drawPlacement(shaping, keys.length);
-  // With the largest values, even a design that compacts only every few hundred kilobytes does so.
-  const usualMax = shaping.oneOf(count <= 50 ? [40, 200, 700, 5000] : [40, 200, 700]);
-  const fixedLength = shaping.oneIn(5) ? shaping.between(1, 400) : undefined;
-  const changesMax = fixedLength === undefined ? Math.max(4, count >> 4) : 1;
-  const deleteOneIn = shaping.oneOf([3, 4, 10]);
-  const drawBatch = (draws: Draws, step: number): Change[] => {
-    const first = place(draws, step);
-    const keyAt = (offset: number): Key => keys[(first + offset) % keys.length]!;
-    const run = (): Key[] => Array.from({ length: draws.between(1, keys.length) }, (_, i) => keyAt(i));
-    if (draws.oneIn(16)) return [];
-    // Whole pages and files become empty, and sometimes the whole engine.
-    if (draws.oneIn(30)) return (draws.oneIn(3) ? keys : run()).map((key) => [key, undefined]);
-    if (step === 1 || draws.oneIn(30))
-      return run().map((key) => [key, drawValue(draws, fixedLength ?? draws.below(60))]);
-    const spread = draws.oneOf([4, changesMax, keys.length]);
-    return Array.from({ length: draws.between(1, changesMax) }, (_, i) => [
-      keyAt(i === 0 ? 0 : draws.below(spread)),
-      draws.oneIn(deleteOneIn) ? undefined : drawValue(draws, fixedLength ?? drawLength(draws, usualMax)),
-    ]);
-  };
-  return {
+  const mix = drawBatchMix(shaping, count);
+  const shape: Shape = {
     memoryBytes: 1024 * shaping.oneOf([2, 2, 4, 4, 8, 16, 64]),
-    keys,
+    keys: mix.keys,
     writers: shaping.oneOf([1, 2, 3, 3]),
     syncOneIn: shaping.oneOf([2, 2, 4, 12]),
     // An old snapshot keeps files that a newer one has failed to keep, so often there is only one.
     readers: shaping.oneOf([1, 2, 2, 2, 3, 4]),
     readsPerSnapshot: shaping.oneOf([1, 1, 2, 4, 12]),
     hasSlowCalls: shaping.oneIn(2),
-    drawBatch,
-    ...(shaping.oneIn(4) && drawQueue(shaping)),
+    drawBatch: (draws, step) => drawMixedBatch(mix, draws, step),
   };
+  const isQueue = shaping.oneIn(4);
+  if (!isQueue) return shape;
+  const { keys, drawBatch } = drawQueue(shaping);
+  return { ...shape, keys, drawBatch };
 }
