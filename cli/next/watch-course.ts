@@ -40,6 +40,10 @@ export function watchCourse(watched: WatchedCourse, options: WatchOptions): Prom
   return new CourseWatch(watched, options, pool).run().finally(() => pool.close());
 }
 
+/**
+ * Each save starts a round of grading, which reports to the methods of `RoundListener`. `screen` describes what the
+ * student sees. A new result or a problem replaces it; all other events change only some of its fields.
+ */
 class CourseWatch implements RoundListener {
   private readonly output = new WatchOutput();
   private readonly hasKeys = process.stdin.isTTY && process.stdout.isTTY;
@@ -54,8 +58,9 @@ class CourseWatch implements RoundListener {
   private screen: Screen = {};
   /** The task of the last failure that was shown in full. */
   private shownTask: Task | undefined;
+  /** Whether the last round has ended, so that nothing runs until the next save. */
   private isIdle = false;
-  private code: ExitCode = EXIT.pass;
+  private exitCode: ExitCode = EXIT.pass;
 
   constructor(
     private readonly watched: WatchedCourse,
@@ -80,7 +85,7 @@ class CourseWatch implements RoundListener {
     }
     try {
       await this.watch.run((signal) => this.grade(signal));
-      return this.code;
+      return this.exitCode;
     } finally {
       this.ended.abort();
       this.output.leave();
@@ -88,15 +93,17 @@ class CourseWatch implements RoundListener {
     }
   }
 
-  private quit(code: ExitCode): void {
-    this.code = code;
+  private quit(exitCode: ExitCode): void {
+    this.exitCode = exitCode;
     this.watch.stop();
   }
 
   private async grade(signal: AbortSignal): Promise<void> {
-    [this.screen, this.isIdle] = [{ ...this.screen, passesNow: false }, false];
+    this.screen = { ...this.screen, passesNow: false };
+    this.isIdle = false;
     if (!this.output.redraws) this.output.invalidate();
-    await new WatchRound(this.watched, this.pool.nextRound(), this, signal).run(this.walk);
+    const round = new WatchRound(this.watched, this.pool.nextRound(), this, signal);
+    await round.run(this.walk);
     if (signal.aborted) return;
     this.isIdle = true;
     this.draw();
@@ -105,48 +112,53 @@ class CourseWatch implements RoundListener {
   running({ title }: Task): void {
     const activity = `Grading ${title}`;
     if (!this.output.redraws && activity !== this.screen.activity) print(`${activity} …`);
-    this.draw({ activity, isPreview: false, page: undefined, note: undefined });
+    this.update({ activity, isPreview: false, page: undefined, note: undefined });
   }
 
   /** The mark of a corrected mistake goes at once, although the simulations of the task may run much longer. */
   finished({ id, verdict }: TestResult): void {
     if (verdict !== 'pass' || id !== this.screen.failing?.test.id) return;
     this.underline(undefined);
-    if (this.output.redraws) this.draw({ passesNow: true });
+    if (this.output.redraws) this.update({ passesNow: true });
   }
 
   preview(failing: Failing): void {
     if (!this.output.redraws) return;
-    this.screen = { ...this.about(failing), isPreview: true };
+    this.screen = { ...this.failureFields(failing), isPreview: true };
     this.underline(failing);
     this.draw();
   }
 
   show(failing: Failing | undefined, passed: Task | undefined): void {
-    // An editor may save while the student types, and marks syntax errors itself.
-    const isTyping = this.hasPages && failing?.test.failure!.cause?.kind === 'syntax error';
     this.underline(failing);
-    if (isTyping) return this.draw({ syntaxError: failing, activity: undefined });
-    // A syntax error leads the walk to a task that the student has never seen fail.
+    // An editor may save while the student types, and marks syntax errors itself. So the old screen stays.
+    const isSyntaxError = failing?.test.failure!.cause?.kind === 'syntax error';
+    if (this.hasPages && isSyntaxError) return this.update({ syntaxError: failing, activity: undefined });
+
+    // A syntax error leads the walk to a task that the student has never seen fail. That task is not reported.
     const completed = passed === this.shownTask ? passed : undefined;
     this.shownTask = failing?.task;
-    const { ownLabs } = this.options;
-    // Only the first screen names the own labs, because a screen has few lines.
-    const note = this.screen.next === undefined && ownLabs !== '' ? ownLabs.trim() : undefined;
-    this.screen = {
-      completed,
-      ...(failing === undefined ? { text: this.allPass() } : { ...this.about(failing), note }),
-    };
+    if (failing === undefined) this.screen = { completed, text: this.allPass() };
+    else this.screen = { completed, ...this.failureFields(failing), note: this.ownLabsNote() };
     this.draw();
   }
 
   add(failing: Failing): void {
     this.underline(failing);
-    this.draw(this.about(failing));
+    this.update(this.failureFields(failing));
+  }
+
+  /** Only the first screen names the own labs, because a screen has few lines. */
+  private ownLabsNote(): string | undefined {
+    const { ownLabs } = this.options;
+    const isFirstScreen = this.screen.next === undefined;
+    if (!isFirstScreen || ownLabs === '') return undefined;
+    return ownLabs.trim();
   }
 
   private showProblem(text: string): void {
-    [this.screen, this.isIdle] = [{ text }, true];
+    this.screen = { text };
+    this.isIdle = true;
     this.output.invalidate();
     this.underline(undefined);
     this.draw();
@@ -155,17 +167,25 @@ class CourseWatch implements RoundListener {
   private allPass(): string {
     const { course, parts } = this.watched;
     const { text, ownLabs } = this.options;
-    const options = { parts: course.parts, code: this.watched, columns: styleFor(process.stdout).columns };
-    return text === undefined ? printAllPass(parts, options) + ownLabs : printMatchingPass(text);
+    if (text !== undefined) return printMatchingPass(text);
+    const { columns } = styleFor(process.stdout);
+    return printAllPass(parts, { parts: course.parts, code: this.watched, columns }) + ownLabs;
   }
 
-  private about(failing: Failing): Screen {
-    const { failing: shown, next: before, hint } = this.screen;
-    if (failing.test === shown?.test) return { failing };
-    const next = describeTest(failing.test, this.watched, styleFor(process.stdout).columns, failing.explanation);
-    // A hint stays on the screen while the student works on the failure that it is about.
-    const isSame = hint !== undefined && before!.hints[hint - 1] === next.hints[hint - 1];
-    return { failing, next, hint: isSame ? hint : undefined };
+  /** The fields of the screen that show this failure. If its result is shown already, its help needs no update. */
+  private failureFields(failing: Failing): Screen {
+    if (failing.test === this.screen.failing?.test) return { failing };
+    const { columns } = styleFor(process.stdout);
+    const next = describeTest(failing.test, this.watched, columns, failing.explanation);
+    return { failing, next, hint: this.hintToKeep(next) };
+  }
+
+  /** A hint stays on the screen while the student works on the failure that it is about. */
+  private hintToKeep(next: NextTest): number | undefined {
+    const { hint, next: shown } = this.screen;
+    if (hint === undefined) return undefined;
+    const isSameText = shown!.hints[hint - 1] === next.hints[hint - 1];
+    return isSameText ? hint : undefined;
   }
 
   /** The editor marks type errors itself. */
@@ -184,20 +204,29 @@ class CourseWatch implements RoundListener {
     this.draw();
   }
 
-  private draw(changes: Screen = {}): void {
+  /** Changes these fields of the screen, keeps the others, and draws it. */
+  private update(changes: Screen): void {
     this.screen = { ...this.screen, ...changes };
-    // A log has the old result already.
-    const isRepetition = !this.output.redraws && this.screen.activity !== undefined;
-    if (!this.ended.signal.aborted && !isRepetition) this.output.draw(this.print(), this.isIdle);
+    this.draw();
   }
 
-  private print(): PrintedScreen {
+  private draw(): void {
+    if (this.ended.signal.aborted) return;
+    // While tests run, the screen has the old result. Output that is not redrawn, such as a log, has that already.
+    const isRepetition = !this.output.redraws && this.screen.activity !== undefined;
+    if (isRepetition) return;
+    this.output.draw(this.render(), this.isIdle);
+  }
+
+  private render(): PrintedScreen {
     const { stdout } = process;
     const style = styleFor(stdout);
+    // A terminal that does not know its size reports 0 rows and 0 columns.
+    const terminalRows = stdout.rows || Infinity;
     return printScreen(this.screen, this.walk.tasks, {
       ...this.watched,
       ...style,
-      rows: (this.hasPages && stdout.rows) || Infinity,
+      rows: this.hasPages ? terminalRows : Infinity,
       width: stdout.columns || style.columns,
       withoutKeys: this.hasKeys ? undefined : visibleText(waitingFor(this.watched.solution.folder)),
     });
@@ -209,14 +238,18 @@ class CourseWatch implements RoundListener {
     if (ctrl && name === 'z' && process.platform !== 'win32') return this.suspend();
     if (name === 'q' || (ctrl && name === 'd')) return this.quit(EXIT.pass);
     if (ctrl || meta || !Object.hasOwn(KEYS, name)) return;
-    if (name === 'r') return this.watch.restart();
-    const key = name as Key;
+    this.runKey(name as Key);
+  }
+
+  private runKey(key: Key): void {
+    if (key === 'r') return this.watch.restart();
     if (key === 'm') return this.showMore();
-    const note = whyUnavailable(key, this.screen);
-    if (note !== undefined) this.draw({ note, page: undefined });
-    else if (key === 'h') this.showHint(this.screen.next!);
-    else if (key === 's') this.restoreStub();
-    else if (!this.opening.has(key)) void this.open(key, this.screen.next!);
+    const reason = whyUnavailable(key, this.screen);
+    if (reason !== undefined) return this.update({ note: reason, page: undefined });
+    // The key is available, so the screen has the failure that the key needs.
+    if (key === 'h') return this.showHint(this.screen.next!);
+    if (key === 's') return this.restoreStub();
+    if (!this.opening.has(key)) void this.open(key, this.screen.next!);
   }
 
   /** Stops the whole process group, as the terminal would: the shell waits for `npx`, and not for this process. */
@@ -238,7 +271,8 @@ class CourseWatch implements RoundListener {
   /** After the last page comes the first screen again. */
   private showMore(): void {
     const page = (this.screen.page ?? 0) + 1;
-    this.draw(page <= this.print().pages ? { page } : { page: undefined, note: undefined });
+    if (page <= this.render().pages) this.update({ page });
+    else this.update({ page: undefined, note: undefined });
   }
 
   private restoreStub(): void {
@@ -246,35 +280,41 @@ class CourseWatch implements RoundListener {
       this.screen.failing!.deleted!.restore();
       this.watch.restart();
     } catch (error) {
-      this.draw({ note: explain(error) });
+      this.update({ note: explain(error) });
     }
   }
 
-  /** Begins with the last hint that the student has seen. After the last hint comes the first one again. */
   private showHint({ test, hints }: NextTest): void {
     const shown = new ShownHints(this.watched.solution, test.id, hints);
-    const { hint: before } = this.screen;
-    const hint = before === undefined ? Math.min(shown.count || 1, hints.length) : (before % hints.length) + 1;
+    const hint = nextHint(this.screen.hint, shown, hints.length);
     shown.save(hint);
-    this.draw({ hint, page: undefined, note: undefined });
+    this.update({ hint, page: undefined, note: undefined });
   }
 
   private async open(key: Key, next: NextTest): Promise<void> {
     const { signal } = this.ended;
     this.opening.add(key);
-    this.draw({ note: `Opening the ${KEYS[key]} …`, page: undefined });
+    this.update({ note: `Opening the ${KEYS[key]} …`, page: undefined });
     try {
-      if (key === 'o') this.draw({ note: openReport(next) });
-      else
-        this.draw({
-          note: await (key === 'l'
-            ? openLesson(next, this.watched.course, signal)
-            : openDebugger(next, this.watched, signal)),
-        });
+      let note: string;
+      if (key === 'o') note = openReport(next);
+      else if (key === 'l') note = await openLesson(next, this.watched.course, signal);
+      else note = await openDebugger(next, this.watched, signal);
+      this.update({ note });
     } catch (error) {
-      this.draw({ note: explain(error) });
+      this.update({ note: explain(error) });
     } finally {
       this.opening.delete(key);
     }
   }
+}
+
+/**
+ * The 1-based number of the hint that the key `h` shows. It begins with the last hint that the student has seen. After
+ * the last hint comes the first one again.
+ */
+function nextHint(onScreen: number | undefined, shown: ShownHints, hintCount: number): number {
+  if (onScreen !== undefined) return (onScreen % hintCount) + 1;
+  const lastSeen = shown.count || 1;
+  return Math.min(lastSeen, hintCount);
 }
