@@ -100,9 +100,11 @@ test('the page on the course shows the points of every part', () => {
   expect(points).toEqual(PARTS.map(({ name }) => [name, sumOf(name)]));
 });
 
+const TOP_FOLDERS =
+  'kit|reference|labs|cluster|server|sql|harness|grader|docs|cli|operations|browser|tools|teach|tests';
+
 /** Matches repository paths that pages mention as inline code, outside of links. */
-const TREE =
-  /^(?:kit|reference|labs|cluster|server|sql|harness|grader|docs|cli|operations|browser|tools|teach|tests)\/[\w./-]*\w$/;
+const TREE = new RegExp(String.raw`^(?:${TOP_FOLDERS})/[\w./-]*\w$`);
 
 test('every file and folder that a page names in code style exists', () => {
   // The examples of "Adding a part" name files of a part that does not exist.
