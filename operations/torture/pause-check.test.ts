@@ -10,7 +10,10 @@ function setUp() {
     () => undefined,
     () => new Promise((resolve) => (wake = resolve)),
   );
-  const next = (): Promise<void> => (wake(), new Promise((resolve) => setImmediate(resolve)));
+  const next = (): Promise<void> => {
+    wake();
+    return new Promise((resolve) => setImmediate(resolve));
+  };
   const request = (result: Promise<string | undefined>) =>
     check.observe(
       () => result,
