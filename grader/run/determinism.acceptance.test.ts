@@ -5,19 +5,16 @@
 import { combineHashes } from '#harness/trace/hash';
 import { PROJECT_ROOT } from '#grader/root';
 
-import { type GradePool, makePool } from './make-pool';
+import { makePool } from './make-pool';
 import { breakReference, inDelete } from './testing/broken-solution';
 import { runTest } from './testing/run-test';
 
 const SEEDS = 20;
 const TEST = 'lab1/concurrent-requests-in-crashes';
 
-const pools: GradePool[] = [];
-const poolOf = (size: number): GradePool => {
-  pools.push(makePool(size));
-  return pools.at(-1)!;
-};
-afterAll(() => pools.forEach((pool) => pool.close()));
+/** The last pool runs the seeds in the opposite order, so its worker has another past than that of the first. */
+const [oneWorker, twoWorkers, forSingleSeeds] = [makePool(1), makePool(2), makePool(1)];
+afterAll(() => [oneWorker, twoWorkers, forSingleSeeds].forEach((pool) => pool.close()));
 
 /** Keeps a module-level counter, which lives as long as the module instance. Every third get makes an extra read. */
 const withCounter = breakReference({
@@ -37,21 +34,21 @@ test.each([
   ['a solution with state in its modules', withCounter.folder],
 ])('%s gives the same traces with one worker, with two workers, and for each seed alone', async (_, folder) => {
   const [one, two] = await Promise.all(
-    [1, 2].map((workers) => runTest(poolOf(workers), folder, TEST, { seeds: SEEDS })),
+    [oneWorker, twoWorkers].map((pool) => runTest(pool, folder, TEST, { seeds: SEEDS })),
   );
   expect(one!.summary()).toMatchObject({ seedsRun: SEEDS, traceHash: two!.summary().traceHash });
-  const single = poolOf(1);
   const seeds = Array.from({ length: SEEDS }, (__, i) => SEEDS - i);
-  const alone = await Promise.all(seeds.map((seed) => runTest(single, folder, TEST, { seed })));
+  const alone = await Promise.all(seeds.map((seed) => runTest(forSingleSeeds, folder, TEST, { seed })));
   const hashes = alone.map((run, i) => run.runOf(seeds[i]!)!.traceHash).reverse();
   expect(combineHashes(hashes)).toBe(one!.summary().traceHash);
   expect(new Set(hashes).size).toBe(SEEDS);
 });
 
 test('the counter of the solution changes the trace, so that the test above can fail', async () => {
-  const pool = poolOf(1);
   const folders = [`${PROJECT_ROOT}/reference`, withCounter.folder];
-  const [plain, counted] = await Promise.all(folders.map((folder) => runTest(pool, folder, TEST, { seeds: SEEDS })));
+  const [plain, counted] = await Promise.all(
+    folders.map((folder) => runTest(oneWorker, folder, TEST, { seeds: SEEDS })),
+  );
   expect(plain!.summary().traceHash).not.toBe(counted!.summary().traceHash);
 });
 
@@ -68,7 +65,7 @@ const STACK_DEPTHS = `    ${DEPTHS.join(' ')} return { error: '' };`;
 
 test('a failing seed with another trace on a rerun is nondeterminism, with the first differing event', async () => {
   const solution = inDelete(STACK_DEPTHS);
-  const run = await runTest(poolOf(1), solution.folder, 'lab1/delete');
+  const run = await runTest(oneWorker, solution.folder, 'lab1/delete');
   solution.discard();
   const { seed, failure } = run.smallestFailure!;
   expect([seed, failure.verdict, failure.property]).toEqual([1, 'crash', 'determinism']);

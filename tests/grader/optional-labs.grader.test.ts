@@ -1,4 +1,5 @@
 /** Goal: the reference passes every graded test of the optional labs, and does so deterministically. */
+import { makePool } from '#grader/run/make-pool';
 import { TYPEKV_PARTS } from '#kit/parts';
 
 import { describeReference } from './reference-checks';
@@ -6,8 +7,12 @@ import { describeReference } from './reference-checks';
 // The grade needs up to ten minutes of processor time, and shares the machine with other tests.
 jest.setTimeout(1_800_000);
 
+const pool = makePool(2);
+afterAll(() => pool.close());
+
 describeReference(
   TYPEKV_PARTS.filter(({ optional }) => optional === true),
+  pool,
   {
     'lab5a/explored-pre-votes': [55_111, 43_988, 29_358],
     'lab5c/common-majorities': [1_383],

@@ -4,7 +4,7 @@ import { EDITION } from '#grader/catalogue/course';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { REFERENCE_FIGURES } from '#grader/catalogue/reference-figures';
 import { planWorkloads } from '#grader/costs/measure-costs';
-import { makePool } from '#grader/run/make-pool';
+import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { runTests } from '#grader/run/run-tests';
@@ -24,24 +24,22 @@ const lastSeedOf = (test: GradedTest): number => (test.kind === 'simulated' ? te
  */
 const isSimulation = (test: GradedTest): boolean => test.kind === 'simulated' && test.method === 'simulation';
 
-async function gradeReference(plans: ReturnType<typeof select>['tests'], workers: number): Promise<readonly TestRun[]> {
-  const pool = makePool(workers);
-  try {
-    // Do not rerun failures to confirm and explain them. Other tests cover that.
-    return await runTests(pool, foldersFor(findSolution('reference', EDITION), EDITION.parts, new Set()), plans, {
-      course: EDITION,
-      confirm: false,
-    });
-  } finally {
-    pool.close();
-  }
+function gradeReference(plans: ReturnType<typeof select>['tests'], pool: GradePool): Promise<readonly TestRun[]> {
+  const folders = foldersFor(findSolution('reference', EDITION), EDITION.parts, new Set());
+  // Do not rerun failures to confirm and explain them. Other tests cover that.
+  return runTests(pool, folders, plans, { course: EDITION, confirm: false });
 }
 
 /**
+ * @param pool runs the whole grade. The caller closes it
  * @param states for each test that explores, the numbers of explored states. If one changes, then the exploration or
  *   the reference has changed
  */
-export function describeReference(parts: readonly Part[], states: Readonly<Record<string, readonly number[]>>): void {
+export function describeReference(
+  parts: readonly Part[],
+  pool: GradePool,
+  states: Readonly<Record<string, readonly number[]>>,
+): void {
   const names = parts.map(({ name }) => name);
   const { tests } = select({ parts: names }, EDITION);
   const ids = CATALOGUE.filter(({ part }) => names.includes(part)).map(({ id }) => id);
@@ -49,7 +47,7 @@ export function describeReference(parts: readonly Part[], states: Readonly<Recor
   describe('the reference', () => {
     let whole: readonly TestRun[];
     beforeAll(async () => {
-      whole = await gradeReference(tests, 2);
+      whole = await gradeReference(tests, pool);
     });
 
     test('passes every graded test', () => {
@@ -59,7 +57,7 @@ export function describeReference(parts: readonly Part[], states: Readonly<Recor
     });
 
     test('has the recorded figures (npx typekv figures PART records them)', async () => {
-      const measured = [...whole, ...(await gradeReference(planWorkloads(names, EDITION), 1))];
+      const measured = [...whole, ...(await gradeReference(planWorkloads(names, EDITION), pool))];
       const otherParts = EDITION.parts.map(({ name }) => name).filter((name) => !names.includes(name));
       const others = new Set([
         ...CATALOGUE.map(({ id }) => id).filter((id) => !ids.includes(id)),
@@ -77,11 +75,12 @@ export function describeReference(parts: readonly Part[], states: Readonly<Recor
     });
 
     // Use the last seed, because in a full grade it runs after all other seeds, so leftover state would affect it most.
-    test('gives the same trace for a seed alone with one worker as among others with two', async () => {
+    test('gives the same trace for a seed alone in a new worker as among the others', async () => {
       const lastSeeds = tests
         .filter(({ test }) => isSimulation(test))
         .map((plan) => ({ ...plan, firstSeed: plan.seeds, seeds: 1 }));
-      const alone = await gradeReference(lastSeeds, 1);
+      const fresh = makePool(1);
+      const alone = await gradeReference(lastSeeds, fresh).finally(() => fresh.close());
       const hashesOf = (runs: readonly TestRun[]): unknown =>
         runs.map((run) => [run.test.id, run.runOf(lastSeedOf(run.test))?.traceHash]);
       expect(hashesOf(alone)).toEqual(hashesOf(whole.filter((run) => isSimulation(run.test))));

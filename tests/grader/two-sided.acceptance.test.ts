@@ -1,6 +1,6 @@
 /**
  * Goal: every graded test fails on the stubs and passes on the reference, and a grade is a function of the code and the
- * seeds. Method: grade generated stubs and the reference; then grade one seed of each test again, alone and with one
+ * seeds. Method: grade generated stubs and the reference; then grade one seed of each test again, alone in a new
  * worker. `optional-labs.grader.test.ts` grades the reference of the optional labs.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { dirname, join } from 'node:path';
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
-import { type GradePool, makePool } from '#grader/run/make-pool';
+import { makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
@@ -23,10 +23,10 @@ import { describeReference } from './reference-checks';
 jest.setTimeout(1_800_000);
 
 let stubs: string;
-let pool: GradePool;
+// A second worker would only repeat the warm-up, because other test files keep the other cores busy.
+const pool = makePool(1);
 
 beforeAll(async () => {
-  pool = makePool(1);
   stubs = mkdtempSync(join(tmpdir(), 'typekv-stubs-'));
   const { files } = await generateStubs({ root: PROJECT_ROOT, check: true });
   for (const [name, text] of files) {
@@ -63,7 +63,7 @@ test.each(PART_FOLDERS)(
   },
 );
 
-describeReference(COURSE_PARTS, {
+describeReference(COURSE_PARTS, pool, {
   'lab2aa/explored-elections': [130_432, 180_136],
   'lab2ab/explored-replication': [148_209, 113_815, 181_990],
   // The first four numbers are for runs without disturbances, the last four for runs with all of them. Each group has
