@@ -3,7 +3,7 @@
  * effect. Method: parse command lines with the real options and rules, and with an action that only records its flags.
  *
  * No command runs here, so this file does not show that an accepted option has its effect.
- * `kv-options.acceptance.test.ts` shows that for `kv`, and `teach/class/jobs/class-options.test.ts` for the
+ * `kv-options.product.test.ts` shows that for `kv`, and `teach/class/jobs/class-options.test.ts` for the
  * options of a grade.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
