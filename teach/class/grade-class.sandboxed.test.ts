@@ -12,8 +12,7 @@ import { gradeClass } from './grade-class';
 import type { GradeJob, JobQueue } from './jobs/job';
 import type { FoundClass } from './submission';
 
-// Hashing all of TypeKV and bundling the script of the reports would take most of the time.
-jest.mock('#grader/remembered/files-state', () => ({ typekvState: () => ({ hash: 'a' }) }));
+// Bundling the script of the reports would take most of the time.
 jest.mock('#grader/output/html-bundle', () => ({ htmlBundle: () => '' }));
 
 const folder = new ClassFolder(mkdtempSync(join(tmpdir(), 'typekv-results-')));
@@ -37,6 +36,7 @@ test('a report that cannot be rendered is named, and all grades and other report
   }));
 
   const results = await gradeClass({ submissions } as unknown as FoundClass, {
+    typekv: 'a',
     ...{ selection, folder, queue: { run } as unknown as JobQueue },
     ...{ checkTypes: async () => new Map(), finished() {} },
   });

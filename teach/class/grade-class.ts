@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 
 import { renderFiles } from '#grader/output/write-report';
-import { typekvFingerprint } from '#grader/remembered/fingerprint';
 import type { Selection } from '#grader/run/plan/plan';
 import { VERSION } from '#grader/version';
 import { passedTests } from '#teach/course/work-score';
@@ -21,6 +20,8 @@ export interface GradeClassOptions {
   readonly dropped?: readonly string[] | undefined;
   readonly folder: ClassFolder;
   readonly queue: JobQueue;
+  /** The fingerprint of this TypeKV; `undefined` if it is not known. Only results with the same one are reused. */
+  readonly typekv: string | undefined;
   /** Whether results of an earlier run are reused only if they were graded in the sandbox. */
   readonly requiresSandbox?: boolean;
   /**
@@ -92,7 +93,6 @@ class ClassGrading {
   readonly options: ClassOptions;
   readonly tests: readonly ClassTest[];
   private readonly assumedFiles: Job['assumedFiles'];
-  private readonly typekv = typekvFingerprint()?.hash;
   /**
    * The outcome of each grading job, so that identical submissions are graded only once. Many students hand in the
    * unchanged stubs.
@@ -138,7 +138,7 @@ class ClassGrading {
   }
 
   private saved(head: SubmissionHead, inputs: string): FinishedSubmission | undefined {
-    const saved = this.typekv === undefined ? undefined : this.settings.folder.finished(head, inputs);
+    const saved = this.settings.typekv === undefined ? undefined : this.settings.folder.finished(head, inputs);
     if (saved !== undefined && undecided(saved.result.tests, this.settings.dropped).length > 0) return undefined;
     return this.settings.requiresSandbox === true && saved?.result.sandboxed !== true ? undefined : saved;
   }
@@ -149,7 +149,13 @@ class ClassGrading {
     const filesHash = files.size === 0 ? null : hashOfFiles(files);
     const inputs = createHash('sha256')
       .update(
-        JSON.stringify([this.typekv, this.settings.selection.course.files, this.options, this.assumedFiles, filesHash]),
+        JSON.stringify([
+          this.settings.typekv,
+          this.settings.selection.course.files,
+          this.options,
+          this.assumedFiles,
+          filesHash,
+        ]),
       )
       .digest('hex');
     return { head: { ...origin, filesHash, folder: `submissions/${origin.key}` }, inputs };

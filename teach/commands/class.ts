@@ -140,11 +140,12 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
   const roster = flags.roster === undefined ? undefined : readRoster(flags.roster);
   roster?.notes.forEach((note) => print(note));
   const folder = flags.dryRun === true ? undefined : outputFolder(flags);
+  const typekv = typekvFingerprint()?.hash;
   const regrade = new Regrade({
     ...{ out: flags.out, remove, selection, assignment },
     options: [...(roster ? ['--roster'] : []), ...(flags.compareWith ? ['--compare-with'] : [])],
     requiresSandbox: flags.requireSandbox,
-    typekv: typekvFingerprint()?.hash,
+    typekv,
   });
 
   const grades = folder !== undefined && paths.length > 0;
@@ -174,6 +175,7 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
   const grading = {
     selection: { ...selection, course: witness?.marking(course) ?? course },
     folder,
+    typekv,
     dropped: assignment?.dropped.map(({ id }) => id),
   };
   const results = regrade.merged(withScores(await grade(toGrade, grading, flags), toGrade, assignment, course));
@@ -203,7 +205,7 @@ function conclude({ lines, exitCode }: Summary): ExitCode {
 
 async function grade(
   found: FoundClass,
-  { selection, folder, dropped }: Pick<GradeClassOptions, 'selection' | 'folder' | 'dropped'>,
+  grading: Pick<GradeClassOptions, 'selection' | 'folder' | 'typekv' | 'dropped'>,
   flags: ClassFlags,
 ): Promise<ClassResults> {
   const { queue, sandbox } = await openQueue(flags);
@@ -215,8 +217,10 @@ async function grade(
   };
   process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
   const results = await gradeClass(found, {
-    ...{ selection, folder, dropped, queue, requiresSandbox: flags.requireSandbox },
-    checkTypes: (files) => typeErrorsOf(files, { selection, sandbox }),
+    ...grading,
+    queue,
+    requiresSandbox: flags.requireSandbox,
+    checkTypes: (files) => typeErrorsOf(files, { selection: grading.selection, sandbox }),
     finished: (submission, isKnown) => progress.finished(submission, isKnown),
   });
   await queue.close();

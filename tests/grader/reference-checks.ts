@@ -34,18 +34,19 @@ function gradeReference(plans: ReturnType<typeof select>['tests'], pool: GradePo
  * @param pool runs the whole grade. The caller closes it
  * @param states for each test that explores, the numbers of explored states. If one changes, then the exploration or
  *   the reference has changed
+ * @returns a function that gives the runs of the whole grade, once these tests have run
  */
 export function describeReference(
   parts: readonly Part[],
   pool: GradePool,
   states: Readonly<Record<string, readonly number[]>>,
-): void {
+): () => readonly TestRun[] {
   const names = parts.map(({ name }) => name);
   const { tests } = select({ parts: names }, EDITION);
   const ids = CATALOGUE.filter(({ part }) => names.includes(part)).map(({ id }) => id);
 
+  let whole: readonly TestRun[] = [];
   describe('the reference', () => {
-    let whole: readonly TestRun[];
     beforeAll(async () => {
       whole = await gradeReference(tests, pool);
     });
@@ -97,4 +98,5 @@ export function describeReference(
       expect(new Set(hashes).size).toBe(hashes.length);
     });
   });
+  return () => whole;
 }

@@ -15,6 +15,7 @@ import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { COURSE_PARTS, PARTS, PART_FOLDERS, countedAs } from '#kit/parts';
+import { describeReleasedTraces } from '#tests/releases/released-traces';
 import { generateStubs } from '#tools/stubs/generate-stubs';
 
 import { describeReference } from './reference-checks';
@@ -63,13 +64,15 @@ test.each(PART_FOLDERS)(
   },
 );
 
-describeReference(COURSE_PARTS, pool, {
+const referenceRuns = describeReference(COURSE_PARTS, pool, {
   'lab2aa/explored-elections': [130_432, 180_136],
   'lab2ab/explored-replication': [148_209, 113_815, 181_990],
   // The first four numbers are for runs without disturbances, the last four for runs with all of them. Each group has
   // four scenarios: transfers, write skew, reads during writes, and scans during deletes.
   'lab4c/explored': [307, 122, 127, 99, 17_459, 2_941, 3_849, 2_910],
 });
+
+describeReleasedTraces(pool, referenceRuns);
 
 test('the points of a lab, and of each part of an optional lab, add up to 100', () => {
   for (const total of new Set(PARTS.map(countedAs))) {

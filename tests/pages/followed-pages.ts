@@ -123,8 +123,8 @@ export const WALKS: readonly Walk[] = [
   {
     page: 'docs/course-file.md',
     skipped: {
-      'npx typekv class': 'tests/cli/course-file.acceptance.test.ts runs it, and checks the scores',
-      'npx typekv term': 'teach/term/term.sandboxed.test.ts runs it, and checks the scores',
+      'npx typekv class': 'tests/cli/course-file.product.test.ts runs it, and checks the scores',
+      'npx typekv term': 'teach/term/term.acceptance.test.ts runs it, and checks the scores',
       'npx typekv gradescope': AUTOGRADER,
     },
     before: { 'npx typekv grade ': listOwnTest },

@@ -16,6 +16,7 @@ import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { callCluster } from '#server/supervisor/control-client';
 import { freePorts } from '#server/supervisor/free-ports';
 import { SqlClient } from '#sql/protocol/sql-client';
+import { callTypekv } from '#tests/cli/testing/call-typekv';
 import { CheckoutProgram } from '#tools/release/checkout-program';
 import { readNames, RELEASES } from '#tools/release/names';
 
@@ -99,7 +100,8 @@ describe.each(RELEASES)('release %s', (release) => {
     await database.raw.delete('key-9');
     expect(await entriesOf(database)).toContainEqual(['account-10', '0']);
     await rows('DROP TABLE orders');
-    await typekv.run(['kv', 'import', RELEASED_FILES.locate(release, 'export.jsonl'), ...inDirectory]);
+    const imported = await callTypekv('kv', 'import', RELEASED_FILES.locate(release, 'export.jsonl'), ...inDirectory);
+    expect(imported).toMatchObject({ status: 0 });
     expect([await entriesOf(database.raw), await entriesOf(database)]).toEqual([RAW, ACCOUNTS]);
     // An export of version 0.1.0 has no tables.
     if (release !== '0.1.0') expect(await rows(ALL_ORDERS)).toEqual(ORDERS);

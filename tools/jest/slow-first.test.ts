@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import SlowFirst from './slow-first';
 
 const ROOT = join(__dirname, '..', '..');
-const FOLDERS = ['browser', 'grader', 'harness', 'tests', 'tools'];
+const FOLDERS = ['browser', 'grader', 'harness', 'sql', 'tests', 'tools'];
 
 test('each name in the list of slow files is that of a slow test', () => {
   const names = FOLDERS.flatMap((folder) => readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }))

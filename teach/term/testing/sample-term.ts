@@ -80,7 +80,7 @@ export class SampleTerm extends SampleFolder {
       return { kind: 'graded', results: { parts: [{ tests }] }, reports: [] } as unknown as JobEnd;
     };
     const graded = await gradeClass(found, {
-      ...{ selection, folder, queue: { run, close: async () => {} } as JobQueue },
+      ...{ selection, folder, typekv: 'a', queue: { run, close: async () => {} } as JobQueue },
       ...{ checkTypes: async () => new Map(), finished() {} },
     });
     const results = withScores(graded, found, assignment, EDITION);

@@ -8,9 +8,6 @@ import { work } from '#teach/hand-in/testing/sample-hand-ins';
 
 import { SampleTerm, solution } from './testing/sample-term';
 
-// Hashing all of TypeKV for each grade would take most of the time.
-jest.mock('#grader/remembered/files-state', () => ({ typekvState: () => ({ hash: 'a' }) }));
-
 let sample: SampleTerm;
 beforeEach(() => (sample = new SampleTerm()));
 afterEach(() => sample.remove());

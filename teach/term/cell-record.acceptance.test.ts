@@ -4,9 +4,6 @@ import { join } from 'node:path';
 
 import { SampleTerm, solution, stubs } from './testing/sample-term';
 
-// Hashing all of TypeKV for each grade would take most of the time.
-jest.mock('#grader/remembered/files-state', () => ({ typekvState: () => ({ hash: 'a' }) }));
-
 let sample: SampleTerm;
 beforeEach(() => (sample = new SampleTerm()));
 afterEach(() => [jest.restoreAllMocks(), sample.remove()]);

@@ -13,9 +13,6 @@ import type { ClassResults } from '#teach/class/results';
 import { PlayedTerm, type TermEvent, reasonFor } from './testing/played-term';
 import { ASSIGNMENTS, type Decision, type Name, PEOPLE, POSSIBLE } from './testing/term-model';
 
-// Hashing all of TypeKV for each grade would take most of the time.
-jest.mock('#grader/remembered/files-state', () => ({ typekvState: () => ({ hash: 'a' }) }));
-
 const assignment = fc.constantFrom(...ASSIGNMENTS);
 const name = fc.constantFrom(...PEOPLE);
 const work = fc.constantFrom('complete', 'half', 'broken', 'stubs');

@@ -1,0 +1,78 @@
+/**
+ * Goal: a replay file of a release gives its former run. Method: such a file has the default settings, so grade the
+ * release's reference with a seed that has them too, and compare the trace hashes with the recorded ones.
+ *
+ * tests/grader/two-sided.acceptance.test.ts runs these tests, because its grade of the reference has most of the runs.
+ */
+import { join } from 'node:path';
+
+import { EDITION } from '#grader/catalogue/course';
+import { PROJECT_ROOT } from '#grader/root';
+import type { GradePool } from '#grader/run/make-pool';
+import { select } from '#grader/run/plan/plan';
+import { findSolution, foldersFor } from '#grader/run/plan/solution';
+import { runTests } from '#grader/run/run-tests';
+import type { TestRun } from '#grader/run/test-run';
+import { RELEASED_FILES } from '#harness/testing/released-files';
+import { combineHashes } from '#harness/trace/hash';
+import { COURSE_PARTS } from '#kit/parts';
+import { discardFiles, makeTemporaryFolder } from '#server/system/files';
+import { RELEASES, readJson } from '#tools/release/names';
+import { TRACES_FILE, TRACES_SEED, type Traces } from '#tools/release/sample-runs';
+
+import { compiledCode } from './released-code';
+
+/** The tests whose runs a later release has corrected. docs/upgrading.md names them. */
+const CORRECTED: Readonly<Record<string, readonly string[]>> = { '0.4.0': ['lab2ab/figure-8'] };
+
+const REFERENCE = join(PROJECT_ROOT, 'reference');
+
+/** @param referenceRuns returns the runs of today's reference that are known already, and need not be repeated */
+export function describeReleasedTraces(pool: GradePool, referenceRuns: () => readonly TestRun[]): void {
+  const recorded = RELEASES.filter((release) => RELEASED_FILES.has(release, TRACES_FILE));
+  const tracesByCode = new Map<string, Traces>();
+
+  async function findTraces(solution: string): Promise<Traces> {
+    const code = codeOfLabs(solution);
+    if (tracesByCode.has(code)) return tracesByCode.get(code)!;
+    const traces =
+      code === codeOfLabs(REFERENCE)
+        ? await gradeOneSeed(pool, REFERENCE, knownTraces(referenceRuns()))
+        : await gradeOneSeed(pool, solution, {});
+    tracesByCode.set(code, traces);
+    return traces;
+  }
+
+  test.each(recorded)('with the default settings, the tests run as in release %s', async (release) => {
+    const released = readJson<Traces>(RELEASED_FILES.locate(release, TRACES_FILE));
+    const folder = makeTemporaryFolder('typekv-traces-');
+    const today = await findTraces(RELEASED_FILES.restore(release, folder)).finally(() => discardFiles(folder));
+    expect(Object.keys(released).filter((id) => today[id] !== released[id])).toEqual(CORRECTED[release] ?? []);
+  });
+}
+
+function codeOfLabs(solution: string): string {
+  const folders = new Set(COURSE_PARTS.map((part) => join(solution, part.folder)));
+  return JSON.stringify([...folders].map(compiledCode));
+}
+
+/** The hashes of `TRACES_SEED` that these runs contain. An exploration is the same with every seed. */
+function knownTraces(runs: readonly TestRun[]): Traces {
+  const traces: Record<string, string> = {};
+  for (const run of runs) {
+    if (run.test.kind === 'real') continue;
+    const ofSeed = run.runOf(run.test.method === 'exploration' ? 1 : TRACES_SEED);
+    if (ofSeed !== undefined) traces[run.test.id] = combineHashes([ofSeed.traceHash]);
+  }
+  return traces;
+}
+
+/** Runs the tests of the four labs whose hashes are not known, and returns all hashes. */
+async function gradeOneSeed(pool: GradePool, solution: string, known: Traces): Promise<Traces> {
+  const { parts, tests } = select({ parts: COURSE_PARTS.map(({ name }) => name), seed: TRACES_SEED }, EDITION);
+  const folders = foldersFor(findSolution(solution, EDITION), parts, new Set());
+  const missing = tests.filter(({ test }) => !(test.id in known));
+  const runs = await runTests(pool, folders, missing, { course: EDITION, confirm: false });
+  expect(runs.filter((run) => run.verdict() !== 'pass').map((run) => run.test.id)).toEqual([]);
+  return { ...known, ...Object.fromEntries(runs.map((run) => [run.test.id, run.summary().traceHash])) };
+}
