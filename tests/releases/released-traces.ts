@@ -2,7 +2,7 @@
  * Goal: a replay file of a release gives its former run. Method: such a file has the default settings, so grade the
  * release's reference with a seed that has them too, and compare the trace hashes with the recorded ones.
  *
- * tests/grader/two-sided.acceptance.test.ts runs these tests, because its grade of the reference has most of the runs.
+ * tests/grader/two-sided.acceptance.test.ts runs these tests, because its grade of the reference has many of the runs.
  */
 import { join } from 'node:path';
 
@@ -56,12 +56,12 @@ function codeOfLabs(solution: string): string {
   return JSON.stringify([...folders].map(compiledCode));
 }
 
-/** The hashes of `TRACES_SEED` that these runs contain. An exploration is the same with every seed. */
+/** The hashes of `TRACES_SEED` that these runs contain. */
 function knownTraces(runs: readonly TestRun[]): Traces {
   const traces: Record<string, string> = {};
   for (const run of runs) {
     if (run.test.kind === 'real') continue;
-    const ofSeed = run.runOf(run.test.method === 'exploration' ? 1 : TRACES_SEED);
+    const ofSeed = run.runOf(TRACES_SEED);
     if (ofSeed !== undefined) traces[run.test.id] = combineHashes([ofSeed.traceHash]);
   }
   return traces;
