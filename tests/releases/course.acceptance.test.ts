@@ -8,13 +8,14 @@ import { join } from 'node:path';
 
 import { parse } from 'csv-parse/sync';
 
-import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { EXIT } from '#cli/exit-codes';
 import { pagesIn } from '#grader/exam/sheets/paper';
+import { PROJECT_ROOT } from '#grader/root';
 import { VERSION } from '#grader/version';
 import { RELEASED_FILES } from '#harness/testing/released-files';
 import { treeFiles } from '#server/system/list-files';
 import type { ClassResults } from '#teach/class/results';
-import { callTypekv } from '#tests/cli/testing/call-typekv';
+import { CheckoutProgram } from '#tools/release/checkout-program';
 import { RELEASES, readJson } from '#tools/release/names';
 import { COURSE_COMMANDS, COURSE_FOLDER } from '#tools/release/sample-course';
 
@@ -24,23 +25,14 @@ test('versions 0.4.0 to 0.6.0 have recorded a course', () => {
   expect(RECORDED).toEqual(expect.arrayContaining(['0.4.0', '0.5.0', '0.6.0']));
 });
 
-/** Runs a command that must end with `exitCode`. Returns its standard output. */
-async function run(words: readonly string[], exitCode: ExitCode = EXIT.pass): Promise<string> {
-  const ended = await callTypekv(...words);
-  expect(ended).toMatchObject({ status: exitCode });
-  return ended.stdout;
-}
-
 describe.each(RECORDED)('the course of version %s', (release) => {
   const recorded = mkdtempSync(join(tmpdir(), 'typekv-recorded-'));
   const home = mkdtempSync(join(tmpdir(), 'typekv-course-'));
-  const start = process.cwd();
+  const typekv = new CheckoutProgram(PROJECT_ROOT, home);
   beforeAll(() => {
     for (const folder of [recorded, home]) RELEASED_FILES.restore(release, folder, COURSE_FOLDER);
-    process.chdir(home);
   });
   afterAll(() => {
-    process.chdir(start);
     for (const folder of [recorded, home]) rmSync(folder, { recursive: true });
   });
 
@@ -54,26 +46,26 @@ describe.each(RECORDED)('the course of version %s', (release) => {
       .filter((name) => read(`exam/${name}`) !== read(`exam/${name}`, recorded));
 
   test('term gives the same totals', async () => {
-    await run(COURSE_COMMANDS.term, EXIT.failed);
+    await typekv.run(COURSE_COMMANDS.term, EXIT.failed);
     expect(totals(home)).toEqual(totals(recorded));
   });
 
   test('term gives no totals if an own test has changed', async () => {
     const file = 'greet/hidden.ts';
     writeFileSync(join(home, file), read(file).replaceAll('two', 'three'));
-    await run(COURSE_COMMANDS.term, EXIT.failed);
+    await typekv.run(COURSE_COMMANDS.term, EXIT.failed);
     writeFileSync(join(home, file), read(file, recorded));
     expect(totals(home)).toEqual(['', '', '']);
   });
 
   test('exam leaves every sheet and key as it is', async () => {
-    await run(COURSE_COMMANDS.exam);
+    await typekv.run(COURSE_COMMANDS.exam);
     expect(changedPages()).toEqual([]);
   });
 
   test('class refuses to keep a row if its deadline has changed', async () => {
     writeFileSync(join(home, 'course.yml'), read('course.yml').replace('extension: 2 days', 'extension: 3 days'));
-    const refusal = run([...COURSE_COMMANDS.class, 'hand-ins/student-1'], EXIT.usage);
+    const refusal = typekv.run([...COURSE_COMMANDS.class, 'hand-ins/student-1'], EXIT.usage);
     await refusal.finally(() => writeFileSync(join(home, 'course.yml'), read('course.yml', recorded)));
   });
 
@@ -85,7 +77,7 @@ describe.each(RECORDED)('the course of version %s', (release) => {
     writeFileSync(join(home, 'grades/class.json'), JSON.stringify({ ...before, submissions }));
     cpSync(join(home, 'hand-ins/student-1'), join(home, 'hand-ins/student-3'), { recursive: true });
 
-    const output = await run([...COURSE_COMMANDS.class, 'hand-ins/student-1', 'hand-ins/student-3']);
+    const output = await typekv.run([...COURSE_COMMANDS.class, 'hand-ins/student-1', 'hand-ins/student-3']);
 
     const after = readJson<ClassResults>(home, 'grades/class.json').submissions;
     expect(after.map(({ score }) => score)).toEqual([first!.score, second!.score, first!.score]);
@@ -96,12 +88,12 @@ describe.each(RECORDED)('the course of version %s', (release) => {
   });
 
   test('term then has a total for everybody', async () => {
-    await run(COURSE_COMMANDS.term);
+    await typekv.run(COURSE_COMMANDS.term);
     expect(totals(home)).toEqual([...totals(recorded).slice(0, 2), totals(recorded)[0]]);
   });
 
   test('exam adds the new sheet, keeps the others, and says if their scales differ', async () => {
-    const output = await run(COURSE_COMMANDS.exam);
+    const output = await typekv.run(COURSE_COMMANDS.exam);
     expect(changedPages().sort()).toEqual(['keys.html', 'sheets.html']);
     for (const kind of ['sheets', 'keys']) {
       const pages = [1, 2, 3].map((n) => pagesIn(read(`exam/${kind}/student-${n}.html`)));

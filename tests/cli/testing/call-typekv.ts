@@ -7,6 +7,7 @@ const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 /**
  * Like `runTypekv`, but in this process, so the calls of a test file share the loaded code and the generated stubs.
  * Calls must not overlap. A command that reads standard input, gets a signal or keeps running needs `runTypekv`.
+ * So does one that needs another working directory: esbuild remembers the directory in which it was first loaded.
  */
 export async function callTypekv(...words: string[]): Promise<Ended> {
   const [stdout, stderr] = [capture(process.stdout), capture(process.stderr)];
