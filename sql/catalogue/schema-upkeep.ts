@@ -17,6 +17,8 @@ export class SchemaUpkeep {
   private statements = 0;
   private isStopping = false;
   private work: Promise<void> = Promise.resolve();
+  /** Ends the current pause between two refreshes. */
+  private wake: () => void = () => undefined;
 
   /** @param log receives the errors of background work */
   constructor(
@@ -39,6 +41,7 @@ export class SchemaUpkeep {
   /** Stops the background work and gives up the lease, so that schema changes no longer wait for this node. */
   async stop(): Promise<void> {
     this.isStopping = true;
+    this.wake();
     await this.work;
     await this.node.leave().catch((error: Error) => this.logError(error));
   }
@@ -68,7 +71,7 @@ export class SchemaUpkeep {
     let adoptAtMs = runtime.now() + times.adoptMs;
     let [delayMs, known] = [times.refreshMs, this.node.current];
     while (!this.isStopping) {
-      await runtime.sleep(delayMs);
+      await this.pause(delayMs);
       if (this.isStopping) return;
       delayMs = Math.min(times.refreshMs, Math.ceil(delayMs * 1.25));
       try {
@@ -84,6 +87,13 @@ export class SchemaUpkeep {
         if (!(error instanceof Unavailable)) this.logError(error as Error);
       }
     }
+  }
+
+  private pause(delayMs: number): Promise<void> {
+    return new Promise((resolve) => {
+      this.wake = resolve;
+      void this.node.runtime.sleep(delayMs).then(resolve);
+    });
   }
 
   /**
