@@ -40,7 +40,7 @@ export function serveTasks<Task, Progress, Result>(
     abandoned = false;
     // Set the CPU time after which the watchdog reports an endless loop. Disable this limit under a debugger, which may
     // pause the process for any length of time.
-    beats[1] = debuggerUrl() === undefined ? spinCpuSeconds : 0;
+    beats[1] = debuggerUrl() === undefined ? spinCpuSeconds * 1000 : 0;
     Atomics.notify(beats, 1);
     try {
       const result = await run(task, {

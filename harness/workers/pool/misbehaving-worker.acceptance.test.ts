@@ -26,7 +26,7 @@ afterAll(() => pool.close());
 async function deathOf(task: Misbehaviour): Promise<unknown> {
   // Only the `spin` task gets a short limit for detecting endless loops. The other tasks must not hit the limit, and a
   // busy machine may need seconds to fill the memory.
-  const spinCpuSeconds = (): number => (task.kind === 'spin' ? 1 : 60);
+  const spinCpuSeconds = (): number => (task.kind === 'spin' ? 0.5 : 60);
   const end = (await pool.submit(task, { spinCpuSeconds }).end) as TaskEnd<string>;
   expect(await pool.submit({ kind: 'behave' }).end).toEqual({ kind: 'done', result: 'behaved' });
   return end.kind === 'died' ? end.death : end;

@@ -2,10 +2,7 @@
 import type { BudgetOwner } from '#harness/workers/pool/cpu-budget';
 
 export type ToChild<Task> =
-  /**
-   * Starts a task. After `spinCpuSeconds` (an integer) of CPU time without an event, the task counts as an endless
-   * loop.
-   */
+  /** Starts a task. After `spinCpuSeconds` of CPU time without an event, the task counts as an endless loop. */
   | { readonly kind: 'task'; readonly task: Task; readonly spinCpuSeconds: number }
   /** Stop the running task as soon as possible. Its answer is not needed any more. */
   | { readonly kind: 'abandon' };
@@ -29,7 +26,7 @@ export const WATCHDOG_DESCRIPTOR = 4;
 export interface WatchdogSettings {
   /**
    * Two 32-bit integers. The first is incremented with every event. The second is the running task's spin limit in
-   * seconds of CPU time, or 0 without a task.
+   * milliseconds of CPU time, or 0 without a task.
    */
   readonly beats: SharedArrayBuffer;
   readonly blockedSeconds: number;

@@ -10,7 +10,7 @@ const SETUP = `
   const workerData = { beats, blockedSeconds: 2, maxBytes: 400e6, descriptor: 1 };
   new Worker(${JSON.stringify(join(__dirname, 'watchdog.js'))}, { workerData, execArgv: [] }).unref();
   const counters = new Int32Array(beats);
-  counters[1] = 1;
+  counters[1] = 300;
 `;
 
 /** Runs a program under a watchdog until it reports a death, or ends by itself. */

@@ -22,7 +22,7 @@ const { wantsProcessor } = require('../../../server/system/wants-processor.js');
 const { beats, blockedSeconds, maxHeapMegabytes, maxBytes, descriptor, parent = process.ppid } = workerData;
 const counters = new Int32Array(beats);
 const currentBeat = () => Atomics.load(counters, 0);
-const spinLimitMicroseconds = () => Atomics.load(counters, 1) * 1e6;
+const spinLimitMicroseconds = () => Atomics.load(counters, 1) * 1000;
 
 const SAMPLE_MS = 250;
 const SAMPLES_PER_SIGN = 4;
