@@ -5,12 +5,13 @@ import type { GradedTest } from '#grader/catalogue/graded-test';
 import { REFERENCE_FIGURES } from '#grader/catalogue/reference-figures';
 import { planWorkloads } from '#grader/costs/measure-costs';
 import { type GradePool, makePool } from '#grader/run/make-pool';
-import { select } from '#grader/run/plan/plan';
+import { type PlannedTest, select } from '#grader/run/plan/plan';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { runTests } from '#grader/run/run-tests';
 import type { TestRun } from '#grader/run/test-run';
 import { allStates } from '#grader/suites/all-states';
 import type { Part } from '#kit/parts';
+import { TRACES_SEED } from '#tools/release/sample-runs';
 
 /**
  * The last seed with which a test is graded. A test that has a single seed or runs on real sockets behaves the same
@@ -24,31 +25,50 @@ const lastSeedOf = (test: GradedTest): number => (test.kind === 'simulated' ? te
  */
 const isSimulation = (test: GradedTest): boolean => test.kind === 'simulated' && test.method === 'simulation';
 
-function gradeReference(plans: ReturnType<typeof select>['tests'], pool: GradePool): Promise<readonly TestRun[]> {
+const isExploration = (test: GradedTest): boolean => test.kind === 'simulated' && test.method === 'exploration';
+
+function gradeReference(plans: readonly PlannedTest[], pool: GradePool): Promise<readonly TestRun[]> {
   const folders = foldersFor(findSolution('reference', EDITION), EDITION.parts, new Set());
   // Do not rerun failures to confirm and explain them. Other tests cover that.
   return runTests(pool, folders, plans, { course: EDITION, confirm: false });
 }
 
+/** A grade of the reference that several tests share. It runs when the first of them needs it. */
+export class ReferenceGrade {
+  readonly partNames: readonly string[];
+  readonly plans: readonly PlannedTest[];
+  private started: Promise<readonly TestRun[]> | undefined;
+
+  /** @param pool the caller closes it */
+  constructor(
+    parts: readonly Part[],
+    readonly pool: GradePool,
+  ) {
+    this.partNames = parts.map(({ name }) => name);
+    // An exploration tries every order of steps with any seed. With this one, the released traces can reuse its run.
+    this.plans = select({ parts: this.partNames }, EDITION).tests.map((plan) =>
+      isExploration(plan.test) ? { ...plan, firstSeed: TRACES_SEED } : plan,
+    );
+  }
+
+  runs(): Promise<readonly TestRun[]> {
+    this.started ??= gradeReference(this.plans, this.pool);
+    return this.started;
+  }
+}
+
 /**
- * @param pool runs the whole grade. The caller closes it
  * @param states for each test that explores, the numbers of explored states. If one changes, then the exploration or
  *   the reference has changed
- * @returns a function that gives the runs of the whole grade, once these tests have run
  */
-export function describeReference(
-  parts: readonly Part[],
-  pool: GradePool,
-  states: Readonly<Record<string, readonly number[]>>,
-): () => readonly TestRun[] {
-  const names = parts.map(({ name }) => name);
-  const { tests } = select({ parts: names }, EDITION);
+export function describeReference(grade: ReferenceGrade, states: Readonly<Record<string, readonly number[]>>): void {
+  const { partNames: names, plans: tests, pool } = grade;
   const ids = CATALOGUE.filter(({ part }) => names.includes(part)).map(({ id }) => id);
 
   let whole: readonly TestRun[] = [];
   describe('the reference', () => {
     beforeAll(async () => {
-      whole = await gradeReference(tests, pool);
+      whole = await grade.runs();
     });
 
     test('passes every graded test', () => {
@@ -98,5 +118,4 @@ export function describeReference(
       expect(new Set(hashes).size).toBe(hashes.length);
     });
   });
-  return () => whole;
 }

@@ -18,7 +18,7 @@ import { COURSE_PARTS, PARTS, PART_FOLDERS, countedAs } from '#kit/parts';
 import { describeReleasedTraces } from '#tests/releases/released-traces';
 import { generateStubs } from '#tools/stubs/generate-stubs';
 
-import { describeReference } from './reference-checks';
+import { ReferenceGrade, describeReference } from './reference-checks';
 
 // A grade of the four labs needs several minutes of processor time, and shares the machine with other tests.
 jest.setTimeout(1_800_000);
@@ -64,7 +64,9 @@ test.each(PART_FOLDERS)(
   },
 );
 
-const referenceRuns = describeReference(COURSE_PARTS, pool, {
+const referenceGrade = new ReferenceGrade(COURSE_PARTS, pool);
+
+describeReference(referenceGrade, {
   'lab2aa/explored-elections': [130_432, 180_136],
   'lab2ab/explored-replication': [148_209, 113_815, 181_990],
   // The first four numbers are for runs without disturbances, the last four for runs with all of them. Each group has
@@ -72,7 +74,7 @@ const referenceRuns = describeReference(COURSE_PARTS, pool, {
   'lab4c/explored': [307, 122, 127, 99, 17_459, 2_941, 3_849, 2_910],
 });
 
-describeReleasedTraces(pool, referenceRuns);
+describeReleasedTraces(referenceGrade);
 
 test('the points of a lab, and of each part of an optional lab, add up to 100', () => {
   for (const total of new Set(PARTS.map(countedAs))) {

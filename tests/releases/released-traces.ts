@@ -17,6 +17,7 @@ import { RELEASED_FILES } from '#harness/testing/released-files';
 import { combineHashes } from '#harness/trace/hash';
 import { COURSE_PARTS } from '#kit/parts';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
+import type { ReferenceGrade } from '#tests/grader/reference-checks';
 import { RELEASES, readJson } from '#tools/release/names';
 import { TRACES_FILE, TRACES_SEED, type Traces } from '#tools/release/sample-runs';
 
@@ -27,8 +28,9 @@ const CORRECTED: Readonly<Record<string, readonly string[]>> = { '0.4.0': ['lab2
 
 const REFERENCE = join(PROJECT_ROOT, 'reference');
 
-/** @param referenceRuns returns the runs of today's reference that are known already, and need not be repeated */
-export function describeReleasedTraces(pool: GradePool, referenceRuns: () => readonly TestRun[]): void {
+/** @param grade its runs of the recorded seed are not repeated */
+export function describeReleasedTraces(grade: ReferenceGrade): void {
+  const { pool } = grade;
   const recorded = RELEASES.filter((release) => RELEASED_FILES.has(release, TRACES_FILE));
   const tracesByCode = new Map<string, Traces>();
 
@@ -37,7 +39,7 @@ export function describeReleasedTraces(pool: GradePool, referenceRuns: () => rea
     if (tracesByCode.has(code)) return tracesByCode.get(code)!;
     const traces =
       code === codeOfLabs(REFERENCE)
-        ? await gradeOneSeed(pool, REFERENCE, knownTraces(referenceRuns()))
+        ? await gradeOneSeed(pool, REFERENCE, knownTraces(await grade.runs()))
         : await gradeOneSeed(pool, solution, {});
     tracesByCode.set(code, traces);
     return traces;

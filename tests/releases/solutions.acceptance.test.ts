@@ -23,7 +23,7 @@ import { PART_FOLDERS } from '#kit/parts';
 import { discardFiles } from '#server/system/files';
 import { RELEASES } from '#tools/release/names';
 
-import { compiledCode } from './released-code';
+import { compiledCode, partsWithNewCode } from './released-code';
 
 jest.setTimeout(600_000);
 
@@ -47,26 +47,17 @@ const LOST: Readonly<Record<string, string>> = {
 const isQuick = (test: GradedTest): boolean =>
   test.kind === 'real' || test.method === 'scripted' || test.id.endsWith('/everything');
 
-/** The code of the parts in a solution's folder, by part. */
-function codeOf(solution: string): ReadonlyMap<string, string> {
-  const parts = PART_FOLDERS.filter((part) => existsSync(join(solution, part)));
-  return new Map(parts.map((part) => [part, compiledCode(join(solution, part))]));
-}
+const REFERENCE = new Map(PART_FOLDERS.map((part) => [part, compiledCode(join(PROJECT_ROOT, 'reference', part))]));
 
-const REFERENCE = codeOf(join(PROJECT_ROOT, 'reference'));
-
-/** The parts that a grade has covered, each with its code and that of the parts that it builds on. */
 const covered = new Set<string>();
 
+/** The parts that the release has written differently, and that no earlier grade has covered. */
 function changedParts(release: string): string[] {
-  const code = codeOf(join(restored, release));
-  return [...code.keys()].filter((part) => {
-    const earlier = EDITION.partsNamed(part)!.flatMap((each) => each.buildsOn());
-    const key = JSON.stringify([part, ...earlier.map(({ folder }) => folder)].map((folder) => code.get(folder)));
-    if (code.get(part) === REFERENCE.get(part) || covered.has(key)) return false;
-    covered.add(key);
-    return true;
-  });
+  const present = PART_FOLDERS.filter((folder) => existsSync(join(restored, release, folder)));
+  const folders = Object.fromEntries(present.map((folder) => [folder, join(restored, release, folder)]));
+  const changed = present.filter((folder) => compiledCode(folders[folder]!) !== REFERENCE.get(folder));
+  const parts = EDITION.parts.filter(({ folder }) => changed.includes(folder)).map(({ name }) => name);
+  return partsWithNewCode(parts, folders, covered);
 }
 
 const CHANGED = RELEASES.map((release) => [release, changedParts(release)] as const).filter(
@@ -74,7 +65,7 @@ const CHANGED = RELEASES.map((release) => [release, changedParts(release)] as co
 );
 
 test('the first release has other code in lab2a', () => {
-  expect(CHANGED).toContainEqual(['first', expect.arrayContaining(['lab2a'])]);
+  expect(CHANGED).toContainEqual(['first', expect.arrayContaining(['lab2aa', 'lab2ab', 'lab2ac'])]);
 });
 
 test.each(CHANGED)('the solution of release %s keeps its points in %j', async (release, parts) => {

@@ -1,10 +1,8 @@
 import { EDITION } from '#grader/catalogue/course';
 import { measureCosts, planWorkloads } from '#grader/costs/measure-costs';
 import type { GradePool } from '#grader/run/make-pool';
-import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import type { CostAdvice, TestResult } from '#grader/run/results';
 import type { PartFolders } from '#grader/worker/task';
-import { compiledCode } from '#tests/releases/released-code';
 
 export interface Measured {
   readonly advice: Readonly<Record<string, CostAdvice>>;
@@ -17,17 +15,6 @@ export interface Measured {
 export function measuredParts(folders: readonly string[]): string[] {
   const names = EDITION.parts.filter(({ folder }) => folders.includes(folder)).map(({ name }) => name);
   return names.filter((name) => planWorkloads([name], EDITION).length > 0);
-}
-
-/**
- * The parts whose code, together with that of the parts that they build on, is not in `seen`. Adds that code to `seen`.
- */
-export function partsWithNewCode(parts: readonly string[], folders: PartFolders, seen: Set<string>): string[] {
-  const code = Object.fromEntries(Object.entries(folders).map(([name, folder]) => [name, compiledCode(folder)]));
-  const keyOf = (part: string): string => JSON.stringify([part, foldersUpTo(part, code, EDITION)]);
-  const unseen = parts.filter((part) => !seen.has(keyOf(part)));
-  for (const part of unseen) seen.add(keyOf(part));
-  return unseen;
 }
 
 /** Runs only the measurements of the parts, without their graded tests. */

@@ -13,10 +13,11 @@ import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import type { PartFolders } from '#grader/worker/task';
 import { RELEASED_FILES } from '#harness/testing/released-files';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
+import { partsWithNewCode } from '#tests/releases/released-code';
 import { RELEASES } from '#tools/release/names';
 
 import { VARIATIONS, withVariations } from '../variations';
-import { measureOnly, measuredParts, partsWithNewCode } from './advice-of';
+import { measureOnly, measuredParts } from './advice-of';
 
 let pool: GradePool;
 beforeAll(() => (pool = makePool(1)));
