@@ -16,6 +16,8 @@ const { existsSync } = require('node:fs');
 const { availableParallelism } = require('node:os');
 const { sep } = require('node:path');
 
+const { SLOW_PROJECTS } = require('./tools/jest/slow-tests.js');
+
 const words = process.argv.slice(2);
 const namesProject = words.some((word) => word.startsWith('--selectProjects'));
 const namesFile = words.some(
@@ -80,13 +82,7 @@ const namedProject = (name, settings) => ({
   testMatch: endingWith(`.${name}.test.ts`),
 });
 
-const slow = [
-  namedProject('acceptance', usual),
-  namedProject('sandboxed', inSandbox),
-  namedProject('product', usual),
-  namedProject('grader', usual),
-  namedProject('nightly', usual),
-];
+const slow = [...SLOW_PROJECTS.map((name) => namedProject(name, usual)), namedProject('sandboxed', inSandbox)];
 
 const graded = namedProject('graded', { ...shared, testEnvironment: 'node' });
 

@@ -3,6 +3,7 @@
 const path = require('node:path');
 
 const { refuseFocus, refuseUnsupported } = require('./refuse.js');
+const { isSlowTest } = require('./slow-tests.js');
 const { watchStep } = require('./watchdog.js');
 
 /** The timeouts are far longer than any test takes, so that a busy machine does not fail it. */
@@ -18,7 +19,7 @@ refuseUnsupported();
  */
 module.exports = function loadTestFile(file) {
   const name = path.relative(process.cwd(), file);
-  const isSlow = /\.(?:acceptance|product|grader|nightly)\.test\.ts$/.test(file);
+  const isSlow = isSlowTest(file);
   // Unit tests share their modules, which saves more time than they need themselves.
   if (isSlow) forgetOurModules();
 
