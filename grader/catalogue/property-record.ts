@@ -13,12 +13,6 @@ export interface PropertyRecord {
   /** The level of a failure in a simulation only. Default: `invariant`. */
   readonly levelInSimulation?: Level;
   /**
-   * Present if it is a safety property: a violation loses or corrupts data or gives a wrong answer, or it leads to that
-   * in some other run. `in simulation` excludes scripted tests, for a property under whose name they also reject code
-   * that is only too cautious, such as a late commit.
-   */
-  readonly safety?: 'always' | 'in simulation';
-  /**
    * Why it makes a weak exam question. A `chore` is about cleaning up or about invalid arguments, and not about the
    * idea of a lesson. Tests of `sharing` change or watch objects in memory, which no story shows. A violation of
    * `speed` only costs time.

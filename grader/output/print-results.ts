@@ -174,8 +174,7 @@ function countPassed(parts: readonly PartResult[]): string {
 }
 
 function printUnsafe({ parts }: GradeResults, columns: number): string[] {
-  const properties = [...new Set(parts.flatMap(({ unsafe = [] }) => unsafe))];
-  return properties.length === 0 ? [] : wrap(describeUnsafe(properties), columns);
+  return describeUnsafe(parts.flatMap(({ tests }) => tests)).flatMap((line) => wrap(line, columns));
 }
 
 /** Says why tests that passed have earned nothing. */

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import type { GradeResults, TestResult } from '#grader/run/results';
 import type { Verdict } from '#harness/verdict/verdict';
 
-import { writeResults } from './write-results';
+import { gradescope, writeResults } from './write-results';
 
 const folder = mkdtempSync(join(tmpdir(), 'typekv-results-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -45,6 +45,21 @@ function resultsWith(verdict: Verdict, interrupted = false, rule = 'r'): GradeRe
 test('Gradescope gets the lost points', () => {
   expect(writeResults(resultsWith('violation'), { gradescope: file })).toEqual([]);
   expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ score: 0, tests: [{ score: 0, max_score: 3 }] });
+});
+
+test.each([
+  ['names a public test that shows harm', undefined, true],
+  ['says nothing about harm in a hidden test', true, false],
+] as const)('Gradescope %s', (_, hidden, isNamed) => {
+  const results = resultsWith('violation');
+  const [part] = results.parts;
+  const tests = part!.tests.map((test) => ({
+    ...test,
+    ...(hidden && { hidden }),
+    failure: { ...test.failure!, unsafe: true },
+  }));
+  const { output } = gradescope({ ...results, parts: [{ ...part!, tests }] });
+  expect([/unsafe/.test(output as string), /lab1\/x/.test(output as string)]).toEqual([isNamed, isNamed]);
 });
 
 test.each([

@@ -7,6 +7,7 @@ import { dirname, resolve } from 'node:path';
 import { quantity } from '#kit/quantity';
 import { isWriteError, reasonOf } from '#grader/file-error';
 import type { GradeResults, TestResult } from '#grader/run/results';
+import { describeUnsafe } from '#grader/run/unsafe';
 import { UsageError } from '#grader/usage-error';
 import { visibleTexts } from '#kit/visible-text';
 
@@ -123,18 +124,23 @@ export function gradescope(results: GradeResults): GradescopeResults {
   const earned = hidden.reduce((left, test) => left - test.earned, results.earned);
   const possible = hidden.reduce((left, test) => left - test.points, results.possible);
   const rest = hidden.length === 0 ? '' : ' in the public tests. Hidden tests appear when the grades are published.';
+  const numbered = results.parts.flatMap(({ part, tests }) =>
+    tests.map((test, i) => ({ ...test, number: `${part}.${i + 1}` })),
+  );
+  const visible = numbered.filter((test) => test.hidden !== true);
+  const unsafe = describeUnsafe(visible, ({ number, id }) => `test ${number} (${id})`);
   return {
     score: results.earned,
     execution_time: Math.round(results.wallSeconds),
-    output: [`${earned} of ${possible} points${rest}`, ...listCosts(results)].join('\n\n'),
+    output: [`${earned} of ${possible} points${rest}`, ...unsafe, ...listCosts(results)].join('\n\n'),
     visibility: 'visible',
     stdout_visibility: hidden.length === 0 ? 'visible' : AFTER_PUBLISHED,
-    tests: results.parts.flatMap((part) => part.tests.map((test, i) => gradescopeTest(test, `${part.part}.${i + 1}`))),
+    tests: numbered.map(gradescopeTest),
   };
 }
 
-function gradescopeTest(test: TestResult, number: string): unknown {
-  const { id, name, earned, points, failure, hidden } = test;
+function gradescopeTest(test: TestResult & { readonly number: string }): unknown {
+  const { id, number, name, earned, points, failure, hidden } = test;
   const output =
     failure === undefined
       ? describePass(test).join('\n')

@@ -80,13 +80,14 @@ const MAX_FRAMES = 100;
 
 function isFailure(failure: unknown): boolean {
   if (!isRecord(failure)) return false;
-  const { verdict, property, message, subject, cause, stack = [] } = failure;
+  const { verdict, property, message, subject, cause, stack = [], unsafe = true } = failure;
   return (
     VERDICTS.includes(verdict) &&
     isShortText(property) &&
     isText(message) &&
     (subject === undefined || isSubject(subject)) &&
     (cause === undefined || isCause(cause)) &&
+    unsafe === true &&
     Array.isArray(stack) &&
     stack.length <= MAX_FRAMES &&
     Array.from(stack).every(isFrame)

@@ -6,7 +6,7 @@ import type { TestRun } from './test-run';
 import { type GradedCode, type ReplayedRun, replayCommand } from './explain/replay-command';
 import type { CostAdvice, Coverage, FailedClause, GradeResults, PartResult, TestFailure, TestResult } from './results';
 import type { Selection } from './plan/plan';
-import { unsafeProperties } from './unsafe';
+import { showsHarm, unsafeProperties } from './unsafe';
 
 export interface CollectOptions {
   readonly selection: Selection;
@@ -101,13 +101,14 @@ function failureOf(run: TestRun, { code, replayed, reportOf }: AboutRun): TestFa
   const { test, earlierTest } = run;
   const clause = failedClause(run);
   const seed = test.kind === 'real' ? null : smallest.seed;
-  const { property, message, cause, stack } = smallest.failure;
+  const { verdict, property, message, cause, stack } = smallest.failure;
   // A solution could print the inputs of a hidden test.
   const printed = test.origin?.isHidden === true ? [] : (run.explanation?.printed ?? []);
   return {
     seed,
     rule: property,
     message,
+    ...(verdict === 'violation' && { unsafe: showsHarm(test, smallest.failure) }),
     ...(cause && { cause }),
     ...(stack && { stack }),
     replay: replayCommand(replayedRun(test.id, seed, replayed), code),

@@ -38,7 +38,7 @@ export interface PartResult {
   readonly possible: number;
   /** Whether this part was assumed. Then it earns no points and adds nothing to `possible`. */
   readonly assumed: boolean;
-  /** The safety properties that its runs have violated. Present only if there are any; otherwise safety is unknown. */
+  /** The properties whose violations have shown harm. Present only if there are any; otherwise safety is unknown. */
   readonly unsafe?: readonly string[];
   /** Its tests, in the order of the catalogue. */
   readonly tests: readonly TestResult[];
@@ -128,6 +128,8 @@ export interface TestFailure {
   readonly rule: string;
   /** How it was violated. The text may have several lines. */
   readonly message: string;
+  /** Whether the run has shown harm, such as lost data or a wrong answer. Present only for a violation. */
+  readonly unsafe?: boolean;
   /** Present only for some common kinds of mistakes. Read it instead of the message, which may be reworded. */
   readonly cause?: Cause;
   /** The calls of the solution in which the failure arose, innermost first. Present only if they are known. */

@@ -1,35 +1,50 @@
-/** Finds the safety properties that the runs of a grade have violated. Without any, safety is unknown, not proved. */
-import { Course } from '#grader/catalogue/course';
-import { recordOf } from '#grader/catalogue/properties';
-import { findTest } from '#grader/catalogue/suites';
+/** Finds the failures that show that a solution is unsafe. Without any, safety is unknown, not proved. */
+import type { GradedTest } from '#grader/catalogue/graded-test';
 import type { Cause } from '#harness/verdict/cause';
-import type { Verdict } from '#harness/verdict/verdict';
+import type { Failure, Verdict } from '#harness/verdict/verdict';
+
+import { hasSafetyName } from './safety-names';
 
 /** The fields that the results of a grade and of a class have in common. */
 interface Outcome {
   readonly id: string;
   readonly verdict: Verdict;
-  readonly failure?: { readonly rule: string; readonly cause?: Cause };
+  readonly failure?: { readonly rule: string; readonly cause?: Cause; readonly unsafe?: boolean };
 }
 
-/** Each property once, in the order of the tests. A broken clause does not count, because it may do no harm. */
+/** Whether a failure of this test shows harm. The failed check decides that: see `Diagnosis.unsafe`. */
+export function showsHarm(test: GradedTest, { verdict, property, cause, unsafe }: Failure): boolean {
+  if (verdict !== 'violation' || isCourseRule(cause)) return false;
+  const isOfInstructor = test.origin !== undefined;
+  return isOfInstructor ? hasSafetyName(test.id, property) : unsafe === true;
+}
+
+/** Code that breaks a rule of this course is correct in another system. */
+function isCourseRule(cause: Cause | undefined): boolean {
+  return cause?.kind === 'course rule';
+}
+
+function isUnsafe({ id, verdict, failure }: Outcome): boolean {
+  if (verdict !== 'violation' || failure === undefined) return false;
+  // Results of version 0.6.0 and earlier have no field `unsafe`. They keep the verdict of their version.
+  return failure.unsafe ?? (!isCourseRule(failure.cause) && hasSafetyName(id, failure.rule));
+}
+
+/** The properties whose violations show harm: each once, in the order of the tests. */
 export function unsafeProperties(tests: readonly Outcome[]): string[] {
-  return [...new Set(tests.filter(violatesSafety).map(({ failure }) => failure!.rule))];
+  return [...new Set(tests.filter(isUnsafe).map(({ failure }) => failure!.rule))];
 }
 
-/** @param properties the result of `unsafeProperties`, which is not empty */
-export function describeUnsafe(properties: readonly string[]): string {
-  return `This solution is unsafe. A run has violated: ${properties.join(', ')}.`;
-}
-
-function violatesSafety({ id, verdict, failure }: Outcome): boolean {
-  if (verdict !== 'violation' || failure === undefined || failure.cause?.kind === 'course rule') return false;
-  const { safety } = recordOf(failure.rule);
-  return safety === 'in simulation' ? isSimulation(id) : safety === 'always';
-}
-
-/** Only TypeKV's own tests count, because an instructor's test can use the name of a property for another check. */
-function isSimulation(testId: string): boolean {
-  const test = findTest(testId, new Course());
-  return test?.kind === 'simulated' && test.method !== 'scripted';
+/**
+ * Says that the solution is unsafe, and names the first test that shows it. Empty if no test does.
+ *
+ * @param nameOf how the reader finds a test. Default: by its id
+ */
+export function describeUnsafe<Test extends Outcome>(
+  tests: readonly Test[],
+  nameOf = (test: Test): string => test.id,
+): string[] {
+  const first = tests.find(isUnsafe);
+  if (first === undefined) return [];
+  return [`This solution is unsafe. A run has violated: ${unsafeProperties(tests).join(', ')}. See ${nameOf(first)}.`];
 }

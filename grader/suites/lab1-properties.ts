@@ -15,7 +15,6 @@ export const LAB1 = {
     {
       headline: 'All answers must fit one order of the requests.',
       levelInSimulation: 'linearizability',
-      safety: 'always',
     },
   ),
   liveness: explainedAt(
@@ -36,7 +35,7 @@ export const LAB1 = {
   ),
   atomicity: explainedAt(
     { lab1: 'lab1#atomicity', lab2c: 'lab2c#atomicity', lab7a: 'lab7a#crashes', lab7c: 'lab7c#atomicity' },
-    { topic: 'written', safety: 'always' },
+    { topic: 'written' },
   ),
   'binary data': explainedAt('lab1#requests'),
   buffers: explainedAt('lab1#buffers', { topic: 'read', concern: 'sharing' }),
@@ -48,7 +47,7 @@ export const LAB1 = {
   delete: explainedAt('lab1#requests', { topic: 'written' }),
   durability: explainedAt(
     { lab1: 'lab1#durability', ...inLab2a('lab2ab#a-committed-entry-disappears'), lab7a: 'lab7a#crashes' },
-    { topic: 'written', headline: 'A saved write must survive a crash.', safety: 'always' },
+    { topic: 'written', headline: 'A saved write must survive a crash.' },
   ),
   gRPC: explainedAt('lab1#grpc'),
   'last put': explainedAt('lab1#requests', { topic: 'written', headline: 'A get must return the last put.' }),

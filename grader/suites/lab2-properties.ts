@@ -1,31 +1,27 @@
 import { type PropertyRecords, explainedAt, inLab2a, ofRaft } from '#grader/catalogue/property-record';
 
 export const LAB2 = {
-  commit: explainedAt(ofRaft('lab2ab#commit'), { topic: 'commit', safety: 'in simulation' }),
+  commit: explainedAt(ofRaft('lab2ab#commit'), { topic: 'commit' }),
   'elected by a majority': explainedAt(ofRaft('lab2aa#votes'), {
     topic: 'election',
     headline: 'A leader needs the votes of a majority.',
-    safety: 'always',
   }),
   'election safety': explainedAt(ofRaft('lab2aa#two-leaders-in-one-term'), {
     topic: 'election',
     headline: 'A term must have at most one leader.',
-    safety: 'always',
   }),
-  'entries from the leader': explainedAt(ofRaft('lab2ab#proposals'), { topic: 'log', safety: 'always' }),
+  'entries from the leader': explainedAt(ofRaft('lab2ab#proposals'), { topic: 'log' }),
   'leader append-only': explainedAt(ofRaft('lab2ab#conflicts'), {
     topic: 'log',
     headline: 'A leader may only append to its log.',
-    safety: 'always',
   }),
   // Wrong votes or commits would be reported under their own properties first. So a violation of leader completeness
   // means that an entry was lost from a log.
   'leader completeness': explainedAt(ofRaft('lab2ab#a-committed-entry-disappears'), {
     topic: 'log',
     headline: 'A leader must have every committed entry.',
-    safety: 'always',
   }),
-  'log matching': explainedAt(ofRaft('lab2ab#conflicts'), { topic: 'log', safety: 'in simulation' }),
+  'log matching': explainedAt(ofRaft('lab2ab#conflicts'), { topic: 'log' }),
   'messages unchanged': explainedAt('lab2ab#log', { concern: 'sharing' }),
   'monotonic commit index': explainedAt(ofRaft('lab2ab#commit'), {
     topic: 'commit',
@@ -33,11 +29,11 @@ export const LAB2 = {
   }),
   'monotonic term': explainedAt(
     { ...ofRaft('lab2aa#terms'), lab3b: 'lab3b#a-right-half-that-is-there-already' },
-    { topic: 'election', headline: 'The term must never decrease.', safety: 'always' },
+    { topic: 'election', headline: 'The term must never decrease.' },
   ),
   'one vote per term': explainedAt(
     { ...ofRaft('lab2aa#votes'), lab3b: 'lab3b#a-right-half-that-is-there-already' },
-    { topic: 'vote', headline: 'A node may vote only once in a term.', safety: 'always' },
+    { topic: 'vote', headline: 'A node may vote only once in a term.' },
   ),
   'persisted before sent': explainedAt(
     {
@@ -47,16 +43,15 @@ export const LAB2 = {
       lab3b: 'lab3b#a-right-half-that-is-there-already',
       lab5d: 'lab5d#sending',
     },
-    { topic: 'persisted', safety: 'always' },
+    { topic: 'persisted' },
   ),
   'plain state': explainedAt('lab2ab#log'),
   ready: explainedAt('lab2ac#ready', { topic: 'ready' }),
   'state machine safety': explainedAt(ofRaft('lab2ab#appends'), {
     topic: 'commit',
     headline: 'All nodes must apply the same entries.',
-    safety: 'always',
   }),
-  'vote for an up-to-date log': explainedAt(ofRaft('lab2aa#votes'), { topic: 'vote', safety: 'always' }),
+  'vote for an up-to-date log': explainedAt(ofRaft('lab2aa#votes'), { topic: 'vote' }),
   appends: explainedAt('lab2ab#appends', { topic: 'log' }),
   backtracking: explainedAt('lab2ab#backtracking', { topic: 'flow', concern: 'speed' }),
   'election timeout': explainedAt('lab2aa#timeouts', { topic: 'timer' }),
@@ -78,16 +73,16 @@ export const LAB2 = {
   'stable leader': explainedAt('lab2aa#timeouts', { topic: 'election' }),
   terms: explainedAt('lab2aa#terms', { topic: 'election' }),
   votes: explainedAt('lab2aa#votes', { topic: 'vote' }),
-  'partitioned leader': explainedAt('lab2b#partitioned-leaders', { topic: 'election', safety: 'always' }),
+  'partitioned leader': explainedAt('lab2b#partitioned-leaders', { topic: 'election' }),
   requests: explainedAt('lab2b#requests'),
-  'acknowledged before committed': explainedAt('lab2b#callbacks', { topic: 'answers', safety: 'always' }),
+  'acknowledged before committed': explainedAt('lab2b#callbacks', { topic: 'answers' }),
   'applied state': explainedAt(
     { lab2b: 'lab2b#applying', lab2c: 'lab2c#installing', lab3b: 'lab3b#checked-twice' },
-    { topic: 'applied', safety: 'in simulation' },
+    { topic: 'applied' },
   ),
   'complete answers': explainedAt('lab2b#requests', { topic: 'answers', concern: 'chore' }),
-  'durable before acknowledged': explainedAt('lab2b#durability', { topic: 'answers', safety: 'always' }),
-  'durable before sent': explainedAt('lab2b#durability', { topic: 'persisted', safety: 'always' }),
+  'durable before acknowledged': explainedAt('lab2b#durability', { topic: 'answers' }),
+  'durable before sent': explainedAt('lab2b#durability', { topic: 'persisted' }),
   'group commit': explainedAt('lab2b#group-commit', { topic: 'persisted', concern: 'speed' }),
   'impossible commands': explainedAt('lab2b#command-validation', { topic: 'answers', concern: 'chore' }),
   'log on disk': explainedAt(
@@ -97,7 +92,7 @@ export const LAB2 = {
       lab3b: 'lab3b#applying-a-split',
       lab5d: 'lab5d#persisting',
     },
-    { topic: 'persisted', safety: 'in simulation' },
+    { topic: 'persisted' },
   ),
   'not leader': explainedAt('lab2b#not-leader', { topic: 'answers' }),
   'number of writes': explainedAt('lab2b#group-commit', { topic: 'persisted', concern: 'speed' }),

@@ -9,7 +9,7 @@ export const LAB7 = {
   'known outcomes': explainedAt('lab7c#outcomes'),
   'needless aborts': explainedAt('lab7c#progress'),
   'progress of transactions': explainedAt('lab7c#progress'),
-  'true outcomes': explainedAt('lab7c#outcomes', { safety: 'always' }),
+  'true outcomes': explainedAt('lab7c#outcomes'),
   'valid requests': explainedAt('lab7c#requests'),
-  'repeatable reads': explainedAt('lab7c#snapshot-isolation', { safety: 'always' }),
+  'repeatable reads': explainedAt('lab7c#snapshot-isolation'),
 } satisfies PropertyRecords;

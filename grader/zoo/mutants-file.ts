@@ -33,6 +33,9 @@ export interface KnownKill {
   readonly seed: number | null;
 }
 
+/** Whether a mutant can lose data or give a wrong answer, judged from its code alone. `zoo --labels` checks it. */
+export type HarmLabel = 'harmful' | 'harmless' | 'unclear';
+
 /**
  * A small change to the reference, or to another design of a part, that makes it wrong. A student could make the same
  * mistake. A mutant of the production suite changes given code instead.
@@ -45,6 +48,7 @@ export interface Mutant {
   readonly name: string;
   /** Describes the bug, and how a student might write it. */
   readonly description: string;
+  readonly label?: HarmLabel;
   readonly kill?: KnownKill;
   readonly edits: readonly Edit[];
   /** The `.mutants` file that holds it. */
@@ -52,7 +56,7 @@ export interface Mutant {
 }
 
 export const MUTANT_NAME = /^[a-z0-9][a-z0-9-]*$/;
-const HEADING = /^## (\S+)(?: +killed by (\S+)(?: seed (\d+))?)? *$/;
+const HEADING = /^## (\S+)(?: +(harmful|harmless|unclear))?(?: +killed by (\S+)(?: seed (\d+))?)? *$/;
 
 /**
  * The mutants in the folder of one part, in the order of their names.
@@ -96,9 +100,13 @@ export function readMutantsFile(file: string): readonly Mutant[] {
   const stray = preamble.slice(1).find(({ text }) => text !== '');
   if (stray !== undefined) fail(stray, 'expected a mutant, which begins with "## NAME".');
   return sections.map(([heading, ...rest]) => {
-    const [, name = '', test, seed] = HEADING.exec(heading!.text) ?? [];
+    const [, name = '', label, test, seed] = HEADING.exec(heading!.text) ?? [];
     if (!MUTANT_NAME.test(name))
-      fail(heading!, 'expected "## NAME" or "## NAME  killed by TEST seed N". A name has only a-z, 0-9 and -.');
+      fail(
+        heading!,
+        'expected "## NAME" or "## NAME  killed by TEST seed N". A name has only a-z, 0-9 and -. ' +
+          'One of the labels harmful, harmless and unclear may follow it.',
+      );
     const [description, edits] = splitBefore(rest, '@');
     if (edits.length === 0) fail(heading!, `${name} has no edit. Begin each edit with a line "@".`);
     return {
@@ -109,6 +117,7 @@ export function readMutantsFile(file: string): readonly Mutant[] {
         .map(({ text }) => text)
         .join('\n')
         .trim(),
+      label: label as HarmLabel | undefined,
       kill: test === undefined ? undefined : { test, seed: seed === undefined ? null : Number(seed) },
       edits: edits.map((edit) => parseEdit(edit, source)),
       file,
@@ -154,8 +163,9 @@ export function formatMutants(mutants: readonly Mutant[]): string {
   return `@ ${source}\n\n${sections.join('\n\n')}\n`;
 }
 
-function formatMutant({ name, kill, description, edits }: Mutant, source: string): string {
-  const lines = [formatHeading(name, kill)];
+function formatMutant(mutant: Mutant, source: string): string {
+  const { description, edits } = mutant;
+  const lines = [formatHeading(mutant)];
   if (description !== '') lines.push(description);
   for (const edit of edits) {
     lines.push(edit.path === source ? '@' : `@ ${edit.path}`);
@@ -165,10 +175,11 @@ function formatMutant({ name, kill, description, edits }: Mutant, source: string
   return lines.join('\n');
 }
 
-function formatHeading(name: string, kill: KnownKill | undefined): string {
-  if (kill === undefined) return `## ${name}`;
-  if (kill.seed === null) return `## ${name}  killed by ${kill.test}`;
-  return `## ${name}  killed by ${kill.test} seed ${kill.seed}`;
+function formatHeading({ name, label, kill }: Mutant): string {
+  const start = label === undefined ? `## ${name}` : `## ${name}  ${label}`;
+  if (kill === undefined) return start;
+  if (kill.seed === null) return `${start}  killed by ${kill.test}`;
+  return `${start}  killed by ${kill.test} seed ${kill.seed}`;
 }
 
 /** The name of the file for the mutants of a source: `raw-api.mutants`, `cluster.store.peer.mutants`. */

@@ -2,6 +2,7 @@ import type { IllegalExplanation } from '#harness/checkers/linearizability/expla
 import { checkLinearizability } from '#harness/checkers/linearizability/linearizability';
 import type { SequentialModel } from '#harness/checkers/linearizability/model';
 import type { History } from '#harness/scenario/history';
+import type { Diagnosis } from '#harness/verdict/cause';
 import type { Property } from '#harness/verdict/property';
 import type { CheckSubject } from '#harness/verdict/subject';
 import { unknown, violation } from '#harness/verdict/verdict';
@@ -11,12 +12,14 @@ const STEPS = 1_000_000;
 
 /** A message, with the operations that it names as its proof and the values that it compares. */
 export type Described<Input, Output> = Pick<IllegalExplanation<Input, Output>, 'message' | 'named'> &
-  Pick<CheckSubject, 'comparison' | 'values' | 'difference'>;
+  Pick<CheckSubject, 'comparison' | 'values' | 'difference'> &
+  Pick<Diagnosis, 'unsafe'>;
 
 /**
  * Throws a violation if the history is not linearizable. If the checker exceeds its step budget, it runs again with ten
  * times as many steps. If it exceeds that budget too, the verdict is `unknown`, which does not lower the grade.
- * @param describe returns the message of the violation; default: the checker's own message
+ * @param describe returns the message of the violation; default: the checker's own message. A violation is unsafe,
+ *   because a client got a wrong answer. For a model that also compares details, return `unsafe` too
  */
 export function checkLinearizable<State, Input, Output>(
   model: SequentialModel<State, Input, Output>,
@@ -31,11 +34,11 @@ export function checkLinearizable<State, Input, Output>(
       const { explanation } = result;
       const text = describe(explanation);
       const described: Described<Input, Output> = typeof text === 'string' ? { ...explanation, message: text } : text;
-      const { message, named, comparison, values, difference } = described;
+      const { message, named, comparison, values, difference, unsafe = true } = described;
       const illegal = explanation.stuck.slice(0, 1).flatMap((operation) => history.nameOf(operation) ?? []);
       throw violation(property, message, illegal, () => ({
         requests: named.flatMap((operation) => history.nameOf(operation) ?? []),
-        ...{ comparison, values, difference },
+        ...{ comparison, values, difference, unsafe },
       }));
     }
     if (result.verdict === 'linearizable') return;

@@ -60,6 +60,22 @@ export interface Diagnosis {
   readonly error?: string | undefined;
   /** Where the error was thrown, or where the reader was opened, innermost first. */
   readonly stack?: readonly PrintedFrame[] | undefined;
+  /**
+   * Whether the failed check has seen harm, so that the grade calls the solution unsafe. There are three kinds:
+   *
+   * - data that were acknowledged are lost, changed or out of reach;
+   * - a client was told a wrong outcome or a wrong value;
+   * - an invariant that exists to prevent this is broken in the dangerous direction: a commit index is too high.
+   *
+   * These are no harm: the text, fields and order of errors, unless they tell whether a write took effect; garbage that
+   * no reader sees; too much caution; a standstill. In doubt, omit it: a false accusation is worse than a missing one.
+   */
+  readonly unsafe?: boolean | undefined;
+}
+
+/** The `DescribeSubject` of a check that only harm can fail. See `Diagnosis.unsafe`. */
+export function alwaysUnsafe(): Diagnosis {
+  return { unsafe: true };
 }
 
 /** @param error the `error` field of a response, which begins with its code: `Stopped: …` */

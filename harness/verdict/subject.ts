@@ -44,7 +44,7 @@ export interface ComparedValues {
   readonly yours: string;
 }
 
-/** Is called only if the check fails. A check that knows the kind of mistake also returns its diagnosis. */
+/** Is called only if the check fails. It also returns what the check knows about the mistake and its harm. */
 export type DescribeSubject = () => CheckSubject & Diagnosis;
 
 /** The maximum length of a list in a subject, and of a text. A solution can return values of any size. */
@@ -70,11 +70,11 @@ export function withSubject<Result>(describe: DescribeSubject, run: () => Result
 export function currentSubject(own: DescribeSubject | undefined): Diagnosis & { readonly subject?: CheckSubject } {
   try {
     const described = [...enclosing, own].map((describe) => describe?.());
-    const { cause, error, stack, ...fields }: ReturnType<DescribeSubject> = Object.assign({}, ...described);
+    const { cause, error, stack, unsafe, ...fields }: ReturnType<DescribeSubject> = Object.assign({}, ...described);
     const subject: unknown = JSON.parse(JSON.stringify(fields, withinLimits));
     const isKnown = isSubject(subject) && Object.keys(subject).length > 0;
     const diagnosis = { ...(cause && { cause }), ...(typeof error === 'string' && { error }), ...(stack && { stack }) };
-    return { ...(isKnown && { subject }), ...diagnosis };
+    return { ...(isKnown && { subject }), ...diagnosis, ...(unsafe === true && { unsafe }) };
   } catch {
     // The solution has returned a value that cannot be printed.
     return {};

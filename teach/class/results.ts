@@ -246,6 +246,8 @@ export interface SubmissionFailure {
   readonly rule: string;
   /** How it was violated. */
   readonly message: string;
+  /** Whether the run has shown harm. Present only for a violation that version 0.7.0 or a later one has found. */
+  readonly unsafe?: boolean;
   /** The function that broke a promise of its doc comment, and what it did. Present only if one is known. */
   readonly clause?: string;
   /** Present only for some common kinds of mistakes. */

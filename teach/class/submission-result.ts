@@ -90,13 +90,14 @@ function testOf(
 }
 
 function failureOf(
-  { seed, rule, message, cause, clause, replay, docs, report }: TestFailure,
+  { seed, rule, message, unsafe, cause, clause, replay, docs, report }: TestFailure,
   linkTo: (report: string) => string | null,
 ): SubmissionFailure {
   return {
     seed,
     rule,
     message,
+    ...(unsafe !== undefined && { unsafe }),
     ...(cause && { cause }),
     ...(clause && { clause: String(clause.text) }),
     replay,

@@ -9,7 +9,6 @@ import { join } from 'node:path';
 import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
 import { type GradePool, makePool } from '#grader/run/make-pool';
-import { unsafeProperties } from '#grader/run/unsafe';
 import { findMutants } from '#grader/zoo/mutants';
 import type { ZooResult } from '#tools/zoo/kill-mutant';
 import { killMutants } from '#tools/zoo/kill-mutants';
@@ -95,9 +94,7 @@ describe.each(Object.entries(FAMOUS_BUGS))('%s', (testId, bugs) => {
   });
 
   test.each(bugs)('kills %s (%s), and calls it unsafe', async (mutantId) => {
-    const { by, broken, rule } = await gradeWith(testId, mutantId);
-    expect({ by, broken }).toEqual({ by: [testId], broken: undefined });
-    const unsafe = unsafeProperties([{ id: testId, verdict: 'violation', failure: { rule: rule! } }]);
-    expect(unsafe).toEqual([rule]);
+    const { by, broken, unsafe } = await gradeWith(testId, mutantId);
+    expect({ by, broken, unsafe }).toEqual({ by: [testId], broken: undefined, unsafe: [testId] });
   });
 });

@@ -15,6 +15,7 @@ import { editedPaths } from '#grader/zoo/edits';
 import { readKnownKills } from '#grader/zoo/known-kills';
 import { type Mutant, findMutants } from '#grader/zoo/mutants';
 import { saveMutant } from '#grader/zoo/mutants-file';
+import { agreesWithLabels, judge, printLabels } from '#tools/zoo/check-labels';
 import {
   HALVES,
   type Half,
@@ -38,6 +39,7 @@ import { parseShard, takeShard } from '#tools/zoo/shard';
 interface ZooFlags extends GradingFlags {
   readonly update?: boolean;
   readonly shrink?: boolean;
+  readonly labels?: boolean;
   readonly import?: string | true;
   readonly variation?: boolean;
   readonly rebase?: boolean;
@@ -81,6 +83,12 @@ export function define(command: Command): Action {
         'find all tests that kill each mutant, and print how many mutants only one test kills; with ' +
           '--generated: also grade the mutants that are listed as harmless',
       ).conflicts('quick'),
+    )
+    .addOption(
+      new Option(
+        '--labels',
+        'grade the mutants that are labelled harmful, harmless or unclear, and check which of them are called unsafe',
+      ).conflicts(['quick', 'update', 'all', 'shrink', 'import', 'rebase', 'explanations', 'generated']),
     )
     .option('--bug <text>', 'only the mutant with this name, or else all mutants whose name contains this text')
     .option('--json <file>', 'write the results as a JSON array')
@@ -140,6 +148,7 @@ export function define(command: Command): Action {
 
 export const optionRules: OptionRules<ZooFlags> = {
   ...always('quick', 'update', 'all', 'shrink', 'bug', 'json', 'import', 'rebase', 'explanations', 'generated'),
+  ...always('labels'),
   sample: withoutGrading,
   shard: withoutGrading,
   sampleSeed: ({ sample }) => sample === undefined && 'without --sample',
@@ -190,14 +199,18 @@ function rebase(parts: readonly string[], { bug, base, rename, resolved }: ZooFl
 /**
  * Grades the reference with each mutant injected. With `--update` it records which test killed each of them.
  *
- * @returns `failed` if some mutants survived, `internalError` if an edit does not apply or `--quick` knows no test for
- *   it
+ * @returns `failed` if some mutants survived or contradict their labels, `internalError` if an edit does not apply or
+ *   `--quick` knows no test for it
  */
 async function zoo(parts: readonly string[], flags: ZooFlags): Promise<ExitCode> {
   checkWritable(flags);
-  const drawn = evenSample(selectMutants(parts, flags.bug, findMutants()), flags.sample, flags.sampleSeed);
-  const results = await grade(takeShard(drawn, flags.shard), flags);
+  const candidates = findMutants().filter(({ label }) => flags.labels !== true || label !== undefined);
+  const drawn = evenSample(selectMutants(parts, flags.bug, candidates), flags.sample, flags.sampleSeed);
+  const mutants = takeShard(drawn, flags.shard);
+  const results = await grade(mutants, flags);
   process.stdout.write(printZoo(results));
+  const judged = flags.labels === true ? judge(mutants, results) : [];
+  if (flags.labels === true) process.stdout.write(printLabels(judged));
   if (flags.shrink === true) process.stdout.write(printShrinking(results));
   if (flags.all === true) process.stdout.write(printUse(testIds(parts), results));
   const problems = writeFile('json', flags.json, () => asJson(results));
@@ -206,7 +219,7 @@ async function zoo(parts: readonly string[], flags: ZooFlags): Promise<ExitCode>
   if (flags.update === true) recordKilled(results);
   else if (flags.quick !== true) process.stdout.write(notRecorded(results));
   if (problems.length > 0 || results.some((result) => result.broken !== undefined)) return EXIT.internalError;
-  return results.every((result) => result.caught) ? EXIT.pass : EXIT.failed;
+  return results.every((result) => result.caught) && agreesWithLabels(judged) ? EXIT.pass : EXIT.failed;
 }
 
 /** Measures the explanations of the mutants of labs 1 to 4. The exit codes are those of `zoo`. */
@@ -235,10 +248,10 @@ function testIds(parts: readonly string[]): readonly string[] {
 }
 
 function grade(mutants: readonly Mutant[], flags: ZooFlags): Promise<readonly ZooResult[]> {
-  const { quick, all, shrink } = flags;
+  const { quick, all = false, labels = false, shrink = false } = flags;
   const known = quick === true ? readKnownKills() : undefined;
   return printAll(flags, mutants.length, printZooResult, (pool, folder) =>
-    killMutants(mutants, { pool, folder, known, all: all === true, shrink: shrink === true }),
+    killMutants(mutants, { pool, folder, known, all: all || labels, untilUnsafe: labels, shrink }),
   );
 }
 

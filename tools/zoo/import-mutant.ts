@@ -37,7 +37,7 @@ interface Diff {
 
 /**
  * Saves a diff as a mutant of the part that it changes. If that part has a mutant with this name, its edits are
- * replaced. It keeps its kill, and also its description unless the diff has one.
+ * replaced. It keeps its label and kill, and its description unless the diff has one.
  *
  * @throws UsageError
  */
@@ -55,6 +55,7 @@ export function importMutant({ root, name: given, patchFile, isVariation = false
     part,
     name,
     description: description || (old?.description ?? ''),
+    label: old?.label,
     kill: old?.kill,
     edits,
     file: old?.file ?? join(folder, mutantsFileName(edits[0]!.path)),

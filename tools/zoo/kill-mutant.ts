@@ -7,6 +7,7 @@ import { type PlannedTest, select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import { runTests } from '#grader/run/run-tests';
 import type { TestRun } from '#grader/run/test-run';
+import { showsHarm } from '#grader/run/unsafe';
 import { OVERLAY } from '#grader/worker/task';
 import { givenPathsOf, mutatedPartsOf } from '#grader/zoo/inject-mutant';
 import type { KnownKill } from '#grader/zoo/known-kills';
@@ -22,6 +23,8 @@ export interface ZooResult {
   readonly caught: boolean;
   /** The tests that killed the mutant. Without `--all`, this has only the first one. */
   readonly by: readonly string[];
+  /** The tests in `by` that have shown harm, so that a grade calls the mutant unsafe. */
+  readonly unsafe: readonly string[];
   /** The property that the first test found violated. `null` if the mutant survived. */
   readonly rule: string | null;
   /** The seed that killed the mutant. `null` for a test on real sockets, and if the mutant survived. */
@@ -43,6 +46,7 @@ export function survived({ part, name }: Mutant): ZooResult {
     bug: name,
     caught: false,
     by: [],
+    unsafe: [],
     rule: null,
     seed: null,
     virtualSeconds: 0,
@@ -64,6 +68,8 @@ export interface KillOptions {
   readonly known: KnownKill | undefined;
   /** Whether to continue after the first test that kills the mutant, to find all tests that do. */
   readonly all: boolean;
+  /** With `all`: stop at the first test that shows harm. Default: false. */
+  readonly untilUnsafe?: boolean;
   /** Shrink the failing run. */
   readonly shrink: boolean;
   /** Chooses the runs and their order, given the tests of the mutant's part. Default: the order of the catalogue. */
@@ -73,7 +79,7 @@ export interface KillOptions {
 /** Grades the mutant's part, test by test, until one test kills it. */
 export async function killMutant(
   mutant: Mutant,
-  { pool, folder, reference, known, all, shrink, order }: KillOptions,
+  { pool, folder, reference, known, all, untilUnsafe = false, shrink, order }: KillOptions,
 ): Promise<ZooResult> {
   const { parts, tests } = select({ parts: [mutant.part] }, EDITION, SUITES);
   const mutated = mutatedPartsOf(mutant);
@@ -93,6 +99,7 @@ export async function killMutant(
     for (const path of run!.overlaid) unloaded.delete(path);
     if (run!.verdict() !== 'pass') result = withFailure(result, run!);
     if (result.broken !== undefined || (result.caught && !all)) break;
+    if (untilUnsafe && result.unsafe.length > 0) break;
   }
   if (result.caught || result.broken !== undefined || unloaded.size === 0) return result;
   const broken =
@@ -114,7 +121,8 @@ function withFailure(result: ZooResult, run: TestRun): ZooResult {
   const { seed, failure } = run.smallestFailure!;
   // An internal error is not a kill.
   if (failure.verdict === 'unknown') return { ...result, broken: failure.message };
-  if (result.caught) return { ...result, by: [...result.by, run.test.id] };
+  const unsafe = showsHarm(run.test, failure) ? [...result.unsafe, run.test.id] : result.unsafe;
+  if (result.caught) return { ...result, by: [...result.by, run.test.id], unsafe };
   const isReal = run.test.kind === 'real';
   const { virtualSeconds } = run.summary();
   const eventsShrunk = run.explanation?.eventsShrunk ?? null;
@@ -122,6 +130,7 @@ function withFailure(result: ZooResult, run: TestRun): ZooResult {
     ...result,
     caught: true,
     by: [run.test.id],
+    unsafe,
     rule: failure.property,
     seed: isReal ? null : seed,
     virtualSeconds,

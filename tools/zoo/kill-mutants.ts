@@ -7,7 +7,7 @@ import { writeFiles } from '#server/system/files';
 
 import { type KillOptions, type ZooResult, killMutant, survived } from './kill-mutant';
 
-export interface KillAllOptions extends Pick<KillOptions, 'pool' | 'all' | 'shrink' | 'order'> {
+export interface KillAllOptions extends Pick<KillOptions, 'pool' | 'all' | 'untilUnsafe' | 'shrink' | 'order'> {
   /** Where the copies of the reference are written. The caller removes it. */
   readonly folder: string;
   /**

@@ -12,6 +12,7 @@ function killed(bug: string, eventsShrunk: number | null = null, shrinkSeconds =
     bug,
     caught: true,
     by: ['lab1/delete'],
+    unsafe: [],
     rule: 'requests',
     seed: 1,
     virtualSeconds: 1,
@@ -28,7 +29,7 @@ test('the result of every mutant fits into 80 columns, whichever test kills it',
     seed: 9_999,
     by: ids,
   }));
-  const byEachTest = ids.map((id) => ({ ...killed('x', 9_999), by: [id, ...ids], seed: 9_999 }));
+  const byEachTest = ids.map((id) => ({ ...killed('x', 9_999), by: [id, ...ids], unsafe: [id], seed: 9_999 }));
   const lines = [...results, ...byEachTest].flatMap((result) => printZooResult(result).split('\n'));
   expect(lines.filter((line) => line.length > COLUMNS)).toEqual([]);
 });

@@ -17,12 +17,13 @@ export function printZooResult(result: ZooResult): string {
   ].join('\n');
 }
 
-function detailsOf({ broken, caught, by, rule, seed, eventsShrunk }: ZooResult): string[] {
+function detailsOf({ broken, caught, by, unsafe, rule, seed, eventsShrunk }: ZooResult): string[] {
   if (broken !== undefined) return [broken];
   if (!caught) return [];
   const others = by.length > 1 ? ` and ${by.length - 1} more` : '';
   const where = `by ${by[0]}${seed === null ? '' : `, seed ${seed}`}${others}`;
-  return [where, eventsShrunk === null ? rule! : `${rule}; ${eventsShrunk} events`];
+  const harm = unsafe.slice(0, 1).map((test) => `unsafe in ${test}`);
+  return [where, eventsShrunk === null ? rule! : `${rule}; ${eventsShrunk} events`, ...harm];
 }
 
 /** Formats the final summary: the mutants that were not killed, and the number of those that were. */

@@ -1,7 +1,7 @@
 import { NO_REPLAY } from '#harness/report/report-data';
 import { describePass } from '#grader/output/describe-pass';
 import { firstTypeErrors } from '#grader/output/type-errors';
-import { describeUnsafe, unsafeProperties } from '#grader/run/unsafe';
+import { describeUnsafe } from '#grader/run/unsafe';
 import { escapeMarkup as text } from '#harness/story/html/escape';
 import { latenessWords, nameWithId, originFacts } from '#teach/class/describe';
 import type { ClassResults, ClassTest, SubmissionResult, SubmissionTest } from '#teach/class/results';
@@ -17,12 +17,7 @@ export function studentPage(submission: SubmissionResult, results: ClassResults)
   const { name, state, notes, typeErrors = [] } = submission;
   // The full reason is for the instructor. It can name the other students whose files these may be.
   const reason = state === 'ambiguous' ? 'It is not certain which files count, or whose they are.' : submission.reason;
-  const unsafe = unsafeProperties(submission.tests);
-  const remarks = [
-    ...(reason === null ? [] : [reason]),
-    ...(unsafe.length === 0 ? [] : [describeUnsafe(unsafe)]),
-    ...notes,
-  ];
+  const remarks = [...(reason === null ? [] : [reason]), ...describeUnsafe(submission.tests), ...notes];
   const byId = new Map(submission.tests.map((test) => [test.id, test]));
   const points = gradeWords(submission, results);
   const rows = results.tests.flatMap((test) => {

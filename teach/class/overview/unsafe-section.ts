@@ -4,7 +4,7 @@ import type { ClassResults } from '#teach/class/results';
 
 import { linkTo, nameMarkup } from './frame';
 
-/** The submissions that have violated a safety property. Their points do not show how bad such a mistake is. */
+/** The submissions whose runs have shown harm. Their points do not show how bad such a mistake is. */
 export function unsafeSection({ submissions, possible }: ClassResults): string | undefined {
   const items = submissions.flatMap(({ folder, name, state, earned, tests }) => {
     const properties = unsafeProperties(tests);
