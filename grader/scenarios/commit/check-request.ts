@@ -1,7 +1,9 @@
 import { check } from '#harness/scenario/check';
+import type { DescribeSubject } from '#harness/verdict/subject';
 import { equalBytes, printBytes } from '#kit/bytes';
 import type { Method, Requests } from '#kit/design/transaction-client';
 import { printTimestamp } from '#kit/timestamp';
+import { type Mutation, Op } from '#kit/wire/kvrpc';
 
 import type { CommitLedger, LedgerEntry } from './ledger';
 
@@ -44,10 +46,18 @@ export function keysOfRequest({ mutations, keys, primaryKey }: AnyRequest): read
   return mutations?.map(({ key }) => key) ?? keys ?? (primaryKey === undefined ? [] : [primaryKey]);
 }
 
+/** Whether `sent` would leave a key of the transaction with another value than its client has written. */
+export function changesWrite(sent: Mutation, mutations: readonly Mutation[]): boolean {
+  const own = mutations.find(({ key }) => equalBytes(key, sent.key));
+  if (own === undefined) return false;
+  if (sent.op === Op.Del) return own.op !== Op.Del;
+  return sent.op === Op.Put && (own.op !== Op.Put || !equalBytes(own.value, sent.value));
+}
+
 /** Throws a violation unless the request is well formed. Returns the transaction that it is about. */
 export function checkRequest(ledger: CommitLedger, method: Method, request: AnyRequest): LedgerEntry {
-  const demand = (holds: boolean, what: () => string): void =>
-    check(holds, 'valid requests', () => `${method}: ${what()}.`);
+  const demand = (holds: boolean, what: () => string, about?: DescribeSubject): void =>
+    check(holds, 'valid requests', () => `${method}: ${what()}.`, about);
   demand(Object.hasOwn(FIELDS, method), () => `the methods are ${Object.keys(FIELDS).join(', ')}`);
   for (const field of FIELDS[method])
     demand(TYPES[field][1](request?.[field]), () => `${field} must be ${TYPES[field][0]}`);
@@ -59,6 +69,7 @@ export function checkRequest(ledger: CommitLedger, method: Method, request: AnyR
     demand(
       entry.mutations.some((own) => own.op === op && equalBytes(own.key, key) && equalBytes(own.value, value)),
       () => `the mutation of ${printBytes(key)} is not one of the transaction`,
+      () => ({ unsafe: request.mutations!.some((sent) => changesWrite(sent, entry.mutations)) }),
     );
   return entry;
 }

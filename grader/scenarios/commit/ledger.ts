@@ -5,6 +5,7 @@
  */
 import { lockOf, writeOf } from '#grader/scenarios/mvcc/region-model';
 import { check } from '#harness/scenario/check';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { printBytes, textOf } from '#kit/bytes';
 import type { Outcome, PendingTransaction } from '#kit/design/transaction-client';
 import { printTimestamp } from '#kit/timestamp';
@@ -41,24 +42,33 @@ export class CommitLedger {
       states.every((state) => state === 'locked' || state === at),
       'atomicity',
       () => `Once a key is committed, all others must be locked, or committed at that timestamp. ${this.tell(entry)}`,
+      alwaysUnsafe,
     );
-    check(entry.outcome?.kind !== 'aborted', 'true outcomes', () => `commit returned "aborted". ${this.tell(entry)}`);
+    check(
+      entry.outcome?.kind !== 'aborted',
+      'true outcomes',
+      () => `commit returned "aborted". ${this.tell(entry)}`,
+      alwaysUnsafe,
+    );
     check(
       at > entry.startTimestamp && this.issued.has(at),
       'repeatable reads',
       () => `A commit timestamp must come from the oracle, after the start timestamp. ${this.tell(entry)}`,
+      // A timestamp that the oracle has not issued can still be late enough.
+      () => ({ unsafe: at <= entry.startTimestamp || entry.mutations.some(({ key }) => this.lastReadOf(key) >= at) }),
     );
     for (const { key } of entry.mutations) {
       const name = `${entry.startTimestamp} ${textOf(key)}`;
       if (this.checked.has(name)) continue;
       this.checked.add(name);
-      const read = this.reads.get(textOf(key)) ?? 0n;
+      const read = this.lastReadOf(key);
       check(
         read < at,
         'repeatable reads',
         () =>
           `A reader has read ${printBytes(key)} at ${printTimestamp(read)}, and met no lock. Now a write appears ` +
           `before that timestamp, so the reader's snapshot has changed. ${this.tell(entry)}`,
+        alwaysUnsafe,
       );
     }
   }
@@ -72,6 +82,7 @@ export class CommitLedger {
         outcome.commitTimestamp !== undefined && this.commitTimestampOf(entry) === outcome.commitTimestamp,
         'true outcomes',
         () => `commit returned "committed" at ${printTimestamp(outcome.commitTimestamp)}. ${this.tell(entry)}`,
+        () => ({ unsafe: this.commitTimestampOf(entry) === undefined }),
       );
     if (outcome.kind === 'unknown')
       check(
@@ -94,6 +105,10 @@ export class CommitLedger {
       return `${printBytes(key)} is ${typeof state === 'bigint' ? `committed at ${printTimestamp(state)}` : state}`;
     });
     return `Transaction ${printTimestamp(entry.startTimestamp)} of ${entry.name}: ${keys.join(', ')}.`;
+  }
+
+  private lastReadOf(key: Uint8Array): bigint {
+    return this.reads.get(textOf(key)) ?? 0n;
   }
 
   /** @returns the commit timestamp, if the key is committed */

@@ -137,6 +137,7 @@ function checkAppends(client: DesignClient, value: string, acknowledged: readonl
       ...acknowledged.filter((each) => each.part === part).map(({ request }) => request),
       client.lastOperation(),
     ],
+    unsafe: true,
   });
   for (const part of value.match(/[^;]*;/g) ?? []) {
     check(

@@ -6,6 +6,8 @@ import { check, checkBytes, printValue } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
 import { mix } from '#harness/simulation/choices/mix';
+import { alwaysUnsafe } from '#harness/verdict/cause';
+import type { DescribeSubject } from '#harness/verdict/subject';
 
 import type { EngineStore } from './engine-store';
 import { type Batch, explainValue, isSameValue } from './explain-state';
@@ -33,6 +35,9 @@ export class BatchWorkload {
   private durable: Expected[];
   private issued = 0;
   private readonly batches: Batch[][];
+  /** Whether the engine has refused a batch, and the run has continued as if that batch had taken effect. */
+  private hasDiverged = false;
+  private readonly harm: DescribeSubject = () => ({ unsafe: !this.hasDiverged });
 
   /** @param isUniform whether all batches have one size, so that a new record can end where an old one begins */
   constructor(
@@ -62,6 +67,7 @@ export class BatchWorkload {
 
   private async writeOne(writer: number, id: number): Promise<void> {
     if (!this.context.shouldRun(writer + 1, id)) return;
+    this.noteRefusal(writer);
     const draws = new Draws(this.context, BATCH, id * 4 + writer);
     const batch = this.drawBatch(draws, writer, id);
     const state = new Map(this.batches[writer]!.at(-1)!.state);
@@ -83,6 +89,7 @@ export class BatchWorkload {
     if (this.store.node.service !== engine) return;
     simulation.record(actor, 'return', { operation: id, outcome: 'answered', result: 'ok' });
     this.completed[writer] = position;
+    this.store.hasAcknowledged = true;
     issued.outcome = sync ? 'was acknowledged with sync' : 'was acknowledged without sync';
     if (!sync) return;
     this.expectDurable(
@@ -90,6 +97,11 @@ export class BatchWorkload {
       `It was acknowledged before batch ${id} of ${actor}, which was acknowledged with sync`,
     );
     this.expectDurable(after.with(writer, position), 'It was acknowledged with sync');
+  }
+
+  /** Call it before you rely on the state after the last batch of `writer`. */
+  private noteRefusal(writer: number): void {
+    this.hasDiverged ||= this.completed[writer] !== this.batches[writer]!.length - 1;
   }
 
   /** From now on, the batches up to these positions must survive. */
@@ -125,7 +137,8 @@ export class BatchWorkload {
   async checkDespiteErrors(): Promise<void> {
     const snapshot = this.store.engine.snapshot();
     const state = new Map(this.batches.flatMap((batches) => [...batches.at(-1)!.state]));
-    await checkRepeatedReads(snapshot, state).finally(() => snapshot.close());
+    for (const writer of this.batches.keys()) this.noteRefusal(writer);
+    await checkRepeatedReads(snapshot, state, this.harm).finally(() => snapshot.close());
   }
 
   /** The snapshot must have a prefix of the batches that includes `least`. Returns the prefix. */
@@ -143,41 +156,45 @@ export class BatchWorkload {
       const client = `client ${writer + 1}`;
       const id = Number(textOf(found.get(`raft/${client} last`) ?? bytesOf('0')));
       const position = batches.findIndex((batch) => batch.id === id);
-      check(position >= 0, 'atomicity', () => `Batch ${id} of ${client} was lost in an earlier crash, and is back.`);
+      const isBack = (): string => `Batch ${id} of ${client} was lost in an earlier crash, and is back.`;
+      check(position >= 0, 'atomicity', isBack, alwaysUnsafe);
       const { position: wanted, reason } = least[writer]!;
       const has = id === 0 ? `no batch of ${client}` : `the batches of ${client} only up to batch ${id}`;
       const message = (): string =>
         `Batch ${batches[wanted]!.id} of ${client} is lost. ${reason}, so the engine must have it.\n` +
         `The engine has ${has}.`;
-      check(position >= wanted, 'durability', message);
+      check(position >= wanted, 'durability', message, alwaysUnsafe);
       return position;
     });
     const last = positions.map((position, writer) => this.batches[writer]![position]!);
     last.forEach(({ id, after }, writer) => {
       const other = after.findIndex((position, i) => position > positions[i]!);
-      check(other < 0, 'atomicity', () => {
+      const message = (): string => {
         const lost = `Batch ${this.batches[other]![after[other]!]!.id} of client ${other + 1} is lost`;
         return (
           `${lost}, but batch ${id} of client ${writer + 1} is there, which began after the lost one ` +
           `was acknowledged. The survivors must be a prefix.`
         );
-      });
+      };
+      check(other < 0, 'atomicity', message, alwaysUnsafe);
     });
     const expected = new Map(last.flatMap(({ state }) => [...state]));
-    for (const key of new Set([...expected.keys(), ...found.keys()]))
-      check(isSameValue(found.get(key), expected.get(key)), 'atomicity', () => {
+    for (const key of new Set([...expected.keys(), ...found.keys()])) {
+      const message = (): string => {
         const writer = this.batches.findIndex((_, i) => key.includes(`/client ${i + 1} `));
         if (writer < 0) return `The engine has the key ${JSON.stringify(key)}, which no batch has written.`;
         const wrong = { key, found: found.get(key) };
         const why = explainValue(`client ${writer + 1}`, this.batches[writer]!, positions[writer]!, wrong);
         const values = `expected ${printValue(expected.get(key))}, found ${printValue(wrong.found)}`;
         return `${why}\nA scan of "${key}": ${values}.`;
-      });
+      };
+      check(isSameValue(found.get(key), expected.get(key)), 'atomicity', message, this.harm);
+    }
     const when = `After batch ${last[0]!.id} of client 1`;
     for (let number = positions[0]! % 5; number < KEYS; number += 5) {
       const [cf, key] = [COLUMN_FAMILIES[number % 4]!, `client 1 key ${10 + number}`];
       const value = await snapshot.get(cf, bytesOf(key));
-      checkBytes(value, expected.get(`${cf}/${key}`), 'last put', `${when}, get ${cf}/${key}`);
+      checkBytes(value, expected.get(`${cf}/${key}`), 'last put', `${when}, get ${cf}/${key}`, this.harm);
     }
     return positions;
   }
@@ -190,7 +207,12 @@ async function readAll(snapshot: EngineSnapshot): Promise<Map<string, Uint8Array
     const iterator = snapshot.iterator(cf, { isDescending });
     for (let entry, last; (entry = await iterator.next()); last = entry.key) {
       const isOrdered = last === undefined || compareBytes(last, entry.key) * (isDescending ? -1 : 1) < 0;
-      check(isOrdered, 'scan', () => `An iterator returns the keys of ${cf} out of order, or one key twice.`);
+      check(
+        isOrdered,
+        'scan',
+        () => `An iterator returns the keys of ${cf} out of order, or one key twice.`,
+        alwaysUnsafe,
+      );
       found.set(`${cf}/${textOf(entry.key)}`, entry.value);
     }
     iterator.close();

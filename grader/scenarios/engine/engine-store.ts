@@ -42,6 +42,10 @@ export class EngineStore {
   repeatsOpen = false;
   /** Whether a call was made to fail since the last engine was created. */
   hasFailedCall = false;
+  /** Whether a batch was acknowledged. Until then, an engine that is unusable has put no data out of reach. */
+  hasAcknowledged = false;
+  /** Whether the engine has only read its files since it was opened. */
+  hasOnlyRead = false;
   /** The last fault that was not scripted. */
   lastFault: FileEffect | undefined;
   /** Called when a call begins. */
@@ -103,6 +107,7 @@ export class EngineStore {
       try {
         this.directory.evict();
         await this.noted('open()', () => engine.open());
+        this.hasOnlyRead = this.unfinishedChange === undefined;
         return engine;
       } catch (error) {
         if (!isLast && isDiskError(error) && this.hasFailedCall) continue;
@@ -135,6 +140,7 @@ export class EngineStore {
   private fails(about: About): ReturnType<FilesHost['fails']> {
     this.onCall?.(about);
     this.isReading = about.call === 'read';
+    this.hasOnlyRead &&= this.isReading;
     if (about.call === this.fatalCall && this.isInStage) {
       this.crash();
       return true;
@@ -243,7 +249,8 @@ export class EngineStore {
     } catch (error) {
       allowDiskError(error);
       if (mayRefuse || this.hasFailedCall) return false;
-      throw violation('durability', `The engine does not open, although its disk works: ${(error as Error).message}`);
+      const message = `The engine does not open, although its disk works: ${(error as Error).message}`;
+      throw violation('durability', message, [], () => ({ unsafe: this.hasAcknowledged }));
     }
   }
 

@@ -14,9 +14,11 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { describeReady } from '#harness/trace/describe-ready';
 import { RaftDisk, type Unpersisted } from '#harness/scenario/raft/raft-disk';
+import { leavesGap, misplacesCommand } from '#harness/scenario/replicator/replicator-checks';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import { purpose } from '#harness/simulation/choices/choices';
 import { frozen } from '#harness/simulation/own-data';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf } from '#kit/bytes';
 import { describeMessage } from '#kit/raft/message';
 import type { Ready } from '#kit/raft/ready';
@@ -181,6 +183,7 @@ class DrawnStore {
           () =>
             `The disk of store 1 ends with entry ${lastIndex}, and persist got the entries ` +
             `${entries.map(({ index }) => index).join(', ')}. Expected a log without gaps, with each index once.`,
+          () => ({ unsafe: leavesGap(lastIndex, entries) }),
         );
         this.disk.persist({ entries, hardState });
         this.note(() => `the sync of ${what()} ends`);
@@ -200,6 +203,7 @@ class DrawnStore {
       message.commit === 0 || this.isOnMajority(message.commit, this.node.termAt(message.commit)!),
       'commit index of a message',
       () => `Store 1 sends the commit index ${message.commit}. Expected this entry on the disks of a majority.`,
+      alwaysUnsafe,
     );
     this.others.receive(message);
   }
@@ -212,11 +216,13 @@ class DrawnStore {
         'order of applying',
         () =>
           `Store 1 applies entry ${index}. Expected entry ${this.applied}: each entry once, in the order of the log.`,
+        () => ({ unsafe: misplacesCommand(this.node.inspect().log.entries, index, this.applied) }),
       );
       check(
         this.isOnMajority(index, term),
         'committed before applied',
         () => `Store 1 applies entry ${index} of term ${term}. Expected the entry on the disks of a majority.`,
+        alwaysUnsafe,
       );
     }
     this.pending = this.pending.filter((index) => index > this.applied);

@@ -40,7 +40,8 @@ async function runCases(context: ScenarioContext, restart: 'reopen' | 'crash', c
         if (!context.shouldRun(1, ++number)) continue;
         await body().catch((error: unknown) => {
           if (!(error instanceof ConformanceFailure)) throw error;
-          throw violation(property, `With memoryBytes ${memoryBytes}, this is false: ${title}.\n${error.message}`);
+          const message = `With memoryBytes ${memoryBytes}, this is false: ${title}.\n${error.message}`;
+          throw violation(property, message, [], () => ({ unsafe: error.topic === 'data' }));
         });
       }
     }

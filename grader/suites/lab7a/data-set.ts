@@ -3,6 +3,7 @@ import { noise } from '#grader/scenarios/engine/batch-workload';
 import type { EngineStore } from '#grader/scenarios/engine/engine-store';
 import { check, checkBytes } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import type { Property } from '#harness/verdict/property';
 
 /** Numbered keys in a scattered order, with values that cannot be compressed. */
@@ -39,8 +40,9 @@ export class DataSet {
     const snapshot = this.store.engine.snapshot();
     const value = await snapshot.get('default', this.keyOf(number)).finally(() => snapshot.close());
     const put = this.latest.get(number);
-    if (put === undefined) checkBytes(value, undefined, 'delete', `get of the deleted key number ${number}`);
-    else checkBytes(value, noise(...put), 'last put', `get of key number ${number}`);
+    if (put === undefined)
+      checkBytes(value, undefined, 'delete', `get of the deleted key number ${number}`, alwaysUnsafe);
+    else checkBytes(value, noise(...put), 'last put', `get of key number ${number}`, alwaysUnsafe);
   }
 
   async checkAllKeys(): Promise<void> {
@@ -58,6 +60,7 @@ export class DataSet {
       count === size,
       'scan',
       () => `Expected a scan to return ${size} keys, found ${count > size ? 'more' : count}.`,
+      alwaysUnsafe,
     );
   }
 

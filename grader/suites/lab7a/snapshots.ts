@@ -1,5 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { check } from '#harness/scenario/check';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 import { ABOUT, begin, close } from './rounds';
 
@@ -22,7 +23,12 @@ export const snapshots = gradedTest('lab7a', 'snapshots', {
         if (open.length < 3) continue;
         const { snapshot, completed } = open.shift()!;
         const [found] = await Promise.all([workload.checkPrefix(snapshot, completed), workload.write(4)]);
-        check(String(found) === String(completed), 'snapshot', () => 'A snapshot shows a batch that began after it.');
+        check(
+          String(found) === String(completed),
+          'snapshot',
+          () => 'A snapshot shows a batch that began after it.',
+          alwaysUnsafe,
+        );
         snapshot.close();
       }
       await close(store, workload);

@@ -2,6 +2,7 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { KvStore, StoreGroup } from '#harness/scenario/store/store-group';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf, printBytes } from '#kit/bytes';
 import type { Region } from '#kit/wire/meta';
 
@@ -65,6 +66,7 @@ export class Counter {
       () =>
         `A read of ${printBytes(this.key)} on ${store.actor}: expected ${least}, which was acknowledged or read ` +
         `before the read began, or a later write. Found ${this.found}.`,
+      alwaysUnsafe,
     );
   }
 

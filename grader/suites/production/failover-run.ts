@@ -16,6 +16,7 @@ import { StoreClient } from '#harness/scenario/store/store-client';
 import type { KvStore } from '#harness/scenario/store/store-group';
 import { clientAddress } from '#harness/simulation/address';
 import { purpose } from '#harness/simulation/choices/choices';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf, concatBytes, equalBytes, printBytes } from '#kit/bytes';
 import { lockKey } from '#kit/mvcc/keys';
 import { isLearner } from '#kit/store/roles';
@@ -255,6 +256,7 @@ class FailoverSteps {
         equalValues(first, second),
         'snapshot isolation',
         () => `A transaction read ${printBytes(key)} twice: ${printValue(first)}, then ${printValue(second)}.`,
+        alwaysUnsafe,
       );
     });
   }
@@ -439,6 +441,7 @@ function checkValue(key: Uint8Array, expected: Uint8Array, found: Uint8Array | u
     () =>
       `A read of ${printBytes(key)}: expected ${printBytes(expected)}, the last value that was acknowledged before ` +
       `the read began. Found ${printValue(found)}.`,
+    alwaysUnsafe,
   );
 }
 

@@ -3,6 +3,7 @@ import type { TransactionOptions } from '#cluster/client/transactions/transactio
 import { TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
 import { describeTransaction, isSameTransaction, transactionsOf } from '#grader/scenarios/changes/committed-changes';
 import { Draws } from '#grader/scenarios/draws';
+import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
@@ -180,7 +181,15 @@ export class FeedWorkload {
           () =>
             `${step} Transaction ${i + 1} of this step is wrong.\n  expected ${print(expected[i])}\n` +
             `  found    ${print(transactions[i])}`,
+          () => ({ unsafe: !equalValues(changesOf(expected), changesOf(transactions)) }),
         );
     }
   }
+}
+
+/** The changes that a consumer applies, without their order and their start timestamps. */
+function changesOf(transactions: readonly ChangedTransaction[]): object[] {
+  return transactionsOf(transactions.flatMap(({ changes }) => changes)).flatMap(({ commitTimestamp, changes }) =>
+    changes.map(({ key, value }) => ({ commitTimestamp, key, value })),
+  );
 }

@@ -7,6 +7,7 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { TextRows } from '#harness/scenario/sql/sql-server';
 import { purpose } from '#harness/simulation/choices/choices';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 import { hasSql, startProduction } from './production-cluster';
 import { SETTLED_WITHIN_MS, nowMs } from './production-run';
@@ -170,5 +171,6 @@ function checkParents(name: string, children: readonly string[], parents: readon
     orphan === undefined,
     'foreign keys',
     () => `A snapshot has ${name} = ${orphan}. Expected a parent with this value, found ${parents.join() || 'none'}.`,
+    alwaysUnsafe,
   );
 }

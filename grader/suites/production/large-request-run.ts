@@ -16,6 +16,7 @@ import { CLUSTER_ID } from '#harness/scenario/scheduler/scheduler-access';
 import { clientClasses } from '#harness/scenario/store/client-classes';
 import { SimulatedConnection } from '#harness/scenario/store/simulated-connection';
 import { StoreClient } from '#harness/scenario/store/store-client';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import type { Property } from '#harness/verdict/property';
 import { bytesOf, concatBytes } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
@@ -129,7 +130,13 @@ class LargeRequestRun {
     const client = new SchedulerCallClient(CLUSTER_ID, assembled.schedulerCalls!);
     const timestamps = await Promise.all(Array.from({ length: LOGICAL_LIMIT + 1 }, () => client.timestamp()));
     const wrong = timestamps.findIndex((timestamp, i) => i > 0 && timestamp <= timestamps[i - 1]!);
-    check(wrong < 0, 'linearizability', () => `Expected timestamp ${wrong + 1} of a batch after the previous one.`);
+    check(
+      wrong < 0,
+      'linearizability',
+      () => `Expected timestamp ${wrong + 1} of a batch after the previous one.`,
+      // The requests are concurrent, so only a timestamp that was issued twice is harm.
+      () => ({ unsafe: new Set(timestamps).size < timestamps.length }),
+    );
   }
 
   /** The leader's disk gets stuck during a large write. Another store must take over. */
@@ -147,7 +154,7 @@ class LargeRequestRun {
     ]);
     await waitUntil(context, 'The store with the stuck disk catches up', () => group.isCaughtUp(), STEP_MS_MAX);
     const found = await responseOf(() => raw.get(key));
-    checkBytes(found ?? undefined, value, 'linearizability', 'A read after a write to a stuck disk');
+    checkBytes(found ?? undefined, value, 'linearizability', 'A read after a write to a stuck disk', alwaysUnsafe);
   }
 
   async scanRawKeys(): Promise<void> {
@@ -225,7 +232,14 @@ class LargeRequestRun {
     const atOnce = { keyPrefix: options.keyPrefix!, lifetimeMs: 1, timestamp: () => Promise.resolve(timestamp) };
     await new GarbageCollector({ ...this.options, ...atOnce }, scheduler.clientFor(this.context.client())).collect();
     const kept = [...changesOn(group.leader()!.disk.tree)].filter((change) => change.commitTimestamp <= timestamp);
-    checkEqual(kept.length, keys, 'garbage collection', 'Expected the number of versions after a collection to be');
+    checkEqual(
+      kept.length,
+      keys,
+      'garbage collection',
+      'Expected the number of versions after a collection to be',
+      undefined,
+      () => ({ unsafe: kept.length < keys }),
+    );
     for (const name of ['overwritten', 'left to the collector']) await this.checkRange(name);
   }
 
@@ -291,5 +305,6 @@ function checkEntries(
   checkSame(found, expected, property, {
     print: ({ length }) => `${length} entries`,
     message: (wanted, actual) => `${what}: expected ${wanted}, found ${actual}.`,
+    about: alwaysUnsafe,
   });
 }

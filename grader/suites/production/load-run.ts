@@ -17,6 +17,7 @@ import { clientRuntime } from '#harness/scenario/store/client-runtime';
 import { SimulatedConnection } from '#harness/scenario/store/simulated-connection';
 import { CrashingClient } from '#harness/scenario/transactions/crashing-client';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf, printBytes } from '#kit/bytes';
 
 import { FeedWorkload } from './feed-workload';
@@ -154,7 +155,7 @@ class LoadRun {
       const key = SPREAD_KEYS[i % SPREAD_KEYS.length]!;
       const name = `get ${printBytes(key)}`;
       const value = await this.succeeded(client, name, () => client.transactions.getNewest(key));
-      checkBytes(value, SPREAD_VALUE, 'linearizability', name);
+      checkBytes(value, SPREAD_VALUE, 'linearizability', name, alwaysUnsafe);
     });
   }
 
@@ -174,7 +175,7 @@ class LoadRun {
         });
       });
       const found = await this.transact(by, `get ${printBytes(key)}`, (transaction) => count(transaction, key));
-      checkEqual(found, INCREMENTS, 'linearizability', `Expected ${printBytes(key)} to be`);
+      checkEqual(found, INCREMENTS, 'linearizability', `Expected ${printBytes(key)} to be`, undefined, alwaysUnsafe);
     };
     const workMs = context.setting(WORK);
     await Promise.all([
@@ -203,6 +204,7 @@ class LoadRun {
         kind === 'unknown' || storedKeys.has(String(keys[i])) === (kind === 'answered'),
         'linearizability',
         () => `A put of ${printBytes(keys[i]!)} was ${kind}, but a later scan disagrees.`,
+        alwaysUnsafe,
       );
     await times(INCREMENTS, () => toOutcome(() => client.transactions.run(slowWrite, IMPATIENT_MS)));
     await this.answered(client, 'get after an overload', () => client.raw.get(LARGE));

@@ -6,6 +6,7 @@ import type { SchedulerCallClient } from '#cluster/scheduler/scheduler-call-clie
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { clientClasses } from '#harness/scenario/store/client-classes';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf, concatBytes } from '#kit/bytes';
 import { lockKey } from '#kit/mvcc/keys';
 import type { SchedulerClient } from '#kit/scheduler-client';
@@ -59,12 +60,22 @@ export class SuspendedClient {
     while ((await retried(() => this.scheduler.gcSafePoint())) < deletedBefore) await this.readOnce();
     for (let i = 0; i < 3; i++) await this.readOnce();
     const found = await this.transactions.run((transaction) => transaction.get(KEY));
-    check(found === undefined, 'snapshot isolation', () => 'A deleted key has its old value after a collection.');
+    check(
+      found === undefined,
+      'snapshot isolation',
+      () => 'A deleted key has its old value after a collection.',
+      alwaysUnsafe,
+    );
   }
 
   private async readOnce(): Promise<void> {
     const found = await (await this.begin()).get(KEY).catch(ifUnavailable);
-    check(found !== undefined, 'snapshot isolation', () => 'An old transaction did not find a key of its snapshot.');
+    check(
+      found !== undefined,
+      'snapshot isolation',
+      () => 'An old transaction did not find a key of its snapshot.',
+      alwaysUnsafe,
+    );
     await this.context.simulation.sleep(POLL_MS);
   }
 
@@ -88,6 +99,7 @@ export class SuspendedClient {
         outcome === 'unavailable',
         'snapshot isolation',
         () => `A store has answered a ${name} at ${printTimestamp(this.startTimestamp)}, below the safe point.`,
+        alwaysUnsafe,
       );
     });
     await Promise.all(checks);
@@ -130,6 +142,7 @@ export class SuspendedClient {
       passedMs > POLL_MS / 2 && passedMs < YEAR_MS / 2,
       'linearizability',
       () => `${POLL_MS} ms after the timestamps were advanced, they are ${passedMs} ms after the requested time.`,
+      () => ({ unsafe: passedMs < 0 }),
     );
   }
 }

@@ -7,6 +7,7 @@ import { startRegions } from '#grader/scenarios/regions/simulate-regions';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { StoreClient } from '#harness/scenario/store/store-client';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf, equalBytes } from '#kit/bytes';
 
 const TABLE_BYTES = 32_000;
@@ -49,6 +50,7 @@ export async function runOvertakenLoad(context: ScenarioContext): Promise<void> 
       result.kind !== 'answered' || equalBytes(result.response ?? OLD_VALUE, NEW_VALUE),
       'linearizability',
       () => 'A write was acknowledged during a scan of its key. Expected its value in a later read, found the old one.',
+      alwaysUnsafe,
     );
   };
   for (let i = 0; i < ROUNDS; i++) await context.within(ROUND_MS_MAX, 'A scan and a write are answered', round());

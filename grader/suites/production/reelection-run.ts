@@ -12,6 +12,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { timestampScheduler } from '#harness/scenario/scheduler/model-scheduler';
 import { SimulatedConnection } from '#harness/scenario/store/simulated-connection';
 import type { StoreGroup } from '#harness/scenario/store/store-group';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf, concatBytes } from '#kit/bytes';
 import { peerOnStore } from '#kit/store/region';
 import { printTimestamp } from '#kit/timestamp';
@@ -70,7 +71,12 @@ class ReelectionSteps {
     await this.transferTo(2);
     const readAt = await this.timestamp();
     const read = await this.call(2, 'kvGet', GetRequest.create({ key: x!, version: readAt }));
-    check(read?.notFound === true, 'snapshot isolation', () => 'Expected no value for a key that was not written yet.');
+    check(
+      read?.notFound === true,
+      'snapshot isolation',
+      () => 'Expected no value for a key that was not written yet.',
+      () => ({ unsafe: read !== undefined && read.value.length > 0 }),
+    );
     await this.transferTo(1);
     arrive();
     const [, committedAt] = await Promise.all([first, second]);
@@ -80,6 +86,7 @@ class ReelectionSteps {
       () =>
         `A read at ${printTimestamp(readAt)} found no value. Then a prewrite of its key with ${name} chose the ` +
         `earlier commit timestamp ${printTimestamp(committedAt)}, so the same read would now find one.`,
+      alwaysUnsafe,
     );
   }
 

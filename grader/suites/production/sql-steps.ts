@@ -2,6 +2,7 @@
 import { waitUntil } from '#grader/scenarios/store/simulate-cluster';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 import type { ProductionCluster } from './production-cluster';
 import { type SqlServerNode, addSqlServer } from './sql-client';
@@ -64,6 +65,7 @@ export class SqlSteps {
         'linearizability',
         () =>
           `Row ${id} was inserted. Expected that a later UPDATE on another server changes it, found ${affected} rows.`,
+        alwaysUnsafe,
       );
       await prefetched;
     }
@@ -83,6 +85,7 @@ export class SqlSteps {
       found === expected,
       'answers',
       () => `A table spans several regions. Expected the count, sum, minimum and maximum ${expected}, found ${found}.`,
+      alwaysUnsafe,
     );
   }
 
@@ -110,6 +113,7 @@ export class SqlSteps {
         new Set(counts).size <= 1,
         'snapshot isolation',
         () => `A transaction counted the rows of a table several times, and found ${counts.join(', ')}.`,
+        alwaysUnsafe,
       );
     }
   }
@@ -140,6 +144,7 @@ export class SqlSteps {
       ofTable === ofIndex,
       'answers',
       () => `A new index has other rows than its table. Expected the count and the sum ${ofTable}, found ${ofIndex}.`,
+      alwaysUnsafe,
     );
   }
 

@@ -11,6 +11,7 @@ import { check } from '#harness/scenario/check';
 import { checkLinearizable } from '#harness/scenario/check-linearizable';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { TextRows } from '#harness/scenario/sql/sql-server';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import type { ClientOperation } from '#harness/verdict/verdict';
 import { bytesOf } from '#kit/bytes';
 
@@ -182,6 +183,7 @@ export class Accounts implements SqlTable {
       'total balance',
       () =>
         `Expected ${ACCOUNT_IDS.length} rows in accounts with a total of ${expected}, found ${count} with ${total}.`,
+      alwaysUnsafe,
     );
     const transfers = counted! / 2;
     check(
@@ -191,6 +193,7 @@ export class Accounts implements SqlTable {
         `The table accounts has counted ${transfers} transfers. ` +
         `Expected at least the ${before} that were acknowledged ` +
         `before the query, and at most the ${this.possible} that were not refused.`,
+      alwaysUnsafe,
     );
   }
 
@@ -248,6 +251,7 @@ export class Users implements SqlTable {
       new Set(rows.map(([, name]) => name)).size === rows.length,
       'unique indexes',
       () => `Expected a different name in each row of users, found ${printRows(rows)}.`,
+      alwaysUnsafe,
     );
     checkIndex('users', rows, entries);
     return true;
@@ -262,6 +266,7 @@ function checkIndex(table: string, rows: TextRows, entries: TextRows): void {
     equalValues(sorted(entries), sorted(expected)),
     entries.length > rows.length ? 'entries without rows' : 'rows without entries',
     () => `Expected the rows of ${table} in its index: ${printRows(expected)}. Found ${printRows(entries)}.`,
+    alwaysUnsafe,
   );
 }
 

@@ -1,4 +1,5 @@
 import { check } from '#harness/scenario/check';
+import { leavesGap } from '#harness/scenario/replicator/replicator-checks';
 import type { WriteOperation } from '#kit/engine';
 import type { Ready } from '#kit/raft/ready';
 import { type DurableRaftState, deleteEntry, putEntry, putRaftState } from '#kit/store/records';
@@ -39,6 +40,7 @@ export class LogWriter {
         () =>
           `${this.actor} persists entry ${index} after entry ${before}. Expected entry ${before + 1}: ` +
           'a log has no gaps.',
+        () => ({ unsafe: leavesGap(this.state.lastIndex, entries) }),
       );
       before = index;
     });

@@ -276,7 +276,7 @@ export class ReplicatorStore {
 
   private apply(entries: readonly Entry[]): Promise<void> {
     if (!this.interfaces.isAlive() || entries.length === 0) return this.applying;
-    for (const entry of entries) this.home.checks.applied(this.actor, entry, ++this.lastToApply);
+    for (const entry of entries) this.home.checks.applied(this.actor, entry, ++this.lastToApply, this.node);
     const own = [...entries];
     return (this.applying = this.applying.then(() => this.applyNow(own)));
   }

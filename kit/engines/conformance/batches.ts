@@ -38,7 +38,7 @@ export function describeBatches<E extends Engine>(subject: SuiteSubject<E>): voi
       for (const options of [SYNC, NO_SYNC]) {
         for (const at of [0, 1, 2]) {
           const batch = good.toSpliced(at, 0, put('c', '2', 'unknown'));
-          expectEqual(await rejected(engine.write(batch, options)), 'UnknownColumnFamily');
+          expectEqual(await rejected(engine.write(batch, options)), 'UnknownColumnFamily', 'detail');
         }
       }
       expectEqual([await contents(engine), await contents(engine, 'lock')], [['"a"="1"'], []]);

@@ -77,7 +77,9 @@ export function describeBuffers<E extends Engine>(subject: SuiteSubject<E>): voi
       for (const key of keys) {
         (await snapshot.get('default', bytesOf(key)))!.fill(0xff);
         const entry = (await iterator.next())!;
-        expectEqual(entry, { key: bytesOf(key), value: bytesOf(`value ${key}`) });
+        const due = { key: bytesOf(key), value: bytesOf(`value ${key}`) };
+        expectEqual(entry && { key: entry.key, value: entry.value }, due);
+        expectEqual(entry, due, 'detail');
         spoil(entry.key, entry.value);
         expectEqual(await snapshot.get('default', bytesOf(key)), bytesOf(`value ${key}`));
       }
@@ -97,6 +99,7 @@ export function describeBuffers<E extends Engine>(subject: SuiteSubject<E>): voi
         expectEqual(
           [entry.key, entry.value, value].map((bytes) => bytes.constructor.name),
           Array(3).fill('Uint8Array'),
+          'detail',
         );
       }
     });

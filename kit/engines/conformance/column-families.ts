@@ -75,6 +75,7 @@ export function describeColumnFamilies<E extends Engine>(subject: SuiteSubject<E
           iterator: refused(() => snapshot.iterator(cf)),
         },
         { cf, put: UNKNOWN, delete: UNKNOWN, get: UNKNOWN, iterator: UNKNOWN },
+        'detail',
       );
     }
     snapshot.close();

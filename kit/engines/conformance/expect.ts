@@ -1,13 +1,23 @@
 /** The assertions of the conformance suite. They need no test runner, because the grader runs the suite, too. */
 import { printBytes } from '#kit/bytes';
 
+/** What an assertion compares: keys and values, or a detail such as the code of an error. */
+type Topic = 'data' | 'detail';
+
 /** An engine has answered differently from the contract. */
 export class ConformanceFailure extends Error {
   override readonly name = 'ConformanceFailure';
+
+  constructor(
+    message: string,
+    readonly topic: Topic = 'data',
+  ) {
+    super(message);
+  }
 }
 
 /** Compares arrays, bytes and plain objects by their content. Of two arrays, it names the first difference. */
-export function expectEqual(actual: unknown, expected: unknown): void {
+export function expectEqual(actual: unknown, expected: unknown, topic?: Topic): void {
   if (print(actual) === print(expected)) return;
   let [where, found, wanted] = ['', actual, expected];
   if (Array.isArray(actual) && Array.isArray(expected) && Math.max(actual.length, expected.length) > 8) {
@@ -15,7 +25,7 @@ export function expectEqual(actual: unknown, expected: unknown): void {
     while (at < actual.length && print(actual[at]) === print(expected[at])) at++;
     [where, found, wanted] = [` as entry ${at + 1} of ${expected.length}`, actual[at], expected[at]];
   }
-  throw new ConformanceFailure(`Expected ${print(wanted)}${where}, found ${print(found)}.`);
+  throw new ConformanceFailure(`Expected ${print(wanted)}${where}, found ${print(found)}.`, topic);
 }
 
 export function expectOneOf(actual: unknown, allowed: readonly unknown[]): void {

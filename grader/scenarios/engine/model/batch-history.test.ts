@@ -3,8 +3,10 @@ import { throws } from 'node:assert/strict';
 
 import fc from 'fast-check';
 
+import type { RunFailed } from '#harness/verdict/verdict';
+
 import { BatchHistory, type RecordedBatch } from './batch-history';
-import { type Value, numberedKeys } from './shape';
+import { INVALID_BATCH_VALUE, type Value, numberedKeys } from './shape';
 
 const KEYS = numberedKeys(3);
 const VALUES: Value[] = [undefined, Uint8Array.of(1), Uint8Array.of(2)];
@@ -46,4 +48,16 @@ test('a recovered content is accepted exactly if a prefix with all durable batch
     else throws(check, { message: /^After open/ });
   });
   fc.assert(property, { seed: 1, numRuns: 3000 });
+});
+
+test('a wrong value after open is harm, unless it comes from an invalid batch that was not refused', () => {
+  const isHarm = (value: Value): boolean | undefined => {
+    try {
+      new BatchHistory().checkRecovered(new Map([[KEYS[0]!, value]]));
+      return undefined;
+    } catch (error) {
+      return (error as RunFailed).failure.unsafe === true;
+    }
+  };
+  expect([undefined, Uint8Array.of(1), INVALID_BATCH_VALUE].map(isHarm)).toEqual([undefined, true, false]);
 });

@@ -4,7 +4,7 @@ import { printValue } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 import { violation } from '#harness/verdict/verdict';
 
-import { type Key, type Value, printKey } from './shape';
+import { INVALID_BATCH_VALUE, type Key, type Value, printKey } from './shape';
 
 /** Some or all keys of an engine. */
 export type Content = ReadonlyMap<Key, Value>;
@@ -95,6 +95,8 @@ export class BatchHistory {
       'durability',
       `After open, ${lost.name} is lost. ${lost.durableBecause}, so the engine must have it.\n` +
         `For ${printKey(key)}: expected ${printValue(value)}, found ${this.describeValue(key, seen.get(key))}.`,
+      [],
+      () => ({ unsafe: !showsInvalidBatch(seen) }),
     );
   }
 
@@ -152,6 +154,8 @@ export class BatchHistory {
       `${lead} The most similar state is the one ${moment}, but ${wrong.length} of ${seen.size} keys differ.\n` +
         `For ${printKey(key)}: expected ${printValue(state.get(key))}, ${writer ? `from ${writer.name}` : shown}; ` +
         `found ${this.describeValue(key, seen.get(key))}.`,
+      [],
+      () => ({ unsafe: !showsInvalidBatch(seen) }),
     );
   }
 
@@ -160,6 +164,10 @@ export class BatchHistory {
     const writer = [...this.earlier, ...this.batches].find(({ changes }) => isSameValue(changes.get(key), value));
     return `${printValue(value)}, ${writer ? `from ${writer.name}` : 'which no batch has written there'}`;
   }
+}
+
+function showsInvalidBatch(seen: Content): boolean {
+  return [...seen.values()].some((value) => isSameValue(value, INVALID_BATCH_VALUE));
 }
 
 /** The number of keys that both have, but with different values. */

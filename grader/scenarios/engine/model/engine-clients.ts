@@ -8,11 +8,12 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { About } from '#harness/simulation/files/simulated-files';
+import type { DescribeSubject } from '#harness/verdict/subject';
 import { violation } from '#harness/verdict/verdict';
 
 import type { BatchHistory } from './batch-history';
 import type { CallKinds } from './call-kinds';
-import { type Change, type Key, type Shape, drawValue } from './shape';
+import { type Change, INVALID_BATCH_VALUE, type Key, type Shape, drawValue } from './shape';
 import { type Scan, SnapshotReader, scribble } from './snapshot-reader';
 
 const ACTION = purpose('engine test: action');
@@ -135,7 +136,7 @@ export class EngineClients {
   }
 
   private async write(client: number, step: number, draws: Draws, alwaysSync: boolean): Promise<void> {
-    const { context, shape, history } = this.options;
+    const { context, store, shape, history } = this.options;
     if (!context.shouldRun(client, step)) return;
     const changes = shape.drawBatch(draws, step);
     // The writers of a step often meet in one key.
@@ -152,13 +153,15 @@ export class EngineClients {
       const written = this.engine.write(operations, { sync });
       for (const operation of operations) scribble(operation.key, 'value' in operation ? operation.value : undefined);
       await written;
-      if (this.isAlive) history.acknowledge(batch, sync);
+      if (!this.isAlive) return;
+      history.acknowledge(batch, sync);
+      store.hasAcknowledged = true;
     });
   }
 
   /** The history does not know this batch, so none of its changes may ever appear. */
   private async writeInvalid(changes: readonly Change[], sync: boolean): Promise<void> {
-    const value = Uint8Array.of(0x3f);
+    const value = copyBytes(INVALID_BATCH_VALUE);
     const valid = changes.slice(0, 3).map(([key]) => toOperation([key, value]));
     const error = await this.engine.write([...valid, { type: 'put', cf: 'unknown', key: value, value }], { sync }).then(
       () => undefined,
@@ -232,10 +235,13 @@ export class EngineClients {
 
   /** Returns `undefined` if the engine refuses. */
   takeSnapshot(): OpenSnapshot | undefined {
-    const { shape, history } = this.options;
+    const { store, shape, history } = this.options;
+    // A read that fails beside a change of files may have lost a race, and a new snapshot may succeed. Without any
+    // change, the engine cannot read the data that it has recovered.
+    const isOutOfReach: DescribeSubject = () => ({ unsafe: store.hasAcknowledged && store.hasOnlyRead });
     try {
       const reader = new SnapshotReader(this.engine.snapshot(), shape.keys, (error, what) =>
-        this.tolerate(error, what),
+        this.tolerate(error, what, isOutOfReach),
       );
       this.readers.add(reader);
       return { reader, taken: history.now() };
@@ -262,13 +268,15 @@ export class EngineClients {
     if (this.isAlive) simulation.record(`client ${client}`, 'return', { operation, outcome: 'answered', result });
   }
 
-  private tolerate(error: unknown, what: string): void {
+  private tolerate(error: unknown, what: string, about?: DescribeSubject): void {
     if (!this.isAlive) return;
     allowDiskError(error);
     if (this.options.mayFail()) return;
     throw violation(
       this.options.store.lastFault === undefined ? 'snapshot' : 'durability',
       `The engine answers ${what} with DiskError, although its disk works: ${(error as Error).message}`,
+      [],
+      about,
     );
   }
 }

@@ -36,6 +36,12 @@ export interface Shape {
   drawBatch(draws: Draws, step: number): Change[];
 }
 
+/**
+ * The value of each put in a batch with an unknown column family. An engine that shows it has perhaps only failed to
+ * refuse that batch, which is no harm.
+ */
+export const INVALID_BATCH_VALUE = Uint8Array.of(0x3f);
+
 export function printKey({ cf, bytes }: Key): string {
   if (bytes.length <= 24) return `${printBytes(bytes)} in ${cf}`;
   return `a key of ${bytes.length} bytes that ends with ${printBytes(bytes.subarray(-8))} in ${cf}`;

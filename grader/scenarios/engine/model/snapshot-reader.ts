@@ -5,8 +5,9 @@ import type { EngineIterator, EngineSnapshot } from '#kit/engine';
 import type { Draws } from '#grader/scenarios/draws';
 import { isSameValue } from '#grader/scenarios/engine/explain-state';
 import { check, printValue } from '#harness/scenario/check';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
-import { type Key, type Value, printKey } from './shape';
+import { INVALID_BATCH_VALUE, type Key, type Value, printKey } from './shape';
 
 export interface Scan {
   readonly iterator: EngineIterator;
@@ -85,10 +86,13 @@ export class SnapshotReader {
       const got = await this.attempt(what, () => iterator.next());
       const entry = got?.answer;
       const at = entry === undefined ? -1 : due.findLastIndex(({ bytes }) => equalBytes(bytes, entry.key));
-      check(entry === undefined || at >= 0, 'scan', () => {
+      const message = (): string => {
         const key = printKey({ cf, bytes: entry!.key });
         return `In ${what}, the engine returns ${key}: out of order, twice, outside the range, or never written.`;
-      });
+      };
+      check(entry === undefined || at >= 0, 'scan', message, () => ({
+        unsafe: !isSameValue(entry!.value, INVALID_BATCH_VALUE),
+      }));
       if (got !== undefined) for (const key of due.splice(at + 1)) this.see(key, undefined, what);
       if (entry === undefined) {
         iterator.close();
@@ -119,6 +123,7 @@ export class SnapshotReader {
       () =>
         `One snapshot gives two answers for ${printKey(key)}: ${printValue(before)} in ${this.sources.get(key)}, ` +
         `and then ${printValue(value)} in ${source}.`,
+      alwaysUnsafe,
     );
     this.seen.set(key, value && copyBytes(value));
     this.sources.set(key, source);
