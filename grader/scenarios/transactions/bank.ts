@@ -1,6 +1,7 @@
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { RecordedTransaction } from '#harness/scenario/transactions/recorded-transaction';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 /** One account per region. */
 export const ACCOUNTS = ['a/account', 'e/account', 'm/account', 't/account'] as const;
@@ -66,5 +67,6 @@ export async function checkTotal(
     () =>
       `A transaction read all accounts in one snapshot. Expected the total ${expected}, found ${total}: ` +
       `${found.join(', ')}.`,
+    alwaysUnsafe,
   );
 }

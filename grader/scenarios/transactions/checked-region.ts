@@ -19,6 +19,7 @@ import { type CommitRequest, GetResponse, type KeyError, type PrewriteRequest } 
 
 import { type AnyRequest, HANDLER_OF, describeRequest, keysOf } from './any-request';
 import { ABORT, SUCCESS, printResponses, sameResponse } from './compare-responses';
+import { damagesData, misleadsClient } from './harm';
 import { needlessWrites } from './needless-writes';
 import { allowedErrors } from './prewrite-errors';
 import { aboutRecords, aboutResponses } from './request-subjects';
@@ -51,6 +52,8 @@ interface Exchange {
   /** Whether the response is the expected one. */
   isRight(): boolean;
   print(): [expected: string, found: string];
+  /** Whether the response or the change of the disk is harmful. */
+  readonly isUnsafe?: () => boolean;
 }
 
 /**
@@ -58,6 +61,8 @@ interface Exchange {
  */
 export class CheckedRegion {
   private previous: Exchange | undefined;
+  /** The batch that the test itself has written since the last request began. */
+  private written: WriteBatch = [];
 
   private constructor(readonly region: MvccRegion) {}
 
@@ -75,6 +80,7 @@ export class CheckedRegion {
 
   /** Writes to the disk, without any request. */
   write(batch: WriteBatch): Promise<void> {
+    this.written = batch;
     return this.region.write(batch);
   }
 
@@ -150,7 +156,9 @@ export class CheckedRegion {
     usual: Expectation,
   ): Promise<unknown> {
     const before = this.disk;
+    this.written = [];
     const found = await send();
+    const [meanwhile, after] = [this.written, this.disk];
     const isChosen = (outcome?: Outcome): boolean =>
       outcome !== undefined && sameResponse(name, outcome.response, found);
     const other =
@@ -163,6 +171,10 @@ export class CheckedRegion {
       before,
       isRight: () => sameResponse(name, expectation.response, found),
       print: () => printResponses(name, expectation.response, found),
+      isUnsafe() {
+        const disks = { before: before.apply(meanwhile), after };
+        return misleadsClient(name, request, found, disks) || damagesData(name, request, disks);
+      },
     };
     this.checkExchange(exchange, expectation);
     this.checkPreviousResponse(text, expectation.property);
@@ -198,11 +210,12 @@ export class CheckedRegion {
         `${shortened(previous.text)}.\nThe response was right, but the next request has changed it: ` +
         `${shortened(next)}. Each response needs objects and bytes of its own.\n` +
         compareResponses(...previous.print()),
+      () => ({ unsafe: previous.isUnsafe?.() }),
     );
   }
 
   private checkExchange(
-    { text, before, isRight, print }: Exchange,
+    { text, before, isRight, print, isUnsafe }: Exchange,
     { disk, property, ofRecords = property, why, keys }: Expectation,
   ): void {
     const what = shortened(text);
@@ -215,7 +228,7 @@ export class CheckedRegion {
       isRight(),
       property,
       () => `${what}.\n${compareResponses(...print())}\n${reason()}`,
-      () => aboutResponses(...print()),
+      () => ({ ...aboutResponses(...print()), unsafe: isUnsafe?.() }),
     );
     if (this.disk === disk) return;
     const differences = compareDisks(disk, this.disk);
@@ -225,7 +238,7 @@ export class CheckedRegion {
       () =>
         `${what}.\nThe response is right: ${shortened(print()[0])}. The disk is not:\n` +
         `${indentedSome(differences)}\n${reason()}`,
-      () => aboutRecords(disk, this.disk),
+      () => ({ ...aboutRecords(disk, this.disk), unsafe: isUnsafe?.() }),
     );
     const needless = needlessWrites(before, this.disk);
     check(

@@ -6,7 +6,16 @@ import { printBytes, toHex } from '#kit/bytes';
 import type { WriteBatch, WriteOperation } from '#kit/engine';
 import { describeBatch } from '#kit/store/describe-record';
 
-export function expectBatch(found: WriteBatch, expected: WriteBatch, property: Property, when: string): void {
+import { losesPut } from './harm';
+
+/** @param isHarmful for a caller that passes only a part of the batch */
+export function expectBatch(
+  found: WriteBatch,
+  expected: WriteBatch,
+  property: Property,
+  when: string,
+  isHarmful = (): boolean => losesPut(expected, found),
+): void {
   const [wanted, actual] = [expected.map(fieldsOf), found.map(fieldsOf)];
   check(
     equalValues(wanted, actual),
@@ -20,7 +29,7 @@ export function expectBatch(found: WriteBatch, expected: WriteBatch, property: P
     },
     () => {
       const [wantedBytes, actualBytes] = printBoth(wanted, actual, printBytesOf);
-      return { comparison: compareLists(wantedBytes.split('; '), actualBytes.split('; ')) };
+      return { comparison: compareLists(wantedBytes.split('; '), actualBytes.split('; ')), unsafe: isHarmful() };
     },
   );
 }

@@ -28,6 +28,7 @@ import type { WriteOperation } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
 
 import { expectBatch } from './expect-batch';
+import { losesPut } from './harm';
 import { ScriptedTransaction } from './scripted-transaction';
 
 /** Calls each function that writes for each key, all with one batch. A report would be too long with these calls. */
@@ -51,7 +52,9 @@ export async function writesEveryKey(context: ScenarioContext, changes: readonly
   const wrong = expected.findIndex((operation, i) => batch[i] === undefined || !isSameWrite(operation, batch[i]));
   const at = wrong < 0 ? expected.length : wrong;
   const when = `${calls}. Only the operation at position ${at} of the batch is shown`;
-  expectBatch(batch.slice(at, at + 1), expected.slice(at, at + 1), 'batch of a request', when);
+  expectBatch(batch.slice(at, at + 1), expected.slice(at, at + 1), 'batch of a request', when, () =>
+    losesPut(expected, batch),
+  );
   reader.close();
 }
 

@@ -71,8 +71,12 @@ async function readFails({ simulation }: ScenarioContext, region: MvccRegion): P
     reader: { get: fail, iterator, close: () => reader.close() },
   };
   for (const name of ['getLock', 'getValue', 'currentWrite', 'mostRecentWrite'] as const) {
+    let hasReturned = false;
     const outcome = await functions[name](failing, bytesOf('put')).then(
-      () => 'it returned a result',
+      () => {
+        hasReturned = true;
+        return 'it returned a result';
+      },
       (thrown: unknown) => (thrown === error ? undefined : `it threw ${String(thrown)}`),
     );
     const what = `${name} "put", while the disk fails`;
@@ -80,6 +84,8 @@ async function readFails({ simulation }: ScenarioContext, region: MvccRegion): P
       outcome === undefined,
       'open iterators',
       () => `${what}: expected that it throws the error of the disk; ${outcome}.`,
+      // The caller takes a result for the truth, although nothing could be read.
+      () => ({ unsafe: hasReturned }),
     );
     const { iterators, iteratorSite } = region.store.openHandles();
     check(

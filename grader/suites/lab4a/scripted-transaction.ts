@@ -18,6 +18,8 @@ import type { MvccRegion } from '#grader/scenarios/mvcc/mvcc-region';
 import type { Modules } from '#harness/simulation/modules';
 import { type CallNote, returns } from '#harness/trace/facts';
 
+import { hidesConflict, hidesLock, isWrongOutcome, isWrongValue } from './harm';
+
 /** The functions of lab4a, with the transaction as their first argument. */
 export type MvccFunctions = Modules['#labs/lab4a/mvcc'];
 
@@ -53,24 +55,27 @@ export class ScriptedTransaction {
 
   async expectCurrentWrite(key: Data, expected: CommittedWrite | undefined): Promise<void> {
     const found = await this.functions.currentWrite(this.transaction, dataBytes(key));
-    this.expect('currentWrite', key, 'record of the transaction', WRITES, expected, found);
+    this.expect('currentWrite', key, 'record of the transaction', OWN_WRITES, expected, found);
   }
 
   async expectMostRecentWrite(key: Data, expected: CommittedWrite | undefined): Promise<void> {
     const found = await this.functions.mostRecentWrite(this.transaction, dataBytes(key));
-    this.expect('mostRecentWrite', key, 'newest record', WRITES, expected, found);
+    this.expect('mostRecentWrite', key, 'newest record', NEWEST_WRITES, expected, found);
   }
 
   private expect<Result>(
     name: string,
     key: Data,
     property: Property,
-    { fields, print }: ResultType<Result>,
+    { fields, print, isHarmful }: ResultType<Result>,
     expected: Result | undefined,
     found: Result | undefined,
   ): void {
     const select = (result: Result | undefined): object => (result ? fields(result) : { result });
     const texts = (): [string, string] => printFields(expected, found, select, print);
+    const { batch, startTimestamp } = this.transaction;
+    // A function that sees the batch of its own request breaks the contract, but its result is not out of date.
+    const isUnsafe = (): boolean => batch.length === 0 && isHarmful(expected, found, startTimestamp);
     const checkResult = (remark: string): void =>
       check(
         sameFields(expected, found, select),
@@ -84,7 +89,7 @@ export class ScriptedTransaction {
             `The region has of this key:\n${indented(records)}`
           );
         },
-        () => ({ key: printBytes(dataBytes(key)), comparison: compareValues(...texts(), name) }),
+        () => ({ key: printBytes(dataBytes(key)), comparison: compareValues(...texts(), name), unsafe: isUnsafe() }),
       );
     checkResult('');
     this.rechecks.push(() => checkResult(' The result was right at first, but a later call has changed it.'));
@@ -97,10 +102,11 @@ export class ScriptedTransaction {
   }
 }
 
-/** The fields of a result that the page promises, and how a message shows the result. */
+/** The fields of a result that the page promises, how a message shows the result, and which mistakes do harm. */
 interface ResultType<Result> {
   readonly fields: (result: Result) => object;
   readonly print: (result: Result | undefined) => string;
+  readonly isHarmful: (expected: Result | undefined, found: Result | undefined, start: bigint) => boolean;
 }
 
 const LOCKS: ResultType<Lock> = {
@@ -113,14 +119,18 @@ const LOCKS: ResultType<Lock> = {
     origin,
   }),
   print: printLock,
+  isHarmful: hidesLock,
 };
 
-const WRITES: ResultType<CommittedWrite> = {
+const OWN_WRITES: ResultType<CommittedWrite> = {
   fields: ({ kind, startTimestamp, commitTimestamp }) => ({ kind, startTimestamp, commitTimestamp }),
   print: printWrite,
+  isHarmful: isWrongOutcome,
 };
 
-const VALUES: ResultType<Uint8Array> = { fields: (value) => value, print: printFoundValue };
+const NEWEST_WRITES: ResultType<CommittedWrite> = { ...OWN_WRITES, isHarmful: hidesConflict };
+
+const VALUES: ResultType<Uint8Array> = { fields: (value) => value, print: printFoundValue, isHarmful: isWrongValue };
 
 /** These functions format a solution's results. They accept any value. */
 function printLock(lock: Lock | undefined): string {

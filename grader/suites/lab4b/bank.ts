@@ -6,9 +6,11 @@ import type { TransactionRequests } from '#grader/scenarios/mvcc/transaction-req
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { describeKeyError } from '#kit/mvcc/describe-requests';
 import { printTimestamp } from '#kit/timestamp';
 
+import { contradictsDisk } from '#grader/scenarios/transactions/harm';
 import { commitOf, getAt, prewriteOf, put } from '#grader/scenarios/transactions/requests';
 
 const WORKLOAD = purpose('transfers');
@@ -72,7 +74,9 @@ export class Bank {
     const start = ++this.now;
     const before = [await this.balance(requests, from, start), await this.balance(requests, to, start)] as const;
     const mutations = [put(from, `${before[0] - amount}`), put(to, `${before[1] + amount}`)];
-    if ((await requests.kvPrewrite(prewriteOf(start, mutations))).errors.length > 0) return false;
+    const prewrite = prewriteOf(start, mutations);
+    const prewritten = await requests.kvPrewrite(prewrite);
+    if (prewritten.errors.length > 0) return false;
     const commit = ++this.now;
     const { error } = await requests.kvCommit(commitOf(start, commit, from, to));
     const text = `transaction ${start}: ${amount} from ${from}, who had ${before[0]}, to ${to}, who had ${before[1]}`;
@@ -83,6 +87,8 @@ export class Bank {
         `The prewrite of ${text}, had no errors. Nobody rolls back transactions here, so expected that it ` +
         'can commit. ' +
         `Found the error ${describeKeyError(error!)}. Another request has replaced its lock.`,
+      // The refusal is merely cautious if the transaction still has its locks.
+      () => ({ unsafe: contradictsDisk('kvPrewrite', prewrite, prewritten, this.region.store.disk.tree) }),
     );
     this.committed.push({ ...transfer, text: `${text}; committed at ${commit}` });
     return true;
@@ -112,6 +118,7 @@ export class Bank {
         () =>
           `Expected that all accounts have ${TOTAL} together at ${printTimestamp(timestamp)}, found ${total}: ` +
           `${found}. ${this.history()}`,
+        alwaysUnsafe,
       );
       await this.context.simulation.sleep(PAUSE_MS);
     }
@@ -137,6 +144,7 @@ export class Bank {
         () =>
           `Expected that ${account} has ${expected} after all transfers, found ${balances[i]}: ` +
           `a transfer was lost. ${this.history()}`,
+        alwaysUnsafe,
       );
     }
   }

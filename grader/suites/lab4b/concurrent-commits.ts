@@ -9,12 +9,14 @@ import { MvccRegion } from '#grader/scenarios/mvcc/mvcc-region';
 import { committed, lockedBy, storedValue } from '#grader/scenarios/mvcc/records';
 import { percolator } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
+import type { Diagnosis } from '#harness/verdict/cause';
 import { MemTree } from '#kit/engines/mem-tree';
 import { WriteKind } from '#kit/mvcc/write';
 import type { CommitResponse } from '#kit/wire/kvrpc';
 
 import { SUCCESS, sameResponse } from '#grader/scenarios/transactions/compare-responses';
 import { COMMITTED, describeCommitResponse } from '#grader/scenarios/transactions/describe-responses';
+import { contradictsDisk } from '#grader/scenarios/transactions/harm';
 import { commitOf, prewriteOf, put } from '#grader/scenarios/transactions/requests';
 
 /** Less than a write takes, so that the requests overlap. */
@@ -32,12 +34,19 @@ export const concurrentCommits = gradedTest('lab4b', 'concurrent-commits', {
     const value = storedValue('k', 'by 5', 5n);
     const region = await MvccRegion.start(context, [lockedBy('k', 5n), value]);
     context.injectFaults([region.store], { untilMs: 5 });
-    const commit = (): Promise<CommitResponse> => region.client().kvCommit(commitOf(5n, 6n, 'k'));
+    const [commitOf5, prewriteOf7] = [commitOf(5n, 6n, 'k'), prewriteOf(7n, [put('k', 'by 7')])];
+    const commit = (): Promise<CommitResponse> => region.client().kvCommit(commitOf5);
     const firstCommit = commit();
     await context.simulation.sleep(BETWEEN_MS);
-    const prewrite = region.client().kvPrewrite(prewriteOf(7n, [put('k', 'by 7')]));
+    const prewrite = region.client().kvPrewrite(prewriteOf7);
     await context.simulation.sleep(BETWEEN_MS);
     const [first, second, { errors }] = await Promise.all([firstCommit, commit(), prewrite]);
+    const { tree } = region.store.disk;
+    const harm = (): Diagnosis => ({
+      unsafe:
+        contradictsDisk('kvPrewrite', prewriteOf7, { errors }, tree) ||
+        [first, second].some((response) => contradictsDisk('kvCommit', commitOf5, response, tree)),
+    });
     const when =
       'The commit of transaction 5 at 6 arrived twice, at the same time as the prewrite of transaction 7, all ' +
       'for the key "k".';
@@ -46,18 +55,20 @@ export const concurrentCommits = gradedTest('lab4b', 'concurrent-commits', {
         sameResponse('kvCommit', SUCCESS, response),
         'repeated requests',
         () => `${when} Expected ${COMMITTED} for both commits, found ${describeCommitResponse(response)}.`,
+        harm,
       );
     const isLocked = errors.length === 0;
     if (isLocked) context.cover('the other transaction got the lock');
     const lock = isLocked ? [lockedBy('k', 7n), storedValue('k', 'by 7', 7n)] : [];
     const expected = MemTree.empty().apply([value, committed('k', WriteKind.Put, 5n, 6n), ...lock]);
-    const differences = compareDisks(expected, region.store.disk.tree);
+    const differences = compareDisks(expected, tree);
     const reported = isLocked ? 'no errors: transaction 7 has the lock' : 'an error';
     const outcome = `The response to the prewrite had ${reported}.`;
     check(
       differences.length === 0,
       'latches',
       () => `${when} ${outcome} The disk is wrong afterwards:\n${differences.join('\n')}`,
+      harm,
     );
   },
 });

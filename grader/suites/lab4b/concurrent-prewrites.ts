@@ -7,6 +7,7 @@ import { indented } from '#grader/scenarios/describe';
 import { MvccRegion } from '#grader/scenarios/mvcc/mvcc-region';
 import { percolator } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf } from '#kit/bytes';
 import { lockKey } from '#kit/mvcc/keys';
 import { decodeLock } from '#kit/mvcc/lock';
@@ -54,6 +55,7 @@ export const concurrentPrewrites = gradedTest('lab4b', 'concurrent-prewrites', {
             `${who} The response to transaction ${start} had no errors, so expected its lock on "${key}". Found ` +
             `${owner === undefined ? 'no lock' : `the lock of transaction ${owner}, which has replaced it`}. ` +
             `${found()}`,
+          alwaysUnsafe,
         );
       }
     }

@@ -7,6 +7,7 @@ import { indented } from '#grader/scenarios/describe';
 import { Draws } from '#grader/scenarios/draws';
 import { compareDisks } from '#grader/scenarios/mvcc/compare-records';
 import { MvccRegion, describeRecords } from '#grader/scenarios/mvcc/mvcc-region';
+import { unlocked } from '#grader/scenarios/mvcc/records';
 import { EMPTY_REGION, type RegionModel, recordsOf } from '#grader/scenarios/mvcc/region-model';
 import { percolator } from '#grader/suites/references';
 import type { IllegalExplanation } from '#harness/checkers/linearizability/explain-illegal';
@@ -28,6 +29,7 @@ import {
 } from '#grader/scenarios/transactions/any-request';
 import { SUCCESS, sameResponse } from '#grader/scenarios/transactions/compare-responses';
 import { describeAnswer } from '#grader/scenarios/transactions/describe-responses';
+import { contradictsDisk } from '#grader/scenarios/transactions/harm';
 import { commitOf, getAt, prewriteOf, put, remove } from '#grader/scenarios/transactions/requests';
 
 const WORKLOAD = purpose('concurrent requests of transactions');
@@ -102,9 +104,27 @@ export const concurrentRequests = gradedTest('lab4b', 'concurrent-requests', {
       () => Promise.resolve({ kind: 'answered', response: disk }),
       (found) => ({ found }),
     );
-    checkLinearizable(regionModel, history, describeIllegal);
+    checkLinearizable(regionModel, history, (explanation) => ({
+      ...explanation,
+      message: describeIllegal(explanation),
+      unsafe: hasWrongOutcome(history, disk),
+    }));
   },
 });
+
+/**
+ * Whether the final disk contradicts a response. These clients follow the protocol and never roll back, so each
+ * outcome and each value that was read must still be true at the end.
+ */
+function hasWrongOutcome({ operations }: History<Input, Output>, disk: MemTree): boolean {
+  // A lock that is left at the end may have been written after the read.
+  const committed = disk.apply(KEYS.map(unlocked));
+  return operations.some(
+    ({ input, output }) =>
+      input.kind !== 'disk' &&
+      contradictsDisk(HANDLER_OF[input.kind], input.request, output?.found, input.kind === 'get' ? committed : disk),
+  );
+}
 
 /** Describes the requests up to the first response that no sequential order explains. */
 function describeIllegal({ longestPrefix, stuck }: IllegalExplanation<Input, Output>): string {

@@ -33,7 +33,7 @@ export async function readsEveryKey(context: ScenarioContext, all: readonly KeyC
   for (const [i, { key, value, kind }] of changes.entries())
     await region.expectResponse(
       'kvGet',
-      {},
+      getAt(COMMIT, key),
       `kvGet ${printBytes(key)} at ${COMMIT}`,
       () => Promise.resolve(responses[i]),
       {

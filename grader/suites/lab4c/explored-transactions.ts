@@ -61,8 +61,13 @@ async function check(context: ScenarioContext, pair: ExploredPair, disturbances:
   if (isComplete) context.cover(allStates(states));
   if (ends['write skew'] > 0) context.cover('write skew');
   if (failure === undefined) return;
-  const { property, message, path } = failure;
+  const { property, message, path, unsafe } = failure;
   recordPath(path, context.simulation);
   context.failingPath = printSteps(path);
-  throw violation(property, `${message}\nThe shortest sequence of steps that leads to it:\n${printPath(path)}`);
+  throw violation(
+    property,
+    `${message}\nThe shortest sequence of steps that leads to it:\n${printPath(path)}`,
+    [],
+    () => ({ unsafe }),
+  );
 }

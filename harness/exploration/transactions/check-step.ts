@@ -9,6 +9,8 @@ import type { Step } from './step';
 export interface Problem {
   readonly property: Property;
   readonly message: string;
+  /** See `Diagnosis.unsafe`. */
+  readonly unsafe?: boolean;
 }
 
 /** Checks the response of one step for violations that do not depend on how the transactions end. */

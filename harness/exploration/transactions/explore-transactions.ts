@@ -156,6 +156,7 @@ class TransactionSearch {
       explain(before, views, after) ?? {
         property: 'snapshot isolation',
         message: describeResults(before, views, after),
+        unsafe: true,
       }
     );
   }

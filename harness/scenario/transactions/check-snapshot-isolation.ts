@@ -35,5 +35,12 @@ function explained({ requests, group }: TransactionCluster, log: TransactionLog,
   const anomaly = explainAnomaly(log.transactions, violation, evidence);
   const message = describeAnomaly(anomaly);
   const operations = log.operationsOf(violation.transactions);
-  return new RunFailed({ verdict: 'violation', property: 'snapshot isolation', message, operations, anomaly });
+  return new RunFailed({
+    verdict: 'violation',
+    property: 'snapshot isolation',
+    message,
+    operations,
+    anomaly,
+    unsafe: true,
+  });
 }
