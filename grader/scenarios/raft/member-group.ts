@@ -6,6 +6,7 @@ import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
+import type { DescribeSubject } from '#harness/verdict/subject';
 import type { RaftDriver } from '#harness/scenario/raft/raft-driver';
 import { printBytes } from '#kit/bytes';
 import { describeConfChange } from '#kit/raft/message';
@@ -142,13 +143,18 @@ export class MemberGroup extends ScriptedGroup {
     );
   }
 
-  expectCommit(id: number, commit: number, property: Property, when: string): void {
+  /** @param about see `expect` */
+  expectCommit(id: number, commit: number, property: Property, when: string, about?: DescribeSubject): void {
     const found = this.status(id).commit;
     check(
       found === commit,
       property,
       () => `${when}. Expected commit index ${commit} of node ${id}, found ${found}.`,
-      () => aboutStatus({ commit }, this.status(id)),
+      () => ({
+        ...aboutStatus({ commit }, this.status(id)),
+        unsafe: this.commitsWithoutMajority(id, { commit }),
+        ...about?.(),
+      }),
     );
   }
 

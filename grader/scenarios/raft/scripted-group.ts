@@ -5,13 +5,14 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import type { RaftDriver } from '#harness/scenario/raft/raft-driver';
 import { fakeMessageCall, raftMessageFacts } from '#harness/trace/describe-ready';
 import { describeState, describeTimer } from '#harness/trace/describe-state';
-import { aboutStatus, compareStatus, describeStatus } from '#harness/scenario/raft/describe-status';
+import { aboutStatus, commitsTooMuch, compareStatus, describeStatus } from '#harness/scenario/raft/describe-status';
 import { ManualRaftGroup } from '#harness/scenario/raft/manual-raft-group';
 import { wrongData } from '#harness/scenario/raft/wrong-data';
 import type { Property } from '#harness/verdict/property';
 import { SIMULATION_ACTOR } from '#harness/trace/vocabulary';
 import { StateNotes } from '#harness/scenario/state-notes';
 import { tracedCall } from '#harness/scenario/traced-calls';
+import type { DescribeSubject } from '#harness/verdict/subject';
 import { violation } from '#harness/verdict/verdict';
 import { describeTraffic } from '#harness/trace/traffic';
 import type { EventData, EventKind } from '#harness/trace/vocabulary';
@@ -318,15 +319,38 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
     return role === 'candidate' && term > after;
   }
 
-  /** Checks that a node's status has the expected fields. */
-  expect(id: number, expected: Partial<RaftStatus>, property: Property, when: string): void {
+  /**
+   * Checks that a node's status has the expected fields.
+   * @param about can decide whether a difference is unsafe. By default, `commitsWithoutMajority` decides
+   */
+  expect(id: number, expected: Partial<RaftStatus>, property: Property, when: string, about?: DescribeSubject): void {
     const differs = compareStatus(expected, this.status(id));
     check(
       differs === undefined,
       property,
       () => `${when}. Expected of node ${id}: ${differs!.expected}; found: ${differs!.found}.`,
-      () => aboutStatus(expected, this.status(id)),
+      () => ({
+        ...aboutStatus(expected, this.status(id)),
+        unsafe: this.commitsWithoutMajority(id, expected),
+        ...about?.(),
+      }),
     );
+  }
+
+  /**
+   * Whether a node has committed more than expected, and no majority of its members has that entry. A higher index
+   * alone proves nothing: a leader may have appended an extra entry, or have caught up on a late commit.
+   */
+  commitsWithoutMajority(id: number, expected: Partial<RaftStatus>): boolean {
+    const status = this.status(id);
+    if (!commitsTooMuch(expected, status)) return false;
+    const { commit, members } = status;
+    const termOn = (member: number): number | undefined => {
+      const { entries, snapshotIndex, snapshotTerm } = this.driver(member).node.inspect().log;
+      return commit <= snapshotIndex ? snapshotTerm : entries[commit - snapshotIndex - 1]?.term;
+    };
+    const holders = members.filter((member) => this.has(member) && termOn(member) === termOn(id));
+    return termOn(id) === undefined || 2 * holders.length <= members.length;
   }
 
   async restart(id: number): Promise<void> {

@@ -6,7 +6,7 @@ import type { NodeCode } from '#harness/scenario/node-code';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { describeHardState, describeReady, fakeMessageCall, returnsReady } from '#harness/trace/describe-ready';
 import { describeState, describeTimer } from '#harness/trace/describe-state';
-import { aboutStatus, compareStatus } from '#harness/scenario/raft/describe-status';
+import { aboutStatus, commitsTooMuch, compareStatus } from '#harness/scenario/raft/describe-status';
 import { RaftDisk } from '#harness/scenario/raft/raft-disk';
 import { RaftDriver } from '#harness/scenario/raft/raft-driver';
 import { SubjectNotes } from '#harness/scenario/subject-notes';
@@ -159,12 +159,13 @@ export class ScriptedNode extends RaftDriver {
     this.node.propose(bytesOf(text));
   }
 
-  expectStatus(expected: Partial<RaftStatus>, what: string): void {
+  /** @param about can decide whether a difference is unsafe. By default, only a commit index that is too high is */
+  expectStatus(expected: Partial<RaftStatus>, what: string, about?: DescribeSubject): void {
     const differs = compareStatus(expected, this.status);
     this.check(
       differs === undefined,
       () => `${what}. Expected of node 1: ${differs!.expected}; found: ${differs!.found}.`,
-      () => aboutStatus(expected, this.status),
+      () => ({ ...aboutStatus(expected, this.status), unsafe: commitsTooMuch(expected, this.status), ...about?.() }),
     );
   }
 

@@ -9,6 +9,7 @@ import { raftInvariants } from './invariants';
 import { CommittedByMajority } from './invariants/committed-by-majority';
 import { LeaderCompleteness } from './invariants/leader-completeness';
 import { LogMatching } from './invariants/log-matching';
+import { MembersFromLog } from './invariants/members-from-log';
 import { MessagesUnchanged } from './invariants/messages-unchanged';
 import { Monotonic } from './invariants/monotonic';
 import { PendingChanges } from './invariants/pending-changes';
@@ -94,6 +95,16 @@ function check(invariant: RaftInvariant, views: readonly Partial<NodeView>[]): s
     expect(message).not.toContain('Ongaro');
     return [property];
   }
+}
+
+/** Whether the violation in a history is unsafe. */
+function isUnsafe(invariant: RaftInvariant, views: readonly Partial<NodeView>[]): boolean {
+  try {
+    for (const change of changesOf(views)) invariant.check(change);
+  } catch (error) {
+    return (error as RunFailed).failure.unsafe === true;
+  }
+  throw new Error('the history violates nothing');
 }
 
 test('a correct history violates nothing', () => {
@@ -336,6 +347,21 @@ test('the term and the commit index never go back', () => {
   expect(violatedBy([{ term: 2 }, { term: 1, incarnation: 2 }], emptyLog({ term: 2, vote: 0, commit: 0 }))).toContain(
     'monotonic term',
   );
+});
+
+test('a term that goes back is unsafe, and a commit index that goes back is not', () => {
+  const monotonic = new Monotonic(() => emptyLog());
+  expect(isUnsafe(monotonic, [{ term: 2 }, { term: 1 }])).toBe(true);
+  expect(isUnsafe(monotonic, [{ log: log([1]), commit: 1 }, { log: log([1]) }])).toBe(false);
+});
+
+test('other voters at the same applied index are unsafe, and another order or other learners are not', () => {
+  const first = { applied: 1, groups: [[1, 2, 3]] };
+  const isUnsafeWith = (other: Partial<NodeView>): boolean =>
+    isUnsafe(new MembersFromLog(), [first, { ...first, node: 2, ...other }]);
+  expect(isUnsafeWith({ groups: [[1, 2]] })).toBe(true);
+  expect(isUnsafeWith({ groups: [[3, 2, 1]] })).toBe(false);
+  expect(isUnsafeWith({ members: [1, 2, 3, 4] })).toBe(false);
 });
 
 test('a term that goes back because of a split is not called a restart', () => {

@@ -21,8 +21,11 @@ export type ActorOfNode = (id: number) => string;
 
 export const nodeActor: ActorOfNode = (id) => `node ${id}`;
 
-/** @param section the place in the Raft paper: `figure 3; section 5.2` */
+/**
+ * The invariants exist to protect committed entries, so a violation is unsafe unless `about` says otherwise.
+ * @param section the place in the Raft paper: `figure 3; section 5.2`
+ */
 export function violated(property: Property, section: string, message: string, about?: DescribeSubject): RunFailed {
   const references = `Ongaro & Ousterhout (2014), ${section}`;
-  return violation(property, message, [], () => ({ ...about?.(), references }));
+  return violation(property, message, [], () => ({ unsafe: true, ...about?.(), references }));
 }

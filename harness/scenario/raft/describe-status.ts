@@ -34,6 +34,11 @@ export function compareStatus(
   return { expected: wanted, found: actual };
 }
 
+/** Whether a commit index is expected, and the node's is higher. A lower one only delays entries. */
+export function commitsTooMuch(expected: Partial<RaftStatus>, found: RaftStatus): boolean {
+  return expected.commit !== undefined && found.commit > expected.commit;
+}
+
 /** The subject of a check that compares the status of a node. */
 export function aboutStatus(expected: Partial<RaftStatus>, found: RaftStatus): CheckSubject {
   const comparison = compareFields(expected, found);

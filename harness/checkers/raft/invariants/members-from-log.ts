@@ -1,5 +1,5 @@
 import { equalValues } from '#harness/checkers/difference';
-import type { NodeChange, NodeView } from '#harness/checkers/raft/node-view';
+import { type NodeChange, type NodeView, groupsOf } from '#harness/checkers/raft/node-view';
 import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invariant';
 import { printNodes } from '#harness/checkers/raft/invariants/print-nodes';
 
@@ -26,7 +26,12 @@ function differ(what: string, after: NodeView, found: string, other: NodeView, e
   const message =
     `Node ${after.node} has the ${what} ${found} at applied index ${after.applied}. ` +
     `Expected the ${what} of node ${other.node} at this index: ${expected}.`;
-  return violated('membership', 'section 6', message);
+  return violated('membership', 'section 6', message, () => ({ unsafe: !equalValues(voters(after), voters(other)) }));
+}
+
+/** Majorities depend neither on the order of the voters nor on the learners. */
+function voters(view: NodeView): number[][] {
+  return groupsOf(view).map((group) => [...new Set(group)].sort((a, b) => a - b));
 }
 
 function printGroups({ groups = [] }: NodeView): string {

@@ -30,6 +30,8 @@ export class MessagesUnchanged {
       `Node ${node} handed out the message ${expected}. Expected the same ` +
         `message when it is sent and delivered, found ${found}: ` +
         'it shares an array or an object with the state of the node.',
+      // The changed message may still be true.
+      () => ({ unsafe: false }),
     );
   }
 }

@@ -18,6 +18,8 @@ export class Monotonic implements RaftInvariant {
         `monotonic ${what}`,
         section,
         `The ${what} of node ${after.node} went back from ${from} to ${to}.${since}`,
+        // A commit index that is too low only delays entries. In an earlier term, a node can vote a second time.
+        () => ({ unsafe: what === 'term' }),
       );
     };
     compare('term', min.term, after.term, 'section 5.1');

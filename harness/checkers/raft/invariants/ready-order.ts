@@ -1,5 +1,7 @@
 import type { DurableLog } from '#harness/checkers/raft/durable-log';
 import { isSameEntry, printContents } from '#harness/checkers/raft/node-view';
+import { alwaysUnsafe } from '#harness/verdict/cause';
+import type { DescribeSubject } from '#harness/verdict/subject';
 import { type RunFailed, violation } from '#harness/verdict/verdict';
 import type { Ready } from '#kit/raft/ready';
 import type { LogState } from '#kit/raft/state';
@@ -14,6 +16,7 @@ export function checkEntries(node: number, entries: readonly Entry[], durable: D
       throw violated(
         `Node ${node} handed out entry ${index} to persist. Expected an entry that follows entry ${last} without ` +
           `a gap${i === 0 ? ', the last one on its disk' : ''}.`,
+        () => ({ unsafe: index > last }),
       );
     }
     if (durable.termAt(index) === term)
@@ -30,9 +33,16 @@ export function checkApplied(
   entries.forEach(({ index, term }, i) => {
     const expected = durable.appliedIndex + 1 + i;
     if (index !== expected)
-      throw violated(`Expected entry ${expected} to be the next one that node ${node} applies, found entry ${index}.`);
+      throw violated(
+        `Expected entry ${expected} to be the next one that node ${node} applies, found entry ${index}.`,
+        alwaysUnsafe,
+      );
     if (durable.termAt(index) !== term)
-      throw violated(`Node ${node} handed out entry ${index} of term ${term} to apply, but that entry is not durable.`);
+      throw violated(
+        `Node ${node} handed out entry ${index} of term ${term} to apply, but that entry is not durable.`,
+        // A missing entry may only be written late. A replaced one would return after a restart.
+        () => ({ unsafe: durable.termAt(index) !== undefined }),
+      );
   });
 }
 
@@ -47,10 +57,11 @@ export function checkContents(node: number, ready: Ready, log: Readonly<LogState
     const [expected, found] = printContents(own, entry);
     throw violated(
       `Node ${node} handed out entry ${entry.index}. Expected ${expected}, as in its log, found ${found}.`,
+      alwaysUnsafe,
     );
   }
 }
 
-function violated(message: string): RunFailed {
-  return violation('ready', message);
+function violated(message: string, about?: DescribeSubject): RunFailed {
+  return violation('ready', message, [], about);
 }
