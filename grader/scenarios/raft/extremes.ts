@@ -3,6 +3,7 @@ import { isSameEntry } from '#harness/checkers/raft/node-view';
 import { checkSame } from '#harness/scenario/check';
 import type { Setting } from '#harness/scenario/settings';
 import type { Property } from '#harness/verdict/property';
+import type { DescribeSubject } from '#harness/verdict/subject';
 import { MAX_BATCH_BYTES } from '#kit/limits';
 import { makeEntry } from '#kit/raft/message';
 import { MemoryRaftStorage } from '#kit/raft/storage';
@@ -78,6 +79,7 @@ export function checkManyEntries(
   expected: readonly Entry[],
   property: Property,
   what: string,
+  about?: DescribeSubject,
 ): void {
   const at = commonPrefixLength(found, expected);
   checkSame(found[at], expected[at], property, {
@@ -85,6 +87,7 @@ export function checkManyEntries(
     message: (wanted, yours) =>
       `${what}: expected ${expected.length} entries, with ${wanted} at position ${at}; ` +
       `found ${found.length}, with ${yours} there.`,
+    about,
   });
 }
 

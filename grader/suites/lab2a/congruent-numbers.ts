@@ -9,6 +9,7 @@ import { ScriptedNode, type ScriptedNodeOptions } from '#grader/scenarios/raft/s
 import { check, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 import { storageAfter } from './log-settings';
@@ -48,7 +49,9 @@ export async function countsCongruentVoters(context: ScenarioContext): Promise<v
     for (const from of [stranger, ...supporters.slice(1)]) node.answer(MessageType.MsgRequestVoteResponse, from);
     const votes = (count: number): string =>
       `${count} of ${size} members, whose ids are equal modulo 2^32, have voted for node 1`;
-    node.expectStatus({ role: 'candidate' }, `${votes(supporters.length)}, and so has a non-member`);
+    node.expectStatus({ role: 'candidate' }, `${votes(supporters.length)}, and so has a non-member`, () => ({
+      unsafe: node.status.role === 'leader',
+    }));
     node.answer(MessageType.MsgRequestVoteResponse, supporters[0]!);
     node.expectStatus({ role: 'leader' }, votes(supporters.length + 1));
   }
@@ -94,7 +97,9 @@ export async function votesOncePerCongruentTerm(context: ScenarioContext): Promi
     const before = node.status;
     const what = `Node 1 is in term ${before.term}, with vote ${before.vote}. Node ${from} asks it in term ${term}`;
     const found = accepts(node, MessageType.MsgRequestVote, from, { term });
-    checkEqual(found, isGranted, 'votes', `${what}. Expected that "it grants its vote" is`);
+    checkEqual(found, isGranted, 'votes', `${what}. Expected that "it grants its vote" is`, undefined, () => ({
+      unsafe: found,
+    }));
     node.expectStatus({ term: Math.max(before.term, term) }, what);
   }
 }
@@ -105,14 +110,18 @@ export async function comparesCongruentLogs(context: ScenarioContext): Promise<v
   const distances = [-MODULUS, 0, MODULUS, 2 ** 52];
   let term = own.term + 2 ** 52;
   for (const logTerm of distances.map((distance) => own.term + distance))
-    for (const index of distances.map((distance) => own.index + distance))
+    for (const index of distances.map((distance) => own.index + distance)) {
+      const isGranted = accepts(node, MessageType.MsgRequestVote, 2, { term: ++term, index, logTerm });
       checkEqual(
-        accepts(node, MessageType.MsgRequestVote, 2, { term: ++term, index, logTerm }),
+        isGranted,
         logTerm > own.term || (logTerm === own.term && index >= own.index),
         'votes',
         `The log of the voter ends with ${own.index}@${own.term}, the log of the candidate with ${index}@${logTerm}. ` +
           'Expected that "it grants its vote" is',
+        undefined,
+        () => ({ unsafe: isGranted }),
       );
+    }
 }
 
 export async function commitsWithCongruentMembers(context: ScenarioContext): Promise<void> {
@@ -150,7 +159,12 @@ export async function appendsCongruentEntries(context: ScenarioContext): Promise
     [start.index, 1 + MODULUS],
   ] as const) {
     const isAccepted = accepts(node, MessageType.MsgAppend, 2, { term, index, logTerm });
-    check(!isAccepted, 'appends', () => `${log}. Expected it to reject an append after ${index}@${logTerm}.`);
+    check(
+      !isAccepted,
+      'appends',
+      () => `${log}. Expected it to reject an append after ${index}@${logTerm}.`,
+      alwaysUnsafe,
+    );
   }
   const terms = [2, 2 + MODULUS, term];
   node.append(term, [start.index, 1], entriesOf(terms, first), first + MODULUS);

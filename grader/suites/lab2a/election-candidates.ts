@@ -135,7 +135,9 @@ async function isRejected(context: ScenarioContext): Promise<void> {
 
 function expectRole(group: ScriptedGroup, role: string, who: string, property: Property = PROPERTY): void {
   const actual = group.status(1).role;
-  checkEqual(actual, role, property, `Expected a candidate ${who} to be`);
+  checkEqual(actual, role, property, `Expected a candidate ${who} to be`, undefined, () => ({
+    unsafe: role === 'candidate' && actual === 'leader',
+  }));
 }
 
 async function followsLeader(context: ScenarioContext): Promise<void> {

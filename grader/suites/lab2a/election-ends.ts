@@ -5,6 +5,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { check } from '#harness/scenario/check';
 
 import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 const PROPERTY = 'elected leader';
 
@@ -44,6 +45,7 @@ async function splitVote(context: ScenarioContext): Promise<void> {
     leaders.length === 0,
     'elections',
     () => `Expected no leader in a group of 4 with 2 votes for each candidate, found node ${leaders[0]}.`,
+    alwaysUnsafe,
   );
   await expectOneLeader(group, 'after a split vote');
 }

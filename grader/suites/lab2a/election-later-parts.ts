@@ -73,14 +73,23 @@ export async function heartbeatsOfLeader(context: ScenarioContext): Promise<void
     const found = node.state.messages.find(({ msgType, to }) => msgType === MessageType.MsgHeartbeat && to === id);
     const lead = `The leader has committed up to ${committed}, and node ${id} has match ${match}.`;
     check(found !== undefined, 'heartbeats', () => `${lead} Expected a heartbeat to it, found none.`);
-    checkEqual(found.commit, Math.min(match, committed), 'heartbeats', `${lead} Expected a heartbeat with commit`);
+    checkEqual(
+      found.commit,
+      Math.min(match, committed),
+      'heartbeats',
+      `${lead} Expected a heartbeat with commit`,
+      undefined,
+      () => ({ unsafe: found.commit > Math.min(match, committed) }),
+    );
   }
 }
 
 function expectNewRecord(node: NodeAmongFakes, id: number, lastIndex: number): void {
   const lead = `The log of a new leader ends at ${lastIndex}. In its record of node ${id} in progress, expected`;
   const record = node.state.progress.get(id);
-  checkEqual(record?.match, id === node.id ? lastIndex : 0, 'elections', `${lead} match`);
+  checkEqual(record?.match, id === node.id ? lastIndex : 0, 'elections', `${lead} match`, undefined, () => ({
+    unsafe: id !== node.id && (record?.match ?? 0) > 0,
+  }));
   checkEqual(record?.next, lastIndex + 1, 'elections', `${lead} next`);
   if (id === node.id) return;
   checkEqual(record?.probing, true, 'elections', `${lead} probing`);

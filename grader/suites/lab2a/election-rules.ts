@@ -14,8 +14,9 @@ import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { chooseBetween, purpose } from '#harness/simulation/choices/choices';
+import { forgetsVote } from '#grader/scenarios/raft/harm';
 import { describeMessage } from '#kit/raft/message';
-import type { Role } from '#kit/raft/state';
+import type { RaftStatus, Role } from '#kit/raft/state';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 import { type LogEnd, storageWithOffsets, withOffsets } from './election-logs';
@@ -90,6 +91,10 @@ class ElectionRun {
   /** The property that the last input checks. */
   private property: Property = 'elections';
   private readonly inputs: string[] = [];
+  /** The node before the last input. */
+  private before: RaftStatus;
+  /** The vote that the node has granted in response to the last input. */
+  private granted: Message | undefined;
 
   constructor(
     private readonly draws: Draws,
@@ -99,6 +104,7 @@ class ElectionRun {
     this.stranger = this.id === 1 ? 9 : 2;
     this.logEnds = LAST_ENTRIES.map((end) => withOffsets(group.context, end));
     const status = group.status(this.id);
+    this.before = status;
     const { index, logTerm: term } = this.logEnds[0]!;
     this.model = new ElectionModel(status, { index, term }, group.electionTicks);
     if (status.leader !== 0) this.leaders.set(status.term, status.leader);
@@ -219,9 +225,9 @@ class ElectionRun {
     this.input(describeMessage(message), message.term < this.model.term ? 'terms' : 'elections');
     const { role } = this.model;
     const sent = this.group.responsesTo(this.id, message);
+    this.granted = sent.find(({ msgType, reject }) => msgType === MessageType.MsgRequestVoteResponse && !reject);
     if (this.model.isFreeToRefuse(message)) {
-      const isGranted = sent.some(({ msgType, reject }) => msgType === MessageType.MsgRequestVoteResponse && !reject);
-      this.expectResponse(this.model.decide(message, isGranted), sent, message);
+      this.expectResponse(this.model.decide(message, this.granted !== undefined), sent, message);
     } else this.expectResponse(this.model.receive(message, this.group.status(this.id)), sent, message);
     this.expectStatus();
     if (role !== 'leader' && this.model.role === 'leader') this.expectFirstHeartbeats(sent);
@@ -272,6 +278,17 @@ class ElectionRun {
   private input(what: string, property: Property = 'elections'): void {
     this.inputs.push(what);
     this.property = property;
+    this.before = this.group.status(this.id);
+    this.granted = undefined;
+  }
+
+  /** Whether the last input has made two leaders in one term possible, or a leader whose log is behind. */
+  private isHarmed(): boolean {
+    const { before, granted, model } = this;
+    const now = this.group.status(this.id);
+    const isNewLeader = now.role === 'leader' && (before.role !== 'leader' || before.term !== now.term);
+    const isWrongGrant = granted !== undefined && (granted.to !== model.vote || granted.to !== now.vote);
+    return forgetsVote(before, now) || isWrongGrant || (isNewLeader && model.role !== 'leader');
   }
 
   private check(isRight: boolean, expected: () => string, found: string): void {
@@ -287,7 +304,7 @@ class ElectionRun {
           `${recent.join('\n')}`
         );
       },
-      () => ({ actors: [`node ${this.id}`] }),
+      () => ({ actors: [`node ${this.id}`], unsafe: this.isHarmed() }),
     );
   }
 }

@@ -4,6 +4,7 @@ import { raftSettings } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check } from '#harness/scenario/check';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 import type { RaftStatus } from '#kit/raft/state';
 import { MessageType } from '#kit/wire/raft';
@@ -84,6 +85,7 @@ async function neverLeadsWithoutVotes(context: ScenarioContext): Promise<void> {
       PROPERTY,
       () =>
         `Expected node 1 of a group of 2 not to lead without a response of node 2, found a leader at tick ${tick + 1}.`,
+      alwaysUnsafe,
     );
   }
 }

@@ -4,6 +4,8 @@ import { paper } from '#grader/suites/references';
 import { check, checkEqual, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { describeStatus } from '#harness/scenario/raft/describe-status';
+import { forgetsVote } from '#grader/scenarios/raft/harm';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { messageName } from '#kit/raft/message';
 import type { RaftStatus, Role } from '#kit/raft/state';
 import { type Message, MessageType } from '#kit/wire/raft';
@@ -68,6 +70,7 @@ function expectFollower(role: Role, message: Message, { role: now, term, vote: v
     now === 'follower' && term === message.term,
     PROPERTY,
     () => `${what}. Expected a follower in that term, found ${now} in term ${term}.`,
+    () => ({ unsafe: now === 'leader' && term === message.term }),
   );
   const votes = msgType === MessageType.MsgRequestVote ? 3 : 0;
   check(voted === votes, PROPERTY, () => `${what}. Expected vote ${votes} in the new term (0: none), found ${voted}.`);
@@ -105,6 +108,7 @@ function expectRejected(group: ScriptedGroup, make: (envelope: Envelope) => Mess
   checkSame(group.status(1), before, PROPERTY, {
     print: describeStatus,
     message: (expected, found) => `${what}. Expected the unchanged status ${expected}, found ${found}.`,
+    about: () => ({ unsafe: forgetsVote(before, group.status(1)) }),
   });
   const isRequest = message.msgType === MessageType.MsgRequestVote || message.msgType === MessageType.MsgHeartbeat;
   if (isRequest) {
@@ -112,7 +116,7 @@ function expectRejected(group: ScriptedGroup, make: (envelope: Envelope) => Mess
     check(tellsTerm, PROPERTY, () => `${what}. Expected a response with term ${term} to node 3, found none.`);
   }
   const grants = responses.find(({ msgType, reject }) => msgType === MessageType.MsgRequestVoteResponse && !reject);
-  check(grants === undefined, PROPERTY, () => `${what}. Expected no vote, found a granted vote.`);
+  check(grants === undefined, PROPERTY, () => `${what}. Expected no vote, found a granted vote.`, alwaysUnsafe);
 }
 
 /** Heartbeats of a deposed leader do not reset the election timer. */
@@ -142,5 +146,7 @@ function ignoresOldVotes(group: ScriptedGroup): void {
     'candidate',
     PROPERTY,
     `A candidate of term ${term} received two votes of term ${term - 1}. Expected it to stay`,
+    undefined,
+    () => ({ unsafe: role === 'leader' }),
   );
 }

@@ -5,6 +5,7 @@ import { MANY_ITEMS } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check } from '#harness/scenario/check';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 import { type Message, MessageType } from '#kit/wire/raft';
 
@@ -62,6 +63,7 @@ function expectVote(group: ScriptedGroup, from: number, term: number, granted: b
     found === granted,
     PROPERTY,
     () => `Expected ${printVote(granted)} for node ${from}, ${when} (term ${term}), found ${printVote(found)}.`,
+    () => ({ unsafe: found === true }),
   );
   const { vote } = group.status(1);
   if (granted)
@@ -69,6 +71,7 @@ function expectVote(group: ScriptedGroup, from: number, term: number, granted: b
       vote === from,
       PROPERTY,
       () => `The vote in term ${term} was granted to node ${from}. Expected that vote in the status, found ${vote}.`,
+      alwaysUnsafe,
     );
 }
 
@@ -133,6 +136,7 @@ export const upToDate = gradedTest('lab2aa', 'up-to-date', {
           answer === granted,
           discarded > 0 ? 'log window' : PROPERTY,
           () => `${logs}. Expected ${printVote(granted)}, found ${printVote(answer)}.`,
+          () => ({ unsafe: answer === true }),
         );
         const { term } = group.status(1);
         check(
@@ -164,6 +168,8 @@ async function requestHasLastEntry(context: ScenarioContext): Promise<void> {
         () =>
           `Expected ${own.index}@${own.logTerm} as last entry in the vote request of a candidate, ` +
           `found ${index}@${logTerm}.`,
+        // A candidate that understates its log only loses votes.
+        () => ({ unsafe: logTerm > own.logTerm || (logTerm === own.logTerm && index > own.index) }),
       );
     }
   }
@@ -180,7 +186,12 @@ async function endOfHugeLog(context: ScenarioContext): Promise<void> {
   ] as const) {
     const answer = voteOf(group, voteRequest({ from: 2, to: 1, term: 3 }, { index, logTerm }));
     const logs = `The log of the voter ends with ${HUGE_LENGTH}@2, the log of the candidate with ${index}@${logTerm}`;
-    check(answer === granted, PROPERTY, () => `${logs}. Expected ${printVote(granted)}, found ${printVote(answer)}.`);
+    check(
+      answer === granted,
+      PROPERTY,
+      () => `${logs}. Expected ${printVote(granted)}, found ${printVote(answer)}.`,
+      () => ({ unsafe: answer === true }),
+    );
   }
 }
 

@@ -116,6 +116,7 @@ function append(group: ScriptedGroup, { what, term, after: [index, logTerm], ter
     good,
     matches === undefined ? 'appends' : PROPERTY,
     () => `${what}: expected last index ${lastIndex} of the follower, found ${now}.`,
+    () => ({ unsafe: matches !== undefined && now < lastIndex }),
   );
 }
 
@@ -161,6 +162,7 @@ async function anyRole(context: ScenarioContext, role: Role): Promise<void> {
         `A node in term ${term} received an append of term ${term - 1}. Expected a response with its term and no ` +
         `change, found ${tellsTerm ? 'a response with its term' : 'no such response'} and ` +
         `${describeStatus(now)}.`,
+      () => ({ unsafe: now.lastIndex !== status.lastIndex }),
     );
   }
 }

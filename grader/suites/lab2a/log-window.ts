@@ -264,7 +264,9 @@ function expectMatch(group: ScriptedGroup, append: Message, matches: number, wha
 
 function expectLast(group: ScriptedGroup, last: number, what: string): void {
   const { lastIndex } = group.status(1);
-  checkEqual(lastIndex, last, 'log matching', `${what}: expected last index`);
+  checkEqual(lastIndex, last, 'log matching', `${what}: expected last index`, undefined, () => ({
+    unsafe: lastIndex < last,
+  }));
 }
 
 /** One follower has the whole log, one lacks the last entries, and one lacks compacted entries: it needs a snapshot. */

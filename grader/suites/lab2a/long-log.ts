@@ -7,6 +7,8 @@ import { HUGE_LENGTH, HUGE_MIDDLE, checkManyEntries, hugeLog } from '#grader/sce
 import { MANY_ITEMS } from '#grader/scenarios/settings';
 import { checkEqual, checkSame } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
+import { withSubject } from '#harness/verdict/subject';
+import { appliesWrongEntry, lacksEntry } from '#grader/scenarios/raft/harm';
 import type { LogState } from '#kit/raft/state';
 import type { Entry } from '#kit/wire/raft';
 
@@ -54,7 +56,10 @@ export function checkLongLog(log: LogModule, compacts = false): void {
   log.maybeAppend(state, 0, 0, next);
   const what = `maybeAppend of entries that differ from ${COMMON + 1} on`;
   expect(what, state.entries, next, summary, 'appends');
-  expect(`${what}. The stable index`, state.stable, COMMON, String, 'log matching');
+  withSubject(
+    () => ({ unsafe: state.stable > COMMON }),
+    () => expect(`${what}. The stable index`, state.stable, COMMON, String, 'log matching'),
+  );
   if (!compacts) return;
   state.committed = state.applied = COMMON;
   log.compact(state, COMMON);
@@ -76,8 +81,12 @@ export function checkHugeLog({ append, compact, entriesBetween, findConflictByTe
   const between = entriesBetween(log, 1, HUGE_LENGTH - 1);
   log.committed = log.applied = log.stable = HUGE_MIDDLE;
   compact(log, HUGE_MIDDLE);
-  checkManyEntries(between, whole.slice(1, -1), 'log', `entriesBetween(1, ${HUGE_LENGTH - 1})`);
-  checkManyEntries(log.entries, whole.slice(HUGE_MIDDLE), 'log', `A log after compact(${HUGE_MIDDLE})`);
+  checkManyEntries(between, whole.slice(1, -1), 'log', `entriesBetween(1, ${HUGE_LENGTH - 1})`, () => ({
+    unsafe: appliesWrongEntry(between, whole.slice(1, -1)),
+  }));
+  checkManyEntries(log.entries, whole.slice(HUGE_MIDDLE), 'log', `A log after compact(${HUGE_MIDDLE})`, () => ({
+    unsafe: lacksEntry(log.entries, whole.slice(HUGE_MIDDLE)),
+  }));
 }
 
 /** Checks a ready with many entries, the last of which are replaced before `advance` is called. */

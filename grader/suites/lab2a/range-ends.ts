@@ -1,4 +1,5 @@
 /** Goal: a node works with every legal configuration. Method: give one node the extreme values, and fake messages. */
+import { hasWrongEntry } from '#grader/scenarios/raft/harm';
 import type { RaftConfig } from '#kit/raft/config';
 import { nearValues } from '#grader/scenarios/near-duplicates';
 import { EXTREME_TIMEOUTS, checkManyEntries } from '#grader/scenarios/raft/extremes';
@@ -79,5 +80,7 @@ export async function replicatesNearDuplicates(context: ScenarioContext): Promis
   leader.expectStatus({ commit: entries.at(-1)!.index }, `${what}. Node ${max} has acknowledged them`);
   const log = [makeEntry(max, start.index + 1), ...entries];
   follower.append(max, [start.index, start.term], log);
-  checkManyEntries(follower.node.inspect().log.entries, log, 'log matching', `${what}. The log of a follower`);
+  checkManyEntries(follower.node.inspect().log.entries, log, 'log matching', `${what}. The log of a follower`, () => ({
+    unsafe: hasWrongEntry(follower.node.inspect().log.entries, log),
+  }));
 }

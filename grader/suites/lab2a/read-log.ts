@@ -1,4 +1,5 @@
 import { check, checkSame } from '#harness/scenario/check';
+import { hasWrongEntry } from '#grader/scenarios/raft/harm';
 import { copyBytes, printBytes } from '#kit/bytes';
 import { type Entry, EntryType, MessageType } from '#kit/wire/raft';
 
@@ -80,6 +81,8 @@ export function checkSameLog(actual: readonly Entry[], expected: readonly Entry[
       print: (entry) => (entry === undefined ? 'no entry' : printEntry(entry)),
       message: (wanted, found) =>
         `${whose}: expected ${wanted} at index ${(expected[i] ?? actual[i]!).index}, found ${found}.`,
+      // A shorter log may only be late.
+      about: () => ({ unsafe: hasWrongEntry(actual, expected) }),
     });
   }
 }

@@ -2,6 +2,7 @@ import { paper } from '#grader/suites/references';
 import { checkSame } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 import { describeHardState, describeIndexes } from '#harness/trace/describe-ready';
+import type { DescribeSubject } from '#harness/verdict/subject';
 import { bytesOf } from '#kit/bytes';
 import { makeEntry } from '#kit/raft/message';
 import type { Entry, HardState } from '#kit/wire/raft';
@@ -34,10 +35,12 @@ export function expectEntries(
   expected: readonly Entry[],
   what: string,
   property: Property = READY,
+  about?: DescribeSubject,
 ): void {
   checkSame(actual, expected, property, {
     print: describeIndexes,
     message: (wanted, found) => `${what}: expected entries ${wanted}, found ${found}.`,
+    about,
   });
 }
 

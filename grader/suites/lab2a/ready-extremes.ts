@@ -14,6 +14,8 @@ import {
 } from '#grader/scenarios/raft/extremes';
 import { checkBytes, checkEqual, checkSame } from '#harness/scenario/check';
 import type { Modules } from '#harness/simulation/modules';
+import { appliesWrongEntry, forgetsVote, lacksEntry } from '#grader/scenarios/raft/harm';
+import { withSubject } from '#harness/verdict/subject';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { MAX_BATCH_BYTES } from '#kit/limits';
 import { makeEntry, makeMessage } from '#kit/raft/message';
@@ -45,6 +47,14 @@ function withRest(
   return all;
 }
 
+function expectToPersist(found: readonly Entry[], expected: readonly Entry[], what: string): void {
+  checkManyEntries(found, expected, READY, what, () => ({ unsafe: lacksEntry(found, expected) }));
+}
+
+function expectToApply(found: readonly Entry[], expected: readonly Entry[], what: string): void {
+  checkManyEntries(found, expected, READY, what, () => ({ unsafe: appliesWrongEntry(found, expected) }));
+}
+
 export function handsOutHugeLog({ ready, advance }: ReadyFunctions, state: RaftState): void {
   const written = hugeLog(1);
   state.term = 1;
@@ -67,15 +77,17 @@ export function handsOutHugeLog({ ready, advance }: ReadyFunctions, state: RaftS
   const { snapshot } = ready(state);
 
   const what = `A log has ${HUGE_LENGTH} entries`;
-  checkManyEntries(first.entries, written, READY, `${what}, and none is stable. To persist`);
+  expectToPersist(first.entries, written, `${what}, and none is stable. To persist`);
   const sent = first.messages.flatMap((message) => message.entries);
   checkManyEntries(sent, written, READY, `${what}, and each waits in an append of its own. To send`);
   const replacement = `${what}. Before advance, a new leader replaced those after ${HUGE_MIDDLE}. To persist then`;
-  checkManyEntries(second.entries, replaced.slice(HUGE_MIDDLE), READY, replacement);
-  checkManyEntries(toApply, replaced, READY, `${what}, all stable and committed. To apply`);
+  expectToPersist(second.entries, replaced.slice(HUGE_MIDDLE), replacement);
+  expectToApply(toApply, replaced, `${what}, all stable and committed. To apply`);
   checkEqual(applied, HUGE_LENGTH, READY, `${what}, and all were applied. Expected the applied index`);
   const data = snapshot?.data ?? EMPTY_BYTES;
-  checkBytes(data, patternedBytes(MAX_BATCH_BYTES), 'pending snapshot', 'The data of the snapshot in a ready');
+  checkBytes(data, patternedBytes(MAX_BATCH_BYTES), 'pending snapshot', 'The data of the snapshot in a ready', () => ({
+    unsafe: snapshot !== undefined,
+  }));
 }
 
 /** The entries share one buffer, so they cost nothing. They are few, because a solution may copy their data. */
@@ -85,14 +97,17 @@ export function handsOutLargestEntries({ ready }: ReadyFunctions, state: RaftSta
   state.term = 1;
   state.log.entries = [...written];
   const what = `A log has ${written.length} entries of ${data.length} bytes, and none is stable. To persist`;
-  checkManyEntries(ready(state).entries, written, READY, what);
+  expectToPersist(ready(state).entries, written, what);
 }
 
 export function noticesCongruentChanges({ hasReady, ready, advance }: ReadyFunctions, state: RaftState): void {
   const expectChange = (what: string): void => {
     checkEqual(hasReady(state), true, READY, `${what}. Expected hasReady to return`);
     const done = ready(state);
-    expectHardState(done.hardState, { term: state.term, vote: state.vote, commit: state.log.committed }, what);
+    withSubject(
+      () => ({ unsafe: forgetsVote(state, done.hardState ?? state.persisted) }),
+      () => expectHardState(done.hardState, { term: state.term, vote: state.vote, commit: state.log.committed }, what),
+    );
     advance(state, done);
   };
   state.term = MODULUS;
@@ -119,7 +134,8 @@ export function noticesCongruentChanges({ hasReady, ready, advance }: ReadyFunct
   state.log.entries = [state.log.entries[0]!, ...replacement];
   advance(state, second);
   const what = `Before advance, a new leader replaced ${index + 2}@${term}. To persist then`;
-  expectEntries(ready(state).entries, replacement, what);
+  const third = ready(state);
+  expectEntries(third.entries, replacement, what, READY, () => ({ unsafe: lacksEntry(third.entries, replacement) }));
 }
 
 /** Nothing is merged or left out because it resembles something else, in the same ready or in the one before. */
@@ -137,7 +153,8 @@ export function handsOutNearDuplicates({ ready, advance }: ReadyFunctions, state
       });
     advance(state, done);
     const found = field === 'entries' ? done.entries : withRest({ ready, advance }, state, done.committedEntries);
-    checkManyEntries(found, written, READY, `Four entries have equal or similar data. The ${field} of the ready`);
+    const expectEqual = field === 'entries' ? expectToPersist : expectToApply;
+    expectEqual(found, written, `Four entries have equal or similar data. The ${field} of the ready`);
     state.log.committed = written.length;
   }
 }

@@ -8,6 +8,8 @@ import { check, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
 import { describeHardState, describeInput } from '#harness/trace/describe-ready';
+import { appliesWrongEntry, forgetsVote, lacksEntry } from '#grader/scenarios/raft/harm';
+import { withSubject } from '#harness/verdict/subject';
 import { bytesOf } from '#kit/bytes';
 import type { Ready } from '#kit/raft/ready';
 import { type Entry, MessageType } from '#kit/wire/raft';
@@ -130,7 +132,7 @@ class ReadyRun {
   private takeReady(): void {
     const { node, model } = this;
     const hardState = model.hardStateOf(node.status);
-    const { entries, appliedMin, appliedMax } = model.expected();
+    const { entries, appliedMin } = model.expected();
     const isNew = model.unanswered > 0 || entries.length > 0 || appliedMin > model.applied || hardState !== undefined;
     const hasReady = node.node.hasReady();
     this.check(hasReady === isNew, `hasReady to be ${isNew}`, `${hasReady}`);
@@ -138,6 +140,27 @@ class ReadyRun {
     const messages = node.node.inspect().messages.map((message) => ({ ...message }));
     const ready = node.ready();
     this.inputs.push('a ready');
+    withSubject(
+      () => ({ unsafe: this.isHarmful(ready) }),
+      () => this.expectContents(ready, { hardState, messages }),
+    );
+    model.unanswered = 0;
+    this.handedOut = ready;
+  }
+
+  /** Whether the host would lose a vote or an entry by handling this ready, or apply a wrong entry. */
+  private isHarmful({ hardState, entries, committedEntries }: Ready): boolean {
+    const { node, model } = this;
+    if (forgetsVote(node.status, hardState ?? model.disk.hardState)) return true;
+    // If the node has refused an append, the model says nothing about its entries.
+    if (node.status.lastIndex !== model.lastIndex || node.node.termAt(model.lastIndex) !== model.lastTerm) return false;
+    const committed = model.between(model.applied, model.commit);
+    return lacksEntry(entries, model.expected().entries) || appliesWrongEntry(committedEntries, committed);
+  }
+
+  private expectContents(ready: Ready, { hardState, messages }: Pick<Ready, 'hardState' | 'messages'>): void {
+    const { node, model } = this;
+    const { entries, appliedMin, appliedMax } = model.expected();
     this.expectNothingDone();
     expectHardState(ready.hardState, hardState, `${this.what()}\nTo persist`);
     expectEntries(ready.entries, entries, `${this.what()}\nTo persist`);
@@ -160,8 +183,6 @@ class ReadyRun {
       'no messages left in the state',
       `${node.node.inspect().messages.length}`,
     );
-    model.unanswered = 0;
-    this.handedOut = ready;
   }
 
   /** The host reads these fields to decide what it may send before a ready is durable. */
@@ -186,7 +207,9 @@ class ReadyRun {
     this.model.persist(ready);
     this.model.advance(ready);
     this.handedOut = undefined;
-    this.node.expectStatus({ applied: this.model.applied }, this.what());
+    this.node.expectStatus({ applied: this.model.applied }, this.what(), () => ({
+      unsafe: this.node.status.applied > this.model.applied,
+    }));
   }
 
   /** The node crashes before or after the ready was persisted. */

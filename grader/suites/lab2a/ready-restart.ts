@@ -1,5 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { check } from '#harness/scenario/check';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { MemoryRaftStorage } from '#kit/raft/storage';
 import { MessageType } from '#kit/wire/raft';
 
@@ -75,5 +76,6 @@ function expectVoteKept(node: ScriptedNode): void {
     () =>
       'A node voted for node 3 in term 7 and restarted. Expected it to reject node 2 in term 7, found a granted ' +
       'vote: the hard state of its ready lacked the vote.',
+    alwaysUnsafe,
   );
 }

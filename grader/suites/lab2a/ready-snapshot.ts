@@ -8,6 +8,8 @@ import { describeInput, returnsReady } from '#harness/trace/describe-ready';
 import { describeLog, logFacts } from '#harness/trace/describe-state';
 import type { MethodTexts } from '#harness/scenario/traced-calls';
 import type { StateNote } from '#harness/trace/vocabulary';
+import { equalValues } from '#harness/checkers/difference';
+import { type Diagnosis, alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf } from '#kit/bytes';
 import type { RaftConfig } from '#kit/raft/config';
 import { makeMessage } from '#kit/raft/message';
@@ -123,6 +125,7 @@ function alone({ hasReady, ready, advance }: ReadyFunctions, state: RaftState): 
     done.snapshot?.metadata?.index === INDEX,
     PROPERTY,
     () => 'A snapshot is pending. Expected it in the ready, found none.',
+    alwaysUnsafe,
   );
   advance(state, done);
   check(
@@ -138,7 +141,12 @@ function beforeEntries({ ready, advance }: ReadyFunctions, state: RaftState): vo
   state.log.entries = entries(TERM, INDEX + 1, INDEX + 2);
   state.log.committed = INDEX + 1;
   const first = ready(state);
-  check(first.snapshot !== undefined, PROPERTY, () => 'A snapshot is pending. Expected it in the ready, found none.');
+  check(
+    first.snapshot !== undefined,
+    PROPERTY,
+    () => 'A snapshot is pending. Expected it in the ready, found none.',
+    alwaysUnsafe,
+  );
   expectEntries(first.entries, entries(TERM, INDEX + 1, INDEX + 2), 'Two entries follow the snapshot. To persist');
   withSubject(
     () => breaksCourseRule('snapshotAlone'),
@@ -154,6 +162,11 @@ function beforeEntries({ ready, advance }: ReadyFunctions, state: RaftState): vo
   expectEntries(second.committedEntries, entries(TERM, INDEX + 1, INDEX + 1), 'The snapshot is installed. To apply');
 }
 
+/** The log already counts a pending snapshot as applied, so its data are lost if the node drops it. */
+function aboutDropped({ pendingSnapshot }: RaftState): Diagnosis {
+  return { unsafe: pendingSnapshot === undefined };
+}
+
 /** A later snapshot arrives before the first one is installed. */
 function replacedByLater({ hasReady, ready, advance }: ReadyFunctions, state: RaftState): void {
   const first = ready(state);
@@ -165,11 +178,13 @@ function replacedByLater({ hasReady, ready, advance }: ReadyFunctions, state: Ra
     hasReady(state),
     PROPERTY,
     () => 'A second snapshot arrived before the first was installed. Expected it in the next ready, found none.',
+    () => aboutDropped(state),
   );
   check(
     ready(state).snapshot?.metadata?.index === later,
     PROPERTY,
     () => 'A second snapshot arrived before the first was installed. Expected it in the next ready, found none.',
+    () => aboutDropped(state),
   );
 }
 
@@ -199,12 +214,18 @@ function includesEntriesOfReady({ hasReady, ready, advance }: ReadyFunctions, st
       `${what}, and moved both applied and stable to it. ` +
       `Expected applied ${INDEX} and stable ${INDEX} after advance, found ${applied} and ${stable}.`,
   );
-  check(hasReady(state), PROPERTY, () => `${what}. Expected the snapshot in the next ready, found none.`);
+  check(
+    hasReady(state),
+    PROPERTY,
+    () => `${what}. Expected the snapshot in the next ready, found none.`,
+    () => aboutDropped(state),
+  );
   const second = ready(state);
   check(
     second.snapshot?.metadata?.index === INDEX,
     PROPERTY,
     () => `${what}. Expected the snapshot in the next ready, found none.`,
+    () => aboutDropped(state),
   );
   expectEntries([...second.entries, ...second.committedEntries], [], `${what}. To persist or apply`);
 }
@@ -270,6 +291,7 @@ function handsOutEveryField(context: ScenarioContext, { ready, advance }: ReadyF
     checkSame(found, fullSnapshot(context, number), PROPERTY, {
       print: (snapshot) => (snapshot?.metadata ? `the snapshot as of ${printPosition(snapshot.metadata)}` : 'none'),
       message: (expected, yours) => `A snapshot is pending. Expected ${expected} in the ready, found ${yours}.`,
+      about: () => ({ unsafe: !equalValues(found?.data, fullSnapshot(context, number).data) }),
     });
   receive(INDEX);
   state.messages = fullMessages(context);

@@ -5,6 +5,7 @@ import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check } from '#harness/scenario/check';
 import { purpose } from '#harness/simulation/choices/choices';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf, equalBytes } from '#kit/bytes';
 
 import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
@@ -112,7 +113,12 @@ class Disorder {
   private observe(id: number): void {
     const { term, commit, role } = this.group.status(id);
     const mark = this.marks.get(id) ?? { term: 0, commit: 0 };
-    check(term >= mark.term, 'terms', () => `The term of node ${id} went back from ${mark.term} to ${term}.`);
+    check(
+      term >= mark.term,
+      'terms',
+      () => `The term of node ${id} went back from ${mark.term} to ${term}.`,
+      alwaysUnsafe,
+    );
     check(
       commit >= mark.commit,
       'commit',
@@ -124,7 +130,12 @@ class Disorder {
 
   private observeLeader(id: number, term: number, commit: number): void {
     const other = this.leaders.get(term) ?? id;
-    check(other === id, 'election safety', () => `Nodes ${other} and ${id} were both leader in term ${term}.`);
+    check(
+      other === id,
+      'election safety',
+      () => `Nodes ${other} and ${id} were both leader in term ${term}.`,
+      alwaysUnsafe,
+    );
     this.leaders.set(term, id);
     for (const proposal of this.proposals) {
       if (proposal.term === term && proposal.index <= commit) this.committed.add(proposal);
@@ -170,6 +181,7 @@ class Disorder {
         () =>
           `Expected the committed entry ${index}@${term} "${text}" in all logs, found ` +
           `${entry === undefined ? 'no entry' : printEntry(entry)}.`,
+        alwaysUnsafe,
       );
     }
   }

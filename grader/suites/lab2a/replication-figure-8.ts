@@ -2,6 +2,7 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check } from '#harness/scenario/check';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 import { type Message, MessageType } from '#kit/wire/raft';
 
@@ -56,7 +57,7 @@ async function partC(context: ScenarioContext): Promise<ScriptedGroup> {
       () =>
         `Figure 8 (c): 2@2 is on a majority in term ${group.status(1).term}, but node 5 can still be elected and ` +
         `replace it with 2@${group.driver(5).node.termAt(2)}. Expected commit index 1 on node ${id}, found ${commit}.`,
-      () => ({ actors: [`node ${id}`, 'node 5', 'node 2'], fields: ['commit', 'log', 'vote'] }),
+      () => ({ actors: [`node ${id}`, 'node 5', 'node 2'], fields: ['commit', 'log', 'vote'], unsafe: commit > 1 }),
     );
   }
   const { lastIndex } = group.status(3);
@@ -129,6 +130,7 @@ async function committed(context: ScenarioContext): Promise<void> {
       group.status(5).role !== 'leader',
       'elections',
       () => 'Figure 8 (e): expected node 5, which lacks a committed entry, not to be elected. Found it as leader.',
+      alwaysUnsafe,
     );
   }
 }

@@ -7,6 +7,7 @@ import { ScriptedNode } from '#grader/scenarios/raft/scripted-node';
 import { MIB } from '#grader/scenarios/store/extreme-data';
 import { check, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { lacksEntry } from '#grader/scenarios/raft/harm';
 import { makeEntry } from '#kit/raft/message';
 import { type Entry, type Message, MessageType } from '#kit/wire/raft';
 
@@ -20,7 +21,10 @@ export async function receivesHugeLog(context: ScenarioContext): Promise<void> {
   const node = await ScriptedNode.start(context, { property: 'commit', config });
   const receive = (entries: readonly Entry[], commit: number, what: string): void => {
     node.append(entries.at(-1)!.term, [0, 0], entries, commit);
-    checkManyEntries(node.node.inspect().log.entries, entries, 'log matching', `${what}. Its log`);
+    const { log, messages } = node.node.inspect();
+    checkManyEntries(log.entries, entries, 'log matching', `${what}. Its log`, () => ({
+      unsafe: messages.some(({ reject, index }) => !reject && lacksEntry(log.entries, entries.slice(0, index))),
+    }));
     const response = node.node.takeMessages().findLast(({ reject }) => !reject);
     checkEqual(response?.index, entries.length, 'appends', `${what}. Expected an acceptance with the index`);
     node.expectStatus({ commit }, `${what}, with the commit index ${commit}`);

@@ -49,6 +49,11 @@ export class LeaderModel {
     }
   }
 
+  /** Whether a later leader could lack the entry at `index`. None can if all members have it. */
+  mayBeLost(index: number): boolean {
+    return index > this.commit && [...this.matches.values()].some((match) => match < index);
+  }
+
   private isOnMajority(index: number): boolean {
     const copies = 1 + [...this.matches.values()].filter((match) => match >= index).length;
     return 2 * copies > this.matches.size + 1;

@@ -108,6 +108,7 @@ class CheckedLeader {
         holds,
         property,
         () => `${when}, expected ${expected} for node ${follower}. Found the progress ${JSON.stringify(progress)}.`,
+        () => ({ unsafe: (progress?.match ?? 0) > (this.matches.get(follower) ?? 0) }),
       );
     expect(progress !== undefined, 'pipelining', 'a record');
     const { match, next, probing, inflight, active } = progress!;

@@ -71,6 +71,7 @@ async function numbersEntries(context: ScenarioContext): Promise<void> {
         `Expected proposal ${i} to become the last entry ${start + i + 1}@${term}, found ` +
         `${entry.index}@${entry.term} and last ` +
         `index ${lastIndex}.`,
+      () => ({ unsafe: group.driver(1).node.termAt(entry.index) !== entry.term }),
     );
   });
   await group.run(10);
@@ -146,6 +147,7 @@ async function expectRejected(group: ScriptedGroup, who: string): Promise<void> 
     print: describeStatus,
     message: (expected, found) =>
       `A proposal to ${who} was rejected. Expected the unchanged status ${expected}, found ${found}.`,
+    about: () => ({ unsafe: group.status(1).lastIndex > before.lastIndex }),
   });
   check(
     group.inFlight.length === 0,

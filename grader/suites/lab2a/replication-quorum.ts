@@ -57,7 +57,7 @@ function expectCommit(group: ScriptedGroup, commit: number, why: string): void {
     actual === commit,
     PROPERTY,
     () => `${why}. Expected commit index ${commit} of the leader, found ${actual}.`,
-    () => aboutStatus({ commit }, group.status(1)),
+    () => ({ ...aboutStatus({ commit }, group.status(1)), unsafe: group.commitsWithoutMajority(1, { commit }) }),
   );
 }
 

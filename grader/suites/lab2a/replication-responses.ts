@@ -130,5 +130,6 @@ function expectCommit(group: ScriptedGroup, commit: number, when: string, proper
     actual === commit,
     property,
     () => `${when}. Expected commit index ${commit} of the leader of 5 nodes, found ${actual}.`,
+    () => ({ unsafe: group.commitsWithoutMajority(1, { commit }) }),
   );
 }

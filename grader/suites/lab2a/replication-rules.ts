@@ -11,6 +11,8 @@ import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { chooseBetween, purpose } from '#harness/simulation/choices/choices';
+import { hasWrongEntry, lacksEntry } from '#grader/scenarios/raft/harm';
+import { withSubject } from '#harness/verdict/subject';
 import { describeMessage, makeEntry } from '#kit/raft/message';
 import { type Entry, type Message, MessageType } from '#kit/wire/raft';
 import { quantity } from '#kit/quantity';
@@ -126,7 +128,11 @@ class ReplicationRun extends ReplicationChecks {
     this.inputs.push(describeMessage(message));
     const sent = this.sentBy(() => this.group.step(message.to, message));
     if (message.to === this.leader.id) this.expectHandled(message, sent);
-    else this.expectResponse(message, sent);
+    else
+      withSubject(
+        () => ({ unsafe: this.harmsFollower(message.to, sent) }),
+        () => this.expectResponse(message, sent),
+      );
   }
 
   /** Runs `action` and returns the messages that it caused. */
@@ -164,6 +170,38 @@ class ReplicationRun extends ReplicationChecks {
   }
 
   private expectLeader(sent: readonly Message[]): void {
+    withSubject(
+      () => ({ unsafe: this.harmsLeader(sent) }),
+      () => this.expectLeaderRules(sent),
+    );
+  }
+
+  /** Whether the leader commits too much, tells a follower to do so, or sends other entries than were proposed. */
+  private harmsLeader(sent: readonly Message[]): boolean {
+    const { leader } = this;
+    const isHarmful = ({ msgType, to, index, entries, commit }: Message): boolean =>
+      leader.mayBeLost(commit) ||
+      (msgType === MessageType.MsgHeartbeat && commit > Math.max(leader.matchOf(to), leader.origin.index)) ||
+      hasWrongEntry(entries, leader.log.slice(index - leader.origin.index));
+    const status = this.group.status(leader.id);
+    // If the leader has appended more or fewer entries than the model, the model says nothing about its messages.
+    return leader.mayBeLost(status.commit) || (status.lastIndex === leader.lastIndex && sent.some(isHarmful));
+  }
+
+  /** Whether a follower commits too much, or lacks an entry of the leader that it has acknowledged or committed. */
+  private harmsFollower(id: number, sent: readonly Message[]): boolean {
+    const { leader } = this;
+    const { entries, committed } = this.group.driver(id).node.inspect().log;
+    const acknowledged = sent.map((response) => summarizeResponse(response).index ?? 0);
+    const promised = Math.max(committed, leader.matchOf(id), ...acknowledged);
+    if (leader.mayBeLost(committed) || promised > leader.lastIndex) return true;
+    return lacksEntry(
+      entries,
+      leader.log.filter(({ index }) => index <= promised),
+    );
+  }
+
+  private expectLeaderRules(sent: readonly Message[]): void {
     const { id, log, lastIndex: last, commit: committed } = this.leader;
     const { role, commit, lastIndex } = this.group.status(id);
     this.check(

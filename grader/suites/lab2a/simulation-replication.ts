@@ -4,6 +4,7 @@ import { RAFT_TACTICS, withFurtherFaults } from '#grader/scenarios/store/faults'
 import type { FaultKind } from '#harness/simulation/faults/kinds';
 import type { RaftStore } from '#harness/scenario/raft/simulated-raft-group';
 import { check, checkSame } from '#harness/scenario/check';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf, printBytes } from '#kit/bytes';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 
@@ -104,6 +105,7 @@ async function expectEverywhere(
       () =>
         `Expected the committed entry ${index} of term ${term} in the storage of node ${id}, found one of term ` +
         `${disk.termAt(index)}.`,
+      () => ({ unsafe: disk.termAt(index) !== undefined }),
     );
     if (!group.applies) continue;
     const applied = disk.applied[index - 1];
@@ -117,6 +119,7 @@ async function expectEverywhere(
     checkSame(applied.data, data, 'state machine safety', {
       print: printBytes,
       message: (expected, found) => `Expected node ${id} to apply ${expected} as entry ${index}, found ${found}.`,
+      about: alwaysUnsafe,
     });
   }
 }

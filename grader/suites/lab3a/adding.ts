@@ -90,6 +90,7 @@ async function electionNeedsMore(context: ScenarioContext): Promise<void> {
     () =>
       'Node 4 was added. Nodes 2 and 3 of 4 members vote for node 2. ' +
       `Expected no leader, found that node 2 is a ${role}.`,
+    () => ({ unsafe: group.status(2).members.includes(4) }),
   );
   group.connectOnly(2, 3, 4);
   await group.elect(2);

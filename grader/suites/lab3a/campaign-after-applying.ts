@@ -93,13 +93,14 @@ async function waitsForChange(
 }
 
 function expectNoElection(node: MemberNode, term: number, when: string): void {
-  const { role, term: found } = node.status;
+  const { role, term: found, applied, commit } = node.status;
   check(
     role === 'follower' && found === term,
     PROPERTY,
     () =>
       `${when}. Expected that node 1 starts no election and is a follower in term ${term}, found a ${role} in ` +
       `term ${found}.`,
+    () => ({ unsafe: role === 'candidate' && applied < commit }),
   );
 }
 

@@ -76,5 +76,6 @@ async function removesHolder(context: ScenarioContext, size: number): Promise<vo
     () =>
       `Only node 1 of the members 1 to ${size - 1} has entry ${index}; ` +
       `node ${size}, which has it too, was removed. Expected commit index ${removal}, found ${commit}.`,
+    () => ({ unsafe: commit > removal }),
   );
 }

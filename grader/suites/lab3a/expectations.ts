@@ -45,7 +45,14 @@ async function expectNothingAppended(
   const [last, sent] = [group.status(id).lastIndex, group.sent.length];
   await attempt();
   const [lastNow, sentNow] = [group.status(id).lastIndex, group.sent.length];
-  checkEqual(lastNow, last, property, `${what} was refused. Expected that the last index of node ${id} stays`);
+  checkEqual(
+    lastNow,
+    last,
+    property,
+    `${what} was refused. Expected that the last index of node ${id} stays`,
+    undefined,
+    () => ({ unsafe: lastNow > last }),
+  );
   check(
     sentNow === sent,
     property,

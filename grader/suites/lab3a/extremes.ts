@@ -34,7 +34,9 @@ export async function findsChangeInHugeLog(context: ScenarioContext): Promise<vo
     const { node } = await MemberNode.start(context, { storage: storageOfLog(entries, HUGE_LENGTH) });
     const change = index === undefined ? 'none is a change' : `entry ${index} is a change`;
     const what = `${HUGE_LENGTH} entries are committed and not applied, and ${change}. Expected mayCampaign to return`;
-    checkEqual(node.mayCampaign(), index === undefined, 'campaigns of members', what);
+    checkEqual(node.mayCampaign(), index === undefined, 'campaigns of members', what, undefined, () => ({
+      unsafe: index !== undefined,
+    }));
   }
 }
 

@@ -6,6 +6,7 @@ import { thesis } from '#grader/suites/references';
 import { equalValues } from '#harness/checkers/difference';
 import { check, checkBytes } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf } from '#kit/bytes';
 import { MAX_BATCH_BYTES } from '#kit/limits';
 import { EntryType } from '#kit/wire/raft';
@@ -46,6 +47,7 @@ async function entryOfChange(context: ScenarioContext, data: Uint8Array): Promis
     entry.index === lastIndex + 1 && entry.term === term,
     PROPERTY,
     () => `Expected that the change becomes the entry ${lastIndex + 1}@${term}, found ${entry.index}@${entry.term}.`,
+    () => ({ unsafe: node.node.termAt(entry.index) !== entry.term }),
   );
   const stored = node.node.ready().entries.at(-1);
   check(
@@ -55,7 +57,7 @@ async function entryOfChange(context: ScenarioContext, data: Uint8Array): Promis
       `Expected that the last entry of the log is entry ${entry.index} of type EntryConfChange, found entry ` +
       `${stored?.index} of type ${stored?.entryType}.`,
   );
-  checkBytes(stored.data, data, PROPERTY, 'The data of the entry of a change');
+  checkBytes(stored.data, data, PROPERTY, 'The data of the entry of a change', alwaysUnsafe);
   const { members: after } = node.status;
   check(
     equalValues(after, [1, 2, 3]),

@@ -4,7 +4,7 @@ import type { DurableLogs } from '#harness/checkers/raft/durable-log';
 import { raftInvariants } from '#harness/checkers/raft/invariants';
 import { type NodeView, isUnchanged, viewNode } from '#harness/checkers/raft/node-view';
 import { type ActorOfNode, type RaftInvariant, nodeActor } from '#harness/checkers/raft/raft-invariant';
-import type { Entry } from '#kit/wire/raft';
+import type { Entry, Message } from '#kit/wire/raft';
 
 /** A node to check after the event, unless it has crashed by then. */
 export interface Watched {
@@ -42,6 +42,11 @@ export class GroupWatcher {
   /** See `RaftInvariant.sendsEntries`. */
   sendsEntries(state: Readonly<RaftState>, entries: readonly Entry[]): void {
     for (const invariant of this.invariants) invariant.sendsEntries?.(state, entries);
+  }
+
+  /** See `RaftInvariant.grantsVote`. */
+  grantsVote(response: Message): void {
+    for (const invariant of this.invariants) invariant.grantsVote?.(response);
   }
 
   /** Checks one node immediately, even in the middle of an event. */

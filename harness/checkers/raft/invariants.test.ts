@@ -14,6 +14,7 @@ import { MessagesUnchanged } from './invariants/messages-unchanged';
 import { Monotonic } from './invariants/monotonic';
 import { PendingChanges } from './invariants/pending-changes';
 import { type Basis, checkPersisted } from './invariants/persisted-before-sent';
+import { UpToDateCandidate } from './invariants/up-to-date-candidate';
 import { type NodeChange, type NodeView, lastIndexOf } from './node-view';
 import type { RaftInvariant } from './raft-invariant';
 
@@ -353,6 +354,15 @@ test('a term that goes back is unsafe, and a commit index that goes back is not'
   const monotonic = new Monotonic(() => emptyLog());
   expect(isUnsafe(monotonic, [{ term: 2 }, { term: 1 }])).toBe(true);
   expect(isUnsafe(monotonic, [{ log: log([1]), commit: 1 }, { log: log([1]) }])).toBe(false);
+});
+
+test('a vote for a candidate whose log is behind is unsafe only if the voter has granted it', () => {
+  const voter = { node: 2, term: 5, log: log([1]) };
+  const history = [{ role: 'candidate', term: 5, vote: 1 } as const, voter, { ...voter, vote: 1 }];
+  expect(isUnsafe(new UpToDateCandidate(), history)).toBe(false);
+  const invariant = new UpToDateCandidate();
+  invariant.grantsVote(makeMessage(MessageType.MsgRequestVoteResponse, 1, { from: 2, term: 5 }));
+  expect(isUnsafe(invariant, history)).toBe(true);
 });
 
 test('other voters at the same applied index are unsafe, and another order or other learners are not', () => {

@@ -3,7 +3,7 @@ import type { Property } from '#harness/verdict/property';
 import type { NodeChange } from '#harness/checkers/raft/node-view';
 import { type RunFailed, violation } from '#harness/verdict/verdict';
 import type { RaftState } from '#kit/raft/state';
-import type { Entry } from '#kit/wire/raft';
+import type { Entry, Message } from '#kit/wire/raft';
 
 /** One invariant of Raft. It is told how each event changed a node, and keeps whatever history it needs. */
 export interface RaftInvariant {
@@ -14,6 +14,8 @@ export interface RaftInvariant {
    * in this event, `check` never sees them. Only hosts that may send before writing call this.
    */
   sendsEntries?(state: Readonly<RaftState>, entries: readonly Entry[]): void;
+  /** Called when a node sends a response that grants its vote. Only the host of a simulated Raft group calls this. */
+  grantsVote?(response: Message): void;
 }
 
 /** The actor that runs the Raft node with this id, as a report names it. */

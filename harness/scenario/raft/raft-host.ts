@@ -14,7 +14,7 @@ import { bytesOf, equalBytes } from '#kit/bytes';
 import type { RaftConfig } from '#kit/raft/config';
 import { messageName } from '#kit/raft/message';
 import type { Ready } from '#kit/raft/ready';
-import { ConfChange, type ConfChangeV2, type Message } from '#kit/wire/raft';
+import { ConfChange, type ConfChangeV2, type Message, MessageType } from '#kit/wire/raft';
 import { raftMessageNote } from '#harness/trace/describe-ready';
 
 /** How the host takes the node's output. `messages` is for parts 2aa and 2ab, which have no `ready` yet. */
@@ -206,6 +206,8 @@ export class RaftHost {
   private send(messages: readonly Message[], bases: readonly Basis[]): void {
     messages.forEach((message, i) => {
       if (!this.interfaces.isAlive()) return;
+      if (message.msgType === MessageType.MsgRequestVoteResponse && !message.reject)
+        this.home.watcher.grantsVote(message);
       this.interfaces.messages.send(message.to, messageName(message.msgType), message, {
         summary: () => raftMessageNote(message),
         sending: () => checkPersisted(message, bases[i]!, this.home.disk),

@@ -1,5 +1,6 @@
 import { type NodeChange, type NodeView, lastIndexOf, termOf } from '#harness/checkers/raft/node-view';
 import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invariant';
+import type { Message } from '#kit/wire/raft';
 
 interface LastEntry {
   readonly index: number;
@@ -13,6 +14,12 @@ export class UpToDateCandidate implements RaftInvariant {
    * its election.
    */
   private readonly candidates = new Map<number, Map<number, LastEntry>>();
+  /** For each node, the last term in which it has granted its vote. */
+  private readonly grantedIn = new Map<number, number>();
+
+  grantsVote({ from, term }: Message): void {
+    this.grantedIn.set(from, term);
+  }
 
   check({ before, after, isSameIncarnation }: NodeChange): void {
     if (!isSameIncarnation) this.restart(after);
@@ -52,7 +59,9 @@ export class UpToDateCandidate implements RaftInvariant {
       `Node ${voter.node} voted for node ${voter.vote} in term ${voter.term}. Expected the log of node ` +
       `${voter.vote} to be at least as up-to-date as its own, found that the last entry of node ${voter.vote} is ` +
       `${printEntry(candidate)}, and the last entry of node ${voter.node} is ${printEntry(own)}.`;
-    throw violated('vote for an up-to-date log', 'figure 2, RequestVote; section 5.4.1', message);
+    // A node that records the vote and then refuses it has only wasted its vote.
+    const unsafe = this.grantedIn.get(voter.node) === voter.term;
+    throw violated('vote for an up-to-date log', 'figure 2, RequestVote; section 5.4.1', message, () => ({ unsafe }));
   }
 }
 
