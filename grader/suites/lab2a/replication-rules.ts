@@ -176,16 +176,17 @@ class ReplicationRun extends ReplicationChecks {
     );
   }
 
-  /** Whether the leader commits too much, tells a follower to do so, or sends other entries than were proposed. */
+  /** Whether the leader commits too much, tells a follower to do so, or has changed a proposal. */
   private harmsLeader(sent: readonly Message[]): boolean {
     const { leader } = this;
+    const { entries: own, committed } = this.group.driver(leader.id).node.inspect().log;
     const isHarmful = ({ msgType, to, index, entries, commit }: Message): boolean =>
       leader.mayBeLost(commit) ||
       (msgType === MessageType.MsgHeartbeat && commit > Math.max(leader.matchOf(to), leader.origin.index)) ||
-      hasWrongEntry(entries, leader.log.slice(index - leader.origin.index));
-    const status = this.group.status(leader.id);
-    // If the leader has appended more or fewer entries than the model, the model says nothing about its messages.
-    return leader.mayBeLost(status.commit) || (status.lastIndex === leader.lastIndex && sent.some(isHarmful));
+      hasWrongEntry(entries, own.slice(index - leader.origin.index));
+    // The first entry of the term is the no-op, whose contents nobody reads.
+    const proposals = leader.log.filter(({ term }) => term === leader.term).slice(1);
+    return leader.mayBeLost(committed) || sent.some(isHarmful) || lacksEntry(own, proposals);
   }
 
   /** Whether a follower commits too much, or lacks an entry of the leader that it has acknowledged or committed. */
