@@ -28,13 +28,14 @@ export function lacksEntry(found: readonly Entry[], expected: readonly Entry[]):
 }
 
 /**
- * Whether a log has lost or changed an entry, or counts an entry as committed, applied or stable too early.
+ * Whether a log has lost, changed or misplaced an entry, or counts an entry as committed, applied or stable too early.
  * @param promised the index up to which the log must have the expected entries. Default: all of them
  */
 export function harmsLog(found: LogState, expected: LogState, promised = Infinity): boolean {
   if (found.committed > expected.committed || found.applied > expected.applied) return true;
   if (found.snapshotIndex > Math.max(expected.snapshotIndex, expected.applied)) return true;
   if (found.snapshotIndex === expected.snapshotIndex && found.snapshotTerm !== expected.snapshotTerm) return true;
+  if (found.entries.some(({ index }, i) => index !== found.snapshotIndex + 1 + i)) return true;
   // A log that has refused to replace an entry still has the old one, and that one is stable.
   const unstable = expected.stable + 1;
   if (found.stable >= unstable && isSame(entryAt(found, unstable), entryAt(expected, unstable))) return true;

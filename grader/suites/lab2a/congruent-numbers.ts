@@ -10,6 +10,7 @@ import { check, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
 import { alwaysUnsafe } from '#harness/verdict/cause';
+import { lacksEntry } from '#grader/scenarios/raft/harm';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 import { storageAfter } from './log-settings';
@@ -169,6 +170,9 @@ export async function appendsCongruentEntries(context: ScenarioContext): Promise
   const terms = [2, 2 + MODULUS, term];
   node.append(term, [start.index, 1], entriesOf(terms, first), first + MODULUS);
   const what = `${log}. It received entries of the terms ${terms.join(', ')} for these indexes`;
-  checkManyEntries(node.node.inspect().log.entries, entriesOf(terms, first), 'log matching', `${what}. Its log`);
+  const { entries, committed } = node.node.inspect().log;
+  checkManyEntries(entries, entriesOf(terms, first), 'log matching', `${what}. Its log`, () => ({
+    unsafe: lacksEntry(entries, entriesOf(terms, first).slice(0, committed - start.index)),
+  }));
   node.expectStatus({ commit: first + 2 }, `${what}, and the commit index ${first + MODULUS}`);
 }

@@ -107,6 +107,7 @@ function append(group: ScriptedGroup, { what, term, after: [index, logTerm], ter
     response.reject || response.index === matches,
     'appends',
     () => `${what}: expected ${printMatch(matches)}, found ${printResponse(response)}.`,
+    () => ({ unsafe: response.index > matches! }),
   );
   const now = group.status(3).lastIndex;
   // A follower may delete an entry as soon as it knows that it conflicts.

@@ -4,7 +4,6 @@ import { MANY_ITEMS } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check } from '#harness/scenario/check';
-import { alwaysUnsafe } from '#harness/verdict/cause';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 import { bytesOf } from '#kit/bytes';
 import { MessageType } from '#kit/wire/raft';
@@ -69,8 +68,7 @@ function expectCommit(group: ScriptedGroup, commit: number, after: string): void
     actual === commit,
     actual > commit ? 'appends' : PROPERTY,
     () => `A follower received ${after}. Expected commit index ${commit}, found ${actual}.`,
-    // All entries of this follower are the leader's, so only an index beyond its log is known to be wrong.
-    () => ({ unsafe: actual > group.status(3).lastIndex }),
+    () => ({ unsafe: actual > commit }),
   );
 }
 
@@ -171,7 +169,7 @@ async function proposed(group: ScriptedGroup, text: string): Promise<number> {
     () =>
       `Expected the leader of a group of ${group.ids.length} not to commit entry ${index} before another node ` +
       `has it, found commit index ${before}.`,
-    alwaysUnsafe,
+    () => ({ unsafe: before >= group.status(1).lastIndex }),
   );
   await group.settle();
   const { commit } = group.status(1);

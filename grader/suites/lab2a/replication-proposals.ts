@@ -4,6 +4,7 @@ import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check, checkRefused, checkSame } from '#harness/scenario/check';
 import { describeStatus } from '#harness/scenario/raft/describe-status';
+import { lacksEntry } from '#grader/scenarios/raft/harm';
 import { bytesOf } from '#kit/bytes';
 import { makeEntry } from '#kit/raft/message';
 import type { RaftState } from '#kit/raft/state';
@@ -71,7 +72,9 @@ async function numbersEntries(context: ScenarioContext): Promise<void> {
         `Expected proposal ${i} to become the last entry ${start + i + 1}@${term}, found ` +
         `${entry.index}@${entry.term} and last ` +
         `index ${lastIndex}.`,
-      () => ({ unsafe: group.driver(1).node.termAt(entry.index) !== entry.term }),
+      () => ({
+        unsafe: lacksEntry(group.driver(1).node.inspect().log.entries, [makeEntry(entry.term, entry.index, data)]),
+      }),
     );
   });
   await group.run(10);

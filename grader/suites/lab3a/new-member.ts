@@ -58,6 +58,7 @@ async function catchesUp(context: ScenarioContext, lost: number): Promise<void> 
     snapshots.length > lost,
     PROPERTY,
     () => `${when}. Expected ${lost + 1} snapshots for it, found ${snapshots.length}.`,
+    () => ({ unsafe: (group.driver(1).node.inspect().progress.get(4)?.match ?? 0) > group.status(4).lastIndex }),
   );
   const { commit } = group.status(1);
   group.expectMembers(4, [1, 2, 3, 4], PROPERTY, when);

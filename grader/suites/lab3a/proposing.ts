@@ -47,7 +47,7 @@ async function entryOfChange(context: ScenarioContext, data: Uint8Array): Promis
     entry.index === lastIndex + 1 && entry.term === term,
     PROPERTY,
     () => `Expected that the change becomes the entry ${lastIndex + 1}@${term}, found ${entry.index}@${entry.term}.`,
-    () => ({ unsafe: node.node.termAt(entry.index) !== entry.term }),
+    () => ({ unsafe: entry.index !== node.status.lastIndex || entry.term !== term }),
   );
   const stored = node.node.ready().entries.at(-1);
   check(
