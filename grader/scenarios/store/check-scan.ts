@@ -10,7 +10,12 @@ import { compareItems } from './compare-items';
 /** The longest scan result that a message shows in full. For longer ones it shows only the first difference. */
 const SHOWN_MAX = 6;
 
-/** Checks the entries that a scan returned. @param what names the scan: `scan from "a", limit 3` */
+/**
+ * Checks the entries that a scan returned, or would return. Every difference is unsafe, so all writes of `expected`
+ * must have been acknowledged or applied.
+ *
+ * @param what names the scan: `scan from "a", limit 3`
+ */
 export function checkScan(
   actual: readonly KeyValue[],
   expected: readonly KeyValue[],
@@ -36,6 +41,7 @@ export function checkScan(
       key: printBytes((expected[first!] ?? actual[first!]!).key),
       rejects: 'answer',
       comparison: compareItems(expected, actual, printEntry),
+      unsafe: true,
     }),
   );
 }

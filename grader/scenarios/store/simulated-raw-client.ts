@@ -1,6 +1,6 @@
 import type { RawMethods } from '#cluster/services/store-methods';
 import { check } from '#harness/scenario/check';
-import { type Diagnosis, unexpectedError } from '#harness/verdict/cause';
+import { type Diagnosis, alwaysUnsafe, unexpectedError } from '#harness/verdict/cause';
 import { printObject } from '#harness/scenario/print-object';
 import type { Property } from '#harness/verdict/property';
 import { type CallResult, mapResult } from '#cluster/client/store-connection';
@@ -68,6 +68,7 @@ export class SimulatedRawClient {
         entries.length <= limit,
         'scan',
         () => `${what}: expected a response with at most as many entries as the limit, found ${found}.`,
+        alwaysUnsafe,
       );
       return entries;
     });

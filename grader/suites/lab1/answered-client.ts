@@ -53,6 +53,7 @@ export class AnsweredClient {
     checkBytes(value ?? undefined, expectedBytes, property, this.writes.describeGet(dataBytes(key), cf), () => ({
       key: printBytes(dataBytes(key)),
       rejects: 'answer',
+      unsafe: true,
     }));
   }
 

@@ -6,6 +6,7 @@ import { manyItemsOnce } from '#grader/scenarios/store/extreme-data';
 import type { RawNode } from '#cluster/raw-node';
 import { similarKeysUpTo, sortedDistinct } from '#grader/scenarios/awkward-data';
 import { checkBytes } from '#harness/scenario/check';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf, equalBytes, printBytes } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
 import { MAX_KEY_BYTES } from '#kit/limits';
@@ -13,7 +14,7 @@ import { MAX_KEY_BYTES } from '#kit/limits';
 import { checkScan, firstDifference } from '#grader/scenarios/store/check-scan';
 
 import { AnsweredClient } from './answered-client';
-import { answersMany, writesAndScansMany } from './many-items';
+import { handlesManyItems } from './many-items';
 import { startedNode } from '#grader/scenarios/store/raw-store';
 import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 
@@ -48,7 +49,7 @@ export const batchInOrder = gradedTest('lab1', 'batch-in-order', {
     ]);
     await changesSimilarKeys(node, client);
     await changesManyKeys(context, node, client);
-    if (context.setting(MANY_ITEMS)) for (const run of [writesAndScansMany, answersMany]) await run(context);
+    if (context.setting(MANY_ITEMS)) await handlesManyItems(context);
   },
 });
 
@@ -107,6 +108,7 @@ async function expectAll(
         exists ? bytesOf(value) : undefined,
         'changes of a batch',
         what,
+        alwaysUnsafe,
       );
     }
   checkScan(found, entries, 'scan', `scan ${cf} from "", limit ${2 * PAIRS.length}; gets find all of these keys`);

@@ -6,8 +6,13 @@ import type { Storage, StorageIterator, StorageReader } from '#kit/storage';
 /** The operation at which the storage fails: a write, opening a reader, a read, or advancing an iterator. */
 export type Place = 'write' | 'reader' | 'read' | 'second entry';
 
-/** A storage that throws a given error at one kind of operation, and tracks its open readers. */
+/**
+ * A storage that throws a given error at one kind of operation, and tracks its open readers. It has the entry "k"="v",
+ * so that even a delete that looks for its key first has something to write.
+ */
 export class BrokenStorage {
+  /** Whether a request has reached the operation that fails. */
+  hasFailed = false;
   /** The open readers, each with the stack trace of the call that opened it. */
   private readonly open = new Map<StorageReader, Error>();
 
@@ -26,18 +31,23 @@ export class BrokenStorage {
     });
   }
 
-  private fail(...places: readonly Place[]): Promise<never> | undefined {
-    return places.includes(this.place) ? Promise.reject(this.error) : undefined;
+  private fail(place: Place): Promise<never> | undefined {
+    return this.failsAt(place) ? Promise.reject(this.error) : undefined;
   }
 
-  private throw(...places: readonly Place[]): void {
-    if (places.includes(this.place)) throw this.error;
+  private throw(place: Place): void {
+    if (this.failsAt(place)) throw this.error;
+  }
+
+  private failsAt(place: Place): boolean {
+    this.hasFailed ||= place === this.place;
+    return place === this.place;
   }
 
   private reader(): StorageReader {
     this.throw('reader');
     const reader = Object.freeze<StorageReader>({
-      get: () => this.fail('read') ?? Promise.resolve(undefined),
+      get: () => this.fail('read') ?? Promise.resolve(bytesOf('v')),
       iterator: () => this.iterator(),
       close: () => void this.open.delete(reader),
     });
@@ -49,9 +59,10 @@ export class BrokenStorage {
     this.throw('read');
     let entries = 0;
     return Object.freeze<StorageIterator>({
-      next: () =>
-        (++entries === 1 ? undefined : this.fail('second entry')) ??
-        Promise.resolve({ key: bytesOf('k'), value: bytesOf('v') }),
+      next: () => {
+        if (++entries === 1) return Promise.resolve({ key: bytesOf('k'), value: bytesOf('v') });
+        return this.fail('second entry') ?? Promise.resolve(undefined);
+      },
       close: () => undefined,
     });
   }

@@ -4,6 +4,7 @@ import { equalValues, printBoth } from '#harness/checkers/difference';
 import { chooseBetween, purpose } from '#harness/simulation/choices/choices';
 import { check, printValue } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import type { Property } from '#harness/verdict/property';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
 import { bytesOf, equalBytes, printBytes } from '#kit/bytes';
@@ -124,6 +125,7 @@ class SingleWriter {
       key: `"${this.key}"`,
       rejects: 'answer',
       comparison: compareValues(this.printPossible(), printValue(outcome.response ?? undefined)),
+      unsafe: true,
     }));
     this.possible = [found];
   }
@@ -208,5 +210,5 @@ async function expectOneRound(store: RawStore, client: SimulatedClient): Promise
       `one reader found part of a batch: ${places.join(', ')}.`
     );
   };
-  check(other === -1, 'atomicity', message);
+  check(other === -1, 'atomicity', message, alwaysUnsafe);
 }

@@ -84,6 +84,7 @@ async function expectReadsOfLongKeys(node: RawNode, long: Uint8Array): Promise<v
     () =>
       `get of a key of ${long.length} bytes: expected notFound, because only writes limit the length of keys; ` +
       `found ${printObject(get)}.`,
+    () => ({ unsafe: get.error === '' }),
   );
   const scan = await node.rawScan({ startKey: long, limit: 1, cf: '' });
   check(

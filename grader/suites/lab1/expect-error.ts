@@ -23,6 +23,30 @@ export async function checkRejected(code: string, what: string, write: () => Pro
   );
 }
 
+/** An engine that fails the first batch of a write. It ignores empty batches, because a solution may add some. */
+export interface FailingEngine {
+  hasFailed(): boolean;
+  /** Whether the engine has stored the operations in spite of the error, for example in a second attempt. */
+  hasStored(): boolean;
+}
+
+/** Checks that a write passes on the `DiskError` of the engine, if the engine has raised it. */
+export async function checkDiskError(what: string, write: Promise<void>, engine: FailingEngine): Promise<void> {
+  const isAcknowledged = await write.then(
+    () => true,
+    () => false,
+  );
+  if (isAcknowledged && !engine.hasFailed()) return;
+  const isLost = isAcknowledged && !engine.hasStored();
+  await checkRefused(
+    'DiskError',
+    PROPERTY,
+    what,
+    () => write,
+    () => ({ unsafe: isLost }),
+  );
+}
+
 export function expectError(response: { error: string } | undefined, code: string, what: string): void {
   const error = response?.error;
   const message = (): string =>

@@ -4,6 +4,7 @@ import { GrpcRawClient } from '#server/grpc/client/grpc-raw-client';
 import { startServer } from '#server/grpc/serve/serve';
 import { check, checkBytes } from '#harness/scenario/check';
 import type { ModuleScope } from '#harness/simulation/code-source';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { violation } from '#harness/verdict/verdict';
 import { bytesOf } from '#kit/bytes';
 import { MemEngine } from '#kit/engines/mem-engine';
@@ -29,14 +30,19 @@ export async function callOverGrpc(code: ModuleScope): Promise<void> {
 
 async function sendEachRequest(client: GrpcRawClient): Promise<void> {
   const [key, value] = [bytesOf('key'), Uint8Array.of(0, 0xff)];
-  checkBytes(await sent('get', client.get({ key })), undefined, PROPERTY, 'get of a missing key over gRPC');
+  checkAnswer(await sent('get', client.get({ key })), undefined, 'get of a missing key over gRPC');
   await sent('put', client.put({ key, value }));
   await sent('put', client.put({ cf: 'lock', key, value: bytesOf('another') }));
-  checkBytes(await sent('get', client.get({ key })), value, PROPERTY, 'get over gRPC');
+  checkAnswer(await sent('get', client.get({ key })), value, 'get over gRPC');
   const entries = await sent('scan', client.scan({ startKey: bytesOf(''), limit: 10 }));
-  check(entries.length === 1, PROPERTY, () => `a scan over gRPC: expected 1 entry, found ${entries.length}.`);
-  checkBytes(entries[0]?.key, key, PROPERTY, 'the key of a scan over gRPC');
-  checkBytes(entries[0]?.value, value, PROPERTY, 'the value of a scan over gRPC');
+  check(
+    entries.length === 1,
+    PROPERTY,
+    () => `a scan over gRPC: expected 1 entry, found ${entries.length}.`,
+    alwaysUnsafe,
+  );
+  checkAnswer(entries[0]?.key, key, 'the key of a scan over gRPC');
+  checkAnswer(entries[0]?.value, value, 'the value of a scan over gRPC');
   const refusal = await client.get({ key, cf: 'nobody' }).catch((error: Error) => error.message);
   const isNamed = typeof refusal === 'string' && refusal.includes('UnknownColumnFamily: ');
   check(
@@ -45,7 +51,11 @@ async function sendEachRequest(client: GrpcRawClient): Promise<void> {
     () => `get from an unknown family over gRPC: expected an UnknownColumnFamily error, found ${String(refusal)}.`,
   );
   await sent('delete', client.delete({ key }));
-  checkBytes(await sent('get', client.get({ key })), undefined, PROPERTY, 'get of a deleted key over gRPC');
+  checkAnswer(await sent('get', client.get({ key })), undefined, 'get of a deleted key over gRPC');
+}
+
+function checkAnswer(actual: Uint8Array | undefined, expected: Uint8Array | undefined, what: string): void {
+  checkBytes(actual, expected, PROPERTY, what, alwaysUnsafe);
 }
 
 /** Turns the generic error that grpc-js gives for a response that it cannot encode into a clear violation. */

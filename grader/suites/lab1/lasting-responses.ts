@@ -1,12 +1,17 @@
 import type { RawNode } from '#cluster/raw-node';
+import { equalValues } from '#harness/checkers/difference';
 import { checkSame } from '#harness/scenario/check';
 import { printObject } from '#harness/scenario/print-object';
 
+interface Answer {
+  readonly error: string;
+}
+
 /** The node, with a check that no request changes the response to the request before it. */
 export function withLastingResponses(node: RawNode): RawNode {
-  let last: object | undefined;
+  let last: Answer | undefined;
   const watched =
-    <Request, Response extends object>(name: string, send: (request: Request) => Promise<Response>) =>
+    <Request, Response extends Answer>(name: string, send: (request: Request) => Promise<Response>) =>
     async (request: Request): Promise<Response> => {
       const [earlier, copy] = [last, structuredClone(last)];
       const response = await send(request);
@@ -14,6 +19,7 @@ export function withLastingResponses(node: RawNode): RawNode {
         print: printObject,
         message: (expected, found) =>
           `A call of ${name} has changed the response to an earlier request: expected ${expected}, found ${found}.`,
+        about: () => ({ unsafe: isOtherAnswer(copy!, earlier!) }),
       });
       last = response;
       return response;
@@ -27,4 +33,10 @@ export function withLastingResponses(node: RawNode): RawNode {
     rawDelete: watched('rawDelete', (request) => node.rawDelete(request)),
     rawScan: watched('rawScan', (request) => node.rawScan(request)),
   };
+}
+
+/** Whether a changed response tells another outcome or value. A refusal may give another reason without harm. */
+export function isOtherAnswer(before: Answer, after: Answer): boolean {
+  const areRefusals = before.error !== '' && after.error !== '';
+  return !areRefusals && !equalValues(before, after);
 }

@@ -1,5 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { check } from '#harness/scenario/check';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf, equalBytes, printBytes } from '#kit/bytes';
 import type { KeyValue, WriteBatch, WriteOperation } from '#kit/engine';
 import type { Storage } from '#kit/storage';
@@ -83,13 +84,14 @@ function checkOneSnapshot(entries: readonly KeyValue[]): void {
     entries.length === ENTRIES,
     'scan',
     () => `a scan while some values change: expected ${ENTRIES} entries, found ${entries.length}.`,
+    alwaysUnsafe,
   );
   const together = entries.filter((_, i) => i % STRIDE === 0);
   const other = together.find(({ value }) => !equalBytes(value, together[0]!.value));
   const message = (): string =>
     'Expected the same value for both keys, because every batch writes both; ' +
     `one scan returned ${[together[0]!, other!].map(printPair).join(' and ')}.`;
-  check(other === undefined, 'scan', message);
+  check(other === undefined, 'scan', message, alwaysUnsafe);
 }
 
 function printPair({ key, value }: KeyValue): string {

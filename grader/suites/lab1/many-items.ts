@@ -3,16 +3,18 @@
  * memory, which is much faster than a simulated disk.
  */
 import { TypeKVError } from '#kit/errors';
+import { DiskMeter } from '#grader/costs/disk-meter';
 import { nearValues } from '#grader/scenarios/near-duplicates';
 import type { RawNode } from '#cluster/raw-node';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { checkScan } from '#grader/scenarios/store/check-scan';
 import { MIB, itemCount, largeEntry, numberedEntries, putsOf } from '#grader/scenarios/store/extreme-data';
 import { makeRawNode } from '#grader/scenarios/store/raw-store';
-import { RecordedEngine } from '#grader/scenarios/store/recorded-engine';
+import { RecordedEngine, type RecordedWrite } from '#grader/scenarios/store/recorded-engine';
 import { checkDone, entriesIn, valueIn } from '#grader/scenarios/store/simulated-raw-client';
 import { check, checkBytes, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { EMPTY_BYTES, bytesOf, printBytes } from '#kit/bytes';
 import type { Engine, KeyValue } from '#kit/engine';
 import { MemEngine } from '#kit/engines/mem-engine';
@@ -20,7 +22,7 @@ import { MAX_KEY_BYTES } from '#kit/limits';
 import type { RawPutResponse } from '#kit/wire/kvrpc';
 import { quantity } from '#kit/quantity';
 
-import { PROPERTY, checkRejected, put } from './expect-error';
+import { PROPERTY, checkDiskError, checkRejected, put } from './expect-error';
 
 async function start(context: ScenarioContext, engine: Engine): Promise<RawNode> {
   const node = makeRawNode((await loadCode(context)).fresh(), engine);
@@ -35,26 +37,60 @@ async function expectScan(node: RawNode, limit: number, expected: readonly KeyVa
   checkScan(entriesIn(response, what), expected, 'scan', what);
 }
 
-/** One batch writes megabytes and thousands of keys, some of them also in another family. One scan returns them. */
-export async function writesAndScansMany(context: ScenarioContext): Promise<void> {
-  const engine = new RecordedEngine(new MemEngine());
+/**
+ * The number of keys for requests that walk over other keys. Such requests are only wasteful, and get advice. With
+ * thousands of keys, they would exceed the limits of memory and processor time.
+ */
+const KEYS_IF_WALKING = 20;
+
+export async function handlesManyItems(context: ScenarioContext): Promise<void> {
+  const meter = new DiskMeter(context.simulation);
+  const engine = new RecordedEngine(meter.watch(new MemEngine()));
   const node = await start(context, engine.view());
   const small = numberedEntries('s', itemCount(context, 10_050));
+  await writesAndScansMany(node, engine, small);
+  const isWalking = await walksOverKeys(node, meter, small);
+  await answersMany(context, Math.min(itemCount(context), isWalking ? KEYS_IF_WALKING : Infinity));
+}
+
+/** Whether the requests for the middle key read a large part of the stored entries, from either side of the key. */
+async function walksOverKeys(node: RawNode, meter: DiskMeter, stored: readonly KeyValue[]): Promise<boolean> {
+  if (stored.length <= KEYS_IF_WALKING) return false;
+  const { key, value } = stored[Math.floor(stored.length / 2)]!;
+  const { 'records read': records = 0 } = await meter.count(
+    () => node.rawGet({ key, cf: '' }),
+    () => node.rawPut({ key, value, cf: '' }),
+    () => node.rawDelete({ key, cf: '' }),
+  );
+  return records > stored.length / 4;
+}
+
+/** One batch writes megabytes and thousands of keys, some of them also in another family. One scan returns them. */
+async function writesAndScansMany(node: RawNode, engine: RecordedEngine, small: readonly KeyValue[]): Promise<void> {
   const entries = [largeEntry('large', 16 * MIB + 1), ...small];
   const what = `a batch with a value of 16 MiB and ${quantity(small.length, 'small put')}`;
   await checkRejected('KeyTooLarge', `${what}, and then a key that is too large`, () =>
     node.storage.write([...putsOf('default', entries), put('default', new Uint8Array(MAX_KEY_BYTES + 1))]),
   );
   await expectScan(node, 1, [], 'after a refused batch');
+  const before = engine.writes.length;
   await node.storage.write([...putsOf('default', entries), ...small.slice(0, 3).map(({ key }) => put('lock', key))]);
-  const writes = engine.writes.filter(({ batch }) => batch.length > 0).length;
+  const writes = writesWithOperations(engine, before);
   check(
-    writes === 1,
+    writes.length === 1,
     'changes of a batch',
-    () => `${what}: expected one write of the engine, so that no crash leaves a part of it; found ${writes}.`,
+    () => `${what}: expected one write of the engine, so that no crash leaves a part of it; found ${writes.length}.`,
+    // A write of the whole batch is atomic, whatever other writes there are.
+    () => ({ unsafe: writes.every(({ batch }) => batch.length < entries.length) }),
   );
-  check(engine.writes.at(-1)!.sync, 'durability', () => `${what}: expected that it is synced before it completes.`);
+  const isSynced = engine.writes.slice(engine.writes.indexOf(writes[0]!)).some(({ sync }) => sync);
+  check(isSynced, 'durability', () => `${what}: expected that it is synced before it completes.`, alwaysUnsafe);
   await expectScan(node, entries.length - 1, entries.slice(0, -1), `after ${what}`);
+}
+
+/** The writes from position `first` on, without the empty batches that a solution may add. */
+function writesWithOperations(engine: RecordedEngine, first: number): RecordedWrite[] {
+  return engine.writes.slice(first).filter(({ batch }) => batch.length > 0);
 }
 
 /** The contracts compare each write with all others in flight, so a report would take minutes with thousands. */
@@ -71,20 +107,16 @@ async function writeAll(
 }
 
 /** Thousands of gets are in flight at the same time. The responses are checked when all have arrived. */
-export async function answersMany(context: ScenarioContext): Promise<void> {
+async function answersMany(context: ScenarioContext, count: number): Promise<void> {
   const node = await start(context, new MemEngine());
-  const entries = [
-    largeEntry('large 1', MIB),
-    largeEntry('large 2', MIB + 1),
-    ...numberedEntries('s', itemCount(context)),
-  ];
+  const entries = [largeEntry('large 1', MIB), largeEntry('large 2', MIB + 1), ...numberedEntries('s', count)];
   const among = `one of ${entries.length} at the same time`;
   await writeAll(entries, 'a put', (entry) => node.rawPut({ ...entry, cf: '' }));
   const responses = await Promise.all(entries.map(({ key }) => node.rawGet({ key, cf: '' })));
   for (const [i, { key, value }] of entries.entries()) {
     const what = `get ${printBytes(key)}, ${among}`;
     checkDone(responses[i], what);
-    checkBytes(valueIn(responses[i]!, what), value, 'last put', what);
+    checkBytes(valueIn(responses[i]!, what), value, 'last put', what, alwaysUnsafe);
   }
   await writeAll(entries, 'a delete', ({ key }) => node.rawDelete({ key, cf: '' }));
   await expectScan(node, 1, [], `after ${entries.length} deletes`);
@@ -119,8 +151,16 @@ export async function stopsDuringLargeWrite(context: ScenarioContext): Promise<v
   const batch = putsOf('default', [largeEntry('large', MIB + 1), ...numberedEntries('s', 300)]);
   const [broken, engine] = [new RecordedEngine(new MemEngine()), new RecordedEngine(new MemEngine())];
   const [failing, node] = [await start(context, broken.view()), await start(context, engine.view())];
-  broken.fail(new TypeKVError('DiskError', 'injected by the test'), () => broken.writes.length === 1);
-  await checkRejected('DiskError', 'a large write, when the engine fails', () => failing.storage.write(batch));
+  const before = broken.writes.length;
+  let hasFailed = false;
+  broken.onFailed = () => (hasFailed = true);
+  const error = new TypeKVError('DiskError', 'injected by the test');
+  broken.fail(error, (write) => write === writesWithOperations(broken, before)[0]);
+  await checkDiskError('a large write, when the engine fails', failing.storage.write(batch), {
+    hasFailed: () => hasFailed,
+    // This engine fails after the batch has taken effect.
+    hasStored: () => true,
+  });
   const writing = node.storage.write(batch).then(() => 'success', String);
   await node.stop();
   checkEqual(await writing, 'success', PROPERTY, 'A large write was in flight at the stop. Expected as its outcome');

@@ -10,7 +10,7 @@ import { TypeKVError, errorText } from '#kit/errors';
 import type { Storage } from '#kit/storage';
 
 import { BrokenStorage, type Place } from './broken-storage';
-import { PROPERTY, checkRejected, put } from './expect-error';
+import { PROPERTY, checkDiskError, put } from './expect-error';
 
 export const otherErrorsPassThrough = gradedTest('lab1', 'other-errors-pass-through', {
   title:
@@ -36,10 +36,11 @@ export const otherErrorsPassThrough = gradedTest('lab1', 'other-errors-pass-thro
  * although earlier data was lost.
  */
 async function expectDiskErrorPassedOn(context: ScenarioContext): Promise<void> {
+  let isStarted = false;
   let writes = 0;
   const store = context.store(async ({ engine }, code) => {
     const write: Engine['write'] = (batch, options) =>
-      ++writes === 1
+      isStarted && batch.length > 0 && ++writes === 1
         ? Promise.reject(new TypeKVError('DiskError', 'injected by the test'))
         : engine.write(batch, options);
     const failing = Object.freeze<Engine>({
@@ -54,8 +55,10 @@ async function expectDiskErrorPassedOn(context: ScenarioContext): Promise<void> 
     return storage;
   });
   await store.start();
+  isStarted = true;
   const what = 'a write, when the first write of the engine fails';
-  await checkRejected('DiskError', what, () => store.service!.write([put('default', bytesOf('k'))]));
+  const writing = store.service!.write([put('default', bytesOf('k'))]);
+  await checkDiskError(what, writing, { hasFailed: () => writes > 0, hasStored: () => writes > 1 });
 }
 
 /** A request to a storage that fails at one place. */
@@ -68,7 +71,7 @@ interface Failure {
 }
 
 function failures({ rawGet, rawPut, rawDelete, rawScan }: Modules['#labs/lab1/raw-api']): readonly Failure[] {
-  const [key, value, cf] = [bytesOf('k'), bytesOf('v'), ''];
+  const [key, value, cf] = [bytesOf('k'), bytesOf('new'), ''];
   const get = { fields: ['value', 'notFound'], send: (storage: Storage) => rawGet(storage, { key, cf }) };
   const scan = { fields: ['kvs'], send: (storage: Storage) => rawScan(storage, { startKey: key, limit: 5, cf }) };
   return [
@@ -92,15 +95,21 @@ function failures({ rawGet, rawPut, rawDelete, rawScan }: Modules['#labs/lab1/ra
   ];
 }
 
+/** After the storage has failed, a success claims a write that did not happen, or data that nobody has read. */
+function isSuccess(answer: { readonly error?: unknown } | undefined): boolean {
+  return answer?.error === '';
+}
+
 async function expectThrown({ what, place, send }: Failure, bug: Error): Promise<void> {
   const broken = new BrokenStorage(place, bug);
   const where = `${what} with the injected error "${String(bug)}"`;
   try {
     const answer = await send(broken.view());
     check(
-      false,
+      !broken.hasFailed,
       PROPERTY,
       () => `${where}: expected that the request throws the same error, found the answer ${printObject(answer)}.`,
+      () => ({ unsafe: isSuccess(answer) }),
     );
   } catch (error) {
     if (error !== bug && (error as Error).cause !== bug) throw error;
@@ -124,11 +133,12 @@ async function expectAnswered({ what, place, fields, send }: Failure, error: Typ
   const request = async (): Promise<object> => send(broken.view());
   const answer = (await request().catch(thrown)) as Readonly<Record<string, unknown>>;
   check(
-    answer?.['error'] === expected,
+    !broken.hasFailed || answer?.['error'] === expected,
     PROPERTY,
     () => `${where}: expected an answer with this error, found ${printObject(answer)}.`,
+    () => ({ unsafe: isSuccess(answer) }),
   );
-  const missing = fields.find((field) => answer[field] === undefined);
+  const missing = fields.find((field) => answer?.[field] === undefined);
   check(
     missing === undefined,
     PROPERTY,

@@ -5,6 +5,7 @@ import type { RawNode } from '#cluster/raw-node';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check, checkBytes, checkRefused, checkSame } from '#harness/scenario/check';
 import { leak, openedAt } from '#harness/simulation/disk/simulated-engine';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf, printBytes } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 import type { EngineIterator, EngineSnapshot, KeyValue } from '#kit/engine';
@@ -101,6 +102,10 @@ export const closedReader = gradedTest('lab1', 'closed-reader', {
   },
 });
 
+/**
+ * Only the checks of returned buffers call a solution unsafe. Any `await` before the call of the engine fails a check
+ * of an argument's buffer, and does no harm unless the caller overwrites a request that is in flight.
+ */
 export const buffersAreCopies = gradedTest('lab1', 'buffers-are-copies', {
   title: 'If a caller changes a buffer after a write or a read, the stored data stay the same',
   points: 4,
@@ -118,11 +123,11 @@ export const buffersAreCopies = gradedTest('lab1', 'buffers-are-copies', {
     await writing;
     for (let i = 0; i < 2; i++) {
       const got = await get(node, bytesOf('key'), 'get "key" after the caller changed the buffers of its put');
-      checkBytes(got.value, bytesOf('value'), 'buffers', got.what);
+      checkBytes(got.value, bytesOf('value'), 'buffers', got.what, () => ({ unsafe: i > 0 }));
       got.value!.fill(0x3f);
       const first = await scanFirst(node, bytesOf(''), 10, 'scan from ""');
-      checkBytes(first?.key, bytesOf('key'), 'buffers', 'the first key of a scan');
-      checkBytes(first?.value, bytesOf('value'), 'buffers', 'the first value of a scan');
+      checkBytes(first?.key, bytesOf('key'), 'buffers', 'the first key of a scan', alwaysUnsafe);
+      checkBytes(first?.value, bytesOf('value'), 'buffers', 'the first value of a scan', alwaysUnsafe);
       first!.key.fill(0x3f);
       first!.value.fill(0x3f);
     }
@@ -167,13 +172,14 @@ async function expectBatchCopied(node: RawNode): Promise<void> {
   for (const bytes of [put.key, put.value, remove.key]) bytes.fill(0x21);
   await writing;
   const reader = node.storage.reader();
-  for (const when of ['was changed by the caller', 'was returned and changed by the caller']) {
+  for (const [i, when] of ['was changed by the caller', 'was returned and changed by the caller'].entries()) {
     const value = await reader.get('lock', bytesOf('key'));
-    checkBytes(value, bytesOf('value'), 'buffers', `get lock/"key" by a reader after the buffer of its value ${when}`);
+    const what = `get lock/"key" by a reader after the buffer of its value ${when}`;
+    checkBytes(value, bytesOf('value'), 'buffers', what, () => ({ unsafe: i > 0 }));
     value!.fill(0x3f);
     const entry = await reader.iterator('lock').next();
-    checkBytes(entry?.key, bytesOf('key'), 'buffers', 'the first key of an iterator');
-    checkBytes(entry?.value, bytesOf('value'), 'buffers', 'the first value of an iterator');
+    checkBytes(entry?.key, bytesOf('key'), 'buffers', 'the first key of an iterator', alwaysUnsafe);
+    checkBytes(entry?.value, bytesOf('value'), 'buffers', 'the first value of an iterator', alwaysUnsafe);
     entry!.key.fill(0x3f);
     entry!.value.fill(0x3f);
   }
@@ -214,7 +220,7 @@ async function expectIndependentAnswers(node: RawNode): Promise<void> {
     get(node, bytesOf('key'), 'get "key", at the same time as get "other"'),
     get(node, bytesOf('other'), 'get "other", at the same time as get "key"'),
   ]);
-  checkBytes(first.value, bytesOf('value'), 'buffers', first.what);
+  checkBytes(first.value, bytesOf('value'), 'buffers', first.what, alwaysUnsafe);
   checkBytes(second.value, bytesOf('VALUE'), 'buffers', second.what);
 }
 
@@ -239,7 +245,8 @@ class Texts {
 
   async expectGet(reader: EngineSnapshot, key: string, expected: string | undefined): Promise<void> {
     const value = await reader.get('default', this.key(key));
-    checkBytes(value, expected === undefined ? undefined : this.value(expected), PROPERTY, `get "${key}" by a reader`);
+    const wanted = expected === undefined ? undefined : this.value(expected);
+    checkBytes(value, wanted, PROPERTY, `get "${key}" by a reader`, alwaysUnsafe);
   }
 
   async expectNext(iterator: EngineIterator, key: string | undefined, value: string | undefined): Promise<void> {
@@ -249,6 +256,7 @@ class Texts {
       print: (each) => (each === undefined ? 'the end' : `${printBytes(each.key)}: ${printBytes(each.value)}`),
       message: (expected, found) =>
         `the next entry of an iterator that was opened before the last writes: expected ${expected}, found ${found}.`,
+      about: alwaysUnsafe,
     });
   }
 }

@@ -11,8 +11,10 @@ import { EDITION } from '#grader/catalogue/course';
 import type { CostUnit } from '#grader/costs/units';
 import { PROJECT_ROOT } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
+import { select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import type { GradeResults } from '#grader/run/results';
+import { runTests } from '#grader/run/run-tests';
 import { referenceFiles } from '#grader/zoo/inject-mutant';
 import { decodeText } from '#kit/decode-text';
 import { writeFiles } from '#server/system/files';
@@ -57,11 +59,27 @@ const SCAN_ALL: Change = [
   'return pairs;',
   'return pairs.slice(0, request.limit);',
 ];
+const GET_WALKS: Change = [
+  'lab1/raw-api',
+  'import { TypeKVError,',
+  "import { equalBytes } from '#kit/bytes'; import { TypeKVError,",
+  'reader.get(columnFamilyOf(request), request.key)',
+  `(async (key, iterator) => {
+    for (let entry; (entry = await iterator.next()); ) if (equalBytes(entry.key, key)) return entry.value;
+  })(new Uint8Array(request.key), reader.iterator(columnFamilyOf(request)))`,
+];
 const WRITE = 'await this.engine.write(batch, { sync: true });';
 const ONE_LATCH = ['update(startVersion, keys,', 'update(startVersion, [new Uint8Array(0), ...keys],'];
 
+/** `installSnapshot` reads a whole column family, with the records of all regions. */
+function installAfterReading(cf: string): Change {
+  const loop = 'for (const cf of DATA_COLUMN_FAMILIES)';
+  return ['lab2c/install-snapshot', loop, `const all = reader.iterator('${cf}'); while (await all.next()); ${loop}`];
+}
+
 test.each<[name: string, unit: CostUnit, part: string, change: Change]>([
   ['rawScan', 'records read', 'lab1', SCAN_ALL],
+  ['rawGet', 'records read', 'lab1', GET_WALKS],
   [
     'StandaloneStorage.write',
     'syncs',
@@ -114,6 +132,9 @@ test.each<[name: string, unit: CostUnit, part: string, change: Change]>([
     ],
   ],
   ['installSnapshot', 'records written', 'lab2c', ['lab2c/install-snapshot', 'applyState.truncatedIndex + 1', '1']],
+  ['installSnapshot', 'records read', 'lab2c', installAfterReading('default')],
+  ['installSnapshot', 'records read', 'lab2c', installAfterReading('write')],
+  ['installSnapshot', 'records read', 'lab2c', installAfterReading('raft')],
   ['sendSnapshots', 'snapshots sent', 'lab2c', ['lab2c/raft-snapshot', ' && !(probing && inflight.length > 0)', '']],
   [
     'tickTransfer',
@@ -145,6 +166,19 @@ test.each<[name: string, unit: CostUnit, part: string, change: Change]>([
       'cluster.counters.clear(); for (const each of cluster.regions.all()) count(cluster, each, +1);',
     ],
   ],
+  [
+    'getValue',
+    'records read',
+    'lab4a',
+    [
+      'lab4a/mvcc',
+      "reader.iterator('write', range)",
+      "reader.iterator('write', { start: range.start })",
+      'const write = decodeWrite(record.value);',
+      `if (decodeVersionKey(record.key).userKey.join() !== key.join()) continue;
+      const write = decodeWrite(record.value);`,
+    ],
+  ],
   ['currentWrite', 'records read', 'lab4a', ['lab4a/mvcc', '{ oldest: startTimestamp }', '{}']],
   ['kvPrewrite', 'requests at once', 'lab4b', ['lab4b/prewrite', ...ONE_LATCH]],
   ['kvCommit', 'requests at once', 'lab4b', ['lab4b/commit', ...ONE_LATCH]],
@@ -174,6 +208,13 @@ test('a workload that throws gives no advice, and the others still give theirs',
   ]);
   expect(failures.map(([id]) => id)).toEqual(['lab1/costs/delete', 'lab1/costs/concurrent-rawDelete']);
   expect(advice).toMatchObject({ lab1: { function: 'rawScan' } });
+});
+
+test('a get that walks from the first key passes the test with thousands of keys', async () => {
+  const folders = foldersFor({ name: 'wasteful', folder: writeSolution(GET_WALKS) }, EDITION.parts, new Set());
+  const plans = select({ parts: ['lab1'] }, EDITION).tests.filter(({ test }) => test.id === 'lab1/batch-in-order');
+  const runs = await runTests(pool, folders, plans, { course: EDITION });
+  expect(runs.map((run) => run.verdict())).toEqual(['pass']);
 });
 
 describe('a grade of a wasteful solution', () => {
