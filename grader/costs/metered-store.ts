@@ -4,6 +4,7 @@ import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { NodeCode } from '#harness/scenario/node-code';
 import { bytesOf } from '#kit/bytes';
+import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { Engine, WriteBatch, WriteOperation } from '#kit/engine';
 import { makeEntry } from '#kit/raft/message';
 import { putEntry } from '#kit/store/records';
@@ -64,7 +65,14 @@ export function giveLog(peer: FakePeer, discarded: number, kept: number): WriteB
   return times(kept, (i) => putEntry(regionId, makeEntry(1, discarded + i + 1, bytesOf('old'))));
 }
 
-/** Keys before and after those that begin with `k`. */
-export function otherKeys(count: number): WriteBatch {
-  return [...numberedKeys('a', count), ...numberedKeys('z', count)].map((key) => putOperation(key, 'other'));
+/** No workload has a peer of this region. */
+const OTHER_REGION = 100;
+
+/** Keys before and after those that begin with `k`, in every family of data, and the log of another region. */
+export function otherData(count: number): WriteBatch {
+  const keys = [...numberedKeys('a', count), ...numberedKeys('z', count)];
+  return [
+    ...DATA_COLUMN_FAMILIES.flatMap((cf) => keys.map((key) => putOperation(key, 'other', cf))),
+    ...times(count, (i) => putEntry(OTHER_REGION, makeEntry(1, i + 1, bytesOf('other')))),
+  ];
 }

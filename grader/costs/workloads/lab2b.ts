@@ -1,4 +1,4 @@
-import { MeteredStore, giveLog, otherKeys } from '#grader/costs/metered-store';
+import { MeteredStore, giveLog, otherData } from '#grader/costs/metered-store';
 import type { Counts } from '#grader/costs/units';
 import { VALUE, type Workload, defineWorkloads, numberedKeys, times } from '#grader/costs/workload';
 import { deleteOperation, putOperation, readRequest, writeRequest } from '#grader/scenarios/store/commands';
@@ -19,7 +19,7 @@ function withPeers(regions: number, use: (store: MeteredStore, peers: readonly F
   return async (context: ScenarioContext, size: number): Promise<Counts> => {
     const peers = times(regions, (i) => new FakePeer(i + 1));
     const logs = peers.flatMap((peer, i) => (i === 0 ? giveLog(peer, size, size) : giveLog(peer, 0, 1)));
-    const store = await MeteredStore.start(context, [...logs, ...otherKeys(size)]);
+    const store = await MeteredStore.start(context, [...logs, ...otherData(size)]);
     for (const peer of peers) peer.onSend = () => store.meter.add('messages');
     return use(store, peers);
   };
@@ -55,7 +55,7 @@ function queueHeartbeats(peer: FakePeer): void {
   peer.raft.queue(...[2, 3].map((storeId) => makeMessage(MessageType.MsgHeartbeat, peer.on(storeId))));
 }
 
-const unrelated = 'earlier entries and other keys';
+const unrelated = 'earlier entries, other keys and other logs';
 const LAYOUT = 'docs/lab2b.md#disk-layout';
 const GROUP_COMMIT = 'docs/lab2b.md#group-commit';
 const APPLYING = 'docs/lab2b.md#applying';

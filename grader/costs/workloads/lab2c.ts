@@ -1,5 +1,5 @@
 import { type MeteredGroup, WITH_COMMIT_MESSAGES, withLeader } from '#grader/costs/metered-group';
-import { MeteredStore, giveLog, otherKeys } from '#grader/costs/metered-store';
+import { MeteredStore, giveLog, otherData } from '#grader/costs/metered-store';
 import { VALUE, type Workload, type WorkloadDefinition, defineWorkloads, numberedKeys } from '#grader/costs/workload';
 import { putOperation } from '#grader/scenarios/store/commands';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
@@ -43,7 +43,7 @@ export const workloads: readonly Workload[] = defineWorkloads('lab2c', {
   install: {
     function: 'installSnapshot',
     work: 'a snapshot of 20 keys',
-    unrelated: 'discarded entries, missed entries and keys of other regions',
+    unrelated: 'discarded entries, missed entries and the keys and logs of other regions',
     docs: 'docs/lab2c.md#installing',
     // A reader per column family does no harm.
     factors: { 'readers opened': 8 },
@@ -51,7 +51,7 @@ export const workloads: readonly Workload[] = defineWorkloads('lab2c', {
       const region = { ...new FakePeer(1).region, startKey: bytesOf('k'), endKey: bytesOf('l') };
       const peer = new FakePeer(1, region);
       const old = KEYS.map((key) => putOperation(key, VALUE));
-      const store = await MeteredStore.start(context, [...giveLog(peer, size, 5), ...old, ...otherKeys(size)]);
+      const store = await MeteredStore.start(context, [...giveLog(peer, size, 5), ...old, ...otherData(size)]);
       const entries = KEYS.map((key) => ({ cf: 'default', key: bytesOf(key), value: bytesOf(VALUE.toUpperCase()) }));
       const metadata = { index: 2 * size + 10, term: 2, confState: { nodes: [...peer.raft.members] } };
       const snapshot = { data: concatBytes(encodeSnapshotRegion(region), encodeSnapshotEntries(entries)), metadata };
