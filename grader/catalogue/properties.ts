@@ -31,9 +31,11 @@ const OF_ANY_TEST: PropertyRecords = {
     lab3c: 'lab3c#convergence',
   }),
   coverage: { anchor: {}, levelInSimulation: 'liveness' },
+  'cpu time': explainedAt('debugging#code-that-does-not-end'),
   determinism: explainedAt('lab1#restrictions-of-the-simulation'),
   'does not load': { anchor: {}, level: 'refused to load' },
   'forbidden call': explainedAt('javascript#calls-that-the-simulation-refuses', { level: 'refused to load' }),
+  memory: explainedAt('debugging#code-that-does-not-end'),
   'not implemented': { anchor: {}, level: 'not implemented' },
   spinning: explainedAt('debugging#code-that-does-not-end'),
 };

@@ -54,7 +54,7 @@ export function reportData(
     cause: explained.cause,
     stack: explained.stack,
     references: [explained.subject?.references, test.references].filter(Boolean).join('; '),
-    docs: pagePaths(docsOf(test, property, course), course, FILE_READER),
+    docs: pagePaths(docsOf(test, property, course, explained.cause), course, FILE_READER),
     replay,
     // The debugger can show only simulated stores, and only in the tests that a page can load.
     debug:
@@ -75,7 +75,7 @@ export function reportData(
   const { story, clues, clauseStep } = explainRun({ ...report, topic, subject: explained.subject, events });
   const failure = {
     ...explained,
-    docs: docsOf(test, property, course),
+    docs: docsOf(test, property, course, explained.cause),
     rule: property,
     clause: failedClause(run),
     earlierTest: run.earlierTest,

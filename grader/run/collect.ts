@@ -112,7 +112,7 @@ function failureOf(run: TestRun, { code, replayed, reportOf }: AboutRun): TestFa
     ...(cause && { cause }),
     ...(stack && { stack }),
     replay: replayCommand(replayedRun(test.id, seed, replayed), code),
-    docs: docsOf(test, property, code.course),
+    docs: docsOf(test, property, code.course, cause),
     references: test.references,
     report: reportOf(run),
     eventsShrunk: run.effort === 'full' ? (run.explanation?.eventsShrunk ?? null) : null,

@@ -13,7 +13,7 @@ import { MAX_MEMORY_MEGABYTES } from '#grader/run/worker-limits';
 
 const TOO_MUCH_MEMORY =
   `The solution used more than the ${MAX_MEMORY_MEGABYTES} MB of memory of a worker. ` +
-  'Something grows without bound.';
+  'A loop may collect data without end, or the code may hold far more data than a request needs.';
 const TOO_MUCH_OUTPUT =
   'The solution wrote megabytes to the output of the process. Use console.log: ' +
   'its text goes into the trace, and costs no points.';

@@ -4,19 +4,27 @@ import { anchorOf } from '#grader/catalogue/properties';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { findPageWith } from '#grader/next/lesson-page';
 import { anchorOfName } from '#grader/next/slug';
+import type { Cause } from '#harness/verdict/cause';
 import { TYPEKV_PARTS, lessonFiles, pageFile } from '#kit/parts';
 
 /**
  * Returns the page and heading that explain `property`: `docs/lab1.md#durability`. If the property has no section,
  * returns the test's own section.
  */
-export function docsOf({ id, docsAnchor, origin }: GradedTest, property: string, course: Course): string {
+export function docsOf(
+  { id, docsAnchor, origin }: GradedTest,
+  property: string,
+  course: Course,
+  cause?: Cause,
+): string {
   const suite = course.suiteOfTest(id)!;
   const isExtra = origin !== undefined;
   // In an instructor's test, any heading can be a property.
   const withHeading = isExtra ? findPageWith(anchorOfName(property), suite) : undefined;
   if (withHeading !== undefined) return `${withHeading}#${anchorOfName(property)}`;
-  const [page, heading] = anchorOf(property, suite.page)?.split('#') ?? [];
+  // A loop that reaches a limit of the run is endless or wasteful, whatever the test is about.
+  const explained = cause?.kind === 'endless loop' ? 'spinning' : property;
+  const [page, heading] = anchorOf(explained, suite.page)?.split('#') ?? [];
   if (page !== undefined && fits(page, suite, isExtra)) return `${pageFile({ page })}#${heading}`;
   return `${findPageWith(docsAnchor, suite) ?? pageFile(suite)}#${docsAnchor.normalize('NFC')}`;
 }
