@@ -12,6 +12,7 @@ import { printTimestamp } from '#kit/timestamp';
 
 import { describeTransaction, isSameTransaction } from './committed-changes';
 import { describeChangeAt, listBriefly } from './compare-changes';
+import { hasWrongTransactions } from './feed-harm';
 import { loadCode } from './source-history';
 
 /** The maximum number of transactions, and of changes per transaction, that a failure message shows. */
@@ -58,24 +59,30 @@ export class CheckedMerger {
       () =>
         `${why} Expected resolvedIn(${printKeys(range)}) = ${printTimestamp(expected)}, found ` +
         `${printTimestamp(found)}.`,
+      () => ({ unsafe: found > expected }),
     );
   }
 
   expectTake(transactions: readonly ChangedTransaction[], resolved: bigint, property: Property, why: string): void {
     const taken = this.merger.take();
     const wrong = [...transactions, undefined].findIndex((each, i) => !isSameTransaction(each, taken.transactions[i]));
-    check(wrong < 0 && taken.resolved === resolved, property, () => {
-      const [expected, found] = [linesOf({ transactions, resolved }), linesOf(taken)];
-      const different = wrong < 0 ? transactions.length : wrong;
-      // A long sequence is shown from just before the first difference.
-      const skipped = expected.length > LINES_MAX ? Math.max(0, different - 1) : 0;
-      const print = (lines: readonly string[]): string =>
-        [
-          ...(skipped > 0 ? [`  … ${skipped} transactions`] : []),
-          ...lines.slice(skipped, skipped + LINES_MAX).map(shortened),
-        ].join('\n');
-      return `${why}\nExpected from take():\n${print(expected)}\nFound:\n${print(found)}`;
-    });
+    check(
+      wrong < 0 && taken.resolved === resolved,
+      property,
+      () => {
+        const [expected, found] = [linesOf({ transactions, resolved }), linesOf(taken)];
+        const different = wrong < 0 ? transactions.length : wrong;
+        // A long sequence is shown from just before the first difference.
+        const skipped = expected.length > LINES_MAX ? Math.max(0, different - 1) : 0;
+        const print = (lines: readonly string[]): string =>
+          [
+            ...(skipped > 0 ? [`  … ${skipped} transactions`] : []),
+            ...lines.slice(skipped, skipped + LINES_MAX).map(shortened),
+          ].join('\n');
+        return `${why}\nExpected from take():\n${print(expected)}\nFound:\n${print(found)}`;
+      },
+      () => ({ unsafe: taken.resolved > resolved || hasWrongTransactions(transactions, taken) }),
+    );
   }
 }
 

@@ -15,6 +15,11 @@ export class CountedReader implements EngineSnapshot {
     private readonly failingAccess = 0,
   ) {}
 
+  /** Whether the injected error has been thrown. */
+  get hasFailed(): boolean {
+    return this.failingAccess > 0 && this.accesses >= this.failingAccess;
+  }
+
   async get(cf: string, key: Uint8Array): Promise<Uint8Array | undefined> {
     this.access();
     this.reads++;

@@ -4,6 +4,7 @@ import type { Change, ChangedTransaction, ResolvedChanges } from '#kit/changes/c
 import { printTimestamp } from '#kit/timestamp';
 
 import { describeChange, describeTransaction, isSameTransaction } from './committed-changes';
+import { hasWrongTransactions } from './feed-harm';
 import type { RegionAnswers } from './region-answers';
 
 const PROPERTY = 'whole feed';
@@ -50,6 +51,9 @@ export class DeliveredChanges {
           () =>
             `The feed said that it was complete up to ${printTimestamp(resolved)}. ` +
             `${explain(expected, found, answers)}`,
+          () => ({
+            unsafe: hasWrongTransactions(committed, { transactions: this.transactions.slice(0, count), resolved }),
+          }),
         );
       }
     }

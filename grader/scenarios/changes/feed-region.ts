@@ -17,6 +17,7 @@ import type { Runtime } from '#kit/runtime';
 import { batchItems } from '#kit/store/describe-record';
 import { printTimestamp } from '#kit/timestamp';
 import { returns } from '#harness/trace/facts';
+import { withSubject } from '#harness/verdict/subject';
 
 import {
   type ExpectedChange,
@@ -27,6 +28,7 @@ import {
   versionOf,
 } from './compare-changes';
 import { CountedReader } from './counted-reader';
+import { hasWrongChanges } from './feed-harm';
 
 interface RegionService {
   readonly code: ModuleScope;
@@ -142,7 +144,12 @@ export class FeedRegion {
     const readers: CountedReader[] = [];
     const feed = new Feed(this.host(readers), { from: 0n, skipsCopies: false, ...options });
     const notes = new SubjectNotes(this.context.simulation, this.store.actor, 'feed');
-    return new CheckedFeed(feed, readers, notes);
+    return new CheckedFeed(feed, readers, notes, options.from);
+  }
+
+  /** Calls a feed of this region, which has no locks. It must promise a new timestamp of the host. */
+  expectPresent(feed: CheckedFeed, why: string): Promise<void> {
+    return feed.expectResolved(this.lastTimestamp + 1n, why, () => this.lastTimestamp);
   }
 
   private host(readers: CountedReader[]): RegionFeedHost {
@@ -165,7 +172,7 @@ export class FeedRegion {
         taken = this.log.length;
         if (this.planned?.moment === BEFORE_READER) await this.endPlan();
         const reader = new CountedReader(engine.snapshot(), typeof this.fault === 'number' ? this.fault : 0);
-        this.fault = undefined;
+        if (typeof this.fault === 'number') this.fault = undefined;
         readers.push(reader);
         await this.answered();
         return { reader, applied };
@@ -196,6 +203,7 @@ export class CheckedFeed {
     private readonly feed: Pick<RegionFeed, 'next'>,
     readonly readers: readonly CountedReader[],
     private readonly notes: SubjectNotes,
+    private readonly from = 0n,
   ) {}
 
   /**
@@ -208,14 +216,15 @@ export class CheckedFeed {
     this.checkClosed('The call next() has ended.');
     const valuesOf = (change: Change): readonly Change['value'][] => this.known.get(versionOf(change)) ?? [];
     const changes = found.changes.filter((change) => !valuesOf(change).some((each) => equalValues(each, change.value)));
-    const late = changes.find(({ commitTimestamp }) => commitTimestamp <= before);
+    const late = changes.filter(({ commitTimestamp }) => commitTimestamp <= before);
     check(
-      late === undefined,
+      late.length === 0,
       'resolved timestamp',
       () =>
         `${why === undefined ? '' : `${why}\n`}An earlier call returned the resolved timestamp ` +
         `${printTimestamp(before)}: it promised that no other change up to this timestamp follows. ` +
-        `Now next() returned ${describeChangeAt(late!)}.`,
+        `Now next() returned ${describeChangeAt(late[0]!)}.`,
+      () => ({ unsafe: late.some(({ commitTimestamp }) => commitTimestamp > this.from) }),
     );
     check(
       found.resolved >= before,
@@ -246,11 +255,13 @@ export class CheckedFeed {
   /**
    * Expects the next call to fail.
    * @param why a sentence that describes the injected fault
+   * @param hasStruck is asked after the call. If the call has not reached the fault, it may succeed
    */
-  async expectError(why: string): Promise<void> {
-    await checkRefused('DiskError', 'errors of the host', `${why} The feed must pass the error on. next()`, () =>
-      this.call(),
-    );
+  async expectError(why: string, hasStruck = (): boolean => true): Promise<void> {
+    const call = this.call();
+    await call.catch(() => undefined);
+    if (!hasStruck()) return void (await call);
+    await checkRefused('DiskError', 'errors of the host', `${why} The feed must pass the error on. next()`, () => call);
     this.checkClosed(`${why} The call next() has ended with this error.`);
   }
 
@@ -277,21 +288,37 @@ export class CheckedFeed {
 
   async expectNext({ changes, property = 'changes of a region', why }: Expected): Promise<bigint> {
     const found = await this.next(why);
-    if (changes.every((change) => typeof change === 'object')) checkChanges(changes, found.changes, property, why);
+    if (changes.every((change) => typeof change === 'object')) this.checkChanges(changes, found, property, why);
     else compareChanges(changes as readonly string[], found.changes.map(describeChangeAt), property, why);
     return found.resolved;
   }
 
+  /** Compares a result of `next` with the changes that it must have. See `checkChanges`. */
+  checkChanges<Wanted extends ExpectedChange>(
+    expected: readonly Wanted[],
+    found: RegionChanges,
+    property: Property,
+    why: string,
+    print?: (change: Wanted | Change) => string,
+  ): void {
+    withSubject(
+      () => ({ unsafe: hasWrongChanges(expected, found, this.from) }),
+      () => checkChanges(expected, found.changes, property, why, print),
+    );
+  }
+
   /**
-   * Calls `next` and expects the resolved timestamp `max`, the greatest safe one. `max - 1` is accepted too, because it
-   * delays no change.
+   * Calls `next` and expects a resolved timestamp. `expected - 1` is accepted too, because it delays no change.
+   * @param latest returns the greatest safe timestamp after the call, if a feed can know a later one than `expected`
    */
-  async expectResolved(max: bigint, why: string): Promise<void> {
+  async expectResolved(expected: bigint, why: string, latest = (): bigint => expected): Promise<void> {
     const { resolved } = await this.next(why);
+    const max = latest();
     check(
-      resolved === max || resolved === max - 1n,
+      resolved === expected || resolved === expected - 1n || (resolved > expected && resolved <= max),
       'resolved timestamp',
-      () => `${why} Expected the resolved timestamp ${printTimestamp(max)}, found ${printTimestamp(resolved)}.`,
+      () => `${why} Expected the resolved timestamp ${printTimestamp(expected)}, found ${printTimestamp(resolved)}.`,
+      () => ({ unsafe: resolved > max }),
     );
   }
 }

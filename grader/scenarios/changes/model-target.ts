@@ -95,10 +95,20 @@ export class ModelTarget implements CopyTarget {
         () =>
           `A transaction of the target writes keys, and the position stays ${printTimestamp(position)}. ` +
           'Expected a later position with each write: the target already has all changes up to there.',
+        () => ({ unsafe: !this.hadSource(data!, position) }),
       );
       this.data = data ?? this.data;
       this.position = position;
     };
+  }
+
+  /**
+   * Whether the source had these data at `since` or later. A copy that is only ahead of its position has lost nothing,
+   * and shows no part of a transaction.
+   */
+  private hadSource(data: ReadonlyMap<string, Version>, since: bigint): boolean {
+    const later = this.history.map(({ commitTimestamp }) => commitTimestamp).filter((timestamp) => timestamp > since);
+    return [since, ...later].some((timestamp) => equalValues(dataAt(this.history, timestamp), data));
   }
 
   private check(before: bigint): void {
@@ -109,6 +119,7 @@ export class ModelTarget implements CopyTarget {
       () =>
         `The target had the position ${printTimestamp(before)}${who}. ` +
         `Expected that it never goes back, found ${printTimestamp(this.position)} after a commit.`,
+      () => ({ unsafe: !this.hadSource(this.data, before) }),
     );
     const differences = differencesOf(dataAt(this.history, this.position), this.data);
     check(
@@ -117,6 +128,7 @@ export class ModelTarget implements CopyTarget {
       () =>
         `A transaction of the target has committed, with the position ${printTimestamp(this.position)}. ` +
         `Expected the data of the source at this timestamp. These keys differ:\n${indentedSome(differences)}`,
+      () => ({ unsafe: !this.hadSource(this.data, this.position) }),
     );
   }
 }

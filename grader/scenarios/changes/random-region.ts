@@ -15,7 +15,7 @@ import { type Lock, encodeLock } from '#kit/mvcc/lock';
 import { WriteKind, encodeWrite } from '#kit/mvcc/write';
 import { composeTimestamp, printTimestamp } from '#kit/timestamp';
 
-import { checkChanges, describeChangeAt } from './compare-changes';
+import { describeChangeAt } from './compare-changes';
 import { type CheckedFeed, FeedRegion } from './feed-region';
 
 const STEPS = purpose('changes: transactions of a region');
@@ -48,6 +48,8 @@ interface Follower {
   /** The number of committed changes when this feed was last called. */
   seen: number;
   resolved: bigint;
+  /** The latest timestamp that one of its calls could have promised. It stays safe if an older lock comes later. */
+  safe: bigint;
 }
 
 /**
@@ -197,7 +199,10 @@ class RandomRegion {
     const commit = committed.length > 0 ? draws.oneOf(committed).commitTimestamp : 0n;
     const from = draws.oneOf([0n, commit, region.lastTimestamp, region.lastTimestamp]);
     const options = { from, skipsCopies: this.subjects.copies === true && draws.oneIn(2) };
-    this.followers = [...this.followers.slice(-2), { feed: region.feed(options), options, seen: 0, resolved: from }];
+    this.followers = [
+      ...this.followers.slice(-2),
+      { feed: region.feed(options), options, seen: 0, resolved: from, safe: from },
+    ];
   }
 
   private async callOne(): Promise<void> {
@@ -217,7 +222,7 @@ class RandomRegion {
       .filter((change) => !this.collected.has(change))
       .filter(({ commitTimestamp, isCopy }) => commitTimestamp > from && !(isCopy && skipsCopies));
     const property = this.subjects.copies === true ? 'copies' : 'changes of a region';
-    checkChanges(expected, changes, property, what, describeWithStart);
+    follower.feed.checkChanges(expected, { changes, resolved }, property, what, describeWithStart);
     if (this.subjects.resolved === true) this.checkResolved(follower, resolved, present, what);
     follower.seen = this.committed.length;
     follower.resolved = resolved;
@@ -225,31 +230,45 @@ class RandomRegion {
 
   /**
    * Checks the resolved timestamp. It is enough to resolve up to the oldest lock. A feed may go further: a lock of kind
-   * `Lock` never becomes a change, nor does a copy that the feed skips. And an async-commit lock states its minimum
-   * commit timestamp.
+   * `Lock` never becomes a change, nor does a copy that the feed skips. See also `boundOf`.
    * @param present the last timestamp allocated before the call
    */
-  private checkResolved({ resolved: before, options }: Follower, found: bigint, present: bigint, what: string): void {
+  private checkResolved(follower: Follower, found: bigint, present: bigint, what: string): void {
+    const { resolved: before, options } = follower;
     const locks = this.locked.map(({ lock }) => lock);
-    const bounds = locks
-      .filter(({ kind, origin }) => kind !== WriteKind.Lock && !(options.skipsCopies && origin !== undefined))
-      .map(({ asyncCommit, startTimestamp }) =>
-        asyncCommit === undefined ? startTimestamp : asyncCommit.minCommitTimestamp - 1n,
-      );
+    const bounds = this.locked
+      .filter(({ lock }) => lock.kind !== WriteKind.Lock && !(options.skipsCopies && lock.origin !== undefined))
+      .flatMap((mutation) => boundOf(mutation) ?? []);
     const oldest = minOf([present + 1n, ...locks.map(({ startTimestamp }) => startTimestamp)]);
     const [min, max] = [oldest - 1n, minOf([this.region.lastTimestamp, ...bounds])].map((bound) =>
       bound > before ? bound : before,
     );
-    check(min! <= found && found <= max!, 'resolved timestamp', () => {
-      const shown = this.locked.map(describeLock).join('') || ' none';
-      return (
-        `${what} Its resolved timestamp was ${printTimestamp(before)}, and the oracle says ` +
-        `${printTimestamp(this.region.lastTimestamp)}. ` +
-        `Expected ${printTimestamp(oldest > before ? oldest : before)}, found ${printTimestamp(found)}. ` +
-        `The locks of the region:${shown}`
-      );
-    });
+    if (max! > follower.safe) follower.safe = max!;
+    check(
+      min! <= found && found <= max!,
+      'resolved timestamp',
+      () => {
+        const shown = this.locked.map(describeLock).join('') || ' none';
+        return (
+          `${what} Its resolved timestamp was ${printTimestamp(before)}, and the oracle says ` +
+          `${printTimestamp(this.region.lastTimestamp)}. ` +
+          `Expected ${printTimestamp(oldest > before ? oldest : before)}, found ${printTimestamp(found)}. ` +
+          `The locks of the region:${shown}`
+        );
+      },
+      () => ({ unsafe: found > follower.safe }),
+    );
   }
+}
+
+/**
+ * The latest timestamp that is certainly before the change of a locked key; `undefined` if there will be no change. The
+ * record of another key tells the outcome of a transaction, and an async-commit lock has a minimum commit timestamp.
+ */
+function boundOf({ lock: { asyncCommit, startTimestamp }, outcome: { commit } }: Mutation): bigint | undefined {
+  if (commit === 'rolled back') return undefined;
+  if (commit !== undefined) return commit - 1n;
+  return asyncCommit === undefined ? startTimestamp : asyncCommit.minCommitTimestamp - 1n;
 }
 
 function lockOf({ key, lock }: Mutation): WriteOperation {

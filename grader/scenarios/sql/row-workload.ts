@@ -5,6 +5,7 @@ import { checkIndex } from '#harness/scenario/sql/check-index';
 import type { SimulatedSqlCluster, SqlNode } from '#harness/scenario/sql/sql-cluster';
 import { TableTransaction } from '#harness/scenario/sql/table-transaction';
 import { purpose } from '#harness/simulation/choices/choices';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { toHex } from '#kit/bytes';
 import { SqlError } from '#kit/sql/errors';
 import { Unavailable } from '#kit/unavailable';
@@ -73,6 +74,7 @@ export class RowWorkload {
         value,
         'steps of a job',
         `The key 0x${toHex(key)} of another table`,
+        alwaysUnsafe,
       );
     reader.rollback();
   }

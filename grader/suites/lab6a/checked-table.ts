@@ -21,6 +21,8 @@ import { TableModel } from './table-model';
 export class CheckedTable {
   readonly transaction: MemoryTransaction;
   readonly model: TableModel;
+  /** The keys of the table before the last change. */
+  private before: readonly KeyValue[] = [];
 
   private constructor(
     private readonly code: RowCode,
@@ -65,7 +67,7 @@ export class CheckedTable {
   async change(change: RowChange): Promise<void> {
     const conflicts = this.model.conflictsOf(change);
     const [expected] = conflicts;
-    const before = this.transaction.entries;
+    this.before = this.transaction.entries;
     this.transaction.forget();
     const found = (await applyChange(this.code, this.transaction, this.table, copyOfChange(change))) ?? undefined;
     const what = describeChange(change);
@@ -80,11 +82,17 @@ export class CheckedTable {
       () =>
         `${what} was called. Expected ${printConflict(expected)}, found ${printConflict(found)}.${order}\n` +
         `${this.describeRows()}`,
+      () => ({ unsafe: found === undefined || this.hasChanged }),
     );
     if (expected !== undefined) return this.expectNothingWritten(`${what} returned ${printConflict(expected)}`);
     this.model.apply(change);
     this.expectKeys(what);
-    this.expectNoNeedlessWrite(what, before);
+    this.expectNoNeedlessWrite(what);
+  }
+
+  /** Whether the last change has had an effect. A refused change can also write a key, and then restore it. */
+  private get hasChanged(): boolean {
+    return !equalValues(this.before, this.transaction.entries);
   }
 
   expectNothingWritten(after: string): void {
@@ -95,6 +103,7 @@ export class CheckedTable {
       () =>
         `${after}. Expected that nothing is written. Found writes:\n` +
         `${indented(written.map((key) => describeKey(this.table, key)).join('\n'))}`,
+      () => ({ unsafe: this.hasChanged }),
     );
   }
 
@@ -111,13 +120,14 @@ export class CheckedTable {
       () =>
         `${what} was called. The keys are not those of the rows:\n${indented(differences.join('\n'))}\n` +
         `${this.describeRows()}`,
+      () => ({ unsafe: foreign.length > 0 || this.model.isDamaged(entries) }),
     );
   }
 
-  private expectNoNeedlessWrite(what: string, before: readonly KeyValue[]): void {
+  private expectNoNeedlessWrite(what: string): void {
     const valuesOf = (entries: readonly KeyValue[]): Map<string, string> =>
       new Map(entries.map(({ key, value }) => [toHex(key), toHex(value)]));
-    const [old, now] = [valuesOf(before), valuesOf(this.transaction.entries)];
+    const [old, now] = [valuesOf(this.before), valuesOf(this.transaction.entries)];
     const expected = this.model.expectedKeys();
     const needless = this.transaction.written
       .map(toHex)

@@ -8,6 +8,7 @@ import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { compareBytes, concatBytes, equalBytes } from '#kit/bytes';
 import type { StoredRow } from '#kit/sql/row-change';
 import type { Table } from '#kit/sql/table';
@@ -18,7 +19,7 @@ import { printKey, printRow, printType } from './print-values';
 import { type RowCode, loadRowCode, rowCodeOf, storedRow } from './row-code';
 import { sampleTable } from './sample-table';
 import { SIMILAR_TABLES } from './several-tables';
-import { TableModel } from './table-model';
+import { TableModel, servesAs } from './table-model';
 
 const COLUMNS = purpose('sql: columns of an index');
 const REFERENCES = 'Shute et al., F1: A Distributed SQL Database That Scales (2013), section 3.3';
@@ -65,11 +66,13 @@ function expectEntries(code: RowCode, table: Table, values: readonly Value[]): v
         `index ${index.name} (id ${index.id}) of table ${table.id}. ` +
         `Other rows ${isUnique ? 'must not' : 'may'} have the same values.\n` +
         `Expected ${describe(expected)}.\nFound    ${describe(found)}.`,
+      () => ({ unsafe: !servesAs(expected, found) }),
     );
     check(
       code.isUniqueEntry(index, stored.row) === isUnique,
       'index entries',
       () => `isUniqueEntry(${index.name}, ${printRow(values)}): expected ${isUnique}, found ${!isUnique}.`,
+      () => ({ unsafe: isUnique }),
     );
   }
 }
@@ -130,6 +133,7 @@ function expectConcatenation(code: RowCode, draws: Draws): void {
       `encodeColumns was called for the row ${printRow(row)} and the column ids ${ids.join(', ') || 'none'}, ` +
       `which have the types ${types.map(printType).join(', ') || 'none'}. ` +
       `Expected the results of encodeKeyValue, one after the other: ${printKey(expected)}. Found ${printKey(found)}.`,
+    alwaysUnsafe,
   );
 }
 
@@ -152,6 +156,7 @@ async function expectOrder(context: ScenarioContext, left: readonly number[], ri
       `${describeOrder(expected)} ${printRow(second.row)}. ` +
       `Found that its key ${describeOrder(found)} the other one: ` +
       `${printKey(first.handle)} and ${printKey(second.handle)}.`,
+    alwaysUnsafe,
   );
 }
 

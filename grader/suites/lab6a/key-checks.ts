@@ -7,6 +7,7 @@ import { compareBytes, concatBytes, equalBytes } from '#kit/bytes';
 import type { ColumnType } from '#kit/sql/column-type';
 import type { Value } from '#kit/sql/value';
 import { returns } from '#harness/trace/facts';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 import { withCheckedResults } from './check-results';
 import { copyOfValue } from './copy-values';
@@ -51,12 +52,18 @@ export class KeyChecks {
   expectAscending(type: ColumnType, values: readonly Value[]): void {
     const keys = values.map((value) => this.encode(value, type));
     for (let i = 1; i < keys.length; i++) {
-      check(!equalBytes(keys[i - 1]!, keys[i]!), 'order of keys', () =>
-        describeEqual(type, [values[i - 1]!, values[i]!], keys[i]!),
+      check(
+        !equalBytes(keys[i - 1]!, keys[i]!),
+        'order of keys',
+        () => describeEqual(type, [values[i - 1]!, values[i]!], keys[i]!),
+        alwaysUnsafe,
       );
       const [smaller, greater] = [concatBytes(keys[i - 1]!, AFTER_SMALLER), concatBytes(keys[i]!, AFTER_GREATER)];
-      check(compareBytes(smaller, greater) < 0, 'order of keys', () =>
-        describeOrder(type, [values[i - 1]!, values[i]!], [smaller, greater]),
+      check(
+        compareBytes(smaller, greater) < 0,
+        'order of keys',
+        () => describeOrder(type, [values[i - 1]!, values[i]!], [smaller, greater]),
+        alwaysUnsafe,
       );
     }
     for (const [i, value] of values.entries()) this.expectDecoded(type, value, keys[i]!, RESTS[i % RESTS.length]!);
@@ -79,6 +86,7 @@ export class KeyChecks {
         `${what()} The bytes were in the middle of a larger buffer. ` +
         `Expected ${printValue(value)} and the rest ${printKey(rest)}, found ${printValue(found.value)} and the ` +
         `rest ${printKey(found.rest)}.`,
+      alwaysUnsafe,
     );
     check(
       equalBytes(bytes, given),
@@ -98,6 +106,7 @@ export class KeyChecks {
       () =>
         `In a column ${printType(type)}, ${printValue(left)} = ${printValue(right)}. ` +
         `Expected the same bytes, found ${printKey(keys[0])} and ${printKey(keys[1])}.`,
+      alwaysUnsafe,
     );
   }
 }

@@ -154,13 +154,14 @@ async function failSome(context: ScenarioContext, draws: Draws, { table, values 
     const change = changes.next();
     transaction.failAt(draws.below(5));
     transaction.forget();
+    const isRefused = checked.model.conflictsOf(change).length > 0;
     const error = await checked.change(change).then(
       () => undefined,
       (thrown: unknown) => thrown as Error,
     );
+    const { hasFailed } = transaction;
     // Let any work that the solution has not awaited run now.
     await context.simulation.sleep(1);
-    const hasFailed = transaction.hasFailed;
     transaction.failAt(0);
     if (!hasFailed) {
       if (error !== undefined) throw error;
@@ -168,8 +169,9 @@ async function failSome(context: ScenarioContext, draws: Draws, { table, values 
     }
     context.cover('a read failed');
     const what = `${describeChange(change)} was called, and a read failed with Unavailable`;
+    // A solution that reads several keys at once can find the first conflict without the read that has failed.
     check(
-      error === transaction.failure,
+      error === transaction.failure || (error === undefined && isRefused),
       'refused changes',
       () =>
         `${what}. Expected that the function rejects with this error, found ` +

@@ -7,6 +7,7 @@ import { Draws } from '#grader/scenarios/draws';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { copyBytes, equalBytes } from '#kit/bytes';
 import { Decimal } from '#kit/sql/decimal';
 import type { Value } from '#kit/sql/value';
@@ -83,6 +84,7 @@ async function expectSame(context: ScenarioContext, row: Columns): Promise<void>
     () =>
       `encodeRow returned the bytes of ${shortened(printRow(row))}. ` +
       'Then it encoded another row, and these bytes changed.',
+    alwaysUnsafe,
   );
   expectRow(row, code.decodeRow(copyBytes(encoded)), 'decodeRow got the bytes that encodeRow had returned.');
   const [start, after] = [5, 3];
@@ -109,13 +111,18 @@ async function expectSame(context: ScenarioContext, row: Columns): Promise<void>
 function expectRow(expected: Columns, found: Columns, what: string): void {
   const ids = Array.from({ length: Math.max(expected.length, found.length) }, (_, id) => id);
   const wrong = ids.find((id) => !isSameValue(found[id], expected[id]));
-  check(wrong === undefined, 'stored rows', () => {
-    const [before, after] = [expected[wrong!], found[wrong!]].map((value) => shortened(printValue(value)));
-    return (
-      `${what} In the column with the id ${wrong}, expected ${before}, found ${after}.\n` +
-      `Expected ${shortened(printRow(expected))}.\nFound    ${shortened(printRow(found))}.`
-    );
-  });
+  check(
+    wrong === undefined,
+    'stored rows',
+    () => {
+      const [before, after] = [expected[wrong!], found[wrong!]].map((value) => shortened(printValue(value)));
+      return (
+        `${what} In the column with the id ${wrong}, expected ${before}, found ${after}.\n` +
+        `Expected ${shortened(printRow(expected))}.\nFound    ${shortened(printRow(found))}.`
+      );
+    },
+    alwaysUnsafe,
+  );
 }
 
 function shortened(text: string): string {

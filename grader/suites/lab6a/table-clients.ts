@@ -8,6 +8,7 @@ import type { TransactionCluster } from '#harness/scenario/transactions/transact
 import { TransactionSession } from '#harness/scenario/transactions/transaction-session';
 import { purpose } from '#harness/simulation/choices/choices';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { equalBytes } from '#kit/bytes';
 import { handleOf, rowKey, rowPrefix, tablePrefix } from '#kit/sql/keys';
 import type { RowChange, StoredRow } from '#kit/sql/row-change';
@@ -159,6 +160,7 @@ export class TableClients {
         () =>
           `Expected that no two rows of ${ITEMS.name} have the same code. Found, in one snapshot:\n` +
           `${describeRows([...model.rows, next])}`,
+        alwaysUnsafe,
       );
       model.apply({ next });
     }
@@ -170,6 +172,7 @@ export class TableClients {
         `A transaction read all keys of the table ${ITEMS.name}. The entries are not those of the rows:\n` +
         `${indented(differences.join('\n'))}\n` +
         `The rows:\n${describeRows(model.rows)}`,
+      () => ({ unsafe: model.isDamaged(entries) }),
     );
   }
 
@@ -184,6 +187,7 @@ export class TableClients {
             value,
             'rows and entries',
             `The key ${printKey(key)} of another table`,
+            alwaysUnsafe,
           );
       });
     while ((await read()) !== 'committed') continue;

@@ -1,9 +1,11 @@
-import { concatBytes, toHex } from '#kit/bytes';
-import type { KeyValue } from '#kit/engine';
-import { indexPrefix, rowKey } from '#kit/sql/keys';
+import { concatBytes, equalBytes, toHex } from '#kit/bytes';
+import type { KeyRange, KeyValue } from '#kit/engine';
+import { nextUserKey } from '#kit/mvcc/keys';
+import { indexPrefix, rowKey, rowPrefix } from '#kit/sql/keys';
 import type { RowChange, RowConflict, StoredRow } from '#kit/sql/row-change';
 import type { Index, Table } from '#kit/sql/table';
 import type { Row } from '#kit/sql/value';
+import { contains, rangeOfPrefix } from '#kit/store/key-range';
 
 import { printRow } from './print-values';
 import type { RowCode } from './row-code';
@@ -53,8 +55,27 @@ export class TableModel {
       indexPrefix(this.table, index),
       this.code.encodeColumns(this.table, index.columns, row),
     );
-    const key = index.isUnique && !hasNull(index, row) ? columns : concatBytes(columns, handle);
-    return { key, value: handle, what: `the entry of ${printRow(row)} in the index ${index.name}`, stored };
+    const entry = { value: handle, what: `the entry of ${printRow(row)} in the index ${index.name}`, stored };
+    if (index.isUnique && !hasNull(index, row)) return { ...entry, key: columns };
+    // Without a suffix, rows with equal values share a key. A unique index then refuses a row, but others lose one.
+    const start = index.isUnique ? columns : nextUserKey(columns);
+    return { ...entry, key: concatBytes(columns, handle), range: { ...rangeOfPrefix(columns), start } };
+  }
+
+  /**
+   * Whether a query can get a wrong result. Queries do not notice other keys than rows and entries, nor the suffix of
+   * an entry that is not unique.
+   * @param entries the keys of the store, in which `compareKeys` has found a difference
+   */
+  isDamaged(entries: readonly KeyValue[]): boolean {
+    const { table } = this;
+    const expected = this.expectedKeys();
+    // If all keys are right, the difference is in a value.
+    if (entries.length === expected.size && entries.every(({ key }) => expected.has(toHex(key)))) return true;
+    const ranges = [rowPrefix(table), ...table.indexes.map((index) => indexPrefix(table, index))].map(rangeOfPrefix);
+    const visible = entries.filter(({ key }) => ranges.some((range) => contains(range, key)));
+    const isMissing = (wanted: ExpectedKey): boolean => !visible.some((entry) => servesAs(wanted, entry));
+    return visible.length !== expected.size || [...expected.values()].some(isMissing);
   }
 }
 
@@ -65,6 +86,14 @@ export interface ExpectedKey {
   /** A description of the key, for failure messages. */
   readonly what: string;
   readonly stored: StoredRow;
+  /** For an entry that is not unique: the keys that a query accepts in its place. */
+  readonly range?: KeyRange;
+}
+
+/** Whether a query that looks for the expected key finds `entry`, and is led to the right row. */
+export function servesAs({ key, value, range }: ExpectedKey, entry: KeyValue): boolean {
+  const isFound = range === undefined ? equalBytes(key, entry.key) : contains(range, entry.key);
+  return isFound && (value === undefined || equalBytes(value, entry.value));
 }
 
 function hasNull({ columns }: Index, row: Row): boolean {

@@ -84,6 +84,8 @@ class Adoption {
     checkSame(summaryOf(this.schema), summaryOf(expected), 'adopted jobs', {
       print: printSummary,
       message: (wanted, found) => `${what} Afterwards, the schema is wrong.\nExpected ${wanted}.\nFound    ${found}.`,
+      // Two owners or none only cost time, because each step is safe if two nodes try it.
+      about: () => ({ unsafe: expected.databases.some((name) => !this.schema.databases.includes(name)) }),
     });
   }
 }

@@ -11,14 +11,23 @@ import {
   valueIndex,
 } from '#harness/scenario/sql/numbers-table';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { compareBytes, concatBytes, toHex } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { indexPrefix, rowKey, rowPrefix } from '#kit/sql/keys';
+import type { Schema } from '#kit/sql/schema';
 import type { BackfillBatch, SchemaHost } from '#kit/sql/schema-host';
 import { contains, rangeOfPrefix } from '#kit/store/key-range';
 
 const INDEX = valueIndex('backfill', { id: 2 });
 const TABLE = frozen({ ...numbersTable(4, [valueIndex('public'), INDEX, valueIndex('backfill', { id: 3 })]), id: 255 });
+const SCHEMA: Schema = frozen({
+  version: TABLE.version,
+  databases: ['test'],
+  tables: [TABLE],
+  nextTableId: TABLE.id + 2,
+  jobs: [{ kind: 'addIndex', owner: 'a', tableId: TABLE.id, indexId: INDEX.id }],
+});
 
 const ROWS = rangeOfPrefix(rowPrefix(TABLE));
 
@@ -94,7 +103,11 @@ export class BackfilledTable {
   /** Runs the backfill of the solution. Then each row must have its entry, and each entry its row. */
   async backfill(): Promise<void> {
     const { backfillIndex } = this.code.load('#labs/lab6b/backfill-index');
-    const host: Partial<SchemaHost> = { beginBatch: async () => this.begin() };
+    const host: Partial<SchemaHost> = {
+      id: 'a',
+      readSchema: async () => SCHEMA,
+      beginBatch: async () => this.begin(),
+    };
     await backfillIndex(host as SchemaHost, TABLE, INDEX);
     check(
       this.openBatches === 0,
@@ -103,6 +116,7 @@ export class BackfilledTable {
         'backfillIndex has returned, and one of its batches is still open. ' +
         'Expected that each batch ends with commit, also one without rows. ' +
         'The next change of the table waits for an open batch.',
+      () => ({ unsafe: [...this.rows].some(([id, { v }]) => this.entries.get(id) !== v) }),
     );
     for (const [id, { v }] of this.rows) {
       const found = this.entries.get(id);
@@ -111,6 +125,7 @@ export class BackfilledTable {
         found === v,
         'backfill',
         () => `After the backfill of ${this.rows.size} rows, row ${id} has v = ${v}. The index has ${shown} of it.`,
+        alwaysUnsafe,
       );
     }
     const orphan = [...this.entries.keys()].find((id) => !this.rows.has(id));
@@ -118,6 +133,7 @@ export class BackfilledTable {
       orphan === undefined,
       'backfill',
       () => `After the backfill, the index has an entry of row ${orphan}, which was deleted meanwhile.`,
+      alwaysUnsafe,
     );
   }
 
@@ -235,5 +251,6 @@ function checkOwnRows(rows: readonly KeyValue[]): void {
       `addEntries got the key 0x${toHex(foreign!.key)}, which belongs to another table or to an index. ` +
       `Expected only rows of the table: their keys begin with 0x${toHex(rowPrefix(TABLE))}. ` +
       'Check both bounds of the scan.',
+    alwaysUnsafe,
   );
 }

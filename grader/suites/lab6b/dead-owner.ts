@@ -124,12 +124,11 @@ async function dropMeanwhile({ cluster }: SqlRun): Promise<void> {
   });
   const found = (await host.readSchema()).tables[0]!.indexes[0]?.state ?? 'absent';
   check(
-    found === 'backfill',
+    found !== 'public',
     'adopted jobs',
     () =>
       'A node was about to make an index public. Meanwhile, another node replaced the job by one that drops the ' +
-      'index. Then the first node continued. Expected the ' +
-      `index to be still in the state backfill, found ${found}.`,
+      'index. Then the first node continued. Expected that the index does not become public, but it did.',
   );
   await upkeep.run(removal!);
 }

@@ -180,6 +180,13 @@ function checkResult(
   if (deleted !== undefined && (!isUnique || index.get(toHex(deleted.key)) === toHex(deleted.value)))
     index.delete(toHex(deleted.key));
   if (added !== undefined) index.set(...printEntry(added));
+  const isNext = ([key, value]: readonly [string, string]): boolean =>
+    next !== undefined && String(printEntry(next)) === String([key, value]);
+  const hasNext = [...index].some(isNext);
+  const isSame = old !== undefined && isNext(printEntry(old));
+  const hasOther = ![...index].every(isNext);
+  const isAddedTooEarly = state === 'delete-only' && hasNext && !(isSame && hasEntry);
+  const isMissing = state !== 'delete-only' && next !== undefined && !hasNext && !(isSame && !hasEntry);
   const before =
     old === undefined ? '' : ` Before, the index ${hasEntry ? 'had' : 'did not have'} the entry of the old row.`;
   const expect = (condition: boolean, expected: string): void =>
@@ -189,19 +196,16 @@ function checkResult(
       () =>
         `${given}${before} Afterwards, expected ${expected}. ` +
         `entryChange returned ${describeChange({ deleted, added })}.`,
+      () => ({ unsafe: hasOther || isAddedTooEarly || isMissing }),
     );
-  const isNext = ([key, value]: readonly [string, string]): boolean =>
-    next !== undefined && String(printEntry(next)) === String([key, value]);
-  expect([...index].every(isNext), next === undefined ? 'no entry' : 'no entry except that of the new row');
+  expect(!hasOther, next === undefined ? 'no entry' : 'no entry except that of the new row');
   const ofRows = [old, next].map((entry) => entry && String(printEntry(entry)));
   expect(
     deleted === undefined || ofRows.includes(String(printEntry(deleted))),
     'that the deleted entry has the key and the value that entryOf returns',
   );
-  const hasNext = [...index].some(isNext);
-  const isSame = old !== undefined && next !== undefined && String(printEntry(old)) === String(printEntry(next));
-  if (state === 'delete-only') expect(!hasNext || (isSame && hasEntry), 'no new entry');
-  else if (next !== undefined) expect(hasNext || (isSame && !hasEntry), 'the entry of the new row');
+  if (state === 'delete-only') expect(!isAddedTooEarly, 'no new entry');
+  else if (next !== undefined) expect(!isMissing, 'the entry of the new row');
 }
 
 function printEntry({ key, value }: KeyValue): [key: string, value: string] {

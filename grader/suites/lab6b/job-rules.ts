@@ -1,3 +1,4 @@
+import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import { type IndexJob, type Schema, type SchemaJob, indexOf } from '#kit/sql/schema';
 import type { IndexState } from '#kit/sql/table';
@@ -14,6 +15,12 @@ const NEXT: Readonly<Record<IndexJob['kind'], Partial<Record<State, State>>>> = 
 /** The state after a correct step of a job. */
 export function stateAfterStep(kind: IndexJob['kind'], state: State): State {
   return NEXT[kind][state] ?? state;
+}
+
+/** Whether one step of a job may lead from the first state to the second, which is another one. */
+export function isStep(kind: IndexJob['kind'], from: State, to: State): boolean {
+  // Writers do the same in backfill and in write-only, so an index that nobody has read can skip the second.
+  return NEXT[kind][from] === to || (kind === 'dropIndex' && from === 'backfill' && to === 'delete-only');
 }
 
 export function stateIn(schema: Schema): State {
@@ -53,7 +60,12 @@ export function checkStep(
   describe: (problem: string) => string,
 ): void {
   const expect = (condition: boolean, problem: () => string): void =>
-    check(condition, 'steps of a job', () => describe(problem()));
+    check(
+      condition,
+      'steps of a job',
+      () => describe(problem()),
+      () => ({ unsafe: isHarmfulStep(before, after, progress) }),
+    );
   const [from, to] = [stateIn(before), stateIn(after)];
   const [jobs, left] = [jobsIn(before), jobsIn(after)];
   const lost = differencesOf(othersIn(before), othersIn(after));
@@ -80,7 +92,7 @@ export function checkStep(
   expect(new Set(left).size === left.length, () => `The schema has ${listJobs(left)}. Expected each job only once.`);
   // Any job may roll back an index that cannot be built.
   const kinds = [...jobs, ...left, ...(progress.isImpossible && jobs.length > 0 ? (['dropIndex'] as const) : [])];
-  expect(from === to || kinds.some((kind) => NEXT[kind][from] === to), () => {
+  expect(from === to || kinds.some((kind) => isStep(kind, from, to)), () => {
     const next = jobs.map((kind) => NEXT[kind][from]).filter((state) => state !== undefined);
     return (
       `The index was ${from}, and the schema had ${listJobs(jobs)}. Expected that the index ` +
@@ -113,6 +125,28 @@ export function checkStep(
       'Entries that are left now stay forever. Before, it is too early ' +
       'to delete them: a transaction that began when the index was write-only can still add one.',
   );
+}
+
+/**
+ * Whether a step loses a table or an index that a client has created, or lets queries read an incomplete index. Other
+ * wrong steps may only delay a job or leave garbage. If they do more, the simulations show it.
+ */
+export function isHarmfulStep(before: Schema, after: Schema, { isFilled, isImpossible }: Progress): boolean {
+  if (!equalValues(otherDefinitions(before), otherDefinitions(after))) return true;
+  const [from, to] = [stateIn(before), stateIn(after)];
+  if (from === to) return false;
+  if (to === 'public') return !isFilled;
+  if (from !== 'public') return false;
+  const isDropped = isImpossible || jobsIn(before).includes('dropIndex');
+  // A node that is one version behind still reads the index.
+  return !isDropped || to === 'delete-only' || to === 'absent';
+}
+
+/** Names the tables, and all indexes except that of the job. */
+function otherDefinitions({ tables }: Schema): ReadonlySet<string> {
+  const names = new Set(tables.flatMap(({ id, indexes }) => [`${id}`, ...indexes.map((index) => `${id} ${index.id}`)]));
+  names.delete(`${INDEX.tableId} ${INDEX.indexId}`);
+  return names;
 }
 
 /**

@@ -174,10 +174,14 @@ async function errorOf(code: ScriptedCode, schema: SharedSchema, job: IndexJob):
 async function expectFailure(code: ScriptedCode, failure: BackfillFailure): Promise<void> {
   const schema = new SharedSchema(INDEX, code.subject('job'), undefined, failure);
   const error = await errorOf(code, schema, INDEX);
-  check((error as { code?: number } | undefined)?.code === failure.code, 'unique indexes', () =>
-    schema.describe(
-      `The index cannot be built. Expected that runIndexJob drops it, and rejects with the SqlError ${failure.code}.`,
-    ),
+  check(
+    (error as { code?: number } | undefined)?.code === failure.code,
+    'unique indexes',
+    () =>
+      schema.describe(
+        `The index cannot be built. Expected that runIndexJob drops it, and rejects with the SqlError ${failure.code}.`,
+      ),
+    () => ({ unsafe: error === undefined }),
   );
   check(stateIn(schema.current) === 'absent' && jobsIn(schema.current).length === 0, 'unique indexes', () =>
     schema.describe(

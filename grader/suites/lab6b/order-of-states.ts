@@ -5,7 +5,8 @@ import { check } from '#harness/scenario/check';
 import type { IndexState } from '#kit/sql/table';
 import { returns } from '#harness/trace/facts';
 
-type Step = readonly [from: IndexState | 'absent', to: IndexState | 'absent' | undefined];
+/** A state, and the states that may follow it. */
+type Step = readonly [from: IndexState | 'absent', ...to: (IndexState | 'absent' | undefined)[]];
 
 const ADDED: readonly Step[] = [
   ['absent', 'delete-only'],
@@ -17,7 +18,7 @@ const ADDED: readonly Step[] = [
 
 const DROPPED: readonly Step[] = [
   ['public', 'write-only'],
-  ['backfill', 'write-only'],
+  ['backfill', 'write-only', 'delete-only'],
   ['write-only', 'delete-only'],
   ['delete-only', 'absent'],
 ];
@@ -36,14 +37,14 @@ export const orderOfStates = gradedTest('lab6b', 'order-of-states', {
     const { stateAfter, stateBefore } = code.load('#labs/lab6b/index-states');
     const notes = code.subject('states');
     const expect = (name: string, next: (from: never) => unknown, steps: readonly Step[]): void => {
-      for (const [from, to] of steps) {
+      for (const [from, ...to] of steps) {
         notes.call(() => `${name}('${from}')`);
         const found = next(from as never);
         notes.result(() => returns(String(found)));
         check(
-          found === to,
+          to.some((state) => state === found),
           'states of an index',
-          () => `${name}('${from}'): expected ${to ?? 'undefined'}, found ${String(found)}.`,
+          () => `${name}('${from}'): expected ${to.map(String).join(' or ')}, found ${String(found)}.`,
         );
       }
     };

@@ -66,7 +66,8 @@ async function checkEntries({ cluster }: SqlRun, index: Index): Promise<void> {
   const entries = await reader.transaction.scan({ ...rangeOfPrefix(indexPrefix(TABLE, index)), limit: 100 });
   reader.rollback();
   const table = service.schema.current.tables.find(({ id }) => id === TABLE.id);
-  const found = describe(table?.indexes.find(({ id }) => id === index.id)?.state ?? 'absent', entries);
+  const state = table?.indexes.find(({ id }) => id === index.id)?.state ?? 'absent';
+  const found = describe(state, entries);
   const all = ROWS.map((row) => entryOf(TABLE, index, row));
   const expected = index === IMPOSSIBLE ? describe('absent', []) : describe('public', all);
   check(
@@ -75,6 +76,7 @@ async function checkEntries({ cluster }: SqlRun, index: Index): Promise<void> {
     () =>
       `Two nodes add three indexes to a second table at the same time. Only ${IMPOSSIBLE.name} cannot be built.\n` +
       `Expected that ${index.name} is ${expected}.\nFound that it is ${found}.`,
+    () => ({ unsafe: state === 'public' }),
   );
 }
 

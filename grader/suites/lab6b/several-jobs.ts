@@ -7,16 +7,18 @@ import type { ScriptedCode } from '#grader/scenarios/raft/scripted-node';
 import { frozen } from '#harness/simulation/own-data';
 import { check } from '#harness/scenario/check';
 import { handleOfId, numbersTable, valueIndex } from '#harness/scenario/sql/numbers-table';
+import type { DescribeSubject } from '#harness/verdict/subject';
 import { compareBytes, toHex } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { SqlError } from '#kit/sql/errors';
 import { rowKey } from '#kit/sql/keys';
 import { type IndexJob, type Schema, findJob, indexOf } from '#kit/sql/schema';
 import type { BackfillBatch, SchemaHost } from '#kit/sql/schema-host';
+import type { IndexState } from '#kit/sql/table';
 import { contains } from '#kit/store/key-range';
 import { Unavailable } from '#kit/unavailable';
 
-import { stateAfterStep } from './job-rules';
+import { isStep } from './job-rules';
 
 /**
  * Table ids that collide if a solution keeps only their lowest byte, adds them to an index id, or concatenates them
@@ -103,6 +105,7 @@ class SeveralJobs {
       found.state === state && found.count === count,
       `After the job ${job.kind}, expected that ${nameOf(job)} is ${state}, with ${count} entries. ` +
         `It is ${found.state}, with ${found.count} entries.`,
+      () => ({ unsafe: found.state === 'public' && found.count < rowCountOf(job.tableId) }),
     );
     this.expect(findJob(this.schema, job) === undefined, `The schema still has the job for ${nameOf(job)}.`);
   }
@@ -148,7 +151,7 @@ class SeveralJobs {
       if (from === to) continue;
       this.history.push(`changeSchema: ${nameOf(job)} becomes ${to}`);
       this.expect(
-        to === stateAfterStep('addIndex', from) || to === stateAfterStep('dropIndex', from),
+        isStep('addIndex', from, to) || isStep('dropIndex', from, to),
         `One step has changed ${nameOf(job)} from ${from} to ${to}. Expected a neighbouring state.`,
       );
     }
@@ -176,18 +179,19 @@ class SeveralJobs {
     };
   }
 
-  private expect(condition: boolean, problem: string): void {
+  private expect(condition: boolean, problem: string, about?: DescribeSubject): void {
     check(
       condition,
       'steps of a job',
       () =>
         `${problem} One node runs several jobs, and indexes of different tables have the same id.\n` +
         `What has happened last:\n${indented(this.history.slice(-SHOWN).join('\n'))}`,
+      about,
     );
   }
 }
 
-function stateOf(schema: Schema, job: IndexJob): ReturnType<typeof stateAfterStep> {
+function stateOf(schema: Schema, job: IndexJob): IndexState | 'absent' {
   return indexOf(schema, job)?.index.state ?? 'absent';
 }
 

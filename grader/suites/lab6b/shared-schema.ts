@@ -171,8 +171,14 @@ export class SharedSchema {
         this.checkIds('deleteEntries', table.id, index.id);
         const state = stateIn(this.schema);
         this.note(`deleteEntries is called in this state: ${this.shown()}`);
-        check(state === 'absent' || state === 'delete-only', 'steps of a job', () =>
-          this.describe(`The entries of the index were deleted when it was ${state}. Other nodes may still read them.`),
+        check(
+          state === 'absent' || state === 'delete-only',
+          'steps of a job',
+          () =>
+            this.describe(
+              `The entries of the index were deleted when it was ${state}. Other nodes may still read them.`,
+            ),
+          () => ({ unsafe: state === 'public' }),
         );
         this.progress = { ...this.progress, isEmptied: state === 'absent' };
       },
@@ -180,11 +186,15 @@ export class SharedSchema {
   }
 
   private checkIds(call: string, tableId: number, indexId?: number): void {
-    check(tableId === INDEX.tableId && (indexId ?? INDEX.indexId) === INDEX.indexId, 'steps of a job', () =>
-      this.describe(
-        `The job is about index ${INDEX.indexId} of table ${INDEX.tableId}. ` +
-          `${call} was called for ${indexId === undefined ? '' : `index ${indexId} of `}table ${tableId}.`,
-      ),
+    check(
+      tableId === INDEX.tableId && (indexId ?? INDEX.indexId) === INDEX.indexId,
+      'steps of a job',
+      () =>
+        this.describe(
+          `The job is about index ${INDEX.indexId} of table ${INDEX.tableId}. ` +
+            `${call} was called for ${indexId === undefined ? '' : `index ${indexId} of `}table ${tableId}.`,
+        ),
+      () => ({ unsafe: call === 'deleteEntries' }),
     );
   }
 

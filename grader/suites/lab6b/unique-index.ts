@@ -26,6 +26,7 @@ export const uniqueIndex = gradedTest('lab6b', 'unique-index', {
       code === '1062',
       'unique indexes',
       () => `Rows 1 and 3 have v = 2. Expected CREATE UNIQUE INDEX to fail with the error 1062, found ${code}.`,
+      () => ({ unsafe: code === 'no error' }),
     );
     const { tables, jobs } = await owner!.service!.host.readSchema();
     const state = tables[0]!.indexes[0]?.state;

@@ -65,28 +65,22 @@ export const waitingForNodes = gradedTest('lab6b', 'waiting-for-nodes', {
         .fresh()
         .load('#labs/lab6b/nodes-behind')
         .nodesBehind(...args);
-    const find = (leases: readonly SchemaLease[], nowMs: number): string => {
+    const expect = (leases: readonly SchemaLease[], nowMs: number, behind: readonly string[], lead: string): void => {
       notes.call(
         () => `nodesBehind(table ${TABLE.id} of version ${TABLE.version}, ${JSON.stringify(leases)}, ${nowMs} ms)`,
       );
-      const found = nodesBehind(TABLE, leases, { nowMs, commitMs: COMMIT_MS })
-        .map(({ node }) => node)
-        .sort();
-      notes.result(() => returns(found.join() || 'no node'));
-      return found.join() || 'no node';
+      const found = nodesBehind(TABLE, leases, { nowMs, commitMs: COMMIT_MS }).map(({ node }) => node);
+      notes.result(() => returns(printNodes(found)));
+      checkEqual(printNodes(found), printNodes(behind), 'waiting for nodes', lead, undefined, () => ({
+        unsafe: missesNode(behind, found),
+      }));
     };
     for (const [what, changed, nowMs, isBehind] of CASES) {
-      const [expected, found] = [isBehind ? 'a' : 'no node', find([{ ...CURRENT, ...changed }], nowMs)];
-      checkEqual(
-        found,
-        expected,
-        'waiting for nodes',
-        `Version 5 of the schema has changed a table. Node a ${what}. Expected nodesBehind to return`,
-      );
+      const lead = `Version 5 of the schema has changed a table. Node a ${what}. Expected nodesBehind to return`;
+      expect([{ ...CURRENT, ...changed }], nowMs, isBehind ? ['a'] : [], lead);
     }
     const several = CASES.slice(0, 6).map(([, changed], i) => ({ ...CURRENT, ...changed, node: 'abcdef'[i]! }));
-    const found = find(several, 500);
-    checkEqual(found, 'c,d,e', 'waiting for nodes', 'Of six nodes, c, d and e can write the old definition. Expected');
+    expect(several, 500, ['c', 'd', 'e'], 'Of six nodes, c, d and e can write the old definition. Expected');
     const draws = new Draws(context, LEASES);
     for (const _ of draws.steps('cases', DRAWN_CASES)) checkDrawn(nodesBehind, draws);
   },
@@ -111,20 +105,26 @@ function checkDrawn(nodesBehind: NodesBehind, draws: Draws): void {
   });
   const behind = leases
     .filter(({ expiresAtMs }) => times.nowMs <= expiresAtMs + times.commitMs)
-    .filter(({ version, older }) => [version, older[table.id] ?? Infinity].some((used) => used < table.version));
-  const print = (some: readonly SchemaLease[]): string =>
-    some
-      .map(({ node }) => node)
-      .sort()
-      .join() || 'no node';
-  const [expected, found] = [print(behind), print(nodesBehind(table, leases.map(frozen), times))];
+    .filter(({ version, older }) => [version, older[table.id] ?? Infinity].some((used) => used < table.version))
+    .map(({ node }) => node);
+  const found = nodesBehind(table, leases.map(frozen), times).map(({ node }) => node);
   check(
-    found === expected,
+    printNodes(found) === printNodes(behind),
     'waiting for nodes',
     () =>
       `Version ${table.version} of the schema has changed table ${table.id}. ` +
       `nowMs is ${times.nowMs}, and commitMs is ${times.commitMs}. ` +
-      `Expected nodesBehind to return ${expected}, found ${found}. The leases:\n` +
+      `Expected nodesBehind to return ${printNodes(behind)}, found ${printNodes(found)}. The leases:\n` +
       `${leases.map((lease) => `  ${JSON.stringify(lease)}`).join('\n')}`,
+    () => ({ unsafe: missesNode(behind, found) }),
   );
+}
+
+function printNodes(nodes: readonly string[]): string {
+  return nodes.toSorted().join() || 'no node';
+}
+
+/** A node that nobody waits for can end up two states behind. A needless wait only costs time. */
+function missesNode(behind: readonly string[], found: readonly string[]): boolean {
+  return behind.some((node) => !found.includes(node));
 }

@@ -83,6 +83,7 @@ async function longFeed(context: ScenarioContext): Promise<void> {
       () =>
         `copyChanges got ${found.transactions.length} transactions, and the resolved timestamp ` +
         `${printTimestamp(found.resolved)}. Expected this position, found ${printTimestamp(target.position)}.`,
+      () => ({ unsafe: target.position > found.resolved }),
     );
   }
 }
@@ -119,6 +120,7 @@ async function copyAll(context: ScenarioContext, faultOf: (transaction: number) 
         `The target had all changes up to ${printTimestamp(position)}, and was given those up to ` +
         `${printTimestamp(resolved)}. Expected the position ${printTimestamp(expected)}, found ` +
         `${printTimestamp(target.position)}.`,
+      () => ({ unsafe: target.position > expected }),
     );
   }
 }

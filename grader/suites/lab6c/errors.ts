@@ -54,6 +54,7 @@ async function diskFails(context: ScenarioContext): Promise<void> {
       region.fault = access;
       await failing.expectError(
         `In the ${call} call of a feed, the disk fails at access ${access} of ${accesses} to the data.`,
+        () => failing.readers.some(({ hasFailed }) => hasFailed),
       );
     }
   }

@@ -1,6 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/scenarios/awkward-data';
-import { type ExpectedChange, changeAt, checkChanges, isSameChange } from '#grader/scenarios/changes/compare-changes';
+import { type ExpectedChange, changeAt, isSameChange } from '#grader/scenarios/changes/compare-changes';
 import { FeedRegion } from '#grader/scenarios/changes/feed-region';
 import { followRandomRegion } from '#grader/scenarios/changes/random-region';
 import {
@@ -209,13 +209,13 @@ async function garbage(context: ScenarioContext): Promise<void> {
   await region.apply(...committedPut('a', '1', 110n, 111n));
   await region.apply(...committedPut('a', '2', 112n, 113n));
   await region.apply({ type: 'delete', cf: 'write', key: versionKey(bytesOf('a'), 111n) }, removedValue('a', 110n));
-  const { changes } = await feed.next();
+  const { changes, resolved } = await feed.next();
   // The collected version is optional: a feed that saw its value in the applied batches may return it.
   const found = changes.filter((change) => !isSameChange(changeAt('a', '1', 111n), change));
   const why =
     'Since the last call, "a" was written at 111 and at 113. ' +
     'Then garbage collection has deleted the version of 111, with its value. That is no delete of the key.';
-  checkChanges([changeAt('a', '2', 113n)], found, 'changes of a region', why);
+  feed.checkChanges([changeAt('a', '2', 113n)], { changes: found, resolved }, 'changes of a region', why);
 }
 
 async function anyBytesLater(context: ScenarioContext): Promise<void> {

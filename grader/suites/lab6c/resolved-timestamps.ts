@@ -69,12 +69,10 @@ async function laterLocks(context: ScenarioContext): Promise<void> {
   await feed.expectResolved(110n, 'Transaction 110 has locked "a" and "b".');
   region.lastTimestamp = 130n;
   await region.apply(committed('a', WriteKind.Put, 110n, 130n), unlocked('a'));
-  await feed.expectResolved(110n, 'Transaction 110 has committed "a". Its lock of "b" is still there.');
+  // The record of "a" tells a feed that "b" will be committed at 130, too.
+  await feed.expectResolved(110n, 'Transaction 110 has committed "a". Its lock of "b" is still there.', () => 129n);
   await region.apply(committed('b', WriteKind.Put, 110n, 130n), unlocked('b'));
-  await feed.expectResolved(
-    region.lastTimestamp + 1n,
-    'Transaction 110 has committed all of its keys, and there are no other locks.',
-  );
+  await region.expectPresent(feed, 'Transaction 110 has committed all of its keys, and there are no other locks.');
 }
 
 async function repeatedLocks(context: ScenarioContext): Promise<void> {
@@ -84,7 +82,7 @@ async function repeatedLocks(context: ScenarioContext): Promise<void> {
   await region.apply(lockedBy('a', 90n, { ttlMs: 20_000 }));
   await feed.expectResolved(90n, 'The client of transaction 90 has extended the TTL of its lock.');
   await region.apply(unlocked('a'), rolledBack('a', 90n));
-  await feed.expectResolved(region.lastTimestamp + 1n, 'Transaction 90 was rolled back, and there are no other locks.');
+  await region.expectPresent(feed, 'Transaction 90 was rolled back, and there are no other locks.');
 }
 
 /** A lock changes more than once between two calls: only its last state counts. */
@@ -104,8 +102,8 @@ async function changedTwice(context: ScenarioContext): Promise<void> {
   await region.apply(lockedBy('a', 122n), lockedBy('b', 122n));
   await region.apply(committed('a', WriteKind.Delete, 122n, 125n), unlocked('a'));
   await region.apply(committed('b', WriteKind.Delete, 122n, 125n), unlocked('b'));
-  await feed.expectResolved(
-    region.lastTimestamp + 1n,
+  await region.expectPresent(
+    feed,
     'Since the last call, transaction 115 was rolled back. ' +
       'Then transaction 122 has locked "a" and "b", and has committed both. No lock is left.',
   );
@@ -151,9 +149,7 @@ async function lockDuringCall(context: ScenarioContext): Promise<void> {
 
 async function withoutLocks(context: ScenarioContext): Promise<void> {
   const region = await FeedRegion.start(context, committedPut('a', '1', 5n, 6n));
-  await region
-    .feed()
-    .expectResolved(region.lastTimestamp + 1n, 'The region has no locks. The host has just allocated a timestamp.');
+  await region.expectPresent(region.feed(), 'The region has no locks. The host has just allocated a timestamp.');
 }
 
 /**
@@ -275,8 +271,8 @@ async function commitDuring(
     `A transaction has committed "a" during the ${call} call of next(): ${moment}. ` +
     'This call did not return the change, so the next one must.';
   if (changes.length === 0) await feed.expectNext({ changes: [changeAt('a', '1', commit)], why });
-  await feed.expectResolved(
-    region.lastTimestamp + 1n,
+  await region.expectPresent(
+    feed,
     `A transaction has committed "a" during the ${call} call of next(): ${moment}. No lock is left.`,
   );
 }

@@ -75,6 +75,7 @@ export async function severalTargets(context: ScenarioContext): Promise<void> {
       () =>
         'A program copies feeds into several targets, each from the position 0 to the resolved timestamp 10. ' +
         `Expected the position 10 in each target, found ${target.position} in one.`,
+      () => ({ unsafe: target.position > 10n }),
     );
   };
   await copy(largeChange('a', 4n, 5n));

@@ -1,5 +1,6 @@
 /** Checks the two invariants of an index in one snapshot: every entry has its row, and every row has its entry. */
 import { check } from '#harness/scenario/check';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { toHex } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { indexPrefix, rowPrefix } from '#kit/sql/keys';
@@ -35,10 +36,12 @@ export async function checkIndex(service: SqlNodeService, log: WriteLog, indexId
   const known = table.indexes.find(({ id }) => id === indexId);
   const index = now ?? known ?? valueIndex('public', { id: indexId });
   const snapshot = { service, log, table, index, rows, entries, at: printTimestamp(transaction.startTimestamp) };
-  if (now !== undefined) checkEntries(snapshot, now.state);
+  const isRead = [now?.state, known?.state].includes('public');
+  const isDropping = newest.jobs.some(({ kind }) => kind === 'dropIndex');
+  if (now !== undefined) checkEntries(snapshot, now.state, isRead || !isDropping);
   // While an index is being dropped, writes no longer maintain it, so its remaining entries may be stale.
-  else if (newest.jobs.every(({ kind }) => kind !== 'dropIndex')) checkDropped(snapshot);
-  if ([now?.state, known?.state].includes('public')) checkRows(snapshot);
+  else if (!isDropping) checkDropped(snapshot);
+  if (isRead) checkRows(snapshot);
 }
 
 interface Snapshot {
@@ -58,7 +61,8 @@ function expectedEntries({ service, table, index, rows }: Snapshot): ReadonlyMap
   return new Map(rows.map((row) => [toHex(entryOf(table, index, row).key), row]));
 }
 
-function checkEntries(snapshot: Snapshot, state: string): void {
+/** @param isNeeded whether queries read the index, now or later. Otherwise a wrong entry is only garbage */
+function checkEntries(snapshot: Snapshot, state: string, isNeeded: boolean): void {
   const expected = expectedEntries(snapshot);
   const orphan = snapshot.entries.find(({ key }) => !expected.has(toHex(key)));
   if (orphan === undefined) return;
@@ -71,6 +75,7 @@ function checkEntries(snapshot: Snapshot, state: string): void {
       `At ${snapshot.at}, the index (${state}) has an entry of row ${id} that does not belong to it: ` +
       `${row === undefined ? 'there is no such row' : `the row has ${describeRow(numberRow(row))}`}.\n` +
       `The last changes of row ${id}, with the node, and the state of the index there:\n${snapshot.log.describe(id)}`,
+    () => ({ unsafe: isNeeded }),
   );
 }
 
@@ -108,5 +113,6 @@ function checkRows(snapshot: Snapshot): void {
       `At ${snapshot.at}, the public index has no entry of row ${id} with v = ${v ?? 'NULL'}. ` +
       'A query that uses the index does not find the row.\n' +
       `The last changes of row ${id}, with the node, and the state of the index there:\n${snapshot.log.describe(id)}`,
+    alwaysUnsafe,
   );
 }

@@ -1,4 +1,5 @@
 import { check } from '#harness/scenario/check';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { printTimestamp } from '#kit/timestamp';
 
 import type { NumberRow } from './numbers-table';
@@ -41,6 +42,7 @@ export class WriteLog {
         () =>
           `Two transactions have changed the same version of row ${id}, and both have committed. ` +
           `Its last changes:\n${this.describe(id)}`,
+        alwaysUnsafe,
       );
     }
   }
