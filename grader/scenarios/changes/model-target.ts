@@ -2,6 +2,7 @@ import { printDistinctly } from '#grader/scenarios/awkward-data';
 import { indentedSome } from '#grader/scenarios/transactions/shorten';
 import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { copyBytes, keyId } from '#kit/bytes';
 import type { Change, ChangedTransaction } from '#kit/changes/change';
 import type { CopyTarget, CopyTransaction } from '#kit/changes/copy-target';
@@ -119,7 +120,8 @@ export class ModelTarget implements CopyTarget {
       () =>
         `The target had the position ${printTimestamp(before)}${who}. ` +
         `Expected that it never goes back, found ${printTimestamp(this.position)} after a commit.`,
-      () => ({ unsafe: !this.hadSource(this.data, before) }),
+      // The next copier would write old values over newer ones.
+      alwaysUnsafe,
     );
     const differences = differencesOf(dataAt(this.history, this.position), this.data);
     check(

@@ -109,6 +109,7 @@ export class BackfilledTable {
       beginBatch: async () => this.begin(),
     };
     await backfillIndex(host as SchemaHost, TABLE, INDEX);
+    this.notes.tell(() => 'the backfill returns');
     check(
       this.openBatches === 0,
       'backfill',
@@ -213,9 +214,7 @@ export class BackfilledTable {
     const ids = added.map(({ id }) => id);
     this.meanwhile(ids);
     const isCommitted = ids.every((id) => (this.writtenAt.get(id) ?? 0) <= beganAt);
-    this.notes.result(
-      () => `the batch of ${ids.length} rows from ${ids[0]} on is ${isCommitted ? '' : 'not '}committed`,
-    );
+    this.notes.tell(() => `the batch of ${ids.length} rows from ${ids[0]} on is ${isCommitted ? '' : 'not '}committed`);
     if (isCommitted) for (const { id, v } of added) this.entries.set(id, v);
     this.failed = isCommitted ? 0 : this.failed + 1;
     check(
