@@ -9,6 +9,7 @@ import { type Message, MessageType } from '#kit/wire/raft';
 
 import { checkDrawnInputs } from './drawn-inputs';
 import { PreVoteGroup, ROUND, ofType, preVote } from './pre-vote-group';
+import { undoesVote } from './undone-vote';
 
 const PROPERTY = 'answers to pre-votes';
 
@@ -79,7 +80,13 @@ function expectAnswer(group: PreVoteGroup, from: number, { term, log: [index, lo
     () => `${what}. Expected the answer ${yesOrNo(agrees)}, found ${yesOrNo(!agrees)}.`,
   );
   expectFields(answer, { from, term: agrees ? term : own, what: `${what}, and gets the answer ${yesOrNo(agrees)}` });
-  group.expect(1, { role, term: own, vote, leader }, PROPERTY, `${what}. It got an answer, which changes nothing`);
+  group.expect(
+    1,
+    { role, term: own, vote, leader },
+    PROPERTY,
+    `${what}. It got an answer, which changes nothing`,
+    () => ({ unsafe: undoesVote({ term: own, vote }, group.status(1)) }),
+  );
 }
 
 function expectFields(

@@ -7,6 +7,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 import { PreVoteGroup, ofType, receivers, yesTo } from './pre-vote-group';
+import { undoesVote } from './undone-vote';
 
 const PROPERTY = 'asking before an election';
 const TIMEOUTS = 20;
@@ -41,7 +42,9 @@ async function asksOthers(context: ScenarioContext): Promise<void> {
     const sent = group.tickUntilItSends(1);
     const log = discarded === 0 ? '' : `. Entries 1 to ${discarded} of its log of 3 were discarded after a snapshot`;
     const what = `The election timeout of node 1 of ${size}, in term 6, has elapsed${log}`;
-    group.expect(1, { role: 'follower', term: 6, vote: 2, leader: 0 }, PROPERTY, what);
+    group.expect(1, { role: 'follower', term: 6, vote: 2, leader: 0 }, PROPERTY, what, () => ({
+      unsafe: undoesVote({ term: 6, vote: 2 }, group.status(1)),
+    }));
     const others = group.ids.slice(1).join(', ');
     const found = receivers(ofType(sent, MessageType.MsgPreVote));
     check(
@@ -158,7 +161,9 @@ async function candidateAsksAgain(context: ScenarioContext): Promise<void> {
   const { term } = group.status(1);
   const sent = group.tickUntilItSends(1);
   const what = `Node 1, a candidate in term ${term}, got no votes for an election timeout`;
-  group.expect(1, { role: 'follower', term, vote: 1 }, PROPERTY, what);
+  group.expect(1, { role: 'follower', term, vote: 1 }, PROPERTY, what, () => ({
+    unsafe: undoesVote({ term, vote: 1 }, group.status(1)),
+  }));
   const found = receivers(ofType(sent, MessageType.MsgPreVote));
   check(
     found === '2, 3',

@@ -156,9 +156,11 @@ async function unappliedChange(context: ScenarioContext): Promise<void> {
   const group = await withChange(context);
   const [two] = ask(group) as [Message];
   group.learnCommitted(1, { index: 1, term: 1 });
+  const { term } = group.status(1);
   const what =
     'Node 1 asked, then learned that entry 1, which adds a member, is committed, and has not applied it. Node 2 agrees';
-  expectStillAsking(group, [yesTo(two)], what);
+  group.step(1, yesTo(two));
+  group.expect(1, { role: 'follower', term }, PROPERTY, what, () => ({ unsafe: group.hasCampaignedAfter(1, term) }));
 }
 
 /**

@@ -27,8 +27,10 @@ import { TRANSFER_CONTEXT, contextOf, hasContext } from '#kit/raft/context';
 import { describeConfChange, makeMessage, messageName } from '#kit/raft/message';
 import { type ConfChange, EntryType, type Message, MessageType } from '#kit/wire/raft';
 import { tickCall } from '#grader/scenarios/raft/scripted-group';
+import type { DescribeSubject } from '#harness/verdict/subject';
 
-import { PRE_VOTE_CONFIG, noTo, ofType, preVote, receivers, yesTo } from './pre-vote-group';
+import { PRE_VOTE_CONFIG, noTo, ofType, preVote, receivers, withoutRefusals, yesTo } from './pre-vote-group';
+import { undoesVote } from './undone-vote';
 
 const INPUTS = purpose('pre-vote: drawn inputs');
 const RUNS = 24;
@@ -153,7 +155,13 @@ class DrawnInputs {
         'asking before an election',
         () => `${what}. Expected a MsgPreVote to the nodes ${expected}, found receivers: ${found}.`,
       );
-      node.expect(node.id, { role: 'follower', term, vote: voted, leader: 0 }, 'asking before an election', what);
+      node.expect(
+        node.id,
+        { role: 'follower', term, vote: voted, leader: 0 },
+        'asking before an election',
+        what,
+        this.aboutVote(term, voted),
+      );
       for (const request of requests) this.expectQuestion(request, context, what);
       const elapsed = node.state.electionElapsed;
       check(
@@ -326,7 +334,7 @@ class DrawnInputs {
 
   private expectIgnored(request: Message): void {
     const what = this.describeArrival(request);
-    const { length } = this.withoutChange(request, what);
+    const { length } = withoutRefusals(this.withoutChange(request, what), this.node.state.term);
     check(length === 0, this.property, () => `${what}. Expected no response, found ${length}.`);
   }
 
@@ -358,7 +366,13 @@ class DrawnInputs {
     const { node } = this;
     const { role, term, vote: voted, leader, electionElapsed } = node.state;
     const sent = node.receive(request, this.property);
-    node.expect(node.id, { role, term, vote: voted, leader }, this.property, `${what}. That must change nothing`);
+    node.expect(
+      node.id,
+      { role, term, vote: voted, leader },
+      this.property,
+      `${what}. That must change nothing`,
+      this.aboutVote(term, voted),
+    );
     const found = node.state.electionElapsed;
     checkEqual(found, electionElapsed, this.property, `${what}. Expected that electionElapsed stays`);
     return sent;
@@ -440,7 +454,7 @@ class DrawnInputs {
     const what = `${this.describe()}. Node ${answer.from} sends it the ${describeAnswer(answer)}. ${count}`;
     this.expectUnmarked(node.receive(answer, this.property), what);
     if (!mayCampaign || 2 * agreeing.length <= members.length)
-      node.expect(node.id, { role, term, vote: voted, leader }, PROPERTIES.counting, what);
+      node.expect(node.id, { role, term, vote: voted, leader }, PROPERTIES.counting, what, this.aboutVote(term, voted));
     // Removing a member can turn the granted pre-votes into a majority. The node may then campaign at any later
     // response.
     else if (counts && !round!.isLost)
@@ -453,6 +467,11 @@ class DrawnInputs {
     const what = `${this.describe()}. Node ${refusal.from} sends it the ${describeAnswer(refusal)}`;
     node.receive(refusal, this.property);
     node.expect(node.id, { role: 'follower', term: refusal.term, vote: 0, leader: 0 }, 'lower terms', what);
+  }
+
+  /** The subject of a check that the node has kept this term and this vote. */
+  private aboutVote(term: number, voted: number): DescribeSubject {
+    return () => ({ unsafe: undoesVote({ term, vote: voted }, this.node.state) });
   }
 
   private noteLostRound(): void {

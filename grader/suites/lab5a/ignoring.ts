@@ -8,7 +8,7 @@ import { messageName } from '#kit/raft/message';
 import type { Message } from '#kit/wire/raft';
 
 import { checkDrawnInputs } from './drawn-inputs';
-import { PreVoteGroup, type PreVoteOptions, preVote } from './pre-vote-group';
+import { PreVoteGroup, type PreVoteOptions, preVote, withoutRefusals } from './pre-vote-group';
 
 const PROPERTY = 'ignored vote requests';
 /**
@@ -54,7 +54,7 @@ async function whileThereIsALeader(context: ScenarioContext): Promise<void> {
 function expectIgnored(group: PreVoteGroup, from: number, to: number, why: string): void {
   const { role, term, vote, leader } = group.status(to);
   for (const request of requests(group, from, to)) {
-    const { length } = group.responsesTo(to, request);
+    const { length } = withoutRefusals(group.responsesTo(to, request), term);
     const what = `${why}. Node ${from} sends it a ${messageName(request.msgType)} request for term ${request.term}`;
     check(length === 0, PROPERTY, () => `${what}. Expected no response, found ${length}.`);
     group.expect(to, { role, term, vote, leader }, PROPERTY, `${what}, which must change nothing`);

@@ -80,6 +80,12 @@ export class PreVoteGroup extends ScriptedGroup {
     this.call(leader, `transferLeader to node ${target}`, (node) => node.transferLeader(target));
   }
 
+  /** Whether a node has started an election in a later term. That is unsafe if its members are out of date. */
+  hasCampaignedAfter(id: number, term: number): boolean {
+    const status = this.status(id);
+    return status.term > term && status.vote === id;
+  }
+
   /** Ticks all nodes until one leads and all of `ids` follow it. */
   async expectLeader(
     ticks: number,
@@ -142,6 +148,11 @@ export function yesTo({ from, to, term, context }: Message): Message {
 /** Builds the rejection of a pre-vote by a voter that is in the same term as the requester. */
 export function noTo({ from, to, term, context }: Message): Message {
   return makeMessage(MessageType.MsgPreVoteResp, from, { from: to, term: term - 1, reject: true, context });
+}
+
+/** Removes the refusals of pre-votes from the messages of a node in `term`. It may send them instead of ignoring. */
+export function withoutRefusals(messages: readonly Message[], term: number): readonly Message[] {
+  return messages.filter((each) => !(each.msgType === MessageType.MsgPreVoteResp && each.reject && each.term === term));
 }
 
 export function ofType(messages: readonly Message[], msgType: MessageType): readonly Message[] {

@@ -117,7 +117,7 @@ async function mayNotCampaign(context: ScenarioContext): Promise<void> {
   group.step(1, makeMessage(MessageType.MsgTimeoutNow, 1, { from: 3, term: 1 }));
   const what =
     'Node 1 knows that entry 1, which adds a member, is committed, and has not applied it. It receives MsgTimeoutNow';
-  group.expect(1, { role: 'follower', term: 1 }, PROPERTY, what);
+  group.expect(1, { role: 'follower', term: 1 }, PROPERTY, what, () => ({ unsafe: group.hasCampaignedAfter(1, 1) }));
 }
 
 async function leaderStays(context: ScenarioContext): Promise<void> {

@@ -8,6 +8,7 @@ import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { thesis } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf } from '#kit/bytes';
 
 import { LEASE_MS_MAX, LEASE_MS_MIN, LeaseGroup, MAX_DRIFT, TICK_MS } from './lease-group';
@@ -42,7 +43,12 @@ export const clockDrift = gradedTest('lab5b', 'clock-drift', {
 
 async function readIndexIsSafe(context: ScenarioContext, clocks: Clocks): Promise<void> {
   const { isOld, what } = await readWhileReplaced(context, clocks, false);
-  check(!isOld, PROPERTY, () => `${what}. Expected that node 1 answers no read without a majority, found an answer.`);
+  check(
+    !isOld,
+    PROPERTY,
+    () => `${what}. Expected that node 1 answers no read without a majority, found an answer.`,
+    alwaysUnsafe,
+  );
 }
 
 async function leaseIsSafe(context: ScenarioContext, clocks: Clocks): Promise<void> {
@@ -51,7 +57,7 @@ async function leaseIsSafe(context: ScenarioContext, clocks: Clocks): Promise<vo
     `${what}. No clock drifts more than ${100 * MAX_DRIFT} %. The round began ${leaderMs.toFixed(1)} ms ago on ` +
     `the clock of node 1. Expected that the lease was over after ${LEASE_MS_MAX.toFixed(1)} ms, found an answer ` +
     'with old data.';
-  check(!isOld, PROPERTY, message);
+  check(!isOld, PROPERTY, message, alwaysUnsafe);
 }
 
 /**

@@ -5,7 +5,7 @@ import { TRANSFER_CONTEXT, contextOf } from '#kit/raft/context';
 import type { LeaseClock } from '#kit/raft/reads';
 
 /** A safety margin that exceeds the rounding error of any formula for the duration of a lease. */
-const MARGIN_MS = 0.01;
+export const MARGIN_MS = 0.01;
 
 /** The clock of one node, with random settings. The test advances it. */
 export class DrawnClock {

@@ -5,11 +5,13 @@
 import { printDistinctly } from '#grader/scenarios/awkward-data';
 import { type Draws, drawnRuns } from '#grader/scenarios/draws';
 import { type NodeAmongFakes, describeContext } from '#grader/scenarios/raft/node-among-fakes';
-import { checkData } from '#harness/scenario/check';
+import { compareValues } from '#harness/checkers/compare';
+import { equalValues } from '#harness/checkers/difference';
+import { check, checkData } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
 import { purpose } from '#harness/simulation/choices/choices';
-import { equalBytes } from '#kit/bytes';
+import { compareBytes, equalBytes } from '#kit/bytes';
 import { makeMessage } from '#kit/raft/message';
 import type { ReadState } from '#kit/raft/reads';
 import { MessageType } from '#kit/wire/raft';
@@ -54,6 +56,8 @@ class FollowerReads {
   /** The contexts of the reads that have no index yet. */
   private readonly asked: Uint8Array[] = [];
   private confirmed: ReadState[] = [];
+  /** The latest result of `takeReadable`. */
+  private taken: readonly Uint8Array[] = [];
 
   constructor(
     private readonly node: NodeAmongFakes,
@@ -72,7 +76,7 @@ class FollowerReads {
     const context = this.draws.oneOf(free);
     const { role, leader } = node.state;
     // A node need not repeat a request that is still queued.
-    const isRepeated = asked.some((other) => equalBytes(other, context));
+    const isRepeated = includesBytes(asked, context);
     if (isRepeated) node.flush();
     const sent = node.handle(`readIndex ${printDistinctly(context)}`, property, (raft) => raft.readIndex(context));
     const expected = leader === 0 ? [] : [{ msgType: MessageType.MsgReadIndex, to: leader, context }];
@@ -105,7 +109,10 @@ class FollowerReads {
     const what =
       `Node ${node.id} receives ${index} as the index of a read. ` +
       'That does not tell whether its own entries match those of the leader';
-    node.expect(node.id, { commit }, this.property, what);
+    // An entry of the leader's term came from the leader, so the logs match up to it.
+    const found = node.state.log.committed;
+    const isProved = found > commit && found <= index && node.driver(node.id).node.termAt(found) === term;
+    if (!isProved) node.expect(node.id, { commit }, this.property, what, () => ({ unsafe: found > commit }));
     this.confirmed.push({ index, context });
   }
 
@@ -122,7 +129,20 @@ class FollowerReads {
     const what =
       `Node ${node.id} has ${isInstalling ? 'not yet installed its snapshot of' : 'applied'} entry ${applied}. ` +
       `Its reads with an index, in the order of their arrival: ${known}`;
-    checkData(contexts, readable, this.property, `${what}. Expected from takeReadable:`, print);
+    // A node that returns an old read again has not answered the new read that reuses its context.
+    const isEarly = ({ index, context }: ReadState): boolean =>
+      index > applied && includesBytes(contexts, context) && !includesBytes(this.taken, context);
+    check(
+      equalValues(contexts.toSorted(compareBytes), readable.toSorted(compareBytes)),
+      this.property,
+      () => `${what}. Expected from takeReadable: ${print(readable)}; found: ${print(contexts)}.`,
+      () => ({ comparison: compareValues(print(readable), print(contexts)), unsafe: confirmed.some(isEarly) }),
+    );
+    this.taken = contexts;
     this.confirmed = confirmed.filter((read) => !isReadable(read));
   }
+}
+
+function includesBytes(list: readonly Uint8Array[], bytes: Uint8Array): boolean {
+  return list.some((other) => equalBytes(other, bytes));
 }

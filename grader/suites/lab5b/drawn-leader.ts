@@ -74,21 +74,22 @@ export function checkDrawnLeader(
 }
 
 interface Round {
-  readonly reads: readonly ReadRequest[];
-  readonly commit: number;
+  readonly reads: readonly Read[];
+  /** The members when the round began. */
+  readonly members: readonly number[];
   readonly beganAt: number;
   readonly answered: Set<number>;
   /** The context that the heartbeats of this round carry; `undefined` if the leader is the only member. */
   context?: Uint8Array | undefined;
 }
 
-/** A read for which the leader must now provide a read index, which must be at least `indexMin`. */
-interface Due extends ReadRequest {
+/** A read that needs an index of at least `indexMin`, the commit index at its arrival. */
+interface Read extends ReadRequest {
   readonly indexMin: number;
 }
 
 class DrawnLeader {
-  private waiting: ReadRequest[] = [];
+  private waiting: Read[] = [];
   private round: Round | undefined;
   /** The start time of the last completed round, from which the lease is measured. */
   private leaseBeganAt = -Infinity;
@@ -161,7 +162,7 @@ class DrawnLeader {
     const free = readContexts().filter((context) => !used.some((read) => equalBytes(read.context, context)));
     if (free.length === 0) return;
     const context = draws.oneOf(free);
-    this.waiting.push({ from, context });
+    this.waiting.push({ from, context, indexMin: node.state.log.committed });
     if (from === node.id) this.call(`readIndex ${printDistinctly(context)}`, (raft) => raft.readIndex(context));
     else this.receive(makeMessage(MessageType.MsgReadIndex, node.id, { from, term: node.state.term, context }));
   }
@@ -304,24 +305,24 @@ class DrawnLeader {
   }
 
   /** Advances the model, and returns the reads that must get their index now. */
-  private continueReads(): readonly Due[] {
+  private continueReads(): readonly Read[] {
     const { id, state } = this.node;
     const due = this.endRound();
-    const commit = state.log.committed;
-    if (this.hasLease()) return [...due, ...this.waiting.splice(0).map((read) => ({ ...read, indexMin: commit }))];
+    if (this.hasLease()) return [...due, ...this.waiting.splice(0)];
     if (this.round !== undefined || this.waiting.length === 0) return due;
-    this.round = { reads: this.waiting.splice(0), commit, beganAt: this.clock.ms, answered: new Set([id]) };
+    const members = [...state.members];
+    this.round = { reads: this.waiting.splice(0), members, beganAt: this.clock.ms, answered: new Set([id]) };
     return [...due, ...this.endRound()];
   }
 
-  private endRound(): readonly Due[] {
+  private endRound(): readonly Read[] {
     const { round } = this;
     const { members } = this.node.state;
     if (round === undefined || 2 * members.filter((member) => round.answered.has(member)).length <= members.length)
       return [];
     this.round = undefined;
     this.leaseBeganAt = round.beganAt;
-    return round.reads.map((read) => ({ ...read, indexMin: round.commit }));
+    return round.reads;
   }
 
   private hasLease(): boolean {
@@ -333,7 +334,7 @@ class DrawnLeader {
   }
 
   private expectIndexes(
-    due: readonly Due[],
+    due: readonly Read[],
     given: readonly (Reader & { readonly index: number })[],
     situation: () => string,
   ): void {
@@ -342,6 +343,7 @@ class DrawnLeader {
       equalValues(due.map(readId).sort(), given.map(readId).sort()),
       this.property,
       () => `${situation()}. Expected an index now for: ${print(due)}. Found one for: ${print(given)}.`,
+      () => ({ unsafe: given.length > due.length && given.some((read) => this.needsProof(read)) }),
     );
     const { committed } = this.node.state.log;
     for (const read of due) {
@@ -354,8 +356,19 @@ class DrawnLeader {
         read.indexMin <= index && index <= committed,
         this.property,
         () => `${situation()}. Expected ${range} for ${describeRead(read)}, found ${index}.`,
+        () => ({ unsafe: index < read.indexMin }),
       );
     }
+  }
+
+  /**
+   * Whether neither a round nor a lease has confirmed a read yet. If the members have changed during the round, this is
+   * unknown, because a majority of the former members is a proof too.
+   */
+  private needsProof(read: Reader): boolean {
+    const { round, node } = this;
+    if (round !== undefined && !equalValues(round.members, node.state.members)) return false;
+    return this.unanswered().some((other) => readId(other) === readId(read));
   }
 
   /**

@@ -3,8 +3,8 @@
  * of a random group gets random inputs. The test checks which messages it ignores.
  */
 import { type Draws, drawnRuns } from '#grader/scenarios/draws';
-import { vote } from '#grader/scenarios/raft/fake-messages';
-import { describeContext } from '#grader/scenarios/raft/node-among-fakes';
+import { vote, voteRequest } from '#grader/scenarios/raft/fake-messages';
+import { type NodeAmongFakes, describeContext } from '#grader/scenarios/raft/node-among-fakes';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -16,6 +16,7 @@ import { type Message, MessageType } from '#kit/wire/raft';
 
 import { DrawnClock } from './drawn-clock';
 import { DrawnFollower } from './drawn-follower';
+import { canLeaseLast } from './lease-group';
 
 const PROMISES = purpose('promises: drawn inputs');
 const RUNS = 12;
@@ -71,7 +72,7 @@ export function checkDrawnPromises(context: ScenarioContext, property: Property)
       const isRequest = REQUESTS.includes(message.msgType) && message.context !== TRANSFER_CONTEXT;
       const expected = isRequest && clock.ms < promisedAt + clock.promiseMs;
       const found = node.member(node.id).code.load('#labs/lab5b/lease').ignoresForPromise(node.state, message);
-      check(found === expected, property, () => {
+      const describe = (): string => {
         const { role, term, vote: voted, members } = node.state;
         const elapsedMs = clock.ms - promisedAt;
         const promise = `Node ${node.id} started or answered a heartbeat ${elapsedMs} ms ago. ${clock.describe()}`;
@@ -83,7 +84,10 @@ export function checkDrawnPromises(context: ScenarioContext, property: Property)
           `and the members are ${members.join(', ') || 'unknown'}. ${arrival}. ` +
           `Expected ${expected} from ignoresForPromise, found ${found}.`
         );
-      });
+      };
+      check(found === expected, property, describe, () => ({
+        unsafe: wouldVote(node, message) && canLeaseLast(node.member(node.id), clock.ms - promisedAt),
+      }));
       draws.oneOf(inputs)();
       node.flush();
     }
@@ -103,4 +107,16 @@ function drawMessage(follower: DrawnFollower, draws: Draws): Message {
   const own = follower.node.driver(id).node.lastEntry();
   const log = draws.oneOf([{ index: 0, logTerm: 0 }, own, { index: own.index + 5, logTerm: state.term }]);
   return makeMessage(msgType, id, { from: follower.anySender(), term, ...log, context });
+}
+
+/**
+ * Whether a follower would give its vote to the sender of `message`, if that asked for it in the message's term. Only a
+ * transfer makes a real node a candidate during its promise, so other roles prove no harm.
+ */
+function wouldVote(node: NodeAmongFakes, message: Message): boolean {
+  const { id, state } = node;
+  const isFree = message.term > state.term || (state.vote === 0 && state.leader === 0);
+  const request = voteRequest(message, node.driver(id).node.lastEntry());
+  const { ignoresForPromise } = node.member(id).code.load('#labs/lab5b/lease');
+  return state.role === 'follower' && isFree && !ignoresForPromise(state, request);
 }

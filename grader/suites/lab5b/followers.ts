@@ -46,6 +46,7 @@ async function asksLeader(context: ScenarioContext): Promise<void> {
     question?.to === 1,
     PROPERTY,
     () => `Node 2 wants to read, and follows node 1. Expected a MsgReadIndex to node 1, found none.`,
+    () => ({ unsafe: group.appliedFor('a') !== undefined }),
   );
   group.deliver();
   const responses = group.answerHeartbeats();

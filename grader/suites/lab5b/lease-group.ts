@@ -2,6 +2,7 @@ import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
 import type { ScriptedMember } from '#grader/scenarios/raft/scripted-member';
 import type { ScenarioContext } from '#harness/scenario/context';
 
+import { MARGIN_MS } from './drawn-clock';
 import { ReadGroup, type ReadGroupOptions, startMembers } from './read-group';
 
 export const TICK_MS = 10;
@@ -16,6 +17,17 @@ export const LEASE_MS_MAX = (PROMISE_MS / (1 + MAX_DRIFT)) * (1 - MAX_DRIFT);
  * one.
  */
 export const LEASE_MS_MIN = LEASE_MS_MAX - TICK_MS;
+
+/**
+ * Whether a leader with the code of this node can still have its lease, `elapsedMs` after the node's promise. The
+ * solution's own `leaseMs` decides, because a short promise is safe with a lease that is short too.
+ */
+export function canLeaseLast({ code, driver }: ScriptedMember, elapsedMs: number): boolean {
+  const state = driver.node.inspect();
+  const { maxDrift } = state.config.lease!;
+  const onSlowestClockMs = (elapsedMs / (1 + maxDrift)) * (1 - maxDrift);
+  return onSlowestClockMs + MARGIN_MS < code.load('#labs/lab5b/lease').leaseMs(state);
+}
 
 export interface LeaseOptions extends ReadGroupOptions {
   /** The speed of a node's clock, relative to real time. Default: 1. */

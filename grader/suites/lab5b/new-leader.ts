@@ -53,6 +53,7 @@ async function waitsForFirstEntry(context: ScenarioContext, size: number, reader
     names,
     PROPERTY,
     `${what}. All members have answered its heartbeats, and it has committed no entry of its own term`,
+    index,
   );
   group.isDropped = ({ from, to }) => from === 1 || to === 1;
   await group.run(2 * HEARTBEAT_TICKS, [2]);

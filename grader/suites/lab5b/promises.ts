@@ -6,7 +6,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { MessageType } from '#kit/wire/raft';
 
 import { checkDrawnPromises } from './drawn-promises';
-import { LeaseGroup, PROMISE_MS } from './lease-group';
+import { LeaseGroup, PROMISE_MS, canLeaseLast } from './lease-group';
 
 const PROPERTY = 'promises';
 
@@ -42,7 +42,12 @@ function expectPromise(group: LeaseGroup, what: string): void {
     const { term, vote } = group.status(2);
     const gets = asksForVote(group);
     const when = `${what}. ${ms} ms later, node 3 asks it for a vote. A promise lasts ${PROMISE_MS} ms`;
-    check(!gets, PROPERTY, () => `${when}. Expected that node 2 ignores the request, found a vote.`);
+    check(
+      !gets,
+      PROPERTY,
+      () => `${when}. Expected that node 2 ignores the request, found a vote.`,
+      () => ({ unsafe: canLeaseLast(group.member(2), ms) }),
+    );
     group.expect(2, { term, vote }, PROPERTY, when);
   }
   group.wait(1);

@@ -9,6 +9,7 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
 import type { RaftDriver } from '#harness/scenario/raft/raft-driver';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf, equalBytes, printBytes } from '#kit/bytes';
 import { describeConfChange } from '#kit/raft/message';
 import { ConfChange, type Message, MessageType } from '#kit/wire/raft';
@@ -124,12 +125,17 @@ export class ReadGroup extends ScriptedGroup {
     );
   }
 
-  expectWaiting(names: readonly string[], property: Property, when: string): void {
+  /**
+   * @param safeFrom an early answer is harmless if the node had applied the entry at this index. By default, each early
+   *   answer is unsafe: nothing proves that the node's data are new enough
+   */
+  expectWaiting(names: readonly string[], property: Property, when: string, safeFrom = Infinity): void {
     const early = names.filter((name) => this.appliedFor(name) !== undefined);
     check(
       early.length === 0,
       property,
       () => `${when}. Expected that the ${quoted(names)} must wait, found an answer to the ${quoted(early)}.`,
+      () => ({ unsafe: early.some((name) => this.appliedFor(name)! < safeFrom) }),
     );
   }
 
@@ -143,6 +149,7 @@ export class ReadGroup extends ScriptedGroup {
       () =>
         `${when}. Expected that the read "${name}" is answered after entry ${index} was applied, found an answer ` +
         `after entry ${applied}.`,
+      alwaysUnsafe,
     );
   }
 

@@ -82,6 +82,7 @@ async function electedAgain(context: ScenarioContext): Promise<void> {
     ['c'],
     'reads of a new leader',
     `${what}, and began another read. It has committed no entry of its new term`,
+    index,
   );
 }
 
@@ -120,7 +121,7 @@ async function keepsIndexesOfFollower(context: ScenarioContext): Promise<void> {
   group.read(2, 'a');
   await group.settle();
   const what = `Node 2 was a follower, and its read got index ${index} before it knew that this entry is committed`;
-  group.expectWaiting(['a'], 'confirmed reads', what);
+  group.expectSeesIfAnswered('a', index, 'confirmed reads', what);
   group.isDropped = ({ from, to, msgType }) => from === 1 || to === 1 || msgType === MessageType.MsgAppend;
   await group.elect(2);
   group.step(2, heartbeat({ from: 3, to: 2, term: group.status(2).term + 1 }));

@@ -156,7 +156,7 @@ async function lostHeartbeats(context: ScenarioContext): Promise<void> {
   group.expectAnswered(['a'], PROPERTY, 'The heartbeats for a read were lost, and the next ones arrived');
 }
 
-/** The members change during a round. */
+/** The members change during a round. A majority of the former members is not accepted, but it is safe too. */
 async function removedMembers(context: ScenarioContext): Promise<void> {
   const storage = (size: number) => () => foundersStorage(Array.from({ length: size }, (_, i) => i + 1));
   const four = await ReadGroup.led(context, { size: 4, changesMembers: true, storage: storage(4) });
@@ -180,6 +180,7 @@ async function removedMembers(context: ScenarioContext): Promise<void> {
     ['b'],
     PROPERTY,
     'Node 5 of 5 members has answered the leader, and was removed. Then node 2 answered: 2 of 4 members',
+    five.status(1).commit,
   );
 }
 
@@ -194,7 +195,7 @@ async function addedMember(context: ScenarioContext): Promise<void> {
   group.apply(1, addNode(4));
   group.step(1, two);
   const what = 'Node 1 of 3 members began a round, and then node 4 was added. Node 2 answered: 2 of 4 members';
-  group.expectWaiting(['a'], PROPERTY, what);
+  group.expectWaiting(['a'], PROPERTY, what, group.status(1).commit);
   group.step(1, three);
   group.expectAnswered(['a'], PROPERTY, `${what}. Then node 3 answered`);
 }

@@ -1,7 +1,7 @@
 /**
  * Goal: a read on any node sees all that any node had applied before the read began. Method: clients propose entries,
  * and ask random nodes for reads, while faults are injected. A read reports up to which entry the node had applied the
- * log when it was allowed to answer.
+ * log when it was allowed to answer. In some runs with leases, a further client transfers the leadership.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { RAFT_TACTICS, withFurtherFaults } from '#grader/scenarios/store/faults';
@@ -12,9 +12,11 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { RaftCoverage } from '#harness/scenario/raft/raft-coverage';
 import { type RaftStore, SimulatedRaftGroup } from '#harness/scenario/raft/simulated-raft-group';
+import type { Setting } from '#harness/scenario/settings';
 import { chooseBetween, latencyPurpose, purpose } from '#harness/simulation/choices/choices';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 import { READ_CONFIG, describeReadMode } from './read-group';
 
@@ -24,6 +26,15 @@ const LENGTH = purpose('reads: length of the run');
 const DISK_LATENCY = latencyPurpose('reads: latency of a write');
 const PAUSE = purpose('reads: pause between requests');
 const WHERE = purpose('reads: node of a read');
+const TARGET = purpose('reads: target of a transfer');
+const TRANSFER_STEP = purpose('reads: length of a step of a transfer');
+
+const TRANSFERS: Setting<boolean> = {
+  name: 'transfersUnderLease',
+  meaning: 'Whether leaders with leases transfer their leadership, and learn late that the target has won.',
+  default: false,
+  values: [false, true],
+};
 
 const CONFIG = { ...READ_CONFIG, electionTicks: 10, heartbeatTicks: 2 } as const;
 /** The maximum clock drift that the fault `clock` injects. */
@@ -31,6 +42,8 @@ const MAX_DRIFT = 0.01;
 const LENGTH_MS = { min: 3000, max: 6000 } as const;
 const READERS = 3;
 const READ_MS = 300;
+/** The longest step of a transfer. It is shorter than an election timeout. */
+const TRANSFER_STEP_MS = 300;
 const WITHIN_MS = 20_000;
 
 export const simulatedReads = gradedTest('lab5b', 'simulated-reads', {
@@ -40,6 +53,7 @@ export const simulatedReads = gradedTest('lab5b', 'simulated-reads', {
   points: 12,
   ...withFurtherFaults(60, 30, RAFT_TACTICS),
   faults: [...MEMBERSHIP_FAULTS, 'clock'],
+  settings: [TRANSFERS],
   coveragePoints: [
     'a leader was deposed',
     'a node restarted',
@@ -51,7 +65,8 @@ export const simulatedReads = gradedTest('lab5b', 'simulated-reads', {
   network: NETWORK,
   async run(context) {
     const hasLeases = context.simulation.choices.choose(LEASES, 0, 0, 2) === 1;
-    const group = startGroup(context, hasLeases);
+    const hasTransfers = hasLeases && context.setting(TRANSFERS);
+    const group = startGroup(context, { hasLeases, hasTransfers });
     const run = { context, group, hasLeases };
     const clients = Array.from({ length: 1 + READERS }, () => context.client());
     await group.start();
@@ -67,6 +82,7 @@ export const simulatedReads = gradedTest('lab5b', 'simulated-reads', {
     await Promise.all([
       repeat(context, writer, untilMs, write),
       ...readers.map((client) => repeat(context, client, untilMs, readAnywhere(client))),
+      ...(hasTransfers ? [transferUntil(untilMs, run)] : []),
     ]);
     context.heal();
     await poll(context, WITHIN_MS, 'All nodes follow one leader', () => group.agreedLeader() !== undefined);
@@ -78,13 +94,16 @@ export const simulatedReads = gradedTest('lab5b', 'simulated-reads', {
   },
 });
 
-function startGroup(context: ScenarioContext, hasLeases: boolean): SimulatedRaftGroup {
+function startGroup(
+  context: ScenarioContext,
+  { hasLeases, hasTransfers }: Readonly<{ hasLeases: boolean; hasTransfers: boolean }>,
+): SimulatedRaftGroup {
   const { choices } = context.simulation;
   let writes = 0;
   const group: SimulatedRaftGroup = new SimulatedRaftGroup(context, {
     nodes: context.storeCount([3, 3, 5][choices.choose(NODES, 0, 0, 3)]!, 3),
     mode: 'ready',
-    config: CONFIG,
+    config: hasTransfers ? { ...CONFIG, changesMembers: true, preVote: 'answers' } : CONFIG,
     configOf: (node) =>
       hasLeases
         ? { lease: { now: () => group.stores[node - 1]!.clock.read(), tickMs: TICK_MS, maxDrift: MAX_DRIFT } }
@@ -122,6 +141,37 @@ interface Run {
 }
 
 /**
+ * Transfers the leadership again and again. A lease is dangerous only if the target wins and the old leader does not
+ * know it, and random faults rarely do that. So `MsgTimeoutNow` is delayed, and then the old leader hears nobody.
+ * The client reads on that leader in both phases, because the other readers mostly wait for lost messages.
+ */
+async function transferUntil(untilMs: number, run: Run): Promise<void> {
+  const { context, group } = run;
+  const { simulation } = context;
+  const client = context.client();
+  await repeat(context, client, untilMs, async (i) => {
+    const wait = (step: number): Promise<void> =>
+      simulation.sleep(simulation.choices.choose(TRANSFER_STEP, step, i, TRANSFER_STEP_MS));
+    await wait(0);
+    const leader = group.leadingStore();
+    if (leader === undefined) return;
+    const others = group.stores.filter((store) => store !== leader).map(({ id }) => id);
+    const target = others[simulation.choices.choose(TARGET, 0, i, others.length)]!;
+
+    const endStall = context.startFault({ kind: 'clog', from: leader.id, to: target });
+    await client.call(leader, `transfer to node ${target}`, 'transferLeader', target, READ_MS);
+    await wait(1);
+    await read(run, client, leader);
+    endStall();
+
+    const cuts = others.map((from) => context.startFault({ kind: 'cut', from, to: leader.id }));
+    await wait(2);
+    await read(run, client, leader);
+    for (const endCut of cuts) endCut();
+  });
+}
+
+/**
  * Reads from a store, and checks that it sees all entries that any store had applied before the read began.
  * @returns whether the store has answered
  */
@@ -135,7 +185,7 @@ async function read({ context, group, hasLeases }: Run, client: SimulatedClient,
     `Node ${before.id} had applied entry ${before.index}, and then a read on node ${store.id} began. Expected an ` +
     `answer after node ${store.id} has applied entry ${before.index}, found one after entry ${applied}. ` +
     `${describeReadMode(hasLeases)}`;
-  check(applied >= before.index, 'linearizability', message);
+  check(applied >= before.index, 'linearizability', message, alwaysUnsafe);
   const isLeading = store.service?.driver.status.role === 'leader';
   context.cover(isLeading ? 'a leader has answered a read' : 'a follower has answered a read');
   return true;

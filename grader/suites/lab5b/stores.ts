@@ -8,6 +8,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { StoreClient } from '#harness/scenario/store/store-client';
 import type { StoreGroup } from '#harness/scenario/store/store-group';
 import { purpose } from '#harness/simulation/choices/choices';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf } from '#kit/bytes';
 
 import { describeReadMode } from './read-group';
@@ -79,7 +80,7 @@ async function readAtReplacedLeader(context: ScenarioContext, group: StoreGroup)
   const what =
     `${leader.actor} led, and was paused. The next leader acknowledged a put. ` +
     `Then ${leader.actor} resumed, and a get of this key began`;
-  checkBytes(result.response ?? undefined, bytesOf('new'), 'linearizability', what);
+  checkBytes(result.response ?? undefined, bytesOf('new'), 'linearizability', what, alwaysUnsafe);
 }
 
 const READS = 20;

@@ -129,5 +129,10 @@ async function leadsAgainAtOnce(context: ScenarioContext): Promise<void> {
   group.expect(1, { role: 'leader' }, PROPERTY, what);
   group.read(1, 'a');
   await group.settle();
-  group.expectWaiting(['a'], 'reads of a new leader', `${what}, and node 1 has committed no entry of its new term`);
+  group.expectWaiting(
+    ['a'],
+    'reads of a new leader',
+    `${what}, and node 1 has committed no entry of its new term`,
+    group.status(2).commit,
+  );
 }

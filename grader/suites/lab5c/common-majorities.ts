@@ -8,6 +8,7 @@ import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { allStates } from '#grader/suites/all-states';
 import { paper } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { describeConfState, newConfState } from '#kit/raft/conf-state';
 import { describeConfChangeV2 } from '#kit/raft/message';
 import { ConfChangeTransition, type ConfChangeV2, type ConfStateV2 } from '#kit/wire/raft';
@@ -83,13 +84,18 @@ function checkCommon({ hasMajority }: ConfigurationCode, before: ConfStateV2, af
   for (const side of SIDES) {
     const isDivided =
       hasMajority(before, (node) => side.includes(node)) && hasMajority(after, (node) => !side.includes(node));
-    check(!isDivided, 'common majorities', () => {
-      const others = NODES.filter((node) => !side.includes(node));
-      return (
-        `${what}. Afterwards it is: ${describeConfState(after)}. Expected a node in each two majorities, found ` +
-        `that the nodes ${side.join(', ')} decide by the old one, and the nodes ${others.join(', ')} by ` +
-        'the new one.'
-      );
-    });
+    check(
+      !isDivided,
+      'common majorities',
+      () => {
+        const others = NODES.filter((node) => !side.includes(node));
+        return (
+          `${what}. Afterwards it is: ${describeConfState(after)}. Expected a node in each two majorities, found ` +
+          `that the nodes ${side.join(', ')} decide by the old one, and the nodes ${others.join(', ')} by ` +
+          'the new one.'
+        );
+      },
+      alwaysUnsafe,
+    );
   }
 }

@@ -106,13 +106,18 @@ class DrawnCandidate {
     const voters = votersOf(confState);
     const granted = voters.filter((id) => votes.get(id) === true);
     const possible = voters.filter((id) => votes.get(id) !== false);
-    if (!voters.includes(node.id) || !isJointMajority(confState, possible)) return 'follower';
+    if (!voters.includes(node.id)) return 'follower';
+    // A candidate that cannot win may wait for its timeout.
+    if (!isJointMajority(confState, possible) && !this.isUndecided()) return 'follower';
     return isJointMajority(confState, granted) ? 'leader' : 'candidate';
   }
 
   private compare(): void {
-    const { node, term } = this;
-    node.expect(node.id, { role: this.expectedRole(), term, vote: node.id }, PROPERTY, this.describe());
+    const { node, term, confState, votes } = this;
+    const granted = [...votes.keys()].filter((id) => votes.get(id));
+    node.expect(node.id, { role: this.expectedRole(), term, vote: node.id }, PROPERTY, this.describe(), () => ({
+      unsafe: node.state.role === 'leader' && !isJointMajority(confState, granted),
+    }));
   }
 
   private describe(): string {

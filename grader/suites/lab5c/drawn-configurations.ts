@@ -1,10 +1,12 @@
 /** Random configurations and changes, and a model of `configuration.ts` that tests compare a solution with. */
 import type { Draws } from '#grader/scenarios/draws';
 import { NODE_IDS } from '#grader/scenarios/raft/node-among-fakes';
+import { equalValues } from '#harness/checkers/difference';
 import { ascending } from '#kit/raft/conf-state';
 import { ConfChangeTransition, ConfChangeType, type ConfChangeV2, type ConfStateV2 } from '#kit/wire/raft';
 
 import { LEAVE, add, changeOf, learn, remove } from './joint-changes';
+import { subsetsOf } from './subsets';
 
 const { Auto, Implicit, Explicit } = ConfChangeTransition;
 
@@ -61,6 +63,27 @@ export function configurationAfter(
   };
 }
 
+/**
+ * Whether a leader has the choice to refuse a possible change, as it would in lab3a: the change has no effect, or it
+ * takes the vote from the leader of two voters.
+ */
+export function mayRefuse(before: ConfStateV2, change: ConfChangeV2, leader: number): boolean {
+  const after = configurationAfter(before, change);
+  if (after === undefined || before.votersOutgoing.length > 0) return false;
+  const hasEffect = !equalValues([after.voters, after.learners], [before.voters, before.learners]);
+  return !hasEffect || (before.voters.length === 2 && !votersOf(after).includes(leader));
+}
+
+/** Runs a proposal. @returns its result, or `undefined` if it throws `ConfChangeRefused` and `isOptional` is set */
+export function unlessRefused<Result>(isOptional: boolean, propose: () => Result): Result | undefined {
+  try {
+    return propose();
+  } catch (error) {
+    if (!isOptional || (error as { code?: unknown }).code !== 'ConfChangeRefused') throw error;
+    return undefined;
+  }
+}
+
 function splitLearners(
   learning: readonly number[],
   votersOutgoing: readonly number[],
@@ -80,4 +103,12 @@ export function isJointMajority({ voters, votersOutgoing }: ConfStateV2, agreein
   const isMoreThanHalf = (group: readonly number[]): boolean =>
     group.filter((node) => agreeing.includes(node)).length > group.length / 2;
   return isMoreThanHalf(voters) && (votersOutgoing.length === 0 || isMoreThanHalf(votersOutgoing));
+}
+
+/** Whether a majority of one configuration and a majority of the other can have no node in common. */
+export function canDecideApart(one: ConfStateV2, other: ConfStateV2): boolean {
+  const othersThan = (side: readonly number[]): number[] => votersOf(other).filter((node) => !side.includes(node));
+  return subsetsOf(votersOf(one)).some(
+    (side) => isJointMajority(one, side) && isJointMajority(other, othersThan(side)),
+  );
 }

@@ -112,8 +112,8 @@ class JointFollower {
       `These entries are changes: ${changes.join(', ') || 'none'}`;
     const property = isInstalling ? 'restored configurations' : PROPERTY;
     checkWithMembers(node.state, confState, property, `${what}. Expected:`);
-    const may =
-      votersOf(confState).includes(node.id) && !changes.some((index) => applied < index && index <= committed);
+    const isVoter = votersOf(confState).includes(node.id);
+    const may = isVoter && !changes.some((index) => applied < index && index <= committed);
     // The lab page does not say whether a voter waits for its snapshot to be installed. In etcd it does.
     if (may && isInstalling) return;
     check(
@@ -122,6 +122,8 @@ class JointFollower {
       () =>
         `${what}. Its configuration is: ${describeConfState(confState)}. ` +
         `Expected ${may} from mayCampaignJoint, found ${!may}.`,
+      // A voter that campaigns with an outdated configuration can win beside another leader.
+      () => ({ unsafe: isVoter && !may && Boolean(node.driver(node.id).node.mayCampaign()) }),
     );
   }
 

@@ -12,13 +12,22 @@ import { check, checkAccepted, checkData, checkEqual, checkRefused } from '#harn
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
 import { purpose } from '#harness/simulation/choices/choices';
+import { type DescribeSubject, withSubject } from '#harness/verdict/subject';
 import { bytesOf } from '#kit/bytes';
 import { describeConfState } from '#kit/raft/conf-state';
 import { describeConfChangeV2 } from '#kit/raft/message';
 import type { Progress } from '#kit/raft/state';
 import { ConfChangeV2, ConfStateV2, EntryType, type Message, MessageType } from '#kit/wire/raft';
 
-import { configurationAfter, drawChange, drawConfiguration, isJointMajority, votersOf } from './drawn-configurations';
+import {
+  configurationAfter,
+  drawChange,
+  drawConfiguration,
+  isJointMajority,
+  mayRefuse,
+  unlessRefused,
+  votersOf,
+} from './drawn-configurations';
 import { LEAVE } from './joint-changes';
 import { JOINT_CONFIG, checkWithMembers, storageWithConfiguration } from './joint-group';
 
@@ -117,16 +126,21 @@ class JointLeader {
     this.firstIndex = node.status(node.id).lastIndex + 1;
     node.campaign(node.id);
     for (;;) {
-      const role = isJointMajority(confState, granted)
-        ? 'leader'
-        : isJointMajority(confState, [...granted, ...silent])
-          ? 'candidate'
-          : 'follower';
+      const isLost = !isJointMajority(confState, [...granted, ...silent]);
+      // A candidate that cannot win may wait for its timeout.
+      const unelected = isLost && node.state.role !== 'candidate' ? 'follower' : 'candidate';
+      const role = isJointMajority(confState, granted) ? 'leader' : unelected;
       const what =
         `${this.describe()} campaigns. It has the votes of the nodes ${granted.join(', ') || 'none'}. ` +
         `These have refused: ${refused.join(', ') || 'none'}`;
-      node.expect(node.id, { role, term, vote: node.id, leader: role === 'leader' ? node.id : 0 }, MAJORITIES, what);
-      if (role !== 'candidate') break;
+      node.expect(
+        node.id,
+        { role, term, vote: node.id, leader: role === 'leader' ? node.id : 0 },
+        MAJORITIES,
+        what,
+        () => ({ unsafe: role !== 'leader' && this.leads() }),
+      );
+      if (isLost || role === 'leader') break;
       const [from, isGranted] = [silent.pop()!, grants()];
       (isGranted ? granted : refused).push(from);
       node.step(node.id, vote({ from, to: node.id, term }, !isGranted));
@@ -201,13 +215,16 @@ class JointLeader {
       `${this.describe()} ${transfers}has applied entry ${log.applied}, and entry ${pending.index} is the last one ` +
       `that may be a change. ${call}`;
     let entry = { index: 0, term: 0 };
-    const propose = (): unknown =>
+    const propose = (): readonly Message[] =>
       node.handle(call, JOINT_CHANGES, (raft) => (entry = raft.proposeConfChangeV2(ConfChangeV2.fromPartial(change))));
+    // With two changes that are not applied, nodes can be two configurations apart.
+    const aboutSecondChange: DescribeSubject = () => ({
+      unsafe: entry.index > 0 && pending.change !== undefined && pending.index > log.applied,
+    });
     if (transferTarget !== 0) await checkRefused('NotLeader', JOINT_CHANGES, what, propose);
     else if (pending.index > log.applied || configurationAfter(confState, change) === undefined)
-      await checkRefused('ConfChangeRefused', JOINT_CHANGES, what, propose);
-    else {
-      checkAccepted(JOINT_CHANGES, what, propose);
+      await checkRefused('ConfChangeRefused', JOINT_CHANGES, what, propose, aboutSecondChange);
+    else if (checkAccepted(JOINT_CHANGES, what, () => unlessRefused(mayRefuse(confState, change, node.id), propose))) {
       this.expectChange(change, what, change.context);
       const [expected, found] = [`${this.lastIndex}@${term}`, `${entry.index}@${entry.term}`];
       checkEqual(found, expected, JOINT_CHANGES, `${what}. Expected the index and term of its entry,`);
@@ -280,7 +297,10 @@ class JointLeader {
       const progress = node.state.progress.get(id);
       const who = !isMember ? 'is no member any more' : before.has(id) ? 'was a member before' : 'is a new member';
       const lead = `${what}. Node ${id} ${who}. Expected its progress:`;
-      checkData(progress && fields(progress), expected, JOINT_CHANGES, lead, print);
+      withSubject(
+        () => ({ unsafe: isMember && progress !== undefined && progress.match > (matches.get(id) ?? 0) }),
+        () => checkData(progress && fields(progress), expected, JOINT_CHANGES, lead, print),
+      );
     }
   }
 
@@ -304,6 +324,7 @@ class JointLeader {
         LEAVING,
         () =>
           `${what}. ${has}. Expected a last heartbeat to it with commit index ${expected}, found ${found ?? 'none'}.`,
+        () => ({ unsafe: found !== undefined && found > (matches.get(to) ?? 0) }),
       );
     }
   }
@@ -341,6 +362,8 @@ class JointLeader {
       { commit: this.commit },
       MAJORITIES,
       `${what}. Its term begins with entry ${this.firstIndex}. The logs match: ${matches}`,
+      // An entry that all voters have cannot be replaced, whatever its term is.
+      () => ({ unsafe: log.committed > this.commit && voters.some((id) => matchOf(id) < log.committed) }),
     );
     node.flush();
   }

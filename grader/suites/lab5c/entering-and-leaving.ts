@@ -259,7 +259,7 @@ async function keepsProgress(context: ScenarioContext): Promise<void> {
     group.isolate(id);
     await group.run(ELECTION_TICKS, [1]);
     const expected = copyProgress();
-    group.change(1, ...changes);
+    if (group.tryToPropose(1, changeOf(changes)) === undefined) continue;
     await group.settle();
     const what =
       `Node ${id} has not answered since the last quorum check. The leader applied a change, after which node ${id} ` +

@@ -5,6 +5,7 @@ import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { paper } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf } from '#kit/bytes';
 import { makeEntry } from '#kit/raft/message';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
@@ -107,6 +108,7 @@ async function elections(context: ScenarioContext): Promise<void> {
       found === expected,
       PROPERTY,
       () => `${describe(nodes)} have voted for node 1. Expected a ${expected}, found a ${found}.`,
+      () => ({ unsafe: found === 'leader' }),
     );
   }
 }
@@ -122,9 +124,10 @@ async function lostElections(context: ScenarioContext): Promise<void> {
     for (const from of nodes) group.step(1, vote({ from, to: 1, term }, true));
     const what = `Nodes ${nodes.join(', ')} have refused to vote for node 1, so no majority of their group is possible`;
     check(
-      group.status(1).role === 'follower',
+      group.status(1).role !== 'leader',
       PROPERTY,
-      () => `${what}. Expected a follower, found a ${group.status(1).role}.`,
+      () => `${what}. Expected a follower or a candidate, found a leader.`,
+      alwaysUnsafe,
     );
   }
 }

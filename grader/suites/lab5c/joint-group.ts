@@ -4,22 +4,25 @@ import { ELECTION_TICKS, HEARTBEAT_TICKS, entryResult } from '#grader/scenarios/
 import { type MemberConfig, ScriptedMember } from '#grader/scenarios/raft/scripted-member';
 import { check, checkAccepted, checkData, checkRefused } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { commitsTooMuch } from '#harness/scenario/raft/describe-status';
 import type { Property } from '#harness/verdict/property';
 import type { RaftDriver } from '#harness/scenario/raft/raft-driver';
+import { withSubject } from '#harness/verdict/subject';
 import { bytesOf } from '#kit/bytes';
 import { ascending, describeConfState, newConfState } from '#kit/raft/conf-state';
 import { describeConfChangeV2 } from '#kit/raft/message';
-import type { RaftState } from '#kit/raft/state';
+import type { RaftState, RaftStatus } from '#kit/raft/state';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 import {
   type ConfChangeSingle,
-  type ConfChangeV2,
+  ConfChangeV2,
   type ConfStateV2,
   EntryType,
   type Message,
   type Snapshot,
 } from '#kit/wire/raft';
 
+import { canDecideApart, isJointMajority, mayRefuse, unlessRefused } from './drawn-configurations';
 import { changeOf } from './joint-changes';
 
 /** The configuration of a node that uses joint consensus. */
@@ -73,7 +76,10 @@ export function checkWithMembers(
 ): void {
   const actual = { confState: confFields(found.confState), members: found.members };
   const wanted = { confState: confFields(expected), members: nodesOf(expected) };
-  checkData(actual, wanted, property, lead, (each) => describeWithMembers(each.confState, each.members));
+  withSubject(
+    () => ({ unsafe: canDecideApart(expected, found.confState) }),
+    () => checkData(actual, wanted, property, lead, (each) => describeWithMembers(each.confState, each.members)),
+  );
 }
 
 /** The initial storage of a node that has applied a configuration. */
@@ -136,6 +142,19 @@ export class JointGroup extends MemberGroup {
 
   change(leader: number, ...changes: readonly ConfChangeSingle[]): { index: number; term: number } {
     return this.proposeV2(leader, changeOf(changes));
+  }
+
+  /** Proposes a change. @returns `undefined` if the leader has refused it, and `mayRefuse` allows that */
+  tryToPropose(leader: number, change: ConfChangeV2): { index: number; term: number } | undefined {
+    return unlessRefused(mayRefuse(this.confState(leader), change, leader), () => this.proposeV2(leader, change));
+  }
+
+  /** Counts the voters by the leader's progress, because scripts fake the responses. */
+  override commitsWithoutMajority(id: number, expected: Partial<RaftStatus>): boolean {
+    const { role, confState, members, progress, log } = this.driver(id).node.inspect();
+    if (role !== 'leader' || !commitsTooMuch(expected, this.status(id))) return false;
+    const holders = members.filter((member) => member === id || (progress.get(member)?.match ?? 0) >= log.committed);
+    return !isJointMajority(confState, holders);
   }
 
   /** Checks that the leader rejects a change and appends nothing. */
@@ -212,10 +231,17 @@ function checkSnapshots({ config: { id }, confState, messages, pendingSnapshot }
   const own = confFields(confState);
   for (const { snapshot, to } of messages) {
     const lead = `Node ${id} sends a snapshot to node ${to}. Expected its configuration in it:`;
-    checkData(configurationIn(snapshot) ?? own, own, SNAPSHOTS, lead, describeConfState);
+    checkCopy(configurationIn(snapshot) ?? own, own, lead);
   }
   const lead = `Node ${id} has received a snapshot, which replaces its configuration. Expected that of the snapshot:`;
-  checkData(own, configurationIn(pendingSnapshot) ?? own, SNAPSHOTS, lead, describeConfState);
+  checkCopy(own, configurationIn(pendingSnapshot) ?? own, lead);
+}
+
+function checkCopy(copy: ConfStateV2, original: ConfStateV2, lead: string): void {
+  withSubject(
+    () => ({ unsafe: canDecideApart(original, copy) }),
+    () => checkData(copy, original, SNAPSHOTS, lead, describeConfState),
+  );
 }
 
 /**
@@ -234,6 +260,8 @@ function checkOneChange({ config: { id }, role, term, log }: Readonly<RaftState>
       `Node ${id} has appended a change in entry ${second!.index}, but its change in entry ${first!.index} is ` +
       'not committed. Expected one change at a time. Do maybeLeaveJoint and proposeConfChangeV2 check and set ' +
       'pendingConfIndex?',
+    // A repeated "leave" leads to no further configuration.
+    () => ({ unsafe: ConfChangeV2.decode(second!.data).changes.length > 0 }),
   );
 }
 

@@ -4,6 +4,7 @@ import { ELECTION_TICKS, HEARTBEAT_TICKS } from '#grader/scenarios/raft/scripted
 import { thesis } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf } from '#kit/bytes';
 import { makeMessage } from '#kit/raft/message';
 import { MessageType } from '#kit/wire/raft';
@@ -60,6 +61,7 @@ async function commits(context: ScenarioContext): Promise<void> {
     told === undefined,
     PROPERTY,
     () => `Entry ${index} is not committed. Expected that no message says so, found one to node ${told!.to}.`,
+    alwaysUnsafe,
   );
   group.step(1, appendResponse({ from: 2, to: 1, term }, index));
   group.expectCommit(1, index, PROPERTY, `Two of three voters have entry ${index}`);
@@ -75,6 +77,7 @@ async function elections(context: ScenarioContext): Promise<void> {
     role === 'candidate',
     PROPERTY,
     () => `Four learners have voted for node 1, and no other voter. Expected a candidate, found a ${role}.`,
+    () => ({ unsafe: role === 'leader' }),
   );
   group.step(1, vote({ from: 3, to: 1, term }));
   group.expectLeader(1, PROPERTY, 'Two of three voters have voted for node 1', term);

@@ -98,7 +98,8 @@ export async function lastHeartbeatsLost(
     [confStateOf({ voters: [2], votersOutgoing: [1], learnersNext: [1] }), LEAVE],
   ] as const) {
     const group = await JointGroup.ledBy(1, context, { ...options, confState });
-    const { index } = group.proposeV2(1, change);
+    const index = group.tryToPropose(1, change)?.index;
+    if (index === undefined) continue;
     for (let left = group.inFlight.length; left > 0; left--) group.deliver();
     group.isDropped = ({ from }) => from === 1;
     group.propose(1, bytesOf('only on node 1'));

@@ -90,6 +90,7 @@ async function waitsForChange(context: ScenarioContext): Promise<void> {
     found.term === term,
     PROPERTY,
     () => `${what}. Expected that it does not campaign, found a ${found.role} in term ${found.term}.`,
+    () => ({ unsafe: found.role !== 'follower' }),
   );
   await group.expectElection([2, 3, 4], PROPERTY, `${what}. Then it has applied it`);
 }
@@ -157,6 +158,6 @@ async function campaignsWithUnapplied(
       )
       .join(', ');
     const what = `Node 2 has not applied ${log}. Its commit index is ${commit}, and its election timeout has elapsed`;
-    group.expect(2, { role: mayCampaign ? 'candidate' : 'follower' }, PROPERTY, what);
+    group.expect(2, { role: mayCampaign ? 'candidate' : 'follower' }, PROPERTY, what, () => ({ unsafe: !mayCampaign }));
   }
 }

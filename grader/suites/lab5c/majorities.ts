@@ -66,6 +66,7 @@ function expectAnswers(
       () =>
         `${what}. The nodes ${agreeing.join(', ') || 'none'} agree. ` +
         `Expected that they are ${isMajority ? 'a' : 'no'} majority.`,
+      () => ({ unsafe: !isMajority && Boolean(hasMajority(confState, (node) => agreeing.includes(node))) }),
     );
   }
 }
