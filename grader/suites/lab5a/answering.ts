@@ -2,6 +2,7 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { compactTo, heartbeat, storageWith } from '#grader/scenarios/raft/fake-messages';
 import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { thesis } from '#grader/suites/references';
+import { forgetsVote } from '#grader/scenarios/raft/harm';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { equalBytes, printBytes } from '#kit/bytes';
@@ -9,7 +10,6 @@ import { type Message, MessageType } from '#kit/wire/raft';
 
 import { checkDrawnInputs } from './drawn-inputs';
 import { PreVoteGroup, ROUND, ofType, preVote } from './pre-vote-group';
-import { undoesVote } from './undone-vote';
 
 const PROPERTY = 'answers to pre-votes';
 
@@ -85,7 +85,7 @@ function expectAnswer(group: PreVoteGroup, from: number, { term, log: [index, lo
     { role, term: own, vote, leader },
     PROPERTY,
     `${what}. It got an answer, which changes nothing`,
-    () => ({ unsafe: undoesVote({ term: own, vote }, group.status(1)) }),
+    () => ({ unsafe: forgetsVote({ term: own, vote }, group.status(1)) }),
   );
 }
 

@@ -2,12 +2,12 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { compactTo, heartbeat, repeated, storageWith } from '#grader/scenarios/raft/fake-messages';
 import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { thesis } from '#grader/suites/references';
+import { forgetsVote } from '#grader/scenarios/raft/harm';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 import { PreVoteGroup, ofType, receivers, yesTo } from './pre-vote-group';
-import { undoesVote } from './undone-vote';
 
 const PROPERTY = 'asking before an election';
 const TIMEOUTS = 20;
@@ -43,7 +43,7 @@ async function asksOthers(context: ScenarioContext): Promise<void> {
     const log = discarded === 0 ? '' : `. Entries 1 to ${discarded} of its log of 3 were discarded after a snapshot`;
     const what = `The election timeout of node 1 of ${size}, in term 6, has elapsed${log}`;
     group.expect(1, { role: 'follower', term: 6, vote: 2, leader: 0 }, PROPERTY, what, () => ({
-      unsafe: undoesVote({ term: 6, vote: 2 }, group.status(1)),
+      unsafe: forgetsVote({ term: 6, vote: 2 }, group.status(1)),
     }));
     const others = group.ids.slice(1).join(', ');
     const found = receivers(ofType(sent, MessageType.MsgPreVote));
@@ -162,7 +162,7 @@ async function candidateAsksAgain(context: ScenarioContext): Promise<void> {
   const sent = group.tickUntilItSends(1);
   const what = `Node 1, a candidate in term ${term}, got no votes for an election timeout`;
   group.expect(1, { role: 'follower', term, vote: 1 }, PROPERTY, what, () => ({
-    unsafe: undoesVote({ term, vote: 1 }, group.status(1)),
+    unsafe: forgetsVote({ term, vote: 1 }, group.status(1)),
   }));
   const found = receivers(ofType(sent, MessageType.MsgPreVote));
   check(

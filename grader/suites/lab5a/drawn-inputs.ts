@@ -17,6 +17,7 @@ import {
   voteRequest,
 } from '#grader/scenarios/raft/fake-messages';
 import { NODE_IDS, NodeAmongFakes, STRANGER, describeContext } from '#grader/scenarios/raft/node-among-fakes';
+import { forgetsVote } from '#grader/scenarios/raft/harm';
 import { check, checkData, checkEqual, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
@@ -30,7 +31,6 @@ import { tickCall } from '#grader/scenarios/raft/scripted-group';
 import type { DescribeSubject } from '#harness/verdict/subject';
 
 import { PRE_VOTE_CONFIG, noTo, ofType, preVote, receivers, withoutRefusals, yesTo } from './pre-vote-group';
-import { undoesVote } from './undone-vote';
 
 const INPUTS = purpose('pre-vote: drawn inputs');
 const RUNS = 24;
@@ -471,7 +471,7 @@ class DrawnInputs {
 
   /** The subject of a check that the node has kept this term and this vote. */
   private aboutVote(term: number, voted: number): DescribeSubject {
-    return () => ({ unsafe: undoesVote({ term, vote: voted }, this.node.state) });
+    return () => ({ unsafe: forgetsVote({ term, vote: voted }, this.node.state) });
   }
 
   private noteLostRound(): void {

@@ -17,6 +17,7 @@ import { chooseBetween, latencyPurpose, purpose } from '#harness/simulation/choi
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 import { alwaysUnsafe } from '#harness/verdict/cause';
+import { onStubCalled } from '#kit/errors';
 
 import { READ_CONFIG, describeReadMode } from './read-group';
 
@@ -65,7 +66,7 @@ export const simulatedReads = gradedTest('lab5b', 'simulated-reads', {
   network: NETWORK,
   async run(context) {
     const hasLeases = context.simulation.choices.choose(LEASES, 0, 0, 2) === 1;
-    const hasTransfers = hasLeases && context.setting(TRANSFERS);
+    const hasTransfers = hasLeases && context.setting(TRANSFERS) && canTransfer(context);
     const group = startGroup(context, { hasLeases, hasTransfers });
     const run = { context, group, hasLeases };
     const clients = Array.from({ length: 1 + READERS }, () => context.client());
@@ -93,6 +94,27 @@ export const simulatedReads = gradedTest('lab5b', 'simulated-reads', {
     await context.within(WITHIN_MS, 'Each node answers a read', Promise.all(onEach));
   },
 });
+
+/**
+ * Whether the solution has written the functions of lab5a that a transfer under a lease needs. This test must pass
+ * without lab5a. A stub throws `NotImplemented` whatever it gets, so a call without arguments finds it.
+ */
+function canTransfer(context: ScenarioContext): boolean {
+  const { ignoresCampaign, checkTermWithPreVote, campaignForTransfer } = context
+    .clientCode()
+    .load('#labs/lab5a/pre-vote');
+  let hasStub = false;
+  const stopHearing = onStubCalled(() => (hasStub = true));
+  for (const needed of [ignoresCampaign, checkTermWithPreVote, campaignForTransfer]) {
+    try {
+      (needed as () => unknown)();
+    } catch {
+      // A written function throws too, because it has no state.
+    }
+  }
+  stopHearing();
+  return !hasStub;
+}
 
 function startGroup(
   context: ScenarioContext,
