@@ -35,7 +35,11 @@ export function expectIndex(
     appliedIndex === index,
     APPLIED_STATE,
     () => `${when}. Expected the applied index ${index} on disk, found ${appliedIndex}.`,
-    () => ({ region: regionId, comparison: compareValues(index, appliedIndex, 'applied index on disk') }),
+    () => ({
+      region: regionId,
+      comparison: compareValues(index, appliedIndex, 'applied index on disk'),
+      unsafe: appliedIndex > index,
+    }),
   );
   check(
     applyState.appliedIndex === index,

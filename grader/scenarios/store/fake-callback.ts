@@ -8,6 +8,7 @@ import type { EngineSnapshot } from '#kit/engine';
 import type { Callback } from '#kit/store/callback';
 import type { RegionError } from '#kit/wire/error';
 import type { RaftCmdResponse } from '#kit/wire/raft-command';
+import type { Diagnosis } from '#harness/verdict/cause';
 
 /** The property that a wrong number or kind of answers violates. */
 export const ONE_ANSWER = 'one answer each';
@@ -16,12 +17,17 @@ type Answer = RegionError | 'done' | 'unknown';
 
 type AnswerData = Pick<NoteData['result'], 'answer' | 'error' | 'is'>;
 
+/** What has become of a command. While it is `open`, it may still take effect or be lost. */
+type Outcome = 'done' | 'refused' | 'open';
+
 /** Records the answers to a command. */
 export class FakeCallback implements Callback {
   /** Is called at each answer. */
   onAnswer: (reader?: EngineSnapshot) => void = () => undefined;
   /** Receives each answer as text and as data, for reports. */
   onRecorded: (text: string, data: AnswerData) => void = () => undefined;
+  /** Whether the command changes something and has entered the log, so that a refusal of it can be false. */
+  mayTakeEffect = false;
   private readonly answers: Answer[] = [];
   /** The response of the last answer, and whether it came with a reader. */
   last: { readonly response: RaftCmdResponse; readonly hasReader: boolean } | undefined;
@@ -60,17 +66,18 @@ export class FakeCallback implements Callback {
     this.onRecorded(describeAnswer(answer), answerData(answer));
   }
 
-  expectNothingYet(why: string): void {
+  /** @param outcome is not `open` if a committed entry has decided the command already */
+  expectNothingYet(why: string, outcome: Outcome = 'open'): void {
     check(
       this.answers.length === 0,
       this.property,
       () => `${this.what}: expected no answer yet, because ${why}; found ${this.describe()}.`,
-      () => this.about('no answer'),
+      () => this.about('no answer', outcome),
     );
   }
 
   expectDone(why: string): void {
-    this.expect(this.answers[0] === 'done', 'done', why);
+    this.expect(this.answers[0] === 'done', 'done', why, 'done');
   }
 
   expectStale(why: string): void {
@@ -78,7 +85,7 @@ export class FakeCallback implements Callback {
   }
 
   expectUnknown(why: string): void {
-    this.expect(this.answers[0] === 'unknown', 'a call of outcomeUnknown', why);
+    this.expect(this.answers[0] === 'unknown', 'a call of outcomeUnknown', why, 'open');
   }
 
   /** Checks that the command has not been answered with success. */
@@ -88,21 +95,22 @@ export class FakeCallback implements Callback {
       isRight,
       ONE_ANSWER,
       () => `${this.what}: expected at most one answer, not done, because ${why}; found ${this.describe()}.`,
-      () => this.about('an error, or no answer'),
+      () => this.about('an error, or no answer', 'refused'),
     );
   }
 
   /** @param name the field of `RegionError` that is set */
   expectError(name: keyof RegionError, why: string): void {
     const [error] = this.answers;
-    this.expect(isRegionError(error) && error[name] !== undefined, errorName(name), why);
+    this.expect(isRegionError(error) && error[name] !== undefined, errorName(name), why, 'refused');
   }
 
   /** Expects an error that has only a message, as created by `adminRefused`. */
   expectAdminRefused(why: string): void {
     const [error] = this.answers;
     const isRefused = isRegionError(error) && error.message !== '' && nameOf(error) === undefined;
-    this.expect(isRefused, 'an error of adminRefused, which has only a message', why);
+    // Success can be true: the removal of a peer that does not exist has nothing to do.
+    this.expect(isRefused, 'an error of adminRefused, which has only a message', why, undefined);
   }
 
   /** Expects a `NotLeader` error, and returns it. */
@@ -111,17 +119,27 @@ export class FakeCallback implements Callback {
     return (this.answers[0] as RegionError).notLeader!;
   }
 
-  private expect(isRight: boolean, expected: string, why: string): void {
+  private expect(isRight: boolean, expected: string, why: string, outcome: Outcome | undefined): void {
     check(
       isRight && this.answers.length === 1,
       this.property,
       () => `${this.what}: expected exactly one answer, ${expected}, because ${why}; found ${this.describe()}.`,
-      () => this.about(expected),
+      () => this.about(expected, outcome),
     );
   }
 
-  private about(expected: string): CheckSubject {
-    return { call: this.what, comparison: compareValues(expected, this.describe(), 'answer') };
+  private about(expected: string, outcome: Outcome | undefined): CheckSubject & Diagnosis {
+    const unsafe = outcome !== undefined && this.contradicts(outcome);
+    return { call: this.what, comparison: compareValues(expected, this.describe(), 'answer'), unsafe };
+  }
+
+  /** Whether the client was told a wrong outcome. It gets only the first answer. */
+  private contradicts(outcome: Outcome): boolean {
+    const [answer] = this.answers;
+    if (answer === 'done') return outcome !== 'done';
+    if (!isRegionError(answer) || !this.mayTakeEffect || outcome === 'refused') return false;
+    // These errors come from `checkEpoch`. If it is too strict, the command really has no effect.
+    return answer.epochNotMatch === undefined && answer.keyNotInRegion === undefined;
   }
 
   /** Describes the answers so far. */

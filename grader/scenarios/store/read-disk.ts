@@ -2,7 +2,7 @@
 import { countArray } from '#harness/simulation/milestones';
 import { printBytes } from '#kit/bytes';
 import { COLUMN_FAMILIES, type ColumnFamily, DATA_COLUMN_FAMILIES } from '#kit/column-family';
-import type { Engine, IteratorRange, KeyValue, WriteOperation } from '#kit/engine';
+import type { Engine, IteratorRange, KeyValue, WriteBatch, WriteOperation } from '#kit/engine';
 import { MemTree } from '#kit/engines/mem-tree';
 import { describeCommand } from '#kit/store/describe-command';
 import { RAFT_COLUMN_FAMILY, applyStateKey, entryRange, raftStateKey, regionStateKey } from '#kit/store/layout';
@@ -16,6 +16,7 @@ import {
 } from '#kit/store/records';
 import type { Region } from '#kit/wire/meta';
 import { type Entry, EntryType } from '#kit/wire/raft';
+import { isHarmfulValue } from '#harness/checkers/store/harm';
 
 export interface RegionOnDisk {
   readonly raftState: DurableRaftState;
@@ -38,6 +39,13 @@ export function readRegion(tree: MemTree, regionId: number): RegionOnDisk {
 /** The data of all clients, one column family after the other. */
 export function readData(tree: MemTree): readonly DataOnDisk[] {
   return DATA_COLUMN_FAMILIES.flatMap((cf) => readRange(tree, cf).map((pair) => ({ cf, ...pair })));
+}
+
+/** Whether some key has a harmful value: see `isHarmfulValue`. */
+export function hasHarmfulData(expected: MemTree, found: MemTree, later: WriteBatch = []): boolean {
+  return [found, expected]
+    .flatMap(readData)
+    .some(({ cf, key }) => isHarmfulValue({ cf, key, value: found.get(cf, key) }, expected.get(cf, key), later));
 }
 
 function readRange(tree: MemTree, cf: ColumnFamily, range?: IteratorRange): KeyValue[] {

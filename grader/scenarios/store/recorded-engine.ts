@@ -14,6 +14,8 @@ export interface RecordedWrite {
 /** An engine that records its writes and can fail them. */
 export class RecordedEngine implements Engine {
   readonly writes: RecordedWrite[] = [];
+  /** The last write that an injected error has struck. */
+  lastFailed: RecordedWrite | undefined;
   /** Is called when a write has completed. */
   onWritten: () => void = () => undefined;
   /** Is called when a write fails with an injected error. */
@@ -39,6 +41,7 @@ export class RecordedEngine implements Engine {
     await this.engine.write(write.batch, { sync });
     // Inject the error after the write has taken effect. The caller cannot know whether it has.
     if (this.failing?.which(write) === true) {
+      this.lastFailed = write;
       this.onFailed(write, this.failing.error);
       throw this.failing.error;
     }

@@ -8,12 +8,14 @@ import { frozen, share } from '#harness/simulation/own-data';
 import { summarizeReady } from '#harness/trace/describe-ready';
 import type { WriteOperation } from '#kit/engine';
 import type { Region } from '#kit/wire/meta';
-import type { RaftCmdRequest } from '#kit/wire/raft-command';
+import { CmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 
 import { FakeCallback } from './fake-callback';
 import type { FakePeer } from './fake-peer';
 import { RecordedEngine } from './recorded-engine';
 import { ScriptedStoreNotes } from './scripted-store-notes';
+
+const COMPLETED = 'completed without an error';
 
 /** A store with fake peers: the test calls the functions of the solution one after the other, on a simulated disk. */
 export class ScriptedStore {
@@ -80,7 +82,10 @@ export class ScriptedStore {
   proposeFor(peer: FakePeer, command: RaftCmdRequest, callback: FakeCallback): void {
     this.notes.proposes(peer, command, callback);
     const checkBytes = share({ 'peer.region': peer.region, command });
+    const before = peer.raft.entries.length;
     this.codeFor(peer).load('#labs/lab2b/propose').proposeCommand(peer.view, command, callback.view());
+    const isRead = command.requests.some(({ cmdType }) => cmdType === CmdType.Snap);
+    callback.mayTakeEffect = !isRead && peer.raft.entries.length > before;
     checkBytes('proposeCommand');
     this.notes.returned([peer], 'proposeCommand');
   }
@@ -127,13 +132,23 @@ export class ScriptedStore {
    */
   async expectFailure(error: Error, ...peers: readonly FakePeer[]): Promise<void> {
     const outcome = await this.handle(...peers).then(
-      () => 'completed without an error',
+      () => COMPLETED,
       (thrown: unknown) => (thrown === error ? undefined : `threw ${String(thrown)}`),
+    );
+    const { lastFailed, writes } = this.engine;
+    check(
+      lastFailed !== undefined,
+      'write failed',
+      () =>
+        'The test lets a write fail that this round needs. Expected that handleReadies makes this write and waits ' +
+        `for it; it ${outcome} before such a write had ended.`,
     );
     check(
       outcome === undefined,
       'write failed',
       () => `A write failed with ${String(error)}. Expected that handleReadies throws the same error; it ${outcome}.`,
+      // The store continues as if the write were on disk. A repeated write that succeeds may have put it there.
+      () => ({ unsafe: outcome === COMPLETED && lastFailed === writes.at(-1) }),
     );
   }
 }

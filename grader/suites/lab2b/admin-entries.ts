@@ -9,6 +9,7 @@ import { COMPACT, header, putOperation, writeRequest } from '#grader/scenarios/s
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import { readRegion } from '#grader/scenarios/store/read-disk';
 import type { ScriptedStore } from '#grader/scenarios/store/scripted-store';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 /**
  * Checks admin entries: the operations that `applyAdmin` adds to the batch, and its changes to the peer, must both take
@@ -61,6 +62,7 @@ export async function applyAdminEntries(store: ScriptedStore): Promise<void> {
       () =>
         'Expected the operations that applyAdmin added for entry 3 in one batch with the applied index 3, found ' +
         'them in different batches.',
+      () => ({ unsafe: hasIndex }),
     );
   };
   await store.handle(peer);
@@ -75,6 +77,7 @@ export async function applyAdminEntries(store: ScriptedStore): Promise<void> {
     bytesOf('by entry 4'),
     APPLIED_STATE,
     'applyAdmin put a value for entry 3, and the command of entry 4 replaced it. The value of "replaced"',
+    alwaysUnsafe,
   );
   const { truncatedIndex, truncatedTerm } = readRegion(store.disk.tree, 1).applyState;
   check(

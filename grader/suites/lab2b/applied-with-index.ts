@@ -25,8 +25,9 @@ import { APPLIED_STATE, expectIndex, expectNoReaders } from '#grader/scenarios/s
 import { deleteOperation, putOperation, readRequest, writeRequest } from '#grader/scenarios/store/commands';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
-import { printDatum, readData, readRegion } from '#grader/scenarios/store/read-disk';
+import { hasHarmfulData, printDatum, readData, readRegion } from '#grader/scenarios/store/read-disk';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 /** The operations of a write. `undefined` means an entry without data. */
 type Command = readonly WriteOperation[] | 'read' | undefined;
@@ -81,7 +82,7 @@ export const appliedWithIndex = gradedTest('lab2b', 'applied-with-index', {
 async function applyInSteps(store: ScriptedStore, commands: readonly Command[], step: number): Promise<void> {
   const peer = new FakePeer(1);
   const expected = dataAfterEach(commands);
-  store.engine.onWritten = () => expectConsistentDisk(store, peer, expected);
+  store.engine.onWritten = () => expectConsistentDisk(store, peer, commands, expected);
   for (const command of commands)
     peer.raft.append(command && encodeCommand(command === 'read' ? readRequest() : writeRequest(...command)));
   await store.handle(peer);
@@ -131,6 +132,7 @@ async function appliesAnyBytes(store: ScriptedStore): Promise<void> {
         expected.get(cf, key),
         APPLIED_STATE,
         `${what}. The disk at ${cf}/${printBytes(key)}`,
+        alwaysUnsafe,
       );
   }
 }
@@ -138,20 +140,34 @@ async function appliesAnyBytes(store: ScriptedStore): Promise<void> {
 /** Returns the expected data after each entry, indexed by the entry's index. */
 function dataAfterEach(commands: readonly Command[]): MemTree[] {
   const trees = [MemTree.empty()];
-  for (const command of commands) trees.push(trees.at(-1)!.apply(command === 'read' ? [] : (command ?? [])));
+  for (const command of commands) trees.push(trees.at(-1)!.apply(writesOf(command)));
   return trees;
+}
+
+function writesOf(command: Command): readonly WriteOperation[] {
+  return command === 'read' ? [] : (command ?? []);
 }
 
 /**
  * Checks that the data on disk matches the applied index. Runs after every write, because the store could crash at that
  * point.
  */
-function expectConsistentDisk({ disk }: ScriptedStore, { regionId }: FakePeer, expected: readonly MemTree[]): void {
+function expectConsistentDisk(
+  { disk }: ScriptedStore,
+  { regionId, raft }: FakePeer,
+  commands: readonly Command[],
+  expected: readonly MemTree[],
+): void {
   const { appliedIndex } = readRegion(disk.tree, regionId).applyState;
-  checkSame(readData(disk.tree), readData(expected[appliedIndex] ?? MemTree.empty()), APPLIED_STATE, {
-    print: (data) => data.map(printDatum).join(' ') || 'nothing',
+  const data = expected[appliedIndex] ?? MemTree.empty();
+  checkSame(readData(disk.tree), readData(data), APPLIED_STATE, {
+    print: (all) => all.map(printDatum).join(' ') || 'nothing',
     message: (wanted, found) =>
       `After a write the applied index on disk is ${appliedIndex}. Expected the data ${wanted}, found ${found}.`,
+    about: () => {
+      const later = commands.slice(appliedIndex, raft.hardState.commit).flatMap(writesOf);
+      return { unsafe: hasHarmfulData(data, disk.tree, later) };
+    },
   });
 }
 
@@ -218,6 +234,7 @@ async function answersWhenApplied(store: ScriptedStore): Promise<void> {
     'requests',
     'A put of moon=Io is in the log before a read. The reader in the answer to the read, which must be opened ' +
       'after the batch is written, at "moon"',
+    alwaysUnsafe,
   );
   check(advanced === 1, APPLIED_STATE, () => `One ready was handled. Expected one call of advance, found ${advanced}.`);
 }

@@ -13,6 +13,7 @@ import { AdminCmdType, type AdminRequest, type AdminResponse, type RaftCmdReques
 
 import type { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { readData, readRegion } from '#grader/scenarios/store/read-disk';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 import { type FieldCase, fieldCase, largeValue } from './field-case';
 
@@ -102,7 +103,7 @@ async function applyWrites(test: FieldCase): Promise<void> {
     const what = `A command with ${batch[0]!.type}s in each column family`;
     await execute(test, writeCommand(test.header(), batch), what);
     expected = expected.apply(batch);
-    test.expect(`${what} was applied. On disk, data`, readData(store.disk.tree), readData(expected));
+    test.expect(`${what} was applied. On disk, data`, readData(store.disk.tree), readData(expected), alwaysUnsafe);
     expectApplyState(test, 'a write', test.index(5), test.term(1));
   }
 }

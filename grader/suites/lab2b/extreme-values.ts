@@ -17,6 +17,7 @@ import type { WriteOperation } from '#kit/engine';
 import { MemTree } from '#kit/engines/mem-tree';
 import { MAX_KEY_BYTES } from '#kit/limits';
 import { makeEntry } from '#kit/raft/message';
+import { isHarmfulLog } from '#harness/checkers/store/harm';
 
 export async function appliesExtremeKeys(context: ScenarioContext): Promise<void> {
   const [store, peer] = [await ScriptedStore.start(context), new FakePeer(1)];
@@ -71,13 +72,15 @@ export async function decidesDistantNumbers(context: ScenarioContext): Promise<v
   const expectStored = async (when: string): Promise<void> => {
     await store.handle(...peers);
     for (const { regionId, raft } of peers) {
-      const { raftState, entries } = readRegion(store.disk.tree, regionId);
+      const stored = readRegion(store.disk.tree, regionId);
+      const { raftState, entries } = stored;
       const { index: lastIndex, term: lastTerm } = raft.entries.at(-1)!;
       const expected = { hardState: raft.hardState, lastIndex, lastTerm };
       const lead = `In region ${regionId}, ${when}. Expected on disk`;
       checkSame(raftState, expected, 'log on disk', {
         print: printObject,
         message: (wanted, found) => `${lead} ${wanted}, found ${found}.`,
+        about: () => ({ unsafe: isHarmfulLog({ ...stored, raftState: expected }, stored) }),
       });
       checkEqual(entries.at(-1)?.term, lastTerm, 'log on disk', `${lead} a last entry of term`);
     }

@@ -110,5 +110,6 @@ async function failsOnce(
       `Once, ${what} failed. Expected no call of advance for this ready, neither before nor after the write; ` +
       `found ${advanced}.`,
   );
-  for (const one of [callback, lost]) one.expectNothingYet(`${what} failed`);
+  callback.expectNothingYet(`${what} failed`, 'done');
+  lost.expectNothingYet(`${what} failed`, 'refused');
 }

@@ -22,6 +22,7 @@ import type { RaftRequestHeader } from '#kit/wire/raft-command';
 
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
+import type { DescribeSubject } from '#harness/verdict/subject';
 
 /** A peer whose log begins with a snapshot. Its methods build values from the settings of the run. */
 export class FieldCase {
@@ -69,15 +70,21 @@ export class FieldCase {
   }
 
   /** Compares an object field by field, and a list item by item, so that a message stays short. */
-  expect(what: string, actual: unknown, expected: unknown): void {
+  expect(what: string, actual: unknown, expected: unknown, about?: DescribeSubject): void {
     if (isRecord(actual) && isRecord(expected)) {
       for (const name of new Set([...Object.keys(expected), ...Object.keys(actual)]))
-        this.expect(Array.isArray(expected) ? `${what}[${name}]` : `${what}.${name}`, actual[name], expected[name]);
+        this.expect(
+          Array.isArray(expected) ? `${what}[${name}]` : `${what}.${name}`,
+          actual[name],
+          expected[name],
+          about,
+        );
       return;
     }
     checkSame(actual, expected, this.property, {
       print: (value) => (value instanceof Uint8Array || value === undefined ? printValue(value) : printObject(value)),
       message: (wanted, found) => `${what}: expected ${wanted}, found ${found}.`,
+      about,
     });
   }
 }

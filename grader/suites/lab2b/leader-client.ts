@@ -69,7 +69,7 @@ export class LeaderClient {
       expectedBytes,
       PROPERTY,
       this.writes.describeGet(bytesOf(key), cf),
-      () => ({ key: printBytes(bytesOf(key)), rejects: 'answer' }),
+      () => ({ key: printBytes(bytesOf(key)), rejects: 'answer', unsafe: true }),
     );
   }
 

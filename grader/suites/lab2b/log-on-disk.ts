@@ -21,6 +21,8 @@ import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
 import { printCommands, readRegion } from '#grader/scenarios/store/read-disk';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
+import { alwaysUnsafe } from '#harness/verdict/cause';
+import { isHarmfulLog } from '#harness/checkers/store/harm';
 
 const PROPERTY = 'log on disk';
 
@@ -168,23 +170,30 @@ async function snapshotWithEntries(store: ScriptedStore): Promise<void> {
     equalValues(installed, [5, 2]),
     PROPERTY,
     () => `${what}. Expected the last entry 5@2 in the RaftLocalState on disk, found ${installed.join('@')}.`,
+    alwaysUnsafe,
   );
   check(
     term === 2,
     PROPERTY,
     () => `${what}, and a hard state with term 2. Expected term 2 in the RaftLocalState on disk, found ${term}.`,
+    () => ({ unsafe: term < 2 }),
   );
   const { length } = readRegion(store.disk.durableTree, 10).entries;
   const named = lastOnDisk(10);
-  check(equalValues(named, [length, 1]), PROPERTY, () => {
-    const meanwhile =
-      `${what}. While the snapshot was installed, the node of another region accepted an entry that is not ` +
-      'in its ready';
-    return (
-      `${meanwhile}. Its log on disk ends with ${length}@1. ` +
-      `Expected the same in its RaftLocalState, found ${named.join('@')}.`
-    );
-  });
+  check(
+    equalValues(named, [length, 1]),
+    PROPERTY,
+    () => {
+      const meanwhile =
+        `${what}. While the snapshot was installed, the node of another region accepted an entry that is not ` +
+        'in its ready';
+      return (
+        `${meanwhile}. Its log on disk ends with ${length}@1. ` +
+        `Expected the same in its RaftLocalState, found ${named.join('@')}.`
+      );
+    },
+    alwaysUnsafe,
+  );
 }
 
 /**
@@ -197,14 +206,20 @@ function expectOnDisk({ disk }: ScriptedStore, { regionId, raft, raftState }: Fa
   // No message depends on the commit index, so it need not be durable and may be in the unsynced batch.
   const { commit } = readRegion(disk.tree, regionId).raftState.hardState;
   const actual = { ...durable, hardState: { ...durable.hardState, commit } };
+  const state = { hardState: raft.hardState, lastIndex: raft.entries.length, lastTerm: raft.entries.at(-1)?.term ?? 0 };
+  // A missing sync does harm only if a message depends on it, and these readies have none.
+  const isHarmful = (): boolean => {
+    const written = readRegion(disk.tree, regionId);
+    return isHarmfulLog({ ...written, raftState: state, entries: raft.entries }, written);
+  };
   const isSame = entries.length === raft.entries.length && commonPrefixLength(entries, raft.entries) === entries.length;
   check(
     isSame,
     PROPERTY,
     () => `${when}. Expected the log of region ${regionId} on disk${describeDifference(raft.entries, entries)}.`,
-    () => ({ region: regionId, comparison: compareLogs(raft.entries, entries) }),
+    () => ({ region: regionId, comparison: compareLogs(raft.entries, entries), unsafe: isHarmful() }),
   );
-  const state = { hardState: raft.hardState, lastIndex: raft.entries.length, lastTerm: raft.entries.at(-1)?.term ?? 0 };
+
   const expected = describe(state);
   const about = ({ hardState, ...last }: typeof state): CheckSubject => ({
     region: regionId,
@@ -218,7 +233,7 @@ function expectOnDisk({ disk }: ScriptedStore, { regionId, raft, raftState }: Fa
     PROPERTY,
     () =>
       `${when}. Expected the RaftLocalState of region ${regionId} on disk: ${expected}. Found: ${describe(actual)}.`,
-    () => about(actual),
+    () => ({ ...about(actual), unsafe: isHarmful() }),
   );
   check(
     equalValues(fieldsOf(raftState), state),

@@ -16,6 +16,7 @@ import { quantity } from '#kit/quantity';
 import { makeEntry, makeMessage } from '#kit/raft/message';
 import { encodeCommand } from '#kit/store/command';
 import { MessageType } from '#kit/wire/raft';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 /** Handles one ready, which may take one write to persist and one to apply. */
 async function handleAtOnce(store: ScriptedStore, peer: FakePeer, what: string): Promise<void> {
@@ -40,12 +41,24 @@ async function handleAtOnce(store: ScriptedStore, peer: FakePeer, what: string):
 
 function expectLog({ disk }: ScriptedStore, { regionId, raft }: FakePeer, what: string): void {
   const { entries } = readRegion(disk.tree, regionId);
-  checkEqual(entries.length, raft.entries.length, 'log on disk', `${what}. Expected as the number of entries on disk`);
+  checkEqual(
+    entries.length,
+    raft.entries.length,
+    'log on disk',
+    `${what}. Expected as the number of entries on disk`,
+    ', found',
+    alwaysUnsafe,
+  );
   const wrong = raft.entries.find(({ index, term, data }, i) => {
     const stored = entries[i]!;
     return stored.index !== index || stored.term !== term || !equalBytes(stored.data, data);
   });
-  check(wrong === undefined, 'log on disk', () => `${what}. Entry ${wrong!.index} on disk differs from the ready's.`);
+  check(
+    wrong === undefined,
+    'log on disk',
+    () => `${what}. Entry ${wrong!.index} on disk differs from the ready's.`,
+    alwaysUnsafe,
+  );
 }
 
 /** One ready has a command with megabytes and thousands of puts, and thousands of entries after it. */

@@ -12,6 +12,7 @@ import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
 import { readRegion } from '#grader/scenarios/store/read-disk';
 import { changesData } from '#grader/scenarios/store/recorded-engine';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 const PROPERTY = 'group commit';
 const REGIONS = 50;
@@ -97,6 +98,7 @@ function expectAnswers(store: ScriptedStore, { peer, first, second, isOverwritte
     appliedIndex === expected,
     PROPERTY,
     () => `Region ${regionId}: expected the applied index ${expected} on disk, found ${appliedIndex}.`,
+    () => ({ unsafe: appliedIndex > expected }),
   );
   const value = store.disk.tree.get('default', bytesOf(`region ${regionId}`));
   checkBytes(
@@ -104,6 +106,7 @@ function expectAnswers(store: ScriptedStore, { peer, first, second, isOverwritte
     isUncommitted ? undefined : bytesOf(`${regionId}`),
     PROPERTY,
     `Region ${regionId}, in which ${expected} entries are committed: the value of the put`,
+    alwaysUnsafe,
   );
   if (isUncommitted)
     return [first, second].forEach((callback) => callback.expectNothingYet('no entry of its region is committed'));

@@ -114,8 +114,13 @@ function expectDurable({ disk }: ScriptedStore, { regionId, raft }: FakePeer, se
     () =>
       `"${describeMessage(sent)}" of region ${regionId} was sent. Expected term ${raft.term} and ` +
       `${quantity(raft.entries.length, 'entry', 'entries')} to be durable before, found ${has}.`,
-    () => ({ actors: ['store 1'], region: regionId, rejects: 'message' }),
+    () => ({ actors: ['store 1'], region: regionId, rejects: 'message', unsafe: isPromise(sent) }),
   );
+}
+
+/** Whether the receiver counts on the sender's disk. A leader's messages may leave early (thesis, section 10.2.1). */
+function isPromise({ msgType, reject }: Message): boolean {
+  return !reject && (msgType === MessageType.MsgAppendResponse || msgType === MessageType.MsgRequestVoteResponse);
 }
 
 async function expectOneBatch(store: ScriptedStore, peers: readonly FakePeer[]): Promise<void> {
@@ -173,6 +178,7 @@ async function failToPersist(context: ScenarioContext): Promise<void> {
       () =>
         `The synced write failed. Expected that region ${regionId} sends nothing, found ` +
         `"${describeMessage(sent[0]!)}".`,
+      () => ({ unsafe: sent.some(isPromise) }),
     );
   }
   for (const callback of callbacks) callback.expectNothingYet('the synced write failed');
@@ -186,7 +192,7 @@ async function failToPersist(context: ScenarioContext): Promise<void> {
 
 async function failToApply(context: ScenarioContext): Promise<void> {
   const { callbacks } = await failWhen(context, changesData, APPLIED_STATE);
-  for (const callback of callbacks) callback.expectNothingYet('the write that applies it failed');
+  for (const callback of callbacks) callback.expectNothingYet('the write that applies it failed', 'done');
 }
 
 interface FailedWrite {

@@ -16,6 +16,7 @@ import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
 import { HEALED_WITHIN_MS, waitUntil, startCluster } from '#grader/scenarios/store/simulate-cluster';
 import { STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 export const overwrittenProposal = gradedTest('lab2b', 'overwritten-proposal', {
   ...STORE_DEFAULTS,
@@ -57,7 +58,9 @@ async function onPartitionedStores(context: ScenarioContext): Promise<void> {
   const message = (): string =>
     `${deposed.actor} proposed a put while it was partitioned, and an entry of another leader replaced it. ` +
     `Expected the answer StaleCommand, found ${describe(answer)}.`;
-  check(answer?.regionError?.staleCommand !== undefined, ONE_ANSWER, message);
+  check(answer?.regionError?.staleCommand !== undefined, ONE_ANSWER, message, () => ({
+    unsafe: answer !== undefined && answer.regionError === undefined && answer.error === '',
+  }));
   await outside.expectGet('moon', 'Europa');
 }
 
@@ -174,6 +177,7 @@ function refusesEarlierTerm(store: ScriptedStore): void {
     proposed === 0,
     ONE_ANSWER,
     () => `Commands for terms 1 and 4 arrived in term 5. Expected no proposal, found ${proposed}.`,
+    alwaysUnsafe,
   );
   for (const term of [0, 5, 6]) {
     const { length } = peer.raft.entries;

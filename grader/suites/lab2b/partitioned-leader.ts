@@ -12,6 +12,7 @@ import { heal, startCluster } from '#grader/scenarios/store/simulate-cluster';
 import { type OperationKind, ClientWorkload } from '#grader/scenarios/store/client-workload';
 import { CLUSTER_SETTINGS, scaledMs } from '#grader/scenarios/store/settings';
 import { STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 const HOW_MANY = purpose('cut off: how many stores');
 const HOW_LONG = purpose('cut off: how long');
@@ -78,7 +79,7 @@ async function runPartition(
     mixOf: (client) => (partition.isActive() && MINORITY_CLIENTS.includes(client) ? operations : undefined),
     onAnswer(client, what, begunAt) {
       if (MINORITY_CLIENTS.includes(client) && begunAt > partition.from && partition.isActive())
-        throw violation('partitioned leader', `${partition.describe(client, what, begunAt)} ${why}`);
+        throw violation('partitioned leader', `${partition.describe(client, what, begunAt)} ${why}`, [], alwaysUnsafe);
     },
   });
   await Promise.all([workload.run(), partition.run()]);

@@ -6,6 +6,8 @@ import { encodeCommand, writeCommand } from '#kit/store/command';
 import { type Entry, EntryType, type Message, MessageType, type Snapshot } from '#kit/wire/raft';
 
 import { readRegion } from '#grader/scenarios/store/read-disk';
+import { type Diagnosis, alwaysUnsafe } from '#harness/verdict/cause';
+import { isHarmfulLog } from '#harness/checkers/store/harm';
 
 import { fieldCase, largeValue } from './field-case';
 
@@ -17,8 +19,9 @@ export const persistsEveryField = fieldCase('log on disk', async (test) => {
     await test.handle();
     const stored = readRegion(store.disk.tree, peer.regionId);
     const state = { hardState: raft.hardState, lastIndex: entries.at(-1)!.index, lastTerm: entries.at(-1)!.term };
-    test.expect(`After ${when}, on disk, entries`, stored.entries, entries);
-    test.expect(`After ${when}, on disk, raftState`, stored.raftState, state);
+    const about = (): Diagnosis => ({ unsafe: isHarmfulLog({ ...stored, raftState: state, entries }, stored) });
+    test.expect(`After ${when}, on disk, entries`, stored.entries, entries, about);
+    test.expect(`After ${when}, on disk, raftState`, stored.raftState, state, about);
   };
   const put = (value: Uint8Array): Uint8Array =>
     encodeCommand(writeCommand(test.header(0), [{ type: 'put', cf: 'lock', key: test.key('k'), value }]));
@@ -71,5 +74,5 @@ export const failsToPersistLargeEntry = fieldCase('group commit', async (test) =
   const error = new TypeKVError('DiskError', 'injected by the test');
   store.engine.fail(error, ({ sync }) => sync);
   await store.expectFailure(error, peer);
-  test.expect('The write of an entry of 1 MiB failed. The number of sent messages', peer.sent.length, 0);
+  test.expect('The write of an entry of 1 MiB failed. The number of sent messages', peer.sent.length, 0, alwaysUnsafe);
 });

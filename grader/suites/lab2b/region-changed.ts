@@ -9,6 +9,7 @@ import { APPLIED_STATE, expectIndex, expectNoReaders } from '#grader/scenarios/s
 import { COMPACT, header, putOperation, readRequest, writeRequest } from '#grader/scenarios/store/commands';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import type { ScriptedStore } from '#grader/scenarios/store/scripted-store';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 const CHANGED = RegionError.create({ message: 'the region has changed', epochNotMatch: { currentRegions: [] } });
 
@@ -51,6 +52,7 @@ export async function refusedWhenApplied(store: ScriptedStore): Promise<void> {
       false,
       APPLIED_STATE,
       () => 'checkApply returned an error for an admin command. Expected no call of applyAdmin, found one.',
+      alwaysUnsafe,
     );
   };
   await store.handle(peer);
@@ -74,6 +76,7 @@ export async function refusedWhenApplied(store: ScriptedStore): Promise<void> {
       value === undefined ? undefined : bytesOf(value),
       APPLIED_STATE,
       what,
+      alwaysUnsafe,
     );
   }
 }
@@ -123,11 +126,12 @@ export async function refusedOnFollower(store: ScriptedStore): Promise<void> {
       APPLIED_STATE,
       () =>
         'On a follower, checkApply returned an error for an admin command. Expected no call of applyAdmin, found one.',
+      alwaysUnsafe,
     );
   };
   await store.handle(peer);
   const what = 'On a follower, checkApply returned an error for the put of "moon". The value of "moon"';
-  checkBytes(store.disk.tree.get('default', bytesOf('moon')), undefined, APPLIED_STATE, what);
+  checkBytes(store.disk.tree.get('default', bytesOf('moon')), undefined, APPLIED_STATE, what, alwaysUnsafe);
   expectIndex(store, peer, 2, 'A follower applied two entries, and checkApply returned an error for both');
 }
 

@@ -14,6 +14,7 @@ import { deleteOperation, putOperation, readRequest, writeRequest } from '#grade
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 export const sameCommandTwice = gradedTest('lab2b', 'same-command-twice', {
   ...SCRIPTED_DEFAULTS,
@@ -60,6 +61,7 @@ async function proposeEqualCommands(store: ScriptedStore, isTogether: boolean): 
     bytesOf('Io'),
     'one entry each',
     'The last command was a put of moon=Io, like some commands before it. After it, the value of "moon"',
+    alwaysUnsafe,
   );
 }
 

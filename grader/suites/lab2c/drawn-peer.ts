@@ -162,7 +162,7 @@ export async function installsDrawnSnapshot(context: ScenarioContext, code: Scri
   await engine.write(batch, { sync: true });
   const tree = await readEngine(engine);
   const what = `A snapshot of region ${region.id} as of ${printPosition(snapshot)} was installed`;
-  checkData(tree, [...drawn.data(['a', 'm'], 'old'), ...entries], what);
+  checkData(tree, [...drawn.data(['a', 'm'], 'old'), ...entries], what, region);
   checkInstalled(tree, peer, { before, snapshot, region }, what);
   proposals.expectAnswers(what);
 }

@@ -30,6 +30,9 @@ import { newRaftState } from '#kit/raft/new-state';
 import type { RaftState } from '#kit/raft/state';
 import { MemoryRaftStorage } from '#kit/raft/storage';
 import { type Message, MessageType, type Snapshot } from '#kit/wire/raft';
+import type { Diagnosis } from '#harness/verdict/cause';
+import type { DescribeSubject } from '#harness/verdict/subject';
+import { isHarmfulReceipt } from './snapshot-harm';
 
 /** The limits of appends must not affect snapshots. */
 export const SENDING_SETTINGS: readonly Setting[] = [
@@ -107,8 +110,13 @@ function expectSame<Value>(
   property: Property,
   lead: string,
   print: (value: Value) => string = printObject,
+  about?: DescribeSubject,
 ): void {
-  checkSame(found, expected, property, { print, message: (wanted, yours) => `${lead} ${wanted}, found ${yours}.` });
+  checkSame(found, expected, property, {
+    print,
+    about,
+    message: (wanted, yours) => `${lead} ${wanted}, found ${yours}.`,
+  });
 }
 
 const SENDING = 'sending snapshots';
@@ -156,7 +164,9 @@ function sendsAsOf(context: ScenarioContext, code: NodeCode, appliedIndex: numbe
     const { match, next, probing, inflight } = progress.get(id)!;
     const what = `A snapshot as of ${applied.index} was sent to node ${id}. Expected`;
     const expected = { match: matchOf(id), probing: true, inflight: [applied.index] };
-    expectSame({ match, probing, inflight }, expected, SENDING, `${what} in its progress`);
+    expectSame({ match, probing, inflight }, expected, SENDING, `${what} in its progress`, printObject, () => ({
+      unsafe: match > expected.match,
+    }));
     check(
       next > match && next <= log.snapshotIndex,
       SENDING,
@@ -210,6 +220,13 @@ export function receivesDrawnSnapshots(context: ScenarioContext, code: NodeCode)
       `${printPosition(last)} arrived from node ${leader}. Expected`;
     const fields = { from: leader, term: state.term, snapshot: fullSnapshot(context, last) };
     handleSnapshot(state, makeMessage(MessageType.MsgSnapshot, state.config.id, fields));
+    const harm = (): Diagnosis => {
+      const before = { ...newState(context), term: expected.term };
+      const output = { messages: state.messages, installed: state.pendingSnapshot?.metadata?.index };
+      return {
+        unsafe: isHarmfulReceipt({ snapshot: fullSnapshot(context, last).metadata!, before, after: state, ...output }),
+      };
+    };
     const commit = Math.max(expected.log.committed, last.index);
     expected.log.committed = commit;
     if (term !== TERMS[index - 1]) {
@@ -231,12 +248,13 @@ export function receivesDrawnSnapshots(context: ScenarioContext, code: NodeCode)
       RECEIVING,
       `${what} the log`,
       (log) => `${describeLog(log)}, committed to ${log.committed}`,
+      harm,
     );
-    expectSame(state.members, expected.members, RECEIVING, `${what} the members`, printIds);
+    expectSame(state.members, expected.members, RECEIVING, `${what} the members`, printIds, harm);
     const pending = state.pendingSnapshot && sorted(state.pendingSnapshot);
-    expectSame(pending, expected.pendingSnapshot, RECEIVING, `${what} in pendingSnapshot:`, printSnapshot);
+    expectSame(pending, expected.pendingSnapshot, RECEIVING, `${what} in pendingSnapshot:`, printSnapshot, harm);
     const found = { term: state.term, vote: state.vote, leader: state.leader };
-    expectSame(found, { term: expected.term, vote: leader, leader }, RECEIVING, what);
+    expectSame(found, { term: expected.term, vote: leader, leader }, RECEIVING, what, printObject, harm);
     const responses = state.messages.map(({ msgType, to, reject, index: at }) => ({
       type: MessageType[msgType],
       to,
@@ -245,6 +263,6 @@ export function receivesDrawnSnapshots(context: ScenarioContext, code: NodeCode)
     }));
     const acknowledged = responses[0]?.index === last.index ? last.index : commit;
     const response = { type: 'MsgAppendResponse', to: leader, reject: false, index: acknowledged };
-    expectSame(responses, [response], RECEIVING, `${what} the messages`);
+    expectSame(responses, [response], RECEIVING, `${what} the messages`, printObject, harm);
   }
 }

@@ -137,12 +137,12 @@ export async function installsExtremeKeys(code: NodeCode): Promise<void> {
       const what = `A snapshot was installed in a region with the keys from ${printBytes(startKey)} ${end}`;
       const loaded = await load(code.fresh(), { region, length: 1, data: inAll(keys, 'old') });
       const outside = keys.filter((key) => !inside.includes(key));
-      checkData(await install(loaded, region, entries, what), [...inAll(outside, 'old'), ...entries], what);
+      checkData(await install(loaded, region, entries, what), [...inAll(outside, 'old'), ...entries], what, region);
     }
   const created = await load(code.fresh(), { region: { ...REGION, startKey: keys[1]!, endKey: keys[1]! }, length: 0 });
   const [whole, entries] = [{ ...REGION, startKey: EMPTY_BYTES, endKey: EMPTY_BYTES }, inAll(keys, 'new')];
   const what = 'A snapshot of a region with all keys was installed on a peer with an empty range';
-  checkData(await install(created, whole, entries, what), entries, what);
+  checkData(await install(created, whole, entries, what), entries, what, whole);
 }
 
 /** The old data, the new data, the log and the proposals each have thousands of items. */

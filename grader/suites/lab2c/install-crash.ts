@@ -6,6 +6,9 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import type { SimulatedNode, NodeInterfaces } from '#harness/simulation/simulated-node';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { type Message, MessageType } from '#kit/wire/raft';
+import { alwaysUnsafe } from '#harness/verdict/cause';
+import { hasHarmfulData, readData, readRegion } from '#grader/scenarios/store/read-disk';
+import type { WriteOperation } from '#kit/engine';
 
 import { compareDisk } from './compare-disk';
 import { loadPeer } from './load-peer';
@@ -146,13 +149,30 @@ class Installation {
       isAtomic,
       PROPERTY,
       () => `${what}. Expected the complete old state or the complete new state on disk, found a mixture.${parts}`,
+      () => ({ unsafe: this.hasLostData(before, after) }),
     );
     check(
       installed.length > 0 || !this.answered,
       PROPERTY,
       () =>
         `${what}. The leader got the answer that it is installed. Expected the new state on disk, found the old one.`,
+      alwaysUnsafe,
     );
+  }
+
+  /**
+   * Whether the disk lacks data that its applied index or the answer to the leader stands for. New values under the old
+   * index do no harm: the entries that wrote them are committed, and the store gets them again.
+   */
+  private hasLostData(before: MemTree, after: MemTree): boolean {
+    const isInstalled = readRegion(this.disk, 1).applyState.appliedIndex >= this.fields.index;
+    if (isInstalled) return hasHarmfulData(after, this.disk);
+    const deletes = readData(before).filter(({ cf, key }) => after.get(cf, key) === undefined);
+    const installation: WriteOperation[] = [
+      ...deletes.map(({ cf, key }) => ({ type: 'delete' as const, cf, key })),
+      ...readData(after).map((datum) => ({ type: 'put' as const, ...datum })),
+    ];
+    return this.answered || hasHarmfulData(before, this.disk, installation);
   }
 }
 

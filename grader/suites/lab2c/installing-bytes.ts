@@ -20,6 +20,7 @@ import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { Engine, EngineIterator, EngineSnapshot, KeyRange, WriteOperation } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
 import { type SnapshotEntry, encodeSnapshotEntries, encodeSnapshotRegion, rangeOf } from '#kit/store/snapshot-data';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 import { snapshotAt } from './compacted-log';
 import { installsExtremeKeys, installsMany, installsNearDuplicates, replacesLaterTerm } from './extreme-peers';
@@ -114,7 +115,7 @@ async function replacesSimilarKeys(code: NodeCode): Promise<void> {
   await install(code, engine, batch);
   await engine.write(batch, { sync: true });
   const what = 'A snapshot was installed whose keys and values are similar to those on the store';
-  checkData(await readEngine(engine), installedData(NEW_DATA), what);
+  checkData(await readEngine(engine), installedData(NEW_DATA), what, NEW_REGION);
 }
 
 type Bounds = readonly [startKey: Uint8Array, endKey: Uint8Array];
@@ -144,7 +145,7 @@ async function staysInRange(code: NodeCode, [startKey, endKey]: Bounds, neighbou
     const isInside = contains(rangeOf(region), key);
     const expected = !isInside ? value : equalBytes(key, startKey) ? bytesOf('new') : undefined;
     const where = `${cf}/${printDistinctly(key)}, which is ${isInside ? 'in' : 'outside of'} the region`;
-    checkBytes(tree.get(cf, key), expected, PROPERTY, `${what}. The disk at ${where}`);
+    checkBytes(tree.get(cf, key), expected, PROPERTY, `${what}. The disk at ${where}`, alwaysUnsafe);
   }
 }
 

@@ -59,7 +59,7 @@ async function replaces(
   const withoutData = content.length === 0 ? ' without data' : '';
   const what = `A snapshot as of ${fields.index}@${fields.term}${withoutData} was installed`;
   const tree = await readEngine(engine);
-  checkData(tree, installedData(content), what);
+  checkData(tree, installedData(content), what, NEW_REGION);
   checkInstalled(tree, peer, { before: readRecords(before, 1), snapshot: fields, region: NEW_REGION }, what);
   checkRecords(
     readRecords(tree, 2),

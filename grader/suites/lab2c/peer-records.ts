@@ -12,6 +12,11 @@ import type { Region } from '#kit/wire/meta';
 
 import type { Position } from '#grader/suites/lab2a/log-settings';
 import { printPosition } from '#grader/suites/lab2a/read-log';
+import { isHarmfulLog, isHarmfulRegion } from '#harness/checkers/store/harm';
+import { alwaysUnsafe } from '#harness/verdict/cause';
+import { contains } from '#kit/store/key-range';
+import { rangeOf } from '#kit/store/snapshot-data';
+import { equalValues } from '#harness/checkers/difference';
 
 export interface PeerRecords extends Pick<StorePeer, 'raftState' | 'applyState'> {
   readonly region: Region | undefined;
@@ -81,6 +86,7 @@ export function checkRecords(
     checkSame(read(found), read(expected), property, {
       print,
       message: (wanted, yours) => `${lead(name)}: ${wanted}. Found: ${yours}.`,
+      about: () => ({ unsafe: isHarmfulLog(expected, found) || isHarmfulRegion(expected.region!, found.region) }),
     });
 }
 
@@ -115,15 +121,22 @@ export function checkInstalled(
 
 const INSTALLING = 'installing a snapshot';
 
-/** Checks that a disk has exactly these data after an installation. */
-export function checkData(tree: MemTree, data: readonly DataOnDisk[], what: string): void {
+/**
+ * Checks that a disk has exactly these data after an installation.
+ * @param region the region of the snapshot. An extra key outside of it is garbage that no reader sees
+ */
+export function checkData(tree: MemTree, data: readonly DataOnDisk[], what: string, region?: Region): void {
   const expected = MemTree.empty().apply(data.map((datum) => ({ type: 'put', ...datum })));
-  const extra = readData(tree).find(({ cf, key }) => expected.get(cf, key) === undefined);
+  const extras = readData(tree).filter(({ cf, key }) => expected.get(cf, key) === undefined);
+  const [extra] = extras;
+  const isHarmful = (): boolean =>
+    extras.some(({ key }) => region !== undefined && contains(rangeOf(region), key)) ||
+    data.some(({ cf, key, value }) => !equalValues(tree.get(cf, key), value));
   check(
     extra === undefined,
     INSTALLING,
     () => `${what}. Expected only the data of the snapshot and of other regions, found ${printDatum(extra!)} as well.`,
-    () => ({ comparison: compareValues('nothing', printDatum(extra!), 'data') }),
+    () => ({ comparison: compareValues('nothing', printDatum(extra!), 'data'), unsafe: isHarmful() }),
   );
   for (const { cf, key, value } of data) {
     const found = tree.get(cf, key);
@@ -133,11 +146,12 @@ export function checkData(tree: MemTree, data: readonly DataOnDisk[], what: stri
       () =>
         `${what}. Expected ${printDatum({ cf, key, value })}, which the snapshot or another region has; ` +
         `the store does not have it.`,
-      () => ({ comparison: compareValues(printDatum({ cf, key, value }), 'nothing', 'data') }),
+      () => ({ comparison: compareValues(printDatum({ cf, key, value }), 'nothing', 'data'), unsafe: true }),
     );
     checkSame(found, value, INSTALLING, {
       print: (bytes) => printBytes(bytes),
       message: (wanted, yours) => `${what}. Expected ${cf}/${printBytes(key)}=${wanted}, found ${yours}.`,
+      about: alwaysUnsafe,
     });
   }
 }

@@ -44,6 +44,7 @@ export class PendingProposals {
       ...earlier.map((at) => pending(at, term - 1)),
     ];
     for (const { callback, ...proposal } of this.pending) {
+      callback.mayTakeEffect = true;
       callback.onRecorded = () => this.answered.add(callback);
       peer.proposals.push({ ...proposal, callback: callback.view() });
     }

@@ -8,6 +8,7 @@ import { check, checkBytes, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import { MessageType } from '#kit/wire/raft';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 import { compactedLog, snapshotMessage } from './compacted-log';
 import { RECEIVING_SETTINGS, receivesDrawnSnapshots } from './drawn-snapshots';
@@ -63,12 +64,14 @@ async function replacesTheLog(node: SnapshotNode, who: string): Promise<void> {
     equalValues(installedIndexes(readies), [20]),
     PROPERTY,
     () => `${what}. Expected one snapshot in the readies, as of 20; found ${installed(readies)}.`,
+    node.harm,
   );
   checkBytes(
     readies.find(({ snapshot }) => snapshot !== undefined)!.snapshot!.data,
     data,
     PROPERTY,
     `${what}. The data of the snapshot in the ready`,
+    alwaysUnsafe,
   );
   const { term, commit } = readies.findLast(({ hardState }) => hardState !== undefined)?.hardState ?? {
     term: 'none',
@@ -80,6 +83,7 @@ async function replacesTheLog(node: SnapshotNode, who: string): Promise<void> {
     () =>
       `${what} in term 4. Expected a hard state with term 4 and commit 20 in the readies, found term ${term} and ` +
       `commit ${commit}.`,
+    () => ({ unsafe: term !== 4 }),
   );
   const others = readies
     .flatMap(({ entries, committedEntries }) => [...entries, ...committedEntries])
@@ -145,6 +149,7 @@ function endsWithTheSnapshot(node: SnapshotNode): void {
     equalValues(applied, [21]),
     PROPERTY,
     () => `${what}, committed to 21. Expected entry 21 to apply, found ${applied.join() || 'none'}.`,
+    () => ({ unsafe: applied.includes(22) }),
   );
 }
 
@@ -158,6 +163,7 @@ function votesByLog(node: SnapshotNode): void {
     PROPERTY,
     () =>
       'The log ends with a snapshot as of 20@3. Expected no vote for a candidate whose log ends at 19@3, found a vote.',
+    alwaysUnsafe,
   );
   check(
     ask(4, 6, 20),

@@ -9,6 +9,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 import { type Message, MessageType, type Snapshot, type SnapshotMetadata } from '#kit/wire/raft';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 import { snapshotReplacesAppends } from './appends-in-flight';
 import { TERMS, compactedLog } from './compacted-log';
@@ -153,6 +154,7 @@ async function waitsForAnswer(context: ScenarioContext): Promise<void> {
     beyond === undefined,
     PROPERTY,
     () => `${what}. It has no entry after 4. Expected no message with a commit index above 4, found ${beyond?.commit}.`,
+    alwaysUnsafe,
   );
 }
 

@@ -7,25 +7,44 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { describeInput } from '#harness/trace/describe-ready';
 import type { Ready } from '#kit/raft/ready';
 import { type Message, MessageType } from '#kit/wire/raft';
+import type { Diagnosis } from '#harness/verdict/cause';
+import type { DescribeSubject } from '#harness/verdict/subject';
 
-import { type SnapshotFields, snapshotMessage } from './compacted-log';
+import { type SnapshotFields, snapshotAt, snapshotMessage } from './compacted-log';
+import { type Receipt, isHarmfulReceipt } from './snapshot-harm';
 
 /**
  * A node that receives snapshots. Its readies are handled at once, but nothing of them is persisted: the tests only
  * read them.
  */
 export class SnapshotNode extends ScriptedNode {
+  /** `undefined` unless the last message was a snapshot. */
+  private receipt: Receipt | undefined;
+
   static override async start(context: ScenarioContext, options: ScriptedNodeOptions): Promise<SnapshotNode> {
     return new SnapshotNode(await loadCode(context), options);
   }
 
   /** Node 2, the leader of `term`, sends a snapshot. */
   snapshot(term: number, fields: SnapshotFields): readonly Ready[] {
-    return this.receive(snapshotMessage(term, fields));
+    const { vote, members, log, term: ownTerm } = this.node.inspect();
+    const before = { term: ownTerm, vote, members: [...members], log: { ...log, entries: [...log.entries] } };
+    const readies = this.receive(snapshotMessage(term, fields));
+    const output = { messages: messagesOf(readies), installed: installedIndexes(readies).at(-1) };
+    this.receipt = { snapshot: snapshotAt(fields).metadata!, before, after: this.node.inspect(), ...output };
+    return readies;
+  }
+
+  /** Says whether the node's handling of the last message has done harm, if that was a snapshot. */
+  readonly harm = (): Diagnosis => (this.receipt === undefined ? {} : { unsafe: isHarmfulReceipt(this.receipt) });
+
+  protected override check(isRight: boolean, message: () => string, about?: DescribeSubject): asserts isRight {
+    super.check(isRight, message, () => ({ ...about?.(), ...this.harm() }));
   }
 
   receive(message: Message): readonly Ready[] {
     const event = `the message "${describeInput(message)}"`;
+    this.receipt = undefined;
     this.node.step(message);
     return this.settleUnpersisted(event);
   }

@@ -53,7 +53,7 @@ async function hasNothingNew(context: ScenarioContext): Promise<void> {
     const node = await start(context);
     const readies = node.snapshot(4, { index, term, members: [1, 2] });
     const what = `The log is ${LOG}, committed to 12, and a snapshot as of ${index}@${term} arrived`;
-    expectNotInstalled(readies, what);
+    expectNotInstalled(node, readies, what);
     node.expectLog(LOG, what);
     node.expectStatus(UNCHANGED, what);
     node.expectResponse(readies, 12, what, index);
@@ -64,7 +64,7 @@ async function fastForwards(context: ScenarioContext): Promise<void> {
   const node = await start(context, RECEIVING);
   const readies = node.snapshot(4, { index: 13, term: 3 });
   const what = `The log is ${LOG}, committed to 12, and a snapshot as of 13@3 arrived`;
-  expectNotInstalled(readies, what, RECEIVING);
+  expectNotInstalled(node, readies, what, RECEIVING);
   node.expectLog(LOG, what);
   node.expectStatus({ ...UNCHANGED, commit: 13, applied: 13 }, what);
   node.expectResponse(readies, 13, what);
@@ -73,6 +73,7 @@ async function fastForwards(context: ScenarioContext): Promise<void> {
     equalValues(applied, [13]),
     RECEIVING,
     () => `${what}, which commits entry 13. Expected entry 13 to apply, found ${applied.join() || 'none'}.`,
+    () => ({ unsafe: !applied.includes(13) }),
   );
   await keepsLaterEntries(context);
 }
@@ -87,7 +88,7 @@ async function keepsLaterEntries(context: ScenarioContext): Promise<void> {
   const node = await SnapshotNode.start(context, { property: RECEIVING, storage });
   const readies = node.snapshot(4, { index: 11, term: 2 });
   const what = `The log is ${LOG}, committed to 10, and a snapshot as of 11@2 arrived`;
-  expectNotInstalled(readies, what, RECEIVING);
+  expectNotInstalled(node, readies, what, RECEIVING);
   node.expectLog(LOG, what);
   node.expectStatus({ ...UNCHANGED, commit: 11, applied: 11 }, what);
   node.expectResponse(readies, 11, what);
@@ -104,6 +105,7 @@ async function conflicts(context: ScenarioContext): Promise<void> {
     equalValues(installedIndexes(readies), [12]),
     RECEIVING,
     () => `${what}. Expected it in the readies once, found ${installed(readies)}.`,
+    node.harm,
   );
   node.expectLog('nothing after 12@4', what);
   node.expectStatus({ lastIndex: 12, commit: 12, applied: 12 }, what);
@@ -123,6 +125,7 @@ async function conflictsWithLaterTerm(context: ScenarioContext): Promise<void> {
     equalValues(installedIndexes(readies), [13]),
     RECEIVING,
     () => `${what}. Expected it in the readies once, found ${installed(readies)}.`,
+    node.harm,
   );
   node.expectLog('nothing after 13@2', what);
   node.expectResponse(readies, 13, what);
@@ -143,13 +146,14 @@ async function arrivesTwice(context: ScenarioContext): Promise<void> {
     equalValues(installedIndexes(readies), [20]),
     PROPERTY,
     () => `${what}. Expected one snapshot in the readies, as of 20; found ${installed(readies)}.`,
+    () => ({ unsafe: installedIndexes(readies).at(-1) === 15 }),
   );
   const answers = messagesOf(readies).filter(
     ({ msgType, reject }) => msgType === MessageType.MsgAppendResponse && !reject,
   ).length;
   check(answers === 3, PROPERTY, () => `${what}. Expected 3 answers, found ${answers}.`);
   for (const fields of late)
-    expectNotInstalled(node.snapshot(4, fields), `${what}; when it was installed, all arrived once more`);
+    expectNotInstalled(node, node.snapshot(4, fields), `${what}; when it was installed, all arrived once more`);
   node.expectLog('nothing after 20@3', what);
   node.expectStatus({ lastIndex: 20, commit: 20, applied: 20, members: [1, 2, 3] }, what);
 }
@@ -164,6 +168,7 @@ async function overtaken(context: ScenarioContext): Promise<void> {
     installedIndexes(readies).at(-1) === 25,
     PROPERTY,
     () => `${what}. Expected the last one in the readies, found ${installed(readies)}.`,
+    node.harm,
   );
   node.expectLog('nothing after 25@4', what);
   node.expectResponse(readies, 25, what);
@@ -175,7 +180,7 @@ async function hasCommittedEntries(context: ScenarioContext): Promise<void> {
     const node = await SnapshotNode.start(context, { property: PROPERTY, storage: compactedLog(10, 10) });
     const readies = node.snapshot(4, { index, term: 2 });
     const what = `The log is ${LOG}, committed to 12 and applied to 10, and a snapshot as of ${index}@2 arrived`;
-    expectNotInstalled(readies, what);
+    expectNotInstalled(node, readies, what);
     node.expectLog(LOG, what);
     node.expectStatus(UNCHANGED, what);
     node.expectResponse(readies, 12, what, index);
@@ -186,15 +191,21 @@ async function hasLowerTerm(context: ScenarioContext): Promise<void> {
   const node = await start(context);
   const readies = node.snapshot(2, { index: 20, term: 2 });
   const what = 'Term 3 has begun, and a snapshot arrived from the leader of term 2';
-  expectNotInstalled(readies, what);
+  expectNotInstalled(node, readies, what);
   node.expectLog(LOG, what);
   node.expectStatus({ ...UNCHANGED, term: 3, leader: 0 }, what);
 }
 
-function expectNotInstalled(readies: readonly Ready[], what: string, property: Property = PROPERTY): void {
+function expectNotInstalled(
+  node: SnapshotNode,
+  readies: readonly Ready[],
+  what: string,
+  property: Property = PROPERTY,
+): void {
   check(
     installedIndexes(readies).length === 0,
     property,
     () => `${what}. Expected no snapshot in the readies, found one as of ${installed(readies)}.`,
+    node.harm,
   );
 }

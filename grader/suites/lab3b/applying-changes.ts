@@ -15,9 +15,10 @@ import { encodeCommand } from '#kit/store/command';
 import type { Region } from '#kit/wire/meta';
 import { type ConfChangeSingle, EntryType } from '#kit/wire/raft';
 import type { AdminRequest } from '#kit/wire/raft-command';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 import type { FakeRegionPeer } from './fake-region-peer';
-import { expectHostCalls, expectRecord, expectRecords, expectRegion, regionRecord } from './expectations';
+import { expectHostCalls, expectHosted, expectRecord, expectRecords, expectRegion, regionRecord } from './expectations';
 import { addPeer, adminFor, copyRegion, makeRegion, peerOf, putFor, removePeer, splitAt } from './regions';
 import { RegionStore } from './region-store';
 import { VARIED_DEFAULTS, manyStores } from './region-values';
@@ -109,14 +110,15 @@ async function expectChange(
   const old = peer.region;
   const { batch, tree, response, finish } = store.apply(peer, request);
   expectWhole(old, [region, after], what);
-  expectRegion(peer.region, after, PROPERTY, `${what}. The region of the peer`);
+  expectHosted(peer.region, after, PROPERTY, `${what}. The region of the peer`);
   const isTombstone = regionRecord(tree, region.id)?.isTombstone === true;
   check(
     !isTombstone,
     'removed peer',
     () => `${what}, and this is another peer. Expected a normal record of the region in the batch, found a tombstone.`,
+    alwaysUnsafe,
   );
-  expectRegion(
+  expectHosted(
     expectRecord(tree, region.id, 'normal', PROPERTY, `${what}. The batch`),
     after,
     PROPERTY,
@@ -235,8 +237,8 @@ async function sequence(context: ScenarioContext): Promise<void> {
     regionEpoch: { version: 4, confVer: 10 },
   };
   const what = 'Peer 74 was added, peer 73 removed, peer 700 added and peer 72 removed';
-  expectRegion(peer.region, after, PROPERTY, `${what}. The region of the peer`);
-  expectRegion(regionRecord(store.disk.tree, 7)?.region, after, PROPERTY, `${what}. The record of the region on disk`);
+  expectHosted(peer.region, after, PROPERTY, `${what}. The region of the peer`);
+  expectHosted(regionRecord(store.disk.tree, 7)?.region, after, PROPERTY, `${what}. The record of the region on disk`);
   expectChanges(peer, requests, what);
 }
 
@@ -263,5 +265,5 @@ async function onFollower(context: ScenarioContext): Promise<void> {
   await store.commit(peer);
   expectChanges(peer, [removePeer(peerOf(7, 3))], 'A follower applied the removal of peer 73');
   const after = { ...region, peers: region.peers.slice(0, 2), regionEpoch: { version: 4, confVer: 7 } };
-  expectRegion(peer.region, after, PROPERTY, 'A follower applied the removal of peer 73. Its region');
+  expectHosted(peer.region, after, PROPERTY, 'A follower applied the removal of peer 73. Its region');
 }

@@ -16,9 +16,10 @@ import type { AdminRequest } from '#kit/wire/raft-command';
 
 import {
   expectHostCalls,
+  expectHosted,
+  expectHostedInAnyOrder,
   expectRecord,
   expectRecords,
-  expectRegion,
   expectRegionInAnyOrder,
   recordsOfPeer,
   regionRecord,
@@ -92,14 +93,14 @@ async function expectSplit(store: RegionStore, region: Region, request: AdminReq
   const [left, right] = halvesOf(region, request.split!);
   const what = `A region was split at ${printBytes(right.startKey)} into regions ${left.id} and ${right.id}`;
   const { batch, tree, response, finish } = store.apply(peer, request);
-  expectRegion(peer.region, left, PROPERTY, `${what}. The region of the peer, which is the left half`);
-  expectRegion(
+  expectHosted(peer.region, left, PROPERTY, `${what}. The region of the peer, which is the left half`);
+  expectHosted(
     expectRecord(tree, left.id, 'normal', PROPERTY, `${what}. The batch`),
     left,
     PROPERTY,
     `${what}. The record of the left half`,
   );
-  expectRegionInAnyOrder(
+  expectHostedInAnyOrder(
     expectRecord(tree, right.id, 'normal', PROPERTY, `${what}. The batch`),
     right,
     PROPERTY,
@@ -156,7 +157,7 @@ async function positionsOfPeers(context: ScenarioContext): Promise<void> {
   const [, right] = halvesOf(region, request.split!);
   const what =
     'The peers 70, 75 and 79 are on the stores 3, 2 and 1. A split had the new ids 202, 201 and 203, in this order';
-  expectRegionInAnyOrder(
+  expectHostedInAnyOrder(
     expectRecord(tree, 8, 'normal', PROPERTY, `${what}. The batch`),
     right,
     PROPERTY,
@@ -194,7 +195,7 @@ async function inOneBatch(context: ScenarioContext): Promise<void> {
 function expectRegionOrHalves({ disk }: RegionStore, region: Region, left: Region): void {
   const [onDisk, right] = [regionRecord(disk.tree, 7)?.region, regionRecord(disk.tree, 8)?.region];
   const what = `The disk has ${right === undefined ? 'no' : 'a'} record of the right half`;
-  expectRegion(onDisk, right === undefined ? region : left, PROPERTY, `${what}. The record of region 7`);
+  expectHosted(onDisk, right === undefined ? region : left, PROPERTY, `${what}. The record of region 7`);
 }
 
 /** Splits a region, and then splits its left half again. */
@@ -208,13 +209,13 @@ async function splitTwice(context: ScenarioContext): Promise<void> {
     store.request(peer, adminFor(expected, request), 'A split', PROPERTY);
     await store.commit(peer);
     [expected] = halves;
-    expectRegion(
+    expectHosted(
       peer.region,
       expected,
       PROPERTY,
       'A region was split at "h", and its left half at "f". The region of the peer',
     );
-    expectRegionInAnyOrder(
+    expectHostedInAnyOrder(
       regionRecord(store.disk.tree, halves[1].id)?.region,
       halves[1],
       PROPERTY,
@@ -233,5 +234,5 @@ async function onFollower(context: ScenarioContext): Promise<void> {
   peer.raft.follow(peer.on(3), 2);
   await store.commit(peer);
   expectHostCalls(peer, { started: [8] }, PROPERTY, 'A follower applied a split');
-  expectRegion(peer.region, halvesOf(region, request.split!)[0], PROPERTY, 'A follower applied a split. Its region');
+  expectHosted(peer.region, halvesOf(region, request.split!)[0], PROPERTY, 'A follower applied a split. Its region');
 }

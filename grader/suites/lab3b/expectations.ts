@@ -11,6 +11,8 @@ import type { MemTree } from '#kit/engines/mem-tree';
 import { RAFT_COLUMN_FAMILY, parseRecordKey, regionStateKey } from '#kit/store/layout';
 import { decodeRegionState } from '#kit/store/records';
 import type { Peer, Region } from '#kit/wire/meta';
+import { withSubject } from '#harness/verdict/subject';
+import { isHarmfulRegion } from '#harness/checkers/store/harm';
 
 import type { FakeRegionPeer } from './fake-region-peer';
 
@@ -35,6 +37,24 @@ export function expectRegion(found: Region | undefined, expected: Region, proper
       ),
     }),
   });
+}
+
+/** Like `expectRegion`, for a region that a store serves: in a peer or in a record. A difference can be harm there. */
+export function expectHosted(found: Region | undefined, expected: Region, property: Property, what: string): void {
+  withSubject(
+    () => ({ unsafe: isHarmfulRegion(expected, found) }),
+    () => expectRegion(found, expected, property, what),
+  );
+}
+
+/** Like `expectHosted`, but ignores the order of the peers. */
+export function expectHostedInAnyOrder(
+  found: Region | undefined,
+  expected: Region,
+  property: Property,
+  what: string,
+): void {
+  expectHosted(found && sorted(found), sorted(expected), property, what);
 }
 
 type Field = number | undefined | Uint8Array | readonly Peer[];
@@ -93,7 +113,12 @@ export function expectRecord(
     record?.isTombstone === (kind === 'tombstone'),
     property,
     () => `${what}: expected ${expected} as the record of region ${regionId}, found ${found}.`,
-    () => ({ region: regionId, comparison: compareValues(expected, found, 'record') }),
+    // If only a tombstone is missing, the store may have an earlier one.
+    () => ({
+      region: regionId,
+      comparison: compareValues(expected, found, 'record'),
+      unsafe: kind === 'normal' || record !== undefined,
+    }),
   );
   return record.region;
 }
@@ -147,6 +172,8 @@ export function expectNothingProposed(
     entries === 0 && proposals === 0,
     property,
     () => `${what}. Expected no new entry and no proposal, found ${entries} new entries and ${proposals} proposals.`,
+    // The command has been refused, and its entry takes effect all the same.
+    () => ({ unsafe: entries > 0 }),
   );
 }
 

@@ -170,6 +170,7 @@ async function epochFirst(context: ScenarioContext): Promise<void> {
       () =>
         `A ${what} with an outdated version and key "x", which is not in the region from "d" to "m". ` +
         `Expected EpochNotMatch, found ${refused === undefined ? 'that it is valid' : `"${refused.message}"`}.`,
+      () => ({ unsafe: refused === undefined }),
     );
   }
 }
@@ -233,7 +234,7 @@ function expectRefused(
     () =>
       `${described}. Expected KeyNotInRegion, found ` +
       `${refused === undefined ? 'that it is valid' : `"${refused.message}"`}.`,
-    () => ({ comparison: compareValues('KeyNotInRegion', refused?.message ?? 'valid') }),
+    () => ({ comparison: compareValues('KeyNotInRegion', refused?.message ?? 'valid'), unsafe: refused === undefined }),
   );
   const expected = typeof key === 'string' ? bytesOf(key) : key;
   const first =

@@ -10,7 +10,7 @@ import { EntryType } from '#kit/wire/raft';
 import type { AdminRequest } from '#kit/wire/raft-command';
 
 import type { FakeRegionPeer } from './fake-region-peer';
-import { expectNothingProposed, expectProposal, expectRegionInAnyOrder } from './expectations';
+import { expectHostedInAnyOrder, expectNothingProposed, expectProposal, expectRegionInAnyOrder } from './expectations';
 import { addPeer, adminFor, copyRegion, makeRegion, peerOf, removePeer } from './regions';
 import { RegionStore } from './region-store';
 import { VARIED_DEFAULTS } from './region-values';
@@ -84,7 +84,7 @@ async function entryOfChange(context: ScenarioContext): Promise<void> {
       PROPERTY,
       () => `${what}. Expected unchanged members of Raft until it is applied, found ${members.join(', ') || 'none'}.`,
     );
-    expectRegionInAnyOrder(peer.region, region, PROPERTY, `${what}. The region of the peer before it is applied`);
+    expectHostedInAnyOrder(peer.region, region, PROPERTY, `${what}. The region of the peer before it is applied`);
   }
 }
 

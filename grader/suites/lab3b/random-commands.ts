@@ -19,7 +19,7 @@ import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
 import { expectRegionsInAnswer } from './answer-fields';
 import { FakeRegionPeer } from './fake-region-peer';
-import { expectData, expectHostCalls, expectRegion, expectRegionInAnyOrder, regionRecord } from './expectations';
+import { expectData, expectHostCalls, expectHosted, expectHostedInAnyOrder, regionRecord } from './expectations';
 import { type ModelState, type Outcome, initialState, outcomeOf, stateAfter } from './region-model';
 import { addPeer, adminFor, makeRegion, peerOf, removePeer, splitAt, writeFor } from './regions';
 import { RegionStore } from './region-store';
@@ -197,7 +197,7 @@ class RandomCommands {
     }
     for (const { callback } of this.proposed.slice(this.states.length - 1))
       callback.expectNothingYet('its entry is not applied');
-    expectRegion(
+    expectHosted(
       this.peer.region,
       this.state.region,
       PROPERTY,
@@ -233,10 +233,10 @@ class RandomCommands {
     const { appliedIndex } = readRegion(tree, 7).applyState;
     const { region, data, rights } = this.stateAt(appliedIndex);
     const what = `${when}, the applied index on disk is ${appliedIndex}`;
-    expectRegion(regionRecord(tree, 7)?.region, region, PROPERTY, `${what}. The record of region 7`);
+    expectHosted(regionRecord(tree, 7)?.region, region, PROPERTY, `${what}. The record of region 7`);
     expectData(tree, readData(data), PROPERTY, what);
     for (const right of rights)
-      expectRegionInAnyOrder(
+      expectHostedInAnyOrder(
         regionRecord(tree, right.id)?.region,
         right,
         PROPERTY,
@@ -275,7 +275,7 @@ class RandomCommands {
       `A store restarted with the applied index ${appliedIndex} on disk, and applied the entries up to ` +
       `${entries.length}`;
     this.expectDisk(store.disk.tree, when);
-    expectRegion(restarted.region, this.state.region, PROPERTY, `${when}. The region of the peer`);
+    expectHosted(restarted.region, this.state.region, PROPERTY, `${when}. The region of the peer`);
     const [all, before] = [this.state.rights, this.stateAt(appliedIndex).rights.length];
     expectHostCalls(restarted, { started: all.slice(before).map(({ id }) => id) }, PROPERTY, when);
     if (before < all.length) this.context.cover('a restart applied a split');

@@ -146,7 +146,9 @@ export class RegionStore {
     };
     const { term } = peer.raft;
     const checkBytes = share({ 'peer.region': peer.region, command });
+    const before = peer.raft.entries.length;
     functions[name]()(peer.view, command, callback.view());
+    callback.mayTakeEffect = peer.raft.entries.length > before;
     checkBytes(name);
     notes.returned([peer], name);
     expectAnswerOf(peer, term, callback);

@@ -8,8 +8,10 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { NO_KEYS, peerOnStore } from '#kit/store/region';
 import type { Peer, Region } from '#kit/wire/meta';
 import type { AdminRequest } from '#kit/wire/raft-command';
+import { overlaps } from '#kit/store/key-range';
+import { rangeOf } from '#kit/store/snapshot-data';
 
-import { expectHostCalls, expectRecord, expectRecords, expectRegion, expectRegionInAnyOrder } from './expectations';
+import { expectHostCalls, expectHosted, expectRecord, expectRecords, expectRegionInAnyOrder } from './expectations';
 import { adminFor, makeRegion, peerOf, splitAt } from './regions';
 import { RegionStore } from './region-store';
 import { VARIED_DEFAULTS } from './region-values';
@@ -81,13 +83,13 @@ async function expectRemoved(store: RegionStore, region: Region, request: AdminR
     `${what}. The tombstone in the batch`,
   );
   expectRecords(batch, [`region of region ${left.id}`, `region of region ${right.id}`], PROPERTY, what);
-  expectRegion(
+  expectHosted(
     expectRecord(tree, left.id, 'normal', PROPERTY, `${what}. The batch`),
     left,
     PROPERTY,
     `${what}. The record of the left half`,
   );
-  expectRegion(peer.region, left, PROPERTY, `${what}. The region of the peer, which is the left half`);
+  expectHosted(peer.region, left, PROPERTY, `${what}. The region of the peer, which is the left half`);
   expectRegionInAnyOrder(response.split?.regions[0], left, PROPERTY, `${what}. The left half in the response`);
   expectRegionInAnyOrder(
     response.split?.regions[1],
@@ -120,6 +122,8 @@ function expectTombstone(found: Region, { right, own, known }: Removal, what: st
       `keys from ${printBytes(startKey)} to ${printBytes(endKey)}, confVer ` +
       `${regionEpoch?.confVer}, version ${regionEpoch?.version}`,
     message: (wanted, yours) => `${what}. Expected ${wanted}; found ${yours}.`,
+    // The store deletes the keys of this range.
+    about: () => ({ unsafe: overlaps(rangeOf(found), { end: right.startKey }) }),
   });
   const removed = peerOnStore(found, own.storeId)?.id;
   check(

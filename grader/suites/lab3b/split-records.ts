@@ -10,8 +10,9 @@ import { unknownRegion } from '#kit/store/region';
 import type { Peer, Region } from '#kit/wire/meta';
 import type { HardState } from '#kit/wire/raft';
 import type { SplitRequest } from '#kit/wire/raft-command';
+import { isHarmfulLog } from '#harness/checkers/store/harm';
 
-import { expectRegion, regionRecord } from './expectations';
+import { expectHosted, regionRecord } from './expectations';
 import { copyRegion } from './regions';
 
 /** The halves of a region. New peers are in the order of the old ones. */
@@ -59,7 +60,7 @@ export function expectStarted(started: InitialPeer, disk: MemTree, property: Pro
     property,
     (name, wanted, found) => `${what}. Expected startPeer with ${name} as on disk, ${wanted}; found ${found}.`,
   );
-  expectRegion(
+  expectHosted(
     region,
     regionRecord(disk, region.id)!.region,
     property,
@@ -87,7 +88,10 @@ function expectLog(
       equalValues(wanted[name], found[name]),
       property,
       () => message(name, print(expected), print(tree)),
-      () => ({ comparison: compareValues(print(expected), print(tree)) }),
+      () => ({
+        comparison: compareValues(print(expected), print(tree)),
+        unsafe: isHarmfulLog(readRegion(expected, regionId), readRegion(tree, regionId)),
+      }),
     );
   }
 }

@@ -68,14 +68,19 @@ async function scanAll(context: ScenarioContext, group: StoreGroup, client: Stor
   );
   const found = outcome.kind === 'answered' ? outcome.response.map(({ key }) => key) : [];
   const expected = Array.from({ length: KEYS }, (_, i) => keyOf(context, i));
-  check(equalValues(expected, found), 'scan', () => {
-    const first = [...expected, undefined].findIndex((key, i) => !equalValues(key, found[i]));
-    const [wanted, yours] = printBoth(expected[first], found[first], printValue);
-    return (
-      `A scan over ${quantity(group.newestRegions().length, 'region')}. Expected the ${KEYS} keys that were put, ` +
-      `each once; found ${quantity(found.length, 'key')}, and ${yours} where ${wanted} belongs.`
-    );
-  });
+  check(
+    equalValues(expected, found),
+    'scan',
+    () => {
+      const first = [...expected, undefined].findIndex((key, i) => !equalValues(key, found[i]));
+      const [wanted, yours] = printBoth(expected[first], found[first], printValue);
+      return (
+        `A scan over ${quantity(group.newestRegions().length, 'region')}. Expected the ${KEYS} keys that were put, ` +
+        `each once; found ${quantity(found.length, 'key')}, and ${yours} where ${wanted} belongs.`
+      );
+    },
+    () => ({ unsafe: outcome.kind === 'answered' }),
+  );
 }
 
 function keyOf(context: ScenarioContext, i: number): Uint8Array {

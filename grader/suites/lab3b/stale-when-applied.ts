@@ -5,9 +5,10 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import type { Region } from '#kit/wire/meta';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 import type { FakeRegionPeer } from './fake-region-peer';
-import { expectData, expectOutdated, expectRegion, regionRecord } from './expectations';
+import { expectData, expectHosted, expectOutdated, expectRegion, regionRecord } from './expectations';
 import {
   addPeer,
   adminFor,
@@ -89,7 +90,7 @@ async function afterSplit(context: ScenarioContext): Promise<void> {
   const when = 'A put of "k", a split at "g", puts of "k" and "e" and a second split were applied in one round';
   expectOnly(store, ['k', 'before'], when);
   expectIndex(store.scripted, peer, peer.raft.entries.length, when);
-  expectRegion(regionRecord(store.disk.tree, 7)?.region, left, PROPERTY, `${when}. The record of the region`);
+  expectHosted(regionRecord(store.disk.tree, 7)?.region, left, PROPERTY, `${when}. The record of the region`);
 }
 
 /**
@@ -169,7 +170,7 @@ async function afterChange(context: ScenarioContext): Promise<void> {
     PROPERTY,
     'a peer was added before its entry was applied, so it lacks an id for the new peer',
   );
-  expectRegion(
+  expectHosted(
     peer.region,
     now,
     PROPERTY,
@@ -204,8 +205,9 @@ async function adminAfterAdmin(context: ScenarioContext): Promise<void> {
     () =>
       'A removal of a peer was not valid any more when it was applied. ' +
       `Expected no call of raft.applyConfChange, found ${changes}.`,
+    alwaysUnsafe,
   );
-  expectRegion(
+  expectHosted(
     peer.region,
     left,
     PROPERTY,

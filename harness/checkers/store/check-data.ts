@@ -124,6 +124,7 @@ export class DataCheck {
     return violation('applied state', `${what}. Expected ${expected}; found ${found}.`, [], () => ({
       region: regionId,
       key: printBytes(key),
+      unsafe: history.isHarmful({ cf, key, value: tree.get(cf, key) }, applied),
     }));
   }
 }

@@ -4,6 +4,8 @@ import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/checkers/check';
 import { equalValues, printBoth } from '#harness/checkers/difference';
 import { breaksCourseRule } from '#harness/verdict/course-rules';
+import { alwaysUnsafe } from '#harness/verdict/cause';
+import { isHarmfulRegion } from '#harness/checkers/store/harm';
 
 import type { RegionStep } from './batch-steps';
 import type { ExpectedStates } from './expected-states';
@@ -53,6 +55,7 @@ export class RecordCheck {
       () =>
         `${who}: ${this.expected.indexName(regionId)} is ${index}. Expected a tombstone in place of region ` +
         `${regionId}, because its peer on this store is removed by then; found the region ${printRegion(found)}.`,
+      alwaysUnsafe,
     );
     this.checkSame(found, region, index, who);
     const first = before.applyState.appliedIndex;
@@ -77,6 +80,7 @@ export class RecordCheck {
       () =>
         `${who}: it applies entry ${index}, a split that creates region ${created.id}. ` +
         `Expected a record of region ${created.id} in the same batch, found none.`,
+      alwaysUnsafe,
     );
   }
 
@@ -94,6 +98,7 @@ export class RecordCheck {
       () =>
         `${who}: it removes its peer ${own.id} of region ${region.id}. ` +
         'Expected a peer that a committed command has removed, found that the region still has it.',
+      alwaysUnsafe,
     );
   }
 
@@ -109,6 +114,7 @@ export class RecordCheck {
         `Expected region ${found.id} with ${print().join('; found ')}.`,
       () => ({
         region: found.id,
+        unsafe: isHarmfulRegion(expected, found),
         comparison: compareValues(...print(), `region ${found.id}`),
         ...(equalValues(wanted, { ...actual, peers: [...actual.peers].sort((left, right) => left.id - right.id) }) &&
           breaksCourseRule('sortedPeers')),

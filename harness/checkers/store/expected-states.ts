@@ -40,6 +40,7 @@ export class ExpectedStates {
       () =>
         `${who}: ${this.indexName(regionId)} is ${appliedIndex}. ` +
         `Expected an index that is committed, found that entry ${appliedIndex} is not.`,
+      () => ({ unsafe: appliedIndex > (this.map.history(regionId)?.last ?? Infinity) }),
     );
     return state;
   }

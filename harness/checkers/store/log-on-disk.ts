@@ -5,6 +5,7 @@ import type { DescribeSubject } from '#harness/verdict/subject';
 import type { DiskChange, RegionStates } from '#harness/checkers/store/disk-change';
 import type { DurableDisk } from '#harness/checkers/store/durable-disk';
 import { check } from '#harness/checkers/check';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 /**
  * Checks a region's log on a disk. It must have no gap, begin and end where the region's states say, and reach the
@@ -23,6 +24,7 @@ export function checkLogOnDisk(tree: MemTree, regionId: number, states: RegionSt
     checkLog(
       found.index === expected,
       () => `${who}: expected entry ${expected} as the next entry of the log on disk, found entry ${found.index}.`,
+      () => ({ unsafe: found.index > expected }),
     );
     last = { index: found.index, term: found.term };
   }
@@ -34,17 +36,18 @@ export function checkLogOnDisk(tree: MemTree, regionId: number, states: RegionSt
  * An incremental version of `checkLogOnDisk` for one batch. It checks only the entries that the batch wrote, and those
  * that the changed states affect.
  */
-export function checkLogAfterBatch({ entries, before, after, tree, who }: DiskChange, log: DurableDisk): void {
+export function checkLogAfterBatch(change: DiskChange, log: DurableDisk): void {
+  const { entries, before, after, tree, who } = change;
   const { truncatedIndex, truncatedTerm } = after.applyState;
   const { lastIndex } = after.raftState;
   const checkBetween = (one: number, other: number): void => {
     for (let index = Math.min(one, other) + 1; index <= Math.max(one, other); index++)
       if (!entries.has(index))
-        checkEntry(index, tree.shared(RAFT_COLUMN_FAMILY, entryKey(log.regionId, index)) !== undefined, after, who);
+        checkEntry(index, tree.shared(RAFT_COLUMN_FAMILY, entryKey(log.regionId, index)) !== undefined, change);
   };
   checkBetween(before.applyState.truncatedIndex, truncatedIndex);
   checkBetween(before.raftState.lastIndex, lastIndex);
-  for (const [index, type] of entries) checkEntry(index, type === 'put', after, who);
+  for (const [index, type] of entries) checkEntry(index, type === 'put', change);
   if (entries.size > 0 || before.raftState !== after.raftState || before.applyState.truncatedIndex !== truncatedIndex) {
     const term = lastIndex <= truncatedIndex ? truncatedTerm : log.termIn(tree, lastIndex)!;
     checkEnd({ index: Math.max(lastIndex, truncatedIndex), term }, after, who);
@@ -53,9 +56,9 @@ export function checkLogAfterBatch({ entries, before, after, tree, who }: DiskCh
 }
 
 /** The log on disk must have exactly the entries from the truncated index to the last index. */
-function checkEntry(index: number, isThere: boolean, { applyState, raftState }: RegionStates, who: string): void {
-  const { truncatedIndex } = applyState;
-  const { lastIndex } = raftState;
+function checkEntry(index: number, isThere: boolean, { after, entries: written, who }: DiskChange): void {
+  const { truncatedIndex } = after.applyState;
+  const { lastIndex } = after.raftState;
   const isExpected = index > truncatedIndex && index <= lastIndex;
   const entries = lastIndex > truncatedIndex ? `the entries ${truncatedIndex + 1} to ${lastIndex}` : 'no entries';
   check(
@@ -66,7 +69,8 @@ function checkEntry(index: number, isThere: boolean, { applyState, raftState }: 
       `${who}: with the truncated index ${truncatedIndex} and the last index ${lastIndex} of the RaftLocalState, ` +
       `the log has ${entries}. Expected the same on disk, found ` +
       `${isThere ? `entry ${index} too` : `no entry ${index}`}.`,
-    () => ({ index }),
+    // A new entry that is written before its state has not been acknowledged yet.
+    () => ({ index, unsafe: index > truncatedIndex && written.get(index) !== 'put' }),
   );
 }
 
@@ -81,12 +85,14 @@ function checkEnd(
     () =>
       `${who}: the last index in the RaftLocalState on disk is ${lastIndex}. ` +
       `Expected a log on disk that ends there, found one that ends at entry ${last.index}.`,
+    alwaysUnsafe,
   );
   checkLog(
     last.term === lastTerm,
     () =>
       `${who}: the last term in the RaftLocalState on disk is ${lastTerm}. Expected the term of the last entry ` +
       `on disk, entry ${last.index}, found that this entry has term ${last.term}.`,
+    alwaysUnsafe,
   );
 }
 
@@ -100,12 +106,14 @@ function checkIndexes({ raftState, applyState }: RegionStates, who: string): voi
     () =>
       `${who}: the applied index on disk is ${appliedIndex}. ` +
       `Expected a log on disk that contains it, found one that ends at ${lastIndex}.`,
+    alwaysUnsafe,
   );
   checkLog(
     hardState.commit <= lastIndex,
     () =>
       `${who}: the commit index on disk is ${hardState.commit}. ` +
       `Expected a log on disk that contains it, found one that ends at ${lastIndex}.`,
+    alwaysUnsafe,
   );
 }
 

@@ -11,6 +11,8 @@ import type { Region } from '#kit/wire/meta';
 import type { Entry } from '#kit/wire/raft';
 import { AdminCmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 import { check } from '#harness/checkers/check';
+import { type StoredValue, isHarmfulValue } from '#harness/checkers/store/harm';
+import { confVerOf } from '#kit/store/region';
 
 import { type RegionChange, changedPeers, splitHalves, whyNotCurrent } from './region-change';
 
@@ -21,6 +23,8 @@ export interface RegionAt {
   readonly data: MemTree;
   /** The writes that the entry made. Empty if its command had the wrong region epoch, or keys outside the region. */
   readonly writes: readonly WriteOperation[];
+  /** Whether the entry's command was sent for other peers than the region has. Its writes take effect all the same. */
+  readonly hasOtherConfVer?: boolean;
   /** The new region, if the entry is a split. */
   readonly created?: Region;
   /** Only for a command that has no effect: the writes that it would have made, and the reason. */
@@ -122,9 +126,21 @@ export class RegionHistory {
     for (const write of writes) checkFamily(write, index);
     const change = changeOf(region, command);
     const data = before.data.apply(writes);
-    if (change === undefined) return { region, data, writes };
+    const hasOtherConfVer = this.observer !== undefined && confVerOf(command.header ?? {}) !== confVerOf(region);
+    if (change === undefined) return { region, data, writes, hasOtherConfVer };
     this.observer?.changed({ ...change, data }, index);
     return { ...change, data: change.created === undefined ? data : only(data, rangeOf(change.region)), writes };
+  }
+
+  /** Whether it is harm that a disk with this applied index has this value: see `isHarmfulValue`. */
+  isHarmful(found: StoredValue, index: number): boolean {
+    const { cf, key } = found;
+    const writer = this.states
+      .slice(0, index - this.first + 1)
+      .findLast(({ writes }) => writes.some((write) => write.cf === cf && equalBytes(write.key, key)));
+    // If a solution compares the confVer too, all its stores refuse this command, and the client sends it again.
+    if (writer?.hasOtherConfVer === true) return false;
+    return isHarmfulValue(found, this.at(index)?.data.get(cf, key), this.writesBetween(index, this.last));
   }
 
   /**

@@ -8,6 +8,7 @@ import { printRange } from '#kit/store/region';
 import type { Region } from '#kit/wire/meta';
 import { regionRecordOf } from '#harness/checkers/store/decoded';
 import { check } from '#harness/checkers/check';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 export interface RegionRecord {
   readonly region: Region;
@@ -62,6 +63,7 @@ export class StoreRecords {
       () =>
         `A store has regions ${other?.id} and ${id} on its disk. ` +
         `Expected regions without common keys, found ${printRange(other!)} and ${printRange(record.region)}.`,
+      alwaysUnsafe,
     );
     this.index.set(record.region);
   }

@@ -1,6 +1,7 @@
 import { violation } from '#harness/verdict/verdict';
 import type { Simulation } from '#harness/simulation/simulation';
 import { printTimestamp } from '#kit/timestamp';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 
 /**
  * Checks the timestamps that all clients of a scheduler receive. No timestamp is allocated twice, and each one is
@@ -30,6 +31,6 @@ export class TimestampOrder {
 
   private fail(timestamp: bigint, expected: string): void {
     const message = `The scheduler has allocated the timestamp ${printTimestamp(timestamp)}. ${expected}`;
-    this.simulation.fail(violation('linearizability', message));
+    this.simulation.fail(violation('linearizability', message, [], alwaysUnsafe));
   }
 }

@@ -13,6 +13,8 @@ import type { RaftInvariant } from '#harness/checkers/raft/raft-invariant';
 import type { CommittedRegionMap } from '#harness/checkers/store/region-map';
 import { check } from '#harness/scenario/check';
 import { type Entry, type Message, MessageType } from '#kit/wire/raft';
+import { isLearner } from '#kit/store/roles';
+import { equalValues } from '#harness/checkers/difference';
 
 /** Checks the invariants of one region. The nodes of its Raft group are its peers, identified by the peers' ids. */
 export class WatchedRegion {
@@ -117,7 +119,7 @@ export class WatchedRegion {
           'message of type ' +
           `${messageName(msgType)}. Expected that entry on the disks of a majority, found it on ${replicas} of ` +
           `${members.length}.`,
-        () => ({ references: 'Ongaro (2014), section 10.2.1' }),
+        () => ({ references: 'Ongaro (2014), section 10.2.1', unsafe: true }),
       );
     }
   }
@@ -157,7 +159,7 @@ export class WatchedRegion {
       replicas * 2 > members.length,
       isCommitted ? 'durable before acknowledged' : 'acknowledged before committed',
       message,
-      () => ({ actors: [actorName(store)], region: this.regionId, index, fields: ['log'], references }),
+      () => ({ actors: [actorName(store)], region: this.regionId, index, fields: ['log'], references, unsafe: true }),
     );
   }
 
@@ -210,6 +212,19 @@ function checkMembers(peer: ObservedPeer): void {
         members,
         'members',
       ),
+      unsafe: hasWrongVoters(peer),
     }),
   );
+}
+
+/**
+ * Whether a member of a region counts other voters than the region has. Raft may learn of a change as late as the end
+ * of the round that applies it.
+ */
+function hasWrongVoters(peer: ObservedPeer): boolean {
+  const { region, self, applyState } = peer;
+  const state = peer.inspect();
+  if (!hasPeer(region, self.id) || state.log.applied < applyState.appliedIndex) return false;
+  const voters = region.peers.filter((member) => !isLearner(member)).map(({ id }) => id);
+  return !equalValues(new Set(votersOf(state).flat()), new Set(voters));
 }
