@@ -136,19 +136,17 @@ export class ScriptedStore {
       (thrown: unknown) => (thrown === error ? undefined : `threw ${String(thrown)}`),
     );
     const { lastFailed, writes } = this.engine;
-    check(
-      lastFailed !== undefined,
-      'write failed',
-      () =>
-        'The test lets a write fail that this round needs. Expected that handleReadies makes this write and waits ' +
-        `for it; it ${outcome} before such a write had ended.`,
-    );
+    const message = (): string =>
+      lastFailed === undefined
+        ? 'The test lets a write fail that this round needs. Expected that handleReadies makes this write and waits ' +
+          `for it; it ${outcome} before such a write had ended.`
+        : `A write failed with ${String(error)}. Expected that handleReadies throws the same error; it ${outcome}.`;
     check(
       outcome === undefined,
       'write failed',
-      () => `A write failed with ${String(error)}. Expected that handleReadies throws the same error; it ${outcome}.`,
+      message,
       // The store continues as if the write were on disk. A repeated write that succeeds may have put it there.
-      () => ({ unsafe: outcome === COMPLETED && lastFailed === writes.at(-1) }),
+      () => ({ unsafe: outcome === COMPLETED && lastFailed !== undefined && lastFailed === writes.at(-1) }),
     );
   }
 }
