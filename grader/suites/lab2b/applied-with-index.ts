@@ -194,6 +194,7 @@ async function answersWhenApplied(store: ScriptedStore): Promise<void> {
       bytesOf('Io'),
       APPLIED_STATE,
       'A put of moon=Io was answered as done. A reader that is opened then, at "moon"',
+      alwaysUnsafe,
     );
   };
   removal.onAnswer = () => {
@@ -203,6 +204,7 @@ async function answersWhenApplied(store: ScriptedStore): Promise<void> {
       bytesOf('yes'),
       APPLIED_STATE,
       'A put of gone=yes was answered as done. A reader that is opened then, at "gone"',
+      alwaysUnsafe,
     );
   };
   const seen = new Promise<Uint8Array | undefined>((resolve, reject) => {
