@@ -147,9 +147,10 @@ test.each<[Partial<TestFailure>, boolean]>([
 
 test('the summary names each violated safety property once, and says nothing about safety otherwise', () => {
   const tests = ['lab1/delete', 'lab2b/crashes'].map((id) => failed(id, { rule: 'linearizability' }));
-  expect(print(tests, 100).trimEnd().split('\n').at(-1)).toBe(
-    'This solution is unsafe. A run has violated: linearizability. See lab1/delete.',
-  );
+  expect(print(tests).trimEnd().split('\n').slice(-2)).toEqual([
+    'This solution is unsafe. A run has violated: linearizability.',
+    'The test lab1/delete shows the harm.',
+  ]);
   for (const test of [failed('lab1/delete'), passed('lab1/delete')]) expect(print([test])).not.toContain('safe');
 });
 

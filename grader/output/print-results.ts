@@ -174,7 +174,8 @@ function countPassed(parts: readonly PartResult[]): string {
 }
 
 function printUnsafe({ parts }: GradeResults, columns: number): string[] {
-  return describeUnsafe(parts.flatMap(({ tests }) => tests)).flatMap((line) => wrap(line, columns));
+  const lines = describeUnsafe(parts.flatMap(({ tests }) => tests)).flatMap((text) => text.split('\n'));
+  return lines.flatMap((line) => wrap(line, columns));
 }
 
 /** Says why tests that passed have earned nothing. */

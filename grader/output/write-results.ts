@@ -128,7 +128,7 @@ export function gradescope(results: GradeResults): GradescopeResults {
     tests.map((test, i) => ({ ...test, number: `${part}.${i + 1}` })),
   );
   const visible = numbered.filter((test) => test.hidden !== true);
-  const unsafe = describeUnsafe(visible, ({ number, id }) => `test ${number} (${id})`);
+  const unsafe = describeUnsafe(visible, ({ number, id }) => `${number} (${id})`);
   return {
     score: results.earned,
     execution_time: Math.round(results.wallSeconds),

@@ -46,5 +46,6 @@ export function describeUnsafe<Test extends Outcome>(
 ): string[] {
   const first = tests.find(isUnsafe);
   if (first === undefined) return [];
-  return [`This solution is unsafe. A run has violated: ${unsafeProperties(tests).join(', ')}. See ${nameOf(first)}.`];
+  const properties = unsafeProperties(tests).join(', ');
+  return [`This solution is unsafe. A run has violated: ${properties}.\nThe test ${nameOf(first)} shows the harm.`];
 }

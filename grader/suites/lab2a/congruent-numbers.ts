@@ -10,7 +10,7 @@ import { check, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
 import { alwaysUnsafe } from '#harness/verdict/cause';
-import { lacksEntry } from '#grader/scenarios/raft/harm';
+import { lacksEntry } from '#harness/checkers/raft/harm';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 import { storageAfter } from './log-settings';

@@ -14,7 +14,7 @@ import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { chooseBetween, purpose } from '#harness/simulation/choices/choices';
-import { forgetsVote } from '#grader/scenarios/raft/harm';
+import { forgetsVote } from '#harness/checkers/raft/harm';
 import { describeMessage } from '#kit/raft/message';
 import type { RaftStatus, Role } from '#kit/raft/state';
 import { type Message, MessageType } from '#kit/wire/raft';

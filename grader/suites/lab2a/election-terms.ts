@@ -4,7 +4,7 @@ import { paper } from '#grader/suites/references';
 import { check, checkEqual, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { describeStatus } from '#harness/scenario/raft/describe-status';
-import { forgetsVote } from '#grader/scenarios/raft/harm';
+import { forgetsVote } from '#harness/checkers/raft/harm';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { messageName } from '#kit/raft/message';
 import type { RaftStatus, Role } from '#kit/raft/state';

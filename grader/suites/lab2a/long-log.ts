@@ -8,7 +8,7 @@ import { MANY_ITEMS } from '#grader/scenarios/settings';
 import { checkEqual, checkSame } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 import { withSubject } from '#harness/verdict/subject';
-import { appliesWrongEntry, lacksEntry } from '#grader/scenarios/raft/harm';
+import { appliesWrongEntry, lacksEntry } from '#harness/checkers/raft/harm';
 import type { LogState } from '#kit/raft/state';
 import type { Entry } from '#kit/wire/raft';
 

@@ -1,5 +1,5 @@
 /** Goal: a node works with every legal configuration. Method: give one node the extreme values, and fake messages. */
-import { hasWrongEntry } from '#grader/scenarios/raft/harm';
+import { hasWrongEntry } from '#harness/checkers/raft/harm';
 import type { RaftConfig } from '#kit/raft/config';
 import { nearValues } from '#grader/scenarios/near-duplicates';
 import { EXTREME_TIMEOUTS, checkManyEntries } from '#grader/scenarios/raft/extremes';

@@ -1,5 +1,5 @@
 import { check, checkSame } from '#harness/scenario/check';
-import { hasWrongEntry } from '#grader/scenarios/raft/harm';
+import { hasWrongEntry } from '#harness/checkers/raft/harm';
 import { copyBytes, printBytes } from '#kit/bytes';
 import { type Entry, EntryType, MessageType } from '#kit/wire/raft';
 

@@ -14,7 +14,7 @@ import {
 } from '#grader/scenarios/raft/extremes';
 import { checkBytes, checkEqual, checkSame } from '#harness/scenario/check';
 import type { Modules } from '#harness/simulation/modules';
-import { appliesWrongEntry, forgetsVote, lacksEntry } from '#grader/scenarios/raft/harm';
+import { appliesWrongEntry, forgetsVote, lacksEntry } from '#harness/checkers/raft/harm';
 import { withSubject } from '#harness/verdict/subject';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { MAX_BATCH_BYTES } from '#kit/limits';

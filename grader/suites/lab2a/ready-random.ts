@@ -8,7 +8,7 @@ import { check, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
 import { describeHardState, describeInput } from '#harness/trace/describe-ready';
-import { appliesWrongEntry, forgetsVote, lacksEntry } from '#grader/scenarios/raft/harm';
+import { appliesWrongEntry, forgetsVote, lacksEntry } from '#harness/checkers/raft/harm';
 import { withSubject } from '#harness/verdict/subject';
 import { bytesOf } from '#kit/bytes';
 import type { Ready } from '#kit/raft/ready';

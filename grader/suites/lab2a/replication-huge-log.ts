@@ -7,7 +7,7 @@ import { ScriptedNode } from '#grader/scenarios/raft/scripted-node';
 import { MIB } from '#grader/scenarios/store/extreme-data';
 import { check, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { lacksEntry } from '#grader/scenarios/raft/harm';
+import { lacksEntry } from '#harness/checkers/raft/harm';
 import { makeEntry } from '#kit/raft/message';
 import { type Entry, type Message, MessageType } from '#kit/wire/raft';
 

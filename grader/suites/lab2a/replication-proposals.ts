@@ -4,7 +4,7 @@ import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check, checkRefused, checkSame } from '#harness/scenario/check';
 import { describeStatus } from '#harness/scenario/raft/describe-status';
-import { lacksEntry } from '#grader/scenarios/raft/harm';
+import { lacksEntry } from '#harness/checkers/raft/harm';
 import { bytesOf } from '#kit/bytes';
 import { makeEntry } from '#kit/raft/message';
 import type { RaftState } from '#kit/raft/state';

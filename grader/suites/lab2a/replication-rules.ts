@@ -11,7 +11,7 @@ import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { chooseBetween, purpose } from '#harness/simulation/choices/choices';
-import { hasWrongEntry, lacksEntry } from '#grader/scenarios/raft/harm';
+import { hasWrongEntry, lacksEntry } from '#harness/checkers/raft/harm';
 import { withSubject } from '#harness/verdict/subject';
 import { describeMessage, makeEntry } from '#kit/raft/message';
 import { type Entry, type Message, MessageType } from '#kit/wire/raft';

@@ -1,6 +1,6 @@
 /** Decides whether a node has handled a snapshot in a harmful way: see `Diagnosis.unsafe`. */
 import { equalValues } from '#harness/checkers/difference';
-import { forgetsVote } from '#harness/checkers/store/harm';
+import { forgetsVote } from '#harness/checkers/raft/harm';
 import type { LogState, RaftState } from '#kit/raft/state';
 import { type Message, MessageType, type SnapshotMetadata } from '#kit/wire/raft';
 

@@ -2,7 +2,7 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { compactTo, heartbeat, storageWith } from '#grader/scenarios/raft/fake-messages';
 import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { thesis } from '#grader/suites/references';
-import { forgetsVote } from '#grader/scenarios/raft/harm';
+import { forgetsVote } from '#harness/checkers/raft/harm';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { equalBytes, printBytes } from '#kit/bytes';

@@ -17,7 +17,7 @@ import {
   voteRequest,
 } from '#grader/scenarios/raft/fake-messages';
 import { NODE_IDS, NodeAmongFakes, STRANGER, describeContext } from '#grader/scenarios/raft/node-among-fakes';
-import { forgetsVote } from '#grader/scenarios/raft/harm';
+import { forgetsVote } from '#harness/checkers/raft/harm';
 import { check, checkData, checkEqual, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';

@@ -8,8 +8,9 @@ import type { DurableApplyState, DurableRaftState } from '#kit/store/records';
 import { confVerOf, versionOf } from '#kit/store/region';
 import { roleOf } from '#kit/store/roles';
 import type { Region } from '#kit/wire/meta';
-import type { Entry, HardState } from '#kit/wire/raft';
+import type { Entry } from '#kit/wire/raft';
 import { equalValues } from '#harness/checkers/difference';
+import { forgetsVote } from '#harness/checkers/raft/harm';
 import { isSame } from '#harness/checkers/store/compare-data';
 
 /** A key on a disk. `undefined` means that it has no value. */
@@ -57,12 +58,6 @@ export function isHarmfulLog(expected: StoredLog, found: StoredLog): boolean {
   if (appliedIndex > expected.applyState.appliedIndex || truncatedIndex > appliedIndex) return true;
   if (lastIndex !== expected.raftState.lastIndex || lastTerm !== expected.raftState.lastTerm) return true;
   return found.entries !== undefined && hasWrongEntries(expected, found);
-}
-
-/** Whether a node could vote twice in one term. */
-export function forgetsVote(expected: Omit<HardState, 'commit'>, found: Omit<HardState, 'commit'>): boolean {
-  if (found.term !== expected.term) return found.term < expected.term;
-  return expected.vote !== 0 && found.vote !== expected.vote;
 }
 
 /** Whether the entries after the truncated one have a gap, end elsewhere than the state says, or were changed. */

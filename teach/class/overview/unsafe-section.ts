@@ -13,7 +13,8 @@ export function unsafeSection({ submissions, possible }: ClassResults): string |
     return `<li>${linkTo(`${folder}/index.html`, nameMarkup(name))}${points}: ${text(properties.join(', '))}</li>`;
   });
   if (items.length === 0) return undefined;
-  return `<p>A run has violated these safety properties, so the code can lose data or give wrong answers. This costs \
-no further points. The other submissions can have such bugs too, because a run ends at its first failure.</p>
+  return `<p>A run has violated these properties in a way that loses data or gives wrong answers, or leads to that. \
+This costs no further points. The other submissions can have such bugs too, because a run ends at its first \
+failure.</p>
 <ul>\n${items.join('\n')}\n</ul>`;
 }

@@ -1,7 +1,9 @@
+import { makeEntry } from '#kit/raft/message';
 import type { LogState } from '#kit/raft/state';
 
-import { entriesOf } from './fake-messages';
 import { appliesWrongEntry, forgetsVote, harmsLog, lacksEntry } from './harm';
+
+const entriesOf = (terms: number[]) => terms.map((term, i) => makeEntry(term, i + 1));
 
 const ENTRIES = entriesOf([1, 1, 2]);
 const LOG: LogState = { snapshotIndex: 0, snapshotTerm: 0, entries: ENTRIES, committed: 1, applied: 1, stable: 2 };
