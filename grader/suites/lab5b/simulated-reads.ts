@@ -100,14 +100,12 @@ export const simulatedReads = gradedTest('lab5b', 'simulated-reads', {
  * without lab5a. A stub throws `NotImplemented` whatever it gets, so a call without arguments finds it.
  */
 function canTransfer(context: ScenarioContext): boolean {
-  const { ignoresCampaign, checkTermWithPreVote, campaignForTransfer } = context
-    .clientCode()
-    .load('#labs/lab5a/pre-vote');
+  const functions = context.clientCode().load<Record<string, () => unknown>>('#labs/lab5a/pre-vote');
   let hasStub = false;
   const stopHearing = onStubCalled(() => (hasStub = true));
-  for (const needed of [ignoresCampaign, checkTermWithPreVote, campaignForTransfer]) {
+  for (const name of ['ignoresCampaign', 'checkTermWithPreVote', 'campaignForTransfer']) {
     try {
-      (needed as () => unknown)();
+      functions[name]!();
     } catch {
       // A written function throws too, because it has no state.
     }
