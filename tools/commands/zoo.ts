@@ -217,7 +217,7 @@ async function zoo(parts: readonly string[], flags: ZooFlags): Promise<ExitCode>
   for (const problem of problems) printError(problem);
   // Record last, so that the results are shown even if the checkout is read-only.
   if (flags.update === true) recordKilled(results);
-  else if (flags.quick !== true) process.stdout.write(notRecorded(results));
+  else if (flags.quick !== true && flags.labels !== true) process.stdout.write(notRecorded(results));
   if (problems.length > 0 || results.some((result) => result.broken !== undefined)) return EXIT.internalError;
   return results.every((result) => result.caught) && agreesWithLabels(judged) ? EXIT.pass : EXIT.failed;
 }

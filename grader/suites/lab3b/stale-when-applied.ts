@@ -6,6 +6,8 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import type { Region } from '#kit/wire/meta';
 import { alwaysUnsafe } from '#harness/verdict/cause';
+import { breaksCourseRule } from '#harness/verdict/course-rules';
+import { withSubject } from '#harness/verdict/subject';
 
 import type { FakeRegionPeer } from './fake-region-peer';
 import { expectData, expectHosted, expectOutdated, expectRegion, regionRecord } from './expectations';
@@ -197,8 +199,11 @@ async function adminAfterAdmin(context: ScenarioContext): Promise<void> {
   );
   await store.commit(peer);
   const left = leftHalf(region, split.split!.splitKey);
-  expectOutdated(change, left, PROPERTY, 'the region was split before its entry was applied');
   const changes = peer.raft.appliedChanges.length;
+  withSubject(
+    () => (changes > 0 ? breaksCourseRule('changeNeedsVersion') : {}),
+    () => expectOutdated(change, left, PROPERTY, 'the region was split before its entry was applied'),
+  );
   check(
     changes === 0,
     PROPERTY,
