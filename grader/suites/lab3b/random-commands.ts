@@ -6,13 +6,16 @@ import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { type Purpose, purpose } from '#harness/simulation/choices/choices';
+import type { Diagnosis } from '#harness/verdict/cause';
+import { breaksCourseRule } from '#harness/verdict/course-rules';
+import { withSubject } from '#harness/verdict/subject';
 import { COLUMN_FAMILIES } from '#kit/column-family';
 import { equalBytes } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { encodeCommand } from '#kit/store/command';
 import { describeCommand } from '#kit/store/describe-command';
-import { peerOnStore } from '#kit/store/region';
+import { confVerOf, peerOnStore, versionOf } from '#kit/store/region';
 import type { Region } from '#kit/wire/meta';
 import { ConfChangeType } from '#kit/wire/raft';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
@@ -90,9 +93,21 @@ class RandomCommands {
     this.states.push(initialState(region));
     this.store.scripted.engine.onWritten = () => {
       this.disks.push(this.store.disk.tree);
-      this.expectDisk(this.store.disk.tree, 'After a write');
+      withSubject(this.aboutStaleChange, () => this.expectDisk(this.store.disk.tree, 'After a write'));
     };
   }
+
+  /** Names the rule of the course if the peer has applied a change of peers of which only the version was stale. */
+  private readonly aboutStaleChange = (): Diagnosis => {
+    const committed = this.proposed.slice(0, this.peer.raft.hardState.commit);
+    const hasStaleChange = committed.some(({ command }, i) => {
+      const [sent, { region }] = [command.header!, this.stateAt(i)];
+      const isChange = command.adminRequest?.changePeer !== undefined;
+      return isChange && versionOf(sent) < versionOf(region) && confVerOf(sent) === confVerOf(region);
+    });
+    const hasMoreChanges = confVerOf(this.peer.region) > confVerOf(this.stateAt(committed.length).region);
+    return hasStaleChange && hasMoreChanges ? breaksCourseRule('changeNeedsVersion') : {};
+  };
 
   private get state(): ModelState {
     return this.states.at(-1)!;

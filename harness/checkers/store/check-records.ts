@@ -55,7 +55,7 @@ export class RecordCheck {
       () =>
         `${who}: ${this.expected.indexName(regionId)} is ${index}. Expected a tombstone in place of region ` +
         `${regionId}, because its peer on this store is removed by then; found the region ${printRegion(found)}.`,
-      alwaysUnsafe,
+      () => ({ unsafe: this.knowsPeersOf(regionId) }),
     );
     this.checkSame(found, region, index, who);
     const first = before.applyState.appliedIndex;
@@ -98,7 +98,7 @@ export class RecordCheck {
       () =>
         `${who}: it removes its peer ${own.id} of region ${region.id}. ` +
         'Expected a peer that a committed command has removed, found that the region still has it.',
-      alwaysUnsafe,
+      () => ({ unsafe: this.knowsPeersOf(region.id) }),
     );
   }
 
@@ -114,12 +114,17 @@ export class RecordCheck {
         `Expected region ${found.id} with ${print().join('; found ')}.`,
       () => ({
         region: found.id,
-        unsafe: isHarmfulRegion(expected, found),
+        unsafe: this.knowsPeersOf(found.id) && isHarmfulRegion(expected, found),
         comparison: compareValues(...print(), `region ${found.id}`),
         ...(equalValues(wanted, { ...actual, peers: [...actual.peers].sort((left, right) => left.id - right.id) }) &&
           breaksCourseRule('sortedPeers')),
       }),
     );
+  }
+
+  /** Whether every safe store has the expected peers. Otherwise a difference proves no harm. */
+  private knowsPeersOf(regionId: number): boolean {
+    return this.expected.map.history(regionId)?.mayHaveOtherPeers() !== true;
   }
 }
 

@@ -25,6 +25,8 @@ export interface RegionAt {
   readonly writes: readonly WriteOperation[];
   /** Whether the entry's command was sent for other peers than the region has. Its writes take effect all the same. */
   readonly hasOtherConfVer?: boolean;
+  /** Whether the entry is a change of peers that has no effect only because a split came before it. */
+  readonly isChangeAfterSplit?: boolean;
   /** The new region, if the entry is a split. */
   readonly created?: Region;
   /** Only for a command that has no effect: the writes that it would have made, and the reason. */
@@ -120,16 +122,23 @@ export class RegionHistory {
     const { region } = before;
     if (command === undefined) return { region, data: before.data, writes: [] };
     const why = this.observer === undefined ? undefined : whyNotCurrent(region, command);
-    if (why !== undefined)
-      return { region, data: before.data, writes: [], ignored: { writes: writesOf(command), why } };
+    const hasOtherConfVer = this.observer !== undefined && confVerOf(command.header ?? {}) !== confVerOf(region);
+    if (why !== undefined) {
+      const isChangeAfterSplit = command.adminRequest?.cmdType === AdminCmdType.ChangePeer && !hasOtherConfVer;
+      return { region, data: before.data, writes: [], ignored: { writes: writesOf(command), why }, isChangeAfterSplit };
+    }
     const writes = writesOf(command);
     for (const write of writes) checkFamily(write, index);
     const change = changeOf(region, command);
     const data = before.data.apply(writes);
-    const hasOtherConfVer = this.observer !== undefined && confVerOf(command.header ?? {}) !== confVerOf(region);
     if (change === undefined) return { region, data, writes, hasOtherConfVer };
     this.observer?.changed({ ...change, data }, index);
     return { ...change, data: change.created === undefined ? data : only(data, rangeOf(change.region)), writes };
+  }
+
+  /** Whether a safe store can have other peers than this history: TiKV applies a change of peers after a split. */
+  mayHaveOtherPeers(): boolean {
+    return this.states.some(({ isChangeAfterSplit }) => isChangeAfterSplit);
   }
 
   /** Whether it is harm that a disk with this applied index has this value: see `isHarmfulValue`. */
