@@ -8,6 +8,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { NO_KEYS, peerOnStore } from '#kit/store/region';
 import type { Peer, Region } from '#kit/wire/meta';
 import type { AdminRequest } from '#kit/wire/raft-command';
+import { keepsRightHalf } from '#harness/checkers/store/harm';
 import { overlaps } from '#kit/store/key-range';
 import { rangeOf } from '#kit/store/snapshot-data';
 
@@ -77,9 +78,10 @@ async function expectRemoved(store: RegionStore, region: Region, request: AdminR
     `A split creates region ${right.id}, whose peer on this store was removed at confVer ${confVer} and ` +
     `version ${version}`;
   const { batch, tree, response, finish } = store.apply(peer, request);
+  const removal = { left, right, kept: peer.region, own, known };
   expectTombstone(
     expectRecord(tree, right.id, 'tombstone', PROPERTY, `${what}. The batch`),
-    { right, own, known },
+    removal,
     `${what}. The tombstone in the batch`,
   );
   expectRecords(batch, [`region of region ${left.id}`, `region of region ${right.id}`], PROPERTY, what);
@@ -100,11 +102,14 @@ async function expectRemoved(store: RegionStore, region: Region, request: AdminR
   expectHostCalls(peer, {}, PROPERTY, `${what}, and the batch is not written`);
   await finish();
   expectHostCalls(peer, { discarded: [right.id] }, PROPERTY, `${what}, and afterWrite was called`);
-  expectTombstone(peer.discarded[0]!, { right, own, known }, `${what}. The region that is discarded`);
+  expectTombstone(peer.discarded[0]!, removal, `${what}. The region that is discarded`);
 }
 
 interface Removal {
+  readonly left: Region;
   readonly right: Region;
+  /** The region of the peer after the split. */
+  readonly kept: Region;
   /** The right half's peer on this store. */
   readonly own: Peer;
   /** The old tombstone. */
@@ -115,7 +120,7 @@ interface Removal {
  * Checks the tombstone. It needs the right half's range, whose keys are to be deleted, and the epoch of the removal,
  * not that of the split.
  */
-function expectTombstone(found: Region, { right, own, known }: Removal, what: string): void {
+function expectTombstone(found: Region, { left, right, kept, own, known }: Removal, what: string): void {
   const expected = { ...right, regionEpoch: known.regionEpoch, peers: [] };
   checkSame(plainRegion({ ...found, peers: [] }), expected, PROPERTY, {
     print: ({ startKey, endKey, regionEpoch }) =>
@@ -123,7 +128,7 @@ function expectTombstone(found: Region, { right, own, known }: Removal, what: st
       `${regionEpoch?.confVer}, version ${regionEpoch?.version}`,
     message: (wanted, yours) => `${what}. Expected ${wanted}; found ${yours}.`,
     // The store deletes the keys of this range.
-    about: () => ({ unsafe: overlaps(rangeOf(found), { end: right.startKey }) }),
+    about: () => ({ unsafe: overlaps(rangeOf(found), { end: right.startKey }) && !keepsRightHalf(left, kept) }),
   });
   const removed = peerOnStore(found, own.storeId)?.id;
   check(

@@ -5,7 +5,7 @@ import { check } from '#harness/checkers/check';
 import { equalValues, printBoth } from '#harness/checkers/difference';
 import { breaksCourseRule } from '#harness/verdict/course-rules';
 import { alwaysUnsafe } from '#harness/verdict/cause';
-import { isHarmfulRegion } from '#harness/checkers/store/harm';
+import { isHarmfulRegion, keepsRightHalf } from '#harness/checkers/store/harm';
 
 import type { RegionStep } from './batch-steps';
 import type { ExpectedStates } from './expected-states';
@@ -114,7 +114,8 @@ export class RecordCheck {
         `Expected region ${found.id} with ${print().join('; found ')}.`,
       () => ({
         region: found.id,
-        unsafe: this.knowsPeersOf(found.id) && isHarmfulRegion(expected, found),
+        // If the right half keeps the id, the new region has the left half, and its record can come first in the batch.
+        unsafe: this.knowsPeersOf(found.id) && isHarmfulRegion(expected, found) && !keepsRightHalf(found, expected),
         comparison: compareValues(...print(), `region ${found.id}`),
         ...(equalValues(wanted, { ...actual, peers: [...actual.peers].sort((left, right) => left.id - right.id) }) &&
           breaksCourseRule('sortedPeers')),

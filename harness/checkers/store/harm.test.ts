@@ -63,3 +63,21 @@ test('a region is harmful with other keys, other stores or a lower epoch, but no
   expect(isHarmful({ regionEpoch: { version: 1, confVer: 3 } })).toBe(true);
   expect(isHarmful({ regionEpoch: { version: 3, confVer: 2 }, peers: [{ id: 12, storeId: 1 }] })).toBe(false);
 });
+
+test('a split may give the id to a right half that begins at the split key and has the new version', () => {
+  const region = (start: string, end: string, version = 2): Region => ({
+    id: 1,
+    startKey: bytesOf(start),
+    endKey: bytesOf(end),
+    regionEpoch: { version, confVer: 1 },
+    peers: [],
+  });
+  const left = region('a', 'm');
+  expect(isHarmfulRegion(left, region('m', 'z'))).toBe(false);
+  expect(isHarmfulRegion(left, region('m', ''))).toBe(false);
+  expect(isHarmfulRegion(left, { ...region('m', 'z'), id: 2 })).toBe(true);
+  expect(isHarmfulRegion(left, region('n', 'z'))).toBe(true);
+  expect(isHarmfulRegion(left, region('m', 'm'))).toBe(true);
+  expect(isHarmfulRegion(left, region('m', 'z', 1))).toBe(true);
+  expect(isHarmfulRegion(region('m', ''), region('', 'm'))).toBe(true);
+});

@@ -2,7 +2,7 @@
  * Decides whether a difference between a store's state and the expected one is harm: see `Diagnosis.unsafe`. These
  * functions run only after a check has failed.
  */
-import { equalBytes } from '#kit/bytes';
+import { compareBytes, equalBytes } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
 import type { DurableApplyState, DurableRaftState } from '#kit/store/records';
 import { confVerOf, versionOf } from '#kit/store/region';
@@ -77,8 +77,15 @@ function hasWrongEntries(expected: StoredLog, { entries = [], raftState, applySt
  */
 export function isHarmfulRegion(expected: Region, found: Region | undefined): boolean {
   if (found === undefined) return true;
-  if (!equalBytes(found.startKey, expected.startKey) || !equalBytes(found.endKey, expected.endKey)) return true;
+  const hasSameKeys = equalBytes(found.startKey, expected.startKey) && equalBytes(found.endKey, expected.endKey);
+  if (!hasSameKeys && !keepsRightHalf(expected, found)) return true;
   if (versionOf(found) < versionOf(expected) || confVerOf(found) < confVerOf(expected)) return true;
   const rolesByStore = ({ peers }: Region): unknown => new Map(peers.map((peer) => [peer.storeId, roleOf(peer)]));
   return !equalValues(rolesByStore(expected), rolesByStore(found));
+}
+
+/** Whether a split has given the region's id to the right half, as TiKV safely does, and not to the half `left`. */
+export function keepsRightHalf(left: Region, { id, startKey, endKey }: Region): boolean {
+  const hasKeys = endKey.length === 0 || compareBytes(startKey, endKey) < 0;
+  return id === left.id && left.endKey.length > 0 && equalBytes(startKey, left.endKey) && hasKeys;
 }
