@@ -81,7 +81,7 @@ test('the JSON has the shape of schema 1, all tests, and sums that agree', () =>
         earned: json.earned,
         possible: 100,
         assumed: false,
-        unsafe: ['linearizability'],
+        unsafe: expect.arrayContaining(['delete', 'linearizability']) as string[],
         tests: lab1.map((test) => resultShape(test.id)),
       },
     ],
@@ -106,6 +106,7 @@ function resultShape(id: string): unknown {
     seed: kind === 'real' ? null : NUMBER,
     rule: TEXT,
     message: TEXT,
+    unsafe: expect.any(Boolean) as boolean,
     replay: expect.stringContaining(`npx typekv grade lab1 --test ${id.split('/')[1]} `) as string,
     docs: expect.stringMatching(/^docs\/lab1\.md#[a-z]/) as string,
     references,
@@ -160,7 +161,9 @@ test('the Gradescope file has the fields that Gradescope reads', () => {
   expect(readJson('gradescope')).toEqual({
     score: earned,
     execution_time: NUMBER,
-    output: `${earned} of 100 points`,
+    output: expect.stringMatching(
+      new RegExp(`^${earned} of 100 points\\n\\nThis solution is unsafe[^]* \\(lab1/`),
+    ) as string,
     visibility: 'visible',
     stdout_visibility: 'visible',
     tests: lab1.map(() => entry),
