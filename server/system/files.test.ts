@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, realpathSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -93,6 +93,19 @@ describe('in a folder that editors and systems have used', () => {
     expect(await Promise.race([change, sleep(500, 'quiet')])).toBe('quiet');
     write('labs/inner/b.ts', 'new');
     expect(await change).toBe('changed');
+  });
+
+  test('a watcher notices other content with the same size and time of modification', async () => {
+    const unpack = (text: string): void => {
+      write('labs/a.ts', text);
+      utimesSync(join(home, 'labs', 'a.ts'), 1, 1);
+    };
+    unpack('old');
+    const changed = watchFiles(home, /\.ts$/);
+    // The clock of a file system advances in steps.
+    await sleep(30);
+    unpack('new');
+    await expect(changed(AbortSignal.timeout(3_000))).resolves.toBeUndefined();
   });
 
   test('a watcher notices a removal that happened before anyone waited', async () => {

@@ -86,8 +86,9 @@ class Notifications {
 function describeFiles(folder: string, pattern: RegExp): string {
   const describe = (path: string): string => {
     try {
-      const { size, mtimeMs } = statSync(join(folder, path));
-      return `${path} ${size} ${mtimeMs}`;
+      // `cp -p` and archives set `mtime`, so other content can have the old one. They cannot set `ctime`.
+      const { size, mtimeMs, ctimeMs } = statSync(join(folder, path));
+      return `${path} ${size} ${mtimeMs} ${ctimeMs}`;
     } catch {
       // An editor is replacing the file, or it is a dangling link.
       return path;
