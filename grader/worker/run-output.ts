@@ -38,9 +38,13 @@ export function lastPrinted(trace: readonly TraceEvent[]): readonly string[] {
 const UINT8_ARRAY = /\bUint8Array\((\d+)\) \[([\d\s,]*)(?:\.\.\. \d+ more items?\s*)?\]/g;
 const BUFFER = /<Buffer ((?:[\da-f]{2} ?)*)(?:\.\.\. (\d+) more bytes?)?>/g;
 
+/** How Node names a subclass of `Uint8Array`, such as the `Buffer` of a solution. */
+const SUBCLASS = /\b\w+\((\d+)\) \[Uint8Array\]/g;
+
 /** The printed text is part of the trace's hash, so `console` itself must print bytes as Node does. */
 function withBytesAsText(text: string): string {
   return text
+    .replace(SUBCLASS, 'Uint8Array($1)')
     .replace(UINT8_ARRAY, (_, length: string, items: string) =>
       printBeginning(Uint8Array.from(items.match(/\d+/g) ?? [], Number), Number(length)),
     )

@@ -66,7 +66,7 @@ export function watchMethods(target: unknown, added: (args: readonly unknown[]) 
   }
 }
 
-/** The deepest level of objects that the console prints. */
+/** The deepest level of objects that the console prints, unless it goes deeper to show bytes. */
 const DEPTH_PRINTED = 5;
 
 /**

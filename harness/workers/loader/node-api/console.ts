@@ -2,7 +2,7 @@ import type { InspectOptions } from 'node:util';
 
 import type { CodeWatcher } from '#harness/simulation/code-source';
 
-import { format, inspect } from './util';
+import { formatWithBytes, inspectWithBytes } from './util';
 
 /** The methods that print their arguments as `log` does. */
 const LIKE_LOG = ['log', 'info', 'warn', 'error', 'debug', 'trace', 'dirxml', 'table'];
@@ -25,7 +25,7 @@ export function makeConsole(watcher: CodeWatcher): unknown {
   const print: Method = (...values) => {
     // Formatting a large object takes much longer than the function that prints it.
     if (watcher.wantsOutput?.() === false) return;
-    const text = format(...values);
+    const text = formatWithBytes(...values);
     watcher.output(groups === 0 ? text : text.replace(/^/gm, '  '.repeat(Math.min(groups, INDENTED_GROUPS_MAX))));
   };
   const group: Method = (...label) => {
@@ -49,7 +49,7 @@ export function makeConsole(watcher: CodeWatcher): unknown {
     },
     countReset: (label = 'default') => void counts.delete(label),
     dir: (value, options) => {
-      if (watcher.wantsOutput?.() !== false) print(inspect(value, options as InspectOptions | undefined));
+      if (watcher.wantsOutput?.() !== false) print(inspectWithBytes(value, options as InspectOptions | undefined));
     },
     group,
     groupCollapsed: group,
