@@ -85,6 +85,30 @@ export function waitingFor(folder: string): string {
   return `Waiting for a change in ${folder}. Press Ctrl-C to stop.`;
 }
 
+export const WATCH_ENDED = 'The watch has ended. Your saves are no longer graded.';
+
+/** The signals that end a watch. */
+const END_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
+
+export interface EndListener {
+  /** A signal asks the watch to stop. Ctrl-C arrives twice, from the terminal and from npm. */
+  readonly interrupt: (signal: NodeJS.Signals) => void;
+  /** Is called once, even after an uncaught exception. An editor's task shows no prompt, so it must tell the user. */
+  readonly end: () => void;
+}
+
+/** Runs a watch, and reports every way in which it ends. */
+export async function untilEnd(watch: () => Promise<void>, { interrupt, end }: EndListener): Promise<void> {
+  for (const signal of END_SIGNALS) process.on(signal, interrupt);
+  process.on('exit', end);
+  try {
+    await watch();
+  } finally {
+    process.off('exit', end);
+    end();
+  }
+}
+
 /**
  * Runs `grade`, and reruns it after each change in `folder`, until the process is interrupted or its output is closed.
  */
@@ -94,18 +118,36 @@ export async function watchSolution(
 ): Promise<ExitCode> {
   let code: ExitCode = EXIT.pass;
   let rounds = 0;
-  const showProblem = (message: string): void => {
+  let isGrading = false;
+  let isInterrupted = false;
+  const watch = new SolutionWatch(folder, (message) => {
+    isGrading = false;
     hideProgress();
     clearScreen();
     print(`${message}\n\n${waitingFor(folder)}`);
-  };
-  await new SolutionWatch(folder, showProblem).run(async (signal) => {
+  });
+  const work = async (signal: AbortSignal): Promise<void> => {
     if (rounds++ > 0) clearScreen();
+    isGrading = true;
     const graded = await grade(signal);
     if (signal.aborted) return;
+    if (isInterrupted) return watch.stop();
+    isGrading = false;
     code = graded;
     hideProgress();
     print(`\n${waitingFor(folder)}`);
+  };
+  await untilEnd(() => watch.run(work), {
+    interrupt(signal) {
+      isInterrupted = true;
+      // A grade handles these two itself, and prints the results so far.
+      const waitsForGrade = isGrading && (signal === 'SIGINT' || signal === 'SIGTERM');
+      if (!waitsForGrade) watch.stop();
+    },
+    end() {
+      hideProgress();
+      print(WATCH_ENDED);
+    },
   });
-  return code;
+  return isInterrupted ? EXIT.interrupted : code;
 }

@@ -93,7 +93,7 @@ async function next(parts: readonly string[], flags: NextFlags): Promise<ExitCod
     process.stdout.write(earlier);
     if (earlier !== '') return EXIT.pointsLost;
     const done = taskBefore(test.id, tasksOfCourse(graded, tests, course));
-    if (done !== undefined) process.stdout.write(printDone(done.title, done.tests.length, columns));
+    if (done !== undefined) process.stdout.write(printDone(done.title, done.tests.length, columns, done.testedLater));
   }
   const plan = tests.find((each) => each.test.id === test.id)!;
   const needsStory = course.help === 'symptom-first' && test.failure!.rule !== 'not implemented';

@@ -1,7 +1,7 @@
 import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
 
-import { CourseWalk } from './course-walk';
+import { CourseWalk, type TaskGrader } from './course-walk';
 import { type Task, tasksOfCourse } from './tasks';
 
 const { parts, tests } = select({ parts: ['lab1', 'lab2aa', 'lab2ab'] }, EDITION);
@@ -16,11 +16,11 @@ function student(...failing: Task[]) {
   return async (changes: Partial<typeof code> = {}) => {
     Object.assign(code, changes);
     const runs: Task[] = [];
-    const position = await walk.advance({
+    const grader: TaskGrader = {
       fails: async (task) => runs.push(task) > 0 && code.failing.includes(task),
       fingerprint: () => code.lab1,
-    });
-    return { ...position, runs };
+    };
+    return { ...(await walk.advance(grader)), runs, goBack: () => walk.goBack(grader) };
   };
 }
 
@@ -29,10 +29,10 @@ test('each test is in one task, which has the heading of the lesson', () => {
   expect(first.title).toBe('lab1, Task 1: the storage');
 });
 
-test('while a task fails, a save runs only its tests', async () => {
+test('while a task fails, a save shows its failure before other tests run', async () => {
   const save = student(second, elections!);
   await save();
-  expect(await save()).toEqual({ task: second, completed: undefined, runs: [second] });
+  expect(await save()).toMatchObject({ task: second, completed: undefined, runs: [second] });
 });
 
 test('a task that passes leads to the next task, the next part, and the end', async () => {
@@ -48,4 +48,23 @@ test('an earlier part is graded again only if its code has changed', async () =>
   await save();
   expect((await save({ failing: [replication!] })).runs).not.toContain(first);
   expect(await save({ failing: [first], lab1: 'second version' })).toMatchObject({ task: first });
+});
+
+test.each([
+  ['an earlier part', elections!],
+  ['the same part', second],
+])('the walk goes back to a broken task of %s, and returns after its correction', async (_, current) => {
+  const save = student(current);
+  await save();
+  expect(await (await save({ lab1: 'harmless' })).goBack()).toBeUndefined();
+  expect(await (await save({ failing: [first, current], lab1: 'broken' })).goBack()).toBe(first);
+  expect(await save({ failing: [current], lab1: 'corrected' })).toMatchObject({ task: current, completed: first });
+});
+
+test('to go back, the walk runs no test of an unchanged part', async () => {
+  const save = student(elections!);
+  await save();
+  const { goBack, runs } = await save();
+  await goBack();
+  expect(new Set(runs)).toEqual(new Set([elections]));
 });

@@ -28,12 +28,21 @@ export class CourseWalk {
 
   constructor(readonly tasks: readonly Task[]) {}
 
-  /** Grades the current task. Only if it passes are the other tasks graded, including the earlier ones. */
+  /** Grades the current task. Only if it passes are the other tasks graded, so that its failure appears at once. */
   async advance(grader: TaskGrader): Promise<Position> {
     const before = this.current;
     if (before !== undefined && (await grader.fails(before))) return { task: before, completed: undefined };
     this.current = await this.findTask(grader);
     return { task: this.current, completed: before };
+  }
+
+  /** Grades the tasks before the current one, which fails. If one of them fails too, it becomes the current task. */
+  async goBack(grader: TaskGrader): Promise<Task | undefined> {
+    const earlier = this.tasks.slice(0, this.tasks.indexOf(this.current!));
+    const first = await this.findTask(grader);
+    if (first === undefined || !earlier.includes(first)) return undefined;
+    this.current = first;
+    return first;
   }
 
   private async findTask(grader: TaskGrader): Promise<Task | undefined> {

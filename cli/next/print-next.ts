@@ -75,9 +75,11 @@ export async function printSlips(
   return lines.map((line) => `${line}\n`).join('');
 }
 
-/** Says that all tests of a task pass. */
-export function printDone(title: string, tests: number, columns: number): string {
-  return `${paragraph('Done', `${title} (${quantity(tests, 'test passes', 'tests pass')})`, columns).join('\n')}\n`;
+/** Says that all tests of a task pass, and what they do not check. */
+export function printDone(title: string, tests: number, columns: number, testedLater?: string): string {
+  const done = paragraph('Done', `${title} (${quantity(tests, 'test passes', 'tests pass')})`, columns);
+  const later = testedLater === undefined ? [] : wrap(visibleText(testedLater), columns);
+  return `${[...done.slice(0, -1), ...later].join('\n')}\n\n`;
 }
 
 export function printNext(next: NextTest): string {

@@ -2,7 +2,7 @@
 import type { Course } from '#grader/catalogue/course';
 import type { CoursePart } from '#grader/catalogue/course-part';
 import { isEarlyCheck, testsOf } from '#grader/catalogue/suites';
-import { taskHeading, taskOfTest } from '#grader/next/task-order';
+import { taskHeading, taskOfTest, testedLater } from '#grader/next/task-order';
 import type { PlannedTest } from '#grader/run/plan/plan';
 
 /** The tests of one task of a lesson, or a part's tests on real sockets. */
@@ -11,6 +11,8 @@ export interface Task {
   /** `lab1, Task 1: the storage` */
   readonly title: string;
   readonly tests: readonly PlannedTest[];
+  /** The lesson's paragraph `Tested later: …`, about the mistakes that can remain when these tests pass. */
+  readonly testedLater?: string | undefined;
   /**
    * The following task, if this one has only early checks. They only prepare that task: if it passes, the solution does
    * their work in another function. Missing if `--test` has chosen only some tests of the part.
@@ -28,7 +30,7 @@ export function tasksOfCourse(
     const tasks = groupByTask(ofPart, course).map((tests): Task => {
       const { id, kind } = tests[0]!.test;
       const heading = kind === 'real' ? 'the tests on real sockets' : (taskHeading(id, course) ?? part.title);
-      return { part, title: `${part.name}, ${heading}`, tests };
+      return { part, title: `${part.name}, ${heading}`, tests, testedLater: testedLater(id, course) };
     });
     const selected = new Set(ofPart.map(({ test }) => test.id));
     const isWholePart = testsOf(part, course).every(({ id, kind }) => kind === 'real' || selected.has(id));

@@ -1,6 +1,4 @@
 /** `next --watch`: connects the saves, the grades, the screen and the keys. */
-import { type Key as Keypress, emitKeypressEvents } from 'node:readline';
-
 import { styleFor } from '#grader/output/terminal';
 import type { TestTexts } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
@@ -11,15 +9,16 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { printProblems } from '#cli/grade/problems';
 import { print } from '#cli/print';
 import { hideProgress } from '#cli/progress/progress';
-import { SolutionWatch, explain, waitingFor } from '#cli/watch-solution';
+import { SolutionWatch, WATCH_ENDED, explain, untilEnd, waitingFor } from '#cli/watch-solution';
 
 import { CourseWalk } from './course-walk';
 import { openDebugger, openLesson, openReport } from './open-help';
 import { type NextTest, describeTest, printAllPass, printMatchingPass } from './print-next';
 import { ShownHints } from './shown-hints';
 import { type Task, tasksOfCourse } from './tasks';
+import { WatchKeyboard } from './watch-keyboard';
 import { WatchOutput } from './watch-output';
-import { type Failing, type RoundListener, WatchRound, type WatchedCourse } from './watch-round';
+import { type Failing, type RoundListener, WatchRound, type WatchedCourse, hasSyntaxError } from './watch-round';
 import { KEYS, type Key, type PrintedScreen, type Screen, printScreen, whyUnavailable } from './watch-screen';
 
 export interface WatchOptions {
@@ -72,25 +71,36 @@ class CourseWatch implements RoundListener {
   }
 
   async run(): Promise<ExitCode> {
-    const { stdin, stdout } = process;
-    const interrupt = (): void => this.quit(EXIT.interrupted);
-    process.on('SIGINT', interrupt).on('SIGTERM', interrupt).on('SIGHUP', interrupt);
     hideProgress();
-    if (this.output.redraws) stdout.on('resize', () => this.redraw());
-    if (this.hasKeys) {
-      emitKeypressEvents(stdin);
-      stdin.setRawMode(true).on('keypress', (_, key: Keypress) => this.press(key));
-      stdin.on('end', interrupt).on('error', interrupt);
-      process.on('SIGCONT', () => this.resume());
-    }
-    try {
-      await this.watch.run((signal) => this.grade(signal));
-      return this.exitCode;
-    } finally {
-      this.ended.abort();
-      this.output.leave();
-      if (this.hasKeys) stdin.setRawMode(false).pause();
-    }
+    if (this.output.redraws) process.stdout.on('resize', () => this.redraw());
+    const keyboard = this.hasKeys ? this.readKeys() : undefined;
+    await untilEnd(() => this.watch.run((signal) => this.grade(signal)), {
+      interrupt: () => this.quit(EXIT.interrupted),
+      end: () => {
+        keyboard?.close();
+        this.showEnd();
+      },
+    });
+    return this.exitCode;
+  }
+
+  private readKeys(): WatchKeyboard {
+    return new WatchKeyboard({
+      press: (key) => this.runKey(key),
+      quit: (exitCode) => this.quit(exitCode),
+      suspend: () => this.output.leave(),
+      resume: () => this.redraw(),
+    });
+  }
+
+  /** Also removes the editor's marks, because no save would update them. */
+  private showEnd(): void {
+    this.ended.abort();
+    this.underline(undefined);
+    if (!this.output.redraws) return print(WATCH_ENDED);
+    this.screen = { ...this.screen, hasEnded: true, page: undefined, note: undefined };
+    this.output.draw(this.render(), true);
+    this.output.leave();
   }
 
   private quit(exitCode: ExitCode): void {
@@ -101,7 +111,6 @@ class CourseWatch implements RoundListener {
   private async grade(signal: AbortSignal): Promise<void> {
     this.screen = { ...this.screen, passesNow: false };
     this.isIdle = false;
-    if (!this.output.redraws) this.output.invalidate();
     const round = new WatchRound(this.watched, this.pool.nextRound(), this, signal);
     await round.run(this.walk);
     if (signal.aborted) return;
@@ -132,14 +141,14 @@ class CourseWatch implements RoundListener {
   show(failing: Failing | undefined, passed: Task | undefined): void {
     this.underline(failing);
     // An editor may save while the student types, and marks syntax errors itself. So the old screen stays.
-    const isSyntaxError = failing?.test.failure!.cause?.kind === 'syntax error';
-    if (this.hasPages && isSyntaxError) return this.update({ syntaxError: failing, activity: undefined });
+    if (this.hasPages && hasSyntaxError(failing)) return this.update({ syntaxError: failing, activity: undefined });
 
     // A syntax error leads the walk to a task that the student has never seen fail. That task is not reported.
     const completed = passed === this.shownTask ? passed : undefined;
-    this.shownTask = failing?.task;
     if (failing === undefined) this.screen = { completed, text: this.allPass() };
-    else this.screen = { completed, ...this.failureFields(failing), note: this.ownLabsNote() };
+    else this.screen = { completed, ...this.failureFields(failing), note: this.noteAbout(failing.task) };
+    this.shownTask = failing?.task;
+    if (!this.output.redraws) this.output.invalidate();
     this.draw();
   }
 
@@ -148,8 +157,11 @@ class CourseWatch implements RoundListener {
     this.update(this.failureFields(failing));
   }
 
-  /** Only the first screen names the own labs, because a screen has few lines. */
-  private ownLabsNote(): string | undefined {
+  private noteAbout(task: Task): string | undefined {
+    const { tasks } = this.walk;
+    const isEarlier = this.shownTask !== undefined && tasks.indexOf(task) < tasks.indexOf(this.shownTask);
+    if (isEarlier) return 'An earlier task fails now. Correct it first.';
+    // Only the first screen names the own labs, because a screen has few lines.
     const { ownLabs } = this.options;
     const isFirstScreen = this.screen.next === undefined;
     if (!isFirstScreen || ownLabs === '') return undefined;
@@ -232,15 +244,6 @@ class CourseWatch implements RoundListener {
     });
   }
 
-  private press({ name = '', ctrl = false, meta = false }: Keypress): void {
-    // In raw mode, the terminal sends Ctrl-C and Ctrl-Z as keys instead of signals.
-    if (ctrl && name === 'c') return this.quit(EXIT.interrupted);
-    if (ctrl && name === 'z' && process.platform !== 'win32') return this.suspend();
-    if (name === 'q' || (ctrl && name === 'd')) return this.quit(EXIT.pass);
-    if (ctrl || meta || !Object.hasOwn(KEYS, name)) return;
-    this.runKey(name as Key);
-  }
-
   private runKey(key: Key): void {
     if (key === 'r') return this.watch.restart();
     if (key === 'm') return this.showMore();
@@ -250,22 +253,6 @@ class CourseWatch implements RoundListener {
     if (key === 'h') return this.showHint(this.screen.next!);
     if (key === 's') return this.restoreStub();
     if (!this.opening.has(key)) void this.open(key, this.screen.next!);
-  }
-
-  /** Stops the whole process group, as the terminal would: the shell waits for `npx`, and not for this process. */
-  private suspend(): void {
-    this.output.leave();
-    process.stdin.setRawMode(false);
-    process.kill(0, 'SIGTSTP');
-    // The system ignores this signal if there is no shell that could resume the job.
-    process.stdin.setRawMode(true);
-  }
-
-  /** The shell has changed the terminal's mode, but Node sets a mode only if it differs from the last one it set. */
-  private resume(): void {
-    if (this.ended.signal.aborted) return;
-    process.stdin.setRawMode(false).setRawMode(true);
-    this.redraw();
   }
 
   /** After the last page comes the first screen again. */

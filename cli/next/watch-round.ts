@@ -1,6 +1,7 @@
 /**
  * The work of `next --watch` after one save. It shows a failure as soon as that is confirmed. Everything else follows
- * and only adds to it: the guess, the slips, the type errors and the other tests.
+ * and only adds to it: the guess, the slips, the type errors and the other tests. Last, the earlier tasks are graded
+ * again. If the save has broken one, its failure replaces the first.
  */
 import { dirname, join } from 'node:path';
 
@@ -31,7 +32,7 @@ import { LastFailure } from '#cli/grade/last-failure';
 import { guidedStubs, stubTexts } from '#cli/pack/stub-texts';
 import { chooseGuidance } from '#cli/project/guidance';
 
-import type { CourseWalk } from './course-walk';
+import type { CourseWalk, TaskGrader } from './course-walk';
 import type * as DeletedStubFile from './deleted-stub';
 import { FailureSearch } from './failure-search';
 import { isMissedName } from './missed-name';
@@ -58,6 +59,10 @@ export interface Failing extends Pick<PrintOptions, 'typeErrors' | 'encodings' |
   readonly problems: readonly string[];
   /** The deleted code that may explain the failure. */
   readonly deleted?: DeletedStubFile.DeletedStub | undefined;
+}
+
+export function hasSyntaxError(failing: Failing | undefined): boolean {
+  return failing?.test.failure!.cause?.kind === 'syntax error';
 }
 
 export interface RoundListener {
@@ -101,14 +106,19 @@ export class WatchRound {
   }
 
   async run(walk: CourseWalk): Promise<void> {
-    const { task, completed: left } = await walk.advance({
-      fails: (each) => this.fails(each),
-      fingerprint: (part) => this.fingerprint(part),
-    });
+    const grader: TaskGrader = { fails: (each) => this.fails(each), fingerprint: (part) => this.fingerprint(part) };
+    const { task, completed: left } = await walk.advance(grader);
     // The walk also leaves a task whose early checks fail. See `Task.prepares`.
     const completed =
       left && this.search.resultsOf(left.tests).every(({ verdict }) => verdict === 'pass') ? left : undefined;
     if (task === undefined) return this.listener.show(undefined, completed);
+    await this.showFailure(task, completed);
+    if (hasSyntaxError(this.failing)) return;
+    const earlier = await walk.goBack(grader);
+    if (earlier !== undefined) await this.showFailure(earlier, undefined);
+  }
+
+  private async showFailure(task: Task, completed: Task | undefined): Promise<void> {
     const failed = this.search.runOf((await this.search.firstFailure(task))!.id)!;
     const folders = foldersFor(this.watched.solution, [task.part], this.watched.assumed);
     const earlierParts = new EarlierParts(this.pool, folders, this.watched, this.search.remembered);
@@ -119,7 +129,7 @@ export class WatchRound {
     const results = this.search.resultsOf(task.tests);
     this.failing = { task, results, typeErrors: [], encodings: encodingWarnings(folders), ...this.report(failed) };
     this.listener.show(this.failing, completed);
-    if (this.failing.test.failure!.cause?.kind === 'syntax error') return;
+    if (hasSyntaxError(this.failing)) return;
     this.search.remember();
     await Promise.all([
       this.addGuess(failed, earlierParts),

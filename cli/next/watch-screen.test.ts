@@ -1,6 +1,7 @@
 import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
 import type { TestFailure, TestResult } from '#grader/run/results';
+import { WATCH_ENDED } from '#cli/watch-solution';
 
 import { rowsOf } from './fit-lines';
 import type { NextTest } from './print-next';
@@ -117,4 +118,15 @@ test.each([10, 40])('in %d rows, a save and a syntax error keep the last result,
     { body, footer: expect.arrayContaining(['Old result. Grading …']) as unknown },
     { body, footer: expect.arrayContaining(['Old result. labs/a.ts:3 does not compile yet.']) as unknown },
   ]);
+});
+
+test.each([10, 40])('in %d rows, the screen of an ended watch says so, and offers no key', (rows) => {
+  const { footer, text } = print({ ...failing({ clause: CLAUSE }), activity: 'Grading', hasEnded: true }, { rows });
+  expect([footer[0], footer.at(-1)]).toEqual(['Old result.', WATCH_ENDED]);
+  expect(text).not.toMatch(/quit|Grading/);
+});
+
+test.each([10, 40])('in %d rows, a completed task says what only later tasks test', (rows) => {
+  const { text } = print({ ...failing(), completed: tasks[0] }, { rows });
+  expect(text).toMatch(/^Done: lab1, Task 1: the storage\nTested later: Task 2 checks that a write is synced/);
 });

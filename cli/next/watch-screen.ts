@@ -12,6 +12,7 @@ import type { TextStyle } from '#grader/output/terminal';
 import { wrap, wrapCell } from '#harness/report/text/wrap';
 import { quantity } from '#kit/quantity';
 import { visibleText, visibleTexts } from '#kit/visible-text';
+import { WATCH_ENDED } from '#cli/watch-solution';
 
 import { type Block, fitBlocks, growing, pagesOf, rowsOf, withoutTabs } from './fit-lines';
 import { hintLines } from './print-hint';
@@ -56,6 +57,8 @@ export interface Screen {
   readonly page?: number | undefined;
   /** The answer to the last key. */
   readonly note?: string | undefined;
+  /** Whether this is the last screen, which stays when the watch has ended. */
+  readonly hasEnded?: boolean;
 }
 
 export interface ScreenStyle extends TextStyle, GradedCode {
@@ -119,8 +122,8 @@ export function printScreen(screen: Screen, tasks: readonly Task[], given: Scree
   return { body: body.map(withoutTabs), footer, pages: pages.length };
 }
 
-function isOld({ activity, syntaxError }: Screen): boolean {
-  return activity !== undefined || syntaxError !== undefined;
+function isOld({ activity, syntaxError, hasEnded }: Screen): boolean {
+  return activity !== undefined || syntaxError !== undefined || hasEnded === true;
 }
 
 function markedIfOld(lines: string[], screen: Screen, { colors }: Style): string[] {
@@ -154,10 +157,13 @@ function printResult({ failing, next, text }: Screen, room: number, style: Style
 }
 
 function printDone({ completed }: Screen, { colors, columns }: Style): string[] {
-  return completed === undefined ? [] : wrap(`Done: ${completed.title}`, columns).map(colors.green);
+  if (completed === undefined) return [];
+  const later = completed.testedLater === undefined ? [] : wrap(visibleText(completed.testedLater), columns);
+  return [...wrap(`Done: ${completed.title}`, columns).map(colors.green), ...later];
 }
 
-function printDeleted({ failing }: Screen, { columns, withoutKeys }: Style): string[] {
+function printDeleted({ failing, hasEnded }: Screen, { columns, withoutKeys }: Style): string[] {
+  if (hasEnded === true) return [];
   const offer = `To restore the stub, ${withoutKeys === undefined ? '' : 'run this in a terminal, and '}press s.`;
   return failing?.deleted === undefined ? [] : wrap(visibleText(`${failing.deleted.message} ${offer}`), columns);
 }
@@ -183,7 +189,7 @@ function shortBody(screen: Screen, given: Style): readonly Block[] {
     return growing(lines.filter(Boolean), (count) => (count === 1 ? RANK.verdict : RANK.details));
   };
   return [
-    [{ lines: printDone(screen, style), rank: RANK.done }],
+    growing(printDone(screen, narrower), () => RANK.done),
     ...(failing === undefined || next!.stub !== undefined ? [text()] : shortFailure(failing, narrower)),
     [{ lines: printDeleted(screen, style), rank: RANK.sentence }],
     growing(printHint(screen, narrower), () => RANK.asked),
@@ -215,20 +221,21 @@ interface FooterOptions {
 }
 
 function printFooter(screen: Screen, tasks: readonly Task[], style: Style, options: FooterOptions): string[] {
+  const status = printStatus(screen, tasks, style, options);
+  if (screen.hasEnded === true) return [...status, style.colors.bold(WATCH_ENDED)];
   const keys = (Object.keys(KEYS) as Key[]).filter((key) =>
     key === 'm' ? options.hasMore : whyUnavailable(key, screen) === undefined,
   );
-  return [
-    ...printStatus(screen, tasks, style, options),
-    ...(style.withoutKeys === undefined ? printKeys(keys, style) : [style.withoutKeys]),
-  ];
+  return [...status, ...(style.withoutKeys === undefined ? printKeys(keys, style) : [style.withoutKeys])];
 }
 
 const BAR_WIDTH = 20;
 
 /** `undefined` if the screen has the final result of the last save. */
-function describeState({ failing, text, activity, syntaxError, isPreview, passesNow }: Screen): string | undefined {
+function describeState(screen: Screen): string | undefined {
+  const { failing, text, activity, syntaxError, isPreview, passesNow, hasEnded } = screen;
   const old = failing === undefined && text === undefined ? '' : 'Old result. ';
+  if (hasEnded === true) return old === '' ? undefined : old.trimEnd();
   if (isPreview === true) return 'The first failure that was found. A simpler one may replace it …';
   if (activity !== undefined && passesNow === true) return `${old}This test passes now. ${activity} …`;
   if (activity !== undefined) return `${old}${activity} …`;

@@ -22,6 +22,12 @@ export function taskHeading(id: string, course: Course): string | undefined {
   return tasksOn(course.suiteOfTest(id)!.readPage())[taskOfTest(id, course)]?.text;
 }
 
+/** The paragraph in which the test's task says what its own tests do not check. `undefined` if it has none. */
+export function testedLater(id: string, course: Course): string | undefined {
+  const task = tasksOn(course.suiteOfTest(id)!.readPage())[taskOfTest(id, course)];
+  return task?.blocks.find(({ text }) => text.startsWith('Tested later:'))?.text;
+}
+
 /**
  * Returns the position of a test's task on a page. The most exact way to name the test decides:
  *

@@ -117,7 +117,9 @@ test('after the first file of lab2b, next shows a test that passes, and then the
     expect(await next()).toMatch(/^Write persistReady in [^]*\(lab2b\/persist-ready, 0 points\)/);
     const file = join('lab2b', 'peer-storage.ts');
     copyFileSync(join(PROJECT_ROOT, 'reference', file), join(folder, file));
-    expect(await next()).toMatch(/^Done: lab2b, Task 1: persisting the log \(1 test passes\)\n\nWrite \w+ in /);
+    expect(await next()).toMatch(
+      /^Done: lab2b, Task 1: persisting the log \(1 test passes\)\nTested later: [^]*?\n\nWrite \w+ in /,
+    );
   } finally {
     rmSync(folder, { recursive: true });
   }

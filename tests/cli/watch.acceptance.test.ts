@@ -2,37 +2,20 @@
  * Goal: `next --watch` leads a student through saves and keys, and leaves the terminal as it was.
  * Method: run it in a pseudo-terminal of util-linux's `script`, and with pipes.
  */
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { stripVTControlCharacters } from 'node:util';
 
 import { EXIT } from '#cli/exit-codes';
+import { WATCH_ENDED } from '#cli/watch-solution';
 import { PROJECT_ROOT } from '#grader/root';
 import { breakReference, inDelete } from '#grader/run/testing/broken-solution';
 import { needing } from '#harness/testing/missing-programs';
 
+import { WAIT_MS, reader } from './testing/read-output';
 import { runTypekv, startTypekv, withoutNpm } from './testing/run-typekv';
-
-const WAIT_MS = 90_000;
-
-/** Returns a function that waits for a pattern in the output after the previous match. */
-function reader(child: ChildProcess): (pattern: RegExp) => Promise<string> {
-  let unread = '';
-  child.stdout!.setEncoding('utf8').on('data', (chunk: string) => (unread += chunk));
-  return async (pattern) => {
-    for (const end = Date.now() + WAIT_MS; Date.now() < end; await sleep(50)) {
-      const text = stripVTControlCharacters(unread).replaceAll('\r', '');
-      const match = pattern.exec(text);
-      if (match === null) continue;
-      unread = text.slice(match.index + match[0].length);
-      return text.slice(0, match.index + match[0].length);
-    }
-    throw new Error(`The output does not match ${pattern}:\n${unread}`);
-  };
-}
 
 const hasScript = spawnSync('script', ['-qc', 'true', '/dev/null']).status === 0;
 
@@ -70,7 +53,7 @@ needing('script of util-linux (Debian: bsdutils)', hasScript).test(
       await until(/does not load[^]*Unexpected token/);
 
       writeFileSync(file, wrong.replace('length <= request', 'length < request'));
-      await until(/Done: lab1, Task 3: scans\n\nAll tests that match .* pass\.\n\nr run again {3}q quit/);
+      await until(/Done: lab1, Task 3: scans\nTested later: .*\n\nAll tests .* pass\.\n\nr run again {3}q quit/);
 
       // Half-typed code fails the first task, but its correction completes nothing.
       const right = readFileSync(file, 'utf8');
@@ -79,7 +62,7 @@ needing('script of util-linux (Debian: bsdutils)', hasScript).test(
       writeFileSync(file, right);
       expect((await until(/pass\.\n\nr run again/)).split('q quit').at(-1)).not.toContain('Done');
       child.stdin.write('q');
-      await until(/code 0\n[^]* icanon .* echo /);
+      await until(/\nThe watch has ended.*\ncode 0\n[^]* icanon .* echo /);
     } finally {
       child.kill();
       solution.discard();
@@ -133,6 +116,7 @@ test(
     expect(await closed).toEqual([EXIT.interrupted, null]);
     expect(output).not.toContain('\x1b');
     expect(output).not.toContain('q quit');
+    expect(output.trimEnd().split('\n').at(-1)).toBe(WATCH_ENDED);
   },
   2 * WAIT_MS,
 );

@@ -1,0 +1,28 @@
+import { basename } from 'node:path';
+
+import { EDITION } from '#grader/catalogue/course';
+import { taskOfTest, tasksOn } from '#grader/next/task-order';
+import { select } from '#grader/run/plan/plan';
+import { editedPaths } from '#grader/zoo/edits';
+import { findMutants } from '#grader/zoo/mutants';
+
+import { tasksOfCourse } from './tasks';
+
+const { parts, tests } = select({ parts: ['lab1', 'lab2', 'lab3', 'lab4'], includesEarlyChecks: true }, EDITION);
+const mutants = findMutants();
+
+test('if a later task of its part kills a mutant in the file of a task, that task says what is tested later', () => {
+  const silent = tasksOfCourse(parts, tests, EDITION).filter(({ part, tests: [first], testedLater }) => {
+    if (testedLater !== undefined) return false;
+    const position = taskOfTest(first!.test.id, EDITION);
+    const sections = tasksOn(part.readPage());
+    const names = (at: number, file: string): boolean => sections[at]!.blocks.some(({ code }) => code.includes(file));
+    return mutants.some(({ kill, edits }) => {
+      if (kill?.test.startsWith(`${part.name}/`) !== true) return false;
+      const [file, killer] = [basename(editedPaths(edits)[0]!), taskOfTest(kill.test, EDITION)];
+      // If the killer's task also works on this file, the mutant may be in one of its functions.
+      return killer > position && names(position, file) && !names(killer, file);
+    });
+  });
+  expect(silent.map(({ title }) => title)).toEqual([]);
+});

@@ -1,0 +1,39 @@
+/**
+ * Goal: a watch says when it has ended, and when a save has broken an earlier task.
+ * Method: run it with pipes, and send it saves and signals.
+ */
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+
+import { EXIT } from '#cli/exit-codes';
+import { WATCH_ENDED } from '#cli/watch-solution';
+import { inDelete } from '#grader/run/testing/broken-solution';
+
+import { reader } from './testing/read-output';
+import { startTypekv } from './testing/run-typekv';
+
+test.each(['SIGINT', 'SIGHUP'] as const)('grade --watch says that it has ended at %s', async (signal) => {
+  const child = startTypekv('grade', 'lab1', '--watch', '--test', 'lab1/delete', '--no-type-check', '--workers', '1');
+  const [until, closed] = [reader(child), once(child, 'close')];
+  await until(/Waiting for a change.*\n/).finally(() => child.kill(signal));
+  expect(await closed).toEqual([EXIT.interrupted, null]);
+  expect(await until(/.*\n/)).toBe(`${WATCH_ENDED}\n`);
+});
+
+test('a save that breaks an earlier task leads back to it, and the end of the watch clears its mark', async () => {
+  const solution = inDelete("throw new Error('mine');");
+  const file = solution.file('raw-api.ts');
+  const options = ['--test', 'scan-bounds', '--test', 'lab1/delete', '--solution', solution.folder, '--workers', '1'];
+  const child = startTypekv('next', 'lab1', '--watch', '--problems', ...options);
+  const until = reader(child);
+  try {
+    await until(/FAILED {2}lab1\/delete[^]*Waiting for a change/);
+    writeFileSync(file, readFileSync(file, 'utf8').replace('length < request', 'length <= request'));
+    expect(await until(/Waiting for a change/)).toMatch(/FAILED {2}lab1\/scan-bounds[^]*An earlier task fails now/);
+    child.kill();
+    await until(/problems begin\nTypeKV: problems end\nThe watch has ended/);
+  } finally {
+    child.kill();
+    solution.discard();
+  }
+});
