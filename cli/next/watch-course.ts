@@ -99,7 +99,8 @@ class CourseWatch implements RoundListener {
     this.underline(undefined);
     if (!this.output.redraws) return print(WATCH_ENDED);
     this.screen = { ...this.screen, hasEnded: true, page: undefined, note: undefined };
-    this.output.draw(this.render(), true);
+    // The last row is for the cursor. Otherwise, the verdict would scroll out of the terminal.
+    this.output.draw(this.render(1), true);
     this.output.leave();
   }
 
@@ -230,7 +231,7 @@ class CourseWatch implements RoundListener {
     this.output.draw(this.render(), this.isIdle);
   }
 
-  private render(): PrintedScreen {
+  private render(freeRows = 0): PrintedScreen {
     const { stdout } = process;
     const style = styleFor(stdout);
     // A terminal that does not know its size reports 0 rows and 0 columns.
@@ -238,7 +239,7 @@ class CourseWatch implements RoundListener {
     return printScreen(this.screen, this.walk.tasks, {
       ...this.watched,
       ...style,
-      rows: this.hasPages ? terminalRows : Infinity,
+      rows: this.hasPages ? terminalRows - freeRows : Infinity,
       width: stdout.columns || style.columns,
       withoutKeys: this.hasKeys ? undefined : visibleText(waitingFor(this.watched.solution.folder)),
     });
