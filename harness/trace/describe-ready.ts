@@ -1,3 +1,4 @@
+import { describeRanges } from '#kit/index-ranges';
 import { quantity } from '#kit/quantity';
 import type { Ready } from '#kit/raft/ready';
 import { type DescribeData, describeContent, describeMessage, messageName } from '#kit/raft/message';
@@ -96,7 +97,5 @@ export function summarizeReady({ hardState, entries, committedEntries, messages,
 
 /** `1@1 2@1`, or `1@1 to 9@2`. */
 function describeRange(entries: readonly Entry[]): string {
-  return entries.length <= 2
-    ? describeIndexes(entries)
-    : describeIndexes([entries[0]!, entries.at(-1)!]).replace(' ', ' to ');
+  return entries.length <= 2 ? describeIndexes(entries) : describeRanges(entries, (entry) => describeIndexes([entry]));
 }

@@ -10,7 +10,7 @@ import { describeIndexes } from '#harness/trace/describe-ready';
 const ENTRIES_SHOWN = 6;
 
 /** The maximum number of entries in the facts of a log. */
-const ENTRIES_KEPT = 12;
+export const ENTRIES_KEPT = 12;
 
 /**
  * Describes a Raft node's internal state as the fields of a `state` event. They cover the log, the stable index, votes

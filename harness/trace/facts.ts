@@ -48,6 +48,8 @@ export type RecordFacts = DataFacts & {
   family: string;
   /** The index of an entry, the last index of a Raft state, or the applied index of an apply state. */
   index?: number;
+  /** The region of an entry. */
+  region?: number;
   /** The printed start timestamp of a lock or a write. */
   transaction?: string;
   /** The printed timestamp of a write, and what it does to the key. */
@@ -55,8 +57,8 @@ export type RecordFacts = DataFacts & {
   change?: 'put' | 'delete' | 'no change' | 'rollback';
 };
 
-/** An operation of a batch, with its description. */
-export type OperationFacts = RecordFacts & { verb: 'put' | 'delete'; text: string };
+/** An operation of a batch, with its description. With a `count`, it deletes that many entries, from `index` on. */
+export type OperationFacts = RecordFacts & { verb: 'put' | 'delete'; text: string; count?: number };
 
 export type EntryPosition = readonly [index: number, term: number];
 

@@ -22,10 +22,11 @@ export function recordFacts(family: string, key: Uint8Array, value: Uint8Array |
 }
 
 export function batchFacts(batch: WriteBatch): OperationFacts[] {
-  return batchItems(batch).map(({ operation, text }) => ({
+  return batchItems(batch).map(({ operation, count, text }) => ({
     ...recordFacts(operation.cf, operation.key, putValue(operation)),
     verb: operation.type,
     text,
+    ...(count > 1 && { count }),
   }));
 }
 
@@ -49,11 +50,11 @@ export function joinData(all: readonly DataFacts[]): DataFacts {
 }
 
 function ofRaft(family: string, key: Uint8Array, value: Uint8Array | undefined): RecordFacts | undefined {
-  const { kind: record, index } = parseRecordKey(key) ?? {};
+  const { kind: record, index, regionId } = parseRecordKey(key) ?? {};
   if (record === 'raft state' && value) return { record, family, index: decodeRaftState(value).lastIndex };
   if (record === 'apply state' && value) return { record, family, index: decodeApplyState(value).appliedIndex };
   const data = record === 'entry' && value && attempt(() => commandFacts(decodeCommand(decodeEntry(value).data)));
-  return record && { record, family, index, ...data };
+  return record && { record, family, index, ...(record === 'entry' && { region: regionId }), ...data };
 }
 
 const CHANGES: Readonly<Record<WriteKind, RecordFacts['change']>> = {

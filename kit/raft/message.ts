@@ -1,4 +1,5 @@
 import { EMPTY_BYTES, printBytes } from '#kit/bytes';
+import { describeRanges } from '#kit/index-ranges';
 import { TRANSFER_CONTEXT, hasContext } from '#kit/raft/context';
 import {
   type ConfChange,
@@ -119,7 +120,7 @@ const FEW = 3;
 function describeEntries(entries: readonly Entry[], describeData?: DescribeData): string {
   if (entries.length === 0) return 'no entries';
   const place = ({ index, term }: Entry): string => `${index}@${term}`;
-  if (entries.length > FEW) return `entries ${place(entries[0]!)}..${place(entries.at(-1)!)}`;
+  if (entries.length > FEW) return `entries ${describeRanges(entries, place, '..')}`;
   const describe = (entry: Entry): string =>
     describeData === undefined ? place(entry) : `${place(entry)} (${describeData(entry.data)})`;
   return `entries ${entries.map(describe).join(' ')}`;

@@ -19,13 +19,14 @@ export function describeBatch(batch: WriteBatch): string {
   );
 }
 
-/** The items of `describeBatch`, each with its first operation. */
-export function batchItems(batch: WriteBatch): { operation: WriteOperation; text: string }[] {
+/** The items of `describeBatch`, each with its first operation, and the number of operations that it describes. */
+export function batchItems(batch: WriteBatch): { operation: WriteOperation; count: number; text: string }[] {
   const items = [];
   for (let i = 0; i < batch.length; i++) {
     const [operation, end] = [batch[i]!, lastOfDeletedEntries(batch, i)];
     items.push({
       operation,
+      count: end - i + 1,
       text: end === i ? describeOperation(operation) : describeDeletedEntries(operation, batch[end]!),
     });
     i = end;

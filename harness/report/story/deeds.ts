@@ -22,12 +22,12 @@ import {
 } from './reactions';
 import { handledBy, isRelayed, questionOf } from './relays';
 import { type Subject, isField } from './subject';
+import { nameRecords, tellLog } from './summaries';
 import type { Deed, Telling } from './telling';
-import { listed, quoted } from './wording';
+import { quoted } from './wording';
 
-/** The number of characters up to which a batch is quoted, and of entries or records that are named. */
+/** The number of characters up to which a batch is quoted. */
 const BATCH_MAX = 56;
-const NAMES_MAX = 3;
 
 type Send = IndexedEvent<'send' | 'attempt'>;
 
@@ -96,18 +96,6 @@ function tellChange(reaction: Reaction, telling: Telling): Deed | undefined {
     index,
     impliesCause: Boolean(text),
   };
-}
-
-function tellLog({ log }: Reaction): string | undefined {
-  const [before, after] = [log?.[0], log?.[1]].map((each) => each?.entries.map((entry) => entry.join('@')) ?? []);
-  const added = after!.filter((entry) => !before!.includes(entry));
-  // The facts have only the end of a long log, so an entry before the new ones may be missing but is not removed.
-  const first = log?.[1].entries[after!.indexOf(added[0]!)]?.[0] ?? Infinity;
-  const removed = before!.filter((entry, i) => !after!.includes(entry) && log![0]!.entries[i]![0] >= first);
-  const named = (entries: string[]) =>
-    entries.length > NAMES_MAX ? `${entries[0]} to ${entries.at(-1)}` : entries.join(' ');
-  if (added.length === 0) return undefined;
-  return removed.length === 0 ? `appends ${named(added)}` : `replaces ${named(removed)} with ${named(added)}`;
 }
 
 /** The message of a reaction that the story follows, or else one to an actor that the violation is about. */
@@ -247,23 +235,6 @@ function quotedBatch(batch: readonly OperationFacts[], { subject, brevity }: Tel
   return part && !brevity && !subject.level.quotesData ? quoted(printBatch(part)) : undefined;
 }
 
-/** Many records of one kind are counted. */
-function nameRecords(operations: readonly OperationFacts[], { brevity }: Telling): string {
-  const names = [...new Set(operations.map(({ record }) => record))].flatMap((kind) => {
-    const alike = operations.filter(({ record }) => record === kind);
-    const indexes = alike.map(({ index }) => index!).sort((left, right) => left - right);
-    if (kind === 'entry')
-      return alike.length > 1 ? `entries ${indexes[0]} to ${indexes.at(-1)}` : `entry ${indexes[0]}`;
-    if (alike.length > (kind === 'data' ? NAMES_MAX : 1))
-      return quantity(alike.length, kind === 'data' ? 'key' : `${kind} record`);
-    return alike.map(({ keys: [key] = [], value }) => {
-      if (kind === 'data') return quoted(value === undefined || brevity ? `${key}` : `${key}=${value}`);
-      return key === undefined ? `the ${kind}` : `a ${kind} record of ${key}`;
-    });
-  });
-  return listed([...new Set(names)]) || 'nothing';
-}
-
 /** The answer to a client, or the result of a call. */
 function tellAnswer(reaction: Reaction, telling: Telling): Deed | undefined {
   const { subject } = telling;
@@ -273,11 +244,9 @@ function tellAnswer(reaction: Reaction, telling: Telling): Deed | undefined {
   if (send !== undefined) {
     const [isOwn, content] = [send === reaction.answer?.send, quoted(answerText(send.data))];
     const toOther = subject.level.quotesData || !telling.brevity ? `${send.data.to} with ${content}` : send.data.to;
-    const whom = isOwn
-      ? content
-      : sends.length > 1 && !subject.level.quotesData
-        ? quantity(sends.length, 'client')
-        : toOther;
+    const clients = new Set(sends.map(({ data }) => data.to)).size;
+    const toOthers = clients > 1 && !subject.level.quotesData ? quantity(clients, 'client') : toOther;
+    const whom = isOwn ? content : toOthers;
     return { text: `answers ${whom}${earliness(reaction, send, telling)}`, index: send.index, isNeeded: true };
   }
   // If the batch is written in the same step, the write tells its operations.

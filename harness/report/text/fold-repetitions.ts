@@ -13,7 +13,7 @@ export function foldRepetitions(rows: readonly Row[]): Row[] {
   for (let i = 0; i < rows.length;) {
     const { period, copies } = repetitionAt(keys, i);
     result.push(...rows.slice(i, i + period));
-    if (copies > 1) result.push(repeated(rows.slice(i, i + 2 * period), copies - 1));
+    if (copies > 1) result.push(repeated(rows.slice(i, i + copies * period), period));
     i += period * copies;
   }
   return result;
@@ -40,22 +40,22 @@ function copiesOf(keys: readonly string[], start: number, period: number): numbe
 
 /**
  * Creates the row that stands for the folded copies.
- * @param rows the first two copies
+ * @param rows all copies, including the first
  */
-function repeated(rows: readonly Row[], times: number): Row {
-  const period = rows.length / 2;
-  const isEqual = rows.slice(0, period).every((row, i) => keyOf(row, false) === keyOf(rows[i + period]!, false));
+function repeated(rows: readonly Row[], period: number): Row {
+  const times = rows.length / period - 1;
+  const isEqual = rows.every((row, i) => keyOf(row, false) === keyOf(rows[i % period]!, false));
   const what = `${isEqual ? 'the same' : 'similar'}${period === 1 ? '' : ` ${period} rows`}`;
   const next = rows[period]!;
   const actors = [...new Set(next.cells.map(({ actor }) => actor))];
   return { ...next, folded: true, cells: actors.map((actor) => ({ actor, text: `… ${what}, ${times} more times` })) };
 }
 
-/** The key by which rows are compared. If it ignores the results of iterators, the steps of a scan are repetitions. */
-function keyOf({ cells, folded }: Row, ignoresResults: boolean): string {
+/** The key by which rows are compared. Similar rows may differ in the results of iterators and in counts of events. */
+function keyOf({ cells, folded }: Row, isOfSimilar: boolean): string {
   return cells
     .map(({ actor, text, essence = text, iterates }) =>
-      folded || (iterates && ignoresResults) ? `${actor} ${folded}` : `${actor} ${essence}`,
+      isOfSimilar && (folded || iterates) ? `${actor} ${folded}` : `${actor} ${essence}`,
     )
     .join('\n');
 }
