@@ -59,6 +59,17 @@ test('a store that several peers share is shown from the first shown peer on', (
   expect(events.map(({ actor, kind }) => `${actor} ${kind}`)).toEqual(['region 2 call', 'store 1 written']);
 });
 
+test('an earlier peer is shown if its call has broken a clause on the store of the last peer', () => {
+  const broken = [
+    ...[subject('store 4', 'store 1', 'shared'), subject('peer 1', 'region 1'), event('peer 1', 'call')],
+    ...[subject('peer 2', 'region 2'), event('peer 2', 'call'), event('store 4', 'clause')],
+  ];
+  const last = [subject('peer 3', 'region 3'), event('peer 3', 'call')];
+  expect(actorsOf(failingPart([...broken, ...last]).events)).toEqual(['region 2', 'store 1', 'region 3']);
+  const otherStore = subject('store 5', 'store 1', 'shared');
+  expect(actorsOf(failingPart([...broken, otherStore, ...last]).events)).toEqual(['region 3']);
+});
+
 test('all stores of a cluster are shown, also those that did nothing after the last one was made', () => {
   const trace = [
     ...[subject('store 1', 'store 1', 'store'), subject('store 2', 'store 2', 'store')],

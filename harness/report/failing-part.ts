@@ -29,15 +29,16 @@ interface Subject {
 
 /**
  * Extracts the failing part of a test that creates several groups of *subjects* (the nodes, stores or peers under test)
- * one after the other. It keeps the subjects that were active after the last subject was created. Events of other
- * actors are kept from the moment at which the first kept subject was created.
+ * one after the other. It keeps the subjects that were active after the last subject was created, or since a call
+ * has broken a clause on its store. Events of other actors are kept from the moment at which the first kept subject was
+ * created.
  */
 export function failingPart(trace: readonly TraceEvent[]): FailingPart {
   const subjects = trace.flatMap(({ actor, kind, data }, madeAt) =>
     kind === 'subject' ? [{ actor, name: data.name, kind: data.kind ?? '', madeAt }] : [],
   );
   const own = subjects.filter(({ kind }) => kind !== 'shared');
-  const shown = shownSubjects(trace, own);
+  const shown = shownSubjects(trace, own, findBrokenCall(trace, subjects));
   const hidden = new Set(own.map(({ actor }) => actor));
   for (const { actor } of shown) hidden.delete(actor);
   const start = Math.min(...shown.map(({ madeAt }) => madeAt), trace.length);
@@ -62,10 +63,22 @@ export function failingPart(trace: readonly TraceEvent[]): FailingPart {
   };
 }
 
-function shownSubjects(trace: readonly TraceEvent[], subjects: readonly Subject[]): readonly Subject[] {
+/** The position of the call that has broken a clause on the last shared store, or else the end of the trace. */
+function findBrokenCall(trace: readonly TraceEvent[], subjects: readonly Subject[]): number {
+  const store = subjects.findLast(({ kind }) => kind === 'shared');
+  const note = trace.findIndex(({ kind, actor }) => kind === 'clause' && actor === store?.actor);
+  const call = trace.findLastIndex(({ kind, data }, i) => i < note && kind === 'call' && !data.continues);
+  return call < 0 ? trace.length : call;
+}
+
+function shownSubjects(
+  trace: readonly TraceEvent[],
+  subjects: readonly Subject[],
+  brokenCall: number,
+): readonly Subject[] {
   const last = subjects.at(-1);
   if (last === undefined) return [];
-  const rest = trace.slice(last.madeAt + 1);
+  const rest = trace.slice(Math.min(last.madeAt + 1, brokenCall));
   const active = new Set(rest.map(({ actor }) => actor));
   const isCalled = rest.some(({ kind }) => kind === 'invoke');
   const group = last.kind === 'store' ? madeTogether(subjects) : [];

@@ -59,6 +59,12 @@ test('a step with a long result is a whole sentence, which says how long the res
   );
 });
 
+test('the calls of several regions name their region', () => {
+  const handles = (region: string): Event => [region, 'call', { what: 'f', actorKind: 'fake peer', input: 'a ready' }];
+  const { steps } = explain([handles('region 8'), ['store 1', 'clause'], handles('region 7')]);
+  expect(steps.slice(0, 2)).toEqual(['`f` of region 8 gets `a ready`.', '`f` of region 7 gets `a ready`.']);
+});
+
 test('a note that is a sentence is told as it is', () => {
   const note: Event = ['table', 'call', { what: 'another transaction deletes row 1', isSentence: true }];
   expect(explain([note]).steps[0]).toBe('Another transaction deletes row 1.');

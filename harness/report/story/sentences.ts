@@ -178,8 +178,11 @@ function tellCall(call: Reaction, effects: readonly string[], telling: Telling):
     return `${when}, ${call.node} ${listed(effects) || 'sends nothing'}`;
   }
   const calls = eventsOfKind(call, 'call');
-  const { input } = (calls.find(({ actor }) => subject.actors.includes(actor)) ?? calls[0]!).data;
-  if (input !== undefined && brevity < 2) return joined(`${quoted(what)} gets ${quoted(input)}`, effects);
+  const { actor, data: note } = calls.find((each) => subject.actors.includes(each.actor)) ?? calls[0]!;
+  if (note.input !== undefined && brevity < 2) {
+    const hasOtherPeer = told.some((each) => each.node !== call.node && callIn(each)?.actorKind === 'fake peer');
+    return joined(`${quoted(what)}${hasOtherPeer ? ` of ${actor}` : ''} gets ${quoted(note.input)}`, effects);
+  }
   const owner = actorKind === 'node' ? ` of ${call.node}` : '';
   const called = `the test calls ${quoted(brevity < 2 ? what : (method ?? what))}${owner}`;
   // A test may note a result as a sentence, without facts.
