@@ -11,6 +11,7 @@ import {
   type FailureFacts,
   type FailureView,
   failureView,
+  hasLongFinding,
   readReplay,
 } from '#harness/report/failure-view';
 import { viewParagraphs } from '#harness/report/text/view-lines';
@@ -43,7 +44,10 @@ const STEPS_MIN = 4;
 
 export const SHORT_PRINTED = { count: 4, rowsEach: 1 };
 
-/** Prints a failure. If it needs more than `room` lines, it loses the context of its story, then its empty lines. */
+/**
+ * Prints a failure. If it needs more than `room` lines, it loses the context of its story, then its empty lines. A long
+ * finding takes the room of further steps.
+ */
 export function printFailure(
   test: TestResult,
   explanation: Explanation | undefined,
@@ -56,11 +60,12 @@ export function printFailure(
   if (spaced.length <= room) return spaced;
 
   const printDense = (view: FailureView): string[] => printSpaced(view).filter((line) => line !== '');
-  const dense = fitted(facts, room, printDense);
+  const whole = failureView(facts);
+  const dense = (hasLongFinding(whole) ? fittedStrictly : fitted)(facts, room, printDense);
   if (dense.length <= room) return dense;
 
   // If the reader must scroll anyway, leaving out a step gains nothing.
-  return printDense(failureView(facts));
+  return printDense(whole);
 }
 
 /** Prints one view of a failure, with empty lines between its paragraphs. */
@@ -107,7 +112,7 @@ export function printPreview(test: TestResult, explanation: Explanation, room: n
     printHeading(test, view, style),
     ...viewParagraphs(view, { ...style, rest: 'in the report' }),
   ];
-  const shown = fitted(resultFacts(test, style.course.help, explanation), room, paragraphs);
+  const shown = fittedStrictly(resultFacts(test, style.course.help, explanation), room, paragraphs);
   while (shown.flat().length > room) shown.pop();
   return shown.flat();
 }
@@ -125,6 +130,18 @@ function fitted<Lines extends string[] | string[][]>(
     if (lines.flat().length < best.flat().length) best = lines;
   }
   return best;
+}
+
+/** Like `fitted`, but if that is not enough, it also drops the steps that the story needs. */
+function fittedStrictly<Lines extends string[] | string[][]>(
+  facts: FailureFacts,
+  room: number,
+  print: (view: FailureView) => Lines,
+): Lines {
+  let lines = fitted(facts, room, print);
+  for (let stepsMax = STEPS_MAX - 1; stepsMax > 0 && lines.flat().length > room; stepsMax--)
+    lines = print(failureView(facts, { stepsMax, dropsNeededSteps: true }));
+  return lines;
 }
 
 /** Prints the last lines that the solution has printed. */

@@ -8,7 +8,7 @@ import type { Slip } from '#grader/slips/slip';
 import type { CauseKind } from '#harness/verdict/cause';
 import { PARTS } from '#kit/parts';
 
-import { printFailure } from './print-failure';
+import { printFailure, printPreview } from './print-failure';
 import { describeOthers } from './print-reasons';
 import { printResults } from './print-results';
 
@@ -227,4 +227,20 @@ test('a failure that does not fit the screen anyway keeps its minor steps', () =
   const style = { ...CODE, colors: createColors(false), columns: COLUMNS };
   const lines = printFailure(failed('lab1/delete'), { story, replay: '' }, 3, style);
   expect(lines.filter((line) => line.includes('Step '))).toHaveLength(5);
+});
+
+test('a screen with a long finding drops steps, and keeps the finding', () => {
+  const steps = [1, 2, 3, 4, 5, 6].map((number) => ({ say: `Step ${number}.` }));
+  const actors = [{ name: 'node 1', kind: 'machine' as const, state: {} }];
+  const story = { actors, steps: [...steps, { say: 'Wrong.', isBroken: true }] };
+  const result = failed('lab1/delete');
+  const message = `${'The test has made a call, and this sentence about it fills a line.\n'.repeat(9)}A key is wrong.`;
+  const long = { ...result, failure: { ...result.failure!, message } };
+  const style = { ...CODE, colors: createColors(false), columns: COLUMNS };
+  for (const print of [printFailure, printPreview]) {
+    const room = print(long, { story, replay: '' }, Infinity, style).filter(Boolean).length - 2;
+    const lines = print(long, { story, replay: '' }, room, style);
+    expect(lines.length).toBeLessThanOrEqual(room);
+    expect(lines.join('\n')).toMatch(/Step 6[^]*A key is wrong/);
+  }
 });

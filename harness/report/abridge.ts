@@ -3,6 +3,8 @@ import { wrapText } from './text/wrap';
 /** The room for a message beside the number of a step, in a standard terminal. */
 const COLUMNS = 75;
 
+const FINDING_LINES_MAX = 20;
+
 /**
  * Returns the beginning of a message that fits into `linesMax` lines of a standard terminal. It keeps whole sentences,
  * and a list of indented lines stays with the sentence that introduces it. Only a list that belongs to the first
@@ -11,11 +13,30 @@ const COLUMNS = 75;
  */
 export function abridge(message: string, linesMax: number): string {
   const whole = message.trimEnd();
-  const fits = (end: number): boolean => wrapText(whole.slice(0, end), COLUMNS).split('\n').length <= linesMax;
+  const fits = (end: number): boolean => countLines(whole.slice(0, end)) <= linesMax;
   if (fits(whole.length)) return whole;
   const { parts, items } = findEnds(whole, linesMax);
   const ofFirstPart = [...items.filter((end) => end < (parts[0] ?? Infinity)), parts[0] ?? whole.length];
   return whole.slice(0, parts.findLast(fits) ?? ofFirstPart.findLast(fits) ?? ofFirstPart[0]).trimEnd();
+}
+
+/**
+ * Like `abridge`, but keeps the **finding** of a check: its sentences up to its first list, and the first item of that.
+ * The first sentences may only say what the test did. A finding is cut only if it would fill a screen by itself.
+ */
+export function abridgeAfterFinding(message: string, linesMax: number): string {
+  const [finding] = /^[^]*?(?:\n .*|$)/.exec(message.trimEnd())!;
+  const lines = countLines(finding);
+  const room = Math.max(linesMax, Math.min(lines, FINDING_LINES_MAX));
+  const abridged = abridge(message, room);
+  if (abridged.length >= finding.length || lines > room) return abridged;
+  const fits = (end: number): boolean => countLines(message.slice(0, end)) <= room;
+  return message.slice(0, findEnds(message, room).items.findLast(fits) ?? finding.length);
+}
+
+/** The number of lines that a message needs in a standard terminal. */
+export function countLines(message: string): number {
+  return wrapText(message, COLUMNS).split('\n').length;
 }
 
 /** The positions in the first lines at which a sentence ends with its list, and those at which only an item ends. */

@@ -115,6 +115,17 @@ test('a long message loses whole lists with their introduction, and the values t
   });
 });
 
+test.each([1, 8])('a message keeps its finding after %i sentences, and loses the later lists', (count) => {
+  const finding = `${'The test has called a function with a long list of arguments. '.repeat(count)}It left:\n  a key`;
+  const { symptom } = view({ message: `${finding}\nThe rows:${'\n  a row'.repeat(20)}`, story: story({}) });
+  expect(symptom!.message).toBe(finding);
+});
+
+test('a message keeps the first item of a list that is too long for the screen', () => {
+  const { symptom } = view({ message: `It was called. It left:${'\n  a key'.repeat(20)}`, story: story({}) });
+  expect(symptom!.message).toBe(`It was called. It left:${'\n  a key'.repeat(5)}`);
+});
+
 test('the first sentence of a message keeps the items of its list that fit', () => {
   const { symptom } = view({ message: `Nothing happens:${'\n  a node waits'.repeat(9)}`, story: story({}) });
   expect(symptom!.message).toBe(`Nothing happens:${'\n  a node waits'.repeat(5)}`);

@@ -41,9 +41,9 @@ test('the story and the code come first, then the commands, and the trace is clo
 });
 
 test('the subtitle has the whole sentences that fit, and the whole message is folded', () => {
-  const message = `No order fits. The history:${'\n  get x'.repeat(20)}`;
+  const message = `No order fits:\n  get y\nThe history:${'\n  get x'.repeat(20)}`;
   const page = reportBody({ ...sampleReport(), message });
-  expect(page).toContain('<p class="subtitle">No order fits.</p>');
+  expect(page).toContain('<p class="subtitle">No order fits:\n  get y</p>');
   expect(page).toContain(`<summary>The whole message</summary><pre>${message}</pre>`);
 });
 

@@ -1,5 +1,5 @@
 /** Shortens what the test has observed, so that it fits a screen. */
-import { abridge } from '#harness/report/abridge';
+import { abridge, abridgeAfterFinding, countLines } from '#harness/report/abridge';
 import { type Comparison, aroundDifference } from '#harness/story/comparison';
 import { STEPS_MAX, type Step, type Story } from '#harness/story/story';
 
@@ -24,6 +24,8 @@ export interface Symptom {
 export interface ViewOptions {
   /** A story shows at most this many steps, apart from those that it needs. Default: `STEPS_MAX`. */
   readonly stepsMax?: number;
+  /** Whether `stepsMax` also limits the steps that a story needs. Default: false. */
+  readonly dropsNeededSteps?: boolean;
   /** Whether the last step of a story with a summary always replaces the message. Default: only beside a clause. */
   readonly prefersSummary?: boolean;
 }
@@ -47,10 +49,17 @@ export function describeSymptom(facts: FailureFacts, options: SymptomOptions): S
   if (isBesideClause && retold !== undefined) return { name, story, steps, message: retold, isAbridged: false };
 
   const room = MESSAGE_LINES[isBesideClause ? 'besideClause' : steps.length > 0 ? 'afterSteps' : 'alone'];
-  const abridged = abridge(facts.message, room);
+  // A clause or a comparison has the finding, so the message may lose it.
+  const hasValues = isBesideClause || story?.comparison !== undefined;
+  const abridged = (hasValues ? abridge : abridgeAfterFinding)(facts.message, room);
   const isAbridged = abridged !== facts.message.trimEnd();
   const comparison = isAbridged && !isBesideClause ? story?.comparison?.map(aroundDifference) : undefined;
   return { name, story, steps, message: prefersSummary ? (retold ?? abridged) : abridged, isAbridged, comparison };
+}
+
+/** Whether the message needs more lines than a screen has for it below the steps of a story. */
+export function hasLongFinding({ symptom }: { readonly symptom?: Symptom | undefined }): boolean {
+  return symptom !== undefined && countLines(symptom.message) > MESSAGE_LINES.afterSteps;
 }
 
 /** If there is no room for all steps, those with a higher priority stay. */
@@ -60,7 +69,7 @@ const PRIORITY = { minor: 0, ordinary: 1, fault: 2, decisive: 3 };
 function chooseSteps(
   { actors, steps }: Story,
   decisive: number | undefined,
-  { isBesideClause, stepsMax = STEPS_MAX }: SymptomOptions,
+  { isBesideClause, stepsMax = STEPS_MAX, dropsNeededSteps = false }: SymptomOptions,
 ): number[] {
   // A story without actors only repeats the sentences of the message.
   if (actors.length === 0) return [];
@@ -73,7 +82,7 @@ function chooseSteps(
   // Without a clause, any step that is not minor may be the decisive one.
   const neededPriority = isBesideClause ? PRIORITY.fault : PRIORITY.ordinary;
   const needed = candidates.filter(({ priority }) => priority >= neededPriority).length;
-  const wanted = Math.max(stepsMax - 1, needed);
+  const wanted = Math.max(stepsMax - 1, dropsNeededSteps ? 0 : needed);
   const count = Math.min(STEPS_MAX - 1, wanted);
 
   candidates.sort((one, other) => other.priority - one.priority || other.number - one.number);
