@@ -3,10 +3,11 @@ import { type IndexedEvent, type Reaction, crossingIn } from './reactions';
 
 export class RaftBoundary {
   private readonly groups = new Map<string, string>();
-  private readonly leaders = new Set<string>();
   /** The reactions that have proposed an entry or saved a snapshot, by the name of the entry. */
   private readonly proposers = new Map<string, Reaction>();
   private readonly savers = new Map<string, Reaction[]>();
+  /** For each restored snapshot, the reactions that had saved one with the same last entry. */
+  private readonly saversBefore = new Map<Reaction, readonly Reaction[]>();
   /** By node, the proposals of its current incarnation, by index. */
   private readonly proposals = new Map<string, Map<number, Reaction>>();
   /** By node, the last commands that it has applied at one moment. */
@@ -20,8 +21,6 @@ export class RaftBoundary {
       this.groups.set(actor, group);
       this.proposals.set(actor, new Map());
     }
-    if (call === 'lead') this.leaders.add(actor);
-    if (call === 'follow' || call === 'start') this.leaders.delete(actor);
     if (!this.groups.has(actor)) return;
 
     const entry = `${this.groups.get(actor)} ${index}@${term}`;
@@ -30,10 +29,8 @@ export class RaftBoundary {
       this.proposers.set(entry, reaction);
       proposals.set(index, reaction);
     }
-    // A snapshot of another node comes from a leader.
-    if (call === 'save')
-      this.savers.set(entry, this.leaders.has(actor) ? [...savers, reaction] : [reaction, ...savers]);
-    if (call === 'restore') reaction.origin = savers.findLast(({ node }) => node === actor) ?? savers.at(-1);
+    if (call === 'save') this.savers.set(entry, [...savers, reaction]);
+    if (call === 'restore') this.saversBefore.set(reaction, savers);
     if (call !== 'apply') return;
 
     [reaction.entry, reaction.origin] = [entry, this.proposers.get(entry)];
@@ -71,17 +68,27 @@ export class RaftBoundary {
     const replicated = [...stateFields].filter((name) => !roleFields.has(name));
     const leaders = new Set<string>();
     for (const reaction of members) {
-      const { cause, node, changes, origin, description } = reaction;
-      // Unlike `this.leaders`, this also finds a leader whose election is in the omitted part of a long run.
+      const { cause, node, changes, description } = reaction;
+      // A proposal also shows a leader whose election is in the omitted part of a long run.
       if (cause === 'lead' || crossingIn(reaction, 'propose')) leaders.add(node);
       if (cause === 'follow' || cause === 'crash') leaders.delete(node);
       [reaction.group, reaction.isLeader] = [this.groups.get(node), leaders.has(node)];
       for (const name of roleFields) if (cause === 'lead' || !stateFields.has(name)) changes.delete(name);
       reaction.replicated = replicated.filter((name) => changes.has(name));
-      if (cause === 'restore' && origin !== undefined)
+      if (cause !== 'restore') continue;
+      const origin = (reaction.origin = this.findSaver(reaction));
+      if (origin !== undefined)
         reaction.unrestored = replicated.filter((name) => origin.description?.[name] !== description?.[name]);
     }
     return reactions.filter(({ cause }) => cause !== 'follow');
+  }
+
+  /** A node restores its own snapshot, or else that of a leader. */
+  private findSaver(restore: Reaction): Reaction | undefined {
+    const savers = this.saversBefore.get(restore) ?? [];
+    const own = savers.filter(({ node }) => node === restore.node);
+    const candidates = own.length > 0 ? own : savers;
+    return candidates.findLast(({ isLeader }) => isLeader) ?? candidates[0];
   }
 
   /**
