@@ -21,17 +21,28 @@ export function abridge(message: string, linesMax: number): string {
 }
 
 /**
- * Like `abridge`, but keeps the **finding** of a check: its sentences up to its first list, and the first item of that.
- * The first sentences may only say what the test did. A finding is cut only if it would fill a screen by itself.
+ * Like `abridge`, but keeps the finding of a check, because the first sentences may only say what the test did. A
+ * finding is cut only if it would fill a screen by itself.
  */
 export function abridgeAfterFinding(message: string, linesMax: number): string {
-  const [finding] = /^[^]*?(?:\n .*|$)/.exec(message.trimEnd())!;
+  const finding = findingIn(message);
   const lines = countLines(finding);
   const room = Math.max(linesMax, Math.min(lines, FINDING_LINES_MAX));
   const abridged = abridge(message, room);
   if (abridged.length >= finding.length || lines > room) return abridged;
   const fits = (end: number): boolean => countLines(message.slice(0, end)) <= room;
   return message.slice(0, findEnds(message, room).items.findLast(fits) ?? finding.length);
+}
+
+/**
+ * The **finding** is the first line with the first item of its list. If a later line introduces the first list, that
+ * list is background, and the finding ends before that line.
+ */
+function findingIn(message: string): string {
+  const lines = message.trimEnd().split('\n');
+  const firstItem = lines.findIndex((line, i) => i > 0 && line.startsWith(' '));
+  if (firstItem < 0) return lines.join('\n');
+  return lines.slice(0, firstItem === 1 ? 2 : firstItem - 1).join('\n');
 }
 
 /** The number of lines that a message needs in a standard terminal. */

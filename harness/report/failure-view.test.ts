@@ -121,6 +121,11 @@ test.each([1, 8])('a message keeps its finding after %i sentences, and loses the
   expect(symptom!.message).toBe(finding);
 });
 
+test('a long list that has its own introduction is left out', () => {
+  const { symptom } = view({ message: `It is wrong.\nThe rows:${'\n  a row'.repeat(20)}`, story: story({}) });
+  expect(symptom!.message).toBe('It is wrong.');
+});
+
 test('a message keeps the first item of a list that is too long for the screen', () => {
   const { symptom } = view({ message: `It was called. It left:${'\n  a key'.repeat(20)}`, story: story({}) });
   expect(symptom!.message).toBe(`It was called. It left:${'\n  a key'.repeat(5)}`);
