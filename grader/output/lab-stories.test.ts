@@ -558,3 +558,29 @@ test('a story has the lost question that a waiting node never repeats', async ()
   });
   expect(steps).toContainEqual(expect.stringContaining('Asker sends nothing to keeper afterwards.'));
 });
+
+/** A keeper gets some texts, and forgets the last one whenever a message arrives. */
+async function forgets(world: World): Promise<void> {
+  const texts = ['ann', 'bob', 'eve'];
+  const at = world.node('keeper', (node: Node<Copy>) => {
+    const kept: string[] = [];
+    node.onDescribe(() => ({ kept: kept.join() }));
+    node.onMessage(() => void kept.pop());
+    node.send('sender', { type: 'ping', value: 0 });
+    return { add: (text: string) => void kept.push(text), read: () => kept };
+  });
+  const sender = world.node('sender', (node: Node<Copy>) => ({
+    ping: () => node.send('keeper', { type: 'ping', value: 0 }),
+  }));
+  const client = world.client();
+  for (const text of texts) await client.call(at, 'add', text);
+  await client.call(sender, 'ping');
+  await world.sleep(500);
+  check('Rule', { what: 'the texts', expected: texts, found: at.inspect('read'), at });
+}
+
+test('a story that has the step that lost the value says nothing about silence', async () => {
+  const told = (await failureOf(forgets)).steps.join('\n');
+  expect(told).toContain('from sender, and sets kept to `ann,bob`');
+  expect(told).not.toContain('sends nothing');
+});

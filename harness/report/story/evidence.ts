@@ -87,7 +87,9 @@ export function findEvidence(run: FailedRun, subject: Subject, all: readonly Rea
     (left, right) => left.index - right.index || left.events.length - right.events.length || left.at - right.at,
   );
 
-  const waits = { deadEnds: findDeadEnds(search), silence, lastWord: findLastWord(told, search) };
+  // If a step has lost the value, a remark about silence would point to correct code.
+  const isLossTold = told.some((step) => trail?.isLossIn(step));
+  const waits = isLossTold ? {} : { deadEnds: findDeadEnds(search), silence, lastWord: findLastWord(told, search) };
   const values = { hidesValues: trail?.isFound === true && !trail.showsValues, ignored: trail?.ignored };
   return { told, minor: minorSteps(findings, search), focus, remarks, ...waits, ...values };
 }

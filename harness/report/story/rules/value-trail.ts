@@ -88,6 +88,14 @@ export class ValueTrail {
     return this.showsValues && copy?.cause === 'delivery' && !changesState(copy) ? copy : undefined;
   }
 
+  /** Whether a step visibly ignores the lost value, or removes it without sending it to another node. */
+  isLossIn(step: Reaction): boolean {
+    const value = this.lost?.value;
+    if (step === this.ignored) return true;
+    if (value === undefined || this.gain(step.restart ?? step, value) >= 0) return false;
+    return eventsOfKind(step, 'send').every(({ data }) => count(textsIn(data.request ?? data), value) === 0);
+  }
+
   /** Whether the input of a reaction brings a state of the key. */
   carriesKey(reaction: Reaction): boolean {
     const hasKey = ({ names = [], ...facts }: DataFacts): boolean => [...textsIn(facts), ...names].includes(this.key!);
@@ -198,10 +206,10 @@ function wordsOfReply(step: Reaction): string {
   return values.filter((value) => typeof value !== 'number').join('\n');
 }
 
-/** How often a value occurs in some texts. Only a text can be a part of another one. */
-function count(texts: readonly string[], value: PlainValue): number {
+/** How often a value occurs in some texts. Only a text that is not empty counts as a part of another one. */
+export function count(texts: readonly string[], value: PlainValue): number {
   const occurrences = (text: string): number =>
-    typeof value === 'string' ? text.split(value).length - 1 : Number(text === String(value));
+    typeof value === 'string' && value !== '' ? text.split(value).length - 1 : Number(text === String(value));
   return texts.reduce((sum, text) => sum + occurrences(text), 0);
 }
 
