@@ -13,8 +13,9 @@ import {
   requestIn,
   textsIn,
 } from './reactions';
+import { tellTimes } from './summaries';
 import type { Deed, Telling } from './telling';
-import { listed, ordinal, quoted } from './wording';
+import { listed, quoted } from './wording';
 
 /** A command or snapshot with more characters is reduced to the part that has the key. */
 const COMMAND_MAX = 100;
@@ -36,14 +37,14 @@ export function tellApplied(apply: Reaction, telling: Telling): string {
 }
 
 /** @param same an earlier step with the same command */
-function tellRepetition(apply: Reaction, same: Reaction | undefined, { all }: Telling): string {
+function tellRepetition(apply: Reaction, same: Reaction | undefined, telling: Telling): string {
   // Every group applies a configuration, but a client's command should take effect only in one.
   if (same && same.entry !== apply.entry && (same.group === apply.group || apply.serves)) return ' again';
-  const copies = all.filter((each) => each.group === apply.group && isRepeatedBy(each, apply));
+  const copies = telling.all.filter((each) => each.group === apply.group && isRepeatedBy(each, apply));
   const times = new Set(copies.map(({ entry }) => entry)).size + 1;
   // A command that has never had an effect is no duplicate, so a few copies of it are not counted.
   const isTelling = times > REPETITIONS_MIN || (times > 1 && copies.some(changesState));
-  return isTelling && !changesState(apply) ? ` for the ${ordinal(times)} time` : '';
+  return isTelling && !changesState(apply) ? tellTimes(times, telling) : '';
 }
 
 /** What a solution calls this kind of command. */

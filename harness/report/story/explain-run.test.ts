@@ -65,6 +65,17 @@ test('the calls of several regions name their region', () => {
   expect(steps.slice(0, 2)).toEqual(['`f` of region 8 gets `a ready`.', '`f` of region 7 gets `a ready`.']);
 });
 
+test('the copies of a message are counted as a minimum if the report omits events', () => {
+  const copies = [1, 2, 3, 4, 5, 6].flatMap((message): Event[] => [
+    ['node 2', 'send', { message, to: 'node 1', type: 'copy', summary: '' }],
+    ['node 1', 'receive', { message, from: 'node 2' }],
+  ]);
+  const start: Event = ['node 3', 'start', { isLabNode: true }];
+  const told = (...gap: Event[]): string => explain([start, ...gap, ...copies, CLAUSE]).steps.join('\n');
+  expect(told()).toContain('for the 6th time');
+  expect(told(['simulation', 'omitted', { events: 9 }])).toContain('for at least the 6th time');
+});
+
 test('a note that is a sentence is told as it is', () => {
   const note: Event = ['table', 'call', { what: 'another transaction deletes row 1', isSentence: true }];
   expect(explain([note]).steps[0]).toBe('Another transaction deletes row 1.');

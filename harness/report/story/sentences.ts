@@ -21,8 +21,9 @@ import {
 } from './reactions';
 import { isRelayed } from './relays';
 import type { Subject } from './subject';
+import { tellTimes } from './summaries';
 import type { Deed, Telling } from './telling';
-import { capitalized, listed, ordinal, quoted } from './wording';
+import { capitalized, listed, quoted } from './wording';
 
 /** The number of characters in a line of a step in the terminal. */
 const LINE_MAX = 75;
@@ -191,14 +192,15 @@ function tellCall(call: Reaction, effects: readonly string[], telling: Telling):
   return `${called}${effects.length === 0 ? '' : `, which ${listed(effects)}`}${isPlain ? `: ${data.what}` : ''}`;
 }
 
-function tellRemark(reaction: Reaction, { remarks, told, all, subject }: Telling): string {
+function tellRemark(reaction: Reaction, telling: Telling): string {
+  const { remarks, told, all, subject } = telling;
   const remark = remarks?.get(reaction);
   if (remark === 'late') return `, ${inMs(latencyOf(reaction))} after it was sent`;
   if (remark === 'held') return `, but is paused until ${inMs(reaction.resumedAt!)}`;
   if (remark === 'overtaken') return ' after a newer message';
   if (remark === 'duplicate') return ' again';
   const times = subject.level.quotesData ? all.filter((each) => isRepeatedBy(each, reaction)).length + 1 : 1;
-  if (times > REPETITIONS_MIN) return ` for the ${ordinal(times)} time`;
+  if (times > REPETITIONS_MIN) return tellTimes(times, telling);
   return told.some((each) => isRepeatedBy(each, reaction)) ? ' once more' : '';
 }
 

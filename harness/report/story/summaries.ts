@@ -1,4 +1,4 @@
-/** Names many entries or records in a few words. A range never hides a gap, because the gap may be the mistake. */
+/** Tells many entries, records or copies briefly. A range never hides a gap, because the gap may be the mistake. */
 import { ENTRIES_KEPT } from '#harness/trace/describe-state';
 import type { LogFacts, OperationFacts } from '#harness/trace/facts';
 import { describeRanges } from '#kit/index-ranges';
@@ -6,7 +6,7 @@ import { quantity } from '#kit/quantity';
 
 import type { Reaction } from './reactions';
 import type { Telling } from './telling';
-import { listed, quoted } from './wording';
+import { listed, ordinal, quoted } from './wording';
 
 /** The number of entries or records that are named one by one. */
 const NAMES_MAX = 3;
@@ -68,4 +68,9 @@ function nameEntries(operations: readonly OperationFacts[]): string[] {
     const ranges = describeRanges(entries, ({ index }) => String(index));
     return `${entries.length > 1 ? 'entries' : 'entry'} ${ranges}${regions.length > 1 ? ` of region ${region}` : ''}`;
   });
+}
+
+/** Says which copy of a message or command a step gets. */
+export function tellTimes(times: number, { omitsEvents }: Telling): string {
+  return ` for ${omitsEvents ? 'at least ' : ''}the ${ordinal(times)} time`;
 }

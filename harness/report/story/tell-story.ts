@@ -49,7 +49,8 @@ export function tellStory(run: FailedRun, about: Subject, evidence: Evidence, al
     (each) => each !== request || subject.level.opensRequests || each.loss !== undefined,
   );
   const thrower = run.verdict === 'crash' ? focus?.culprit : undefined;
-  const telling = { ...evidence, told, subject, all, showsSync, thrower };
+  const omitsEvents = run.events.some(({ kind, isFolded }) => kind === 'omitted' && !isFolded);
+  const telling = { ...evidence, told, subject, all, showsSync, thrower, omitsEvents };
   const wrong = wrongAnswerIn(telling);
   const steps: Step[] = [
     ...told.map((each) => ({ ...stepFor(each, telling), ...(minor?.has(each) && { isMinor: true }) })),

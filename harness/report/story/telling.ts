@@ -8,6 +8,8 @@ export interface Telling extends Evidence {
   readonly all: readonly Reaction[];
   /** The reaction that has thrown the run's error, and so has not finished. */
   readonly thrower?: Reaction | undefined;
+  /** Whether the report omits a part of the run, which may have more copies of a message or command. */
+  readonly omitsEvents?: boolean;
   /** Whether it matters that a write is not synced. */
   readonly showsSync?: boolean;
   /** 1 leaves out the content of batches and of Raft's messages, and 2 that of all messages and calls. */
