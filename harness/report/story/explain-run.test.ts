@@ -59,6 +59,12 @@ test('a step with a long result is a whole sentence, which says how long the res
   );
 });
 
+test('a later call of a node that the check does not name is no step beside the clause', () => {
+  const events = [...call('node 1', 'first', CLAUSE), ...call('node 2', 'second')];
+  const { steps } = explain(events, { subject: { actors: ['node 1'] } });
+  expect(steps).toEqual(['The test calls `first` of node 1.', 'Wrong.']);
+});
+
 test('the calls of several regions name their region', () => {
   const handles = (region: string): Event => [region, 'call', { what: 'f', actorKind: 'fake peer', input: 'a ready' }];
   const { steps } = explain([handles('region 8'), ['store 1', 'clause'], handles('region 7')]);

@@ -65,9 +65,12 @@ export function focusOf(run: FailedRun, subject: Subject, all: readonly Reaction
   const clause = broken && canCause(broken, request ?? shown, { run, subject, all, end }) ? broken : undefined;
   // A scripted test may deliver more messages before it looks. They add nothing to the call that made the mistake.
   const isLater = subject.isScripted && clause !== undefined && shown?.cause === 'delivery' && !subject.rejects;
+  const addsNothing = isLater && !changesFields(shown, subject.fields.slice(0, 1), subject);
+  // It may also make a call for another region first.
+  const isElsewhere = shown?.cause === 'call' && !takesPart(shown, actors) && clause && takesPart(clause, actors);
   return {
     ...{ nodes, request, clause, end, source: request && source },
-    culprit: isLater && !changesFields(shown, subject.fields.slice(0, 1), subject) ? clause : shown,
+    culprit: addsNothing || isElsewhere ? clause : shown,
     topic: asked.filter((value) => carried.has(value)),
     found: yours.filter((value) => !values?.expected.includes(value)),
     missed: (values?.expected ?? []).filter((value) => !yours.includes(value)),
