@@ -4,6 +4,7 @@ import type { SoakedCode } from '#cli/checkout';
 import { print } from '#cli/print';
 import type { Rounds } from '#cli/soak/rounds';
 import { writeReport } from '#grader/output/write-report';
+import { omit } from '#grader/run/explain/omissions';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
 import { findHelpers } from '#harness/workers/loader/helper-files';
@@ -38,7 +39,6 @@ export async function queuedRounds(
 /** Runs the rounds of a soak on the workers of a shared queue, with one job per test. */
 class QueuedRounds implements Rounds {
   /** Why reports are missing. */
-  private readonly unwritten = new Set<string>();
   private readonly reasons = new Set<string>();
   private finished: TestResult[] = [];
 
@@ -63,7 +63,7 @@ class QueuedRounds implements Rounds {
   }
 
   get problems(): readonly string[] {
-    return [...[...this.reasons].map((reason) => `A job of the soak has no results. ${reason}`), ...this.unwritten];
+    return [...this.reasons].map((reason) => `A job of the soak has no results. ${reason}`);
   }
 
   close(): Promise<void> {
@@ -75,7 +75,8 @@ class QueuedRounds implements Rounds {
 
   private add(end: JobEnd): void {
     if (end.kind === 'failed') return void this.reasons.add(end.reason);
-    for (const problem of end.reports.map(writeReport)) if (problem !== undefined) this.unwritten.add(problem);
+    omit(...(end.omissions ?? []));
+    for (const report of end.reports) writeReport(report);
     this.finished.push(...end.results.parts.flatMap((part) => part.tests));
   }
 }

@@ -1,6 +1,8 @@
 import type { Command } from 'commander';
 
+import { printPlainFailure } from '#grader/output/print-reasons';
 import { styleFor } from '#grader/output/terminal';
+import { describeOmissions, optional } from '#grader/run/explain/omissions';
 import { type TestTexts, select } from '#grader/run/plan/plan';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { UsageError } from '#grader/usage-error';
@@ -18,7 +20,7 @@ import { taskBefore, tasksOfCourse } from '#cli/next/tasks';
 import type * as WatchFile from '#cli/next/watch-course';
 import { assumeOption, solutionOption, testOption, courseOption, workersOption } from '#cli/options';
 import { printOwnLabs } from '#cli/parts/print-own-labs';
-import { printError } from '#cli/print';
+import { print, printError } from '#cli/print';
 import { warnAboutEncodings } from '#cli/warn-about-encodings';
 
 interface NextFlags {
@@ -98,13 +100,16 @@ async function next(parts: readonly string[], flags: NextFlags): Promise<ExitCod
   const plan = tests.find((each) => each.test.id === test.id)!;
   const needsStory = course.help === 'symptom-first' && test.failure!.rule !== 'not implemented';
   const explanation = needsStory ? await explainAgain(plan, code, workers) : undefined;
-  const described = describeTest(test, code, styleFor(process.stdout).columns, explanation);
+  const style = styleFor(process.stdout);
+  const described = describeTest(test, code, style.columns, explanation);
   const shown = new ShownHints(solution, test.id, described.hints);
   // The first hint of the page counts as shown, because a failure and its report show it too, also on other machines.
   const seen = Math.max(shown.count, described.section?.hint === undefined ? 0 : 1);
   const count = more ? Math.min(seen + 1, described.hints.length) : seen;
-  if (!more) process.stdout.write(await printSlips(test, code, styleFor(process.stdout)));
-  process.stdout.write(more ? printHint(described, count) : printNext(described) + ownLabs);
+  if (!more) process.stdout.write(await printSlips(test, code, style));
+  const help = optional('details', () => (more ? printHint(described, count) : printNext(described) + ownLabs));
+  process.stdout.write(help ?? printPlainFailure(test, style.columns).join('\n'));
+  for (const line of describeOmissions()) print(line);
   shown.save(count);
   return test.verdict === 'unknown' ? EXIT.internalError : EXIT.pointsLost;
 }

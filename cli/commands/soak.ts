@@ -1,4 +1,5 @@
 import { EDITION } from '#grader/catalogue/course';
+import { describeOmissions } from '#grader/run/explain/omissions';
 import { quantity } from '#kit/quantity';
 import type { Command } from 'commander';
 
@@ -175,6 +176,7 @@ class SoakSession {
     process.stdout.write(
       printResults(results, { course, solution, assumed, typeErrors: [], ...styleFor(process.stdout) }),
     );
+    for (const line of describeOmissions()) printError(line);
     const idle = this.selection.tests.filter(({ test }) => !this.totals.has(test.id)).map(({ test }) => test.id);
     if (idle.length > 0 && this.rounds.problems.length === 0)
       process.stdout.write(`The time was too short to run: ${idle.join(', ')}.\n`);

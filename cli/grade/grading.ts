@@ -13,6 +13,7 @@ import type { Course } from '#grader/catalogue/course';
 import { testsOf } from '#grader/catalogue/suites';
 import { findPassedParts, measureCosts } from '#grader/costs/measure-costs';
 import { EarlierParts } from '#grader/run/explain/earlier-parts';
+import { describeOmissions, optional, takeOmissions } from '#grader/run/explain/omissions';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import { guesser } from '#grader/guess/guesser';
 import { OldReports } from '#grader/output/old-reports';
@@ -143,7 +144,7 @@ To debug the smaller run, replace --seed by --replay and the .replay.json file t
 interface Graded extends Omit<PrintOptions, keyof TextStyle | keyof GradedCode> {
   readonly results: GradeResults;
   readonly explanations: ReadonlyMap<string, Explanation>;
-  /** Why reports are missing. */
+  /** Why the folder of the reports cannot be written. */
   readonly problems: readonly string[];
 }
 
@@ -199,6 +200,8 @@ class Grading {
   /** @param signal abandons the grade: its processes end, it saves nothing more, and the promise rejects */
   async run(signal?: AbortSignal): Promise<Graded> {
     signal?.addEventListener('abort', () => this.abandon());
+    // Forget the omissions of a watch's last round.
+    takeOmissions();
     const tests = runTests(this.pool, this.folders, this.known.plans, {
       course: this.code.course,
       progressed: (run) => this.progress.update(run),
@@ -253,8 +256,9 @@ class Grading {
 
   private preview(run: TestRun): void {
     const { code } = this;
-    const explanation = explanationOf(reportSource(this.flags.report, run, code)!);
-    this.progress.preview!(visibleTexts(testResult(run, { code, reportOf: () => null })), explanation);
+    const source = reportSource(this.flags.report, run, code);
+    if (source === undefined) return;
+    this.progress.preview!(visibleTexts(testResult(run, { code, reportOf: () => null })), explanationOf(source));
   }
 
   private testFinished(run: TestRun): void {
@@ -326,14 +330,19 @@ class Grading {
     const { folders, isWhole } = this;
     const { columns } = styleFor(process.stdout);
     if (this.flags.file === undefined)
-      process.stdout.write(printWhatNext(results, { ...this.code, folders, isWhole, columns }));
+      optional('hints', () =>
+        process.stdout.write(printWhatNext(results, { ...this.code, folders, isWhole, columns })),
+      );
     if (this.flags.problems === true) {
       const { course } = this.code;
-      process.stdout.write(printProblems(reasonsOf(failedTests(results), course)[0]?.[0], folders, options, course));
+      optional('marks', () =>
+        process.stdout.write(printProblems(reasonsOf(failedTests(results), course)[0]?.[0], folders, options, course)),
+      );
     }
     const note = this.pool.note?.();
     if (note !== undefined) print(note);
     const problems = [...ofReports, ...writeResults(results, this.flags)];
+    for (const line of describeOmissions()) print(line);
     for (const problem of problems) printError(problem);
     return problems.length > 0 && !results.interrupted ? EXIT.internalError : exitCode(results);
   }

@@ -7,6 +7,7 @@ import { explanationOf } from '#grader/output/write-report';
 import { RememberedResults } from '#grader/remembered/remembered-results';
 import type { PartHashes } from '#grader/remembered/test-inputs';
 import { EarlierParts } from '#grader/run/explain/earlier-parts';
+import { optional } from '#grader/run/explain/omissions';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import type { PlannedTest } from '#grader/run/plan/plan';
@@ -82,5 +83,8 @@ export async function explainAgain(
   showInTerminal(`Running ${plan.test.id}`);
   const options = { course, guess: guesser(pool, course), earlierParts };
   const [run] = await runTests(pool, folders, [plan], options).finally(() => pool.close());
-  return run!.explanation && explanationOf({ report: reportData(run!, run!.explanation, undefined, code) });
+  return optional(
+    'story',
+    () => run!.explanation && explanationOf({ report: reportData(run!, run!.explanation, undefined, code) }),
+  );
 }

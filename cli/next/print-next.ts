@@ -1,3 +1,4 @@
+import { optional } from '#grader/run/explain/omissions';
 import { quantity } from '#kit/quantity';
 import { relative } from 'node:path';
 
@@ -44,8 +45,9 @@ export function describeTest(
   explanation?: Explanation,
 ): NextTest {
   const part = course.suiteOfTest(test.id)!;
-  const step = nextStep(test, Object.values(foldersFor(solution, [part], assumed)), course, hintsOfPart(part));
-  const view = failureView(resultFacts(test, course.help, explanation));
+  const folders = Object.values(foldersFor(solution, [part], assumed));
+  const step = optional('hints', () => nextStep(test, folders, course, hintsOfPart(part))) ?? withoutHints(test);
+  const view = optional('details', () => failureView(resultFacts(test, course.help, explanation))) ?? plainView(test);
   // A hint is indented.
   const withheld = (view.withheld ?? []).map((pointer) => pointerLines(pointer, { columns: columns - 2 }).join('\n'));
   return {
@@ -59,6 +61,14 @@ export function describeTest(
     moreCommand: hintCommand(test.id, { course, solution, assumed }),
     columns,
   };
+}
+
+function withoutHints({ failure }: TestResult): NextStep {
+  return { docs: failure!.docs, page: failure!.docs.split('#')[0]!, section: undefined, stub: undefined, hints: [] };
+}
+
+function plainView({ name, failure }: TestResult): FailureView {
+  return { title: name, notices: failure!.message.split('\n'), isStub: false, isShrunk: false, actions: [] };
 }
 
 /** Searches for the slips of JavaScript that may explain a failure, and formats them as a grade does. */

@@ -1,5 +1,6 @@
 /** `next --watch`: connects the saves, the grades, the screen and the keys. */
 import { styleFor } from '#grader/output/terminal';
+import { optional } from '#grader/run/explain/omissions';
 import type { TestTexts } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import type { TestResult } from '#grader/run/results';
@@ -209,7 +210,8 @@ class CourseWatch implements RoundListener {
     const { task, test, explanation, slips } = failing;
     const explanations = new Map(explanation === undefined ? [] : [[test.id, explanation]]);
     const folders = foldersFor(solution, [task.part], assumed);
-    this.output.underline(printProblems(test, folders, { typeErrors: [], slips, explanations }, course));
+    const sources = { typeErrors: [], slips, explanations };
+    this.output.underline(optional('marks', () => printProblems(test, folders, sources, course)) ?? '');
   }
 
   private redraw(): void {

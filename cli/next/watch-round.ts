@@ -17,6 +17,7 @@ import { failedClause, testResult } from '#grader/run/collect';
 import { encodingWarnings } from '#grader/run/encoding-warnings';
 import type { PlannedRun } from '#grader/run/explain/confirm';
 import { EarlierParts } from '#grader/run/explain/earlier-parts';
+import { optionalAsync, takeOmissions } from '#grader/run/explain/omissions';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import type { GradePool } from '#grader/run/make-pool';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
@@ -48,7 +49,7 @@ export interface WatchedCourse extends GradedCode {
 }
 
 /** A task that fails, with all that is known so far. */
-export interface Failing extends Pick<PrintOptions, 'typeErrors' | 'encodings' | 'slips' | 'slipsSkipped'> {
+export interface Failing extends Pick<PrintOptions, 'typeErrors' | 'encodings' | 'slips'> {
   readonly task: Task;
   /** The failure to work on. */
   readonly test: TestResult;
@@ -106,6 +107,8 @@ export class WatchRound {
   }
 
   async run(walk: CourseWalk): Promise<void> {
+    // Forget the omissions of the last round.
+    takeOmissions();
     const grader: TaskGrader = { fails: (each) => this.fails(each), fingerprint: (part) => this.fingerprint(part) };
     const { task, completed: left } = await walk.advance(grader);
     // The walk also leaves a task whose early checks fail. See `Task.prepares`.
@@ -133,7 +136,7 @@ export class WatchRound {
     this.search.remember();
     await Promise.all([
       this.addGuess(failed, earlierParts),
-      this.addDeletedStub(this.failing, folders),
+      optionalAsync('hints', () => this.addDeletedStub(this.failing!, folders)),
       this.addSlips(failed, folders),
       this.addTypeErrors(task, folders),
       this.search.complete(task),
@@ -152,7 +155,8 @@ export class WatchRound {
   private preview(task: Task, run: TestRun): void {
     if (this.failing !== undefined) return;
     const test = testResult(run, { code: this.watched, reportOf: () => null });
-    const explanation = explanationOf(reportSource(REPORTS, run, this.watched)!);
+    const source = reportSource(REPORTS, run, this.watched);
+    const explanation = source && explanationOf(source);
     const results = this.search.resultsOf(task.tests);
     this.listener.preview({ task, test, explanation, results, typeErrors: [], problems: [] });
   }

@@ -4,9 +4,10 @@ import { stripVTControlCharacters } from 'node:util';
 import { createColors } from 'picocolors';
 
 import { reasonsOf } from '#grader/output/failure-reasons';
+import { describeOmissions, optional } from '#grader/run/explain/omissions';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import { type FailureStyle, printFailure } from '#grader/output/print-failure';
-import { describeOthers } from '#grader/output/print-reasons';
+import { describeOthers, printPlainFailure } from '#grader/output/print-reasons';
 import { printFindings } from '#grader/output/print-results';
 import type { TextStyle } from '#grader/output/terminal';
 import { wrap, wrapCell } from '#harness/report/text/wrap';
@@ -142,7 +143,16 @@ function printBody(screen: Screen, room: number, style: Style): string[] {
   return [...above, ...printResult(screen, room - above.length - below.length, style), ...below];
 }
 
-function printResult({ failing, next, text }: Screen, room: number, style: Style): string[] {
+function printResult(screen: Screen, room: number, style: Style): string[] {
+  const inDetail = optional('details', () => printDetails(screen, room, style));
+  return [...(inDetail ?? printPlainFailure(screen.failing!.test, style.columns)), ...printOmissions(style)];
+}
+
+function printOmissions({ columns }: Style): string[] {
+  return describeOmissions().flatMap((line) => wrap(visibleText(line), columns));
+}
+
+function printDetails({ failing, next, text }: Screen, room: number, style: Style): string[] {
   if (failing === undefined) return text === undefined ? [] : [...visibleText(text).trimEnd().split('\n'), ''];
   const { course, columns } = style;
   const findings = printFindings(failing, style);
@@ -188,16 +198,18 @@ function shortBody(screen: Screen, given: Style): readonly Block[] {
     const lines = printResult({ ...screen, failing: failing && { ...failing, ...NO_FINDINGS } }, Infinity, narrower);
     return growing(lines.filter(Boolean), (count) => (count === 1 ? RANK.verdict : RANK.details));
   };
+  const isShort = failing !== undefined && next!.stub === undefined;
+  const short = isShort ? optional('details', () => shortFailure(failing, narrower)) : undefined;
   return [
     growing(printDone(screen, narrower), () => RANK.done),
-    ...(failing === undefined || next!.stub !== undefined ? [text()] : shortFailure(failing, narrower)),
+    ...(short === undefined ? [text()] : [...short, growing(printOmissions(narrower), () => RANK.cause)]),
     [{ lines: printDeleted(screen, style), rank: RANK.sentence }],
     growing(printHint(screen, narrower), () => RANK.asked),
     growing(printNote(screen), () => RANK.asked),
   ];
 }
 
-const NO_FINDINGS = { typeErrors: [], slips: [], encodings: [], slipsSkipped: undefined };
+const NO_FINDINGS = { typeErrors: [], slips: [], encodings: [] };
 
 /** The whole text. A hint and a note come first, because the student has just asked for them. */
 function printPages(screen: Screen, room: number, style: Style): string[][] {

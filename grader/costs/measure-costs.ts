@@ -3,6 +3,7 @@ import { workloadsOf } from '#grader/catalogue/suites';
 import type { RememberedResults } from '#grader/remembered/remembered-results';
 import { costsBudget } from '#grader/run/budgets';
 import { testResult } from '#grader/run/collect';
+import { omit, optionalAsync } from '#grader/run/explain/omissions';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import type { GradePool } from '#grader/run/make-pool';
 import type { PlannedTest, Selection } from '#grader/run/plan/plan';
@@ -52,6 +53,13 @@ export function findPassedParts(
  */
 export async function measureCosts(
   parts: readonly string[],
+  options: MeasureOptions,
+): Promise<ReadonlyMap<string, CostAdvice>> {
+  return (await optionalAsync('costs', () => measure(parts, options))) ?? new Map();
+}
+
+async function measure(
+  parts: readonly string[],
   { pool, folders, code, known, cache }: MeasureOptions,
 ): Promise<ReadonlyMap<string, CostAdvice>> {
   const { course } = code;
@@ -60,6 +68,11 @@ export async function measureCosts(
   const waiting = plans.filter(({ test }) => remembered.every(({ id }) => id !== test.id));
   const runs = await runTests(pool, folders, waiting, { course, confirm: false, budget: costsBudget() });
   const measured = runs.map((run) => testResult(run, { code, reportOf: () => null }));
+  for (const { failure } of measured) {
+    // An endless loop of the solution can also end as an internal error, but it has a cause.
+    if (failure?.rule === 'internal error' && failure.cause === undefined)
+      omit({ stage: 'costs', reason: failure.message });
+  }
   if (waiting.length > 0) cache?.save(waiting, measured);
   const results = [...remembered, ...measured];
   return new Map(

@@ -2,6 +2,7 @@ import type { Course } from '#grader/catalogue/course';
 import { type PlannedRun, isExplainable } from '#grader/run/explain/confirm';
 import { failedInOrder } from '#grader/run/explain/explain-failures';
 import { urgently } from '#grader/run/budgets';
+import { omit, optionalAsync } from '#grader/run/explain/omissions';
 import type { GradePool } from '#grader/run/make-pool';
 import type { RunTestsOptions } from '#grader/run/run-tests';
 import type { GuessTask } from '#grader/worker/task';
@@ -15,7 +16,8 @@ const WITHOUT_GUESS: ReadonlySet<string> = new Set(['not implemented', 'forbidde
  * is a good guess. The search runs in a shared worker, while other processes confirm and shrink the failures.
  */
 export function guesser(pool: GradePool, course: Course): RunTestsOptions['guess'] {
-  return course.hasGuesses ? (runs, explained) => guessFirstFailure(pool, runs, explained, course) : undefined;
+  if (!course.hasGuesses) return undefined;
+  return (runs, explained) => optionalAsync('guess', () => guessFirstFailure(pool, runs, explained, course));
 }
 
 async function guessFirstFailure(
@@ -29,6 +31,7 @@ async function guessFirstFailure(
   if (first === undefined || task === undefined) return;
   const options = urgently();
   const end = await pool.submit(task, options).end;
+  if (end?.kind === 'broken') omit({ stage: 'guess', reason: end.message });
   const { run } = first;
   run.guessSeconds = options.budget.usedSeconds;
   await explained;

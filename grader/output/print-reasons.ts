@@ -1,7 +1,9 @@
+import { optional } from '#grader/run/explain/omissions';
 import type { TestResult } from '#grader/run/results';
 import { failureView } from '#harness/report/failure-view';
 import type { HelpLevel } from '#harness/report/report-data';
 import { wrap } from '#harness/report/text/wrap';
+import { visibleText } from '#kit/visible-text';
 
 import { type Explanation, resultFacts } from './failure-facts';
 import { reasonsOf } from './failure-reasons';
@@ -17,10 +19,19 @@ export function printReasons(
   room: number,
   style: FailureStyle,
 ): string[] {
-  const [first, ...others] = reasonsOf(failed, style.course).flat();
-  if (first === undefined) return [];
-  const below = ['', ...(others.length === 0 ? [] : wrap(describeOthers(others, style.course.help), style.columns))];
-  return [...printFailure(first, explanations?.get(first.id), room - below.length, style), ...below];
+  if (failed.length === 0) return [];
+  const inDetail = (): string[] => {
+    const [first, ...others] = reasonsOf(failed, style.course).flat();
+    const below = ['', ...(others.length === 0 ? [] : wrap(describeOthers(others, style.course.help), style.columns))];
+    return [...printFailure(first!, explanations?.get(first!.id), room - below.length, style), ...below];
+  };
+  return optional('details', inDetail) ?? printPlainFailure(failed[0]!, style.columns);
+}
+
+/** Replaces a failure whose details cannot be printed. It needs only the test's result. */
+export function printPlainFailure({ id, failure }: TestResult, columns: number): string[] {
+  const message = failure!.message.split('\n').flatMap((line) => wrap(visibleText(line), columns));
+  return [`FAILED  ${id}`, ...message, ...(failure!.replay === '' ? [] : [`Repeat  ${failure!.replay}`]), ''];
 }
 
 /** `3 more tests fail in getValue, and 1 in currentWrite.` */

@@ -1,7 +1,8 @@
 import pc from 'picocolors';
 
-import { type Course, EDITION } from '#grader/catalogue/course';
+import type { Course } from '#grader/catalogue/course';
 import type { TextStyle } from '#grader/output/terminal';
+import { optional } from '#grader/run/explain/omissions';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import { whyWithheld } from '#grader/run/gates';
 import type { GradeResults, PartResult, TestResult } from '#grader/run/results';
@@ -14,7 +15,6 @@ import { visibleText, visibleTexts } from '#kit/visible-text';
 import type { Explanation } from './failure-facts';
 import { failedTests } from './failure-reasons';
 import { explainNoVerdict } from './no-verdict';
-import { pagePaths } from './page-path';
 import { printCosts } from './print-costs';
 import { type FailureStyle, SCREEN_LINES } from './print-failure';
 import { printFigures } from './print-figures';
@@ -56,7 +56,7 @@ export function printResults(graded: GradeResults, options: PrintOptions): strin
   return [
     ...findings,
     ...(failed.length === 0 ? [printTable(results, paint), '', ...printFigures(results, paint.columns)] : []),
-    ...printCosts(results, paint.course, paint.columns),
+    ...(optional('costs', () => printCosts(results, paint.course, paint.columns)) ?? []),
     ...(failed.length === 0 ? [] : reasons),
     ...sum,
     '',
@@ -72,14 +72,10 @@ export function printFindings(
   findings: Pick<PrintOptions, 'typeErrors' | 'encodings'> & SlipFindings,
   style: FindingsStyle,
 ): string[] {
-  const { typeErrors, slips = [], slipsSkipped, encodings = [] } = findings;
+  const { typeErrors, slips = [], encodings = [] } = findings;
   const sections: Findings[] = [];
   if (encodings.length > 0) sections.push(firstEncodings(encodings));
   if (slips.length > 0) sections.push(firstSlips(slips));
-  if (slipsSkipped !== undefined) {
-    const page = pagePaths('docs/javascript.md#slips-of-javascript', EDITION);
-    sections.push({ title: slipsSkipped, lines: [`read: ${page}`] });
-  }
   if (typeErrors.length > 0) sections.push(firstTypeErrors(typeErrors));
   return sections.flatMap((section) => printSection(section, style));
 }

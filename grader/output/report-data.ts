@@ -5,6 +5,7 @@ import { firstHint, offersHints } from '#grader/next/first-hint';
 import { withExcerpt } from '#grader/output/excerpt';
 import { FILE_READER, pagePaths } from '#grader/output/page-path';
 import { failedClause } from '#grader/run/collect';
+import { optional } from '#grader/run/explain/omissions';
 import {
   type GradedCode,
   type ReplayedRun,
@@ -20,7 +21,7 @@ import type { ExplainedFailure } from '#grader/worker/task';
 import type { FailureReport } from '#harness/report/report-data';
 import { actorsOf, reportEvents, withoutIdle } from '#harness/report/report-events';
 import { reportFault } from '#harness/report/report-fault';
-import { explainRun } from '#harness/report/story/explain-run';
+import { type ExplainedRun, explainRun } from '#harness/report/story/explain-run';
 import { changedSettings } from '#harness/scenario/settings';
 
 /**
@@ -72,7 +73,9 @@ export function reportData(
     anomaly,
     history: isScripted && leftOut > 0 ? '' : description,
   } satisfies Omit<FailureReport, 'story' | 'events' | 'actors'>;
-  const { story, clues, clauseStep } = explainRun({ ...report, topic, subject: explained.subject, events });
+  const { story, clues, clauseStep } =
+    optional('story', () => explainRun({ ...report, topic, subject: explained.subject, events })) ??
+    withoutStory(message);
   const failure = {
     ...explained,
     docs: docsOf(test, property, course, explained.cause),
@@ -85,14 +88,19 @@ export function reportData(
     actors: actorsOf(events),
     ...(course.help === 'full' ? { events, story } : { help: course.help, ...withoutClauseNote(events, story) }),
     earlier: earlierTest(run, code),
-    hintCommands: offersHints({ id: test.id, verdict, failure }, course)
+    hintCommands: optional('hints', () => offersHints({ id: test.id, verdict, failure }, course))
       ? { first: hintCommand(test.id, code, { more: false }), next: hintCommand(test.id, code) }
       : undefined,
-    hint: firstHint({ id: test.id, verdict, failure }, course),
+    hint: optional('hints', () => firstHint({ id: test.id, verdict, failure }, course)),
     clues: allClues(run, explained.clue === undefined ? clues : [explained.clue], code.solution.folder).map((clue) =>
       clue.kind === 'clause' && clauseStep !== undefined ? { ...clue, step: clauseStep } : clue,
     ),
   };
+}
+
+/** A report needs at least one step, so the message takes the place of the story. */
+function withoutStory(message: string): ExplainedRun {
+  return { story: { actors: [], steps: [{ say: message }] }, clues: [] };
 }
 
 /** The note would name the wrong call in the table of events. The story refers to events by their indexes. */

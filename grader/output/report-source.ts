@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 
+import { optional } from '#grader/run/explain/omissions';
 import type { FailureReport } from '#harness/report/report-data';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import type { ReplayFile } from '#grader/run/plan/replay-file';
@@ -21,9 +22,10 @@ export function reportSource(folder: string, run: TestRun, code: GradedCode): Re
   if (run.explanation === undefined) return undefined;
   const { seed, variation } = run.explanation;
   const base = withSlashes(join(folder, `${run.test.id.replace('/', '-')}-${run.smallestFailure!.seed}`));
-  return {
+  const replayed = { kind: 'file', testId: run.test.id, file: `${base}.replay.json` } as const;
+  return optional('report', () => ({
     base,
     replay: { schema: 1, test: run.test.id, seed, variation: { steps: {}, ...variation } },
-    report: reportData(run, run.explanation, { kind: 'file', testId: run.test.id, file: `${base}.replay.json` }, code),
-  };
+    report: reportData(run, run.explanation!, replayed, code),
+  }));
 }

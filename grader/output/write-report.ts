@@ -1,5 +1,6 @@
 import { setImmediate as hostTurn } from 'node:timers/promises';
 
+import { optional } from '#grader/run/explain/omissions';
 import { renderReport } from '#harness/report/html/page';
 import { printReport } from '#harness/report/text';
 import type { GradedCode } from '#grader/run/explain/replay-command';
@@ -18,34 +19,28 @@ export const REPORT_ENDINGS = ['.replay.json', '.txt', '.html'] as const;
 /** The script of all reports. A read-only checkout has no cache, and would build it for each of them. */
 let script: string | undefined;
 
-/** The texts of a report's files by path, or a sentence that says why there are none. */
-export type RenderedReport = { readonly files: ReadonlyMap<string, string> } | { readonly problem: string };
-
 /**
- * Renders a failing run as a page and as text, and a file for `--replay` if a command can use it. A report contains
- * whatever a solution or a test has produced. So an error here costs only this report, and never a grade.
+ * Renders a failing run as a page and as text, and a file for `--replay` if a command can use it.
+ * @returns the texts of the files by path; `undefined` if the report has to be left out
  */
-export function renderFiles(source: ReportSource): RenderedReport {
-  script ??= htmlBundle();
-  try {
+export function renderFiles(source: ReportSource): ReadonlyMap<string, string> | undefined {
+  return optional('report', () => {
     const { base, replay, report } = source;
+    script ??= htmlBundle();
     const files = new Map([
       [`${base}.txt`, printReport(report)],
       [`${base}.html`, renderReport(visibleTexts(report), script)],
     ]);
     if (report.replay !== '') files.set(`${base}.replay.json`, `${JSON.stringify(replay, null, 2)}\n`);
-    return { files };
-  } catch (error) {
-    return { problem: `TypeKV could not make the report ${source.base}: ${String(error)}` };
-  }
+    return files;
+  });
 }
 
-/** @returns why the report could not be rendered; `undefined` if it was written */
-export function writeReport(source: ReportSource): string | undefined {
-  const rendered = renderFiles(source);
-  if ('problem' in rendered) return rendered.problem;
-  writeFiles('', rendered.files);
-  return undefined;
+/** @returns whether the report was written */
+export function writeReport(source: ReportSource): boolean {
+  const files = renderFiles(source);
+  if (files !== undefined) writeFiles('', files);
+  return files !== undefined;
 }
 
 export function explanationOf({ report }: Pick<ReportSource, 'report'>): Explanation {
@@ -62,7 +57,7 @@ export class Reports {
   private readonly written = new Map<string, string>();
   /** What the terminal shows of each report, by test, also if the report could not be written. */
   readonly explanations = new Map<string, Explanation>();
-  /** Why reports are missing, in one sentence; empty if none is. */
+  /** Why the folder cannot be written, in one sentence; empty if it can. */
   readonly problems: string[] = [];
 
   constructor(
@@ -71,13 +66,15 @@ export class Reports {
   ) {}
 
   write(run: TestRun): void {
+    optional('report', () => this.explainAndWrite(run));
+  }
+
+  private explainAndWrite(run: TestRun): void {
     const source = reportSource(this.folder, run, this.code);
     if (source === undefined) return;
     this.explanations.set(run.test.id, explanationOf(source));
     try {
-      const problem = writeReport(source);
-      if (problem === undefined) this.written.set(run.test.id, `${source.base}.html`);
-      else if (this.problems.length === 0) this.problems.push(problem);
+      if (writeReport(source)) this.written.set(run.test.id, `${source.base}.html`);
     } catch (error) {
       if (!isWriteError(error)) throw error;
       if (this.problems.length === 0)

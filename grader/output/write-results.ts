@@ -1,3 +1,4 @@
+import { optional } from '#grader/run/explain/omissions';
 import { NO_REPLAY } from '#harness/report/report-data';
 import { withReleasedFields } from '#releases/renamed';
 import { whatToRead } from '#harness/report/what-to-read';
@@ -132,7 +133,11 @@ export function gradescope(results: GradeResults): GradescopeResults {
   return {
     score: results.earned,
     execution_time: Math.round(results.wallSeconds),
-    output: [`${earned} of ${possible} points${rest}`, ...unsafe, ...listCosts(results)].join('\n\n'),
+    output: [
+      `${earned} of ${possible} points${rest}`,
+      ...unsafe,
+      ...(optional('costs', () => listCosts(results)) ?? []),
+    ].join('\n\n'),
     visibility: 'visible',
     stdout_visibility: hidden.length === 0 ? 'visible' : AFTER_PUBLISHED,
     tests: numbered.map(gradescopeTest),

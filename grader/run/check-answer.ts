@@ -3,12 +3,15 @@ import { isRecord } from '#harness/workers/pool/protocol';
 import { type GradeTask, MAX_PRINTED_LINES, type TaskResult } from '#grader/worker/task';
 import { isCourseRule } from '#harness/verdict/course-rules';
 
+import { areOmissions } from './explain/omissions';
+
 /**
  * Validates a worker's answer against its task. A worker runs the solution's code, so the parent does not trust it: an
  * answer with the wrong shape, other seeds or an unreasonable size fails the test.
  */
 export function isTaskResult(value: unknown, task: GradeTask): value is TaskResult {
   if (!isRecord(value) || value.kind !== task.kind) return false;
+  if (!areOmissions(value.omissions ?? [])) return false;
   if (task.kind === 'guess') return value.guess === undefined || isLineClue(value.guess, 'guess');
   if (task.kind === 'trial') return isTrial(value);
   if (task.kind === 'call') return value.found === undefined || isFoundCall(value.found);

@@ -33,8 +33,6 @@ export class TestRun {
   checked: CheckedCalls | undefined;
   /** It is less than `full` only if the failure is confirmed, and another one is shown first. See `explainFailures`. */
   effort: Effort = 'full';
-  /** Why the run that should have explained the failure has not ended. */
-  whyUnexplained: string | undefined;
   /** The output of the solution in the last run; empty unless the option `keepsOutput` is set. */
   output = NO_OUTPUT;
   /** CPU time of confirming and shrinking the failure. */

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { CATALOGUE } from '#grader/catalogue/catalogue';
+import { takeOmissions } from '#grader/run/explain/omissions';
 import type { Failure } from '#harness/verdict/verdict';
 
 import { SlipCheck } from './slip-check';
@@ -54,13 +55,14 @@ test('a search that the user cancels finds nothing', async () => {
   expect(await check.findings()).toEqual({ slips: [] });
 });
 
-test('a search that takes too long says that it was skipped', async () => {
-  expect((await checkAfter(VIOLATION, 1).findings()).slipsSkipped).toMatch(/skipped, because it took too long/);
+test('a search that takes too long is left out', async () => {
+  expect(await checkAfter(VIOLATION, 1).findings()).toEqual({ slips: [] });
+  expect(takeOmissions()).toEqual([{ stage: 'slips', reason: 'it took too long', isAtLimit: true }]);
 });
 
-test('a search whose process fails says that it was skipped', async () => {
+test('a search whose process fails is an error in our own tests', async () => {
   // No system starts a process with such a long argument.
   const check = new SlipCheck('x'.repeat(2 ** 22), folders);
   check.testFailed('lab1', VIOLATION);
-  expect((await check.findings()).slipsSkipped).toMatch(/skipped, because its process failed/);
+  await expect(check.findings()).rejects.toThrow('E2BIG');
 });

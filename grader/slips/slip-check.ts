@@ -3,6 +3,7 @@ import { join, sep } from 'node:path';
 import { promisify } from 'node:util';
 
 import { TYPESCRIPT_HOOK } from '#grader/root';
+import { omit, optionalAsync } from '#grader/run/explain/omissions';
 import type { TestRun } from '#grader/run/test-run';
 import { projectConfig } from '#grader/run/type-check';
 import type { PartFolders } from '#grader/worker/task';
@@ -18,8 +19,6 @@ const TIMEOUT_MS = 60_000;
 export interface SlipFindings {
   /** The slips of JavaScript, the most relevant first. Default: none. */
   readonly slips?: readonly Slip[];
-  /** Says why the search was skipped, if it was. */
-  readonly slipsSkipped?: string;
 }
 
 /** The process is short: optimizing its code and collecting its garbage often would cost more than they save. */
@@ -32,7 +31,7 @@ const NODE_FLAGS = ['--no-opt', '--min-semi-space-size=32'];
 export class SlipCheck {
   private readonly abort = new AbortController();
   private readonly failedParts = new Set<string>();
-  private found: Promise<SlipFindings> | undefined;
+  private found: Promise<readonly Slip[] | undefined> | undefined;
 
   /** @param home the folder of the solution. Assumed parts are outside of it, and are not searched */
   constructor(
@@ -49,18 +48,15 @@ export class SlipCheck {
     // No slip explains a call of a stub, or a failure of the grader itself.
     if (verdict === 'unknown' || cause?.kind === 'stub') return;
     this.failedParts.add(part);
-    this.found ??= this.search().then(
-      (slips) => ({ slips }),
-      (error: ExecFileException) => (this.abort.signal.aborted ? {} : { slipsSkipped: whySkipped(error) }),
-    );
+    this.found ??= optionalAsync('slips', () => this.search().catch((error: ExecFileException) => this.stopped(error)));
   }
 
-  /** The slips in the folders of the parts that failed come first. Never rejects. */
+  /** The slips in the folders of the parts that failed come first. */
   async findings(): Promise<SlipFindings> {
-    const { slips = [], ...skipped } = (await this.found) ?? {};
+    const slips = (await this.found) ?? [];
     const failed = [...this.failedParts].flatMap((name) => this.folders[partsNamed(name)?.[0]!.folder ?? name] ?? []);
     const isInFailed = ({ file }: Slip): boolean => failed.some((folder) => file.startsWith(folder + sep));
-    return { slips: [...slips.filter(isInFailed), ...slips.filter((slip) => !isInFailed(slip))], ...skipped };
+    return { slips: [...slips.filter(isInFailed), ...slips.filter((slip) => !isInFailed(slip))] };
   }
 
   cancel(): void {
@@ -79,11 +75,15 @@ export class SlipCheck {
     const { stdout } = await promisify(execFile)(process.execPath, [...words, search], options);
     return JSON.parse(stdout) as Slip[];
   }
-}
 
-function whySkipped({ killed }: ExecFileException): string {
-  const reason = killed === true ? 'it took too long' : 'its process failed';
-  return `The search for slips of JavaScript was skipped, because ${reason}. A slip may be the cause of a failure.`;
+  /** @throws `error`, unless the search was stopped from outside */
+  private stopped(error: ExecFileException): readonly Slip[] {
+    if (this.abort.signal.aborted) return [];
+    if (typeof error.signal !== 'string') throw error;
+    const reason = error.killed === true ? 'it took too long' : `its process was ended by ${error.signal}`;
+    omit({ stage: 'slips', reason, isAtLimit: true });
+    return [];
+  }
 }
 
 /** Includes the earlier parts, because a slip in one of them can fail a test of a later part. */

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
+import { STRICT_VARIABLE } from '#grader/run/explain/omissions';
 import { select } from '#grader/run/plan/plan';
 import { tinyReport } from '#harness/report/testing/tiny-report';
 
@@ -19,6 +20,7 @@ const folder = new ClassFolder(mkdtempSync(join(tmpdir(), 'typekv-results-')));
 afterAll(() => rmSync(folder.path, { recursive: true }));
 
 test('a report that cannot be rendered is named, and all grades and other reports are written', async () => {
+  jest.replaceProperty(process, 'env', { ...process.env, [STRICT_VARIABLE]: '' });
   const selection = select({ parts: ['lab1'], seedBase: 1 }, EDITION);
   const failure = { seed: 1, rule: 'durability', message: '', replay: '', docs: '', report: 'reports/first.html' };
   const tests = selection.tests.map(({ test: { id, points } }, i) => ({
@@ -43,6 +45,6 @@ test('a report that cannot be rendered is named, and all grades and other report
 
   const [ada, ben] = results.submissions;
   expect([ada!.state, ada!.earned, ada!.tests[0]!.failure!.report]).toEqual(['graded', ben!.earned, null]);
-  expect([ada!.unexplained, ben!.unexplained]).toEqual([expect.stringContaining('reports/first'), undefined]);
+  expect([ada!.unexplained, ben!.unexplained]).toEqual([expect.stringContaining('the report'), undefined]);
   expect(existsSync(join(folder.path, ben!.tests[0]!.failure!.report!))).toBe(true);
 });

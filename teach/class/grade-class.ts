@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 
 import { renderFiles } from '#grader/output/write-report';
+import { omit, takeOmissions } from '#grader/run/explain/omissions';
 import type { Selection } from '#grader/run/plan/plan';
 import { VERSION } from '#grader/version';
 import { passedTests } from '#teach/course/work-score';
@@ -80,12 +81,12 @@ function withTypeErrors(result: SubmissionResult, byHash: ReadonlyMap<string, re
 /** @returns the files of the reports, and the end of the job without the reports that cannot be rendered */
 function renderReports(end: JobEnd): { end: JobEnd; reportFiles: ReadonlyMap<string, string> } {
   if (end.kind !== 'graded') return { end, reportFiles: new Map() };
+  omit(...(end.omissions ?? []));
   const rendered = end.reports.map(renderFiles);
-  const reports = end.reports.filter((_, i) => 'files' in rendered[i]!);
-  const problems = rendered.flatMap((each) => ('problem' in each ? each.problem : []));
+  const reports = end.reports.filter((_, i) => rendered[i] !== undefined);
   return {
-    end: { ...end, reports, unexplained: [...(end.unexplained ?? []), ...problems] },
-    reportFiles: new Map(rendered.flatMap((each) => ('files' in each ? [...each.files] : []))),
+    end: { ...end, reports, omissions: takeOmissions() },
+    reportFiles: new Map(rendered.flatMap((files) => [...(files ?? [])])),
   };
 }
 

@@ -46,7 +46,7 @@ export function problemGroups(
   const unmatched = findProblems(rows, reasonOfRoster);
   const open = findProblems(rows, ({ state, leftToTerm }) => (state === 'missing' ? undefined : leftToTerm));
   const doubtful = findProblems(rows, ({ toCheck }) => toCheck);
-  const noReport = findProblems(rows, ({ unexplained }) => unexplained);
+  const incomplete = findProblems(rows, ({ unexplained }) => unexplained);
   const unclaimed = account
     .filter(({ use }) => use === 'ambiguous')
     .map(({ path, reason }) => ({ subject: path, reason }));
@@ -62,7 +62,7 @@ export function problemGroups(
     { title: 'Files without a student: find out whose they are', exitCode: EXIT.failed, problems: unclaimed },
     { title: 'The course file: correct or complete it', exitCode: EXIT.failed, problems: courseProblems },
     { title: TO_CHECK, exitCode: EXIT.pass, problems: doubtful },
-    { title: 'Graded, but the report of a failure could not be made', exitCode: EXIT.pass, problems: noReport },
+    { title: 'Graded, but an explanation is missing', exitCode: EXIT.pass, problems: incomplete },
     { title: 'No score here: npx typekv term gives it', exitCode: EXIT.pass, problems: open },
     { title: 'Nothing handed in', exitCode: EXIT.pass, problems: inState('missing') },
   ].filter(({ problems }) => problems.length > 0);

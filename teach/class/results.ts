@@ -190,7 +190,7 @@ export interface SubmissionResult extends SubmissionOrigin {
   readonly lateness?: Lateness;
   /** Why the instructor should look at the grade, although it follows the rules. */
   readonly toCheck?: string;
-  /** The first failed test whose report could not be made, and why. The points do not depend on it. */
+  /** What is missing from the explanations, such as a report, and why. The points do not depend on it. */
   readonly unexplained?: string;
   /** The advice about costs, as in `parts[].costs` of a grade. Present only if there is some. It changes no points. */
   readonly costs?: readonly SubmissionCosts[];

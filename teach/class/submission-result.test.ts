@@ -53,8 +53,10 @@ test('a dropped test needs no verdict, and the other tests keep their points', (
 
 test('a failure whose report could not be made keeps its verdict, and is listed for the instructor', () => {
   const results = { parts: [{ tests: [{ id: 'lab7a/gate', verdict: 'violation' }] }] };
-  const end = { kind: 'graded', results, reports: [], unexplained: ['lab7a/gate: Cannot find module'] };
+  const omissions = [{ stage: 'report', reason: 'Cannot find module' }];
+  const end = { kind: 'graded', results, reports: [], omissions };
   const row = gradedResult(submissions[0]!, TESTS.slice(0, 1), end as unknown as JobEnd);
   expect(row.state).toBe('graded');
-  expect(problemGroups([row])).toMatchObject([{ problems: [{ reason: 'lab7a/gate: Cannot find module' }] }]);
+  const reason = 'TypeKV had to leave out the report. This costs no points. (Cannot find module)';
+  expect(problemGroups([row])).toMatchObject([{ problems: [{ reason }] }]);
 });

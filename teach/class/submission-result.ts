@@ -1,4 +1,5 @@
 import { adviceWithoutVerdict } from '#grader/output/no-verdict';
+import { describeOmissions } from '#grader/run/explain/omissions';
 import { applyGates } from '#grader/run/gates';
 import type { GradeResults, TestFailure, TestResult } from '#grader/run/results';
 import { MISTAKE_IN_TEST } from '#harness/verdict/verdict';
@@ -45,7 +46,7 @@ export function gradedResult(
   const open = undecided(results, dropped);
   const unknown = open.length + tests.length - results.length;
   const earned = results.reduce((sum, test) => sum + test.earned, 0);
-  const [unexplained] = end.unexplained ?? [];
+  const [unexplained] = describeOmissions(end.omissions ?? []);
   const costs = end.results.parts.flatMap(({ part, costs }) => (costs ? [{ part, ...costs }] : []));
   const notes = { ...(unexplained && { unexplained }), ...(costs.length > 0 && { costs }) };
   if (unknown === 0) return { ...head, state: 'graded', reason: null, earned, tests: results, ...notes };

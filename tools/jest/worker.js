@@ -27,6 +27,9 @@ const LEFTOVERS_TIMEOUT_MS = Number(process.env.JEST_TEST_TIMEOUT ?? 45_000);
 // As in jest's own environment.
 Error.stackTraceLimit = 100;
 
+// An error in an explanation must fail our tests. See grader/run/explain/omissions.ts.
+process.env.TYPEKV_STRICT = '1';
+
 useCondition('reference');
 // Node 20 lacks this function.
 const { registerHooks } = /** @type {{ registerHooks?: (hooks: { load: typeof load }) => void }} */ (nodeModule);

@@ -12,7 +12,9 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 
 import { decodeEntities } from '#grader/next/markdown';
+import { EXIT } from '#cli/exit-codes';
 import { PROJECT_ROOT } from '#grader/root';
+import { STRICT_VARIABLE } from '#grader/run/explain/omissions';
 import { UsageError } from '#grader/usage-error';
 import { injectMutant } from '#grader/zoo/inject-mutant';
 import { type Mutant, findMutants } from '#grader/zoo/mutants';
@@ -125,12 +127,15 @@ function textOf(page: string): string {
   return decodeEntities(text).replaceAll(/\s*\n/g, '\n');
 }
 
-/** What a command prints. It may end with any status. */
+/** What a command prints. An internal error, even one in an explanation, gives no screen. */
 function typekv(cwd: string, words: readonly string[]): Promise<string> {
+  const env = { ...process.env, [STRICT_VARIABLE]: '1' };
   return new Promise((resolve, reject) =>
-    execFile(process.execPath, [join(PROJECT_ROOT, 'typekv'), ...words], { cwd }, (_, stdout, stderr) =>
-      stdout === '' ? reject(new UsageError(`typekv ${words.join(' ')}: ${stderr}`)) : resolve(stdout),
-    ),
+    execFile(process.execPath, [join(PROJECT_ROOT, 'typekv'), ...words], { cwd, env }, (error, stdout, stderr) => {
+      const hasFailed = stdout === '' || error?.code === EXIT.internalError;
+      if (hasFailed) reject(new UsageError(`typekv ${words.join(' ')}: ${stderr}`));
+      else resolve(stdout);
+    }),
   );
 }
 

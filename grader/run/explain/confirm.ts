@@ -5,6 +5,8 @@ import type { GradePool } from '#grader/run/make-pool';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestRun } from '#grader/run/test-run';
 
+import { omit, optionalAsync } from './omissions';
+
 /** A finished test run, together with its plan. */
 export interface PlannedRun {
   readonly course: Course;
@@ -78,18 +80,26 @@ export function reducedEffort(run: TestRun): Effort {
  * @param effort concerns only the explanation. The confirmation is the same
  */
 export async function confirmFailure(pool: GradePool, failed: PlannedRun, effort: Effort): Promise<void> {
+  // If the confirmation fails, the failure stays as it was found, and no further attempt is made.
+  failed.run.effort = 'full';
+  await optionalAsync('confirmation', () => confirm(pool, failed, effort));
+}
+
+async function confirm(pool: GradePool, failed: PlannedRun, effort: Effort): Promise<void> {
   const { run } = failed;
   const task = explainTask(failed, effort === 'full' ? SHRINK_EVENTS_MAX : 0);
   const hash = run.runOf(task.seed)!.traceHash;
-  run.effort = 'full';
   const usedBefore = run.budget.usedSeconds;
   const end = await pool.runApart({ ...task, effort }, run.budget);
   run.explainSeconds += run.budget.usedSeconds - usedBefore;
-  // The explanation is optional. If it fails, report the failure as it was found.
-  if (end.kind === 'broken') run.whyUnexplained = end.message.split('\n', 1)[0];
-  if (end.kind === 'died') run.whyUnexplained = `the process that repeats the run has ended (${end.death.kind}).`;
+  if (end.kind === 'broken') omit({ stage: 'confirmation', reason: `${run.test.id}: ${end.message}` });
+  if (end.kind === 'died') {
+    const reason = `${run.test.id}: the process that repeats the run has ended: ${end.death.kind}`;
+    omit({ stage: 'confirmation', reason, isAtLimit: true });
+  }
   if (end.kind !== 'done' || end.result.kind !== 'explain') return;
-  const { traceHash, explained, checked } = end.result;
+  const { traceHash, explained, checked, omissions = [] } = end.result;
+  omit(...omissions);
   if (traceHash !== hash)
     return reportDifference(run, traceHash, await compareRuns(pool, { ...task, maxEvents: 0, compares: true }));
   run.explanation = explained;

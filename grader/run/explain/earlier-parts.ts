@@ -12,6 +12,7 @@ import type { Place } from '#harness/story/clue';
 import type { Part } from '#kit/parts';
 
 import type { FailureKind } from './basic-first';
+import { optionalAsync } from './omissions';
 import { inOrderOfWork } from './order-of-work';
 import type { GradedCode } from './replay-command';
 
@@ -32,7 +33,11 @@ export class EarlierParts {
   ) {}
 
   /** Sets `TestRun.earlierTest` of the explained failures among the `runs` of a grade. */
-  async blame(runs: readonly TestRun[]): Promise<void> {
+  blame(runs: readonly TestRun[]): Promise<void> {
+    return optionalAsync('earlierParts', () => this.search(runs));
+  }
+
+  private async search(runs: readonly TestRun[]): Promise<void> {
     for (const run of [
       ...runs.filter(({ effort }) => effort === 'full'),
       ...runs.filter(({ effort }) => effort !== 'full'),

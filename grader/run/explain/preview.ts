@@ -3,6 +3,7 @@ import type { GradePool } from '#grader/run/make-pool';
 import { TestRun } from '#grader/run/test-run';
 
 import { type PlannedRun, explainTask, isExplainable, needsConfirmation } from './confirm';
+import { omit } from './omissions';
 
 /** The budget of shrinking, in events: about half a second in a worker that has just started. */
 const SHRINK_EVENTS_MAX = 6_000;
@@ -22,7 +23,10 @@ export async function previewFailure(pool: GradePool, failed: PlannedRun): Promi
   const task = explainTask(failed, SHRINK_EVENTS_MAX);
   const options = urgently();
   const end = await pool.submit(task, options).end;
-  const explained = end?.kind === 'done' && end.result.kind === 'explain' ? end.result.explained : undefined;
+  if (end?.kind === 'broken') omit({ stage: 'preview', reason: end.message });
+  if (end?.kind !== 'done' || end.result.kind !== 'explain') return undefined;
+  const { explained, omissions = [] } = end.result;
+  for (const { reason } of omissions) omit({ stage: 'preview', reason });
   if (explained === undefined) return undefined;
   const preview = new TestRun(failed.plan.test, 1, options.budget);
   preview.fail(task.seed, explained);

@@ -15,6 +15,7 @@ import { reportSource } from '#grader/output/report-source';
 import { gradeBudget } from '#grader/run/budgets';
 import { collect } from '#grader/run/collect';
 import { EarlierParts } from '#grader/run/explain/earlier-parts';
+import { takeOmissions } from '#grader/run/explain/omissions';
 import { makePool } from '#grader/run/make-pool';
 import type { Selection } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
@@ -61,8 +62,11 @@ async function grade(job: JobSettings): Promise<JobResults> {
     code,
     reportOf: (run) => (reports.get(run) === undefined ? null : `${reports.get(run)!.base}.html`),
   });
-  const unexplained = runs.flatMap(({ test, whyUnexplained: why }) => (why === undefined ? [] : `${test.id}: ${why}`));
-  return { results, reports: [...reports.values()].filter((report) => report !== undefined), unexplained };
+  return {
+    results,
+    reports: [...reports.values()].filter((report) => report !== undefined),
+    omissions: takeOmissions(),
+  };
 }
 
 async function examine(job: JobSettings, examOptions: ExamOptions): Promise<Exam> {

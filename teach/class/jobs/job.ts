@@ -1,5 +1,6 @@
 import type { ExtraTestFiles } from '#grader/catalogue/tests-of-edition';
 import type { ExamOptions } from '#grader/exam/exam';
+import type { Omission } from '#grader/run/explain/omissions';
 import type { ClassOptions } from '#teach/class/results';
 import type { ReportSource } from '#grader/output/report-source';
 import type { GradeResults } from '#grader/run/results';
@@ -62,8 +63,8 @@ export interface JobResults {
   readonly results: GradeResults;
   /** The failure reports. Their paths begin with `reports/`. */
   readonly reports: readonly ReportSource[];
-  /** For each failure whose report could not be made, a sentence that says why. */
-  readonly unexplained?: readonly string[] | undefined;
+  /** The explaining stages that have failed. */
+  readonly omissions?: readonly Omission[] | undefined;
 }
 
 /** The outcome of a job that produced no results. */

@@ -2,6 +2,7 @@ import { lstatSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 
 import { EXTRA_TESTS_FILE } from '#grader/catalogue/tests-of-edition';
+import { areOmissions } from '#grader/run/explain/omissions';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { PROJECT_ROOT } from '#grader/root';
 import { isRecord } from '#harness/workers/pool/protocol';
@@ -54,8 +55,8 @@ export class RunningJob {
     const written = this.readResults();
     if (isExam && isRecord(written)) return { kind: 'examined', exam: written };
     if (!isGrade(written)) return { kind: 'failed', reason: `The ${isExam ? 'job' : 'grade'} wrote no results.` };
-    const { results, reports, unexplained } = written;
-    return { kind: 'graded', results, reports, unexplained: [unexplained ?? []].flat().map(String) };
+    const { results, reports, omissions } = written;
+    return { kind: 'graded', results, reports, omissions: areOmissions(omissions) ? omissions : [] };
   }
 
   /** Reads the results, but only from a regular file: a link could lead to a file of the instructor. */

@@ -2,6 +2,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { join, sep } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
+import { STRICT_VARIABLE } from '#grader/run/explain/omissions';
 import type { GradePool } from '#grader/run/make-pool';
 import { findSolution } from '#grader/run/plan/solution';
 import { readKnownKills } from '#grader/zoo/known-kills';
@@ -31,6 +32,8 @@ export async function* measureExplanations(
   mutants: readonly (Mutant | PatchMutant)[],
   { pool, folder, solution: name, isZoo }: MeasureOptions,
 ): AsyncGenerator<Explanation> {
+  // An error in an explanation must end the measurement, and not count as a failure without a mark.
+  process.env[STRICT_VARIABLE] = '1';
   const files = readSources(findSolution(name, EDITION).folder);
   // Work on a copy, so that an edit during the run does not mix two versions.
   const solution = join(folder, 'solution');
