@@ -68,7 +68,7 @@ function withoutHints({ failure }: TestResult): NextStep {
 }
 
 function plainView({ name, failure }: TestResult): FailureView {
-  return { title: name, notices: failure!.message.split('\n'), isStub: false, isShrunk: false, actions: [] };
+  return { title: name, notices: failure!.message.split('\n'), isStub: false, isShrunk: false, stack: [], actions: [] };
 }
 
 /** Searches for the slips of JavaScript that may explain a failure, and formats them as a grade does. */

@@ -76,10 +76,10 @@ export class SlipCheck {
     return JSON.parse(stdout) as Slip[];
   }
 
-  /** @throws `error`, unless the search was stopped from outside */
+  /** @throws unless the search was stopped from outside */
   private stopped(error: ExecFileException): readonly Slip[] {
     if (this.abort.signal.aborted) return [];
-    if (typeof error.signal !== 'string') throw error;
+    if (typeof error.signal !== 'string') throw new Error(`its process failed\n${error.message}`);
     const reason = error.killed === true ? 'it took too long' : `its process was ended by ${error.signal}`;
     omit({ stage: 'slips', reason, isAtLimit: true });
     return [];
