@@ -62,7 +62,7 @@ test('an earlier test that fails only at a later seed comes before a test whose 
     };
     return { end: Promise.resolve({ kind: 'done', result }), cancel: () => undefined };
   };
-  const pool = { submit, runApart: async () => ({ kind: 'broken', message: '' }) } as unknown as GradePool;
+  const pool = { submit, runApart: async () => ({ kind: 'died', death: { kind: 'memory' } }) } as unknown as GradePool;
   jest.spyOn(RememberedResults.prototype, 'of').mockReturnValue(undefined);
   const code = { course: EDITION, solution: { name: 'labs', folder }, assumed: new Set<string>() };
   const search = new FailureSearch(code, parts, { takePool: () => pool, usesFailures: true, running: () => undefined });

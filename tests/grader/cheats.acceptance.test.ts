@@ -36,8 +36,8 @@ let honest: string | undefined;
 const unexplained = (spinCpuSeconds: number): GradePool => ({
   submit: (task, options) =>
     pool.submit(task, { onProgress: options?.onProgress, spinCpuSeconds: () => spinCpuSeconds }),
-  runApart: () => Promise.resolve({ kind: 'broken', message: 'not explained' }),
-  runFresh: () => Promise.resolve({ kind: 'broken', message: 'not explained' }),
+  runApart: () => Promise.resolve({ kind: 'died', death: { kind: 'memory' } }),
+  runFresh: () => Promise.resolve({ kind: 'died', death: { kind: 'memory' } }),
   close: () => pool.close(),
 });
 

@@ -80,8 +80,7 @@ export function omit(...found: readonly Omission[]): void {
 }
 
 function isStrict(): boolean {
-  // A browser has no environment.
-  return typeof process !== 'undefined' && (process.env[STRICT_VARIABLE] ?? '') !== '';
+  return (process.env[STRICT_VARIABLE] ?? '') !== '';
 }
 
 /** Returns the omissions so far, and forgets them. */
