@@ -38,7 +38,7 @@ export async function queuedRounds(
 
 /** Runs the rounds of a soak on the workers of a shared queue, with one job per test. */
 class QueuedRounds implements Rounds {
-  /** Why reports are missing. */
+  /** Why jobs have no results. */
   private readonly reasons = new Set<string>();
   private finished: TestResult[] = [];
 
