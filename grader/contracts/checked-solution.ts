@@ -1,6 +1,7 @@
 import { basename, dirname, sep } from 'node:path';
 
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
+import { checkedFunctions } from '#grader/suites/checked-functions';
 import type { CheckedCalls, PartFolders } from '#grader/worker/task';
 import { type RunOptions, runScenario } from '#harness/scenario/run-scenario';
 import type { CodeSource, CodeWatcher } from '#harness/simulation/code-source';
@@ -14,10 +15,12 @@ import { showPath } from '#harness/workers/loader/show-path';
 import { COURSE_PARTS } from '#kit/parts';
 import { isOfFirstRelease } from '#releases/first-release';
 
+import { CalledFunctions } from './called-functions';
 import { CONTRACTS } from './catalogue';
 import { OTHER_FUNCTIONS } from './contract';
 import { HOOKS, type Hooks, type InstrumentOptions, instrument } from './instrument';
 import { type AnyContract, Monitor, textOfFunction } from './monitor';
+import { rejectedFunctions } from './rejected-functions';
 import type { SolutionCall } from './solution-calls';
 
 export interface CheckedRun extends CheckedCalls {
@@ -42,6 +45,9 @@ export class CheckedSolution {
   private readonly code: CodeSource;
   private hasContracts = true;
   private used = new Set<string>();
+  private readonly called = new CalledFunctions();
+  /** The folder whose calls are recorded: that of a scripted test without contracts. */
+  private recordedFolder: string | undefined;
   /** The number of modules that are being loaded. Loading a module does not count as using it. */
   private loading = 0;
   /** The watcher of the actor that has last loaded a module. Each actor has its own copy of a function. */
@@ -79,17 +85,20 @@ export class CheckedSolution {
     const monitor = (this.monitor = new Monitor());
     // The optional labs change the rules of earlier parts.
     this.hasContracts = COURSE_PARTS.some(({ name }) => name === test.part);
+    this.recordedFolder = !this.hasContracts && test.method === 'scripted' ? test.part : undefined;
     const used = (this.used = new Set());
     let eventsLeft = options.maxEvents ?? Infinity;
     const afterEvent = (): boolean => monitor.isDone || --eventsLeft <= 0;
-    const { traceHash, trace } = await runScenario(test, {
+    const { traceHash, trace, failure } = await runScenario(test, {
       keepEvents: false,
       ...options,
       code: this.code,
       afterEvent,
     });
     const { clues, examNote, errors, brokenCall } = monitor;
-    return { clues, examNote, used: [...used], errors, brokenCall, traceHash, trace };
+    const groups = failure?.verdict === 'violation' ? checkedFunctions(test, failure.property) : [];
+    const functions = rejectedFunctions(groups, this.called.take());
+    return { clues, functions, examNote, used: [...used], errors, brokenCall, traceHash, trace };
   }
 
   private compile(options: CompileOptions): CompiledModule {
@@ -124,15 +133,17 @@ export class CheckedSolution {
       wrappers.add(wrapper);
       return wrapper;
     };
+    const isRecorded = folder !== undefined && folder === this.recordedFolder;
+    const record = isRecorded ? this.called.recorder(code, placeAt) : undefined;
     const hooks: Hooks = Object.freeze({
       checked: (name, original) => wrap(name, contracts[name], original),
       member: (target, line, column) => {
         if (folder !== undefined && this.loading === 0 && !this.monitor.isDone) this.used.add(folder);
         return this.monitor.member(target, () => placeAt({ line, column }));
       },
-      started: (offset) => this.monitor.started(file, offset),
+      started: record ?? ((offset) => this.monitor.started(file, offset)),
     } satisfies Hooks);
-    const body = instrument(code, Object.keys(contracts), this.options);
+    const body = instrument(code, Object.keys(contracts), isRecorded ? { countsCalls: true } : this.options);
     const text = `(${HOOKS} => function (${plain.parameters.join(', ')}) {'use strict';${body}\n})`;
     const run = (evaluate(file, text) as (hooks: Hooks) => CompiledModule['run'])(hooks);
     return {

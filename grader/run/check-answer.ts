@@ -158,6 +158,8 @@ function isLineClue(clue: unknown, kind: string): boolean {
 
 function areCheckedCalls(checked: unknown): boolean {
   if (!isRecord(checked) || !Array.isArray(checked.clues) || !Array.isArray(checked.used)) return false;
+  const { functions = [] } = checked;
+  if (!Array.isArray(functions) || !functions.every((clue) => isLineClue(clue, 'fact'))) return false;
   const areClues = checked.clues.every((clue, i) => (i === 0 ? isClause(clue) : isLineClue(clue, 'fact')));
   return checked.clues.length <= 2 && areClues && checked.used.every(isShortText);
 }

@@ -32,7 +32,10 @@ export interface LineClue {
   readonly claim: string;
   /** The number of the story's step in which the line ran, from 1. */
   readonly step?: number | undefined;
-  /** Whether a guess knows only the function. Then the line of `place` may well be correct, and is never marked. */
+  /**
+   * Whether the clue knows only the function. The line of such a guess may well be correct, and is never marked. Such a
+   * fact has the first line of a function that the failed check is about.
+   */
   readonly isOfFunction?: boolean;
   readonly place: Place;
   /** The line that called the function of `place`, if it belongs to the solution. */
@@ -55,6 +58,9 @@ export interface Excerpt {
   readonly firstLine: number;
   readonly lines: readonly string[];
 }
+
+/** Introduces the functions that a failed check is about, if none of them is known to be wrong. */
+export const CANDIDATES_LEAD = 'The check is about these functions, but another call can also be the cause:';
 
 export function clauseSentence({ claim, step }: ShownClause): string {
   return step === undefined ? claim : `In step ${step}, ${claim}`;

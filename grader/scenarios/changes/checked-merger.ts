@@ -1,5 +1,6 @@
 import type { ChangeMerger } from '#labs/lab6c/change-merger';
 import { printDistinctly } from '#grader/scenarios/awkward-data';
+import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import type { ModuleScope } from '#harness/simulation/code-source';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -59,7 +60,7 @@ export class CheckedMerger {
       () =>
         `${why} Expected resolvedIn(${printKeys(range)}) = ${printTimestamp(expected)}, found ` +
         `${printTimestamp(found)}.`,
-      () => ({ unsafe: found > expected }),
+      () => ({ unsafe: found > expected, comparison: compareValues(printTimestamp(expected), printTimestamp(found)) }),
     );
   }
 

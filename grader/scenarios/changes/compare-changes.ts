@@ -1,5 +1,6 @@
 import { indentedSome } from '#grader/scenarios/transactions/shorten';
 import { equalValues } from '#harness/checkers/difference';
+import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 import { bytesOf, keyId } from '#kit/bytes';
@@ -47,8 +48,16 @@ export function checkChanges<Expected extends ExpectedChange>(
     if (wanted !== undefined && isSameChange(wanted, change)) missing.delete(wanted);
     else unexpected.push(change);
   }
-  check(missing.size + unexpected.length === 0, property, () =>
-    describeDifferences(why, [...missing].map(print), unexpected.map(print)),
+  const printFirst = ([change]: Iterable<ExpectedChange>): string => (change ? print(change) : 'no such change');
+  check(
+    missing.size + unexpected.length === 0,
+    property,
+    () => describeDifferences(why, [...missing].map(print), unexpected.map(print)),
+    // A missing change and an unexpected one need not belong together.
+    () =>
+      missing.size + unexpected.length === 1
+        ? { comparison: compareValues(printFirst(missing), printFirst(unexpected)) }
+        : {},
   );
 }
 

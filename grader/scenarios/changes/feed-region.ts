@@ -1,5 +1,6 @@
 import { equalValues } from '#harness/checkers/difference';
 import type { RegionFeed } from '#labs/lab6c/region-feed';
+import { compareValues } from '#harness/checkers/compare';
 import { check, checkRefused } from '#harness/scenario/check';
 import type { ModuleScope } from '#harness/simulation/code-source';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -318,7 +319,10 @@ export class CheckedFeed {
       resolved === expected || resolved === expected - 1n || (resolved > expected && resolved <= max),
       'resolved timestamp',
       () => `${why} Expected the resolved timestamp ${printTimestamp(expected)}, found ${printTimestamp(resolved)}.`,
-      () => ({ unsafe: resolved > max }),
+      () => ({
+        unsafe: resolved > max,
+        comparison: compareValues(printTimestamp(expected), printTimestamp(resolved), 'resolved'),
+      }),
     );
   }
 }

@@ -3,6 +3,7 @@ import { drawKeys, drawValue, printDistinctly } from '#grader/scenarios/awkward-
 import { Draws } from '#grader/scenarios/draws';
 import { removedValue, rolledBack, storedValue, unlocked } from '#grader/scenarios/mvcc/records';
 import { LARGE } from '#grader/scenarios/mvcc/timestamps';
+import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
@@ -244,6 +245,7 @@ class RandomRegion {
       bound > before ? bound : before,
     );
     if (max! > follower.safe) follower.safe = max!;
+    const expected = oldest > before ? oldest : before;
     check(
       min! <= found && found <= max!,
       'resolved timestamp',
@@ -252,11 +254,14 @@ class RandomRegion {
         return (
           `${what} Its resolved timestamp was ${printTimestamp(before)}, and the oracle says ` +
           `${printTimestamp(this.region.lastTimestamp)}. ` +
-          `Expected ${printTimestamp(oldest > before ? oldest : before)}, found ${printTimestamp(found)}. ` +
+          `Expected ${printTimestamp(expected)}, found ${printTimestamp(found)}. ` +
           `The locks of the region:${shown}`
         );
       },
-      () => ({ unsafe: found > follower.safe }),
+      () => ({
+        unsafe: found > follower.safe,
+        comparison: compareValues(printTimestamp(expected), printTimestamp(found), 'resolved'),
+      }),
     );
   }
 }

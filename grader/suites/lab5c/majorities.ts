@@ -3,6 +3,7 @@ import { Draws } from '#grader/scenarios/draws';
 import { NODE_IDS } from '#grader/scenarios/raft/node-among-fakes';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { paper } from '#grader/suites/references';
+import { compareValues } from '#harness/checkers/compare';
 import { check, checkEqual } from '#harness/scenario/check';
 import { purpose } from '#harness/simulation/choices/choices';
 import { frozen } from '#harness/simulation/own-data';
@@ -56,6 +57,7 @@ function expectAnswers(
       isVoter(confState, node) === votes,
       PROPERTY,
       () => `${what}. Expected that node ${node} ${votes ? 'votes' : 'does not vote'}.`,
+      () => ({ comparison: compareValues(votes, !votes) }),
     );
   }
   for (const agreeing of sides) {
@@ -66,7 +68,10 @@ function expectAnswers(
       () =>
         `${what}. The nodes ${agreeing.join(', ') || 'none'} agree. ` +
         `Expected that they are ${isMajority ? 'a' : 'no'} majority.`,
-      () => ({ unsafe: !isMajority && Boolean(hasMajority(confState, (node) => agreeing.includes(node))) }),
+      () => ({
+        unsafe: !isMajority && Boolean(hasMajority(confState, (node) => agreeing.includes(node))),
+        comparison: compareValues(isMajority, !isMajority),
+      }),
     );
   }
 }

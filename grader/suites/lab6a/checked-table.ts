@@ -1,8 +1,10 @@
 import { neighbouringTables } from '#grader/scenarios/sql/neighbouring-tables';
 import { indented } from '#grader/scenarios/describe';
 import { equalValues } from '#harness/checkers/difference';
+import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import type { ComparedValues } from '#harness/verdict/subject';
 import { equalBytes, toHex } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { handleOf, indexPrefix, rowPrefix } from '#kit/sql/keys';
@@ -82,7 +84,10 @@ export class CheckedTable {
       () =>
         `${what} was called. Expected ${printConflict(expected)}, found ${printConflict(found)}.${order}\n` +
         `${this.describeRows()}`,
-      () => ({ unsafe: found === undefined || this.hasChanged }),
+      () => ({
+        unsafe: found === undefined || this.hasChanged,
+        comparison: compareValues(printConflict(expected), printConflict(found)),
+      }),
     );
     if (expected !== undefined) return this.expectNothingWritten(`${what} returned ${printConflict(expected)}`);
     this.model.apply(change);
@@ -110,9 +115,10 @@ export class CheckedTable {
   private expectKeys(what: string): void {
     const { entries, written, neighbours } = this.transaction;
     const foreign = written.filter((key) => neighbours.some((neighbour) => equalBytes(neighbour.key, key)));
+    const wrong = keyDifferences(this.code, this.model, entries);
     const differences = [
       ...foreign.map((key) => `written or deleted: the key ${printKey(key)} of another table`),
-      ...compareKeys(this.code, this.model, entries),
+      ...wrong.map(({ line }) => line),
     ];
     check(
       differences.length === 0,
@@ -120,7 +126,7 @@ export class CheckedTable {
       () =>
         `${what} was called. The keys are not those of the rows:\n${indented(differences.join('\n'))}\n` +
         `${this.describeRows()}`,
-      () => ({ unsafe: foreign.length > 0 || this.model.isDamaged(entries) }),
+      () => ({ unsafe: foreign.length > 0 || this.model.isDamaged(entries), comparison: wrong[0]?.comparison }),
     );
   }
 
@@ -176,25 +182,46 @@ export function describeChange({ old, next }: RowChange): string {
 
 /** Lists each missing, wrong or unexpected key, one per line. */
 export function compareKeys(code: RowCode, model: TableModel, entries: readonly KeyValue[]): readonly string[] {
+  return keyDifferences(code, model, entries).map(({ line }) => line);
+}
+
+interface KeyDifference {
+  readonly line: string;
+  readonly comparison: readonly ComparedValues[];
+}
+
+function keyDifferences(code: RowCode, model: TableModel, entries: readonly KeyValue[]): readonly KeyDifference[] {
   const expected = model.expectedKeys();
   const found = new Map(entries.map((entry) => [toHex(entry.key), entry]));
   const missing = [...expected]
     .filter(([key]) => !found.has(key))
-    .map(([, { what, key }]) => `missing: ${what}, at ${printKey(key)}`);
+    .map(([, { what, key }]) => ({
+      line: `missing: ${what}, at ${printKey(key)}`,
+      comparison: compareValues(`the key ${printKey(key)}`, 'no such key', what),
+    }));
   const others = [...found].flatMap(([id, { key, value }]) => {
     const wanted = expected.get(id);
-    if (wanted === undefined)
-      return `not expected: ${describeKey(model.table, key)}, with the value ${printKey(value)}`;
-    if (wanted.value !== undefined)
-      return equalBytes(wanted.value, value)
-        ? []
-        : `wrong: ${wanted.what} leads to ${printKey(value)} instead of ${printKey(wanted.value)}`;
+    if (wanted === undefined) {
+      const [what, yours] = [describeKey(model.table, key), `the value ${printKey(value)}`];
+      return { line: `not expected: ${what}, with ${yours}`, comparison: compareValues('no such key', yours, what) };
+    }
+    const { what } = wanted;
+    if (wanted.value !== undefined) {
+      if (equalBytes(wanted.value, value)) return [];
+      const [right, yours] = [printKey(wanted.value), printKey(value)];
+      return {
+        line: `wrong: ${what} leads to ${yours} instead of ${right}`,
+        comparison: compareValues(right, yours, what),
+      };
+    }
     const [row, decoded] = [wanted.stored.row, code.decodeRow(value)];
     // The decoded row may be shorter than the expected one if the last columns were dropped.
     const isSame = [...(decoded.length > row.length ? decoded : row).keys()].every((id) =>
       isSameValue(row[id], decoded[id]),
     );
-    return isSame ? [] : `wrong: ${wanted.what} is stored as ${printRow(decoded)}`;
+    if (isSame) return [];
+    const yours = printRow(decoded);
+    return { line: `wrong: ${what} is stored as ${yours}`, comparison: compareValues(printRow(row), yours, what) };
   });
   return [...missing, ...others];
 }

@@ -5,6 +5,7 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
+import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
@@ -66,13 +67,13 @@ function expectEntries(code: RowCode, table: Table, values: readonly Value[]): v
         `index ${index.name} (id ${index.id}) of table ${table.id}. ` +
         `Other rows ${isUnique ? 'must not' : 'may'} have the same values.\n` +
         `Expected ${describe(expected)}.\nFound    ${describe(found)}.`,
-      () => ({ unsafe: !servesAs(expected, found) }),
+      () => ({ unsafe: !servesAs(expected, found), comparison: compareValues(describe(expected), describe(found)) }),
     );
     check(
       code.isUniqueEntry(index, stored.row) === isUnique,
       'index entries',
       () => `isUniqueEntry(${index.name}, ${printRow(values)}): expected ${isUnique}, found ${!isUnique}.`,
-      () => ({ unsafe: isUnique }),
+      () => ({ unsafe: isUnique, comparison: compareValues(isUnique, !isUnique) }),
     );
   }
 }
@@ -133,7 +134,7 @@ function expectConcatenation(code: RowCode, draws: Draws): void {
       `encodeColumns was called for the row ${printRow(row)} and the column ids ${ids.join(', ') || 'none'}, ` +
       `which have the types ${types.map(printType).join(', ') || 'none'}. ` +
       `Expected the results of encodeKeyValue, one after the other: ${printKey(expected)}. Found ${printKey(found)}.`,
-    alwaysUnsafe,
+    () => ({ unsafe: true, comparison: compareValues(printKey(expected), printKey(found)) }),
   );
 }
 

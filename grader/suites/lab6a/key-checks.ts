@@ -1,5 +1,6 @@
 import type { decodeKeyValue, encodeKeyValue } from '#labs/lab6a/key-codec';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
+import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
@@ -86,7 +87,13 @@ export class KeyChecks {
         `${what()} The bytes were in the middle of a larger buffer. ` +
         `Expected ${printValue(value)} and the rest ${printKey(rest)}, found ${printValue(found.value)} and the ` +
         `rest ${printKey(found.rest)}.`,
-      alwaysUnsafe,
+      () => ({
+        unsafe: true,
+        comparison: [
+          ...compareValues(printValue(value), printValue(found.value), 'value'),
+          ...compareValues(printKey(rest), printKey(found.rest), 'rest'),
+        ],
+      }),
     );
     check(
       equalBytes(bytes, given),

@@ -4,6 +4,7 @@
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
+import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
@@ -121,7 +122,10 @@ function expectRow(expected: Columns, found: Columns, what: string): void {
         `Expected ${shortened(printRow(expected))}.\nFound    ${shortened(printRow(found))}.`
       );
     },
-    alwaysUnsafe,
+    () => ({
+      unsafe: true,
+      comparison: compareValues(printValue(expected[wrong!]), printValue(found[wrong!]), `column ${wrong}`),
+    }),
   );
 }
 

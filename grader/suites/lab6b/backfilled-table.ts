@@ -1,3 +1,4 @@
+import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import type { ScriptedCode } from '#grader/scenarios/raft/scripted-node';
 import { frozen } from '#harness/simulation/own-data';
@@ -126,7 +127,7 @@ export class BackfilledTable {
         found === v,
         'backfill',
         () => `After the backfill of ${this.rows.size} rows, row ${id} has v = ${v}. The index has ${shown} of it.`,
-        alwaysUnsafe,
+        () => ({ unsafe: true, comparison: compareValues(`an entry with v = ${v}`, shown, `row ${id}`) }),
       );
     }
     const orphan = [...this.entries.keys()].find((id) => !this.rows.has(id));
@@ -134,7 +135,7 @@ export class BackfilledTable {
       orphan === undefined,
       'backfill',
       () => `After the backfill, the index has an entry of row ${orphan}, which was deleted meanwhile.`,
-      alwaysUnsafe,
+      () => ({ unsafe: true, comparison: compareValues('no entry', 'an entry', `row ${orphan}`) }),
     );
   }
 

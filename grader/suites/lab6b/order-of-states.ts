@@ -1,6 +1,7 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { f1 } from '#grader/suites/references';
+import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import type { IndexState } from '#kit/sql/table';
 import { returns } from '#harness/trace/facts';
@@ -45,6 +46,7 @@ export const orderOfStates = gradedTest('lab6b', 'order-of-states', {
           to.some((state) => state === found),
           'states of an index',
           () => `${name}('${from}'): expected ${to.map(String).join(' or ')}, found ${String(found)}.`,
+          () => ({ comparison: compareValues(to.map(String).join(' or '), String(found)) }),
         );
       }
     };

@@ -10,6 +10,8 @@ import { committed, committedPut } from '#grader/scenarios/mvcc/records';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { millWheel } from '#grader/suites/references';
 import { type Purpose, purpose } from '#harness/simulation/choices/choices';
+import type { ComparedValues } from '#harness/verdict/subject';
+import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { tracedCall } from '#harness/scenario/traced-calls';
@@ -83,7 +85,7 @@ async function longFeed(context: ScenarioContext): Promise<void> {
       () =>
         `copyChanges got ${found.transactions.length} transactions, and the resolved timestamp ` +
         `${printTimestamp(found.resolved)}. Expected this position, found ${printTimestamp(target.position)}.`,
-      () => ({ unsafe: target.position > found.resolved }),
+      () => ({ unsafe: target.position > found.resolved, comparison: comparePosition(found.resolved, target) }),
     );
   }
 }
@@ -120,7 +122,7 @@ async function copyAll(context: ScenarioContext, faultOf: (transaction: number) 
         `The target had all changes up to ${printTimestamp(position)}, and was given those up to ` +
         `${printTimestamp(resolved)}. Expected the position ${printTimestamp(expected)}, found ` +
         `${printTimestamp(target.position)}.`,
-      () => ({ unsafe: target.position > expected }),
+      () => ({ unsafe: target.position > expected, comparison: comparePosition(expected, target) }),
     );
   }
 }
@@ -139,6 +141,10 @@ async function copied(target: ModelTarget, copy: () => Promise<void>): Promise<b
   }
   check(target.failures.length === before, 'copied once', () => describeHidden(target, 'no error'));
   return true;
+}
+
+function comparePosition(expected: bigint, { position }: ModelTarget): ComparedValues[] {
+  return compareValues(printTimestamp(expected), printTimestamp(position), 'position');
 }
 
 function describeHidden({ failures }: ModelTarget, found: string): string {

@@ -1,5 +1,5 @@
 import type { Evidence, Pointer } from '#harness/report/failure-view';
-import { renderClue, renderDifference, renderSuspect } from '#harness/story/html/render-clue';
+import { renderCandidates, renderClue, renderDifference, renderSuspect } from '#harness/story/html/render-clue';
 import { renderStory } from '#harness/story/html/render-story';
 
 /** The story of a failure, with its clause and its marked line. A page has room for all steps. */
@@ -10,15 +10,21 @@ export function renderView(view: Evidence): string {
   return renderStory(symptom?.story, cards) + withheld.map(renderClosed).join('');
 }
 
-function renderPointer({ clause, line, suspect }: Pointer): string[] {
+function renderPointer({ clause, line, suspect, candidates }: Pointer): string[] {
   return [
     ...[clause, line].flatMap((clue) => (clue === undefined ? [] : renderClue(clue))),
     ...(suspect === undefined ? [] : [renderSuspect(suspect)]),
+    ...(candidates === undefined ? [] : [renderCandidates(candidates)]),
   ];
 }
 
 function renderClosed(pointer: Pointer): string {
-  const what = pointer.clause ? 'which call went wrong' : pointer.line ? 'the line' : 'a guess';
   const content = renderStory(undefined, renderPointer(pointer));
-  return `<details class="story-withheld"><summary>Show ${what}</summary>${content}</details>`;
+  return `<details class="story-withheld"><summary>Show ${describePointer(pointer)}</summary>${content}</details>`;
+}
+
+function describePointer({ clause, line, candidates }: Pointer): string {
+  if (clause !== undefined) return 'which call went wrong';
+  if (line !== undefined) return 'the line';
+  return candidates === undefined ? 'a guess' : 'the functions';
 }

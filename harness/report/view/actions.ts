@@ -34,7 +34,7 @@ export function hintsMayMislead({ earlier }: FailureFacts): boolean {
 
 /** A long failure has no room for the command that shows more hints. */
 function hintActions({ hint, hintCommands }: FailureFacts, isLong: boolean): Action[] {
-  if (hint === undefined) return command('Hint', hintCommands?.next);
+  if (hint === undefined) return command('More', hintCommands?.next);
   return [...advice('Hint', hint.text), ...(hint.count > 1 && !isLong ? command('More', hintCommands?.next) : [])];
 }
 

@@ -54,20 +54,25 @@ function hasThrown({ place }: BrokenClause, { verdict, stack = [] }: FailureFact
 }
 
 export function chooseEvidence(facts: FailureFacts, layout: Layout, options: ViewOptions): Evidence {
-  const { line, suspect } = chooseMark(facts);
+  const { line, suspect, candidates } = chooseMark(facts);
   // A line names its step only if there is a story, and no clause that names a step.
   const places = {
     line: layout.kind === 'story' ? line : line && withoutStep(line),
     suspect,
+    candidates,
     stack: facts.stack ?? [],
   };
   switch (layout.kind) {
     case 'symptom first':
-      return symptomFirst(facts, { line, suspect }, options);
+      return symptomFirst(facts, { line, suspect, candidates }, options);
     case 'message':
       return { ...places, symptom: describeSymptom(facts, options) };
-    case 'story':
-      return { ...places, symptom: describeSymptom(facts, { ...options, story: layout.story }) };
+    case 'story': {
+      const symptom = describeSymptom(facts, { ...options, story: layout.story });
+      const namesFunction = line?.isOfFunction === true || candidates !== undefined;
+      const comparison = namesFunction ? layout.story.comparison?.map(aroundDifference) : symptom.comparison;
+      return { ...places, symptom: { ...symptom, comparison } };
+    }
     case 'call':
       // Nothing links the call to the violation, which may be a second bug.
       return { ...places, clause: showClause(layout.clause, { withInputs: true }) };
@@ -88,7 +93,7 @@ export function chooseEvidence(facts: FailureFacts, layout: Layout, options: Vie
 }
 
 /** Shows what the test has observed. The place of an exception belongs to that, because any tool would show it. */
-function symptomFirst(facts: FailureFacts, { line, suspect }: Mark, options: ViewOptions): Evidence {
+function symptomFirst(facts: FailureFacts, { line, suspect, candidates }: Mark, options: ViewOptions): Evidence {
   const clause = brokenClause(facts);
   const stack = facts.verdict === 'crash' ? (facts.stack ?? []) : [];
   const isThrown = line?.kind === 'fact' && line.place.file === stack[0]?.file && line.place.line === stack[0].line;
@@ -98,6 +103,7 @@ function symptomFirst(facts: FailureFacts, { line, suspect }: Mark, options: Vie
     stack,
     withheld: [
       ...(suspect === undefined ? [] : [{ suspect }]),
+      ...(candidates === undefined ? [] : [{ candidates }]),
       ...(clause === undefined ? [] : [{ clause: showClause(clause, { withStep: true, withInputs: true }) }]),
       ...(line === undefined || isThrown ? [] : [{ line }]),
     ],

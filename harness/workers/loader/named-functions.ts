@@ -43,7 +43,7 @@ function decides(node: AnyNode): boolean {
   return DECIDING.test(node.type) || childrenOf(node).some(decides);
 }
 
-function definedName(node: AnyNode | undefined): string | undefined {
+export function definedName(node: AnyNode | undefined): string | undefined {
   if (
     node?.type === 'VariableDeclarator' ||
     node?.type === 'FunctionDeclaration' ||
