@@ -48,7 +48,7 @@ export function checkChanges<Expected extends ExpectedChange>(
     if (wanted !== undefined && isSameChange(wanted, change)) missing.delete(wanted);
     else unexpected.push(change);
   }
-  const printFirst = ([change]: Iterable<ExpectedChange>): string => (change ? print(change) : 'no such change');
+  const printFirst = ([change]: Iterable<Expected | Change>): string => (change ? print(change) : 'no such change');
   check(
     missing.size + unexpected.length === 0,
     property,
