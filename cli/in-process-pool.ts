@@ -1,8 +1,7 @@
-import { compilerForDebugger } from '#cli/grade/debugged-code';
-import type { NoStop } from '#cli/grade/last-failure';
+import { type DebuggerStop, compilerForDebugger } from '#cli/grade/debugged-code';
+import type { NoStop, Stop } from '#cli/grade/last-failure';
 import { print } from '#cli/print';
 import { testById } from '#grader/catalogue/suites';
-import type { SolutionCall } from '#grader/contracts/solution-calls';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { courseOfTask, runTask, uncaughtException, unhandledRejection } from '#grader/worker/run-task';
 import type { GradeTask, SeedsResult, SeedsTask, TaskResult } from '#grader/worker/task';
@@ -13,20 +12,26 @@ import type { TaskEnd } from '#harness/workers/pool/pool-worker';
 import { TIME_ZONE } from '#harness/workers/pool/worker-environment';
 import { assert } from '#kit/assert';
 
-const WHY_NO_STOP: Readonly<Record<NoStop | 'not found', string>> = {
+const WHY_NO_STOP: Readonly<Record<NoStop | Stop, string>> = {
   'symptom first': 'failures show the symptom first',
-  'no clause': 'the failure names no wrong call',
+  'no clause': 'the failure names no wrong call and no line that threw',
   'changed files': 'your files have changed since the grade. Grade again to stop at the wrong call',
-  'not found': 'the wrong call was not found in this run',
+  'wrong call': 'the wrong call was not found in this run',
+  throw: 'the statement that threw was not found in this run',
+};
+
+const STOPS_AT_THROW = {
+  error: 'The debugger stops at the line that threw the error of the failure.',
+  start: 'The debugger stops before the last execution of the line whose call fails later.',
 };
 
 /**
  * Runs tasks sequentially in this process, so that a debugger sees the solution's code. There is no watchdog, because
  * it would mistake a breakpoint for an endless loop.
  *
- * @param stop whether the debugger stops at the wrong call of the last failure. Default: the run is not that failure
+ * @param stop where the debugger stops in the last failure, or why not. Default: the run is not that failure
  */
-export function inProcessPool(stop?: 'wrong call' | NoStop): GradePool {
+export function inProcessPool(stop?: Stop | NoStop): GradePool {
   // Use the same stack depth as a worker, so that a failure names the same lines.
   lengthenStacks();
   mapStacks();
@@ -54,7 +59,7 @@ class DebuggedRuns {
   private workers: GradePool | undefined;
   private compile: typeof compileModule | undefined;
 
-  constructor(private readonly stop: 'wrong call' | NoStop | undefined) {}
+  constructor(private readonly stop: Stop | NoStop | undefined) {}
 
   async run(task: GradeTask): Promise<TaskEnd<TaskResult>> {
     try {
@@ -85,15 +90,24 @@ class DebuggedRuns {
     return result?.kind === 'seeds' ? result : undefined;
   }
 
-  /** Finds the wrong call, and tells the student about it. */
-  private async chooseStop(task: SeedsTask, onlyPath: SeedsResult['failingPath']): Promise<SolutionCall | undefined> {
+  /** Finds the throw or the wrong call, and tells the student about it. */
+  private async chooseStop(task: SeedsTask, onlyPath: SeedsResult['failingPath']): Promise<DebuggerStop | undefined> {
     const { stop } = this;
     if (stop === undefined) return undefined;
-    const result = stop === 'wrong call' ? await this.runInWorker({ ...task, kind: 'call', onlyPath }) : undefined;
-    const found = result?.kind === 'call' ? result.found : undefined;
-    if (found === undefined) this.noStop = stop === 'wrong call' ? 'not found' : stop;
-    else print(`The debugger stops at the call in which ${found.clause.claim}. ${found.clause.given}`.trimEnd());
-    return found?.call;
+    const kind = stop === 'throw' ? 'throw' : 'call';
+    const isSearched = stop === 'throw' || stop === 'wrong call';
+    const result = isSearched ? await this.runInWorker({ ...task, kind, onlyPath }) : undefined;
+    if (result?.kind === 'throw' && result.found !== undefined) {
+      print(STOPS_AT_THROW[result.found.at]);
+      return result.found;
+    }
+    if (result?.kind === 'call' && result.found !== undefined) {
+      const { call, clause } = result.found;
+      print(`The debugger stops at the call in which ${clause.claim}. ${clause.given}`.trimEnd());
+      return call;
+    }
+    this.noStop = stop;
+    return undefined;
   }
 
   private async runInWorker(task: GradeTask): Promise<TaskResult | undefined> {

@@ -2,6 +2,7 @@
 import type { ImportDeclaration } from '@swc/core';
 
 import { type SolutionCall, withStatementAtStart } from '#grader/contracts/solution-calls';
+import { PROBE, ThrowProbe, type ThrowStop, withThrowProbe } from '#grader/worker/throw-probe';
 import { loadCompiler } from '#harness/typescript/load-compiler';
 import {
   type CompileOptions,
@@ -15,6 +16,9 @@ import { evaluate } from '#harness/workers/loader/javascript';
 import { loadTool } from '#harness/workers/loader/load-tool';
 import { SourceLines } from '#harness/workers/loader/source-lines';
 
+/** The debugger pauses at the start of a call, or at a throw. */
+export type DebuggerStop = SolutionCall | ThrowStop;
+
 type Require = (name: string) => Record<string, unknown>;
 
 interface ImportedName {
@@ -27,10 +31,8 @@ interface ImportedName {
 /**
  * Returns a compiler that evaluates each file once. If a debugger sees a second script of a file, it shows that one as
  * JavaScript.
- *
- * @param stop the call at whose start the debugger pauses
  */
-export function compilerForDebugger(stop?: SolutionCall): typeof compileModule {
+export function compilerForDebugger(stop?: DebuggerStop): typeof compileModule {
   const modules = new Map<string, CompiledModule>();
   return (options) => {
     const { file, restricted } = options;
@@ -44,21 +46,27 @@ export function compilerForDebugger(stop?: SolutionCall): typeof compileModule {
  * The compiler turns an imported name into a member, such as `_limits.MAX_KEY_BYTES`. But a debugger evaluates the text
  * that the student types. So a `with` statement surrounds the module, and its object has a getter for each import.
  */
-function compileDebugged(options: CompileOptions, stop: SolutionCall | undefined): CompiledModule {
+function compileDebugged(options: CompileOptions, stop: DebuggerStop | undefined): CompiledModule {
   const { file, source } = options;
   const { code, parameters } = moduleCode(options);
-  const body = stop ? withStatementAtStart(code, stop.offset, `if (++__calls === ${stop.number}) debugger;`) : code;
+  const body = stop === undefined ? code : withStop(code, stop);
   // As in `compileModule`, the wrappers share the code's first line.
   const module = `function (${parameters.join(', ')}) {'use strict';${body}\n}`;
-  const text = `((__calls) => (__imports) => { with (__imports) return ${module} })(0)`;
-  const withImports = evaluate(file, text) as (imports: object) => ModuleFunction;
+  const text = `((__calls) => (__imports, ${PROBE}) => { with (__imports) return ${module} })(0)`;
+  const withImports = evaluate(file, text) as (imports: object, probe: ThrowProbe) => ModuleFunction;
+  const probe = new ThrowProbe(stop && 'at' in stop ? stop : undefined);
   const names = importedNames(file, source);
   const run: ModuleFunction = (exports, require, ...others) => {
     // Stack traces show the name of this variable, as in `ModuleLoader`.
-    const topLevel = withImports(importsObject(names, require as Require));
+    const topLevel = withImports(importsObject(names, require as Require), probe);
     topLevel(exports, require, ...others);
   };
-  return { run, parameters, lines: new SourceLines(file, code) };
+  return { run, parameters, lines: new SourceLines(file, body) };
+}
+
+function withStop(code: string, stop: DebuggerStop): string {
+  if ('at' in stop) return withThrowProbe(code, stop.offset);
+  return withStatementAtStart(code, stop.offset, `if (++__calls === ${stop.number}) debugger;`);
 }
 
 function importedNames(file: string, source: string): readonly ImportedName[] {

@@ -9,8 +9,9 @@ import type { PartHashes } from '#grader/remembered/test-inputs';
 import { commandFor } from '#grader/run/explain/replay-command';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import { type Solution, foldersFor } from '#grader/run/plan/solution';
-import type { TestResult } from '#grader/run/results';
+import type { TestFailure, TestResult } from '#grader/run/results';
 import { UsageError } from '#grader/usage-error';
+import { throwingFrame } from '#harness/verdict/cause';
 
 /** The options of `grade` that repeat a failing run. */
 export interface FailingRun {
@@ -38,10 +39,23 @@ export interface FailedGrade {
 interface SavedRun extends FailingRun {
   /** The files that the test could load. Present only if the failure has a broken clause. */
   readonly filesOfClause?: PartHashes;
+  /** Whether the failure marks a line that threw. */
+  readonly marksThrow?: boolean;
 }
 
-/** Why a debugger does not stop at the call that broke a clause. */
+/** Where a debugger stops. */
+export type Stop = 'throw' | 'wrong call';
+
+/** Why a debugger does not stop. */
 export type NoStop = 'symptom first' | 'no clause' | 'changed files';
+
+/** If another function broke a clause, the failure names that call, because the error is probably its consequence. */
+function marksThrow(failure: TestFailure): boolean {
+  const { clause } = failure;
+  const frame = throwingFrame(failure);
+  if (frame === undefined) return false;
+  return clause === undefined || (clause.file === frame.file && clause.function === frame.method);
+}
 
 function hashPart(folder: string): string {
   return partState(folder)?.hash ?? '';
@@ -77,6 +91,8 @@ export class LastFailure {
       course: course && resolve(course),
       file: file && resolve(file),
       filesOfClause: clause && this.filesOfTest(first.id, assumed, files),
+      // With the symptom first, only a crash shows its line.
+      marksThrow: marksThrow(first.failure!) && (this.course.help === 'full' || first.verdict === 'crash'),
     };
     this.cache.write({ run });
   }
@@ -87,10 +103,12 @@ export class LastFailure {
     return Object.fromEntries(Object.values(folders).map((folder) => [folder, graded[folder] ?? hashPart(folder)]));
   }
 
-  /** Whether a debugger stops at the call that broke the failure's clause, or why not. */
-  stop(): 'wrong call' | NoStop {
+  /** Where a debugger stops, or why it does not. A throw is a fact of the new run, so the files may have changed. */
+  stop(): Stop | NoStop {
+    const { run } = this.cache.read();
+    if (run?.marksThrow === true) return 'throw';
     if (this.course.help === 'symptom-first') return 'symptom first';
-    const files = this.cache.read()['run']?.filesOfClause;
+    const files = run?.filesOfClause;
     if (files === undefined) return 'no clause';
     return Object.entries(files).every(([folder, hash]) => hashPart(folder) === hash) ? 'wrong call' : 'changed files';
   }

@@ -15,6 +15,7 @@ export function isTaskResult(value: unknown, task: GradeTask): value is TaskResu
   if (task.kind === 'guess') return value.guess === undefined || isLineClue(value.guess, 'guess');
   if (task.kind === 'trial') return isTrial(value);
   if (task.kind === 'call') return value.found === undefined || isFoundCall(value.found);
+  if (task.kind === 'throw') return value.found === undefined || isThrowStop(value.found);
   if (task.kind === 'explain')
     return (
       isHash(value.traceHash) &&
@@ -42,6 +43,11 @@ export function isSeedCount(value: unknown, task: GradeTask): value is number {
   return (
     Number.isSafeInteger(value) && (value as number) >= 0 && task.kind === 'seeds' && (value as number) <= task.seeds
   );
+}
+
+function isThrowStop(stop: unknown): boolean {
+  if (!isRecord(stop) || !isText(stop.file) || (stop.at !== 'error' && stop.at !== 'start')) return false;
+  return Number.isSafeInteger(stop.offset) && Number.isSafeInteger(stop.number);
 }
 
 function isRun(run: unknown, seed: number): boolean {

@@ -99,15 +99,15 @@ test('a run that does not end names the loop only if all of its last calls come 
 });
 
 test('a mark has the name of the function in the source, and names the helper that it looks through', () => {
-  expect(failureClue({ stack: [parsed(14), parsed(18)] })).toMatchObject({
-    claim: 'The error came from this line. It calls `inOneLine`.',
+  expect(failureClue({ cause: { kind: 'open reader' }, stack: [parsed(14), parsed(18)] })).toMatchObject({
+    claim: 'This line opened a reader that was never closed. It calls `inOneLine`.',
     place: { function: 'returned' },
   });
 });
 
 test.each<[string, CauseKind, PrintedFrame[], number | undefined]>([
   ['an error is in the line that threw it', 'uncaught error', [parsed(18), parsed(6)], 18],
-  ['an error in a one-line helper is in its caller', 'uncaught error', [parsed(14), parsed(6)], 6],
+  ['an error in a one-line helper stays there', 'programming error', [parsed(14), parsed(6)], 14],
   ['an error in a one-line function without a caller stays there', 'uncaught error', [parsed(14)], 14],
   ['an error in a callback stays there', 'uncaught error', [parsed(21), parsed(6)], 21],
   ['an error in a function without a name stays there', 'uncaught error', [parsed(32), parsed(6)], 32],

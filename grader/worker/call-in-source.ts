@@ -55,9 +55,9 @@ export interface FunctionInSource {
 export function functionInSource({ file, line, column }: PrintedFrame): FunctionInSource | undefined {
   const parsed = parsedFile(file);
   if (parsed === undefined || column === undefined) return undefined;
-  const { tree, nodes, original, lines } = parsed;
+  const { tree, original, lines } = parsed;
   const isInLine = ({ loc }: Node): boolean => original(loc!.start)?.line === line;
-  const place = nodes.findLast((node) => isInLine(node) && original(node.loc!.start)!.column <= column - 1)?.loc!.start;
+  const place = nodeAt(parsed, line, column)?.loc!.start;
   if (place === undefined) return undefined;
   const functions = nodesAround(tree, place).filter(({ type }) => type.includes('Function')) as FunctionNode[];
   const { body, generator } = functions.at(-1) ?? {};
@@ -70,6 +70,20 @@ export function functionInSource({ file, line, column }: PrintedFrame): Function
     isOneLineHelper: name !== '' && functions.length === 1 && inside.every(isInLine),
     cleansUpLater: generator === true && inside.some((node) => node.type === 'TryStatement' && node.finalizer),
   };
+}
+
+/** The place of a frame in the result of `toJavaScript`; `undefined` if the frame names no place in the code. */
+export function offsetInCode({ file, line, column }: PrintedFrame): number | undefined {
+  const parsed = parsedFile(file);
+  return parsed === undefined || column === undefined ? undefined : nodeAt(parsed, line, column)?.start;
+}
+
+/** The last node that begins in this line of the source, at or before this column. Both count from 1. */
+function nodeAt({ nodes, original }: ParsedFile, line: number, column: number): Node | undefined {
+  return nodes.findLast(({ loc }) => {
+    const place = original(loc!.start);
+    return place?.line === line && place.column <= column - 1;
+  });
 }
 
 /** A file of a solution, with the syntax tree of its compiled code. */

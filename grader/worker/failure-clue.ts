@@ -1,18 +1,12 @@
 /** Marks the line of the solution that threw an error, lacks an `await`, or opened a reader that stayed open. */
 import type { Clue, Place } from '#harness/story/clue';
 import type { PrintedFrame } from '#harness/trace/stack-frame';
-import type { CauseKind, Diagnosis } from '#harness/verdict/cause';
+import { type CauseKind, type Diagnosis, throwingFrame } from '#harness/verdict/cause';
 
 import { callInSource, functionInSource } from './call-in-source';
 
-const THROWN = 'The error came from this line.';
-
-/** The other causes get no mark, because their stack may show only correct code. */
+/** Apart from a throw, the other causes get no mark, because their stack may show only correct code. */
 const CLAIMS = new Map<CauseKind, string>([
-  ['missing function', THROWN],
-  ['programming error', THROWN],
-  ['uncaught error', THROWN],
-  ['unexpected error', THROWN],
   ['missing await', 'Nothing awaits this call.'],
   ['open reader', 'This line opened a reader that was never closed.'],
   ['open iterator', 'This line opened an iterator that was never closed.'],
@@ -20,20 +14,20 @@ const CLAIMS = new Map<CauseKind, string>([
 
 /** @param failure as `studentView` returns it, so that its stack has only frames of the solution */
 export function failureClue({ cause, stack = [] }: Diagnosis): Clue | undefined {
-  const claim = cause === undefined ? THROWN : CLAIMS.get(cause.kind);
+  const claim = throwingFrame({ cause, stack }) ? 'The error came from this line.' : cause && CLAIMS.get(cause.kind);
   if (claim === undefined || stack.length === 0) return undefined;
   const isLeak = cause?.kind === 'open reader' || cause?.kind === 'open iterator';
-  const at = stack.findIndex((frame, i) => i === stack.length - 1 || !leavesItToCaller(frame, isLeak));
+  const at = isLeak ? stack.findIndex((frame, i) => i === stack.length - 1 || !leavesItToCaller(frame)) : 0;
   const [place, ...outer] = stack.slice(at).map(placeOf);
   const caller = outer.find((each) => each.function !== place!.function || each.file !== place!.file);
   const through = at === 0 ? '' : ` It calls \`${placeOf(stack[at - 1]!).function}\`.`;
   return { kind: 'fact', claim: claim + through, place: place!, ...(caller !== undefined && { caller }) };
 }
 
-/** A one-line helper does what its caller has decided. A caller that receives a reader or a generator must end it. */
-function leavesItToCaller(frame: PrintedFrame, isLeak: boolean): boolean {
+/** A one-line helper only opens what its caller asks for. A caller that receives a reader or a generator must end it. */
+function leavesItToCaller(frame: PrintedFrame): boolean {
   const { isOneLineHelper = false, cleansUpLater = false } = functionInSource(frame) ?? {};
-  return isOneLineHelper || (isLeak && (cleansUpLater || callInSource(frame)?.isReturned === true));
+  return isOneLineHelper || cleansUpLater || callInSource(frame)?.isReturned === true;
 }
 
 function placeOf(frame: PrintedFrame): Place {

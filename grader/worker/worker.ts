@@ -5,6 +5,7 @@ import type * as GuessFile from '#grader/guess/guess';
 import { lockDown } from '#harness/workers/lockdown';
 import { serveTasks } from '#harness/workers/pool/child';
 
+import type * as ThrowFile from './find-throw';
 import { abandonTask, beginTask, runTask, uncaughtException, unhandledRejection } from './run-task';
 import type { GradeTask, TaskResult } from './task';
 
@@ -15,6 +16,7 @@ serveTasks<GradeTask, number, TaskResult>((task, control) => {
   beginTask(task);
   if (task.kind === 'trial') return loadTrial().runTrial(task, control.beats);
   if (task.kind === 'call') return loadFindCall().findCall(task, control.beats);
+  if (task.kind === 'throw') return loadFindThrow().findThrow(task, control.beats);
   return task.kind === 'guess' ? loadGuess().guess(task, control.beats) : runTask(task, control);
 }, abandonTask);
 
@@ -27,6 +29,11 @@ function loadGuess(): typeof GuessFile {
 function loadFindCall(): typeof CallFile {
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   return require('#grader/contracts/find-call') as typeof CallFile;
+}
+
+function loadFindThrow(): typeof ThrowFile {
+  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  return require('#grader/worker/find-throw') as typeof ThrowFile;
 }
 
 function loadTrial(): typeof TrialFile {

@@ -73,6 +73,18 @@ export interface Diagnosis {
   readonly unsafe?: boolean | undefined;
 }
 
+const THROWN_KINDS: readonly CauseKind[] = [
+  'missing function',
+  'programming error',
+  'uncaught error',
+  'unexpected error',
+];
+
+/** The innermost frame of the stack, if the failure is an error that came from there. */
+export function throwingFrame({ cause, stack = [] }: Diagnosis): PrintedFrame | undefined {
+  return cause === undefined || THROWN_KINDS.includes(cause.kind) ? stack[0] : undefined;
+}
+
 /** The `DescribeSubject` of a check that only harm can fail. See `Diagnosis.unsafe`. */
 export function alwaysUnsafe(): Diagnosis {
   return { unsafe: true };

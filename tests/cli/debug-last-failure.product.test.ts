@@ -1,6 +1,6 @@
 /**
- * Goal: F5 repeats the last failure once, and stops at the call that broke a clause. Method: grade a copy of the
- * reference with a bug, and run F5's command under a debugger that evaluates an expression at each pause.
+ * Goal: F5 repeats the last failure once, and stops at the throw or at the call that broke a clause. Method: grade a copy
+ * of the reference with a bug, and run F5's command under a debugger that evaluates an expression at each pause.
  */
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -124,12 +124,48 @@ test('a file that is saved during the grade counts as changed', async () => {
   expect((await pressF5()).stdout).toContain('because your files have changed since the grade');
 });
 
-test('if no clause names a call, F5 does not stop, and says why', async () => {
-  const solution = solutionWith(ELECTION, ['export function', "throw new Error('at import');\nexport function"]);
+const IN_DELETE = "await storage.write([{ type: 'delete',";
+
+test.each([
+  {
+    what: 'in a function of one line, and not at earlier throws that were caught',
+    code: `for (const n of [1, 2]) try { half(n); } catch {}\nhalf(3);`,
+    helper: 'const half = (n: number) => [][n].value;',
+    line: 'const half',
+    value: '3',
+  },
+  {
+    what: 'after an await, in a later line of a declaration',
+    code: `const n = await Promise.resolve(4);\nconst { max } = { max: Math.max(\nn,\n[][n].value,\n) };`,
+    line: '[][n].value',
+    value: '4',
+  },
+  {
+    what: 'of given code',
+    code: `for (const n of [5, 6])\nassert(n === 5, 'n is not 5');`,
+    helper: "import { assert } from '#kit/assert';",
+    line: 'assert(n',
+    value: '6',
+  },
+])('F5 stops at the throw $what', async ({ code, helper = '', line, value }) => {
+  const solution = solutionWith(
+    'lab1/raw-api.ts',
+    ['export async function', `${helper}\nexport async function`],
+    [IN_DELETE, `${code}\n${IN_DELETE}`],
+  );
+  const { stdout } = await solution.grade('lab1', '--test', 'lab1/delete', '--problems');
+  expect(stdout).toContain(`${solution.placeOf(line)}: error: The error came from this line.`);
+  const debugged = await solution.pressF5('n');
+  expect(debugged.pauses).toEqual([{ place: solution.placeOf(line), copies: 1, value }]);
+  expect(hashOf(debugged)).toBe(hashOf(await solution.grade('--last-failure')));
+});
+
+test('if the failure names neither a call nor a line, F5 does not stop, and says why', async () => {
+  const solution = solutionWith(ELECTION, ['export function', "throw 'at import';\nexport function"]);
   await solution.grade('lab2aa', '--test', 'one-vote');
   const { pauses, stdout } = await solution.pressF5();
   expect(pauses).toEqual([]);
-  expect(stdout).toMatch(/at import[^]*because the failure names no wrong call.\n$/);
+  expect(stdout).toMatch(/at import[^]*because the failure names no wrong call and no line that threw.\n$/);
 });
 
 test('with the symptom first, F5 neither stops nor names the function', async () => {
