@@ -32,10 +32,15 @@ interface Launch {
   readonly customPropertiesGenerator: string;
 }
 
+interface Matcher {
+  readonly owner: string;
+  readonly pattern: { readonly regexp: string };
+}
+
 const files = editorFiles(readProjectFile, EDITION);
-const [, task] = (
+const [watch, task] = (
   files['.vscode/tasks.json'] as {
-    tasks: [unknown, { args: string[]; problemMatcher: [string, { pattern: { regexp: string } }] }];
+    tasks: [{ problemMatcher: Matcher }, { args: string[]; problemMatcher: [string, Matcher] }];
   }
 ).tasks;
 const [launch, ...otherLaunches] = (files['.vscode/launch.json'] as { configurations: [Launch, ...Launch[]] })
@@ -79,6 +84,10 @@ describe('a solution with a mistake', () => {
     expect(problemsIn(await grade('--no-type-check'))).toEqual([]);
     expect(await run(...launch.args)).toMatchObject(none);
   });
+});
+
+test("the task cannot erase the watch's marks, because a task replaces only the marks of its own owner", () => {
+  expect(task.problemMatcher[1].owner).not.toBe(watch.problemMatcher.owner);
 });
 
 test('the task marks the stub that a test calls', async () => {
