@@ -24,7 +24,7 @@ export function failureClue({ cause, stack = [] }: Diagnosis): Clue | undefined 
   return { kind: 'fact', claim: claim + through, place: place!, ...(caller !== undefined && { caller }) };
 }
 
-/** A one-line helper only opens what its caller asks for. A caller that receives a reader or a generator must end it. */
+/** A one-line helper does what its caller has decided. A caller that receives a reader or a generator must end it. */
 function leavesItToCaller(frame: PrintedFrame): boolean {
   const { isOneLineHelper = false, cleansUpLater = false } = functionInSource(frame) ?? {};
   return isOneLineHelper || cleansUpLater || callInSource(frame)?.isReturned === true;

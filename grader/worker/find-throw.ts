@@ -15,7 +15,7 @@ import { PROBE, ThrowProbe, withThrowProbe } from './throw-probe';
  * Finds the throw that made a run fail. The first run finds the statement, and the second one counts its errors,
  * because the solution or the test may have caught earlier ones. It runs in a worker.
  */
-export async function findThrow(task: ThrowTask, beats: Int32Array): Promise<ThrowResult> {
+export async function findThrow(task: ThrowTask, beats: Record<number, number>): Promise<ThrowResult> {
   const control = { beats, abandoned: () => false, report: () => undefined };
   const run = (compile: typeof compileModule, keepsOutput: boolean | undefined) =>
     runTask({ ...task, kind: 'seeds', keepsOutput }, control, { compile, onlyPath: task.onlyPath });

@@ -1,4 +1,4 @@
-/** Goal: a probe sees the errors of one statement, and does not change what the code does. Method: run both versions. */
+/** Goal: a probe sees the errors of one statement, and changes no result. Method: run both versions. */
 import { runInNewContext } from 'node:vm';
 
 import { getLineInfo } from 'acorn';

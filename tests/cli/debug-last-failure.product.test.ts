@@ -1,6 +1,6 @@
 /**
- * Goal: F5 repeats the last failure once, and stops at the throw or at the call that broke a clause. Method: grade a copy
- * of the reference with a bug, and run F5's command under a debugger that evaluates an expression at each pause.
+ * Goal: F5 repeats the last failure once, and stops at the throw or at the call that broke a clause. Method: grade a
+ * copy of the reference with a bug, and run F5's command under a debugger that evaluates an expression at each pause.
  */
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -146,6 +146,13 @@ test.each([
     helper: "import { assert } from '#kit/assert';",
     line: 'assert(n',
     value: '6',
+  },
+  {
+    what: 'of a promise that the line only passes on',
+    code: 'await refuse(7);',
+    helper: 'const refuse = (n: number) => Promise.reject(new RangeError(String(n)));',
+    line: 'const refuse',
+    value: '7',
   },
 ])('F5 stops at the throw $what', async ({ code, helper = '', line, value }) => {
   const solution = solutionWith(
