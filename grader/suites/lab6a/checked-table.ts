@@ -124,7 +124,7 @@ export class CheckedTable {
       differences.length === 0,
       'rows and entries',
       () =>
-        `${what} was called. The keys are not those of the rows:\n${indented(differences.join('\n'))}\n` +
+        `After ${what}, the keys are not those of the rows:\n${indented(differences.join('\n'))}\n` +
         `${this.describeRows()}`,
       () => ({ unsafe: foreign.length > 0 || this.model.isDamaged(entries), comparison: wrong[0]?.comparison }),
     );
