@@ -12,6 +12,7 @@ import {
   type FailureView,
   failureView,
   hasLongFinding,
+  namesFunctions,
   readReplay,
 } from '#harness/report/failure-view';
 import { viewParagraphs } from '#harness/report/text/view-lines';
@@ -46,7 +47,7 @@ export const SHORT_PRINTED = { count: 4, rowsEach: 1 };
 
 /**
  * Prints a failure. If it needs more than `room` lines, it loses the context of its story, then its empty lines. A long
- * finding takes the room of further steps.
+ * finding, and the functions that a check is about, take the room of further steps.
  */
 export function printFailure(
   test: TestResult,
@@ -61,7 +62,8 @@ export function printFailure(
 
   const printDense = (view: FailureView): string[] => printSpaced(view).filter((line) => line !== '');
   const whole = failureView(facts);
-  const dense = (hasLongFinding(whole) ? fittedStrictly : fitted)(facts, room, printDense);
+  const dropsSteps = hasLongFinding(whole) || namesFunctions(whole);
+  const dense = (dropsSteps ? fittedStrictly : fitted)(facts, room, printDense);
   if (dense.length <= room) return dense;
 
   // If the reader must scroll anyway, leaving out a step gains nothing.

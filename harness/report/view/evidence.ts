@@ -5,7 +5,7 @@ import type { Story } from '#harness/story/story';
 import type { Diagnosis } from '#harness/verdict/cause';
 
 import { type FailureFacts, brokenClause, isStub, isSymptomFirst } from './facts';
-import { type Mark, chooseMark } from './mark';
+import { type Mark, chooseMark, namesFunctions } from './mark';
 import { type Symptom, type ViewOptions, describeSymptom } from './symptom';
 
 /** The parts of a view that point to the mistake. */
@@ -69,8 +69,7 @@ export function chooseEvidence(facts: FailureFacts, layout: Layout, options: Vie
       return { ...places, symptom: describeSymptom(facts, options) };
     case 'story': {
       const symptom = describeSymptom(facts, { ...options, story: layout.story });
-      const namesFunction = line?.isOfFunction === true || candidates !== undefined;
-      const comparison = namesFunction ? layout.story.comparison?.map(aroundDifference) : symptom.comparison;
+      const comparison = namesFunctions(places) ? layout.story.comparison?.map(aroundDifference) : symptom.comparison;
       return { ...places, symptom: { ...symptom, comparison } };
     }
     case 'call':

@@ -12,6 +12,11 @@ export interface Mark {
   readonly candidates?: readonly Place[] | undefined;
 }
 
+/** Whether the mark names functions that a failed check is about, and no single statement. */
+export function namesFunctions({ line, candidates }: Mark): boolean {
+  return line?.isOfFunction === true || candidates !== undefined;
+}
+
 export function chooseMark(facts: FailureFacts): Mark {
   if (isStub(facts)) return {};
   const { clues = [], earlier } = facts;
