@@ -8,7 +8,6 @@ import type { ReportEvent } from '#harness/report/report-data';
 import { reportEvents, withoutIdle } from '#harness/report/report-events';
 import { reportFault } from '#harness/report/report-fault';
 import { explainRun } from '#harness/report/story/explain-run';
-import type { FailedRun } from '#harness/report/story/failed-run';
 import {
   type Reaction,
   callIn,
@@ -19,7 +18,7 @@ import {
   isFault,
 } from '#harness/report/story/reactions';
 import { sentenceFor } from '#harness/report/story/sentences';
-import { subjectIn } from '#harness/report/story/subject';
+import { type FailedRun, subjectIn } from '#harness/report/story/subject';
 import { tellStory } from '#harness/report/story/tell-story';
 import { capitalized } from '#harness/report/story/wording';
 import { STEPS_MAX, type Story } from '#harness/story/story';

@@ -13,7 +13,7 @@ import { reportedPart } from '#harness/report/decisive-part';
 import { reportEvents } from '#harness/report/report-events';
 import { reportFault } from '#harness/report/report-fault';
 import { explainRun } from '#harness/report/story/explain-run';
-import type { FailedRun } from '#harness/report/story/failed-run';
+import type { FailedRun } from '#harness/report/story/subject';
 import { restored, rewordedRun } from '#harness/report/testing/reword';
 import { runScenario } from '#harness/scenario/run-scenario';
 import type { CodeSource } from '#harness/simulation/code-source';

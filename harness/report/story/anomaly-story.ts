@@ -1,7 +1,7 @@
 import type { Anomaly, AnomalyOperation, AnomalyTransaction } from '#harness/verdict/anomaly';
 import { ACTORS_MAX, type ActorState, type Cell, STEPS_MAX, type Step, type Story } from '#harness/story/story';
 
-import type { FailedRun } from './failed-run';
+import type { FailedRun } from './subject';
 import { isRequest } from './focus';
 import { reactionsIn } from './grouping';
 import { eventsOfKind, isElection } from './reactions';

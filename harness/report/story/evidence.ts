@@ -3,7 +3,6 @@ import { STEPS_MAX } from '#harness/story/story';
 import { isHeartbeat } from '#harness/trace/vocabulary';
 
 import { type Remark, remarksOn, textOnLink } from './deliveries';
-import type { FailedRun } from './failed-run';
 import { type Focus, focusOf } from './focus';
 import type { RuleSet, Stage } from './levels';
 import { type Reaction, isFault } from './reactions';
@@ -17,7 +16,7 @@ import { PROOFS } from './rules/proofs';
 import { trailOf } from './rules/value-trail';
 import { REPETITIONS, VALUES, WRITERS } from './rules/values';
 import { findDeadEnds, findLastWord, findSilence } from './rules/waits';
-import type { Subject } from './subject';
+import type { FailedRun, Subject } from './subject';
 
 const RULES: Readonly<Record<RuleSet, Rules>> = {
   violation: PROOFS,

@@ -1,7 +1,7 @@
 import type { ReportEvent } from '#harness/report/report-data';
 
 import { explainRun } from './explain-run';
-import type { FailedRun } from './failed-run';
+import type { FailedRun } from './subject';
 
 type Event = readonly [actor: string, kind: string, data?: object];
 

@@ -3,9 +3,8 @@ import type { FailureReport } from '#harness/report/report-data';
 import { anomalyStory, heldWaitStep } from './anomaly-story';
 import { findEvidence } from './evidence';
 import { findClue } from './fact';
-import type { FailedRun } from './failed-run';
 import { reactionsIn } from './grouping';
-import { subjectIn } from './subject';
+import { type FailedRun, subjectIn } from './subject';
 import { tellStory } from './tell-story';
 
 /** A report has room for more steps than a terminal. */

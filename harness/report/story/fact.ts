@@ -7,9 +7,8 @@ import type { LineFields } from '#harness/trace/vocabulary';
 import { ofKind } from '#harness/trace/trace';
 
 import { ownWrite } from './deeds';
-import type { FailedRun } from './failed-run';
 import { type IndexedEvent, type Reaction, earlySend, eventsOfKind } from './reactions';
-import type { Subject } from './subject';
+import type { FailedRun, Subject } from './subject';
 
 /** What a line did. */
 interface Mark {

@@ -4,7 +4,6 @@ import type { DataFacts } from '#harness/trace/facts';
 import { isHeartbeat } from '#harness/trace/vocabulary';
 import { SUBJECT_LIMITS } from '#harness/verdict/subject';
 
-import type { FailedRun } from './failed-run';
 import {
   type Reaction,
   callIn,
@@ -18,7 +17,7 @@ import {
   textsIn,
 } from './reactions';
 import { sourceOfAnswer } from './relays';
-import { type Subject, isField } from './subject';
+import { type FailedRun, type Subject, isField } from './subject';
 
 /** A test may make a few calls at once, and then check their results. */
 const CHECKED_TOGETHER = 4;

@@ -9,10 +9,9 @@ import type { TraceEvent } from '#harness/trace/trace';
 import type { PlainValue } from '#harness/trace/facts';
 
 import { findEvidence } from './evidence';
-import type { FailedRun } from './failed-run';
 import { reactionsIn } from './grouping';
 import { type Reaction, callerOf, endIndex, eventsOfKind, isElection, requestIn } from './reactions';
-import { subjectIn } from './subject';
+import { type FailedRun, subjectIn } from './subject';
 import { tellStory } from './tell-story';
 
 /** @returns `undefined` if the run has nothing to show, because the test only called functions that leave no trace */

@@ -1,9 +1,17 @@
+import type { FailureReport } from '#harness/report/report-data';
 import type { CheckSubject } from '#harness/verdict/subject';
+import type { Failure } from '#harness/verdict/verdict';
 import { ofKind } from '#harness/trace/trace';
 
-import type { FailedRun } from './failed-run';
 import { type Level, chooseLevel } from './levels';
-import type { Topic } from './topics';
+import type { Topic, TopicName } from './topics';
+
+/** What a story is derived from. The message is only displayed, as the last step. */
+export type FailedRun = Pick<Failure, 'subject'> &
+  Pick<FailureReport, 'verdict' | 'property' | 'message' | 'events' | 'faults' | 'illegalOperations' | 'anomaly'> & {
+    /** The topic of the property, if it has one. */
+    readonly topic: TopicName | undefined;
+  };
 
 /** What a violation is about: the subject of the failed check, completed with the topic of its property. */
 export interface Subject extends Omit<Topic, 'level'>, Omit<CheckSubject, 'fields'> {

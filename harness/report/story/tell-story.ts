@@ -6,11 +6,10 @@ import { ACTORS_MAX, type ActorState, STEPS_MAX, type Step, type Story, type Sto
 import { ActorStates } from './actor-states';
 import { answerText, chosenSend } from './deeds';
 import type { Evidence } from './evidence';
-import type { FailedRun } from './failed-run';
 import { onlyFamily, plainRequest } from './plain-keys';
 import { type IndexedEvent, type Reaction, callIn, callerOf, contentOf, eventsOfKind } from './reactions';
 import { sentenceFor } from './sentences';
-import type { Subject } from './subject';
+import type { FailedRun, Subject } from './subject';
 import { withoutDetails, wrongAnswerIn } from './violation';
 import type { Telling } from './telling';
 import { clipped } from './wording';

@@ -1,10 +1,9 @@
 /** Questions about the past of a failure. The rules of evidence are made from them. */
 import type { Remark } from '../deliveries';
 import { RequestEffects, type Silence } from './effects';
-import type { FailedRun } from '../failed-run';
 import { type Focus, isRequest, isRoutine, valuesOf } from '../focus';
 import { type Reaction, changesState, eventsOfKind, isFault } from '../reactions';
-import type { Subject } from '../subject';
+import type { FailedRun, Subject } from '../subject';
 
 export type Found = readonly (Reaction | undefined)[];
 

@@ -3,7 +3,7 @@ import type { ReportFault } from '#harness/report/report-data';
 import { ofKind } from '#harness/trace/trace';
 
 import type { CauseSearch } from './cause-search';
-import type { FailedRun } from '../failed-run';
+import type { FailedRun } from '../subject';
 import { isRepeatedBy } from '../deliveries';
 import { questionOf } from '../relays';
 import { valuesOf } from '../focus';
