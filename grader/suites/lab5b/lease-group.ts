@@ -24,8 +24,9 @@ export const LEASE_MS_MIN = LEASE_MS_MAX - TICK_MS;
  */
 export function canLeaseLast({ code, driver }: ScriptedMember, elapsedMs: number): boolean {
   const state = driver.node.inspect();
-  const { maxDrift } = state.config.lease!;
-  const onSlowestClockMs = (elapsedMs / (1 + maxDrift)) * (1 - maxDrift);
+  const drift = state.config.lease!.maxDrift;
+  const [slowestRate, fastestRate] = [1 - drift, 1 + drift];
+  const onSlowestClockMs = (elapsedMs / fastestRate) * slowestRate;
   return onSlowestClockMs + MARGIN_MS < code.load('#labs/lab5b/lease').leaseMs(state);
 }
 
