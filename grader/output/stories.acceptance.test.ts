@@ -345,3 +345,13 @@ test('a clue shows no file outside of the solution, whatever a worker names', ()
   expect(withExcerpt(clue, home).excerpt).toBeUndefined();
   expect(withExcerpt(clue, __dirname).excerpt).toMatchObject({ firstLine: 1 });
 });
+
+test.each(['entries-written-again-when-applied', 'idle-apply-state-written', 'raft-state-written-when-applied'])(
+  'the story of a needless write ends with the call that has made it, although the test has continued: %s',
+  async (name) => {
+    const { report, subject } = await explained(`lab2b/${name}`);
+    const lastCall = report.events.slice(report.story.steps.at(-2)!.event);
+    expect(lastCall.filter(({ kind }) => kind === 'call')).toHaveLength(1);
+    expect(lastCall.flatMap(({ kind, data }) => (kind === 'write' ? data.number : []))).toContain(subject?.writeNumber);
+  },
+);

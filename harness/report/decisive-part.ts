@@ -1,5 +1,6 @@
 import { type FailingPart, failingPart } from '#harness/report/failing-part';
 import { foldRaft } from '#harness/report/fold-raft';
+import type { CheckSubject } from '#harness/verdict/subject';
 import type { ClientOperation } from '#harness/verdict/verdict';
 import { type TraceEvent, omission } from '#harness/trace/trace';
 
@@ -39,9 +40,12 @@ interface Range {
 export function reportedPart(
   trace: readonly TraceEvent[],
   illegal: readonly ClientOperation[] | undefined,
-  { isAboveRaft = false }: { readonly isAboveRaft?: boolean } = {},
+  {
+    isAboveRaft = false,
+    subject,
+  }: { readonly isAboveRaft?: boolean; readonly subject?: CheckSubject | undefined } = {},
 ): FailingPart {
-  const part = failingPart(trace);
+  const part = failingPart(trace, subject);
   const events = isAboveRaft ? withoutOldFolded(foldRaft(part.events)) : part.events;
   return { ...part, events: decisivePart(events, illegal) };
 }

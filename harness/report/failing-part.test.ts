@@ -87,3 +87,20 @@ test('the stores of a cluster, which run by themselves, are left out of a script
   const called = failingPart([...cluster, ...scripted, event('client 1', 'invoke')]);
   expect(actorsOf(called.events)).toEqual(['store 1', 'peer', 'store 1', 'client 1']);
 });
+
+test('the part ends with the call that has made the write which the check names, and with the verdict', () => {
+  const round = (peer: string, store: string, number: number): TraceEvent[] => [
+    event(peer, 'call'),
+    event(store, 'write', { number }),
+    event(peer, 'result'),
+  ];
+  const trace = [
+    ...[subject('store 3', 'store 1', 'shared'), subject('peer 1', 'region 1'), ...round('peer 1', 'store 3', 1)],
+    ...[subject('store 4', 'store 1', 'shared'), subject('peer 2', 'region 2'), ...round('peer 2', 'store 4', 1)],
+    ...[subject('peer 3', 'region 3'), event('peer 3', 'state'), ...round('peer 3', 'store 4', 2)],
+    event('world', 'violation'),
+  ];
+  const actors = (writeNumber: number): string[] => actorsOf(failingPart(trace, { writeNumber }).events);
+  expect(actors(1)).toEqual(['region 2', 'store 1', 'region 2', 'world']);
+  expect(actors(2)).toEqual(['region 3', 'region 3', 'store 1', 'region 3', 'world']);
+});

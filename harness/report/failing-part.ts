@@ -1,5 +1,6 @@
 import { renamed, withNames } from '#harness/trace/renamed';
 import { type TraceEvent, ofKind } from '#harness/trace/trace';
+import type { CheckSubject } from '#harness/verdict/subject';
 
 /** The part of a run that failed. */
 export interface FailingPart {
@@ -31,9 +32,10 @@ interface Subject {
  * Extracts the failing part of a test that creates several groups of *subjects* (the nodes, stores or peers under test)
  * one after the other. It keeps the subjects that were active after the last subject was created, or since a call
  * has broken a clause on its store. Events of other actors are kept from the moment at which the first kept subject was
- * created.
+ * created. If the failed check names an earlier write, the calls after that write are left out first.
  */
-export function failingPart(trace: readonly TraceEvent[]): FailingPart {
+export function failingPart(whole: readonly TraceEvent[], { writeNumber }: CheckSubject = {}): FailingPart {
+  const trace = writeNumber === undefined ? whole : withoutCallsAfter(writeNumber, whole);
   const subjects = trace.flatMap(({ actor, kind, data }, madeAt) =>
     kind === 'subject' ? [{ actor, name: data.name, kind: data.kind ?? '', madeAt }] : [],
   );
@@ -61,6 +63,16 @@ export function failingPart(trace: readonly TraceEvent[]): FailingPart {
     leftOut,
     names,
   };
+}
+
+/** Keeps the events until the call that has made this write returns, and the last event, which is the verdict. */
+function withoutCallsAfter(writeNumber: number, trace: readonly TraceEvent[]): readonly TraceEvent[] {
+  const write = trace.findLastIndex(({ kind, data }) => kind === 'write' && data.number === writeNumber);
+  const nextCall = trace.findIndex(({ kind }, i) => i > write && kind === 'call');
+  if (write < 0 || nextCall < 0) return trace;
+  // The states between the result and the next call already show how the test prepares that call.
+  const result = trace.findLastIndex(({ kind }, i) => i < nextCall && kind === 'result');
+  return [...trace.slice(0, Math.max(write, result) + 1), trace.at(-1)!];
 }
 
 /** The position of the call that has broken a clause on the last shared store, or else the end of the trace. */

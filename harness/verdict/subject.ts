@@ -32,6 +32,11 @@ export interface CheckSubject {
    * `answer` to their last request.
    */
   readonly rejects?: 'write' | 'message' | 'answer' | undefined;
+  /**
+   * The write that a scripted test rejects when it looks back on the writes of its last store, counted from 1. The
+   * report ends with the call that has made this write.
+   */
+  readonly writeNumber?: number | undefined;
   readonly comparison?: readonly ComparedValues[] | undefined;
   /** The place in the literature that states the rule. Only reports show it. */
   readonly references?: string | undefined;
@@ -119,6 +124,7 @@ const FIELDS: Readonly<Record<keyof CheckSubject, Test>> = {
   call: optional(isText),
   requests: optional(listOf(objectWith({ actor: isText, operation: Number.isSafeInteger }))),
   rejects: optional((value) => value === 'write' || value === 'message' || value === 'answer'),
+  writeNumber: optional(Number.isSafeInteger),
   comparison: optional(listOf(objectWith({ label: isText, expected: isText, yours: isText }))),
   references: optional(isText),
 };

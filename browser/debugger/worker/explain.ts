@@ -33,7 +33,7 @@ export function explain(run: SteppedRun, end: End, { course, test, solution = []
   const shown = studentView(failure!, { root: PROJECT_ROOT, solution, ...run.result });
   const isAboveRaft = isStoryAboveRaft(course.suiteOfTest(test.id), shown);
   // The selections keep all fields of an event, so each event still has its position in the run.
-  const part = reportedPart(trace, failure!.operations, { isAboveRaft });
+  const part = reportedPart(trace, failure!.operations, { isAboveRaft, subject: failure!.subject });
   const events = reportEvents(part.events);
   const { story, clues } = explainRun({
     ...end,

@@ -19,13 +19,14 @@ export function expectOnlyChanged(writes: readonly RecordedWrite[]): void {
         continue;
       }
       const before = onDisk.get(key);
-      check(before === undefined || !equalBytes(before, operation.value), 'log on disk', () => {
-        const record = describeRecord(operation.cf, operation.key, operation.value);
-        return (
-          `Write ${number + 1} of the store puts a record that is on disk already: ${record}. ` +
-          'Expected only records that have changed.'
-        );
-      });
+      check(
+        before === undefined || !equalBytes(before, operation.value),
+        'log on disk',
+        () =>
+          `Write ${number + 1} of the store puts a record that is on disk already: ` +
+          `${describeRecord(operation.cf, operation.key, operation.value)}. Expected only records that have changed.`,
+        () => ({ writeNumber: number + 1 }),
+      );
       onDisk.set(key, operation.value);
     }
   }

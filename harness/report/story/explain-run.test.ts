@@ -116,3 +116,13 @@ test('the story of a wrong election has the vote that has decided it', () => {
     'Node 2 votes for node 1.',
   );
 });
+
+test('of the writes of a call, the step tells the one that the check names', () => {
+  const writes = [1, 2, 3].map((number): Event => {
+    const batch = [{ verb: 'put', record: 'entry', index: number, text: `entry ${number}` }];
+    return ['node 1', 'write', { number, batch }];
+  });
+  expect(explain(call('node 1', 'handle', ...writes), { subject: { writeNumber: 2 } }).steps[0]).toBe(
+    'The test calls `handle` of node 1, which writes `entry 2`.',
+  );
+});

@@ -48,7 +48,7 @@ export function subjectIn({ topic: name, subject = {}, events, illegalOperations
     // Nodes that start by themselves are called directly only for an inspection.
     isScripted: ofKind(events, 'call').length > 0 && ofKind(events, 'started').length === 0,
     key: subject.key ?? request?.data.request?.keys?.[0],
-    write: rejects === 'write' ? lastCompletedWrite(events, actors) : undefined,
+    write: rejects === 'write' ? lastCompletedWrite(events, actors) : numberedWrite(events, subject),
     fields: [...new Set([...fields, ...topic.fields])],
     progressFields: new Set(ofKind(events, 'state').flatMap(({ data }) => data.progressFields ?? [])),
     ...(call !== undefined && { deeds: ['answer'] }),
@@ -61,6 +61,11 @@ function lastCompletedWrite(events: FailedRun['events'], actors: readonly string
   return events.findLastIndex(
     ({ kind, actor, data }) => kind === 'write' && actor === end?.actor && data.number === end.data.number,
   );
+}
+
+function numberedWrite(events: FailedRun['events'], { writeNumber }: CheckSubject): number | undefined {
+  if (writeNumber === undefined) return undefined;
+  return events.findLastIndex(({ kind, data }) => kind === 'write' && data.number === writeNumber);
 }
 
 /** Whether a field of a `state` or `status` event is `field`. */
