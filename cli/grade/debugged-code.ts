@@ -10,11 +10,10 @@ import {
   type ModuleFunction,
   compileModule,
   moduleCode,
+  wrapModule,
 } from '#harness/workers/loader/compile';
 import { dependenciesOf } from '#harness/workers/loader/findings';
-import { evaluate } from '#harness/workers/loader/javascript';
 import { loadTool } from '#harness/workers/loader/load-tool';
-import { SourceLines } from '#harness/workers/loader/source-lines';
 
 /** The debugger pauses at the start of a call, or at a throw. */
 export type DebuggerStop = SolutionCall | ThrowStop;
@@ -48,20 +47,21 @@ export function compilerForDebugger(stop?: DebuggerStop): typeof compileModule {
  */
 function compileDebugged(options: CompileOptions, stop: DebuggerStop | undefined): CompiledModule {
   const { file, source } = options;
-  const { code, parameters } = moduleCode(options);
-  const body = stop === undefined ? code : withStop(code, stop);
-  // As in `compileModule`, the wrappers share the code's first line.
-  const module = `function (${parameters.join(', ')}) {'use strict';${body}\n}`;
-  const text = `((__calls) => (__imports, ${PROBE}) => { with (__imports) return ${module} })(0)`;
-  const withImports = evaluate(file, text) as (imports: object, probe: ThrowProbe) => ModuleFunction;
-  const probe = new ThrowProbe(stop && 'at' in stop ? stop : undefined);
+  const module = moduleCode(options);
+  const compiled = wrapModule({
+    ...module,
+    code: stop === undefined ? module.code : withStop(module.code, stop),
+    variables: { __calls: 0, [PROBE]: new ThrowProbe(stop && 'at' in stop ? stop : undefined) },
+    enclose: (text) => `(__imports) => { with (__imports) return ${text} }`,
+  });
+  const withImports = compiled.run as (imports: object) => ModuleFunction;
   const names = importedNames(file, source);
   const run: ModuleFunction = (exports, require, ...others) => {
     // Stack traces show the name of this variable, as in `ModuleLoader`.
-    const topLevel = withImports(importsObject(names, require as Require), probe);
+    const topLevel = withImports(importsObject(names, require as Require));
     topLevel(exports, require, ...others);
   };
-  return { run, parameters, lines: new SourceLines(file, body) };
+  return { ...compiled, run };
 }
 
 function withStop(code: string, stop: DebuggerStop): string {

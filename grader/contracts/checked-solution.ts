@@ -8,8 +8,8 @@ import type { CodeSource, CodeWatcher } from '#harness/simulation/code-source';
 import type { Place } from '#harness/story/clue';
 import type { TraceEvent } from '#harness/trace/trace';
 import type { CodePlace } from '#harness/workers/loader/code-place';
-import { type CompileOptions, type CompiledModule, compileModule } from '#harness/workers/loader/compile';
-import { evaluate, toJavaScript } from '#harness/workers/loader/javascript';
+import { type CompileOptions, type CompiledModule, compileModule, wrapModule } from '#harness/workers/loader/compile';
+import { toJavaScript } from '#harness/workers/loader/javascript';
 import { namedFunctions } from '#harness/workers/loader/named-functions';
 import { showPath } from '#harness/workers/loader/show-path';
 import { COURSE_PARTS } from '#kit/parts';
@@ -144,8 +144,7 @@ export class CheckedSolution {
       started: record ?? ((offset) => this.monitor.started(file, offset)),
     } satisfies Hooks);
     const body = instrument(code, Object.keys(contracts), isRecorded ? { countsCalls: true } : this.options);
-    const text = `(${HOOKS} => function (${plain.parameters.join(', ')}) {'use strict';${body}\n})`;
-    const run = (evaluate(file, text) as (hooks: Hooks) => CompiledModule['run'])(hooks);
+    const { run } = wrapModule({ file, code: body, parameters: plain.parameters, variables: { [HOOKS]: hooks } });
     return {
       ...plain,
       run: (exports, require, module, ...capabilities) => {

@@ -7,17 +7,12 @@ import type { PartFolders, SourceEdit } from '#grader/worker/task';
 import type { CodeSource } from '#harness/simulation/code-source';
 import type { RunVariation } from '#harness/scenario/context';
 import { type RunResult, runScenario } from '#harness/scenario/run-scenario';
-import {
-  type CompileOptions,
-  type CompiledModule,
-  type ModuleFunction,
-  compileModule,
-} from '#harness/workers/loader/compile';
-import { evaluate, toJavaScript } from '#harness/workers/loader/javascript';
+import { type CompileOptions, type CompiledModule, compileModule, wrapModule } from '#harness/workers/loader/compile';
+import { toJavaScript } from '#harness/workers/loader/javascript';
 import { freezeShared } from '#harness/workers/lockdown';
 
 import { PROBES, type Probe, instrument } from './instrument';
-import { type Hits, type ProbeCalls, Recording, type Switch, probeCalls } from './recording';
+import { type Hits, Recording, type Switch, probeCalls } from './recording';
 
 export interface RunInput {
   readonly test: SimulatedTest;
@@ -99,7 +94,7 @@ export class ProbedSolution {
     const [folder = this.probed] = Object.entries(this.folders).find(([, path]) => file.startsWith(path + sep)) ?? [];
     if (folder !== this.probed) return plain;
     const code = instrument(toJavaScript(file, source), plain.lines, this.probes);
-    const wrapped = `(${PROBES} => function (${plain.parameters.join(', ')}) {'use strict';${code}\n})`;
-    return { ...plain, run: (evaluate(file, wrapped) as (calls: ProbeCalls) => ModuleFunction)(this.calls) };
+    const { run } = wrapModule({ file, code, parameters: plain.parameters, variables: { [PROBES]: this.calls } });
+    return { ...plain, run };
   }
 }

@@ -2,9 +2,7 @@ import { resolve } from 'node:path';
 
 import { diagnose } from '#harness/simulation/failure-from';
 import { throwingFrame } from '#harness/verdict/cause';
-import { type ModuleFunction, compileModule, moduleCode } from '#harness/workers/loader/compile';
-import { evaluate } from '#harness/workers/loader/javascript';
-import { SourceLines } from '#harness/workers/loader/source-lines';
+import { compileModule, moduleCode, wrapModule } from '#harness/workers/loader/compile';
 
 import { offsetInCode } from './call-in-source';
 import { runTask } from './run-task';
@@ -40,9 +38,7 @@ export async function findThrow(task: ThrowTask, beats: Record<number, number>):
 function compilerWithProbe(file: string, offset: number, probe: ThrowProbe): typeof compileModule {
   return (options) => {
     if (options.file !== file) return compileModule(options);
-    const { code, parameters } = moduleCode(options);
-    const text = `((${PROBE}) => function (${parameters.join(', ')}) {'use strict';${withThrowProbe(code, offset)}\n})`;
-    const withProbe = evaluate(file, text) as (probe: ThrowProbe) => ModuleFunction;
-    return { run: withProbe(probe), parameters, lines: new SourceLines(file, text) };
+    const module = moduleCode(options);
+    return wrapModule({ ...module, code: withThrowProbe(module.code, offset), variables: { [PROBE]: probe } });
   };
 }

@@ -61,9 +61,9 @@ export function originalPlaces(code: string): (place: CodePlace) => CodePlace | 
   };
 }
 
-/** The source map at the end of compiled code, in Base64. */
+/** The source map at the end of compiled code, in Base64. Only the end of a wrapper may follow it. */
 function inlineMapOf(code: string): string | undefined {
-  return /sourceMappingURL=data:application\/json[^,]*;base64,([\w+/=]+)\s*(?:\}\))?$/.exec(code)?.[1];
+  return /sourceMappingURL=data:application\/json[^,]*;base64,([\w+/=]+)\s*(?:\}.*)?$/.exec(code)?.[1];
 }
 
 /**

@@ -1,6 +1,7 @@
 import { plainExports } from '#harness/typescript/plain-exports';
 import { commonCapabilities } from '#harness/workers/loader/capabilities';
-import { evaluate, toJavaScript, withoutTypes } from '#harness/workers/loader/javascript';
+import { wrapModule } from '#harness/workers/loader/compile';
+import { toJavaScript, withoutTypes } from '#harness/workers/loader/javascript';
 import { loadTool } from '#harness/workers/loader/load-tool';
 import type { ShareModule } from '#harness/workers/loader/module-loader';
 import { cached } from '#harness/workers/loader/source-cache';
@@ -13,14 +14,6 @@ interface SharedInstance {
   readonly imported: readonly unknown[];
   readonly exports: object;
 }
-
-/** @param report is called with a function that returns the module's top-level values, once it has loaded */
-type Instantiate = (
-  exports: object,
-  require: (name: string) => unknown,
-  report: (values: () => readonly unknown[]) => void,
-  ...capabilities: unknown[]
-) => void;
 
 /** The instances of each file's last text. Each graded part has its own loader, but most imports are the same. */
 const instances = new Map<string, { readonly source: string; readonly known: readonly SharedInstance[] }>();
@@ -66,15 +59,16 @@ function frozenInstance(
   imported: readonly unknown[],
 ): object {
   const capabilities = commonCapabilities();
-  // As in `compileModule`, the wrapper shares the code's first line.
-  const wrapped =
-    `(function (exports, require, _report, ${Object.keys(capabilities).join()}) {'use strict';` +
-    `_report(() => [${names.join()}]);${toJavaScript(file, source)}\n})`;
-  const instantiate = evaluate(file, wrapped) as Instantiate;
+  const { run: instantiate } = wrapModule({
+    file,
+    code: `_report(() => [${names.join()}]);${toJavaScript(file, source)}`,
+    parameters: ['exports', 'require', '_report', ...Object.keys(capabilities)],
+  });
   const exports = {};
   const require = (name: string): unknown => imported[imports.indexOf(name)];
   let values!: () => readonly unknown[];
-  instantiate(exports, require, (reported) => (values = reported), ...Object.values(capabilities));
+  const report = (reported: typeof values) => (values = reported);
+  instantiate(exports, require, report, ...Object.values(capabilities));
   freezeShared(values());
   return freezeShared(plainExports(exports, source) as object);
 }
