@@ -70,6 +70,11 @@ export class StorePeers implements PeerHost {
     return this.peers.values();
   }
 
+  /** The regions that have removed their peer on this store. */
+  tombstones(): Region[] {
+    return [...this.removed.tombstones.values()];
+  }
+
   /** The id of the region that contains `key`; 0 if there is none. */
   regionOf(key: Uint8Array): number {
     return this.index.find(key)?.id ?? 0;

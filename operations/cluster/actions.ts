@@ -1,4 +1,3 @@
-import type { EngineFlags } from '#operations/engine/engine-code';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
 import { ClusterError } from '#server/system/cluster-error';
@@ -8,7 +7,7 @@ import { callCluster } from '#server/supervisor/control-client';
 import { adviceFor } from './advice';
 import { type ActionFlags, askCluster } from './ask-cluster';
 import { describeStatus } from './describe-status';
-import { recover } from './recover';
+import { recover, type RecoverFlags } from './recover';
 import { pageAddress } from './status-page/status-page';
 import { addStore, removeStore, replaceStore, restartStore } from './store-actions';
 
@@ -18,9 +17,7 @@ interface ClusterAction {
   readonly help: string;
   /** Whether the action takes a store id as its argument. */
   readonly takesStore?: boolean;
-  /** Whether the action opens the stores' folders itself, so that it may need the code of an engine of lab7a. */
-  readonly opensDisks?: boolean;
-  run(flags: ActionFlags & EngineFlags, storeId: number): Promise<ExitCode>;
+  run(flags: RecoverFlags, storeId: number): Promise<ExitCode>;
 }
 
 /** The actions of `npx typekv cluster ACTION`. */
@@ -46,7 +43,6 @@ export const ACTIONS: Readonly<Record<string, ClusterAction>> = {
   stop: { help: 'stop all stores', run: stop },
   recover: {
     help: 'make a new cluster from the remaining disks of a stopped one; a lab7a engine needs --solution',
-    opensDisks: true,
     run: recover,
   },
 };
@@ -55,11 +51,7 @@ export const ACTIONS: Readonly<Record<string, ClusterAction>> = {
 const ADVICE_MS = 2_000;
 
 /** Runs an action. If the cluster refuses it, prints the reason and returns exit code 1. */
-export async function runAction(
-  action: ClusterAction,
-  flags: ActionFlags & EngineFlags,
-  storeId: number,
-): Promise<ExitCode> {
+export async function runAction(action: ClusterAction, flags: RecoverFlags, storeId: number): Promise<ExitCode> {
   try {
     return await action.run(flags, storeId);
   } catch (error) {

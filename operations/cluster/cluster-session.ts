@@ -14,7 +14,7 @@ import type { PeerInspection } from '#server/store-process/store-inspection';
 import type { StoreEnd } from '#server/supervisor/supervised-store';
 import type { Pending } from '#server/system/waiting';
 import type { RaftKind } from '#cluster/profiles';
-import { type EngineCode, type EngineKind, engineOfCluster } from '#operations/engine/engine-code';
+import { codeOptions, type EngineCode, type EngineKind, engineOfCluster } from '#operations/engine/engine-code';
 import { engineTitle } from '#kit/engines/level-files/format-file';
 import { storeProgram } from '#operations/store-program';
 import { shellCommand } from '#grader/shell-command';
@@ -109,9 +109,9 @@ export class ClusterSession {
           events,
         }),
     );
-    const { solution, assume } = flags;
-    const codeOptions = ['--solution', solution, ...(assume === undefined ? [] : ['--assume', assume])];
-    this.adviser = new Adviser(printError, { code: { options: codeOptions, hasEngine: this.engine.name !== 'level' } });
+    this.adviser = new Adviser(printError, {
+      code: { options: codeOptions(flags), hasEngine: this.engine.name !== 'level' },
+    });
     this.ended = new EndedStores({
       cluster: this.cluster,
       solution: flags.solution,

@@ -96,7 +96,8 @@ async function silentStores({ directory, stores }: ClusterStatus, except?: numbe
   );
   if (silent.length === 0) return undefined;
   const record = readClusterFile(directory);
-  const causes = silent.map(async ({ id, address, process }) => {
+  const causes = silent.map(async ({ id, address, process, problem }) => {
+    if (problem?.kind === 'displaced') return `store ${id} at ${address}: a store of another cluster answers there`;
     if (process !== null) return `store ${id} does not answer (process ${process})`;
     if (record === undefined || record.addresses.has(id)) return `store ${id} does not run`;
     return `store ${id} at ${address}: ${(await connectionProblem(address!, securityOf(record))) ?? 'no answer'}`;

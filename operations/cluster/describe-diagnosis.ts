@@ -15,6 +15,8 @@ export interface Reader {
   readonly isRunning: boolean;
   /** The options that select the code of its stores, if they are known, and whether that code has the engine. */
   readonly code?: { readonly options: readonly string[]; readonly hasEngine: boolean } | undefined;
+  /** The directories of stopped machines that `recover` was given. */
+  readonly given?: readonly string[];
 }
 
 const VERDICTS: Readonly<Record<Diagnosis['verdict'], string>> = {
@@ -23,19 +25,31 @@ const VERDICTS: Readonly<Record<Diagnosis['verdict'], string>> = {
   broken: 'A majority of the replicas is lost. If you cannot get their folders back, the last writes may be lost too.',
 };
 
+const EMPTY_DISK =
+  'A machine with an empty disk must join instead, after the steps below. A plain start would create a second cluster.';
+
+export const SILENT_DISK =
+  'If the directory of a silent machine still exists, copy it to this machine, and give it to recover with --with.';
+
 /** The lines of the advice; none if there is nothing to do. */
 export function describeDiagnosis({ verdict, steps, ifGone }: Diagnosis, reader: Reader): string[] {
   if (steps.length === 0) return [];
-  const describe = (step: Step): string[] => describeStep(step, reader);
-  const lines = [VERDICTS[verdict], ...steps.flatMap(describe)];
+  const lines = [VERDICTS[verdict], ...describeSteps(steps, reader)];
   if (ifGone === undefined) return lines;
   const disks = ifGone.stores.length === 1 ? 'the disk of' : 'the disks of';
+  const startsElsewhere = steps.some((step) => step.kind === 'start' && !reader.record.addresses.has(step.stores[0]!));
   return [
     ...lines,
+    ...(startsElsewhere ? [EMPTY_DISK] : []),
     `If that starts a store, repeat ${reader.isRunning ? 'cluster status' : 'this command'} for the next step.`,
     `Only if ${disks} ${nameStores(ifGone.stores)} ${ifGone.stores.length === 1 ? 'is' : 'are'} gone for good:`,
-    ...ifGone.steps.flatMap(describe),
+    ...describeSteps(ifGone.steps, reader),
+    ...(startsElsewhere && verdict !== 'whole' ? [SILENT_DISK] : []),
   ];
+}
+
+export function describeSteps(steps: readonly Step[], reader: Reader): string[] {
+  return steps.flatMap((step) => describeStep(step, reader));
 }
 
 function describeStep(step: Step, reader: Reader): string[] {
@@ -49,12 +63,13 @@ function describeStep(step: Step, reader: Reader): string[] {
     reader.stores.some(({ id, problem }) => ids.includes(id) && problem) ? ' when the cause is corrected' : '';
   const restart = (id: number): string[] => run(id, `start store ${id}${when([id])}`, 'restart-store', String(id));
   const start = (ids: readonly number[]): string[] => {
-    if (!isHere(ids[0]!)) return [`Start the machine of ${placeOf(ids[0]!, reader)} with its usual command.`];
+    if (!isHere(ids[0]!))
+      return [`Start the machine of ${placeOf(ids[0]!, reader)} with its usual command, if it has its directory.`];
     return isRunning ? ids.flatMap(restart) : [`Start this machine with its usual command${when(ids)}.`];
   };
   switch (step.kind) {
     case 'start':
-      return start(step.stores);
+      return step.isDisplaced ? describeDisplaced(placeOf(step.stores[0]!, reader)) : start(step.stores);
     case 'restart':
       return isHere(step.store) ? start([step.store]) : restart(step.store);
     case 'replace':
@@ -63,18 +78,32 @@ function describeStep(step: Step, reader: Reader): string[] {
       return run(step.on, `remove store ${step.store}`, 'remove-store', String(step.store));
     case 'join':
       return [describeJoin(addressOf(step.at, reader)!, step.isHere, reader)];
-    case 'copy':
+    case 'export':
       return [
         'Without lab3, no store can be replaced. To get all replicas again, save the data with kv export, and load ' +
           'them with kv import into a new cluster in another --directory.',
       ];
     case 'stop':
       return isHere(step.on) && !isRunning ? [] : run(step.on, 'stop the remaining stores', 'stop');
+    case 'copy':
+      return [
+        `Copy the cluster's directory from the machine of ${placeOf(step.from, reader)} to this machine, as ` +
+          shellCommand([copyName(step.from, reader)]),
+      ];
     case 'recover':
-      return run(step.on, 'make a new cluster from the remaining disks', 'recover', ...engineOptions(step.on, reader));
+      return [`To make a new cluster from the remaining disks, run: ${recoverCommand(step.with, reader)}`];
     case 'start-over':
       return ['No copy of the data is left. Start a new cluster in another --directory, and import your last export.'];
   }
+}
+
+function describeDisplaced(place: string): string[] {
+  return [
+    `Another cluster runs on the machine of ${place}. The two clusters do not share their writes.`,
+    'If it is the recovery of this cluster, stop this machine, and join that cluster from a new --directory.',
+    'If it was started by mistake, save its data with kv export, and stop it. Then start that machine from its old ' +
+      'directory.',
+  ];
 }
 
 function describeJoin(at: string, isHere: boolean, { directory, record, code }: Reader): string {
@@ -88,7 +117,7 @@ function describeJoin(at: string, isHere: boolean, { directory, record, code }: 
     ([name, value]) => (value === undefined ? [] : [`--${name}`, value]),
   );
   // The old directory stays as it is, because its folders may still turn up.
-  const newDirectory = `${directory.replace(/[\\/]+$/, '')}-new`;
+  const newDirectory = beside(directory, 'new');
   const engine = code?.hasEngine === true ? ['--engine', 'lab7a'] : [];
   const command = clusterCommand(newDirectory, [
     'join',
@@ -101,9 +130,21 @@ function describeJoin(at: string, isHere: boolean, { directory, record, code }: 
   return `To join again from a new directory, run${code ? '' : ', with your --solution'}: ${command}`;
 }
 
-/** `recover` needs the code only if it must run the solution's own engine. */
-function engineOptions(on: number, { record, code }: Reader): readonly string[] {
-  return record.addresses.has(on) && code?.hasEngine === true ? code.options : [];
+function recoverCommand(copied: readonly number[], reader: Reader): string {
+  const { directory, given = [], code } = reader;
+  const directories = [...given, ...copied.map((storeId) => copyName(storeId, reader))];
+  // `recover` needs the code only if it must run the solution's own engine.
+  const options = code?.hasEngine === true ? code.options : [];
+  return clusterCommand(directory, ['recover', ...directories.flatMap((one) => ['--with', one]), ...options]);
+}
+
+/** The name for the copy of another machine's directory. */
+function copyName(storeId: number, { directory }: Reader): string {
+  return beside(directory, `of-store-${storeId}`);
+}
+
+function beside(directory: string, suffix: string): string {
+  return `${directory.replace(/[\\/]+$/, '')}-${suffix}`;
 }
 
 function clusterCommand(directory: string, words: readonly string[]): string {

@@ -1,7 +1,7 @@
 /** `npx typekv cluster recover`: builds a new cluster from the remaining disks of one that has lost its majority. */
 import { createInterface } from 'node:readline/promises';
 
-import { type EngineFlags, engineOfCluster, loadEngine } from '#operations/engine/engine-code';
+import { codeOptions, type EngineFlags, engineOfCluster, loadEngine } from '#operations/engine/engine-code';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError, printUnwrapped } from '#cli/print';
 import { hideProgress } from '#cli/progress/progress';
@@ -11,34 +11,54 @@ import type { KeyRange } from '#kit/engine';
 import { quantity } from '#kit/quantity';
 import { printRange } from '#kit/store/region';
 import { planRecovery, type RecoveryPlan } from '#server/supervisor/recovery/recover-cluster';
+import type { Source } from '#server/supervisor/recovery/open-directories';
 import { workDone } from '#server/system/waiting';
 
 import type { ActionFlags } from './ask-cluster';
-import { describeDiagnosis, nameStores } from './describe-diagnosis';
+import { describeDiagnosis, describeSteps, nameStores, type Reader, SILENT_DISK } from './describe-diagnosis';
 
-export async function recover({ directory, ...code }: ActionFlags & EngineFlags): Promise<ExitCode> {
-  const engine = loadEngine(engineOfCluster(directory, code), printUnwrapped);
-  const plan = await patiently(planRecovery(directory, engine), `the disks in ${directory} to be checked`);
+export interface RecoverFlags extends ActionFlags, EngineFlags {
+  /** Copies of the directories of other machines. */
+  readonly with?: readonly string[];
+}
+
+export async function recover(flags: RecoverFlags): Promise<ExitCode> {
+  const { directory, with: given = [] } = flags;
+  const source = (path: string): Source => {
+    const engine = loadEngine(engineOfCluster(path, flags), printUnwrapped);
+    return { directory: path, engine: (folder) => engine.make({ directory: folder }) };
+  };
+  const disks = `the disks in ${[directory, ...given].join(', ')}`;
+  const plan = await patiently(planRecovery(source(directory), given.map(source)), `${disks} to be checked`);
   try {
-    if (!plan.diagnosis.mayRecover) return refuse(directory, plan);
+    if (!plan.diagnosis.mayRecover) return refuse(plan, flags);
     for (const line of describeLosses(plan)) print(line);
     const risks = describeRisks(plan);
-    for (const line of risks) printError(line);
+    for (const line of [...describeDisplaced(plan), ...risks]) printError(line);
     if (risks.length > 0 && !(await isConfirmed())) {
       printError('Nothing was changed.');
       return EXIT.failed;
     }
-    const { storeId, entries } = await patiently(plan.write(), `the disks in ${directory} to be copied`);
+    const { storeId, address, entries } = await patiently(plan.write(), `${disks} to be copied`);
     print(
       `store ${storeId} is new and has all that was found: ${quantity(entries, 'entry', 'entries')}. ` +
         'The folders of the old stores stay.',
     );
     print('Start the cluster, then add stores with npx typekv cluster add-store.');
-    if (risks.length > 0) print('On each other machine, stop the old stores, and join from a new --directory.');
+    if (risks.length > 0 || given.length > 0)
+      print(
+        'Never start the old stores of the other machines again. On each of them, run with its own options: ' +
+          `npx typekv cluster join ${address} --directory .cluster-new`,
+      );
     return EXIT.pass;
   } finally {
     await plan.close();
   }
+}
+
+/** Whether one of the directories has the data of an engine of lab7a, so that `recover` needs a solution's code. */
+export function needsCode(flags: RecoverFlags): boolean {
+  return [flags.directory, ...(flags.with ?? [])].some((path) => engineOfCluster(path, flags).name !== 'level');
 }
 
 function patiently<Result>(work: Promise<Result>, what: string): Promise<Result> {
@@ -46,17 +66,39 @@ function patiently<Result>(work: Promise<Result>, what: string): Promise<Result>
   return waitFor(work, () => ({ what, progress: workDone() }), { say: printError, advice });
 }
 
-function refuse(directory: string, { diagnosis, status, record, unreadable, lost }: RecoveryPlan): ExitCode {
+function refuse(plan: RecoveryPlan, flags: RecoverFlags): ExitCode {
+  const { diagnosis, running, unreadable } = plan;
   for (const [id, reason] of unreadable) printError(`store ${id} is lost: ${reason}`);
-  const isEmpty = lost.some(({ start, end }) => start === undefined && end === undefined);
-  const otherwise = isEmpty
-    ? `No store in ${directory} has data that can be read`
-    : 'Stores of other machines still run';
-  const reason = diagnosis.verdict === 'whole' ? `The cluster in ${directory} needs no recovery` : otherwise;
+  for (const line of describeDisplaced(plan)) printError(line);
+  const reader = readerOf(plan, flags);
+  if (diagnosis.verdict === 'whole') {
+    printError(`The cluster in ${flags.directory} needs no recovery, so nothing was changed.`);
+    for (const line of describeDiagnosis(diagnosis, reader)) printError(line);
+    return EXIT.failed;
+  }
+  const reason =
+    running.length > 0
+      ? `The old cluster still runs on ${nameStores(running)}`
+      : `No store in ${flags.directory} has data that can be read`;
   printError(`${reason}, so nothing was changed.`);
-  for (const line of describeDiagnosis(diagnosis, { directory, record, stores: status.stores, isRunning: false }))
-    printError(line);
+  // The operator has decided to recover, and may have stopped the silent stores for that. So do not start them again.
+  for (const line of describeSteps((diagnosis.ifGone ?? diagnosis).steps, reader)) printError(line);
+  if (diagnosis.ifGone !== undefined) printError(SILENT_DISK);
   return EXIT.failed;
+}
+
+function readerOf({ sources, status, running }: RecoveryPlan, flags: RecoverFlags): Reader {
+  const [own, ...others] = sources;
+  // The copy of a directory whose stores still run is out of date.
+  const given = others.filter(({ record }) => !running.some((id) => record.addresses.has(id)));
+  return {
+    directory: flags.directory,
+    record: own!.record,
+    stores: status.stores,
+    isRunning: false,
+    given: given.map(({ directory }) => directory),
+    code: needsCode(flags) ? { options: codeOptions(flags), hasEngine: true } : undefined,
+  };
 }
 
 function describeLosses({ unreadable, lost, incomplete }: RecoveryPlan): string[] {
@@ -64,31 +106,37 @@ function describeLosses({ unreadable, lost, incomplete }: RecoveryPlan): string[
     printRange({ startKey: start, endKey: end });
   return [
     ...[...unreadable].map(([id, reason]) => `store ${id} is lost: ${reason}`),
-    ...lost.map((range) => `Lost, because no store of this machine has a copy: ${describe(range)}`),
+    ...lost.map((range) => `Lost, because no disk has a copy: ${describe(range)}`),
     ...incomplete.map(
       (range) => `The last writes may be missing, and transactions may be incomplete: ${describe(range)}`,
     ),
   ];
 }
 
-/** What the stores of other machines may have that the recovery gives up. */
-function describeRisks({ diagnosis, status, record }: RecoveryPlan): string[] {
+function describeDisplaced({ displaced }: RecoveryPlan): string[] {
+  return displaced.map(
+    (address) =>
+      `A store of another cluster answers at ${address}. If that cluster is the recovery of this one, join it instead.`,
+  );
+}
+
+/** Why the operator may not want this recovery. */
+function describeRisks({ diagnosis, status, hasMajorities }: RecoveryPlan): string[] {
   const silent = diagnosis.ifGone?.stores ?? [];
-  const running = status.stores.filter(({ id, answers }) => answers === true && !record.addresses.has(id));
   const risks = silent.map((storeId) => {
     const address = status.stores.find(({ id }) => id === storeId)?.address ?? 'an unknown address';
-    return `store ${storeId} at ${address} does not answer.`;
+    return `store ${storeId} at ${address} does not answer, and its directory was not given.`;
   });
   if (silent.length > 0)
     risks.push(
-      'A silent store may have acknowledged writes that this machine lacks, and the recovery loses them. ' +
-        'If it only cannot be reached, two clusters will accept writes. Start its machine instead, unless its disk ' +
-        'is gone for good. If another machine has been recovered already, join that one.',
+      'A silent store may have acknowledged writes that the other disks lack, and the recovery loses them. ' +
+        'If it only cannot be reached, two clusters will accept writes. If another machine has been recovered ' +
+        'already, join that one.',
+      SILENT_DISK,
     );
-  if (running.length > 0)
+  if (hasMajorities)
     risks.push(
-      `The recovery does not read ${nameStores(running.map(({ id }) => id))} of other machines, which may have ` +
-        'newer writes. If this machine has not run together with them lately, start it first, so that it catches up.',
+      'These disks have a majority of all replicas. If their machines can start again, no recovery is needed.',
     );
   return risks;
 }

@@ -3,6 +3,7 @@ import { type Command, Option } from 'commander';
 import { ACTIONS, runAction } from '#operations/cluster/actions';
 import { ClusterSession, type ClusterFlags } from '#operations/cluster/cluster-session';
 import { startDetached } from '#operations/cluster/detached';
+import { needsCode } from '#operations/cluster/recover';
 import { ENGINE_KINDS, engineOfCluster } from '#operations/engine/engine-code';
 import { ClusterError } from '#server/system/cluster-error';
 import { LOG_FORMATS, LOG_LEVELS } from '#server/store-process/log/store-log';
@@ -17,6 +18,7 @@ import { UsageError } from '#grader/usage-error';
 interface Flags extends ClusterFlags {
   readonly detach?: boolean;
   readonly json?: boolean;
+  readonly with?: readonly string[];
 }
 
 export function define(command: Command): Action {
@@ -80,7 +82,12 @@ export function define(command: Command): Action {
       new Option('--log-format <format>', 'text for people, JSON for programs').choices(LOG_FORMATS).default('text'),
     )
     .option('--detach', 'run in the background; return when the cluster is up')
-    .option('--json', 'with status: print JSON');
+    .option('--json', 'with status: print JSON')
+    .option(
+      '--with <dir>',
+      "with recover: a copy of another machine's directory; repeat the option for each machine",
+      (directory: string, earlier: readonly string[] = []) => [...earlier, directory],
+    );
   return (action: string | undefined, store: string | undefined, flags: Flags) => run(command, action, store, flags);
 }
 
@@ -92,6 +99,7 @@ export const optionRules: OptionRules<Flags> = {
   ...sameRule(['stores', 'replicas'], onlyWithoutJoin),
   basePort: basePortRule,
   json: (_, [name]) => name !== 'status' && 'without the action status',
+  with: (_, [name]) => name !== 'recover' && 'without the action recover',
 };
 
 export const operations = {
@@ -114,9 +122,7 @@ function onlyAtStart(_: Flags, [name]: readonly string[]): string | false {
 
 /** The rule for the options that select the code. */
 function onlyWithCode(flags: Flags, words: readonly string[]): string | false {
-  const needsCode =
-    findAction(words[0])?.opensDisks === true && engineOfCluster(flags.directory, flags).name !== 'level';
-  return !needsCode && onlyAtStart(flags, words);
+  return !(words[0] === 'recover' && needsCode(flags)) && onlyAtStart(flags, words);
 }
 
 /** The rule for the cluster-wide options. */

@@ -27,6 +27,11 @@ export interface EngineFlags {
   readonly assume?: string | undefined;
 }
 
+/** The options of a command line that select the same code. */
+export function codeOptions({ solution, assume }: EngineFlags): string[] {
+  return ['--solution', solution, ...(assume === undefined ? [] : ['--assume', assume])];
+}
+
 /** An engine and the place of its code. It is passed to the process of a store as JSON. */
 export type EngineCode =
   | { readonly name: 'level' }

@@ -28,7 +28,7 @@ interface AddressAnswer {
  * Asks the given stores, all at once, for the addresses of the stores that they know. An address that answers too late
  * is not compared with the others. It gets no requests either, because later calls name the cluster that was found.
  *
- * @param places `host:port`, or several of them separated by commas, or by the spaces that PowerShell makes of them
+ * @param places see `splitAddresses`
  * @param cluster learns the identity of the stores. If it knows one already, stores of other clusters are left out
  * @throws Unavailable if no store answers, or if the stores belong to different clusters; the message names them
  */
@@ -37,7 +37,7 @@ export async function askAddresses(
   security: Security | undefined,
   cluster: ClusterIdentity,
 ): Promise<StoreAddresses> {
-  const answers = await collectAnswers(places.split(/[, ]+/), security, cluster.current);
+  const answers = await collectAnswers(splitAddresses(places), security, cluster.current);
   const answered = answers.filter(({ identity }) => identity !== undefined);
   if (answered.some((left) => answered.some((right) => disagree(left, right))))
     throw new Unavailable(
@@ -52,6 +52,11 @@ export async function askAddresses(
     if (problem !== undefined) throw new Unavailable(problem);
   }
   return found.stores;
+}
+
+/** @param places `host:port`, or several of them separated by commas, or by the spaces that PowerShell makes of them */
+export function splitAddresses(places: string): string[] {
+  return places.split(/[, ]+/);
 }
 
 /** The answers that arrive in time, in the order of the addresses. */

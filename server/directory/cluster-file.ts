@@ -30,8 +30,18 @@ export function readClusterFile(directory: string): ClusterFile | undefined {
 
 /** @throws Error if the text does not have the format of `writeClusterFile` */
 function clusterIn(text: string): ClusterFile {
-  const { schema, identity, stores, initialized, scheduler, network, avoidsLeases, solution, ranOwnCode } =
-    (JSON.parse(text) as Partial<Record<string, unknown>> | null) ?? {};
+  const {
+    schema,
+    identity,
+    stores,
+    basePortStore,
+    initialized,
+    scheduler,
+    network,
+    avoidsLeases,
+    solution,
+    ranOwnCode,
+  } = (JSON.parse(text) as Partial<Record<string, unknown>> | null) ?? {};
   const problem = typeof schema === 'number' ? formatProblem(schema) : undefined;
   if (problem !== undefined) throw new Error(problem);
   const found = network === undefined ? storesIn(stores) : networkIn(network);
@@ -40,8 +50,10 @@ function clusterIn(text: string): ClusterFile {
   const ids = initialized ?? [...found.addresses.keys()];
   if (!isIds(ids)) throw new Error('its list of initialized stores is not a list of ids');
   if (identity !== undefined && !isIdentity(identity)) throw new Error('its identity is not that of a cluster');
+  if (!isIds([basePortStore ?? 1])) throw new Error('its basePortStore is not the id of a store');
   return {
     ...found,
+    ...(typeof basePortStore === 'number' && { basePortStore }),
     ...(identity !== undefined && { identity }),
     initialized: new Set(ids),
     ...(avoidsLeases === true && { avoidsLeases }),
@@ -87,6 +99,7 @@ export function writeClusterFile(directory: string, cluster: ClusterFile): void 
     schema: DATA_FORMAT,
     identity: cluster.identity,
     ...(network === undefined ? { stores: storeList(cluster) } : { stores: [], network: networkJson(cluster) }),
+    basePortStore: cluster.basePortStore,
     initialized: sorted(initialized),
     avoidsLeases: cluster.avoidsLeases,
     solution: cluster.solution,

@@ -10,6 +10,11 @@ export interface ClusterFile {
   /** See `cluster/cluster-identity.ts`. Missing until the stores of an earlier release's cluster agree on one. */
   readonly identity?: string;
   readonly addresses: StoreAddresses;
+  /**
+   * The store id to which `--base-port`, `--listen` and `--advertise` refer. Default: 1. A recovery sets it, so that
+   * its new store keeps the port of an old one.
+   */
+  readonly basePortStore?: number | undefined;
   /** The ids of the stores whose disks were initialized. None of them may start on an empty disk again. */
   readonly initialized: ReadonlySet<number>;
   /** The ids of the stores that were removed. No other store ever gets one of them. Missing if there are none. */

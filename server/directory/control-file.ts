@@ -1,6 +1,7 @@
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeText } from '#kit/decode-text';
+import { realPath } from '#server/system/files';
 
 /** The content of `control.json`: how other processes of this user reach the control API of a running cluster. */
 export interface ControlFile {
@@ -10,6 +11,20 @@ export interface ControlFile {
   readonly token: string;
 }
 
+/**
+ * The directory for which the file was written. A copy of the directory differs in both fields. A renamed one keeps its
+ * inode, and a link leads to the same path, also on a file system whose inode numbers change.
+ */
+interface Origin {
+  readonly path: string;
+  readonly inode: string;
+}
+
+function originOf(directory: string): Origin {
+  const { dev, ino } = statSync(directory, { bigint: true });
+  return { path: realPath(directory), inode: `${dev}:${ino}` };
+}
+
 const fileIn = (directory: string): string => join(directory, 'control.json');
 
 /** Replaces the file. Only this user can read it. */
@@ -17,13 +32,20 @@ export function writeControlFile(directory: string, content: ControlFile): void 
   const file = fileIn(directory);
   // Remove the file first, because `mode` applies only when a file is created.
   rmSync(file, { force: true });
-  writeFileSync(file, `${JSON.stringify(content)}\n`, { mode: 0o600, flag: 'wx' });
+  writeFileSync(file, `${JSON.stringify({ ...content, origin: originOf(directory) })}\n`, { mode: 0o600, flag: 'wx' });
 }
 
-/** Reads `control.json`. Returns `undefined` if no cluster runs in the directory, or if the file is incomplete. */
+/**
+ * Reads `control.json`. Returns `undefined` if no cluster runs in the directory, if the file is incomplete, or if it was
+ * copied from another directory.
+ */
 export function readControlFile(directory: string): ControlFile | undefined {
   try {
-    const { port, token } = JSON.parse(decodeText(readFileSync(fileIn(directory)))) as Partial<ControlFile>;
+    const here = originOf(directory);
+    const text = decodeText(readFileSync(fileIn(directory)));
+    // The supervisor of an earlier release records no origin.
+    const { port, token, origin = here } = JSON.parse(text) as Partial<ControlFile & { origin: Origin }>;
+    if (origin.inode !== here.inode && origin.path !== here.path) return undefined;
     return typeof port === 'number' && typeof token === 'string' ? { port, token } : undefined;
   } catch {
     return undefined;

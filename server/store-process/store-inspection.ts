@@ -2,6 +2,7 @@ import type { EngineName } from '#kit/engines/level-files/format-file';
 import type { Peer } from '#cluster/store/peer';
 import { pendingPeers } from '#cluster/store/regions/scheduler-reports';
 import { toHex } from '#kit/bytes';
+import { confVerOf } from '#kit/store/region';
 import { areVoters, isJoint, roleOf } from '#kit/store/roles';
 import { PeerRole, type Region, type Store as StoreRecord } from '#kit/wire/meta';
 import type { StoreMetrics } from './store-metrics';
@@ -9,6 +10,8 @@ import type { StoreMetrics } from './store-metrics';
 /** The state of a store's process. Plain data: it is sent to the process that started the store. */
 export interface StoreInspection {
   readonly peers: readonly PeerInspection[];
+  /** For each region that has removed the store's peer: its id, and its `confVer` then. Missing in earlier releases. */
+  readonly tombstones?: Readonly<Record<number, number>>;
   /** Present only if this store is currently the cluster's scheduler. */
   readonly scheduler?: SchedulerInspection;
   /** The latest term of the scheduler's group that the store knows. Missing if it is no member. */
@@ -81,6 +84,10 @@ export function inspectPeer(peer: Peer): PeerInspection {
     lag: role === 'leader' ? lagOfFollowers(peer) : [],
     ...(isMeasured && { bytes: approximateSize + bytesWritten }),
   };
+}
+
+export function describeTombstones(tombstones: readonly Region[]): StoreInspection['tombstones'] {
+  return Object.fromEntries(tombstones.map((region) => [region.id, confVerOf(region)]));
 }
 
 export function describeRegion(region: Region): Omit<PeerInspection, 'term' | 'leads' | 'pending' | 'lag'> {

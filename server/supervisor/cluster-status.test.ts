@@ -100,3 +100,13 @@ test('a scheduler of an older term is not shown', () => {
   expect(clusterStatus('d', 3, [member(1, 6, true), member(2, 7, true)]).scheduler).toBe(2);
   expect(clusterStatus('d', 3, [member(1, 6, true), member(2, 7, false)]).scheduler).toBeNull();
 });
+
+test('a region without a leader is as its highest epoch knows it, and a store that has left it is named', () => {
+  const left = store(3, []);
+  const known = [
+    store(1, [peer({ term: 9, stores: [1, 2] })]),
+    store(2, [peer({ confVer: 2 })]),
+    { ...left, inspection: { ...left.inspection!, tombstones: { 1: 3 } } },
+  ];
+  expect(regionsOf(...known)).toMatchObject([{ stores: [1, 2, 3], departed: [3], term: 9 }]);
+});

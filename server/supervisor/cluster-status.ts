@@ -41,7 +41,7 @@ export interface StoreStatus {
   readonly snapshotBytes?: number;
   /** The engine of its data. Missing if the store has not answered, and in earlier releases. */
   readonly engine?: EngineName | undefined;
-  /** Why the store does not run. Only its own machine knows that. */
+  /** Why the store does not run. Only its own machine knows that, unless the kind is `displaced`. */
   readonly problem?: StoreProblem | undefined;
   /** The number of regions that have a replica on the store. */
   readonly regions: number;
@@ -56,8 +56,9 @@ export interface StoreProblem {
    * - `blocked`: the cause is known and has not harmed the data, such as a full disk or a syntax error.
    * - `crashed`: its code has thrown an error.
    * - `stuck`: its process has made no progress, or has ended without a reason.
+   * - `displaced`: a store of another cluster answers at its address.
    */
-  readonly kind: 'missing' | 'damaged' | 'blocked' | 'crashed' | 'stuck';
+  readonly kind: 'missing' | 'damaged' | 'blocked' | 'crashed' | 'stuck' | 'displaced';
   readonly message: string;
 }
 
@@ -81,6 +82,11 @@ export interface RegionStatus {
    * `null`.
    */
   readonly joint: JointVoters | null;
+  /**
+   * Those of `stores` that have deleted their replica already, and so no longer vote. The replicas that answer have
+   * missed that change of members. Missing if there are none.
+   */
+  readonly departed?: readonly number[];
   /** The store that leads the region; `null` if none does. */
   readonly leader: number | null;
   /** The latest term that one of its stores knows. */
@@ -180,35 +186,35 @@ export function isComplete(regions: readonly RegionStatus[]): boolean {
   return regions.length > 0 && !hasGap && regions.at(-1)!.endKey === '';
 }
 
-/**
- * Describes each region by its most up-to-date peer. A store may still have stale peers that do not know that they were
- * removed.
- */
 function regionsOf(known: readonly KnownStore[]): RegionStatus[] {
-  const answering = new Set(known.filter(isAnswering).map(({ id }) => id));
-  const regions = newestPeers(known).map((reported) => describeRegion(reported, answering));
+  const byRegion = new Map<number, ReportedPeer[]>();
+  for (const store of known)
+    for (const peer of store.inspection?.peers ?? [])
+      // A peer that has no data yet does not know its region.
+      if (peer.stores.length > 0)
+        byRegion.set(peer.regionId, [...(byRegion.get(peer.regionId) ?? []), { store, peer }]);
+  const regions = [...byRegion.values()].map((reported) => describeRegion(reported, known));
   return regions.sort((left, right) => (left.startKey < right.startKey ? -1 : 1));
 }
 
 interface ReportedPeer {
-  readonly storeId: number;
+  readonly store: KnownStore;
   readonly peer: PeerInspection;
 }
 
-/** The most up-to-date peer of each region. */
-function newestPeers(known: readonly KnownStore[]): ReportedPeer[] {
-  const newest = new Map<number, ReportedPeer>();
-  for (const { id: storeId, inspection } of known)
-    for (const peer of inspection?.peers ?? []) {
-      // A peer that has no data yet does not know its region.
-      if (peer.stores.length === 0) continue;
-      const other = newest.get(peer.regionId);
-      if (other === undefined || isNewer(peer, other.peer)) newest.set(peer.regionId, { storeId, peer });
-    }
-  return [...newest.values()];
-}
-
-function describeRegion({ storeId, peer }: ReportedPeer, answering: ReadonlySet<number>): RegionStatus {
+/**
+ * Describes a region as the leader of its latest term knows it, or else as the peer with the highest epoch does. A store
+ * may still have a stale peer that does not know that it was removed.
+ */
+function describeRegion(reported: readonly ReportedPeer[], known: readonly KnownStore[]): RegionStatus {
+  const term = Math.max(...reported.map(({ peer }) => peer.term));
+  const leader = reported.find(({ peer }) => peer.leads && peer.term === term);
+  const { peer } = leader ?? reported.toSorted(byEpoch).at(-1)!;
+  const departed = known
+    .filter(
+      ({ id, inspection }) => peer.stores.includes(id) && (inspection?.tombstones?.[peer.regionId] ?? 0) > peer.confVer,
+    )
+    .map(({ id }) => id);
   return {
     id: peer.regionId,
     startKey: peer.startKey,
@@ -217,18 +223,14 @@ function describeRegion({ storeId, peer }: ReportedPeer, answering: ReadonlySet<
     pending: peer.pending,
     learners: peer.learners ?? [],
     joint: peer.joint ?? null,
-    leader: peer.leads && answering.has(storeId) ? storeId : null,
-    term: peer.term,
+    ...(departed.length > 0 && { departed }),
+    leader: leader !== undefined && isAnswering(leader.store) ? leader.store.id : null,
+    term,
     lag: peer.lag,
     bytes: peer.bytes ?? null,
   };
 }
 
-/**
- * Whether `peer` has a newer view of its region than `other`. A later term wins. Within a term, the leader wins, and
- * then the higher epoch.
- */
-function isNewer(peer: PeerInspection, other: PeerInspection): boolean {
-  if (peer.leads !== other.leads) return peer.leads ? peer.term >= other.term : peer.term > other.term;
-  return (peer.term - other.term || peer.version - other.version || peer.confVer - other.confVer) > 0;
+function byEpoch({ peer: left }: ReportedPeer, { peer: right }: ReportedPeer): number {
+  return left.version - right.version || left.confVer - right.confVer;
 }

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, request, type RequestOptions } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -88,6 +88,22 @@ test('the page needs no token, but the name of this machine; a browser loads not
   expect(headers['content-security-policy']).toMatch(/^default-src 'none'; script-src 'self'; /);
   expect((await answerTo({ path: '/', headers: { host: 'other.example' } })).statusCode).toBe(403);
   expect((await answerTo({ path: '/', method: 'POST' })).statusCode).toBe(401);
+});
+
+test('the cluster is found through a link and after a rename, but not in a copy of its directory', async () => {
+  const [link, copy, renamed] = ['link', 'copy', 'renamed'].map((name) => `${directory}-${name}`) as [
+    string,
+    string,
+    string,
+  ];
+  symlinkSync(directory, link, 'junction');
+  cpSync(directory, copy, { recursive: true });
+  const found = [await callCluster(link, 'GET', '/status'), await callCluster(copy, 'GET', '/status')];
+  renameSync(directory, renamed);
+  found.push(await callCluster(renamed, 'GET', '/status'));
+  renameSync(renamed, directory);
+  for (const path of [link, copy]) rmSync(path, { recursive: true });
+  expect(found).toEqual([{ up: true }, undefined, { up: true }]);
 });
 
 test('after the end of the cluster, none is found', async () => {

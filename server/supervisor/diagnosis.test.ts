@@ -9,7 +9,7 @@ import assert from 'node:assert/strict';
 import { MetricsCollector } from '#server/store-process/store-metrics';
 
 import { clusterStatus, type KnownStore } from './cluster-status';
-import { diagnose, type Diagnosis, type Step } from './diagnosis';
+import { diagnose, type Diagnosis, type Step, type StoreFacts } from './diagnosis';
 import { situationOf } from './situation';
 
 interface Layout {
@@ -86,12 +86,15 @@ class Model {
     return this.storesOf(machine).some((id) => this.running.has(id));
   }
 
-  /** What a command on this machine finds out. `recover` reads the disks of stores that do not run. */
-  diagnose(machine: string, readsDisks = false): Diagnosis {
+  /** What a command on this machine finds out. @param read the machines whose disks `recover` reads */
+  diagnose(machine: string, read: readonly string[] = []): Diagnosis {
     const own = this.storesOf(machine);
     const known = [...this.machineOf].map(([id, host]): KnownStore => {
-      const answers = this.running.has(id) || (readsDisks && this.intactOf(machine).includes(id));
-      const problem = own.includes(id) && this.lost.has(id) ? ({ kind: 'missing', message: '' } as const) : undefined;
+      const answers = this.running.has(id) || (read.includes(host) && !this.lost.has(id));
+      const problem =
+        [machine, ...read].includes(host) && this.lost.has(id)
+          ? ({ kind: 'missing', message: '' } as const)
+          : undefined;
       const address = this.removed.has(id) ? null : `${host}:${id}`;
       return {
         id,
@@ -104,8 +107,10 @@ class Model {
     const scheduler = this.scheduler && { founders: [], initialized: new Set<number>(), replicas: 3 };
     const record = { addresses: new Map(own.map((id) => [id, ''])), scheduler };
     const situation = situationOf(clusterStatus('', 3, known), record);
-    const stores = situation.stores.map((store) =>
-      readsDisks && store.isHere && store.condition === 'running' ? { ...store, condition: 'intact' as const } : store,
+    const stores = situation.stores.map((store): StoreFacts =>
+      store.condition === 'running' && !this.running.has(store.id)
+        ? { ...store, condition: store.isHere ? 'intact' : 'copied' }
+        : store,
     );
     return diagnose({ ...situation, stores });
   }
@@ -168,11 +173,10 @@ class Model {
       this.add(step.isHere ? here : `new${this.machineOf.size}`);
     } else if (step.kind === 'stop') this.stop(machineOf(step.on));
     else if (step.kind === 'recover') {
-      const on = machineOf(step.on);
-      assert(!this.runs(on) && this.diagnose(on, true).mayRecover, 'recover is refused');
-      assert(!this.regions.some((group) => isMajority(group, (id) => this.running.has(id))), 'two clusters serve');
-      this.sources = this.intactOf(on);
-    } else if (step.kind === 'copy') {
+      const read = [here, ...step.with.map(machineOf)];
+      assert(this.running.size === 0 && this.diagnose(here, read).mayRecover, 'recover is refused');
+      this.sources = read.flatMap((machine) => this.intactOf(machine));
+    } else if (step.kind === 'export') {
       assert(this.serves, 'the export fails');
       this.sources = [...this.running];
     } else if (step.kind === 'start-over') this.sources = [];
@@ -279,13 +283,14 @@ describe.each(LAYOUTS)('machines $machines with the regions $regions and the sch
     });
   });
 
-  test('recover is refused while the stores that answer could serve, and otherwise names every silent store', () => {
+  test('recover is refused while a store answers or this machine could serve, and otherwise names every silent store', () => {
     forAll(layout, (model, here) => {
       model.stop(here);
       const isSeen = (id: number): boolean => model.running.has(id) || model.intactOf(here).includes(id);
       const silent = [...model.machineOf.keys()].filter((id) => !isSeen(id) && model.machineOf.get(id) !== here);
-      const { mayRecover, ifGone } = model.diagnose(here, true);
-      if (model.groups.every((group) => isMajority(group, isSeen))) assert(!mayRecover, 'recover is allowed');
+      const { mayRecover, ifGone } = model.diagnose(here, [here]);
+      if (model.running.size > 0 || model.groups.every((group) => isMajority(group, isSeen)))
+        assert(!mayRecover, 'recover is allowed');
       if (mayRecover) assert.deepEqual(ifGone?.stores ?? [], silent);
     });
   });
@@ -303,5 +308,5 @@ test('stores on a full disk are started again, and no recovery is named while th
     isWorthRunning: false,
     mayRecover: false,
   });
-  expect(diagnosisOf('down', 'lost', 'lost').ifGone).toEqual({ stores: [1], steps: [{ kind: 'recover', on: 1 }] });
+  expect(diagnosisOf('down', 'lost', 'lost').ifGone).toEqual({ stores: [1], steps: [{ kind: 'recover', with: [] }] });
 });

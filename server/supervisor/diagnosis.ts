@@ -25,30 +25,36 @@ export interface StoreFacts {
   readonly machine: string;
   /**
    * - `intact`: its machine is stopped, and its disks have been read.
+   * - `copied`: like `intact`, but it belongs to another machine, whose directory was copied to this one.
    * - `down`: it does not run or does not answer, and nothing says that its data are lost.
    * - `lost`: it cannot start, because a folder is missing or damaged. Only its own machine can know that.
    */
-  readonly condition: 'running' | 'intact' | 'down' | 'lost' | 'removed';
+  readonly condition: 'running' | 'intact' | 'copied' | 'down' | 'lost' | 'removed';
   /**
    * Whether a recovery could read regions from it. A lost store may lack only its scheduler's folder, and an intact one
    * may be empty. Default: true, unless the store is lost, removed, or silent on another machine.
    */
   readonly mayHaveData?: boolean;
+  /** Whether a store of another cluster answers at its address. Default: false. */
+  readonly isDisplaced?: boolean;
 }
 
 /** Something that the operator does. `on` and `at` name a machine by one of its stores. */
 export type Step =
-  /** Start a machine. */
-  | { readonly kind: 'start'; readonly stores: readonly number[] }
+  /** Start a machine. If it is displaced, another cluster must first give up its address. */
+  | { readonly kind: 'start'; readonly stores: readonly number[]; readonly isDisplaced?: true }
   /** Start one store of a machine whose other stores run. */
   | { readonly kind: 'restart'; readonly store: number }
   | { readonly kind: 'replace'; readonly store: number }
   | { readonly kind: 'remove'; readonly store: number; readonly on: number }
   | { readonly kind: 'join'; readonly at: number; readonly isHere: boolean }
   /** Export the data, and import them into a new cluster. */
-  | { readonly kind: 'copy' }
+  | { readonly kind: 'export' }
   | { readonly kind: 'stop'; readonly on: number }
-  | { readonly kind: 'recover'; readonly on: number }
+  /** Copy the directory of a stopped machine to this one. */
+  | { readonly kind: 'copy'; readonly from: number }
+  /** Recover on this machine. It reads the directories that were copied before, and those of `with`. */
+  | { readonly kind: 'recover'; readonly with: readonly number[] }
   /** Begin a new cluster, because no copy of the data is left. */
   | { readonly kind: 'start-over' };
 
@@ -65,7 +71,7 @@ export interface Diagnosis {
   readonly ifGone?: { readonly stores: readonly number[]; readonly steps: readonly Step[] };
   /** Whether this machine should keep running: a store runs here, and some region has a majority or may get one. */
   readonly isWorthRunning: boolean;
-  /** Whether `recover` may write on this machine now. */
+  /** Whether `recover` may write now: it is the last resort, and no store runs. */
   readonly mayRecover: boolean;
 }
 
@@ -82,14 +88,14 @@ export function diagnose(situation: Situation): Diagnosis {
   if (canServe(situation, [...working, ...down.filter(({ isHere }) => isHere)]))
     return { verdict: 'waits', steps: starts, ...safe };
   const steps = lastResort(situation);
-  const [first] = steps;
-  const mayRecover = first?.kind === 'recover' && stores.some(({ id, isHere }) => isHere && id === first.on);
+  const mayRecover = steps[0]!.kind === 'recover';
   return down.length === 0
     ? { verdict: 'broken', steps, isWorthRunning, mayRecover }
     : { verdict: 'waits', steps: starts, ifGone: { stores: ids(down), steps }, isWorthRunning, mayRecover };
 }
 
-function canServe({ regions, scheduler }: Situation, stores: readonly StoreFacts[]): boolean {
+/** Whether these stores are a majority of every region, and of the scheduler. */
+export function canServe({ regions, scheduler }: Situation, stores: readonly StoreFacts[]): boolean {
   return [...regions, ...(scheduler ? [scheduler] : [])].every((group) => hasMajority(group, ids(stores)));
 }
 
@@ -97,7 +103,7 @@ function startSteps(down: readonly StoreFacts[], stores: readonly StoreFacts[]):
   return byMachine(down).flatMap((own): Step[] =>
     machineRuns(own[0]!, stores)
       ? own.map(({ id }) => ({ kind: 'restart', store: id }))
-      : [{ kind: 'start', stores: ids(own) }],
+      : [{ kind: 'start', stores: ids(own), ...(own.some((store) => store.isDisplaced) && { isDisplaced: true }) }],
   );
 }
 
@@ -118,36 +124,29 @@ function repair({ stores, scheduler }: Situation, starts: readonly Step[]): Pick
     if (here.length === 0 || here.some(({ condition }) => condition === 'down')) return { steps: starts };
     return { steps: [...starts, ...rejoin(lost, running[0]!.id, true)] };
   }
-  if (scheduler === undefined) return { steps: lost.length === 0 ? starts : [...starts, { kind: 'copy' }] };
+  if (scheduler === undefined) return { steps: lost.length === 0 ? starts : [...starts, { kind: 'export' }] };
   const steps = [...starts, ...lost.map((store): Step => ({ kind: 'replace', store }))];
   const gone = starts.flatMap((step) => (step.kind === 'start' ? step.stores : []));
   return { steps, ...(gone.length > 0 && { ifGone: { stores: gone, steps: rejoin(gone, own.id, false) } }) };
 }
 
 /**
- * A recovery reads the disks of one machine, so it should run on the one that has copies of the most regions. Regions
- * that still have a majority come first, because they have lost nothing so far.
+ * Any disk may have the only copy of a region, or of its last write. So a recovery reads them all, and it does not
+ * matter on which machine it runs. All stores must stop first, or they could acknowledge writes that it misses.
  */
 function lastResort({ stores, regions }: Situation): Step[] {
-  const copies = (own: readonly StoreFacts[], among = regions): number =>
-    among.filter((region) => own.some(({ id }) => region.stores.includes(id))).length;
-  const whole = regions.filter((region) => hasMajority(region, ids(stores.filter(isWorking))));
   const readable = stores.filter(
-    (store) => store.mayHaveData ?? (isWorking(store) || (store.isHere && store.condition === 'down')),
+    ({ mayHaveData, condition, isHere }) =>
+      mayHaveData ?? (condition === 'down' ? isHere : condition !== 'lost' && condition !== 'removed'),
   );
-  const [best] = byMachine(readable).sort(
-    (left, right) =>
-      copies(right, whole) - copies(left, whole) ||
-      copies(right) - copies(left) ||
-      copies(right.filter(isWorking)) - copies(left.filter(isWorking)),
-  );
-  if (best === undefined || copies(best) === 0) return [{ kind: 'start-over' }];
-  const running = stores.filter(({ condition }) => condition === 'running');
-  const others = running.filter((store) => !best.includes(store));
-  // If the other machines continued to serve a region, two clusters would accept writes for its keys.
-  const othersServe = regions.some((region) => hasMajority(region, ids(others)));
-  const stopped = byMachine(running.filter((store) => othersServe || best.includes(store)));
-  return [...stopped.map(([first]): Step => ({ kind: 'stop', on: first!.id })), { kind: 'recover', on: best[0]!.id }];
+  if (!regions.some((region) => readable.some(({ id }) => region.stores.includes(id)))) return [{ kind: 'start-over' }];
+  const machines = byMachine(stores.filter(({ condition }) => condition === 'running')).map(([first]) => first!);
+  const others = ids(machines.filter(({ isHere }) => !isHere));
+  return [
+    ...ids(machines).map((on): Step => ({ kind: 'stop', on })),
+    ...others.map((from): Step => ({ kind: 'copy', from })),
+    { kind: 'recover', with: others },
+  ];
 }
 
 function isWorking({ condition }: StoreFacts): boolean {

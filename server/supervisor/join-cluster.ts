@@ -4,10 +4,11 @@ import { type ListenAddress, parseListenAddress } from '#server/grpc/listen-addr
 import type { Security } from '#server/grpc/security';
 import { ClusterError } from '#server/system/cluster-error';
 import { readClusterFile, writeClusterFile } from '#server/directory/cluster-file';
-import type { StoreAddresses } from '#server/directory/cluster-record';
-import { askAddresses } from '#server/connect/ask-addresses';
+import type { ClusterFile, StoreAddresses } from '#server/directory/cluster-record';
+import { askAddresses, splitAddresses } from '#server/connect/ask-addresses';
 import { securityOf } from '#server/directory/network-record';
-import { type PlaceOptions, placeStores } from './place-stores';
+import { isAnotherCluster } from './other-stores';
+import { filesOf, type PlaceOptions, placeStores } from './place-stores';
 import { SchedulerAccess } from '#server/connect/scheduler-access';
 import { ClusterIdentity, isIdentity } from '#cluster/cluster-identity';
 
@@ -19,7 +20,8 @@ export interface JoinOptions extends PlaceOptions {
  * Prepares a directory for one new store that joins a running cluster. The store starts the next time that a cluster is
  * started in this directory. Does nothing if the directory already has such a store.
  * @param at the address of a store of the cluster
- * @throws ClusterError if the cluster cannot be reached, or cannot reach the new store
+ * @throws ClusterError if the cluster cannot be reached, if it cannot reach the new store, or if the directory has a
+ *   store of another cluster
  */
 export async function joinCluster(at: string, options: JoinOptions): Promise<void> {
   const { directory } = options;
@@ -28,7 +30,8 @@ export async function joinCluster(at: string, options: JoinOptions): Promise<voi
     throw new ClusterError(`${directory} has a cluster of its own. Use another directory with --directory.`);
   // Do nothing if the directory's store has already joined. If no address is recorded, that store has since left the
   // cluster, so a new one may join.
-  if (known !== undefined && known.initialized.size > 0 && known.addresses.size > 0) return;
+  if (known !== undefined && known.initialized.size > 0 && known.addresses.size > 0)
+    return checkSameCluster(at, options, known);
   const { addresses, network } = placeStores({ ...options, stores: 1 }, undefined);
   const [address] = addresses.values();
   const [listen] = (network?.listen ?? addresses).values();
@@ -55,6 +58,19 @@ export async function joinCluster(at: string, options: JoinOptions): Promise<voi
       ...(options.regionMaxBytes !== undefined && { regionMaxBytes: options.regionMaxBytes }),
     },
   });
+}
+
+/** A silent address is accepted, because the machines of a cluster can start in any order. @throws ClusterError */
+async function checkSameCluster(at: string, options: JoinOptions, known: ClusterFile): Promise<void> {
+  const { directory } = options;
+  const security = filesOf(options.security) ?? known.network!.security;
+  const record = { ...known, network: { ...known.network!, security } };
+  for (const address of splitAddresses(at))
+    if (await isAnotherCluster(address, directory, record))
+      throw new ClusterError(
+        `${directory} belongs to another cluster than the store at ${address}. To join that cluster, use a new ` +
+          `directory with --directory. To start the stores of ${directory}, run npx typekv cluster without join.`,
+      );
 }
 
 /** Asks the scheduler for a new store id, the addresses of the other stores, and the number of replicas. */

@@ -11,16 +11,16 @@ export interface Places {
 
 /**
  * Checks that every store can listen on its address.
- * @param running a hint about what may have taken the port, appended to the error message
+ * @param holder names what has taken the port of an address, for the error message
  * @throws ClusterError if a store cannot listen
  */
-export async function checkPorts(listen: StoreAddresses, running: string): Promise<void> {
+export async function checkPorts(listen: StoreAddresses, holder: (address: string) => Promise<string>): Promise<void> {
   for (const [storeId, address] of listen) {
-    await tryToListen(parseListenAddress(address)).catch((error: unknown) => {
+    await tryToListen(parseListenAddress(address)).catch(async (error: unknown) => {
       if (!(error instanceof ListenError)) throw error;
       if (error.code !== 'EADDRINUSE') throw new ClusterError(`store ${storeId}: ${error.message}`);
       throw new ClusterError(
-        `store ${storeId} cannot listen on ${address}: the port is taken by another program${running}. ` +
+        `store ${storeId} cannot listen on ${address}: the port is taken by ${await holder(address)}. ` +
           'Stop that program, or use other ports with --base-port.',
       );
     });

@@ -19,7 +19,7 @@ import type { LogOptions } from '#server/store-process/log/store-log';
 import { DirectoryRecord } from './directory-record';
 import { checkPorts } from './listening-places';
 import { allAddresses, identityOf } from '#server/directory/network-record';
-import type { OtherStores } from './other-stores';
+import { isAnotherCluster, type OtherStores } from './other-stores';
 import type { PlaceOptions } from './place-stores';
 import { schedulerRecord } from './scheduler-record';
 import type { PeerInspection, StoreInspection } from '#server/store-process/store-inspection';
@@ -105,10 +105,7 @@ export class LocalCluster {
   async start(): Promise<void> {
     const { directory, program, replicas, regionMaxBytes } = this.options;
     const known = this.recorded.read();
-    await checkPorts(
-      this.recorded.listen,
-      known === undefined ? '' : `; the cluster of ${directory} may already be running`,
-    );
+    await checkPorts(this.recorded.listen, (address) => this.holderOf(address, known));
     const founders = [...this.addresses.keys()];
     const { changesRegions } = program;
     this.recorded.begin(
@@ -127,6 +124,15 @@ export class LocalCluster {
     }
     for (const error of errors.filter(concernsOneStore)) this.options.events?.notStarted?.(error);
     this.recorded.savePlaces();
+  }
+
+  /** Names the program that listens on the address of one of this machine's stores. */
+  private async holderOf(address: string, known: ClusterFile | undefined): Promise<string> {
+    const { directory } = this.options;
+    if (known === undefined) return 'another program';
+    return (await isAnotherCluster(address, directory, known))
+      ? 'a store of another cluster'
+      : `another program; the cluster of ${directory} may already be running`;
   }
 
   private async tooFew(errors: readonly (StoreUnusable | StartFailed)[]): Promise<TooFewStores | undefined> {

@@ -24,6 +24,8 @@ export interface Voters {
   readonly stores: readonly number[];
   readonly learners: readonly number[];
   readonly joint: JointVoters | null;
+  /** See `RegionStatus`. */
+  readonly departed?: readonly number[] | undefined;
 }
 
 const JOIN = 'npx typekv cluster join';
@@ -31,9 +33,10 @@ const JOIN = 'npx typekv cluster join';
 /**
  * Whether the running stores form a quorum of the region's voters. A joint configuration needs a quorum of both sets.
  */
-export function hasMajority({ stores, learners, joint }: Voters, running: readonly number[]): boolean {
+export function hasMajority({ stores, learners, joint, departed = [] }: Voters, running: readonly number[]): boolean {
   const groups = joint === null ? [stores.filter((id) => !learners.includes(id))] : [joint.old, joint.new];
-  return groups.every((voters) => 2 * voters.filter((id) => running.includes(id)).length > voters.length);
+  const votes = (id: number): boolean => running.includes(id) && !departed.includes(id);
+  return groups.every((voters) => 2 * voters.filter(votes).length > voters.length);
 }
 
 /**

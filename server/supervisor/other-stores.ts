@@ -1,18 +1,39 @@
 import { StoreDirectory } from '#cluster/members/store-directory';
-import { askStore } from '#server/grpc/client/ask-store';
+import { askStore, WrongStore } from '#server/grpc/client/ask-store';
 import { INSPECT } from '#server/grpc/serve/inspection-service';
 import type { Security } from '#server/grpc/security';
 import { StoreState } from '#kit/wire/meta';
-import type { StoreAddresses } from '#server/directory/cluster-record';
+import type { ClusterFile, StoreAddresses } from '#server/directory/cluster-record';
+import { identityOfDirectory } from '#server/directory/folder-identity';
+import { identityOf, securityOf } from '#server/directory/network-record';
 import type { KnownStore } from './cluster-status';
 import type { RemoteInspection, StoreInspection } from '#server/store-process/store-inspection';
 import type { ClusterIdentity } from '#cluster/cluster-identity';
 
+/** Asks the store at an address for its state; `undefined` if none answers. */
+async function inspectAddress(
+  address: string,
+  security: Security | undefined,
+  cluster: ClusterIdentity,
+): Promise<RemoteInspection | 'another cluster' | undefined> {
+  try {
+    return (await askStore(address, security, INSPECT, {}, { cluster })) as RemoteInspection;
+  } catch (error) {
+    return error instanceof WrongStore ? 'another cluster' : undefined;
+  }
+}
+
+/** Whether a store answers at the address that does not belong to the cluster of a directory. */
+export async function isAnotherCluster(address: string, directory: string, record: ClusterFile): Promise<boolean> {
+  const cluster = identityOf({ identity: identityOfDirectory(directory, record) });
+  return (await inspectAddress(address, securityOf(record), cluster)) === 'another cluster';
+}
+
 /** The stores of a cluster that run on other machines. */
 export class OtherStores {
   private readonly directory: StoreDirectory;
-  /** The process id that each store reported in its last inspection, by store id. */
-  private readonly processes = new Map<number, number>();
+  /** What the last inspection of each store has found, by store id. */
+  private readonly found = new Map<number, Pick<KnownStore, 'process' | 'problem'>>();
 
   constructor(
     addresses: StoreAddresses,
@@ -32,7 +53,7 @@ export class OtherStores {
   all(): Omit<KnownStore, 'inspection'>[] {
     return this.directory
       .entries()
-      .map(({ id }) => ({ id, address: this.directory.get(id) ?? null, process: this.processes.get(id) }));
+      .map(({ id }) => ({ id, address: this.directory.get(id) ?? null, process: undefined, ...this.found.get(id) }));
   }
 
   /**
@@ -61,9 +82,15 @@ export class OtherStores {
   async inspect(storeId: number, cluster: ClusterIdentity): Promise<StoreInspection | undefined> {
     const address = this.directory.get(storeId);
     if (address === undefined) return undefined;
-    const inspection = await askStore(address, this.security, INSPECT, {}, { cluster, storeId }).catch(() => undefined);
-    if (inspection === undefined) this.processes.delete(storeId);
-    else this.processes.set(storeId, (inspection as RemoteInspection).process);
-    return inspection as RemoteInspection | undefined;
+    const answer = await inspectAddress(address, this.security, cluster);
+    if (answer === 'another cluster') {
+      const message = `store ${storeId} does not run: a store of another cluster answers at its address, ${address}.`;
+      this.found.set(storeId, { process: undefined, problem: { kind: 'displaced', message } });
+      return undefined;
+    }
+    // A new store of this cluster can have the address of a lost one.
+    const inspection = answer?.storeId === storeId ? answer : undefined;
+    this.found.set(storeId, { process: inspection?.process });
+    return inspection;
   }
 }

@@ -70,12 +70,18 @@ function addressesOf({ stores, basePort, listen, advertise }: PlaceOptions, know
       : [...known.addresses.keys()];
   const first = addressIn('--listen', listen ?? '127.0.0.1', basePort ?? DEFAULTS.basePort);
   const firstAdvertised = advertise === undefined ? first : addressIn('--advertise', advertise, first.port);
-  // A store's port is normally the first port plus its id minus 1. A store that joined a remote cluster has a large id
-  // from the scheduler, so use its position in the list instead.
-  const offsetOf = (id: number, i: number): number => (id < FIRST_ALLOCATED_ID ? id - 1 : i);
   const from = ({ host, port }: ListenAddress): StoreAddresses =>
-    new Map(ids.map((id, i) => [id, formatListenAddress({ host, port: port + offsetOf(id, i) })]));
+    new Map(ids.map((id) => [id, formatListenAddress({ host, port: port + portOffset(id, known) })]));
   return { addresses: from(firstAdvertised), listen: from(first) };
+}
+
+/**
+ * How far a store's port is above the base port. Each id normally has its own port, even if stores before it were
+ * removed. A store that joined a remote cluster has a large id from the scheduler, so its position counts instead.
+ */
+export function portOffset(storeId: number, known: ClusterFile | undefined): number {
+  if (storeId < FIRST_ALLOCATED_ID || known === undefined) return storeId - (known?.basePortStore ?? 1);
+  return [...known.addresses.keys()].indexOf(storeId);
 }
 
 function addressIn(option: string, text: string, port: number): ListenAddress {

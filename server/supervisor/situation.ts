@@ -21,6 +21,7 @@ export function situationOf(status: ClusterStatus, record: Pick<ClusterFile, 'ad
     machine: store.machine ?? '',
     condition: conditionOf(store),
     ...(store.problem?.kind === 'damaged' && { mayHaveData: true }),
+    ...(store.problem?.kind === 'displaced' && { isDisplaced: true }),
   }));
   // A store can have a replica although this machine has never learned its address.
   const strangers = [...new Set([...regions, ...(scheduler ? [scheduler] : [])].flatMap(({ stores }) => stores))]

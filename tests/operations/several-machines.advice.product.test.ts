@@ -44,14 +44,22 @@ async function succeed(machine: string, command: string): Promise<string> {
   return result.text;
 }
 
-/** Types each command of the advice on the machine that it names. @returns the actions, such as `stop` */
+/** Does each step of the advice on the machine that it names. @returns the actions, such as `stop` */
 async function follow(here: string, advice: string): Promise<string[]> {
-  const commands = [...advice.matchAll(/^To .*, run(?: on the machine of store (\d+) .*?)?: npx typekv (.*)$/gm)];
-  for (const [, storeId, command] of commands) {
-    const hasStore = (machine: string): boolean => storesOf(machine).includes(Number(storeId));
-    await succeed(storeId === undefined ? here : machines().find(hasStore)!, command!);
+  const machineOf = (storeId: string): string => machines().find((name) => storesOf(name).includes(Number(storeId)))!;
+  const actions: string[] = [];
+  for (const line of advice.split('\n')) {
+    const [, from, name] = /^Copy .* machine of store (\d+) .*, as (.*)$/.exec(line) ?? [];
+    const [, on, command] = /^To .*, run(?: on the machine of store (\d+) .*?)?: npx typekv (.*)$/.exec(line) ?? [];
+    if (from !== undefined) {
+      cpSync(directoryOf(machineOf(from)), join(home, here, name!), { recursive: true });
+      actions.push('copy');
+    } else if (command !== undefined) {
+      await succeed(on === undefined ? here : machineOf(on), command);
+      actions.push(command.split(' ')[1]!);
+    }
   }
-  return commands.map(([, , command]) => command!.split(' ')[1]!);
+  return actions;
 }
 
 function machines(): string[] {
@@ -88,12 +96,12 @@ function untilReplicated(machine: string, replicas: number): Promise<void> {
     const status = (await callCluster<ClusterStatus>(directoryOf(machine), 'GET', '/status'))!;
     const up = status.stores.filter(({ state }) => state === 'up');
     const hosts = (stores: typeof up): number => new Set(stores.map((store) => store.machine)).size;
-    const isSpread = (ids: readonly number[]): boolean =>
-      ids.length === replicas &&
+    const isSpread = (ids: readonly number[], count = replicas): boolean =>
+      ids.length === count &&
       ids.every((id) => up.some((store) => store.id === id)) &&
-      hosts(up.filter(({ id }) => ids.includes(id))) === hosts(up);
+      hosts(up.filter(({ id }) => ids.includes(id))) === Math.min(count, hosts(up));
     const isDone =
-      isSpread(status.schedulerMembers) &&
+      isSpread(status.schedulerMembers, Math.min(3, replicas)) &&
       status.regions.every(
         ({ stores, pending, learners }) => isSpread(stores) && pending.length + learners.length === 0,
       );
@@ -103,17 +111,17 @@ function untilReplicated(machine: string, replicas: number): Promise<void> {
 }
 
 /**
- * Gives each test of a group the same stopped cluster, with the machines a, b and c.
+ * Gives each test of a group the same stopped cluster, with the machine a and the others.
  * @param stores the number of stores on machine a. The other machines have one
  */
-function withCluster(stores: number, others: readonly string[]): void {
+function withCluster(stores: number, others: readonly string[], replicas = 3): void {
   beforeAll(async () => {
     home = mkdtempSync(join(tmpdir(), 'typekv-advice-'));
-    const port = await freePorts(8);
-    await succeed('a', `${START} --stores ${stores} --listen 127.0.0.1:${port}`);
+    const port = await freePorts(9);
+    await succeed('a', `${START} --stores ${stores} --replicas ${replicas} --listen 127.0.0.1:${port}`);
     for (const [i, name] of others.entries())
       await succeed(name, `${START} join 127.0.0.1:${port} --listen 127.0.0.${i + 2}:${port + 6 + i}`);
-    await untilReplicated('a', Math.min(3, stores + others.length));
+    await untilReplicated('a', Math.min(replicas, stores + others.length));
     await valueOn('a', 'old');
     await stop(...machines());
     for (const name of machines()) cpSync(join(home, name), join(home, 'saved', name), { recursive: true });
@@ -153,13 +161,50 @@ describe('one machine with three stores', () => {
 describe('two machines with one store each', () => {
   withCluster(1, ['b']);
 
-  test('if one store is lost, its machine advises a recovery on the other one', async () => {
+  test('if one store is lost, its machine recovers from the directory of the other one', async () => {
     await start('a', 'b');
     await stop('b');
     lose('b');
-    expect(await follow('b', (await type('b', START)).text)).toEqual(['stop', 'recover']);
+    expect(await follow('b', (await type('b', START)).text)).toEqual(['stop', 'copy', 'recover']);
+    await start('b');
+    expect(await valueOn('b')).toBe('old');
+  });
+
+  test('if another cluster has the address of a store, status, join and recover say so', async () => {
+    const [address] = readClusterFile(directoryOf('a'))!.addresses.values();
+    rmSync(directoryOf('a'), { recursive: true });
+    await succeed('a', `${START} --stores 1 --listen ${address}`);
+    const refused = await type('b', `${START} join ${address}`);
+    expect(refused).toEqual({ status: 2, text: expect.stringContaining('belongs to another cluster') });
+    const session = spawn(process.execPath, [join(PROJECT_ROOT, 'typekv'), 'cluster', '--solution', 'reference'], {
+      cwd: join(home, 'b'),
+      env: withoutNpm(),
+    });
+    const printed = ended(session);
+    const look = async () => {
+      const result = await callCluster<ClusterStatus>(directoryOf('b'), 'GET', '/status');
+      return result === undefined ? { what: 'the supervisor' } : { result };
+    };
+    expect((await waitUntil<ClusterStatus>(look, { patienceMs: 120_000 })).stores[0]!.problem?.kind).toBe('displaced');
+    expect(await succeed('b', 'cluster status')).not.toContain('usual command');
+    await stop('b');
+    expect((await printed).stderr).toContain('Another cluster runs');
+    expect((await type('b', 'cluster recover', 'n')).text).toContain(`another cluster answers at ${address}`);
+  });
+});
+
+describe('four machines with a replica each', () => {
+  withCluster(1, ['b', 'c', 'd'], 4);
+
+  test('a recovery on a machine that lags is refused while another one runs, and then keeps its write', async () => {
+    await start('b', 'c', 'd');
+    await valueOn('b', 'new');
+    await stop('c', 'd');
+    const { status, text } = await type('a', 'cluster recover');
+    expect(status).toBe(1);
+    expect(await follow('a', text)).toEqual(['stop', 'copy', 'recover']);
     await start('a');
-    expect(await valueOn('a')).toBe('old');
+    expect(await valueOn('a')).toBe('new');
   });
 });
 

@@ -42,11 +42,7 @@ const AREAS = {
     ],
     uses: [],
     // A real store can run on the engine of lab7a.
-    importedBy: [
-      ...LISTS_OF_PARTS,
-      'server/store-process/running-store.ts',
-      'server/supervisor/recovery/recover-cluster.ts',
-    ],
+    importedBy: [...LISTS_OF_PARTS, 'server/store-process/running-store.ts'],
   },
   operations: { paths: ['^operations/', '^browser/status-page/'], uses: ['sql', 'lab7'], importedBy: [] },
   teach: { paths: ['^teach/'], uses: [], importedBy: [] },

@@ -229,7 +229,7 @@ export function splitOf(region: Region, key: string, newRegionId: number): RaftC
   });
 }
 
-async function contentOf(engine: Engine): Promise<WriteOperation[]> {
+export async function contentOf(engine: Engine): Promise<WriteOperation[]> {
   const reader = engine.snapshot();
   const content: WriteOperation[] = [];
   for (const cf of COLUMN_FAMILIES) {

@@ -5,11 +5,14 @@ import { becomesReady, openChannel } from '#server/grpc/open-channel';
 import type { Security } from '#server/grpc/security';
 import { isWrongStore, type StoreOfCluster } from '#server/grpc/check-identity';
 
+/** Another store than the wanted one has answered. */
+export class WrongStore extends Unavailable {}
+
 /**
  * Sends one request to one store, on a new connection.
  * @param wanted the store that must answer. Default: any
  * @param signal ends the attempt early
- * @throws Unavailable if there is no response; the message names the store and the cause
+ * @throws Unavailable if there is no response; the message names the store and the cause. It can be a `WrongStore`
  */
 export async function askStore<Request, Response>(
   address: string,
@@ -32,16 +35,11 @@ export async function askStore<Request, Response>(
       throw new Unavailable(`no connection to the store at ${address}: ${problem}`);
     }
     return await new Promise<Response>((resolve, reject) => {
-      const answer = (error: ServiceError | null, response?: Response): void =>
-        error === null
-          ? resolve(response!)
-          : reject(
-              new Unavailable(
-                isWrongStore(error)
-                  ? error.details
-                  : `the store at ${address} refuses the request: ${error.details || status[error.code]}`,
-              ),
-            );
+      const answer = (error: ServiceError | null, response?: Response): void => {
+        if (error === null) return resolve(response!);
+        if (isWrongStore(error)) return reject(new WrongStore(error.details));
+        reject(new Unavailable(`the store at ${address} refuses the request: ${error.details || status[error.code]}`));
+      };
       client.makeUnaryRequest(
         path,
         requestSerialize,

@@ -2,20 +2,26 @@
  * Goal: recovery finds all data that survived. Method: copy the disks of a cluster that an earlier release wrote,
  * delete some of them, and run the recovery.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
 import { SchedulerDisk } from '#cluster/scheduler/scheduler-disk';
+import { contentOf } from '#cluster/store/testing/driven-cluster';
 import { RELEASED_FILES } from '#harness/testing/released-files';
+import { bytesOf } from '#kit/bytes';
+import type { WriteOperation } from '#kit/engine';
 import { LevelEngine } from '#kit/engines/level-engine';
 import { TypeKVError } from '#kit/errors';
 import { versionKey } from '#kit/mvcc/keys';
 import { WriteKind, encodeWrite } from '#kit/mvcc/write';
 import { composeTimestamp } from '#kit/timestamp';
 import { readClusterFile, writeClusterFile } from '#server/directory/cluster-file';
+import type { ClusterFile } from '#server/directory/cluster-record';
 import { checkFolder, markFolder } from '#server/directory/folder-identity';
+import { freePorts } from '#server/supervisor/free-ports';
+import { placeStores } from '#server/supervisor/place-stores';
 import { planRecovery } from './recover-cluster';
 
 let directory: string;
@@ -30,8 +36,12 @@ afterEach(() => rmSync(directory, { recursive: true }));
 const lose = (storeId: number): void => rmSync(join(directory, `store-${storeId}`), { recursive: true });
 
 /** Plans a recovery, and carries it out if it is allowed. */
-async function recoverCluster(place: string) {
-  const plan = await planRecovery(place);
+async function recoverCluster(place: string, ...given: string[]) {
+  const source = (path: string) => ({
+    directory: path,
+    engine: (folder: string) => new LevelEngine({ directory: folder }),
+  });
+  const plan = await planRecovery(source(place), given.map(source));
   try {
     return { ...plan, ...(plan.diagnosis.mayRecover ? await plan.write() : { storeId: undefined, entries: 0 }) };
   } finally {
@@ -135,4 +145,88 @@ test('a store on a full disk does not count as lost', async () => {
   jest.spyOn(LevelEngine.prototype, 'open').mockRejectedValueOnce(full);
   await expect(recoverCluster(directory)).rejects.toThrow('free some space');
   expect([...readClusterFile(directory)!.addresses.keys()]).toEqual([1, 2, 3]);
+});
+
+test('an undone recovery keeps its folder, and an interrupted one leaves none', async () => {
+  for (const storeId of [2, 3]) lose(storeId);
+  const before = readClusterFile(directory)!;
+  jest.spyOn(LevelEngine.prototype, 'write').mockRejectedValueOnce(new Error('interrupted'));
+  await expect(recoverCluster(directory)).rejects.toThrow('interrupted');
+  expect(await recoverCluster(directory)).toMatchObject({ storeId: 4 });
+  expect(existsSync(join(directory, 'unfinished-recovery'))).toBe(false);
+  const put = { type: 'put', cf: 'default', key: bytesOf('new'), value: bytesOf('value') } as const;
+  await withDisk('store-4', (engine) => engine.write([put], { sync: true }));
+  writeClusterFile(directory, before);
+  expect(await recoverCluster(directory)).toMatchObject({ storeId: 5 });
+  expect([await entriesOf(4), await entriesOf(5)]).toEqual([[...EXPECTED, 'new value'], EXPECTED]);
+});
+
+test.each([1, 2])('with the options of the last start, the new store listens where store %i did', async (first) => {
+  const known = readClusterFile(directory)!;
+  writeClusterFile(directory, { ...known, addresses: new Map([...known.addresses].slice(first - 1)) });
+  for (const storeId of [1, 2]) lose(storeId);
+  await recoverCluster(directory);
+  const { addresses } = placeStores({ directory, listen: known.addresses.get(1)! }, readClusterFile(directory));
+  expect(addresses).toEqual(new Map([[4, known.addresses.get(first)]]));
+});
+
+describe('with the directories of other machines', () => {
+  /** Makes the directory of a machine that has one store of a release's cluster. Nothing listens at its addresses. */
+  function machine(
+    release: string,
+    storeId: number,
+    name = `${release}-${storeId}`,
+    changes: Partial<ClusterFile> = {},
+  ): string {
+    const place = RELEASED_FILES.restore(release, join(directory, name), 'data');
+    const known = readClusterFile(place)!;
+    const all = [1, 2, 3].map((id): [number, string] => [id, `127.0.0.1:${firstPort + id - 1}`]);
+    const addresses = new Map(all.filter(([id]) => id === storeId));
+    const others = new Map(all.filter(([id]) => id !== storeId));
+    writeClusterFile(place, { ...known, addresses, network: { listen: addresses, others }, ...changes });
+    return place;
+  }
+
+  let firstPort: number;
+  beforeAll(async () => void (firstPort = await freePorts(3)));
+
+  test.each(RELEASED_FILES.releases().filter((release) => RELEASED_FILES.has(release, 'data/scheduler-1')))(
+    'release %s: all data come from a given directory, whose data stay',
+    async (release) => {
+      const [own, given] = [machine(release, 1), machine(release, 2)];
+      rmSync(join(own, 'store-1'), { recursive: true });
+      const before = await withDisk(`${release}-2/store-2`, contentOf);
+      const { storeId, lost, diagnosis } = await recoverCluster(own, given);
+      expect([lost, diagnosis.ifGone?.stores]).toEqual([[], [3]]);
+      const isData = ({ cf }: WriteOperation): boolean => cf !== 'raft';
+      const recovered = await withDisk(`${release}-1/store-${storeId}`, contentOf);
+      expect(recovered.filter(isData)).toEqual(before.filter(isData));
+      expect(await withDisk(`${release}-2/store-2`, contentOf)).toEqual(before);
+    },
+  );
+
+  test('a directory of another cluster, a store that is given twice, and a wrong path are refused', async () => {
+    const own = machine('0.6.0', 1);
+    const before = readClusterFile(own);
+    const refusals = [
+      [[machine('0.5.0', 2)], 'another cluster'],
+      [[machine('0.1.0', 2)], 'another cluster'],
+      [[own], 'store 1 is given twice'],
+      [[machine('0.6.0', 2), machine('0.6.0', 2, 'copy')], 'store 2 is given twice'],
+      [[join(own, 'store-1')], 'no cluster'],
+    ] as const;
+    for (const [given, reason] of refusals) await expect(recoverCluster(own, ...given)).rejects.toThrow(reason);
+    expect(readClusterFile(own)).toEqual(before);
+  });
+
+  test('without identities, a directory that names no store of this cluster is refused', async () => {
+    const addresses = new Map([[2, '127.0.0.2:1']]);
+    const other = machine('0.1.0', 2, 'other', { addresses, network: { listen: addresses, others: new Map() } });
+    await expect(recoverCluster(machine('0.1.0', 1), other)).rejects.toThrow('another cluster');
+  });
+
+  test('disks with all majorities are recovered without a loss, because their machines may be broken', async () => {
+    const plan = await recoverCluster(machine('0.6.0', 1), machine('0.6.0', 2));
+    expect(plan).toMatchObject({ storeId: 4, hasMajorities: true, lost: [], incomplete: [] });
+  });
 });

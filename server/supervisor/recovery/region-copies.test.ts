@@ -1,10 +1,10 @@
 import { withStorage } from '#cluster/store/disk/load-peers';
-import { bytesOf } from '#kit/bytes';
+import { bytesOf, textOf } from '#kit/bytes';
 import { adminCommand, encodeCommand, writeCommand } from '#kit/store/command';
 import { ConfChangeType, EntryType } from '#kit/wire/raft';
 import { AdminCmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 
-import { copiesOf } from './region-copies';
+import { copyOf } from './region-copies';
 
 const peers = [1, 2, 3].map((id) => ({ id, storeId: id }));
 const region = { id: 1, startKey: bytesOf(''), endKey: bytesOf(''), regionEpoch: { version: 4, confVer: 2 }, peers };
@@ -19,7 +19,7 @@ function put(key: string, version: number): RaftCmdRequest {
   return writeCommand(header(version), [{ type: 'put', cf: 'default', key: bytesOf(key), value: bytesOf(key) }]);
 }
 
-test('unapplied entries are part of the copy, under the rules of epochs; a split among them makes two copies', () => {
+test('unapplied entries are part of the copy, under the rules of epochs', () => {
   const split = { splitKey: bytesOf('m'), newRegionId: 7, newPeerIds: [11, 12, 13] };
   const commands = [
     put('applied', 4),
@@ -44,19 +44,12 @@ test('unapplied entries are part of the copy, under the rules of epochs; a split
   }));
   const raftState = { hardState: { term: 6, vote: 0, commit: 6 }, lastIndex: entries.at(-1)!.index, lastTerm: 6 };
   const applyState = { appliedIndex: 6, truncatedIndex: 5, truncatedTerm: 5 };
-  const copies = copiesOf(2, withStorage({ region, raftState, applyState }, entries));
-  const text = new TextDecoder();
-  const found = copies.map((copy) => [
-    copy.region.id,
-    text.decode(copy.region.endKey),
-    copy.writes.map(({ key }) => text.decode(key)),
-  ]);
-  expect(found).toEqual([
-    [1, 'm', ['a', 'p', 'b']],
-    [7, '', ['a', 'p']],
-  ]);
-  expect(copies.map((copy) => copy.region.regionEpoch)).toEqual([
-    { version: 5, confVer: 3 },
-    { version: 5, confVer: 2 },
-  ]);
+  const { writes, afterLog } = copyOf(2, withStorage({ region, raftState, applyState }, entries));
+  expect(writes.map(({ key }) => textOf(key))).toEqual(['a', 'p', 'b']);
+  expect(afterLog).toEqual({
+    ...region,
+    endKey: bytesOf('m'),
+    regionEpoch: { version: 5, confVer: 3 },
+    peers: peers.slice(0, 2),
+  });
 });

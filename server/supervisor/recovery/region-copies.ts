@@ -1,54 +1,64 @@
-import type { LoadedPeer } from '#cluster/store/disk/load-peers';
-import type { WriteOperation } from '#kit/engine';
+import { type LoadedPeer, loadPeers } from '#cluster/store/disk/load-peers';
+import { loadTombstones } from '#cluster/store/disk/load-tombstones';
+import type { Engine, WriteOperation } from '#kit/engine';
 import { commandOf, decodeCommand } from '#kit/store/command';
 import { contains } from '#kit/store/key-range';
 import { confVerOf, versionOf } from '#kit/store/region';
+import { withChangedRoles } from '#kit/store/roles';
 import { rangeOf } from '#kit/store/snapshot-data';
 import type { Region } from '#kit/wire/meta';
-import { AdminCmdType, type RaftCmdRequest, type SplitRequest } from '#kit/wire/raft-command';
+import { ConfChangeType } from '#kit/wire/raft';
+import { AdminCmdType, type AdminRequest, type RaftCmdRequest } from '#kit/wire/raft-command';
 
 /** One store's copy of a region: the data on its disk, and the unapplied writes in its log. */
-export interface RegionCopy {
+export interface RegionCopy extends LoadedPeer {
   readonly storeId: number;
-  /** The region as it is after all entries of the log. */
-  readonly region: Region;
-  readonly lastTerm: number;
-  readonly lastIndex: number;
-  /** The unapplied writes, in log order. After a split, some of their keys belong to other regions. */
+  /** The region as it is after all entries of the log. `region` is the one whose keys the disk has. */
+  readonly afterLog: Region;
+  /** The unapplied writes, in log order. */
   readonly writes: readonly WriteOperation[];
 }
 
+/** The open disk of a store, or of its member of the scheduler. */
+export interface StoreDisk {
+  readonly storeId: number;
+  readonly engine: Engine;
+  readonly copies: readonly RegionCopy[];
+  readonly tombstones: readonly Region[];
+}
+
+/** The disks of one kind, those of the stores or those of the scheduler. */
+export interface Disks {
+  readonly readable: readonly StoreDisk[];
+  /** The ids of the other stores, each with the reason. */
+  readonly unreadable: ReadonlyMap<number, string>;
+}
+
+export async function readDisk(storeId: number, engine: Engine): Promise<StoreDisk> {
+  const copies = (await loadPeers(engine)).map((peer) => copyOf(storeId, peer));
+  return { storeId, engine, copies, tombstones: (await loadTombstones(engine)).tombstones };
+}
+
+export function copiesOf({ readable }: Disks): RegionCopy[] {
+  return readable.flatMap(({ copies }) => copies);
+}
+
 /**
- * The region copies on a peer's disk: its own region, and the regions that unapplied splits in its log create. All log
- * entries are applied, even those that may be uncommitted. We can no longer tell which were committed, and a client
- * requested each of them.
+ * Replays the unapplied entries of a peer, even those that may be uncommitted. We can no longer tell which were
+ * committed, and a client requested each of them.
  */
-export function copiesOf(
-  storeId: number,
-  { region: applied, raftState, applyState, storage }: LoadedPeer,
-): RegionCopy[] {
-  let region = applied;
+export function copyOf(storeId: number, peer: LoadedPeer): RegionCopy {
+  let { region } = peer;
   const writes: WriteOperation[] = [];
-  const splitOff: RegionCopy[] = [];
-  for (const entry of storage.entries()) {
+  for (const entry of peer.storage.entries()) {
     const data = commandOf(entry);
-    if (entry.index <= applyState.appliedIndex || data.length === 0) continue;
+    if (entry.index <= peer.applyState.appliedIndex || data.length === 0) continue;
     const command = decodeCommand(data);
     if (!isValid(region, command)) continue;
-    const { cmdType, split } = command.adminRequest ?? {};
-    if (cmdType === AdminCmdType.ChangePeer || cmdType === AdminCmdType.ChangePeerV2)
-      region = withEpoch(region, versionOf(region), confVerOf(region) + 1);
-    if (cmdType === AdminCmdType.Split) {
-      const [left, right] = halves(region, split!);
-      region = left;
-      // Give the split-off right half an empty log, so that a store which has really applied the split counts as having
-      // the newer copy.
-      splitOff.push({ storeId, region: right, lastTerm: 0, lastIndex: 0, writes: [...writes] });
-    }
-    writes.push(...writesOf(region, command));
+    if (command.adminRequest !== undefined) region = changedRegion(region, command.adminRequest);
+    for (const write of writesOf(region, command)) writes.push(write);
   }
-  const { lastTerm, lastIndex } = raftState;
-  return [{ storeId, region, lastTerm, lastIndex, writes }, ...splitOff];
+  return { ...peer, storeId, afterLog: region, writes };
 }
 
 /**
@@ -65,16 +75,16 @@ function isValid(region: Region, { header, adminRequest }: RaftCmdRequest): bool
   return adminRequest === undefined ? isSameVersion : isSameVersion && sent.confVer === confVerOf(region);
 }
 
-function halves(region: Region, { splitKey, newRegionId }: SplitRequest): [Region, Region] {
-  const changed = withEpoch(region, versionOf(region) + 1, confVerOf(region));
-  return [
-    { ...changed, endKey: splitKey },
-    { ...changed, id: newRegionId, startKey: splitKey },
-  ];
-}
-
-function withEpoch(region: Region, version: number, confVer: number): Region {
-  return { ...region, regionEpoch: { version, confVer } };
+/** The region after an admin command. Of a split, it is the left half, which continues the log. */
+function changedRegion(region: Region, { cmdType, split, changePeer, changePeerV2 }: AdminRequest): Region {
+  const [version, confVer] = [versionOf(region), confVerOf(region)];
+  if (cmdType === AdminCmdType.Split)
+    return { ...region, endKey: split!.splitKey, regionEpoch: { version: version + 1, confVer } };
+  if (cmdType === AdminCmdType.ChangePeerV2) return withChangedRoles(region, changePeerV2!);
+  if (cmdType !== AdminCmdType.ChangePeer) return region;
+  const others = region.peers.filter(({ id }) => id !== changePeer!.peer!.id);
+  const peers = changePeer!.changeType === ConfChangeType.AddNode ? [...others, changePeer!.peer!] : others;
+  return { ...region, peers, regionEpoch: { version, confVer: confVer + 1 } };
 }
 
 function writesOf(region: Region, { requests }: RaftCmdRequest): WriteOperation[] {
@@ -84,12 +94,4 @@ function writesOf(region: Region, { requests }: RaftCmdRequest): WriteOperation[
   ]);
   // As on a store, the whole command is rejected if any key is outside of the region.
   return writes.every(({ key }) => contains(rangeOf(region), key)) ? writes : [];
-}
-
-/**
- * Whether the log of `copy` is more up-to-date than that of `other`, by Raft's election rule. If so, it has every entry
- * that the other knew to be committed.
- */
-export function isNewer(copy: RegionCopy, other: RegionCopy): boolean {
-  return (copy.lastTerm - other.lastTerm || copy.lastIndex - other.lastIndex) > 0;
 }
