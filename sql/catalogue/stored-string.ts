@@ -4,12 +4,12 @@ import { type ColumnType, kindOf } from '#kit/sql/column-type';
 import { type SqlError, sqlError } from '#kit/sql/errors';
 import type { Column } from '#kit/sql/table';
 import type { Value } from '#kit/sql/value';
-import { parseJson } from '#sql/expressions/json/json-text';
 import { decodeWithRawBytes } from '#sql/parser/raw-bytes';
 import { type CharacterSet, UTF8MB4, printBytes } from '#sql/values/character-sets';
 import { collationOf } from '#sql/values/collations';
 import { toBinary, toDouble, toText } from '#sql/values/convert';
 import { type ColumnTarget, incorrectValue, throwOrWarn, tooLongAt, truncatedAt } from '#sql/values/conversion-errors';
+import { parseJson } from '#sql/values/json-text';
 import { type SqlType, isString, isTemporal } from '#sql/values/sql-type';
 
 import { BYTES_MAX } from './column-type';

@@ -1,8 +1,6 @@
-import { collationOf } from '#sql/values/collations';
-import { type SortKey, rowComparator } from '#sql/values/compare';
-import { isMemberType } from '#sql/values/convert';
+import { type SortKey, rowComparator, sortKeyOf } from '#sql/values/compare';
 import { rowBytes } from '#sql/values/memory-size';
-import { type SqlType, TEXT } from '#sql/values/sql-type';
+import { TEXT } from '#sql/values/sql-type';
 import type { Row, Value } from '#kit/sql/value';
 
 import type { Interruption } from './interruption';
@@ -38,14 +36,14 @@ export class Sort implements PlanNode {
   ) {
     this.inputs = [input];
     this.line = { step: `sort${Number.isFinite(maxRows) ? `, first ${maxRows}` : ''}` };
-    this.isComputed = keys.map(({ type }) => hasSortKey(type));
+    this.isComputed = keys.map(({ type }) => sortKeyOf(type) !== undefined);
     this.values = keys.map(({ slot, type }) => {
-      if (!hasSortKey(type)) return (row) => row[slot]!;
-      const { sortKey } = collationOf(type);
+      const sortKey = sortKeyOf(type);
+      if (sortKey === undefined) return (row) => row[slot]!;
       return (row) => (typeof row[slot] === 'string' ? sortKey(row[slot]) : null);
     });
     const order = rowComparator(
-      keys.map((key, slot) => ({ ...key, slot, type: hasSortKey(key.type) ? TEXT : key.type })),
+      keys.map((key, slot) => ({ ...key, slot, type: this.isComputed[slot] ? TEXT : key.type })),
     );
     this.compare = (left, right) => order(left.keys, right.keys);
   }
@@ -97,10 +95,6 @@ export class Sort implements PlanNode {
     }
     return merged;
   }
-}
-
-function hasSortKey(type: SqlType): boolean {
-  return type.kind === 'text' && type.collation !== undefined && !isMemberType(type);
 }
 
 function* rowsOf(entries: readonly Entry[]): Generator<Row> {

@@ -1,12 +1,12 @@
 import { BINARY_COLLATION } from '#sql/values/collations';
-import { Coercibility, NULL_TYPE, isString, isTemporal } from '#sql/values/sql-type';
+import { Coercibility, NULL_TYPE, isString, isTemporal, withoutJson } from '#sql/values/sql-type';
 
 import { buildArithmetic, invertedBits, negation } from './arithmetic';
 import { cast, collated } from './cast';
 import { between, buildComparison, caseConditions, isComparison } from './comparisons';
 import type { SessionContext } from './compile-context';
 import { like, logical, negated, regexp, buildIsTest } from './conditions';
-import { type Expression, roundToDisplayScale, constant } from './expression';
+import { type Expression, roundToDisplayScale, constant, deriveExpression } from './expression';
 import { caseWhen } from './flow';
 import { callFunction } from './functions/call-function';
 import { isIn } from './membership';
@@ -65,6 +65,8 @@ function made(operation: Operation, operands: readonly Expression[], session: Se
       return inCollation(callFunction(operation.name, operands, session), operation.collation);
     case 'shown':
       return roundToDisplayScale(first);
+    case 'jsonText':
+      return deriveExpression(withoutJson(first.type), [first], first.evaluate);
   }
 }
 

@@ -15,14 +15,14 @@ import {
   toText,
 } from '#sql/values/convert';
 import { FLOAT_MAX } from '#sql/values/format-double';
+import { jsonOfValue, parseJson, printJson } from '#sql/values/json-text';
 import { roundedSeconds } from '#sql/values/round-seconds';
-import { Coercibility, DATE, type SqlType, isString, isTemporal } from '#sql/values/sql-type';
+import { Coercibility, DATE, type SqlType, isJson, isString, isTemporal } from '#sql/values/sql-type';
 
 import type { SessionContext } from './compile-context';
 import { type Expression, deriveExpression } from './expression';
 import { digitsOf, integerType } from './integer-types';
 import { incorrectDate, validated } from './invalid-values';
-import { parseJson, printJson } from './json/json-text';
 import { offsetAfter, textOfUnits, typeAsString } from './strings';
 import { canWarn, checkedNumber, isParsedAsNumber, truncated, warn } from './warnings';
 
@@ -75,7 +75,8 @@ function conversion(from: SqlType, to: SqlType, length: number | undefined, sess
   if (to.kind === 'integer') return castToInteger(from, to, session);
   if (to.kind === 'decimal') return castToDecimal(from, to.scale!, length ?? 10, session);
   if (to.kind === 'binary') return castToBytes(from, length, session);
-  if (to.declared?.name === 'json') return (value) => castToJson(toText(value, from));
+  if (isJson(to))
+    return (value) => castToJson(from.kind === 'integer' ? jsonOfValue(value, from) : toText(value, from));
   if (to.kind === 'text') return castToText(from, to, length, session);
   if (to.declared?.name === 'float')
     return (value) => Math.fround(Math.max(-FLOAT_MAX, Math.min(FLOAT_MAX, toDouble(value, from))));

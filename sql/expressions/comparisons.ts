@@ -2,8 +2,8 @@
 import { type Value, booleanOf } from '#kit/sql/value';
 import type { BinaryOperator } from '#sql/parser/ast';
 import { stringComparisonType } from '#sql/values/coercibility';
-import { comparisonType, comparator, yearOfConstant } from '#sql/values/compare';
-import { DOUBLE, INTEGER, type SqlType, isExact, isString, isTemporal } from '#sql/values/sql-type';
+import { COMPARED_AS_JSON, comparisonType, comparator, yearOfConstant } from '#sql/values/compare';
+import { DOUBLE, INTEGER, type SqlType, isExact, isJson, isString, isTemporal } from '#sql/values/sql-type';
 
 import type { SessionContext } from './compile-context';
 import { type Expression, constant, convertedTo, deriveExpression, evaluatedOnce, valueIfConstant } from './expression';
@@ -77,7 +77,7 @@ export function refineConstant(other: Expression, operand: Expression, session: 
   const isYear = declared?.name === 'year' && (other.slot !== undefined || other.isOfOuterRow === true);
   if (!isYear && !(declared?.name === 'bigint' && operand.type.kind === 'double')) return operand;
   const value = valueIfConstant(validated(operand, INTEGER, session)) ?? null;
-  if (value === null || isTemporal(operand.type)) return operand;
+  if (value === null || isTemporal(operand.type) || isJson(operand.type)) return operand;
   const number = isYear ? yearOfConstant(value, operand.type) : value;
   if (typeof number === 'bigint') return constant(number, INTEGER);
   const isWhole = typeof number === 'number' && Number.isInteger(number) && Math.abs(number) < 2 ** 63;
@@ -91,13 +91,14 @@ export function keyOfType({ kind, collation, scale, isForComparison }: SqlType):
 
 /**
  * The types in which `IN` and `CASE` compare an operand with each item. Each pair has its own type, but all strings
- * share one collation.
+ * share one collation. If one value is JSON, all are compared as JSON.
  */
 export function comparisonTypes(
   operand: SqlType,
   items: readonly SqlType[],
   operation: string,
 ): { readonly types: readonly SqlType[]; readonly isPairwise: boolean } {
+  if (isJson(operand) || items.some(isJson)) return { types: items.map(() => COMPARED_AS_JSON), isPairwise: true };
   const distinct = [...new Set(items)];
   const strings = isString(operand) ? distinct.filter(isString) : [];
   const shared = strings.length > 1 ? stringComparisonType([operand, ...strings], operation) : undefined;

@@ -9,7 +9,7 @@ import {
   TEXT,
   decimalType,
   isExact,
-  isString,
+  isJson,
 } from '#sql/values/sql-type';
 import { wrongWidth } from '#sql/parser/row-expressions';
 import { collationField, collationNamed } from '#sql/values/collations';
@@ -31,6 +31,7 @@ import { existsSubquery, inSubquery, scalarSubquery } from './subquery';
  */
 export function compile(node: ExpressionNode, context: CompileContext): Expression {
   const of = (operand: ExpressionNode): Expression => compile(operand, context);
+  const ofText = (operand: ExpressionNode): Expression => jsonAsText(of(operand), context.session);
   const { scope, session } = context;
   switch (node.kind) {
     case 'literal':
@@ -58,7 +59,7 @@ export function compile(node: ExpressionNode, context: CompileContext): Expressi
         session,
       );
     case 'between':
-      return applyOperation(node, [node.operand, node.low, node.high].map(of), session);
+      return applyOperation(node, [node.operand, node.low, node.high].map(ofText), session);
     case 'in': {
       const operand = valuesOf(node.operand);
       const list = node.list.flatMap((item) => valuesLike(node.operand, item));
@@ -74,8 +75,12 @@ export function compile(node: ExpressionNode, context: CompileContext): Expressi
     case 'regexp':
       return applyOperation(node, [of(node.operand), of(node.pattern)], session);
     case 'case': {
-      const operands = [node.operand, ...node.branches.flatMap(({ when, then }) => [when, then]), node.otherwise];
-      const compiled = operands.filter((operand) => operand !== undefined).map(of);
+      const operands = [
+        node.operand && ofText(node.operand),
+        ...node.branches.flatMap(({ when, then }) => [ofText(when), of(then)]),
+        node.otherwise && of(node.otherwise),
+      ];
+      const compiled = operands.filter((operand) => operand !== undefined);
       return applyOperation({ kind: 'case', hasOperand: node.operand !== undefined }, compiled, session);
     }
     case 'call':
@@ -121,10 +126,12 @@ function valuesLike(operand: ExpressionNode, item: ExpressionNode): readonly Exp
   return item.items.flatMap((each, i) => valuesLike(operand.items[i]!, each));
 }
 
-/**
- * Beside an exact number, a quotient is compared by the digits that it shows. Beside a text that is no JSON, the result
- * of `JSON_EXTRACT` is compared without its quotes.
- */
+/** In MySQL, `BETWEEN` and `CASE` do not know the order of JSON. They compare its text, or the number in it. */
+function jsonAsText(operand: Expression, session: SessionContext): Expression {
+  return isJson(operand.type) ? applyOperation({ kind: 'jsonText' }, [operand], session) : operand;
+}
+
+/** Beside an exact number, a quotient is compared by the digits that it shows. */
 function asCompared(
   node: Extract<ExpressionNode, { kind: 'binary' }>,
   operands: readonly Expression[],
@@ -132,10 +139,8 @@ function asCompared(
 ): readonly Expression[] {
   if (!isComparison(node.operator)) return operands;
   return operands.map((operand, i) => {
-    const other = operands[1 - i]!.type;
-    if (hasHiddenDigits(operand) && isExact(other)) return applyOperation({ kind: 'shown' }, [operand], session);
-    const isUnquoted = operand.type.isJsonPart === true && isString(other) && other.declared?.name !== 'json';
-    return isUnquoted ? applyOperation({ kind: 'call', name: 'JSON_UNQUOTE' }, [operand], session) : operand;
+    const isRounded = hasHiddenDigits(operand) && isExact(operands[1 - i]!.type);
+    return isRounded ? applyOperation({ kind: 'shown' }, [operand], session) : operand;
   });
 }
 

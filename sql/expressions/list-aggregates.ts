@@ -4,12 +4,12 @@ import { sqlError } from '#kit/sql/errors';
 import type { Row, Value } from '#kit/sql/value';
 import { hashKeyOf, rowComparator } from '#sql/values/compare';
 import { toBinary } from '#sql/values/convert';
+import { JSON_TYPE, jsonOfValue } from '#sql/values/json-text';
 import { keyBytes, rowBytes } from '#sql/values/memory-size';
 import { type SqlType, TEXT } from '#sql/values/sql-type';
 
 import type { SessionContext } from './compile-context';
 import type { Expression } from './expression';
-import { JSON_TYPE, jsonOfValue } from './json/json-text';
 import { stringForm } from './strings';
 import { warn } from './warnings';
 

@@ -22,4 +22,6 @@ export type Operation =
   /** `collation`: that of the connection. Missing: the default. */
   | (Kind<'call', 'name'> & { readonly collation?: string | undefined })
   /** Rounds a decimal to its displayed digits: see `roundToDisplayScale`. */
-  | { readonly kind: 'shown' };
+  | { readonly kind: 'shown' }
+  /** Makes JSON a text: see `withoutJson`. */
+  | { readonly kind: 'jsonText' };

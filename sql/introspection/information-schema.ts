@@ -7,7 +7,7 @@ import { columnsOfView } from '#sql/planner/views';
 import { collationOf } from '#sql/values/collations';
 
 import { EMPTY_TABLES } from './empty-tables';
-import { type VirtualRows, planVirtualTable, splitWords } from './virtual-table';
+import { type VirtualRows, planVirtualTable, resultColumn, splitWords } from './virtual-table';
 import * as schemaRows from './schema-rows';
 import type { Fields } from './schema-rows';
 import type { ServerInfo } from './server-info';
@@ -43,7 +43,10 @@ const TABLES: Readonly<Record<string, InformationTable>> = {
     columns: `TABLE_CATALOG TABLE_SCHEMA TABLE_NAME TABLE_TYPE ENGINE VERSION# ROW_FORMAT TABLE_ROWS# AVG_ROW_LENGTH#
       DATA_LENGTH# MAX_DATA_LENGTH# INDEX_LENGTH# DATA_FREE# AUTO_INCREMENT# CREATE_TIME UPDATE_TIME CHECK_TIME
       TABLE_COLLATION CHECKSUM# CREATE_OPTIONS TABLE_COMMENT`,
-    rows: ({ schema, serverInfo }) => tablesAndViews([...schema.tables, ...(schema.views ?? [])], serverInfo),
+    rows: async ({ schema, serverInfo }) => [
+      ...(await tablesAndViews([...schema.tables, ...(schema.views ?? [])], serverInfo)),
+      ...systemViews(),
+    ],
   },
   COLUMNS: {
     columns: `TABLE_CATALOG TABLE_SCHEMA TABLE_NAME COLUMN_NAME ORDINAL_POSITION# COLUMN_DEFAULT IS_NULLABLE DATA_TYPE
@@ -53,6 +56,7 @@ const TABLES: Readonly<Record<string, InformationTable>> = {
     rows: (sources) => [
       ...perTable(schemaRows.columnsOfTable)(sources),
       ...(sources.schema.views ?? []).flatMap((view) => columnsIfValid(sources.planner, view)),
+      ...informationTableNames().flatMap(columnsOfSystemView),
     ],
   },
   STATISTICS: {
@@ -128,6 +132,18 @@ export function planInformationTable(planner: Planner, name: string, serverInfo:
 
 export function informationTableNames(): readonly string[] {
   return Object.keys(TABLES).sort();
+}
+
+/** The rows of `TABLES` for the tables of `information_schema` itself. */
+export function systemViews(): readonly Fields[] {
+  return informationTableNames().map((name) => schemaRows.systemViewFields({ database: INFORMATION_SCHEMA, name }));
+}
+
+/** @param name a table of `information_schema`, in upper case */
+export function columnsOfSystemView(name: string): readonly Fields[] {
+  const columns = splitWords(TABLES[name]!.columns).map(resultColumn);
+  const all = schemaRows.columnsOfQuery({ database: INFORMATION_SCHEMA, name }, columns);
+  return all.map((fields) => ({ ...fields, PRIVILEGES: 'select' }));
 }
 
 /** Picks the fields with these names. */

@@ -63,6 +63,10 @@ export function viewFields(view: View): Fields {
   };
 }
 
+export function systemViewFields(view: Named): Fields {
+  return { ...place(view), TABLE_TYPE: 'SYSTEM VIEW', VERSION: 10, CREATE_OPTIONS: '', TABLE_COMMENT: '' };
+}
+
 export function columnsOfTable(table: Table): readonly Fields[] {
   return table.order.map((id, i) => columnFields(table, table.columns[id]!, i + 1, keyOf(table, id)));
 }

@@ -10,7 +10,14 @@ import type { PlannedQuery, Planner } from '#sql/planner/planner';
 import { columnsOfView } from '#sql/planner/views';
 import { TEXT } from '#sql/values/sql-type';
 
-import { INFORMATION_SCHEMA, informationTableNames, rowsOf, tablesAndViews } from './information-schema';
+import {
+  INFORMATION_SCHEMA,
+  columnsOfSystemView,
+  informationTableNames,
+  rowsOf,
+  systemViews,
+  tablesAndViews,
+} from './information-schema';
 import { type VirtualTable, planVirtualTable, splitWords } from './virtual-table';
 import { printCreateDatabase, printCreateTable, printCreateView } from './print-definitions';
 import { type Fields, columnsOfQuery, columnsOfTable, nextIdOf, statisticsOf, viewFields } from './schema-rows';
@@ -61,11 +68,12 @@ const SHOWN: Readonly<Record<ShowNode['what'], (request: Request) => VirtualTabl
   tables: showTables,
   tableStatus(request) {
     const all = contentsOf(request);
+    const isSystem = databaseOf(request) === INFORMATION_SCHEMA;
     return selection(
       `Name=TABLE_NAME Engine Version# Row_format Rows#=TABLE_ROWS Avg_row_length# Data_length#
       Max_data_length# Index_length# Data_free# Auto_increment# Create_time Update_time Check_time
       Collation=TABLE_COLLATION Checksum# Create_options Comment=TABLE_COMMENT`,
-      () => tablesAndViews(all, request.serverInfo),
+      () => (isSystem ? systemViews() : tablesAndViews(all, request.serverInfo)),
     );
   },
   columns: showColumns,
@@ -169,9 +177,7 @@ function showColumns(request: Request): VirtualTable {
 
 function columnsOf(request: Request): readonly Fields[] {
   const { planner, node } = request;
-  const virtual = planner.virtualTable(node.table!);
-  if (virtual !== undefined)
-    return columnsOfQuery({ database: INFORMATION_SCHEMA, name: node.table!.name }, virtual.columns);
+  if (planner.virtualTable(node.table!) !== undefined) return columnsOfSystemView(node.table!.name.toUpperCase());
   const found = tableOrView(request);
   return 'query' in found ? columnsOfQuery(found, columnsOfView(planner, found)) : columnsOfTable(found);
 }

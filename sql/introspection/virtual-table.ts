@@ -27,7 +27,7 @@ export function planVirtualTable({ columns, rows }: VirtualTable): PlannedQuery 
   return { columns: columns.map(resultColumn), node: new ComputedRows(typeof rows === 'function' ? rows : () => rows) };
 }
 
-function resultColumn(name: string): ResultColumn {
+export function resultColumn(name: string): ResultColumn {
   return /^\w+#$/.test(name) ? { name: name.slice(0, -1), type: INTEGER } : { name, type: NAME };
 }
 

@@ -1,6 +1,7 @@
 import { type Expression, constant } from '#sql/expressions/expression';
 import { prefixOfPattern } from '#sql/expressions/like-pattern';
-import { NULL_TYPE } from '#sql/values/sql-type';
+import { parseJson, unquoted } from '#sql/values/json-text';
+import { NULL_TYPE, type SqlType, TEXT, isJson, withoutJson } from '#sql/values/sql-type';
 
 /**
  * A bound that a condition puts on one column, in a form that an index can use. The bound may be looser than the
@@ -39,17 +40,41 @@ export function boundsOf({ test }: Expression): readonly ColumnBound[] {
   const { slot } = test.operand;
   if (slot === undefined) return [];
   if (test.kind === 'null') return [{ slot, kind: 'equal', values: [constant(null, NULL_TYPE)], findsNull: true }];
-  if (test.kind === 'in') return [{ slot, kind: 'equal', values: test.list }];
+  if (test.kind === 'in') return equalTo(slot, test.operand.type, test.list, false);
   const { isConstant, evaluate, type } = test.pattern;
   const pattern = isConstant && type.kind === 'text' ? evaluate([]) : null;
   const prefix = typeof pattern === 'string' ? prefixOfPattern(pattern, test.escape) : '';
   return prefix === '' ? [] : [{ slot, kind: 'start', values: [constant(prefix, type)] }];
 }
 
-function boundOf({ slot }: Expression, operator: string, value: Expression): readonly ColumnBound[] {
+function boundOf({ slot, type }: Expression, operator: string, value: Expression): readonly ColumnBound[] {
   if (slot === undefined || value.subqueries.length > 0) return [];
-  if (operator === '=' || operator === '<=>')
-    return [{ slot, kind: 'equal', values: [value], findsNull: operator === '<=>' }];
+  if (operator === '=' || operator === '<=>') return equalTo(slot, type, [value], operator === '<=>');
+  // No index has the order of JSON, in which every number is less than every string.
+  if (isJson(type) || isJson(value.type)) return [];
   if (operator === '<' || operator === '<=') return [{ slot, kind: 'max', values: [value] }];
   return operator === '>' || operator === '>=' ? [{ slot, kind: 'min', values: [value] }] : [];
+}
+
+function equalTo(
+  slot: number,
+  column: SqlType,
+  values: readonly Expression[],
+  findsNull: boolean,
+): readonly ColumnBound[] {
+  // An index of JSON has the texts, and equal values can have different texts.
+  if (isJson(column)) return [];
+  return [{ slot, kind: 'equal', values: values.map((value) => scalarFor(column, value)), findsNull }];
+}
+
+/** A column can equal JSON only if it equals the string or the number in it. Other values stay as they are. */
+function scalarFor(column: SqlType, value: Expression): Expression {
+  if (!isJson(value.type)) return value;
+  if (column.kind !== 'text') return { ...value, type: withoutJson(value.type) };
+  const evaluate: Expression['evaluate'] = (row) => {
+    const text = value.evaluate(row);
+    const json = typeof text === 'string' ? parseJson(text) : undefined;
+    return typeof json === 'string' ? unquoted(json) : text;
+  };
+  return { ...value, type: TEXT, evaluate };
 }

@@ -15,7 +15,11 @@ import {
   splitNumber,
   toInteger,
 } from './convert';
-import { BINARY, DOUBLE, INTEGER, type SqlType, decimalType, isExact, isString, isTemporal } from './sql-type';
+import { jsonKey, jsonSortKey } from './json-order';
+import { BINARY, DOUBLE, INTEGER, type SqlType, decimalType, isExact, isJson, isString, isTemporal } from './sql-type';
+
+/** As in MySQL, a value that is compared with JSON becomes JSON. */
+export const COMPARED_AS_JSON: SqlType = { kind: 'text', declared: { name: 'json' }, isForComparison: true };
 
 /**
  * The type to which MariaDB converts two values before it compares them.
@@ -26,6 +30,7 @@ import { BINARY, DOUBLE, INTEGER, type SqlType, decimalType, isExact, isString, 
 export function comparisonType(left: SqlType, right: SqlType, operation = '='): SqlType {
   if (left.kind === 'null') return right;
   if (right.kind === 'null') return left;
+  if (isJson(left) || isJson(right)) return COMPARED_AS_JSON;
   if (isTemporal(left) || isTemporal(right)) return comparisonOfDates([left, right]);
   if (isString(left) && isString(right)) return comparisonOfStrings(left, right, operation);
   if (left.kind === 'double' || right.kind === 'double') return comparisonOfDoubles(left, right);
@@ -85,7 +90,12 @@ function compareTimes(left: Value, right: Value): number {
 
 type Order = (left: Value, right: Value) => number;
 
+function byKey(keyOf: (text: string) => string): Order {
+  return (left, right) => compareText(keyOf(left as string), keyOf(right as string));
+}
+
 function comparatorOf(type: SqlType): Order {
+  if (isJson(type)) return byKey(jsonKey);
   if (type.kind === 'time') return compareTimes;
   if (type.kind !== 'text' || type.collation === undefined) return compareValues;
   const { compare } = collationOf(type);
@@ -104,12 +114,28 @@ export function comparator(type: SqlType): Order {
   return nullsFirst(comparatorOf(type));
 }
 
-/** The order of `ORDER BY`. Unlike `comparator`, it sorts `ENUM` and `SET` values in the order of their definition. */
+/**
+ * The order of `ORDER BY`. Unlike `comparator`, it sorts `ENUM` and `SET` values in the order of their definition, and
+ * JSON arrays by their length.
+ */
 export function sortComparator(type: SqlType): Order {
+  if (isJson(type)) return nullsFirst(byKey(jsonSortKey));
   if (!isMemberType(type)) return comparator(type);
   return nullsFirst((left, right) =>
     compareValues(memberNumber(left as string, type), memberNumber(right as string, type)),
   );
+}
+
+/**
+ * Returns a function that maps texts to keys, whose code points are in the order of `ORDER BY`. Equal values have the
+ * same key.
+ * @returns `undefined` if the values need no keys
+ */
+export function sortKeyOf(type: SqlType): ((text: string) => string) | undefined {
+  if (isJson(type)) return jsonSortKey;
+  return type.kind === 'text' && type.collation !== undefined && !isMemberType(type)
+    ? collationOf(type).sortKey
+    : undefined;
 }
 
 /** A value by which rows are sorted. */
@@ -150,8 +176,8 @@ export function comparison(left: SqlType, right: SqlType): (left: Value, right: 
 
 /** Returns a function that computes keys for hash tables. Equal values of the type have the same key. */
 export function hashKeyOf(type: SqlType): (value: Value) => string {
-  if (type.kind !== 'text' || type.collation === undefined) return hashKey;
-  const { sortKey } = collationOf(type);
+  if (type.kind !== 'text' || (type.collation === undefined && !isJson(type))) return hashKey;
+  const sortKey = isJson(type) ? jsonKey : collationOf(type).sortKey;
   return (value) => hashKey(value === null ? null : sortKey(value as string));
 }
 

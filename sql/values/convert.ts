@@ -9,7 +9,7 @@ import { collationOf } from './collations';
 import { type DateTime, ZERO_DATE, formatDate, formatDateTime } from './dates';
 import { formatDouble, formatFloat } from './format-double';
 import { dateOfNumber, dateOfText, isInMonth, timeOfNumber, timeOfText } from './parse-temporal';
-import { type SqlType, isTemporal } from './sql-type';
+import { type SqlType, isJson, isTemporal } from './sql-type';
 
 type NotNull = Exclude<Value, null>;
 
@@ -172,9 +172,18 @@ export function formatClampedTime(us: number, scale: number): string {
   return formatTime(Math.sign(us) * (magnitude - (magnitude % 10 ** (6 - scale))), scale);
 }
 
+/** A value that is compared with JSON. Dates, times and bytes equal no JSON value, so their result is no valid JSON. */
+function toComparedJson(value: NotNull, from: SqlType): string {
+  if ('isBoolean' in from) return value === 0n ? 'false' : 'true';
+  if (isNumber(value)) return toText(value);
+  if (from.kind !== 'text') return `${from.kind} ${textToParse(value)}`;
+  return isJson(from) ? toText(value) : JSON.stringify(value);
+}
+
 /** Whether `convert` can change a value. */
 export function needsConversion(from: SqlType, to: SqlType): boolean {
   if (to.kind === 'null') return false;
+  if (isJson(to) && to.isForComparison === true) return !isJson(from);
   if (from.kind !== to.kind || from.omitsZeroFraction !== to.omitsZeroFraction) return true;
   return isTemporal(to) ? from.scale !== to.scale : to.kind === 'double' && to.isForComparison === true;
 }
@@ -194,6 +203,7 @@ export function convert(value: Value, from: SqlType, to: SqlType): Value {
     case 'double':
       return to.isForComparison ? Number(toDouble(value, from).toFixed(scale)) : toDouble(value, from);
     case 'text':
+      if (isJson(to) && to.isForComparison === true) return toComparedJson(value, from);
       return value instanceof Uint8Array ? decodeOrThrow(value, collationOf(to).characterSet) : toText(value, from);
     case 'binary':
       return toBinary(value, from);

@@ -30,8 +30,8 @@ export interface SqlType {
    */
   readonly isJsonPart?: boolean;
   /**
-   * Set by `comparisonType` where a comparison converts differently: a value that is no date becomes the zero date, and
-   * a double is rounded to `scale`.
+   * Set by `comparisonType` where a comparison converts differently: a value that is no date becomes the zero date, a
+   * double is rounded to `scale`, and a text that is compared with JSON becomes a JSON string.
    */
   readonly isForComparison?: boolean;
 }
@@ -84,6 +84,16 @@ export function isExact({ kind }: SqlType): boolean {
 
 export function isString({ kind }: SqlType): boolean {
   return kind === 'text' || kind === 'binary';
+}
+
+export function isJson({ declared }: SqlType): boolean {
+  return declared?.name === 'json';
+}
+
+/** The type of JSON in an operation that compares it as a text or a number. Other types stay as they are. */
+export function withoutJson(type: SqlType): SqlType {
+  const { declared: _, ...text } = type;
+  return isJson(type) ? { ...text, isJsonPart: true } : type;
 }
 
 /** Whether a number is unsigned. A decimal column has this only in its declaration. */

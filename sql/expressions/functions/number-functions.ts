@@ -1,6 +1,14 @@
 import { rejectTimeAsDate, toDecimal, toDouble } from '#sql/values/convert';
 import { commonType } from '#sql/values/common-type';
-import { DOUBLE, type SqlType, isExact, isString, isTemporal, isUnsignedNumber } from '#sql/values/sql-type';
+import {
+  DOUBLE,
+  type SqlType,
+  isExact,
+  isString,
+  isTemporal,
+  isUnsignedNumber,
+  withoutJson,
+} from '#sql/values/sql-type';
 import { comparator } from '#sql/values/compare';
 import { outOfRange } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
@@ -52,7 +60,7 @@ function extreme(sign: number): SqlFunction {
           ? { kind: 'datetime', scale: type.scale ?? 0, isForComparison: true }
           : type;
       const [order, converted] = [
-        comparator(type),
+        comparator(withoutJson(type)),
         operands.map((operand) => convertedTo(type, convertedTo(compared, validatedOrNull(operand, type, session)))),
       ];
       return deriveExpression(type, converted, (row) => {

@@ -3,12 +3,12 @@ import type { ErrorName } from '#kit/sql/error-codes';
 import { sqlError } from '#kit/sql/errors';
 import type { Row, Value } from '#kit/sql/value';
 import { toText } from '#sql/values/convert';
+import { JSON_TYPE, type Json, jsonOfValue, parseJson, printJson, unquoted } from '#sql/values/json-text';
 
 import { deriveExpression } from '../expression';
 import { type SqlFunction, wrongCount } from '../functions/define-function';
 import { canWarn, warn } from '../warnings';
 import { type Leg, parsePath } from './json-path';
-import { JSON_TYPE, type Json, jsonOfValue, parseJson, printJson, unquoted } from './json-text';
 
 interface Change {
   /** Whether a value that exists is replaced, and whether a missing one is added. */

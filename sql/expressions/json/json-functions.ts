@@ -4,6 +4,7 @@ import { sqlError } from '#kit/sql/errors';
 import { type Value, booleanOf } from '#kit/sql/value';
 import { UTF8MB4 } from '#sql/values/character-sets';
 import { toText } from '#sql/values/convert';
+import { JSON_TYPE, type Json, jsonOfValue, parseJson, printJson, unquoted } from '#sql/values/json-text';
 import type { SqlType } from '#sql/values/sql-type';
 
 import { type Expression, deriveExpression } from '../expression';
@@ -14,7 +15,6 @@ import { COERCIBLE_TEXT, SYSTEM_TEXT, stringForm } from '../strings';
 import { canWarn, warn } from '../warnings';
 import { JSON_CHANGES } from './json-changes';
 import { type Path, parsePath } from './json-path';
-import { JSON_TYPE, type Json, jsonOfValue, parseJson, printJson, unquoted } from './json-text';
 
 /**
  * Defines a function of documents, which are followed by paths.

@@ -1,5 +1,5 @@
 /** JSON paths, such as `$.items[0].name`. */
-import { type Json, parseJson, unquoted } from './json-text';
+import { type Json, parseJson, unquoted } from '#sql/values/json-text';
 
 /** One step of a path. It returns the values that it selects in a value. */
 type Step = (json: Json) => readonly Json[];

@@ -1,7 +1,8 @@
 /** Parses and prints JSON. `JSON.parse` would round large numbers, and would sort keys that look like integers. */
 import type { Value } from '#kit/sql/value';
-import { toText } from '#sql/values/convert';
-import { Coercibility, type SqlType, isExact } from '#sql/values/sql-type';
+
+import { toText } from './convert';
+import { Coercibility, type SqlType, isExact, isJson } from './sql-type';
 
 /** A scalar is its text as written: a string has its quotes. So has a key. */
 export type Json = string | { readonly items: readonly Json[]; readonly keys?: readonly string[] };
@@ -95,5 +96,5 @@ export function jsonOfValue(value: Value, type: SqlType): string {
   if (value === null) return 'null';
   if ('isBoolean' in type) return value === 0n ? 'false' : 'true';
   const text = toText(value, type);
-  return isExact(type) || type.kind === 'double' || type.declared?.name === 'json' ? text : JSON.stringify(text);
+  return isExact(type) || type.kind === 'double' || isJson(type) ? text : JSON.stringify(text);
 }
