@@ -6,11 +6,13 @@ import { EDITION } from '#grader/catalogue/course';
 import { ClusterClient, type ReachableCluster } from '#server/connect/cluster-client';
 import { ClusterError } from '#server/system/cluster-error';
 import { type ClusterPlace, reachCluster } from '#server/connect/find-cluster';
-import { GaveUp } from '#server/system/waiting';
+import { GaveUp, type Pending } from '#server/system/waiting';
 import { TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { ByteNotation } from '#operations/byte-notation';
+import { SEE_STATUS, isSilence } from '#operations/cluster/code-hints';
 import { printError, printErrorUnwrapped } from '#cli/print';
+import { waitUntil } from '#cli/progress/waits';
 import { findParts, loadModules } from '#operations/solution-code';
 import { hasReferenceOf } from '#grader/edition';
 import { pagePaths } from '#grader/output/page-path';
@@ -68,6 +70,11 @@ export async function changefeed(flags: ChangefeedFlags): Promise<ExitCode> {
       printError(error.message);
       return EXIT.failed;
     }
+    // A feed that has seen its table replaced is about to end, so it does not wait for its last requests.
+    if (isSilence(error as Error)) {
+      printError(`The feed cannot continue: ${(error as Error).message}. ${SEE_STATUS}`);
+      return EXIT.failed;
+    }
     if (error instanceof NoTransactions) throw new UsageError(`A change feed needs transactions: ${error.message}.`);
     // Compare the error's name: the change feed reader is loaded with its own copy of the class `PositionTooOld`, so
     // `instanceof` would fail.
@@ -108,22 +115,44 @@ function placeOf({ copyTo = '', ca, tokenFile }: ChangefeedFlags): ClusterPlace 
 
 async function print(source: ClusterClient, flags: ChangefeedFlags): Promise<ExitCode> {
   const file = flags.position === undefined ? undefined : new PositionFile(flags.position);
-  const from = laterOf(file?.read(), flags.from) ?? (await now(source));
-  const table = flags.table === undefined ? undefined : await openTable(source, flags.table, flags.solution);
+  const from = laterOf(file?.read(), flags.from) ?? (await untilAnswered(() => now(source), flags));
+  const { table: name, solution } = flags;
+  const table = name === undefined ? undefined : await untilAnswered(() => openTable(source, name, solution), flags);
   const feed = await feedOf(source, { range: table?.range ?? rangeOf(flags), from, flags });
   const lines = table ?? new KeyLines(flags.hex === true);
   return follow(feed, printer({ lines, file, showsResolved: flags.resolved === true }));
 }
 
 async function copy(source: ClusterClient, other: ClusterClient, flags: ChangefeedFlags): Promise<ExitCode> {
-  const name = `${await clusterName(source.transactions({ keyPrefix: EMPTY_BYTES }))}/${flags.prefix ?? ''}`;
+  const sourceName = await untilAnswered(() => clusterName(source.transactions({ keyPrefix: EMPTY_BYTES })), flags);
   const target = new ClusterTarget(
     other.transactions({ keyPrefix: EMPTY_BYTES, origin: COPY_ORIGIN, usesOnePhaseCommit: true }),
-    name,
+    `${sourceName}/${flags.prefix ?? ''}`,
   );
-  const from = laterOf(await target.position(), flags.from) ?? 0n;
+  const position = await untilAnswered(() => target.position(), flags, 'the other cluster');
+  const from = laterOf(position, flags.from) ?? 0n;
   const feed = await feedOf(source, { range: rangeOf(flags), from, flags: { ...flags, skipCopies: true } });
   return follow(feed, copier(target, flags.solution));
+}
+
+/**
+ * Repeats a request of the feed's start while the cluster does not answer it. The request must be safe to repeat.
+ * @throws GaveUp only with `--once`. An endless feed outlasts every outage
+ */
+function untilAnswered<Result>(
+  request: () => Promise<Result>,
+  { once }: ChangefeedFlags,
+  cluster = 'the cluster',
+): Promise<Result> {
+  const look = async (): Promise<Pending | { readonly result: Result }> => {
+    try {
+      return { result: await request() };
+    } catch (error) {
+      if (!isSilence(error as Error)) throw error;
+      return { what: `${cluster} to answer`, reason: (error as Error).message };
+    }
+  };
+  return waitUntil(look, { say: printError, patienceMs: once === true ? undefined : Infinity, advice: SEE_STATUS });
 }
 
 /** Where a feed resumes: at its saved position, or at `from` if the user wants to skip changes. */
@@ -143,7 +172,7 @@ interface FeedOptions {
 
 async function feedOf(source: ClusterClient, { range, from, flags }: FeedOptions): Promise<Feed> {
   const { folders } = findParts(flags.solution, ['lab6c'], 'A change feed');
-  const present = await now(source);
+  const present = await untilAnswered(() => now(source), flags);
   if (from > present)
     throw new UsageError(
       `The position ${from} is ahead of this cluster, whose timestamp is ${present}, so the feed would skip changes. ` +

@@ -34,12 +34,14 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  for (const { client, cluster, directory } of [source, target]) {
-    client.close();
-    await cluster.stop();
-    rmSync(directory, { recursive: true, force: true });
-  }
+  for (const place of [source, target]) await stop(place);
 });
+
+async function stop({ client, cluster, directory }: Place): Promise<void> {
+  client.close();
+  await cluster.stop();
+  rmSync(directory, { recursive: true, force: true });
+}
 
 async function start(stores: number): Promise<Place> {
   const directory = mkdtempSync(join(tmpdir(), 'typekv-changefeed-'));
@@ -190,4 +192,33 @@ test('two clusters that copy each other have the same data, and copy each transa
     '--once',
   );
   expect(linesIn(feed.stdout)).toHaveLength(4);
+});
+
+/** Completes when the process says that it waits, or has ended. */
+function waits(child: ChildProcess): Promise<unknown> {
+  return new Promise((resolve) => child.once('exit', resolve).stderr!.once('data', resolve));
+}
+
+test('a feed that starts while its source or its target has no majority waits for it', async () => {
+  const place = await start(2);
+  try {
+    await write(place, 'outage', 1);
+    await write(target, 'inbound', 1);
+    place.cluster.pause(2);
+    const feeds = [
+      ['--directory', place.directory, '--prefix', 'outage/', '--from', '0'],
+      ['--directory', place.directory, '--prefix', 'outage/', '--copy-to', target.directory],
+      ['--directory', target.directory, '--prefix', 'inbound/', '--copy-to', place.directory],
+      ['--directory', place.directory, '--table', 'missing'],
+    ].map((words) => startTypekv('changefeed', '--once', ...words));
+    const ends = Promise.all(feeds.map((feed) => ended(feed)));
+    await Promise.all(feeds.map(waits));
+    place.cluster.resume(2);
+    const results = await ends;
+    expect(results.map(({ status }) => status)).toEqual([EXIT.pass, EXIT.pass, EXIT.pass, EXIT.usage]);
+    expect(linesIn(results[0]!.stdout)).toMatchObject([{ key: 'outage/a' }, { key: 'outage/b' }]);
+    for (const each of [place, target]) expect(await dataOf(each)).toMatchObject({ 'outage/a': '1', 'inbound/a': '1' });
+  } finally {
+    await stop(place);
+  }
 });
