@@ -91,8 +91,13 @@ const RULES: readonly Rule[] = [
     pair: [/^(YEAR|BIT)/, /^=?(DATE|TIME)/],
   },
   {
+    reason: 'Stated: JSON is compared by its value. MariaDB compares its text.',
+    uses: ['compare'],
+    pair: [/^JSON/, /./],
+  },
+  {
     reason: 'Stated: JSON has the default collation. In MariaDB, it has utf8mb4_bin.',
-    uses: ['compare', 'coalesce', 'union'],
+    uses: ['coalesce', 'union'],
     pair: [/^JSON/, /CHAR|TEXT|^ENUM|^SET/],
   },
   {
@@ -123,7 +128,7 @@ const RULES: readonly Rule[] = [
   {
     reason: 'MariaDB compares a BIT with a string as a number, but with its bytes if it uses an index.',
     uses: ['compare'],
-    pair: [/^BIT/, /^=(_binary|x)?'|CHAR|TEXT|BINARY|BLOB|^JSON/],
+    pair: [/^BIT/, /^=(_binary|x)?'|CHAR|TEXT|BINARY|BLOB/],
   },
 ];
 

@@ -3,7 +3,16 @@ import { dateOfText, isInMonth } from '#sql/values/parse-temporal';
 import { type Operand, isAvoided } from './avoided';
 import type { Random } from './random';
 import { ID, type RandomColumn, type RandomTable } from './random-schema';
-import { DATES, KINDS, type Kind, NUMBERS, anyLiteral, ordinaryLiteral, randomKind } from './random-values';
+import {
+  COMPARED_KINDS,
+  DATES,
+  KINDS,
+  type Kind,
+  NUMBERS,
+  anyLiteral,
+  ordinaryLiteral,
+  randomKind,
+} from './random-values';
 
 const OPERATORS = ['=', '=', '<>', '<', '<=', '>', '>=', '<=>'];
 const CASTS = ['SIGNED', 'UNSIGNED', 'DECIMAL(20,2)', 'DOUBLE', 'CHAR', 'BINARY', 'DATE', 'DATETIME(3)', 'TIME'];
@@ -137,7 +146,7 @@ export class RandomExpressions {
   /** A condition that cannot fail: it compares a column with ordinary values of its kind. */
   safeCondition(): string {
     const { random } = this;
-    const { sql, type } = this.column(KINDS.filter((kind) => kind !== 'json'))!;
+    const { sql, type } = this.column(COMPARED_KINDS)!;
     const value = (): string => ordinaryLiteral(random, type!.kind).replace(/^[\d.]+$/, random.of(['$&', "'$&'"]));
     return random.of<() => string>([
       () => `${sql} ${random.of(OPERATORS)} ${value()}`,

@@ -2,7 +2,7 @@ import { isAvoided } from './avoided';
 import type { Random } from './random';
 import { RandomExpressions } from './random-expressions';
 import { ID, type RandomColumn, type RandomSchema, type RandomStatement, type RandomTable } from './random-schema';
-import { KINDS, type Kind } from './random-values';
+import { COMPARED_KINDS, type Kind } from './random-values';
 
 /** A random `SELECT`. A query with a `LIMIT` also has a total order, so that only one answer is correct. */
 export function randomQuery(schema: RandomSchema): RandomStatement {
@@ -56,7 +56,7 @@ function plain(random: Random, expressions: RandomExpressions, ids: readonly str
   // Often sort all columns in the same direction, because only then can an index deliver the order.
   const idDirection = random.of(['', direction]);
   const keys = [
-    ...random.list(0, 1, () => expressions.column()!.sql + direction),
+    ...random.list(0, 1, () => expressions.column(COMPARED_KINDS)!.sql + direction),
     ...ids.map((id) => id + idDirection),
   ];
   const limit = random.once(2) ? ` LIMIT ${random.below(10)}${random.once(3) ? ` OFFSET ${random.below(5)}` : ''}` : '';
@@ -67,18 +67,18 @@ function plain(random: Random, expressions: RandomExpressions, ids: readonly str
  * SQL leaves open which of several equal texts stands for a group, or is the minimum. So texts are not
  * selected. Nor is a BIT or a YEAR, whose form in MariaDB depends on the plan.
  */
-const SELECTED_KINDS: readonly Kind[] = KINDS.filter((kind) => !['text', 'bit', 'year'].includes(kind));
+const SELECTED_KINDS: readonly Kind[] = COMPARED_KINDS.filter((kind) => !['text', 'bit', 'year'].includes(kind));
 
 /** MariaDB finds the minimum of an ENUM or a SET by its text, but by its number if it uses an index. */
 const EXTREME_KINDS = SELECTED_KINDS.filter((kind) => kind !== 'enum' && kind !== 'set');
 
 function grouped(random: Random, expressions: RandomExpressions, from: string): string {
   if (random.once(6)) return `SELECT DISTINCT ${expressions.column(SELECTED_KINDS)!.sql} AS o0 ${from}`;
-  const keys = random.list(0, 2, () => expressions.column()!);
+  const keys = random.list(0, 2, () => expressions.column(COMPARED_KINDS)!);
   const aggregates = random.list(1, 2, () =>
     random.of<() => string>([
       () => 'COUNT(*)',
-      () => `COUNT(${random.of(['', 'DISTINCT '])}${expressions.column()!.sql})`,
+      () => `COUNT(${random.of(['', 'DISTINCT '])}${expressions.column(COMPARED_KINDS)!.sql})`,
       () => `${random.of(['MIN', 'MAX'])}(${expressions.column(EXTREME_KINDS)!.sql})`,
       // The sum of doubles depends on the order of the rows.
       () =>

@@ -4,6 +4,8 @@ import type { Random } from './random';
 export const NUMBERS = ['integer', 'decimal', 'double'] as const;
 export const DATES = ['date', 'datetime'] as const;
 export const KINDS = [...NUMBERS, ...DATES, 'time', 'year', 'bit', 'text', 'binary', 'enum', 'set', 'json'] as const;
+/** Stated: JSON is compared, sorted and grouped by its value. MariaDB uses its text. */
+export const COMPARED_KINDS = KINDS.filter((kind) => kind !== 'json');
 export type Kind = (typeof KINDS)[number];
 
 export interface RandomType {
