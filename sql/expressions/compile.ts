@@ -10,6 +10,7 @@ import {
   decimalType,
   isExact,
   isJson,
+  isString,
 } from '#sql/values/sql-type';
 import { wrongWidth } from '#sql/parser/row-expressions';
 import { collationField, collationNamed } from '#sql/values/collations';
@@ -131,7 +132,10 @@ function jsonAsText(operand: Expression, session: SessionContext): Expression {
   return isJson(operand.type) ? applyOperation({ kind: 'jsonText' }, [operand], session) : operand;
 }
 
-/** Beside an exact number, a quotient is compared by the digits that it shows. */
+/**
+ * Beside an exact number, a quotient is compared by the digits that it shows. A JSON column equals the text that was
+ * stored in it, as in MariaDB. In MySQL it never does, but applications find their rows that way.
+ */
 function asCompared(
   node: Extract<ExpressionNode, { kind: 'binary' }>,
   operands: readonly Expression[],
@@ -139,8 +143,11 @@ function asCompared(
 ): readonly Expression[] {
   if (!isComparison(node.operator)) return operands;
   return operands.map((operand, i) => {
-    const isRounded = hasHiddenDigits(operand) && isExact(operands[1 - i]!.type);
-    return isRounded ? applyOperation({ kind: 'shown' }, [operand], session) : operand;
+    const other = operands[1 - i]!.type;
+    if (hasHiddenDigits(operand) && isExact(other)) return applyOperation({ kind: 'shown' }, [operand], session);
+    const isColumn = (operand.slot !== undefined || operand.isOfOuterRow === true) && operand.type.isJsonPart !== true;
+    const equalsText = ['=', '<>', '<=>'].includes(node.operator) && isString(other) && !isJson(other);
+    return isColumn && equalsText ? jsonAsText(operand, session) : operand;
   });
 }
 
