@@ -86,7 +86,7 @@ export function define(command: Command): Action {
     .option(
       '--with <dir>',
       "with recover: a copy of another machine's directory; repeat the option for each machine",
-      (directory: string, earlier: readonly string[] = []) => [...earlier, directory],
+      (directory: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), directory],
     );
   return (action: string | undefined, store: string | undefined, flags: Flags) => run(command, action, store, flags);
 }
