@@ -26,10 +26,12 @@ const VERDICTS: Readonly<Record<Diagnosis['verdict'], string>> = {
 };
 
 const EMPTY_DISK =
-  'A machine with an empty disk must join instead, after the steps below. A plain start would create a second cluster.';
+  'On a machine with an empty disk, that command would create a second cluster. Its stores are gone for good, and ' +
+  'the machine must join again afterwards.';
 
 export const SILENT_DISK =
-  'If the directory of a silent machine still exists, copy it to this machine, and give it to recover with --with.';
+  'If you can still read the directory of a machine that does not answer, copy it to this machine, and give it to ' +
+  'recover with --with.';
 
 /** The lines of the advice; none if there is nothing to do. */
 export function describeDiagnosis({ verdict, steps, ifGone }: Diagnosis, reader: Reader): string[] {
@@ -37,14 +39,16 @@ export function describeDiagnosis({ verdict, steps, ifGone }: Diagnosis, reader:
   const lines = [VERDICTS[verdict], ...describeSteps(steps, reader)];
   if (ifGone === undefined) return lines;
   const disks = ifGone.stores.length === 1 ? 'the disk of' : 'the disks of';
-  const startsElsewhere = steps.some((step) => step.kind === 'start' && !reader.record.addresses.has(step.stores[0]!));
+  const elsewhere = steps
+    .filter((step) => step.kind === 'start')
+    .filter(({ stores }) => !reader.record.addresses.has(stores[0]!));
   return [
     ...lines,
-    ...(startsElsewhere ? [EMPTY_DISK] : []),
-    `If that starts a store, repeat ${reader.isRunning ? 'cluster status' : 'this command'} for the next step.`,
+    ...(elsewhere.some(({ isDisplaced }) => !isDisplaced) ? [EMPTY_DISK] : []),
+    `If a store starts, repeat ${reader.isRunning ? 'cluster status' : 'this command'} for the next step.`,
     `Only if ${disks} ${nameStores(ifGone.stores)} ${ifGone.stores.length === 1 ? 'is' : 'are'} gone for good:`,
     ...describeSteps(ifGone.steps, reader),
-    ...(startsElsewhere && verdict !== 'whole' ? [SILENT_DISK] : []),
+    ...(elsewhere.length > 0 && verdict !== 'whole' ? [SILENT_DISK] : []),
   ];
 }
 
@@ -87,8 +91,8 @@ function describeStep(step: Step, reader: Reader): string[] {
       return isHere(step.on) && !isRunning ? [] : run(step.on, 'stop the remaining stores', 'stop');
     case 'copy':
       return [
-        `Copy the cluster's directory from the machine of ${placeOf(step.from, reader)} to this machine, as ` +
-          shellCommand([copyName(step.from, reader)]),
+        `Copy the cluster's directory from the machine of ${placeOf(step.from, reader)} to a new folder on this ` +
+          `machine: ${shellCommand([copyName(step.from, reader)])}`,
       ];
     case 'recover':
       return [`To make a new cluster from the remaining disks, run: ${recoverCommand(step.with, reader)}`];
@@ -100,7 +104,7 @@ function describeStep(step: Step, reader: Reader): string[] {
 function describeDisplaced(place: string): string[] {
   return [
     `Another cluster runs on the machine of ${place}. The two clusters do not share their writes.`,
-    'If it is the recovery of this cluster, stop this machine, and join that cluster from a new --directory.',
+    'If it is the recovery of this cluster, skip the steps below: stop this machine, and join from a new --directory.',
     'If it was started by mistake, save its data with kv export, and stop it. Then start that machine from its old ' +
       'directory.',
   ];

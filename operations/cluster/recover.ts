@@ -10,8 +10,9 @@ import { EMPTY_BYTES } from '#kit/bytes';
 import type { KeyRange } from '#kit/engine';
 import { quantity } from '#kit/quantity';
 import { printRange } from '#kit/store/region';
+import { hasControlFile } from '#server/directory/control-file';
 import { planRecovery, type RecoveryPlan } from '#server/supervisor/recovery/recover-cluster';
-import type { Source } from '#server/supervisor/recovery/open-directories';
+import type { RecordedSource, Source } from '#server/supervisor/recovery/open-directories';
 import { workDone } from '#server/system/waiting';
 
 import type { ActionFlags } from './ask-cluster';
@@ -34,7 +35,7 @@ export async function recover(flags: RecoverFlags): Promise<ExitCode> {
     if (!plan.diagnosis.mayRecover) return refuse(plan, flags);
     for (const line of describeLosses(plan)) print(line);
     const risks = describeRisks(plan);
-    for (const line of [...describeDisplaced(plan), ...risks]) printError(line);
+    for (const line of risks) printError(line);
     if (risks.length > 0 && !(await isConfirmed())) {
       printError('Nothing was changed.');
       return EXIT.failed;
@@ -44,12 +45,8 @@ export async function recover(flags: RecoverFlags): Promise<ExitCode> {
       `store ${storeId} is new and has all that was found: ${quantity(entries, 'entry', 'entries')}. ` +
         'The folders of the old stores stay.',
     );
-    print('Start the cluster, then add stores with npx typekv cluster add-store.');
-    if (risks.length > 0 || given.length > 0)
-      print(
-        'Never start the old stores of the other machines again. On each of them, run with its own options: ' +
-          `npx typekv cluster join ${address} --directory .cluster-new`,
-      );
+    const hasOtherMachines = plan.diagnosis.ifGone !== undefined || given.length > 0;
+    for (const line of describeNextSteps(address, hasOtherMachines)) print(line);
     return EXIT.pass;
   } finally {
     await plan.close();
@@ -61,30 +58,41 @@ export function needsCode(flags: RecoverFlags): boolean {
   return [flags.directory, ...(flags.with ?? [])].some((path) => engineOfCluster(path, flags).name !== 'level');
 }
 
+function describeNextSteps(address: string, hasOtherMachines: boolean): string[] {
+  if (!hasOtherMachines) return ['Start the cluster, then add stores with npx typekv cluster add-store.'];
+  return [
+    'Start this machine with its usual command. Never start the old directories of the other machines again.',
+    'To add another machine, run there, with its usual --solution, --listen and certificates: ' +
+      `npx typekv cluster join ${address} --detach --directory .cluster-new`,
+  ];
+}
+
 function patiently<Result>(work: Promise<Result>, what: string): Promise<Result> {
   const advice = 'Check the disk, and run the command again. The old folders are kept.';
   return waitFor(work, () => ({ what, progress: workDone() }), { say: printError, advice });
 }
 
 function refuse(plan: RecoveryPlan, flags: RecoverFlags): ExitCode {
-  const { diagnosis, running, unreadable } = plan;
-  for (const [id, reason] of unreadable) printError(`store ${id} is lost: ${reason}`);
-  for (const line of describeDisplaced(plan)) printError(line);
-  const reader = readerOf(plan, flags);
-  if (diagnosis.verdict === 'whole') {
-    printError(`The cluster in ${flags.directory} needs no recovery, so nothing was changed.`);
-    for (const line of describeDiagnosis(diagnosis, reader)) printError(line);
-    return EXIT.failed;
-  }
-  const reason =
-    running.length > 0
-      ? `The old cluster still runs on ${nameStores(running)}`
-      : `No store in ${flags.directory} has data that can be read`;
-  printError(`${reason}, so nothing was changed.`);
-  // The operator has decided to recover, and may have stopped the silent stores for that. So do not start them again.
-  for (const line of describeSteps((diagnosis.ifGone ?? diagnosis).steps, reader)) printError(line);
-  if (diagnosis.ifGone !== undefined) printError(SILENT_DISK);
+  for (const [id, reason] of plan.unreadable) printError(`store ${id} is lost: ${reason}`);
+  for (const line of [...describeDisplaced(plan), ...describeRefusal(plan, readerOf(plan, flags))]) printError(line);
   return EXIT.failed;
+}
+
+function describeRefusal({ diagnosis, running, sources }: RecoveryPlan, reader: Reader): string[] {
+  const advice = describeDiagnosis(diagnosis, reader);
+  if (diagnosis.verdict === 'whole')
+    return [`The cluster in ${reader.directory} needs no recovery, so nothing was changed.`, ...advice];
+  const { steps } = diagnosis.ifGone ?? diagnosis;
+  if (steps.at(-1)!.kind !== 'recover') {
+    const directories = sources.map(({ directory }) => directory).join(', ');
+    return [`No store in ${directories} has data that can be read, so nothing was changed.`, ...advice];
+  }
+  // The operator has decided to recover, and may have stopped the silent stores for that. So do not start them again.
+  return [
+    `The old cluster still runs on ${nameStores(running)}, so nothing was changed.`,
+    ...describeSteps(steps, reader),
+    ...(diagnosis.ifGone === undefined ? [] : [SILENT_DISK]),
+  ];
 }
 
 function readerOf({ sources, status, running }: RecoveryPlan, flags: RecoverFlags): Reader {
@@ -121,24 +129,45 @@ function describeDisplaced({ displaced }: RecoveryPlan): string[] {
 }
 
 /** Why the operator may not want this recovery. */
-function describeRisks({ diagnosis, status, hasMajorities }: RecoveryPlan): string[] {
-  const silent = diagnosis.ifGone?.stores ?? [];
-  const risks = silent.map((storeId) => {
-    const address = status.stores.find(({ id }) => id === storeId)?.address ?? 'an unknown address';
-    return `store ${storeId} at ${address} does not answer, and its directory was not given.`;
+function describeRisks(plan: RecoveryPlan): string[] {
+  const needless =
+    'These disks have a majority of all replicas. If their machines can start again, no recovery is needed.';
+  return [
+    ...describeDisplaced(plan),
+    ...describeSilent(plan),
+    ...plan.sources.slice(1).flatMap((source) => describeCopy(source, plan)),
+    ...(plan.hasMajorities ? [needless] : []),
+  ];
+}
+
+function describeSilent({ diagnosis, status }: RecoveryPlan): string[] {
+  if (diagnosis.ifGone === undefined) return [];
+  const stores = diagnosis.ifGone.stores.map((storeId) => {
+    const { address, problem } = status.stores.find(({ id }) => id === storeId) ?? {};
+    const state = problem?.kind === 'displaced' ? 'no longer runs there' : 'does not answer';
+    return `store ${storeId} at ${address ?? 'an unknown address'} ${state}, and its directory was not given.`;
   });
-  if (silent.length > 0)
-    risks.push(
-      'A silent store may have acknowledged writes that the other disks lack, and the recovery loses them. ' +
-        'If it only cannot be reached, two clusters will accept writes. If another machine has been recovered ' +
-        'already, join that one.',
-      SILENT_DISK,
-    );
-  if (hasMajorities)
-    risks.push(
-      'These disks have a majority of all replicas. If their machines can start again, no recovery is needed.',
-    );
-  return risks;
+  return [
+    ...stores,
+    'Such a store may have acknowledged writes that the other disks lack, and the recovery loses them. If it only ' +
+      'cannot be reached, two clusters will accept writes. If another machine has been recovered already, join it.',
+    SILENT_DISK,
+  ];
+}
+
+/** The signs that a given directory has less than its machine does. */
+function describeCopy({ directory, record }: RecordedSource, { unreadable }: RecoveryPlan): string[] {
+  const remedy = 'delete the copy, and copy the directory again';
+  const isPartial = [...record.addresses.keys()].some((id) => unreadable.has(id));
+  return [
+    ...(isPartial ? [`${directory} has a store that cannot be read. If the copying was interrupted, ${remedy}.`] : []),
+    ...(hasControlFile(directory)
+      ? [
+          `The stores of ${directory} were killed, or it was copied while they ran. Such a copy can lack writes that ` +
+            `are not listed here. So unless they were killed, ${remedy}.`,
+        ]
+      : []),
+  ];
 }
 
 /** Asks in a terminal. A script has decided by running the command. */

@@ -12,7 +12,7 @@ import { RAFT_KINDS } from '#cluster/profiles';
 import type { Action } from '#cli/commands';
 import type { ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always, givenOptions, sameRule } from '#cli/option-rules';
-import { assumeOption, byteSize, port, positiveInteger, solutionOption } from '#cli/options';
+import { assumeOption, byteSize, port, positiveInteger, repeatable, solutionOption } from '#cli/options';
 import { UsageError } from '#grader/usage-error';
 
 interface Flags extends ClusterFlags {
@@ -83,10 +83,12 @@ export function define(command: Command): Action {
     )
     .option('--detach', 'run in the background; return when the cluster is up')
     .option('--json', 'with status: print JSON')
-    .option(
-      '--with <dir>',
-      "with recover: a copy of another machine's directory; repeat the option for each machine",
-      (directory: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), directory],
+    .addOption(
+      repeatable<readonly string[]>(
+        '--with <dir>',
+        "with recover: a copy of another machine's directory",
+        (directory, before = []) => [...before, directory],
+      ),
     );
   return (action: string | undefined, store: string | undefined, flags: Flags) => run(command, action, store, flags);
 }

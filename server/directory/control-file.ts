@@ -1,4 +1,4 @@
-import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeText } from '#kit/decode-text';
 import { realPath } from '#server/system/files';
@@ -12,8 +12,8 @@ export interface ControlFile {
 }
 
 /**
- * The directory for which the file was written. A copy of the directory differs in both fields. A renamed one keeps its
- * inode, and a link leads to the same path, also on a file system whose inode numbers change.
+ * The directory for which the file was written. One of the two fields must match. A renamed directory keeps its inode.
+ * The path is for file systems whose inode numbers change, such as overlayfs.
  */
 interface Origin {
   readonly path: string;
@@ -36,8 +36,8 @@ export function writeControlFile(directory: string, content: ControlFile): void 
 }
 
 /**
- * Reads `control.json`. Returns `undefined` if no cluster runs in the directory, if the file is incomplete, or if it was
- * copied from another directory.
+ * Reads `control.json`. Returns `undefined` if no cluster runs in the directory, if the file is incomplete, or if it
+ * was copied from another directory.
  */
 export function readControlFile(directory: string): ControlFile | undefined {
   try {
@@ -50,6 +50,11 @@ export function readControlFile(directory: string): ControlFile | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** Whether a supervisor has run in this directory, or in its original, without stopping. */
+export function hasControlFile(directory: string): boolean {
+  return existsSync(fileIn(directory));
 }
 
 export function removeControlFile(directory: string): void {

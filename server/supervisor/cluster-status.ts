@@ -203,8 +203,8 @@ interface ReportedPeer {
 }
 
 /**
- * Describes a region as the leader of its latest term knows it, or else as the peer with the highest epoch does. A store
- * may still have a stale peer that does not know that it was removed.
+ * Describes a region as the leader of its latest term knows it, or else as the peer with the highest epoch does. A
+ * store may still have a stale peer that does not know that it was removed.
  */
 function describeRegion(reported: readonly ReportedPeer[], known: readonly KnownStore[]): RegionStatus {
   const term = Math.max(...reported.map(({ peer }) => peer.term));

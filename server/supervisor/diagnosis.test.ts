@@ -283,7 +283,7 @@ describe.each(LAYOUTS)('machines $machines with the regions $regions and the sch
     });
   });
 
-  test('recover is refused while a store answers or this machine could serve, and otherwise names every silent store', () => {
+  test('recover is refused while a store answers or this machine could serve; it names every silent store', () => {
     forAll(layout, (model, here) => {
       model.stop(here);
       const isSeen = (id: number): boolean => model.running.has(id) || model.intactOf(here).includes(id);

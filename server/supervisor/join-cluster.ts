@@ -69,7 +69,7 @@ async function checkSameCluster(at: string, options: JoinOptions, known: Cluster
     if (await isAnotherCluster(address, directory, record))
       throw new ClusterError(
         `${directory} belongs to another cluster than the store at ${address}. To join that cluster, use a new ` +
-          `directory with --directory. To start the stores of ${directory}, run npx typekv cluster without join.`,
+          'directory with --directory. Otherwise, correct the address.',
       );
 }
 

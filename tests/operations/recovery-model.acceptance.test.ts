@@ -17,7 +17,11 @@ import type { Step } from '#server/supervisor/diagnosis';
 import { type Machine, RandomMachines, type Recovered } from './testing/random-machines';
 import { KEYS, valueIn } from './testing/random-stores';
 
-const SEEDS = Array.from({ length: Number(process.env.SEEDS ?? 20) }, (_, i) => i + 1);
+/** In these seeds, a log with an uncommitted split competes with a log that has an acknowledged write. */
+const RARE_SEEDS = [275, 498];
+const SEEDS = [
+  ...new Set([...Array.from({ length: Number(process.env.SEEDS ?? 20) }, (_, i) => i + 1), ...RARE_SEEDS]),
+];
 
 /** How often the operator reads the advice before we say that it does not end. */
 const READINGS_MAX = 20;

@@ -49,7 +49,7 @@ async function follow(here: string, advice: string): Promise<string[]> {
   const machineOf = (storeId: string): string => machines().find((name) => storesOf(name).includes(Number(storeId)))!;
   const actions: string[] = [];
   for (const line of advice.split('\n')) {
-    const [, from, name] = /^Copy .* machine of store (\d+) .*, as (.*)$/.exec(line) ?? [];
+    const [, from, name] = /^Copy .* machine of store (\d+) .* this machine: (.*)$/.exec(line) ?? [];
     const [, on, command] = /^To .*, run(?: on the machine of store (\d+) .*?)?: npx typekv (.*)$/.exec(line) ?? [];
     if (from !== undefined) {
       cpSync(directoryOf(machineOf(from)), join(home, here, name!), { recursive: true });

@@ -16,8 +16,8 @@ interface Sample {
   readonly version?: number;
   readonly storeId?: number;
   readonly peers?: Peer[];
-  /** The entries after index 5, each with its term. */
-  readonly log?: readonly (readonly [number, (region: Region) => RaftCmdRequest])[];
+  /** The entries after index 5, each with its term. One without a command is the empty entry of a leader. */
+  readonly log?: readonly (readonly [number, ((region: Region) => RaftCmdRequest)?])[];
   readonly commit?: number;
 }
 
@@ -46,7 +46,7 @@ function copy(sample: Sample): RegionCopy {
     entryType: EntryType.EntryNormal,
     term,
     index: 6 + i,
-    data: encodeCommand(command(region)),
+    data: command === undefined ? bytesOf('') : encodeCommand(command(region)),
   }));
   const raftState = {
     hardState: { term: 9, vote: 0, commit },
@@ -109,6 +109,13 @@ test('a log with a later term loses if it lacks an entry that is known to be com
   const later = copy({ storeId: 2, peers, log: [[3, put]] });
   expect(sources([copy({ peers, log: [[2, put]], commit: 6 }), later])[0]).toBe('1@1?');
   expect(sources([copy({ peers, log: [[2, put]] }), later])[0]).toBe('1@2?');
+});
+
+test('without a majority, the empty entry of a later term does not replace a write', () => {
+  const peers = [1, 2, 3, 4, 5].map(peer);
+  const copies = [copy({ peers, log: [[2, put]] }), copy({ storeId: 2, peers, log: [[3]] })];
+  expect(sources(copies)[0]).toBe('1@1?');
+  expect(sources([...copies, copy({ storeId: 3, peers })])[0]).toBe('1@2');
 });
 
 test('the majority is one of the voters with which the log ends', () => {

@@ -37,7 +37,7 @@ export function chooseCopies(copies: readonly RegionCopy[]): Choice {
   for (const ofRegion of childrenFirst(copies)) {
     const ranked = bestFirst(ofRegion);
     const complete = completeRange(ranked);
-    for (const copy of ranked) {
+    for (const copy of complete === undefined ? withMostCommandsFirst(ranked) : ranked) {
       const offered = rangeOf(copy.region);
       for (const range of open.filter((one) => overlaps(one, offered)).map((one) => intersection(one, offered))) {
         pieces.push({ range, copy });
@@ -75,6 +75,20 @@ function bestFirst(copies: readonly RegionCopy[]): RegionCopy[] {
     ({ raftState: left }, { raftState: right }) => right.lastTerm - left.lastTerm || right.lastIndex - left.lastIndex,
   );
   return [...having, ...bestFirst(copies.filter((copy) => !having.includes(copy)))];
+}
+
+/**
+ * Without a majority, nobody knows which of two conflicting logs was committed. But the best log may owe its rank to
+ * the empty entries of new leaders. Then another log with all its commands can replace it without a loss.
+ */
+function withMostCommandsFirst(ranked: readonly RegionCopy[]): RegionCopy[] {
+  const lastCommand = (copy: RegionCopy): number =>
+    Math.max(commitIndex(copy), copy.storage.entries().findLast(({ data }) => data.length > 0)?.index ?? 0);
+  const first = ranked.reduce((best, copy) => {
+    const index = lastCommand(best);
+    return lastCommand(copy) > index && termAt(copy, index) === termAt(best, index) ? copy : best;
+  });
+  return [first, ...ranked.filter((copy) => copy !== first)];
 }
 
 function commitIndex({ raftState, applyState }: RegionCopy): number {

@@ -47,13 +47,14 @@ function checkBelongTogether(earlier: RecordedSource, next: RecordedSource, isFi
   const areIdentified = isIdentity(earlier.cluster) && isIdentity(next.cluster);
   if (!canBeSameCluster(earlier.cluster, next.cluster) || (isFirst && !areIdentified && !sharesStore))
     throw new ClusterError(
-      `${next.directory} belongs to another cluster than ${earlier.directory}, so nothing was changed. If one of ` +
-        'them has been recovered already, start that one instead.',
+      `${next.directory} belongs to another cluster than ${earlier.directory}, so nothing was changed. A recovery ` +
+        'makes a new cluster, so one of them may have been recovered already. Then start that one. Or, if it has no ' +
+        'new writes, undo its recovery: replace its cluster.json with its cluster-before-recovery.json.',
     );
   const twice = [...next.record.addresses.keys()].find((id) => earlier.record.addresses.has(id));
   if (twice !== undefined)
     throw new ClusterError(
-      `store ${twice} is given twice: in ${earlier.directory}, and in ${next.directory}. Nothing was changed. ` +
+      `store ${twice} is given twice, the second time in ${next.directory}, so nothing was changed. ` +
         'Name the directory of each other machine once, and not that of this machine.',
     );
 }
@@ -85,7 +86,9 @@ export async function openDisks(
       } catch (error) {
         const { message } = error as Error;
         if (isLocked(error))
-          throw new ClusterError(`${directory} is in use. Stop the cluster first: npx typekv cluster stop`);
+          throw new ClusterError(
+            `${directory} is in use. Stop the cluster first: npx typekv cluster stop --directory ${directory}`,
+          );
         // A recovery without an intact store would lose writes needlessly.
         if (diskRemedy(message) !== undefined) throw new ClusterError(withRemedy(message));
         unreadable.set(storeId, message);

@@ -225,6 +225,12 @@ describe('with the directories of other machines', () => {
     await expect(recoverCluster(machine('0.1.0', 1), other)).rejects.toThrow('another cluster');
   });
 
+  test('the size of regions comes from any directory that knows it', async () => {
+    const own = machine('0.6.0', 1, 'own', { scheduler: { founders: [2], initialized: new Set([1]), replicas: 3 } });
+    await recoverCluster(own, machine('0.6.0', 2));
+    expect(readClusterFile(own)!.scheduler!.regionMaxBytes).toBe(4096);
+  });
+
   test('disks with all majorities are recovered without a loss, because their machines may be broken', async () => {
     const plan = await recoverCluster(machine('0.6.0', 1), machine('0.6.0', 2));
     expect(plan).toMatchObject({ storeId: 4, hasMajorities: true, lost: [], incomplete: [] });

@@ -99,8 +99,13 @@ async function writeCluster(sources: readonly RecordedSource[], remains: Remains
   removeFolder(unfinished);
   copyFileSync(join(directory, 'cluster.json'), join(directory, 'cluster-before-recovery.json'));
   syncFolder(directory);
-  const ranOwnCode = sources.some((source) => source.record.ranOwnCode) || undefined;
-  const recovered = { ...recoveredFile(record, storeId), identity, ranOwnCode };
+  const recovered = {
+    ...recoveredFile(
+      sources.map((source) => source.record),
+      storeId,
+    ),
+    identity,
+  };
   writeClusterFile(directory, recovered);
   return { storeId, address: recovered.addresses.get(storeId)!, entries };
 }
@@ -112,17 +117,21 @@ function unusedId(directory: string, { addresses, removed = new Set() }: Cluster
 }
 
 /** The new store takes the place of this machine's first store. */
-function recoveredFile(known: ClusterFile, storeId: number): ClusterFile {
+function recoveredFile(records: readonly ClusterFile[], storeId: number): ClusterFile {
+  const known = records[0]!;
   const { addresses, removed = new Set(), scheduler, network, avoidsLeases } = known;
   const [oldId, address] = [...addresses][0]!;
   const ids = new Set([storeId]);
+  // A machine that has joined knows the size of regions only if its own command named it.
+  const [regionMaxBytes] = records.flatMap((record) => record.scheduler?.regionMaxBytes ?? []);
   return {
     addresses: new Map([[storeId, address]]),
     basePortStore: storeId - portOffset(oldId, known),
     initialized: ids,
     avoidsLeases,
+    ranOwnCode: records.some(({ ranOwnCode }) => ranOwnCode) || undefined,
     removed: new Set([...removed, ...addresses.keys()]),
-    scheduler: { replicas: addresses.size, ...scheduler, founders: [storeId], initialized: ids },
+    scheduler: { replicas: addresses.size, ...scheduler, regionMaxBytes, founders: [storeId], initialized: ids },
     // Drop the stores of other machines, which belong to the old cluster.
     ...(network && {
       network: { ...network, listen: new Map([[storeId, network.listen.get(oldId)!]]), others: new Map() },

@@ -112,7 +112,7 @@ async function writeScheduler({ storeId, scheduler }: NewStore, disks: Disks, ti
 
 /**
  * The times with which the new scheduler begins. The clock can be behind, so the data and the old scheduler count too.
- * If most members of the old scheduler are lost, nobody knows the safe point. Then no old timestamp can be read any more.
+ * If most members of the old scheduler are lost, nobody knows the safe point. Then no old timestamp can be read.
  */
 async function recoveredTimes(members: Disks | undefined, inData: ClusterTimes): Promise<ClusterTimes> {
   const known = members === undefined ? [] : await timesOfMembers(members);

@@ -49,10 +49,10 @@ export class RandomMachines {
     random: RandomIntegers,
   ) {
     this.schedulerVoters = stores.ids.slice(0, groupSize(stores.ids.length));
-    const lossPercent = random.pick([10, 30, 50]);
+    const lossPercent = random.pick([10, 30, 60]);
     for (const id of stores.ids)
       if (random.chance(lossPercent))
-        this.problems.set(id, { kind: random.chance(85) ? 'missing' : 'damaged', message: '' });
+        this.problems.set(id, { kind: random.chance(60) ? 'missing' : 'damaged', message: '' });
     for (const machine of machines) if (machine.fate === 'runs') this.startStores(machine);
   }
 
@@ -61,11 +61,11 @@ export class RandomMachines {
     let count = 0;
     const machines = ['a', 'b', 'c', 'd', 'e'].slice(0, 1 + random.below(5)).map((name, i, all): Machine => {
       const stores = Array.from({ length: random.pick(all.length < 3 ? [1, 2, 3, 4] : [1, 1, 2]) }, () => ++count);
-      const fates: Fate[] = i === 0 ? ['runs', 'stopped'] : ['runs', 'runs', 'stopped', 'broken', 'gone', 'gone'];
+      const fates: Fate[] = i === 0 ? ['runs', 'stopped'] : ['runs', 'stopped', 'broken', 'broken', 'gone'];
       return { name, stores, fate: random.pick(fates) };
     });
-    const stores = await RandomStores.started(random, count, Math.min(count, random.pick([1, 2, 3, 3, 3, 5])));
-    for (let steps = 30 + random.below(120); steps > 0; steps--) await stores.step();
+    const stores = await RandomStores.started(random, count, Math.min(count, random.pick([1, 2, 3, 3, 3, 5, 5])));
+    for (let episodes = 1 + random.below(8); episodes > 0; episodes--) await stores.episode();
     return new RandomMachines(stores, machines, random);
   }
 
@@ -100,7 +100,7 @@ export class RandomMachines {
     for (const id of stores) this.running.delete(id);
   }
 
-  /** `cluster recover` on the first machine, with the directories of the others. Returns the diagnosis if it refuses. */
+  /** `cluster recover` on the first machine, with the directories of the others. A refusal is a diagnosis. */
   async recover(machines: readonly Machine[]): Promise<Recovered | Diagnosis> {
     assert(!this.runs(machines[0]!), 'the directory is in use');
     const ids = machines.flatMap(({ stores }) => stores);

@@ -55,26 +55,41 @@ export class RandomStores {
     return new RandomStores(cluster, ids, random);
   }
 
-  /** Takes one random step of the clients, the scheduler or the network. */
-  async step(): Promise<void> {
+  /**
+   * Changes the network, and lets the clients and the scheduler work in it. They use only a few keys, so that their
+   * commands meet in one region.
+   */
+  async episode(): Promise<void> {
     const { random, cluster } = this;
-    const key = random.pick(KEYS);
+    const first = random.below(KEYS.length - 2);
+    const keys = KEYS.slice(first, first + 3);
+    this.changeNetwork(this.leadersOf(keys[0]!, this.ids));
+    if (random.chance(15)) await cluster.restart(random.pick(this.ids));
+    for (let steps = random.pick([2, 5, 12, 25]); steps > 0; steps--) {
+      this.step(random.pick(keys));
+      await (random.chance(50) ? cluster.tick() : cluster.settle());
+    }
+  }
+
+  private step(key: string): void {
+    const { random } = this;
     // A leader that was deposed without knowing it gets commands, too. They stay in its log.
     const leader = random.pick(this.leadersOf(key, this.ids)) as Peer | undefined;
     const roll = random.below(100);
-    if (roll < 12) this.changeNetwork();
-    else if (roll < 15) await cluster.restart(random.pick(this.ids));
-    else if (roll < 30 || leader === undefined) this.peerOf(key, random.pick(this.ids))?.raft.campaign();
+    if (roll < 25 || leader === undefined) this.peerOf(key, random.pick(this.ids))?.raft.campaign();
     else if (roll < 40) void this.send(leader, this.split(leader.region, key));
     else if (roll < 55) void this.send(leader, adminCommand(headerOf(leader.region), this.change(leader.region)));
     else this.put(leader, key);
-    await (random.chance(50) ? cluster.tick() : cluster.settle());
   }
 
   /** Lets time pass on these stores. All others are stopped. */
   async run(running: ReadonlySet<number>, ticks: number): Promise<void> {
     this.cluster.passes = ({ fromPeer, toPeer }) => running.has(fromPeer!.storeId) && running.has(toPeer!.storeId);
-    for (let i = 0; i < ticks && running.size > 0; i++) await this.cluster.tick(...running);
+    for (let i = 0; i < ticks; i++) {
+      // Clocks differ a little, or two candidates could campaign at the same moments forever.
+      const ticking = [...running].filter(() => this.random.chance(90));
+      await (ticking.length > 0 ? this.cluster.tick(...ticking) : this.cluster.settle());
+    }
   }
 
   /** Reads a key through Raft. @returns `undefined` if these stores do not serve it now */
@@ -137,11 +152,12 @@ export class RandomStores {
     return roles({ changeType: AddNode, peer }, { changeType: AddLearnerNode, peer: random.pick(voters) });
   }
 
-  /** Heals the network, divides it, or drops the responses to appends, so that entries are stored but not committed. */
-  private changeNetwork(): void {
+  /** Heals the network, divides it, or drops appends or their responses, so that entries stay uncommitted. */
+  private changeNetwork(leaders: readonly Peer[]): void {
     const { random, cluster } = this;
-    const apart = new Set(random.chance(25) ? [] : this.ids.filter(() => random.chance(30)));
-    const dropped = random.chance(20) ? MessageType.MsgAppendResponse : undefined;
+    const apart = new Set(random.chance(50) ? [] : this.ids.filter(() => random.chance(25)));
+    if (random.chance(60)) for (const { self } of leaders.slice(0, 1)) apart.add(self.storeId);
+    const dropped = random.chance(20) ? random.pick([MessageType.MsgAppend, MessageType.MsgAppendResponse]) : undefined;
     cluster.passes = ({ fromPeer, toPeer, message }) =>
       apart.has(fromPeer!.storeId) === apart.has(toPeer!.storeId) && (!dropped || message?.msgType !== dropped);
   }
