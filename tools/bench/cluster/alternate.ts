@@ -6,7 +6,7 @@ import { ETCD, type MeasuredCase } from './measured-cases';
 const WINDOW_MS_MAX = 1_000;
 const WINDOW_MS_MIN = 250;
 /** The part of the time in which each case runs once without being measured, until the JIT compiler has settled. */
-const WARM_UP_SHARE = 0.25;
+const WARM_UP_SHARE = 0.45;
 
 export interface AlternateOptions {
   /** When the whole measurement must be over, as a value of `performance.now()`. */

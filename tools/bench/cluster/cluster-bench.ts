@@ -27,7 +27,7 @@ const STORES = 3;
 const WRITERS = 64;
 
 /** The time budget for the setup and all measurements, except those with h2load. */
-const TOTAL_MS = 160_000;
+const TOTAL_MS = 220_000;
 
 export interface ClusterBenchOptions {
   /** Whether to measure etcd, too. Default: whether it is installed. */

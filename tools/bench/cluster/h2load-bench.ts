@@ -29,7 +29,7 @@ const KEY = RAW_KEYS[0]![0]!;
 const IN_FLIGHT = [1, 64];
 const CONNECTIONS_MAX = 4;
 const WINDOW_SECONDS = 1;
-const WARM_UP_WINDOWS = 3;
+const WARM_UP_WINDOWS = 10;
 const TIMEOUT_MS = 10_000;
 
 type Load = 'puts' | 'gets';

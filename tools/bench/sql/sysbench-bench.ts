@@ -14,8 +14,8 @@ import { Sysbench, SYSBENCH_TABLE } from './sysbench';
 const TESTS = ['oltp_point_select', 'oltp_update_index', 'oltp_insert', 'oltp_read_write'];
 const CONNECTIONS = [1, 32];
 
-/** How long each test runs before the measurement. It warms up the JIT compiler and the caches. */
-const WARM_UP_SECONDS = 5;
+/** How long each test runs before the measurement. MariaDB only fills its caches, but V8 must also compile our code. */
+const WARM_UP_SECONDS = { native: 5, typekv: 30 };
 
 interface SysbenchTarget {
   readonly database: string;
@@ -51,8 +51,9 @@ export class SysbenchBench {
     const { signal } = this.ending;
     const targets = await this.startServers();
     for (const test of TESTS)
-      for (const { sysbench } of targets) {
-        const window = { test, connections: Math.max(...CONNECTIONS), seconds: WARM_UP_SECONDS };
+      for (const { database, sysbench } of targets) {
+        const warmUp = database === TYPEKV ? WARM_UP_SECONDS.typekv : WARM_UP_SECONDS.native;
+        const window = { test, connections: Math.max(...CONNECTIONS), seconds: warmUp };
         // A lasting failure is reported by the measured windows.
         await sysbench.measure(window).catch(() => signal.throwIfAborted());
       }
