@@ -154,8 +154,9 @@ function toStoredDecimal(value: NotNull, from: SqlType, type: ColumnType, place:
 function toStoredDouble(value: NotNull, from: SqlType, type: ColumnType, place: ColumnTarget): number {
   checkNumber(value, from, 'double', place);
   const { name, precision, scale = 0, isUnsigned = false } = type;
-  // `toDouble` limits a text such as `1e999` to the greatest double.
-  let number = isParsed(from) ? Number(splitNumber(textToParse(value))[0]) : toDouble(value, from);
+  // `toDouble` would limit a text such as `1e999`, or a decimal, to the greatest double.
+  const isText = isParsed(from) || value instanceof Decimal;
+  let number = isText ? Number(splitNumber(textToParse(value))[0]) : toDouble(value, from);
   let max = name === 'float' ? FLOAT_MAX : Number.MAX_VALUE;
   if (precision !== undefined) {
     max = Math.min(max, Number(`1e${precision - scale}`) - Number(`1e-${scale}`));

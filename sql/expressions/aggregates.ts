@@ -6,7 +6,7 @@ import { Decimal } from '#kit/sql/decimal';
 import { DOUBLE, INTEGER, type SqlType, UNSIGNED, decimalType, doubleResultType } from '#sql/values/sql-type';
 import type { Row, Value } from '#kit/sql/value';
 
-import { numericType, toIntegerArgument } from './arithmetic';
+import { finite, numericType, toIntegerArgument } from './arithmetic';
 import type { SessionContext } from './compile-context';
 import { type Expression, roundToDisplayScale } from './expression';
 import { validated } from './invalid-values';
@@ -184,7 +184,8 @@ function total(type: SqlType, moreDigits: number, resultOf: (sum: Value, count: 
         count += Number(more);
       };
       const partial = { state: () => [sum, BigInt(count)], merge };
-      return { add, result: () => (count === 0 ? null : resultOf(sum, count)), partial };
+      const checked = (): Value => (sum instanceof Decimal ? sum : finite(sum, 'a sum'));
+      return { add, result: () => (count === 0 ? null : resultOf(checked(), count)), partial };
     },
   };
 }
@@ -200,7 +201,7 @@ function variance(type: SqlType, resultOf: (squares: number, count: number) => n
         mean += distance / ++count;
         squares += distance * (toDouble(value, type) - mean);
       };
-      return { add, result: () => (count === 0 ? null : resultOf(squares, count)) };
+      return { add, result: () => (count === 0 ? null : resultOf(finite(squares, 'a variance'), count)) };
     },
   };
 }

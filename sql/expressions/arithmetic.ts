@@ -202,12 +202,13 @@ const DOUBLES: Readonly<Record<string, Compute>> = {
   '%': (left, right) => (right === 0 ? null : (left as number) % (right as number)),
 };
 
-function finite(value: number): number {
-  if (!Number.isFinite(value)) throw outOfRange('DOUBLE', 'a calculation');
+/** @throws SqlError ER_DATA_OUT_OF_RANGE if the value is infinite or NaN */
+export function finite(value: number, where = 'a calculation'): number {
+  if (!Number.isFinite(value)) throw outOfRange('DOUBLE', where);
   return value;
 }
 
-/** MariaDB computes with at most this many digits before the point. */
+/** MariaDB computes with at most this many digits, so neither side of the point has more. */
 const DECIMAL_DIGITS_MAX = 81;
 const UNSCALED_SAFE = 10n ** BigInt(DECIMAL_DIGITS_MAX);
 
@@ -215,7 +216,7 @@ function bounded(value: Decimal): Decimal {
   const size = value.unscaled < 0n ? -value.unscaled : value.unscaled;
   if (size >= UNSCALED_SAFE && size >= power(DECIMAL_DIGITS_MAX + value.scale))
     throw outOfRange('DECIMAL', 'a calculation');
-  return value;
+  return value.scale > DECIMAL_DIGITS_MAX ? value.truncate(DECIMAL_DIGITS_MAX) : value;
 }
 
 const DECIMALS: Readonly<Record<string, Compute>> = {

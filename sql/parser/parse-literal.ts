@@ -1,5 +1,5 @@
 import { Decimal } from '#kit/sql/decimal';
-import { sqlError } from '#kit/sql/errors';
+import { type SqlError, sqlError } from '#kit/sql/errors';
 import {
   type CharacterSet,
   UTF8MB3,
@@ -102,8 +102,16 @@ function numberLiteral(text: string): Literal {
     if (value < 2n ** 63n) return literal(value, SHORT_INTEGERS[text.length] ?? INTEGER);
     if (value < 2n ** 64n) return literal(value, UNSIGNED);
   }
-  const exact = text.length > EXACT_DIGITS_MAX || /e/i.test(text) ? undefined : Decimal.parse(text);
-  if (exact !== undefined) return literal(exact, decimalType(exact.scale));
+  return /e/i.test(text) ? doubleLiteral(text) : decimalLiteral(text);
+}
+
+/** A decimal number of the client, as a literal or as a parameter. */
+export function decimalLiteral(text: string): Literal {
+  const exact = text.length > EXACT_DIGITS_MAX ? undefined : Decimal.parse(text);
+  return exact === undefined ? doubleLiteral(text) : literal(exact, decimalType(exact.scale));
+}
+
+function doubleLiteral(text: string): Literal {
   if (Number.isFinite(Number(text))) return literal(Number(text), DOUBLE);
   throw sqlError('ER_ILLEGAL_VALUE_FOR_TYPE', `Illegal double '${text.slice(0, 192)}' value found during parsing`);
 }
@@ -111,6 +119,10 @@ function numberLiteral(text: string): Literal {
 function dateLiteral(word: string, text: string): ExpressionNode {
   const scale = Math.min(6, /\.(\d*)/.exec(text)?.[1]?.length ?? 0);
   const value = word === 'DATE' ? toDate(text) : word === 'TIME' ? toTime(text, scale) : toDateTime(text, scale);
-  if (value === null) throw sqlError('ER_WRONG_VALUE', `Incorrect ${word} value: '${text}'`);
+  if (value === null) throw incorrectLiteral(word, text);
   return literal(value, word === 'DATE' ? { kind: 'date' } : { kind: word === 'TIME' ? 'time' : 'datetime', scale });
+}
+
+export function incorrectLiteral(typeName: string, text: string): SqlError {
+  return sqlError('ER_WRONG_VALUE', `Incorrect ${typeName} value: '${text}'`);
 }

@@ -1,16 +1,16 @@
 import { isUtf8 } from 'node:buffer';
 
-import { Decimal } from '#kit/sql/decimal';
 import { SqlError, sqlError } from '#kit/sql/errors';
-import { formatTime } from '#kit/sql/times';
+import { TIME_MAX_US, formatTime } from '#kit/sql/times';
 import { type Expression, constant } from '#sql/expressions/expression';
 import type { MemoryAccount } from '#sql/limits/memory-pool';
 import type { TextSettings } from '#sql/parser/lexer';
-import { textLiteral } from '#sql/parser/parse-literal';
+import { decimalLiteral, incorrectLiteral, textLiteral } from '#sql/parser/parse-literal';
 import { decodeStatement } from '#sql/parser/raw-bytes';
 import { PACKET_BYTES_MAX } from '#sql/session/variables';
+import { isValidDate, splitNumber } from '#sql/values/convert';
 import { type DateTime, formatDate, formatDateTime } from '#sql/values/dates';
-import { BINARY, DATE, DOUBLE, INTEGER, NULL_TYPE, UNSIGNED, decimalType } from '#sql/values/sql-type';
+import { BINARY, DATE, DOUBLE, INTEGER, NULL_TYPE, UNSIGNED } from '#sql/values/sql-type';
 
 import { PayloadReader } from './payload';
 import { INTEGER_BYTES, WIRE_TYPE } from './result-columns';
@@ -130,12 +130,8 @@ function parameter(reader: PayloadReader, sent: ParameterType, settings: TextSet
     case WIRE_TYPE.time:
       return timeParameter(reader);
     case WIRE_TYPE.oldDecimal:
-    case WIRE_TYPE.decimal: {
-      const text = reader.text().toString();
-      const value = Decimal.parse(text);
-      if (value === undefined) throw incorrectArguments(`'${text.slice(0, 80)}' is no decimal`);
-      return constant(value, decimalType(value.scale));
-    }
+    case WIRE_TYPE.decimal:
+      return decimalParameter(reader.text().toString('latin1'));
     default:
       return stringParameter(reader.text(), sent, settings);
   }
@@ -144,6 +140,12 @@ function parameter(reader: PayloadReader, sent: ParameterType, settings: TextSet
 function doubleParameter(value: number): Expression {
   if (!Number.isFinite(value)) throw incorrectArguments(`SQL has no number ${value}`);
   return constant(value, DOUBLE);
+}
+
+function decimalParameter(text: string): Expression {
+  if (text === '' || splitNumber(text)[0] !== text) throw incorrectArguments(`'${text.slice(0, 80)}' is no decimal`);
+  const { value, type } = decimalLiteral(text);
+  return constant(value, type);
 }
 
 /** Some clients send bytes with the type of text. As in a literal, they stay bytes if they are no valid text. */
@@ -166,15 +168,21 @@ function dateParameter(reader: PayloadReader, isDate: boolean): Expression {
     second,
     microsecond: bytes.readUInt32LE(7),
   };
-  if (isDate) return constant(formatDate(date), DATE);
   const scale = date.microsecond > 0 ? 6 : 0;
-  return constant(formatDateTime(date, scale), { kind: 'datetime', scale });
+  const text = isDate ? formatDate(date) : formatDateTime(date, scale);
+  if (!isValidDate(text) || (!isDate && date.microsecond >= 1_000_000))
+    throw incorrectLiteral(isDate ? 'DATE' : 'DATETIME', text);
+  return constant(text, isDate ? DATE : { kind: 'datetime', scale });
 }
 
 function timeParameter(reader: PayloadReader): Expression {
   const bytes = Buffer.concat([reader.take(reader.length()), Buffer.alloc(12)]);
-  const seconds = ((bytes.readUInt32LE(1) * 24 + bytes[5]!) * 60 + bytes[6]!) * 60 + bytes[7]!;
-  const us = seconds * 1_000_000 + bytes.readUInt32LE(8);
-  const scale = us % 1_000_000 > 0 ? 6 : 0;
+  const hours = bytes.readUInt32LE(1) * 24 + bytes[5]!;
+  const [minute, second, microsecond] = [bytes[6]!, bytes[7]!, bytes.readUInt32LE(8)];
+  const wholeUs = ((hours * 60 + minute) * 60 + second) * 1_000_000;
+  if (wholeUs > TIME_MAX_US || minute > 59 || second > 59 || microsecond >= 1_000_000)
+    throw incorrectLiteral('TIME', `${hours}:${minute}:${second}.${String(microsecond).padStart(6, '0')}`);
+  const us = wholeUs + microsecond;
+  const scale = microsecond > 0 ? 6 : 0;
   return constant(formatTime(bytes[0] === 1 ? -us : us, scale), { kind: 'time', scale });
 }

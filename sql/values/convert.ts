@@ -84,11 +84,12 @@ function numberIn(value: string | Uint8Array, type?: SqlType): string {
   return splitNumber(type !== undefined && isTemporal(type) ? text.replace(/(?!^)[-: ]/g, '') : text)[0] || '0';
 }
 
+/** A decimal or a text beyond the range of a double becomes the nearest double. */
 export function toDouble(value: NotNull, type?: SqlType): number {
   if (typeof value === 'number') return value;
   if (typeof value === 'bigint') return Number(value);
-  if (value instanceof Decimal) return value.toNumber();
-  return Math.max(-Number.MAX_VALUE, Math.min(Number.MAX_VALUE, Number(numberIn(value, type))));
+  const number = value instanceof Decimal ? value.toNumber() : Number(numberIn(value, type));
+  return Math.max(-Number.MAX_VALUE, Math.min(Number.MAX_VALUE, number));
 }
 
 /** A longer text has digits that no type keeps, and would be slow to parse exactly. */

@@ -10,10 +10,9 @@ import {
   withoutJson,
 } from '#sql/values/sql-type';
 import { comparator } from '#sql/values/compare';
-import { outOfRange } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
 
-import { buildArithmetic, inRange, numericType } from '../arithmetic';
+import { buildArithmetic, finite, inRange, numericType } from '../arithmetic';
 import { type Expression, convertedTo, deriveExpression } from '../expression';
 import { integerType } from '../integer-types';
 import { validatedOrNull } from '../invalid-values';
@@ -73,11 +72,6 @@ function extreme(sign: number): SqlFunction {
   };
 }
 
-function finite(value: number, name: string): number {
-  if (!Number.isFinite(value)) throw outOfRange('DOUBLE', name);
-  return value;
-}
-
 const power = strict(['double', 'double'], DOUBLE, (base, exponent) => finite(base ** exponent, 'pow'));
 
 /** With two arguments, the first one is the base. MariaDB reports an invalid argument as a division by zero. */
@@ -126,8 +120,8 @@ export const NUMBER_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   COS: ofDouble(Math.cos),
   TAN: ofDouble(Math.tan),
   ATAN: ofDouble(Math.atan),
-  RADIANS: ofDouble((value) => (value * Math.PI) / 180),
-  DEGREES: ofDouble((value) => (value * 180) / Math.PI),
+  RADIANS: ofDouble((value) => value * (Math.PI / 180)),
+  DEGREES: strict(['double'], DOUBLE, (value) => finite(value * (180 / Math.PI), 'degrees')),
   PI: strict([], DOUBLE, () => Math.PI),
   GREATEST: extreme(1),
   LEAST: extreme(-1),
