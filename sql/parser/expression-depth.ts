@@ -18,13 +18,17 @@ const CHECKED_LENGTH_MIN = 100;
 /** Parsing is synchronous, so all parsers can share this counter. */
 let nesting = 0;
 
-function tooDeep(limit: string): SqlError {
-  return sqlError('ER_STACK_OVERRUN_NEED_MORE', `Thread stack overrun: an expression can have at most ${limit}`);
+export function tooDeep(limit: string): SqlError {
+  return sqlError('ER_STACK_OVERRUN_NEED_MORE', `Thread stack overrun: ${limit}`);
+}
+
+function expressionTooDeep(limit: string): SqlError {
+  return tooDeep(`an expression can have at most ${limit}`);
 }
 
 /** Runs a recursive step of the parser. */
 export function withDepthLimit<Result>(parse: () => Result): Result {
-  if (nesting >= NESTING_MAX) throw tooDeep(`${NESTING_MAX} expressions inside each other`);
+  if (nesting >= NESTING_MAX) throw expressionTooDeep(`${NESTING_MAX} expressions inside each other`);
   nesting++;
   try {
     return parse();
@@ -44,8 +48,9 @@ export function checkDepth(tokens: TokenStream, parse: () => ExpressionNode): Ex
     const { kind } = node as { readonly kind?: string };
     if (kind === 'literal' || kind === 'column') return;
     const depth = above + (kind === undefined ? 0 : kind === 'select' ? SUBQUERY_DEPTH : 1);
-    if (depth > DEPTH_MAX) throw tooDeep(`${DEPTH_MAX} levels of operators. Group a long sum with parentheses`);
-    if (--nodesLeft < 0) throw tooDeep('a few levels of comparisons of rows');
+    if (depth > DEPTH_MAX)
+      throw expressionTooDeep(`${DEPTH_MAX} levels of operators. Group a long sum with parentheses`);
+    if (--nodesLeft < 0) throw expressionTooDeep('a few levels of comparisons of rows');
     for (const child of Object.values(node) as unknown[])
       if (typeof child === 'object' && child !== null) visit(child, depth);
   };

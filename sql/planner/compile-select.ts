@@ -1,4 +1,4 @@
-import { type SqlError, sqlError } from '#kit/sql/errors';
+import { type SqlError, sqlError, unsupported } from '#kit/sql/errors';
 import type { WindowFunction } from '#sql/executor/ranking';
 import { type Aggregate, type OrderedBy, makeAggregate } from '#sql/expressions/aggregates';
 import { splitConjuncts } from '#sql/expressions/apply';
@@ -12,6 +12,9 @@ import { INTEGER } from '#sql/values/sql-type';
 import type { BuiltSources } from './build-sources';
 import type { Planner } from './planner';
 import { type Output, outputNamed, outputsOf, positionIn } from './select-list';
+
+/** Each window function adds levels to the plan, and running a plan is recursive. */
+const WINDOWS_MAX = 1_000;
 
 /** The clauses of a `SELECT`, with their names resolved. */
 export interface CompiledSelect {
@@ -110,6 +113,7 @@ export class SelectCompiler {
     const key = (node: ExpressionNode): Expression =>
       this.withoutWindows(() => compile(node, this.columnsFirst('order clause')));
     const position = windows.length;
+    if (position === WINDOWS_MAX) throw unsupported(`more than ${WINDOWS_MAX} window functions in a query`);
     windows.push({
       name,
       partition: partition.map(key),

@@ -2,6 +2,7 @@ import { NotCommitted, OutcomeUnknown } from '#cluster/client/transactions/trans
 import { TypeKVError } from '#kit/errors';
 import { Unavailable } from '#kit/unavailable';
 import { SqlError, conflict, sqlError } from '#kit/sql/errors';
+import { tooDeep } from '#sql/parser/expression-depth';
 
 /**
  * Translates an error of the cluster into a MySQL error. Clients decide by the error code whether they may retry the
@@ -20,7 +21,16 @@ export function errorForClient(error: unknown): SqlError {
     return sqlError('ER_TOO_LONG_KEY', `Specified key was too long: ${error.message}`);
   if (error instanceof TypeKVError && error.code === 'InvalidArgument')
     return sqlError('ER_TRANS_CACHE_FULL', `Too large: ${error.message}`);
+  if (isStackOverflow(error)) return tooDeep('the statement and its views are nested too deeply. Simplify them');
   return sqlError('ER_UNKNOWN_ERROR', `Internal error: ${error instanceof Error ? error.message : String(error)}`);
+}
+
+/**
+ * Each kind of nesting has its own limit, but a statement can combine them, for example a long sum in each of many
+ * views. V8 marks the overflow only by its message. The error can be of another realm, so `instanceof` would miss it.
+ */
+function isStackOverflow(error: unknown): boolean {
+  return (error as Partial<Error> | undefined)?.message === 'Maximum call stack size exceeded';
 }
 
 /**
