@@ -101,31 +101,44 @@ export class SqlClient {
 
   /**
    * Prepares a statement and executes it. A parameter is a text, or the pieces of a long value.
-   * @returns the values of the result, which must be text or integers
+   * @returns the values of the result, which must be text or numbers
    */
   async execute(
     sql: string,
     parameters: readonly (string | readonly Buffer[])[],
   ): Promise<readonly (readonly (string | null)[])[]> {
-    this.packets.startCommand();
-    await this.send(new Payload().integer(COMMAND.prepare, 1).bytes(Buffer.from(sql)).toBuffer());
-    const prepared = new PayloadReader(await this.read(), 1);
-    const [id, columns, count] = [prepared.integer(4), prepared.integer(2), prepared.integer(2)];
-    for (const length of [count, columns]) for (let i = 0; length > 0 && i <= length; i++) await this.read();
+    const id = await this.prepare(sql);
     for (const [i, value] of parameters.entries())
-      for (const piece of typeof value === 'string' ? [] : value) {
-        this.packets.startCommand();
-        await this.send(
-          new Payload().integer(COMMAND.sendLongData, 1).integer(id, 4).integer(i, 2).bytes(piece).toBuffer(),
-        );
-      }
-    this.packets.startCommand();
-    const request = new Payload().integer(COMMAND.execute, 1).integer(id, 4).zeros(1).integer(1, 4);
+      for (const piece of typeof value === 'string' ? [] : value) await this.sendPiece(id, i, piece);
+    const count = parameters.length;
+    const request = new Payload().zeros(1).integer(1, 4);
     if (count > 0) request.zeros((count + 7) >> 3).integer(1, 1);
     for (let i = 0; i < count; i++) request.integer(WIRE_TYPE.text, 2);
     for (const value of parameters) if (typeof value === 'string') request.text(value);
-    await this.send(request.toBuffer());
-    if ((await this.read())[0] === 0) return [];
+    return this.executeRaw(id, request.toBuffer());
+  }
+
+  /** @returns the id of the statement */
+  async prepare(sql: string): Promise<number> {
+    const request = new Payload().integer(COMMAND.prepare, 1).bytes(Buffer.from(sql));
+    const prepared = new PayloadReader(await this.command(request.toBuffer()), 1);
+    const [id, columns, count] = [prepared.integer(4), prepared.integer(2), prepared.integer(2)];
+    for (const length of [count, columns]) for (let i = 0; length > 0 && i <= length; i++) await this.read();
+    return id;
+  }
+
+  /** Sends a piece of a long value for the parameter at `index`. */
+  async sendPiece(id: number, index: number, piece: Buffer): Promise<void> {
+    this.packets.startCommand();
+    const request = new Payload().integer(COMMAND.sendLongData, 1).integer(id, 4).integer(index, 2);
+    await this.send(request.bytes(piece).toBuffer());
+  }
+
+  /** @param rest the part of the execute command that follows the id of the statement */
+  async executeRaw(id: number, rest: Buffer): Promise<readonly (readonly (string | null)[])[]> {
+    const request = new Payload().integer(COMMAND.execute, 1).integer(id, 4).bytes(rest);
+    const columns = new PayloadReader(await this.command(request.toBuffer())).length();
+    if (columns === 0) return [];
     const types: number[] = [];
     for (let i = 0; i < columns; i++) types.push((await this.read()).at(-6)!);
     await this.read();
@@ -134,9 +147,7 @@ export class SqlClient {
       const reader = new PayloadReader(row, 1);
       const nulls = reader.take((columns + 9) >> 3);
       const isNull = (i: number): boolean => (nulls[(i + 2) >> 3]! & (1 << ((i + 2) & 7))) !== 0;
-      const valueOf = (type: number): string =>
-        String(type in INTEGER_BYTES ? signedInteger(reader.take(INTEGER_BYTES[type]!)) : reader.text());
-      rows.push(types.map((type, i) => (isNull(i) ? null : valueOf(type))));
+      rows.push(types.map((type, i) => (isNull(i) ? null : String(binaryValue(reader, type)))));
     }
     return rows;
   }
@@ -198,7 +209,12 @@ export class SqlClient {
   }
 }
 
-function signedInteger(bytes: Buffer): bigint | number {
+function binaryValue(reader: PayloadReader, type: number): bigint | number | Buffer {
+  if (type === WIRE_TYPE.float) return reader.take(4).readFloatLE();
+  if (type === WIRE_TYPE.double) return reader.take(8).readDoubleLE();
+  const size = INTEGER_BYTES[type];
+  if (size === undefined) return reader.text();
+  const bytes = reader.take(size);
   return bytes.length === 8 ? bytes.readBigInt64LE() : bytes.readIntLE(0, bytes.length);
 }
 
