@@ -39,7 +39,7 @@ function contextFor(table: Table, session: SessionContext): CompileContext {
   const facts = { database, user, connectionId, lastInsertId, rowCount, startedAtMs, isStrict };
   return {
     scope: new Scope([{ alias: table.name, columns: columnsOfTable(table, 0), bit: 1 }]),
-    session: { ...facts, variable: () => undefined },
+    session: { ...facts, heldValues: session.heldValues, variable: () => undefined },
     parameters: [],
     place: 'CHECK',
     planQuery: () => {

@@ -1,21 +1,28 @@
 import type { Computation, Computed, Coprocessor } from '#cluster/transactions/coprocessor';
 import type { KeyValue } from '#kit/engine';
-import { SqlError } from '#kit/sql/errors';
+import { NotImplemented } from '#kit/errors';
+import { SqlError, isSqlError, sqlError } from '#kit/sql/errors';
 import { GroupTable } from '#sql/executor/group-table';
 import { Interruption } from '#sql/executor/interruption';
+import { MemoryBudget } from '#sql/executor/memory-budget';
 import { readEntry } from '#sql/executor/read-entry';
 import { toBoolean } from '#sql/expressions/expression';
+import { HeldValues } from '#sql/limits/held-values';
+import { MemoryAccount, MemoryPool } from '#sql/limits/memory-pool';
 import type { Row } from '#kit/sql/value';
 
 import { type PartialRow, encodeError, encodeResult, encodeRows } from './results';
 import { type StoreScan, decodeScan } from './store-scan';
 
 /**
- * Limits on the entries that one request reads and, approximately, on the bytes that it returns. They keep each request
- * short.
+ * Limits on the entries that one request reads and, approximately, on the bytes that it returns and groups. They keep
+ * each request short.
  */
 const ENTRIES_MAX = 8_192;
 const RESULT_BYTES_MAX = 1024 * 1024;
+const GROUP_BYTES_MAX = 8 * 1024 * 1024;
+/** The memory for the values and groups of all requests that a store runs at the same time. */
+const STORE_BYTES_MAX = 64 * 1024 * 1024;
 /** A request also ends after this time. So the stores stop working for a statement soon after it has been aborted. */
 const REQUEST_MS_MAX = 200;
 
@@ -24,14 +31,17 @@ const REQUEST_MS_MAX = 200;
  * @param keyPrefix the prefix of all SQL keys on the stores
  */
 export function sqlCoprocessor(keyPrefix: Uint8Array): Coprocessor {
-  return { keyPrefix, compute };
+  const pool = new MemoryPool(STORE_BYTES_MAX, (size) =>
+    sqlError('ER_OUT_OF_SORTMEMORY', `it needs more than ${size} MiB`),
+  );
+  return { keyPrefix, compute: (computation) => compute(computation, new MemoryAccount(pool)) };
 }
 
-async function compute({ data, entries, maxRows, runtime }: Computation): Promise<Computed> {
-  const run = new ScanRun(decodeScan(data), maxRows);
+async function compute({ data, entries, maxRows, runtime }: Computation, account: MemoryAccount): Promise<Computed> {
   const interruption = runtime && new Interruption(runtime);
   const endMs = (runtime?.now() ?? 0) + REQUEST_MS_MAX;
   try {
+    const run = new ScanRun(decodeScan(data, new HeldValues(account)), maxRows, new MemoryBudget(undefined, account));
     for await (const batch of entries) {
       if (interruption?.isDue === true) await interruption.pause();
       for (const entry of batch) {
@@ -43,8 +53,13 @@ async function compute({ data, entries, maxRows, runtime }: Computation): Promis
     }
     return { data: run.results() };
   } catch (error) {
+    // The SQL server has more memory, and reads the range itself.
+    if (isSqlError(error, 'ER_OUT_OF_SORTMEMORY'))
+      throw new NotImplemented(`this computation at a store: ${error.message}`);
     if (error instanceof SqlError) return { data: encodeError(error) };
     throw error;
+  } finally {
+    account.close();
   }
 }
 
@@ -57,8 +72,9 @@ class ScanRun {
   constructor(
     private readonly scan: StoreScan,
     private readonly maxRows: number,
+    private readonly memory: MemoryBudget,
   ) {
-    this.groups = scan.grouping && new GroupTable(scan.grouping);
+    this.groups = scan.grouping && new GroupTable(scan.grouping, memory);
   }
 
   /**
@@ -69,7 +85,8 @@ class ScanRun {
     const { source, filter } = this.scan;
     const row = readEntry(source, entry);
     if (filter.every(({ evaluate }) => toBoolean(evaluate(row)) === true)) this.add(row);
-    return --this.entriesLeft === 0 || this.bytes >= RESULT_BYTES_MAX || this.rows.length >= this.maxRows;
+    const isLarge = this.bytes >= RESULT_BYTES_MAX || this.memory.usedBytes >= GROUP_BYTES_MAX;
+    return --this.entriesLeft === 0 || isLarge || this.rows.length >= this.maxRows;
   }
 
   private add(row: Row): void {

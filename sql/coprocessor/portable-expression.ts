@@ -4,8 +4,10 @@
  */
 import { applyOperation } from '#sql/expressions/apply';
 import type { SessionContext } from '#sql/expressions/compile-context';
-import { type Expression, constant, valueIfConstant } from '#sql/expressions/expression';
+import { type Expression, constant, counted, valueIfConstant } from '#sql/expressions/expression';
 import type { Operation } from '#sql/expressions/operation';
+import type { HeldValues } from '#sql/limits/held-values';
+import { largeValueBytes } from '#sql/values/memory-size';
 import { Decimal } from '#kit/sql/decimal';
 import type { SqlType } from '#sql/values/sql-type';
 import type { Row, Value } from '#kit/sql/value';
@@ -52,6 +54,13 @@ export function toPortable(expression: Expression, offset: number): PortableExpr
   return { operation: withoutOperands(operation), operands: operands.map((operand) => toPortable(operand, offset)) };
 }
 
+/** The size of the large values that `toPortable` would copy. */
+export function constantBytesOf(expression: Expression): number {
+  const value = valueOf(expression);
+  if (value !== undefined) return largeValueBytes(value);
+  return expression.origin?.operands.reduce((bytes, operand) => bytes + constantBytesOf(operand), 0) ?? 0;
+}
+
 /** The value of an expression that does not depend on the row, otherwise `undefined`. */
 function valueOf(expression: Expression): Value | undefined {
   return expression.isOfOuterRow === true ? expression.evaluate([]) : valueIfConstant(expression);
@@ -83,7 +92,7 @@ function ownValue(value: PortableValue): Value {
  * A placeholder session. Stores need no real one, because functions that depend on the session are folded to constants
  * before pushdown.
  */
-const NO_SESSION: SessionContext = {
+const NO_SESSION: Omit<SessionContext, 'heldValues'> = {
   database: '',
   user: '',
   connectionId: 0,
@@ -94,13 +103,16 @@ const NO_SESSION: SessionContext = {
 };
 
 /** The inverse of `toPortable`. @throws SqlError if this store does not know the operation */
-export function fromPortable(portable: PortableExpression): Expression {
+export function fromPortable(portable: PortableExpression, heldValues: HeldValues): Expression {
   if ('value' in portable) {
     const { value, type, isOfOuterRow } = portable;
     return { ...constant(ownValue(value), type), ...(isOfOuterRow && { isOfOuterRow, isConstant: false }) };
   }
-  if ('operation' in portable)
-    return applyOperation(portable.operation, portable.operands.map(fromPortable), NO_SESSION);
+  if ('operation' in portable) {
+    const operands = portable.operands.map((operand) => fromPortable(operand, heldValues));
+    return applyOperation(portable.operation, operands, { ...NO_SESSION, heldValues });
+  }
   const { slot, type } = portable;
-  return { type, evaluate: (row: Row) => row[slot]!, uses: 1, isConstant: false, subqueries: [], slot };
+  const evaluate = (row: Row): Value => row[slot]!;
+  return counted({ type, evaluate, uses: 1, isConstant: false, subqueries: [], slot }, heldValues);
 }

@@ -4,6 +4,7 @@ import type { Grouping } from '#sql/executor/group-table';
 import type { EntrySource } from '#sql/executor/read-entry';
 import { makeAggregate } from '#sql/expressions/aggregates';
 import type { Expression } from '#sql/expressions/expression';
+import type { HeldValues } from '#sql/limits/held-values';
 
 import { formatOfRows } from './format-of-rows';
 import { type PortableExpression, fromPortable, toPortable } from './portable-expression';
@@ -66,7 +67,8 @@ const decoder = new TextDecoder();
  * @throws NotImplemented if the scan has another version, another row format, or an operation that this store does not
  *   know
  */
-export function decodeScan(bytes: Uint8Array): StoreScan {
+export function decodeScan(bytes: Uint8Array, heldValues: HeldValues): StoreScan {
+  const rebuilt = (portable: PortableExpression): Expression => fromPortable(portable, heldValues);
   try {
     const { version, format, source, filter, columns, keys, aggregates } = JSON.parse(
       decoder.decode(bytes),
@@ -75,16 +77,16 @@ export function decodeScan(bytes: Uint8Array): StoreScan {
     if (format !== formatOfRows()) throw new Error('the SQL server uses other code for its rows (lab6a)');
     const grouping = keys &&
       aggregates && {
-        keys: keys.map(fromPortable),
+        keys: keys.map(rebuilt),
         aggregates: aggregates.map(({ name, operands }) =>
           makeAggregate(
             { name, isDistinct: false, arguments: [], order: [], separator: '' },
-            operands.map(fromPortable),
+            operands.map(rebuilt),
             [],
           ),
         ),
       };
-    return { source, filter: filter.map(fromPortable), columns, ...(grouping && { grouping }) };
+    return { source, filter: filter.map(rebuilt), columns, ...(grouping && { grouping }) };
   } catch (error) {
     throw new NotImplemented(`this computation at a store: ${(error as Error).message}`);
   }

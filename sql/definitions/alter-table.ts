@@ -3,17 +3,13 @@
  * rows stay where they are if they are valid under both definitions. Otherwise the table is copied.
  */
 import { type Schema, type SchemaJob, withTable } from '#kit/sql/schema';
-import { type Check, type Index, type Table, autoIncrementColumn, findColumn } from '#kit/sql/table';
+import { type Check, type Index, type Table, autoIncrementColumn } from '#kit/sql/table';
 import { stateBefore } from '#labs/lab6b/index-states';
 import { findTable, isSameValue, withJobs } from '#sql/catalogue/schema';
+import type { ExpressionNode } from '#sql/parser/ast';
 import type { AlterTableNode } from '#sql/parser/definition-nodes';
-import {
-  checkColumns,
-  checkForeignKeys,
-  checkTable,
-  withColumnRenamedInChecks,
-  withEntryFormat,
-} from '#sql/table-definition/define-table';
+import { parseExpressionText } from '#sql/parser/parse';
+import { checkForeignKeys, checkTable, publicIdsOf, withEntryFormat } from '#sql/table-definition/define-table';
 
 import { alteredTable } from './altered-table';
 import { canKeepStoredValues } from './column-changes';
@@ -122,14 +118,13 @@ class TableAlteration {
 
   private newConstraints(): Constraints {
     const { old, next } = this;
+    const oldConditions = new Set(old.checks?.map((check) => conditionByIds(old, check)));
     return {
       // A foreign key that stays keeps its list of columns, also if names change.
       foreignKeys: (next.foreignKeys ?? []).filter(
         (key) => !old.foreignKeys?.some(({ columns }) => columns === key.columns),
       ),
-      checks: (next.checks ?? []).filter(
-        (check) => !old.checks?.some((other) => conditionByIds(old, other) === conditionByIds(next, check)),
-      ),
+      checks: (next.checks ?? []).filter((check) => !oldConditions.has(conditionByIds(next, check))),
     };
   }
 
@@ -232,10 +227,11 @@ class TableAlteration {
   }
 }
 
-/** A check's condition with the ids of its columns in place of their names. */
-function conditionByIds(table: Table, check: Check): string {
-  let renamed: Table = { ...table, checks: [check] };
-  for (const name of checkColumns(check))
-    renamed = withColumnRenamedInChecks(renamed, name, `${findColumn(table, name)} `);
-  return renamed.checks![0]!.condition;
+/** The syntax tree of a check's condition as text, with the ids of its columns in place of their names. */
+function conditionByIds({ columns }: Table, { condition }: Check): string {
+  return JSON.stringify(parseExpressionText(condition), (_, value: unknown) => {
+    if (typeof value === 'bigint') return `${value}n`;
+    const node = value as ExpressionNode | null | undefined;
+    return node?.kind === 'column' ? { column: publicIdsOf(columns).get(node.name.toLowerCase()) } : value;
+  });
 }

@@ -26,12 +26,11 @@ export interface Group {
 export class GroupTable {
   private readonly groups = new Map<string, Group>();
   private readonly keys: readonly ((row: Row) => string)[];
-  private readonly keep = (bytes: number): void => this.memory?.takeBytes(bytes);
+  private readonly keep = (bytes: number): void => this.memory.takeBytes(bytes);
 
-  /** @param memory is missing at a store, where the limits of a request bound the groups */
   constructor(
     private readonly grouping: Grouping,
-    private readonly memory?: MemoryBudget,
+    private readonly memory: MemoryBudget,
   ) {
     this.keys = grouping.keys.map(({ evaluate, type }) => {
       const hash = hashKeyOf(type);
@@ -79,7 +78,7 @@ export class GroupTable {
     let group = this.groups.get(key);
     if (group === undefined) {
       const accumulatorBytes = ACCUMULATOR_BYTES * this.grouping.aggregates.length;
-      this.memory?.takeBytes(rowBytes(row) + keyBytes(key) + ARRAY_BYTES + accumulatorBytes);
+      this.memory.takeBytes(rowBytes(row) + keyBytes(key) + ARRAY_BYTES + accumulatorBytes);
       this.groups.set(key, (group = this.start(row)));
     }
     return group;

@@ -8,6 +8,7 @@ import { QueryPlanner } from '#sql/planner/query-planner';
 import { SqlNode } from '#sql/sql-node';
 import { TestSession, memoryParts } from '#sql/testing/memory-sql';
 import { INTEGER } from '#sql/values/sql-type';
+import { HeldValues } from '#sql/limits/held-values';
 
 import { Interruption } from './interruption';
 import { MemoryBudget } from './memory-budget';
@@ -23,6 +24,7 @@ const FACTS = {
   lastInsertId: 0n,
   rowCount: 0n,
   startedAtMs: 0,
+  heldValues: new HeldValues(),
   variable: () => undefined,
 };
 

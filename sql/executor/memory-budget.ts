@@ -21,6 +21,10 @@ export class MemoryBudget {
     this.left = max;
   }
 
+  get usedBytes(): number {
+    return this.max - this.left;
+  }
+
   /** A budget for rows that are dropped before the statement continues. They do not count against this budget. */
   temporary(): MemoryBudget {
     const budget = new MemoryBudget(this.max);
@@ -34,6 +38,11 @@ export class MemoryBudget {
    */
   take(rows: readonly Row[]): void {
     this.takeBytes(rows.reduce((bytes, row) => bytes + rowBytes(row), 0));
+  }
+
+  /** Adds the bytes by which an update makes a row larger. @throws SqlError ER_OUT_OF_SORTMEMORY */
+  takeGrowth(old: Row, row: Row): void {
+    this.takeBytes(Math.max(0, rowBytes(row) - rowBytes(old)));
   }
 
   /** @throws SqlError ER_OUT_OF_SORTMEMORY if the limit is exceeded */

@@ -9,9 +9,11 @@ export class Project implements PlanNode {
   readonly line: PlanLine = { step: 'select' };
   private readonly isSimple: boolean;
 
+  /** @param keptWidth the number of an input row's values that stay in front of the computed ones */
   constructor(
     private readonly input: PlanNode,
     private readonly expressions: readonly Expression[],
+    private readonly keptWidth = 0,
   ) {
     this.inputs = [input];
     this.isSimple = expressions.every(({ subqueries }) => subqueries.length === 0);
@@ -28,10 +30,15 @@ export class Project implements PlanNode {
           found = [];
           await interruption.pause();
         }
-        found.push(this.isSimple ? this.expressions.map(({ evaluate }) => evaluate(row)) : await this.slowly(row));
+        const values = this.isSimple ? this.expressions.map(({ evaluate }) => evaluate(row)) : await this.slowly(row);
+        found.push(this.keptWidth === 0 ? values : [...this.kept(row), ...values]);
       }
       yield found;
     }
+  }
+
+  private kept(row: Row): Row {
+    return Array.from({ length: this.keptWidth }, (_, slot) => row[slot] ?? null);
   }
 
   private async slowly(row: Row): Promise<Row> {

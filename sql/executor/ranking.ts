@@ -4,7 +4,6 @@ import type { OrderedBy } from '#sql/expressions/aggregates';
 import type { Expression } from '#sql/expressions/expression';
 import type { WindowNode } from '#sql/parser/ast';
 import { type SortKey, rowComparator } from '#sql/values/compare';
-import { NULL_TYPE } from '#sql/values/sql-type';
 
 import type { Execution, PlanLine, PlanNode } from './plan-node';
 import { Project } from './project';
@@ -30,8 +29,8 @@ export class Ranking implements PlanNode {
   ) {
     const keys = [...window.partition.map((expression) => ({ expression, isDescending: false })), ...window.order];
     this.keys = keys.map(({ expression: { type }, isDescending }, i) => ({ slot: width + i, type, isDescending }));
-    const kept = Array.from({ length: width }, (_, slot) => valueAt(slot));
-    const withKeys = new Project(input, [...kept, ...keys.map(({ expression }) => expression)]);
+    const expressions = keys.map(({ expression }) => expression);
+    const withKeys = new Project(input, expressions, width);
     this.inputs = [keys.length > 0 ? new Sort(withKeys, this.keys, Infinity) : withKeys];
     this.line = { step: window.name.toLowerCase() };
   }
@@ -51,8 +50,4 @@ export class Ranking implements PlanNode {
         return [...row.slice(0, this.width), number];
       });
   }
-}
-
-function valueAt(slot: number): Expression {
-  return { type: NULL_TYPE, evaluate: (row) => row[slot] ?? null, uses: 0, isConstant: false, subqueries: [] };
 }

@@ -2,6 +2,7 @@ import { sqlError, unsupported } from '#kit/sql/errors';
 import type { AggregateNode } from '#sql/parser/ast';
 import { hashKeyOf, comparator } from '#sql/values/compare';
 import { isMemberType, toDecimal, toDouble } from '#sql/values/convert';
+import { largeValueBytes } from '#sql/values/memory-size';
 import { Decimal } from '#kit/sql/decimal';
 import { DOUBLE, INTEGER, type SqlType, UNSIGNED, decimalType, doubleResultType } from '#sql/values/sql-type';
 import type { Row, Value } from '#kit/sql/value';
@@ -69,7 +70,7 @@ export function makeAggregate(
     operands,
     ...(stateLength !== undefined && !isDistinct && operand === given && { stateLength }),
     start(keep) {
-      const { add, result, partial } = start();
+      const { add, result, partial } = start(keep);
       const seen = isDistinct ? new Set<string>() : undefined;
       return {
         add(row) {
@@ -113,7 +114,11 @@ function counter(operands: readonly Expression[], isDistinct: boolean): Aggregat
 interface Collected {
   readonly type: SqlType;
   readonly stateLength?: number;
-  start(): { add(value: NotNull): void; result(): Value; readonly partial?: PartialResult };
+  start(keep?: (bytes: number) => void): {
+    add(value: NotNull): void;
+    result(): Value;
+    readonly partial?: PartialResult;
+  };
 }
 
 const AGGREGATES: Readonly<Record<string, (type: SqlType) => Collected>> = {
@@ -146,9 +151,13 @@ function folded(type: SqlType, first: Value, next: (found: Value, value: NotNull
   return {
     type,
     stateLength: 1,
-    start() {
+    start(keep) {
       let found = first;
-      const add = (value: NotNull): void => void (found = next(found, value));
+      const add = (value: NotNull): void => {
+        const before = found;
+        found = next(before, value);
+        if (found !== before) keep?.(largeValueBytes(found) - largeValueBytes(before));
+      };
       const merge = ([other]: readonly Value[]): void => (other === null ? undefined : add(other!));
       return { add, result: () => found, partial: { state: () => [found], merge } };
     },

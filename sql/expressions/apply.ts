@@ -6,15 +6,15 @@ import { cast, collated } from './cast';
 import { between, buildComparison, caseConditions, isComparison } from './comparisons';
 import type { SessionContext } from './compile-context';
 import { like, logical, negated, regexp, buildIsTest } from './conditions';
-import { type Expression, roundToDisplayScale, constant, deriveExpression } from './expression';
+import { type Expression, roundToDisplayScale, constant, counted, deriveExpression } from './expression';
 import { caseWhen } from './flow';
 import { callFunction } from './functions/call-function';
-import { isIn } from './membership';
+import { columnOf, isIn } from './membership';
 import type { Operation } from './operation';
 
 /**
  * Builds an expression from an operation and its operands. All compound expressions are built here, and record their
- * `origin`, so that a store can rebuild them.
+ * `origin`, so that a store can rebuild them. Their values count against the statement's memory.
  * @throws SqlError if the operands are invalid for the operation
  */
 export function applyOperation(
@@ -23,7 +23,37 @@ export function applyOperation(
   session: SessionContext,
 ): Expression {
   const found = made(operation, operands, session);
-  return found.needsSession === true ? found : { ...found, origin: { operation, operands } };
+  // A folded constant forgets its operands, so that their memory is free. The planner needs those of a test.
+  const isFolded = found.isConstant && found.test === undefined;
+  const consumed = operands.filter(
+    (operand, i) => isString(operand.type) && (isFolded || isConsumed(operand, operation, i)),
+  );
+  const built = isFolded || found.needsSession === true ? found : { ...found, origin: { operation, operands } };
+  return counted(built, session.heldValues, consumed);
+}
+
+/** Whether nothing keeps the value of an operand after the operation. The value of a column belongs to its row. */
+function isConsumed({ slot, isConstant, subqueries }: Expression, operation: Operation, position: number): boolean {
+  if (slot !== undefined) return true;
+  return !isConstant && subqueries.length === 0 && !remembers(operation, position);
+}
+
+/** Whether an operation remembers the latest value of an operand: as a compiled pattern, or with `evaluatedOnce`. */
+function remembers(operation: Operation, position: number): boolean {
+  switch (operation.kind) {
+    case 'like':
+    case 'regexp':
+      return position === 1;
+    case 'between':
+    case 'case':
+      return position === 0;
+    case 'in':
+      return position < (operation.width ?? 1);
+    case 'call':
+      return operation.name === 'REGEXP_LIKE' || (position === 0 && ['NULLIF', 'FIELD'].includes(operation.name));
+    default:
+      return false;
+  }
 }
 
 /** The parts of a condition that the planner can use separately. They must all be true. */
@@ -101,9 +131,7 @@ function membership(width: number, operands: readonly Expression[], session: Ses
   const { condition, isPairwise } = isIn(operand, list, session);
   if (width === 1 || !isPairwise || condition.needsSession === true || !list.every(isPlain)) return condition;
   const implied = operand.flatMap((value, column) =>
-    value.slot === undefined
-      ? []
-      : applyOperation({ kind: 'in' }, [value, ...list.filter((_, i) => i % width === column)], session),
+    value.slot === undefined ? [] : applyOperation({ kind: 'in' }, [value, ...columnOf(list, column, width)], session),
   );
   return {
     ...condition,

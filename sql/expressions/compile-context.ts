@@ -1,3 +1,4 @@
+import type { HeldValues } from '#sql/limits/held-values';
 import type { AggregateNode, QueryNode, WindowNode } from '#sql/parser/ast';
 import type { SqlType } from '#sql/values/sql-type';
 import type { SqlError } from '#kit/sql/errors';
@@ -13,6 +14,7 @@ export interface SessionContext {
   readonly connectionId: number;
   readonly lastInsertId: bigint;
   readonly rowCount: bigint;
+  readonly heldValues: HeldValues;
   /** The result of `FOUND_ROWS()`. Missing: 0. */
   readonly foundRows?: bigint;
   /** When the statement began, in milliseconds since 1970. */

@@ -21,7 +21,7 @@ import { applyOperation } from './apply';
 import { assignedVariable, assignment } from './assigned-variables';
 import { isComparison } from './comparisons';
 import type { CompileContext, SessionContext } from './compile-context';
-import { type Expression, constant, hasHiddenDigits } from './expression';
+import { type Expression, constant, counted, hasHiddenDigits } from './expression';
 import { BOOLEAN, integerType } from './integer-types';
 import { SYSTEM_TEXT } from './strings';
 import { existsSubquery, inSubquery, scalarSubquery } from './subquery';
@@ -34,17 +34,20 @@ export function compile(node: ExpressionNode, context: CompileContext): Expressi
   const of = (operand: ExpressionNode): Expression => compile(operand, context);
   const ofText = (operand: ExpressionNode): Expression => jsonAsText(of(operand), context.session);
   const { scope, session } = context;
+  const { heldValues } = session;
   switch (node.kind) {
     case 'literal':
       return constant(node.value, typeOfLiteral(node.type));
     case 'parameter':
       return context.parameters[node.index] ?? constant(null, NULL_TYPE);
-    case 'column':
-      return (node.table === undefined ? context.alias?.(node.name) : undefined) ?? scope.column(node, context.place);
+    case 'column': {
+      const aliased = node.table === undefined ? context.alias?.(node.name) : undefined;
+      return counted(aliased ?? scope.column(node, context.place), heldValues);
+    }
     case 'variable':
       context.noteVolatile?.();
       if (node.assigned !== undefined) return assignment(node.name, of(node.assigned), context);
-      return node.isAssigned ? assignedVariable(node.name, context) : variable(node, context);
+      return counted(node.isAssigned ? assignedVariable(node.name, context) : variable(node, context), heldValues);
     case 'binary':
       return applyOperation(node, asCompared(node, [of(node.left), of(node.right)], session), session);
     case 'logical':
@@ -89,22 +92,22 @@ export function compile(node: ExpressionNode, context: CompileContext): Expressi
       return applyOperation({ ...node, collation: session.collation }, node.arguments.map(of), session);
     case 'aggregate':
       if (context.aggregate === undefined) throw sqlError('ER_INVALID_GROUP_FUNC_USE', 'Invalid use of group function');
-      return context.aggregate(node.aggregate);
+      return counted(context.aggregate(node.aggregate), heldValues);
     case 'window':
       if (context.window === undefined) throw misplacedWindow();
       return context.window(node);
     case 'subquery':
-      return scalarSubquery(context.planQuery(node.query, scope), scope);
+      return counted(scalarSubquery(context.planQuery(node.query, scope), scope), heldValues);
     case 'exists':
       return existsSubquery(context.planQuery(node.query, scope), scope);
     case 'values':
       if (context.newValue === undefined) throw unsupported('VALUES() outside of ON DUPLICATE KEY UPDATE');
-      return context.newValue(node.column, node.table);
+      return counted(context.newValue(node.column, node.table), heldValues);
     case 'row':
       throw wrongWidth(1);
     case 'default':
       if (node.column === undefined || context.defaultValue === undefined) throw unsupported('DEFAULT here');
-      return context.defaultValue(node.column);
+      return counted(context.defaultValue(node.column), heldValues);
   }
 }
 

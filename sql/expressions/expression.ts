@@ -1,7 +1,8 @@
+import type { HeldValues } from '#sql/limits/held-values';
 import type { BinaryOperator } from '#sql/parser/ast';
 import { Decimal } from '#kit/sql/decimal';
 import { convert, needsConversion, toDouble } from '#sql/values/convert';
-import type { SqlType } from '#sql/values/sql-type';
+import { type SqlType, isString } from '#sql/values/sql-type';
 import type { Row, Value } from '#kit/sql/value';
 
 import type { Operation } from './operation';
@@ -86,6 +87,25 @@ export function deriveExpression(
     // no session, so it might not fail.
     return { ...found, needsSession: true };
   }
+}
+
+/**
+ * Makes an expression the holder of its values: see `HeldValues`. A constant holds its value from now on.
+ * @param consumed the operands whose values are no longer needed when the expression has its own
+ * @throws SqlError ER_OUT_OF_SORTMEMORY if there is no room for a constant
+ */
+export function counted(expression: Expression, held: HeldValues, consumed: readonly Expression[] = []): Expression {
+  const { type, evaluate, isConstant, isParameter } = expression;
+  // A parameter is part of the statement, whose size has its own limit.
+  if (isParameter === true || (!isString(type) && consumed.length === 0)) return expression;
+  const hold = (value: Value): Value => {
+    for (const operand of consumed) held.release(operand);
+    held.hold(holder, value);
+    return value;
+  };
+  const holder: Expression = { ...expression, evaluate: isConstant ? evaluate : (row) => hold(evaluate(row)) };
+  if (isConstant) hold(valueIfConstant(expression) ?? null);
+  return holder;
 }
 
 /** An expression that is computed asynchronously, before `evaluate`. `compute` runs the subqueries of the operands. */

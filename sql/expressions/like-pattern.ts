@@ -66,7 +66,7 @@ function endOfMatch(text: string, start: number, segment: Segment): number {
 
 function segmentsOf(pattern: string, escape: string): readonly Segment[] {
   const segments = [['']];
-  let start = 0;
+  let [start, wildcards] = [0, 0];
   const flush = (end: number): void => {
     const segment = segments.at(-1)!;
     segment[segment.length - 1] += pattern.slice(start, end);
@@ -79,7 +79,7 @@ function segmentsOf(pattern: string, escape: string): readonly Segment[] {
     if (isEscape) i = start;
     else if (pattern[i] === '_') segments.at(-1)!.push('');
     else segments.push(['']);
-    if (segments.length + segments.at(-1)!.length > WILDCARDS_MAX) throw tooComplex('LIKE');
+    if (!isEscape && ++wildcards > WILDCARDS_MAX) throw tooComplex('LIKE');
   }
   flush(pattern.length);
   return segments;

@@ -82,7 +82,7 @@ export function isIn(
   const columns = operand.map(({ type }, column) =>
     comparisonTypes(
       type,
-      items.filter((_, i) => i % width === column).map((item) => item.type),
+      columnOf(items, column, width).map((item) => item.type),
       'in',
     ),
   );
@@ -115,6 +115,11 @@ export function isIn(
   if (width > 1 || !isPairwise) return { condition, isPairwise };
   const bounds = items.map((item, i) => validatedOrNull(item, columns[0]!.types[i]!, session));
   return { condition: { ...condition, test: { kind: 'in', operand: operand[0]!, list: bounds } }, isPairwise };
+}
+
+/** One value of each row, from a list that has the rows one after the other. */
+export function columnOf(list: readonly Expression[], column: number, width: number): readonly Expression[] {
+  return Array.from({ length: list.length / width }, (_, row) => list[row * width + column]!);
 }
 
 function findIn(groups: readonly Group[], row: Row): boolean | null {

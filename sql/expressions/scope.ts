@@ -67,11 +67,24 @@ export class Scope {
   aggregate: ((node: AggregateNode) => Expression) | undefined;
   /** Resolves a name of the select list, for subqueries. Missing while a clause is compiled that cannot see them. */
   alias: ((name: string) => Expression | undefined) | undefined;
+  private byName: ColumnsByName | undefined;
 
   constructor(
     readonly sources: readonly ScopeSource[],
     readonly parent?: Scope,
   ) {}
+
+  /** The number of scopes around this one. */
+  get depth(): number {
+    return this.parent === undefined ? 0 : this.parent.depth + 1;
+  }
+
+  /** A scope with the same names, in which a trial compilation leaves no marks on this one. */
+  forTrial(): Scope {
+    const trial = new Scope(this.sources, this.parent);
+    trial.byName = this.byName ??= columnsByName(this.sources);
+    return trial;
+  }
 
   /** Whether this subquery refers to an enclosing query. An uncorrelated subquery runs only once. */
   get isCorrelated(): boolean {
@@ -138,16 +151,9 @@ export class Scope {
   }
 
   private matches({ name, table, database }: ColumnReference): readonly SourceColumn[] {
-    const lower = name.toLowerCase();
-    const sources =
-      table === undefined
-        ? this.sources
-        : this.sources.filter((source) => source.alias.toLowerCase() === table.toLowerCase() && isIn(source, database));
-    return sources.flatMap((source) =>
-      source.columns
-        .filter((column) => column.name.toLowerCase() === lower && !(table === undefined && column.isMerged === true))
-        .map((column) => ({ source, column })),
-    );
+    const named = (this.byName ??= columnsByName(this.sources)).get(name.toLowerCase()) ?? [];
+    if (table === undefined) return named.filter(({ column }) => column.isMerged !== true);
+    return named.filter(({ source }) => source.alias.toLowerCase() === table.toLowerCase() && isIn(source, database));
   }
 
   /** Sets the current row, which correlated subqueries read, for the duration of `work`. */
@@ -160,6 +166,21 @@ export class Scope {
       this.current = before;
     }
   }
+}
+
+/** The keys are in lower case. */
+export type ColumnsByName = ReadonlyMap<string, readonly SourceColumn[]>;
+
+export function columnsByName(sources: readonly ScopeSource[]): ColumnsByName {
+  const found = new Map<string, SourceColumn[]>();
+  for (const source of sources)
+    for (const column of source.columns) {
+      const name = column.name.toLowerCase();
+      const named = found.get(name);
+      if (named === undefined) found.set(name, [{ source, column }]);
+      else named.push({ source, column });
+    }
+  return found;
 }
 
 function isIn({ table }: ScopeSource, database: string | undefined): boolean {

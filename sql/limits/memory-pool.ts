@@ -17,7 +17,7 @@ export class MemoryAccount {
   private bytes = 0;
   private isClosed = false;
 
-  constructor(private readonly pool: MemoryPool) {}
+  constructor(readonly pool: MemoryPool) {}
 
   /** @throws SqlError if the pool has no room. Then nothing is taken */
   take(bytes: number): void {

@@ -18,7 +18,7 @@ export interface MemoryLimits {
   readonly longData: number;
   /** User variables and savepoints. */
   readonly sessionState: number;
-  /** The rows that the running statements keep for sorts, groups and joins. */
+  /** The rows that the running statements keep for sorts, groups and joins, and their large values. */
   readonly rows: number;
 }
 
@@ -57,7 +57,7 @@ export class ServerMemory {
     );
     this.longData = pool(limits.longData, 'long parameters', 'Send fewer at the same time');
     this.sessionState = pool(limits.sessionState, 'user variables and savepoints', 'Set variables to NULL');
-    this.rows = pool(limits.rows, 'rows', 'Run fewer large sorts, groups and joins at the same time');
+    this.rows = pool(limits.rows, 'rows', 'Use fewer large values, sorts, groups and joins at the same time');
   }
 }
 

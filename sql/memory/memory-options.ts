@@ -1,4 +1,5 @@
 import { RegionRequests } from '#cluster/client/region-requests';
+import { NotOffered } from '#cluster/client/request-refused';
 import type { StoreConnection } from '#cluster/client/store-connection';
 import { GarbageCollector } from '#cluster/client/transactions/garbage-collector';
 import type { TransactionOptions } from '#cluster/client/transactions/transaction-options';
@@ -7,6 +8,7 @@ import { TimestampOracle } from '#cluster/scheduler/timestamp-oracle';
 import { MemoryStore } from '#cluster/transactions/memory-store';
 import type { transactionCalls } from '#cluster/transactions/transaction-service';
 import { EMPTY_BYTES } from '#kit/bytes';
+import { NotImplemented } from '#kit/errors';
 import { composeTimestamp } from '#kit/timestamp';
 import type { SqlRuntime } from '#sql/catalogue/schema-node';
 import { sqlCoprocessor } from '#sql/coprocessor/coprocessor';
@@ -36,7 +38,14 @@ export async function memoryOptions(
     (request: unknown) => Promise<never>
   >;
   const connection: StoreConnection = {
-    call: async (_, method, request) => ({ kind: 'answered', response: await service[method]!(request) }),
+    async call(_, method, request) {
+      try {
+        return { kind: 'answered', response: await service[method]!(request) };
+      } catch (error) {
+        // As with a real store, the SQL server then reads the range itself.
+        throw method === 'coprocessor' && error instanceof NotImplemented ? new NotOffered(error.message) : error;
+      }
+    },
   };
   const requests = new RegionRequests({ connection, regions: async (key) => store.regionWith(key), runtime });
   return { requests, timestamp, runtime, usesOnePhaseCommit: true };

@@ -3,7 +3,7 @@ import type { Schema } from '#kit/sql/schema';
 import { tableNamed } from '#sql/catalogue/schema';
 import { buildComparison } from '#sql/expressions/comparisons';
 import type { Expression } from '#sql/expressions/expression';
-import { Scope, type ScopeColumn, type SourceColumn } from '#sql/expressions/scope';
+import { type ColumnsByName, Scope, type ScopeColumn, type SourceColumn, columnsByName } from '#sql/expressions/scope';
 import type { ExpressionNode, SourceNode } from '#sql/parser/ast';
 import { BINARY } from '#sql/values/sql-type';
 
@@ -73,7 +73,7 @@ export class SourceBuilder {
     const [first, second] = node.isSwapped ? [node.right, node.left] : [node.left, node.right];
     const added = [this.add(first, depth + 1), this.add(second, depth + 1)] as const;
     const [left, right] = node.isSwapped ? [added[1], added[0]] : added;
-    const pairs = (node.using ?? []).map((name) => this.merge(name, added[0], added[1], node.isSwapped === true));
+    const pairs = node.using === undefined ? [] : this.merge(node.using, added, node.isSwapped === true);
     return {
       kind: 'join',
       isOuter: node.isOuter,
@@ -155,19 +155,24 @@ export class SourceBuilder {
   }
 
   /**
-   * Resolves `USING (name)` to the two columns that must be equal. `SELECT *` shows only one of them: that of the
+   * Resolves each name of `USING` to the two columns that must be equal. `SELECT *` shows only one of them: that of the
    * preserved side of the join.
    */
-  private merge(name: string, first: Draft, second: Draft, isSwapped: boolean): readonly [ScopeColumn, ScopeColumn] {
-    const [left, right] = [this.columnIn(first, name), this.columnIn(second, name)];
-    this.merged.add(isSwapped ? left : right);
-    return [left, right];
+  private merge(
+    names: readonly string[],
+    sides: readonly [Draft, Draft],
+    isSwapped: boolean,
+  ): readonly (readonly [ScopeColumn, ScopeColumn])[] {
+    const [first, second] = sides.map((side) => columnsByName(positionsOf(side).map((at) => this.sources[at]!)));
+    return names.map((name) => {
+      const [left, right] = [this.columnIn(first!, name), this.columnIn(second!, name)];
+      this.merged.add(isSwapped ? left : right);
+      return [left, right];
+    });
   }
 
-  private columnIn(draft: Draft, name: string): ScopeColumn {
-    const found = positionsOf(draft)
-      .flatMap((position) => this.sources[position]!.columns)
-      .find((column) => column.name.toLowerCase() === name.toLowerCase() && !this.merged.has(column));
+  private columnIn(columns: ColumnsByName, name: string): ScopeColumn {
+    const found = columns.get(name.toLowerCase())?.find(({ column }) => !this.merged.has(column))?.column;
     if (found === undefined) throw sqlError('ER_BAD_FIELD_ERROR', `Unknown column '${name}' in 'from clause'`);
     return found;
   }
@@ -231,8 +236,8 @@ function shownColumns(draft: Draft, sources: readonly QuerySource[]): readonly S
   const all = sources.flatMap((source) =>
     source.columns.filter(({ isMerged }) => isMerged !== true).map((column) => ({ source, column })),
   );
-  const names = usingNames(draft);
-  const isFirst = ({ column }: SourceColumn): boolean => names.includes(column.name.toLowerCase());
+  const names = new Set(usingNames(draft));
+  const isFirst = ({ column }: SourceColumn): boolean => names.has(column.name.toLowerCase());
   return [...all.filter(isFirst), ...all.filter((shown) => !isFirst(shown))];
 }
 

@@ -11,7 +11,12 @@ import { INTEGER } from '#sql/values/sql-type';
 
 import type { BuiltSources } from './build-sources';
 import type { Planner } from './planner';
-import { type Output, outputNamed, outputsOf, positionIn } from './select-list';
+import { type Output, OutputNames, outputsOf, positionIn, withoutRepeats } from './select-list';
+
+/** Each window function is one more step of the plan, and all steps are on the stack at once. MySQL allows 127. */
+const WINDOWS_MAX = 500;
+/** Each use of an alias computes its expression again, so a short statement can stand for a very long one. */
+const REPEATED_CHARACTERS_MAX = 4_000_000;
 
 /** Each window function adds levels to the plan, and running a plan is recursive. */
 const WINDOWS_MAX = 1_000;
@@ -38,6 +43,8 @@ export interface CompiledSelect {
 interface NamedOutput extends Output {
   readonly hasAggregate: boolean;
   readonly hasWindow: boolean;
+  /** The length of the expression's text. */
+  readonly length: number;
 }
 
 /**
@@ -50,6 +57,9 @@ export class SelectCompiler {
   private readonly aggregates: Aggregate[] = [];
   private readonly windows: WindowFunction[] = [];
   private readonly outputs: NamedOutput[] = [];
+  private readonly names = new OutputNames(this.outputs);
+  private readonly usedOutputs = new Set<NamedOutput>();
+  private repeatedCharacters = 0;
   /** False while an expression is compiled that is computed before the window functions. */
   private allowsWindows = true;
 
@@ -65,17 +75,23 @@ export class SelectCompiler {
     const { node, planner, built, scope, outputs, aggregates, windows } = this;
     const where = planner.conditions(node.where, scope, 'where clause');
     const conditionSlots = scope.takeUsedSlots();
-    scope.alias = (name) => this.checked(outputNamed(outputs, name, 'field list'));
+    scope.alias = (name) => this.checked(this.names.find(name, 'field list'));
     scope.aggregate = (aggregate) => this.aggregate(aggregate);
     const context = { ...planner.context(scope), window: (call: WindowNode) => this.window(call) };
     for (const output of node.output) {
       const [before, windowsBefore] = [aggregates.length, windows.length];
+      const length = output.kind === 'all' ? 0 : output.text.length;
       for (const found of outputsOf(planner, built, output, context))
-        outputs.push({ ...found, hasAggregate: aggregates.length > before, hasWindow: windows.length > windowsBefore });
+        outputs.push({
+          ...found,
+          length,
+          hasAggregate: aggregates.length > before,
+          hasWindow: windows.length > windowsBefore,
+        });
     }
-    const groupBy = this.withoutAggregates(() => node.groupBy.map((key) => this.groupKey(key)));
+    const groupBy = this.withoutAggregates(() => [...new Set(node.groupBy.map((key) => this.groupKey(key)))]);
     const having = this.withoutWindows(() => (node.having ? this.having(node.having, groupBy) : []));
-    const order = node.order.map((key) => ({ ...key, expression: this.orderKey(key.expression) }));
+    const order = withoutRepeats(node.order.map((key) => ({ ...key, expression: this.orderKey(key.expression) })));
     const isGrouped = groupBy.length > 0 || aggregates.length > 0;
     const [limit, resultSlots] = [planner.limitOf(node.limit), scope.takeUsedSlots()];
     const clauses = { where, outputs, groupBy, having, order, limit };
@@ -91,7 +107,7 @@ export class SelectCompiler {
         expression: positionIn(expression, operands, 'order clause') ?? compile(expression, inside),
         isDescending,
       }));
-      return makeAggregate(node, operands, order, this.planner.environment.session);
+      return makeAggregate(node, operands, withoutRepeats(order), this.planner.environment.session);
     });
     const slot = this.built.width + this.aggregates.length;
     this.aggregates.push(aggregate);
@@ -110,6 +126,7 @@ export class SelectCompiler {
   private window({ name, partition, order }: WindowNode): Expression {
     if (!this.allowsWindows) throw misplacedWindow();
     const { built, aggregates, windows } = this;
+    if (windows.length === WINDOWS_MAX) throw unsupported(`more than ${WINDOWS_MAX} window functions in a SELECT`);
     const key = (node: ExpressionNode): Expression =>
       this.withoutWindows(() => compile(node, this.columnsFirst('order clause')));
     const position = windows.length;
@@ -134,13 +151,21 @@ export class SelectCompiler {
   /** The expression of a column of the select list, for another clause that refers to it. */
   private checked(output: NamedOutput | undefined): Expression | undefined {
     if (output?.hasWindow === true && !this.allowsWindows) throw misplacedWindow();
+    if (output !== undefined) this.countUse(output);
     return output?.expression;
+  }
+
+  private countUse(output: NamedOutput): void {
+    if (this.usedOutputs.has(output)) this.repeatedCharacters += output.length;
+    this.usedOutputs.add(output);
+    if (this.repeatedCharacters > REPEATED_CHARACTERS_MAX)
+      throw unsupported(`repeated aliases that stand for more than ${REPEATED_CHARACTERS_MAX} characters`);
   }
 
   /** A context in which a name means a column of the select list only if no table has such a column. */
   private columnsFirst(place: string): CompileContext {
     const alias = (name: string): Expression | undefined => {
-      const found = this.scope.countOf(name) === 1 ? undefined : outputNamed(this.outputs, name, place);
+      const found = this.scope.countOf(name) === 1 ? undefined : this.names.find(name, place);
       if (found?.hasAggregate === true && this.scope.aggregate === undefined) throw cannotGroup(found);
       return this.checked(found);
     };
@@ -154,10 +179,11 @@ export class SelectCompiler {
   }
 
   private having(node: ExpressionNode, groupBy: readonly Expression[]): readonly Expression[] {
+    const keys = new Map(groupBy.map((key) => [key.slot, key]));
     const alias = (name: string): Expression | undefined => {
       const slot = this.scope.countOf(name) === 1 ? this.scope.findOwn({ name })!.column.slot : undefined;
-      const grouped = slot === undefined ? undefined : groupBy.find((key) => key.slot === slot);
-      return grouped ?? this.checked(outputNamed(this.outputs, name, 'having clause'));
+      const grouped = slot === undefined ? undefined : keys.get(slot);
+      return grouped ?? this.checked(this.names.find(name, 'having clause'));
     };
     const context = { ...this.planner.context(this.scope, 'having clause'), alias };
     return splitConjuncts(compile(node, context), context.session);
@@ -166,7 +192,7 @@ export class SelectCompiler {
   private orderKey(node: ExpressionNode): Expression {
     const output =
       node.kind === 'column' && node.table === undefined
-        ? outputNamed(this.outputs, node.name, 'order clause')
+        ? this.names.find(node.name, 'order clause')
         : positionIn(node, this.outputs, 'order clause');
     return output?.expression ?? compile(node, this.columnsFirst('order clause'));
   }

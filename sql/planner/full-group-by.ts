@@ -14,9 +14,11 @@ export function checkFullGroupBy(select: CompiledSelect): void {
   const { outputs, having, order, groupBy, built } = select;
   const fixed = fixedSlots(select);
   const keys = new Set(groupBy.filter(isPortable).map(identityOf));
+  // Each use of an alias is a copy of its expression, with the same origin.
+  const origins = new Set(groupBy.flatMap(({ origin }) => origin ?? []));
   const looseSlots = (expression: Expression): readonly number[] => {
-    if (groupBy.includes(expression) || (isPortable(expression) && keys.has(identityOf(expression)))) return [];
     const { slot, origin } = expression;
+    if ((origin && origins.has(origin)) || (isPortable(expression) && keys.has(identityOf(expression)))) return [];
     if (slot === undefined) return origin?.operands.flatMap(looseSlots) ?? [];
     return fixed.has(slot) ? [] : [slot];
   };
@@ -42,13 +44,22 @@ function fixedSlots({ node, built, where, groupBy }: CompiledSelect): ReadonlySe
   const equalities = [...where, ...(node.from ? conditionsOf(built.tree) : [])].flatMap(({ test }) =>
     test?.kind === 'compare' && test.operator === '=' ? [test] : [],
   );
-  const isFixed = ({ isConstant, isOfOuterRow = false, slot = -1 }: Expression): boolean =>
-    isConstant || isOfOuterRow || fixed.has(slot);
+  const equalSlots = new Map<number, number[]>();
+  const connect = (from: Expression, { slot }: Expression): void => {
+    if (slot === undefined) return;
+    if (from.isConstant || from.isOfOuterRow === true) fixed.add(slot);
+    if (from.slot === undefined) return;
+    if (!equalSlots.has(from.slot)) equalSlots.set(from.slot, []);
+    equalSlots.get(from.slot)!.push(slot);
+  };
+  for (const { left, right } of equalities) {
+    connect(left, right);
+    connect(right, left);
+  }
   for (let count = -1; count < fixed.size;) {
     count = fixed.size;
-    for (const { left, right } of equalities)
-      if (isFixed(left) || isFixed(right))
-        for (const { slot } of [left, right]) if (slot !== undefined) fixed.add(slot);
+    // This loop also visits the columns that it adds.
+    for (const slot of fixed) for (const other of equalSlots.get(slot) ?? []) fixed.add(other);
     for (const source of built.sources)
       if (uniqueKeysOf(source).some((key) => key.every((id) => fixed.has(source.offset + id))))
         for (const { slot } of source.columns) fixed.add(slot);

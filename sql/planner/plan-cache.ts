@@ -91,7 +91,7 @@ export class PlanCache {
 
   /**
    * Returns the cached plan of a statement, or else the result of `make`.
-   * @param sourceBytes estimates the memory that the new plan needs for its tables and views
+   * @param sourceBytes estimates the memory that the new plan needs for its tables, views and constants
    */
   getOrBuild<Plan>(statement: object, inputs: PlanInputs, make: () => Plan, sourceBytes: () => number): Plan {
     const { plans, values } = this;

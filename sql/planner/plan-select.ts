@@ -80,9 +80,10 @@ function operatorsOf(select: CompiledSelect, session: SessionContext): PlanNode 
     return new Project(new RowByRow(node.locks ? new LockRows(found, handles) : found), expressions);
   }
   // A key that is a column of the result is computed only once: `RAND()` would have another value the second time.
+  const positions = new Map(order.length === 0 ? [] : outputs.map(({ expression }, i) => [expression, i]));
   const keys = order.map(({ expression, isDescending }) => {
-    const position = outputs.findIndex((output) => output.expression === expression);
-    return { slot: position >= 0 ? position : expressions.push(expression) - 1, type: expression.type, isDescending };
+    const slot = positions.get(expression) ?? expressions.push(expression) - 1;
+    return { slot, type: expression.type, isDescending };
   });
   const carried = locksFirst ? [] : handles;
   found = new Project(found, [...expressions, ...carried.map(({ slot }) => valueAt(slot))]);

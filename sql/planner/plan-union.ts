@@ -10,7 +10,7 @@ import { Coercibility } from '#sql/values/sql-type';
 import { commonType } from '#sql/values/common-type';
 
 import type { PlannedQuery, Planner, ResultColumn } from './planner';
-import { positionIn } from './select-list';
+import { positionIn, withoutRepeats } from './select-list';
 
 /** @param scope a scope without tables, through which the operands reach the enclosing query */
 export function planUnion(planner: Planner, union: UnionNode, scope: Scope): PlannedQuery {
@@ -62,13 +62,16 @@ function sorted(planner: Planner, query: PlannedQuery, order: readonly OrderNode
   const source = { alias: '', bit: 1, columns };
   const scope = new Scope([source]);
   const values = columns.map((column) => scope.read({ source, column }));
-  const keys = order.map(
-    ({ expression }) =>
-      positionIn(expression, values, 'order clause') ?? compile(expression, planner.context(scope, 'order clause')),
+  const context = planner.context(scope, 'order clause');
+  const keys = withoutRepeats(
+    order.map(({ expression, isDescending }) => ({
+      expression: positionIn(expression, values, 'order clause') ?? compile(expression, context),
+      isDescending,
+    })),
   );
   return new Sort(
-    new Project(query.node, [...values, ...keys]),
-    keys.map(({ type }, i) => ({ slot: columns.length + i, type, isDescending: order[i]!.isDescending })),
+    new Project(query.node, [...values, ...keys.map(({ expression }) => expression)]),
+    keys.map(({ expression: { type }, isDescending }, i) => ({ slot: columns.length + i, type, isDescending })),
     maxRows,
   );
 }

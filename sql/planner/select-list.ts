@@ -1,7 +1,8 @@
 import { sqlError, unknownColumn } from '#kit/sql/errors';
+import type { OrderedBy } from '#sql/expressions/aggregates';
 import type { CompileContext } from '#sql/expressions/compile-context';
 import { compile } from '#sql/expressions/compile';
-import type { Expression } from '#sql/expressions/expression';
+import { type Expression, counted } from '#sql/expressions/expression';
 import type { SourceColumn } from '#sql/expressions/scope';
 import type { ExpressionNode, OutputNode } from '#sql/parser/ast';
 
@@ -28,7 +29,11 @@ export function outputsOf(
   if (output.kind === 'all') {
     const columns = columnsOfStar(built, output);
     planner.names?.star(output, columns);
-    return columns.map((found) => ({ column: resultColumn(found), expression: built.scope.read(found) }));
+    const { heldValues } = context.session;
+    return columns.map((found) => ({
+      column: resultColumn(found),
+      expression: counted(built.scope.read(found), heldValues),
+    }));
   }
   const { expression: node, alias, text } = output;
   const expression = compile(node, context);
@@ -69,15 +74,34 @@ export function positionIn<Item>(node: ExpressionNode, items: readonly Item[], p
   return found;
 }
 
-/** @throws SqlError ER_NON_UNIQ_ERROR if two different columns of tables have this name in the select list */
-export function outputNamed<Item extends Output>(
-  outputs: readonly Item[],
-  name: string,
-  place: string,
-): Item | undefined {
-  const found = outputs.filter(({ column }) => column.name.toLowerCase() === name.toLowerCase());
-  const computed = found.find(({ expression }) => expression.slot === undefined);
-  if (computed === undefined && found.some(({ expression }) => expression.slot !== found[0]!.expression.slot))
-    throw sqlError('ER_NON_UNIQ_ERROR', `Column '${name}' in ${place} is ambiguous`);
-  return computed ?? found[0];
+/** Drops each sort key that repeats an earlier one, as in `ORDER BY 1, 1`. It has no effect, but would need memory. */
+export function withoutRepeats(order: readonly OrderedBy[]): readonly OrderedBy[] {
+  const unseen = new Set(order.map(({ expression }) => expression));
+  return order.filter(({ expression }) => unseen.delete(expression));
+}
+
+/** Finds the columns of a select list by their names. A computed column takes precedence over those of tables. */
+export class OutputNames<Item extends Output> {
+  private readonly byName = new Map<string, { readonly output: Item; readonly isAmbiguous: boolean }>();
+  private indexed = 0;
+
+  /** @param outputs the select list, which can still grow */
+  constructor(private readonly outputs: readonly Item[]) {}
+
+  /** @throws SqlError ER_NON_UNIQ_ERROR if two different columns of tables have this name in the select list */
+  find(name: string, place: string): Item | undefined {
+    while (this.indexed < this.outputs.length) this.add(this.outputs[this.indexed++]!);
+    const found = this.byName.get(name.toLowerCase());
+    if (found?.isAmbiguous === true) throw sqlError('ER_NON_UNIQ_ERROR', `Column '${name}' in ${place} is ambiguous`);
+    return found?.output;
+  }
+
+  private add(output: Item): void {
+    const name = output.column.name.toLowerCase();
+    const earlier = this.byName.get(name)?.output.expression;
+    const { slot } = output.expression;
+    if (earlier === undefined) this.byName.set(name, { output, isAmbiguous: false });
+    else if (earlier.slot !== undefined && earlier.slot !== slot)
+      this.byName.set(name, { output, isAmbiguous: slot !== undefined });
+  }
 }

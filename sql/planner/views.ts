@@ -29,7 +29,8 @@ export function resolveView({ environment }: Planner, definition: ViewDefinition
   if (columns !== undefined && columns.length !== found.length)
     throw sqlError('ER_VIEW_WRONG_LIST', "View's SELECT and view's field list have different column counts");
   const chosen = columns ?? found.map((column, i) => (isValidName(column.name) ? column.name : `Name_exp_${i + 1}`));
-  const twice = chosen.find((column, i) => chosen.findIndex((other) => isSameName(other, column)) < i);
+  const unseen = new Set(chosen.map((column) => column.toLowerCase()));
+  const twice = chosen.find((column) => !unseen.delete(column.toLowerCase()));
   if (twice !== undefined) throw sqlError('ER_DUP_FIELDNAME', `Duplicate column name '${twice}'`);
   const view = { ...definition, query: names.rewrite(query), columns: chosen };
   try {
@@ -99,9 +100,12 @@ class NameRewriter implements NameObserver {
   }
 
   rewrite(query: string): string {
-    const rewritten = [...this.edits.values()]
-      .sort((left, right) => right.at - left.at)
-      .reduce((sql, { at, end, text }) => sql.slice(0, at) + text + sql.slice(end), query);
+    let [rewritten, from] = ['', 0];
+    for (const { at, end, text } of [...this.edits.values()].sort((left, right) => left.at - right.at)) {
+      rewritten += query.slice(from, at) + text;
+      from = end;
+    }
+    rewritten += query.slice(from);
     return this.readsOtherDatabases ? rewritten : withoutDatabasesOfColumns(rewritten);
   }
 }

@@ -4,6 +4,7 @@ import { DEFAULT_DATABASE } from '#sql/catalogue/schema';
 import { Interruption } from '#sql/executor/interruption';
 import type { SessionEffects, SessionContext } from '#sql/expressions/compile-context';
 import type { ServerInfo } from '#sql/introspection/server-info';
+import { HeldValues } from '#sql/limits/held-values';
 import { MemoryAccount } from '#sql/limits/memory-pool';
 import { PlanCache } from '#sql/planner/plan-cache';
 import { DEFAULT_COLLATION, collationNamed } from '#sql/values/collations';
@@ -49,6 +50,7 @@ export class SessionState implements SessionContext, SessionSettings {
   private readonly lockCalls = new StatementEffects();
 
   readonly effects: SessionEffects;
+  readonly heldValues: HeldValues;
 
   readonly serverInfo: ServerInfo = {
     variables: (isGlobal) => this.variables.list(isGlobal),
@@ -65,6 +67,7 @@ export class SessionState implements SessionContext, SessionSettings {
     this.interruption = new Interruption(shared.node.runtime);
     this.plans = new PlanCache(shared.plans);
     this.rowMemory = new MemoryAccount(shared.memory.rows);
+    this.heldValues = new HeldValues(this.rowMemory);
     this.stateMemory = new MemoryAccount(shared.memory.sessionState);
     this.userVariables = new UserVariables(this.stateMemory);
     this.effects = this.createEffects();
@@ -173,12 +176,18 @@ export class SessionState implements SessionContext, SessionSettings {
   /** Undoes the effects of earlier attempts of the statement. So a warning counts only once after a conflict. */
   startAttempt(): void {
     this.interruption.throwIfAborted();
-    this.rowMemory.clear();
+    this.freeRows();
     this.warnings.clearOwn();
     this.lockCalls.startAttempt();
     this.userVariables.startAttempt();
     this.lastInsertId = this.insertIdAtStart;
     this.assignedInsertId = undefined;
+  }
+
+  /** Gives the rows and values of the statement back to the server. */
+  freeRows(): void {
+    this.heldValues.clear();
+    this.rowMemory.clear();
   }
 
   /** Gives the memory of a closed session back to the server. */

@@ -1,4 +1,5 @@
 import { Decimal } from '#kit/sql/decimal';
+import { unsupported } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
 import type { AssignedVariables } from '#sql/expressions/compile-context';
 import type { MemoryAccount } from '#sql/limits/memory-pool';
@@ -28,6 +29,8 @@ export function withFinalTypes<Plan>(plan: () => Plan): Plan {
 const UNSET: TypedValue = { value: null, type: NULL_TYPE };
 /** The memory of a variable, besides its name and a text or bytes. */
 const VARIABLE_BYTES = 256;
+/** The whole statement is planned again each time, without a pause. */
+const WIDENINGS_MAX = 200;
 
 /**
  * The user variables of a session. An expression has one type for all rows, but `@sum := @sum + price` can turn an
@@ -40,6 +43,7 @@ export class UserVariables implements AssignedVariables {
   private readonly statementTypes = new Map<string, SqlType>();
   /** The variables for which the plan has asked `typeToRead`. */
   private readonly planned = new Set<string>();
+  private widenings = 0;
 
   constructor(private readonly memory: MemoryAccount) {}
 
@@ -67,6 +71,8 @@ export class UserVariables implements AssignedVariables {
     if (widened === old) return;
     this.statementTypes.set(name, widened);
     if (!this.planned.has(name)) return;
+    if (++this.widenings > WIDENINGS_MAX)
+      throw unsupported(`more than ${WIDENINGS_MAX} variables that change their type in a statement: SET them first`);
     this.planned.clear();
     throw new VariableTypeWidened();
   }
@@ -76,6 +82,7 @@ export class UserVariables implements AssignedVariables {
   }
 
   startStatement(): void {
+    this.widenings = 0;
     if (this.before.size + this.statementTypes.size + this.planned.size === 0) return;
     for (const known of [this.before, this.statementTypes, this.planned]) known.clear();
   }

@@ -79,7 +79,8 @@ class Inserter {
     this.ids = new StatementIds(context, table, node.rows?.length);
     this.automatic = autoIncrementColumn(table);
     this.columns = node.columns?.map((name) => this.values.columnNamed(name)) ?? table.order;
-    const twice = this.columns.find((id, i) => this.columns.indexOf(id) < i);
+    const unseen = new Set(this.columns);
+    const twice = this.columns.find((id) => !unseen.delete(id));
     if (twice !== undefined)
       throw sqlError('ER_FIELD_SPECIFIED_TWICE', `Column '${table.columns[twice]!.name}' specified twice`);
   }
@@ -117,8 +118,9 @@ class Inserter {
   /** A row with the defaults of the columns that the statement omits. Hidden and dropped columns stay empty. */
   private omittedValues(): Row {
     const row = new Array<Value>(this.table.columns.length);
+    const given = new Set(this.columns);
     for (const id of this.table.order)
-      if (!this.columns.includes(id)) row[id] = id === this.automatic ? null : this.values.stored(id, undefined, 1);
+      if (!given.has(id)) row[id] = id === this.automatic ? null : this.values.stored(id, undefined, 1);
     return row;
   }
 
@@ -259,6 +261,7 @@ class Inserter {
     const row = await this.upsert!.apply({ old: old.row, inserted: next.row, source }, number);
     this.lastRow = row ?? old.row;
     if (row === undefined) return void this.counts.unchanged++;
+    this.context.execution.memory.takeGrowth(old.row, row);
     const violation = this.values.violationOf(row);
     if (violation !== undefined) throw violation;
     const { transaction } = this.context.tracked;

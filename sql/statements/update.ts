@@ -90,7 +90,7 @@ function compileAssignments(
  * @returns the number of the table's rows that were found
  */
 async function computeAll(
-  { execution: { interruption } }: StatementContext,
+  { execution: { interruption, memory } }: StatementContext,
   { source, table, values, assignments }: Target,
   rows: readonly Row[],
   updates: Update[],
@@ -111,6 +111,7 @@ async function computeAll(
     }
     const row = all.slice(offset, offset + table.columns.length);
     if (values.isSame(old.row, row)) continue;
+    memory.takeGrowth(old.row, row);
     values.touch(row, assigned);
     updates.push({ old, next: changedRow(table, old, row) });
   }

@@ -1,5 +1,5 @@
 /** Builds and maintains `CHECK` constraints. A table stores their conditions as SQL. */
-import { SqlError, sqlError } from '#kit/sql/errors';
+import { SqlError, sqlError, unsupported } from '#kit/sql/errors';
 import { type Check, type Table, findColumn } from '#kit/sql/table';
 import { isSameName } from '#sql/catalogue/schema';
 import type { CheckNode } from '#sql/parser/definition-nodes';
@@ -15,8 +15,8 @@ import { SUBQUERY, compileStored, findNondeterministic, nodesIn } from './stored
 export function withCheck(table: Table, node: CheckNode, column?: number): Table {
   const checks = table.checks ?? [];
   const isOfColumn = column !== undefined && node.name === undefined;
-  const isTaken = (name: string): boolean =>
-    checks.some((other) => other.column === undefined && isSameName(other.name, name));
+  const taken = new Set(checks.filter((other) => other.column === undefined).map(({ name }) => name.toLowerCase()));
+  const isTaken = (name: string): boolean => taken.has(name.toLowerCase());
   let number = 1;
   while (isTaken(`CONSTRAINT_${number}`)) number++;
   const name = isOfColumn ? table.columns[column]!.name : (node.name ?? `CONSTRAINT_${number}`);
@@ -97,6 +97,9 @@ export function withColumnRenamedInChecks(table: Table, from: string, to: string
   return { ...table, checks };
 }
 
+/** Each try parses the whole condition. */
+const TRIED_CHARACTERS_MAX = 4_000_000;
+
 /** A word like `day` can also be a function or a unit. The parser decides: we try each place, and see what changes. */
 function renamed(condition: string, from: string, to: string): string {
   const uses = (text: string): number =>
@@ -110,11 +113,18 @@ function renamed(condition: string, from: string, to: string): string {
       throw error;
     }
   };
+  const places = [];
+  for (const tokens = new TokenStream(condition); !tokens.isAtEnd;) {
+    const token = tokens.take();
+    if (isSameName(token.text, from)) places.push(token);
+  }
+  const areAllColumns = places.length === allUses;
+  if (!areAllColumns && places.length * condition.length > TRIED_CHARACTERS_MAX)
+    throw unsupported(`renaming '${from}' in a long CHECK where the word has other meanings: drop the CHECK first`);
   let result = '';
   let copied = 0;
-  for (const tokens = new TokenStream(condition); !tokens.isAtEnd;) {
-    const { text, at, end } = tokens.take();
-    if (!isSameName(text, from) || !isColumn(at, end)) continue;
+  for (const { at, end } of places) {
+    if (!areAllColumns && !isColumn(at, end)) continue;
     result += condition.slice(copied, at) + quoted(to);
     copied = end;
   }

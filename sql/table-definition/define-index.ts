@@ -7,16 +7,20 @@ import type { IndexNode } from '#sql/parser/definition-nodes';
 import { INDEX_ID_MAX } from '#sql/rows/key-row';
 import { collationOf } from '#sql/values/collations';
 
+import { publicIdsOf } from './column-ids';
+
 /** The maximum total size of an index's columns, in bytes, as in MySQL. */
 const INDEX_BYTES_MAX = 3072;
 
 /** @throws SqlError ER_KEY_COLUMN_DOES_NOT_EXITS for an unknown column, ER_DUP_FIELDNAME for a repeated one */
 export function keyColumnIds({ columns }: Table, names: readonly string[]): number[] {
-  return names.map((name, i) => {
-    const id = columns.findIndex((column) => column.state === 'public' && isSameName(column.name, name));
-    if (id < 0) throw sqlError('ER_KEY_COLUMN_DOES_NOT_EXITS', `Key column '${name}' doesn't exist in table`);
-    if (names.findIndex((other) => isSameName(other, name)) < i)
-      throw sqlError('ER_DUP_FIELDNAME', `Duplicate column name '${name}'`);
+  const ids = publicIdsOf(columns);
+  const seen = new Set<number>();
+  return names.map((name) => {
+    const id = ids.get(name.toLowerCase());
+    if (id === undefined) throw sqlError('ER_KEY_COLUMN_DOES_NOT_EXITS', `Key column '${name}' doesn't exist in table`);
+    if (seen.has(id)) throw sqlError('ER_DUP_FIELDNAME', `Duplicate column name '${name}'`);
+    seen.add(id);
     return id;
   });
 }
@@ -77,8 +81,8 @@ export function withEntryFormat({ columns }: Table, { hasTwoEntries: _, ...index
 
 /** Chooses the name of an unnamed index: the name of its first column, with a number appended if that name is taken. */
 function freeName(table: Table, column: string): string {
-  for (let number = 2, name = column; ; name = `${column}_${number++}`)
-    if (!findIndex(table, name) && !isSameName(name, 'PRIMARY')) return name;
+  const taken = new Set(['primary', ...table.indexes.map(({ name }) => name.toLowerCase())]);
+  for (let number = 2, name = column; ; name = `${column}_${number++}`) if (!taken.has(name.toLowerCase())) return name;
 }
 
 /** The bytes of one character or byte of a column; `undefined` if the column cannot have a prefix. */

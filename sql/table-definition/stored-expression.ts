@@ -6,6 +6,7 @@ import { compile } from '#sql/expressions/compile';
 import type { SessionContext } from '#sql/expressions/compile-context';
 import type { Expression } from '#sql/expressions/expression';
 import { Scope } from '#sql/expressions/scope';
+import { HeldValues } from '#sql/limits/held-values';
 import type { ExpressionNode } from '#sql/parser/ast';
 
 /** The functions whose values depend on the session, on the time or on chance. */
@@ -54,7 +55,7 @@ export function findNondeterministic(
   return undefined;
 }
 
-const NO_SESSION: SessionContext = {
+const NO_SESSION: Omit<SessionContext, 'heldValues'> = {
   database: '',
   user: '',
   connectionId: 0,
@@ -73,7 +74,7 @@ export function compileStored(node: ExpressionNode, table?: Table): Expression {
   });
   return compile(node, {
     scope: new Scope(columns === undefined ? [] : [{ alias: table!.name, columns, bit: 1 }]),
-    session: NO_SESSION,
+    session: { ...NO_SESSION, heldValues: new HeldValues() },
     parameters: [],
     place: 'CHECK',
     planQuery() {

@@ -15,7 +15,7 @@ export const ZERO_DATE: DateTime = { year: 0, month: 0, day: 0, hour: 0, minute:
 const MS_PER_DAY = 86_400_000;
 
 const DELIMITED =
-  /^\s*(\d{4}|\d{2})[-/.](\d{1,2})[-/.](\d{1,2})(?:[ T]+(\d{1,2}):(\d{1,2})(?::(\d{1,2})(?:\.(\d*))?)?)?\s*(Z)?\s*$/;
+  /^\s*(\d{4}|\d{2})[-/.](\d{1,2})[-/.](\d{1,2})(?:[ T]+(\d{1,2}):(\d{1,2})(?::(\d{1,2})(?:\.(\d*))?)?)?\s*(?:Z\s*)?$/;
 const COMPACT = /^\s*(\d{4})(\d{2})(\d{2})(?:(\d{2})(\d{2})(\d{2}))?\s*$/;
 
 /** @returns `undefined` if the text is no date that exists */

@@ -64,7 +64,7 @@ function objectKey(names: readonly string[], items: readonly Json[]): string {
 
 /** The position of the point decides first, and then the significant digits. A negative number has both inverted. */
 function numberKey(text: string): string {
-  const [, sign, whole = '', fraction = '', exponent = '0'] = /^(-?)(\d+)\.?(\d*)(?:[eE](.+))?$/.exec(text)!;
+  const [, sign, whole = '', fraction = '', exponent = '0'] = /^(-?)(\d+)(?:\.(\d*))?(?:[eE](.+))?$/.exec(text)!;
   const significant = /[1-9](?:\d*[1-9])?/.exec(whole + fraction);
   if (significant === null) return RANK.zero;
   const point = whole.length - significant.index + Number(exponent);

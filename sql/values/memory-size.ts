@@ -1,5 +1,5 @@
 /** Estimates of the memory that V8 needs for rows and keys, for the memory limit of a statement. */
-import type { Row } from '#kit/sql/value';
+import type { Row, Value } from '#kit/sql/value';
 
 export const ARRAY_BYTES = 48;
 const VALUE_BYTES = 16;
@@ -20,6 +20,15 @@ export function rowBytes(row: Row): number {
     else if (value instanceof Uint8Array) bytes += value.length;
   }
   return bytes;
+}
+
+/** A shorter value needs less memory than the expression or the accumulator that holds it. */
+const LARGE_LENGTH_MIN = 256;
+
+/** The size of a long text or of many bytes. 0 for all other values. */
+export function largeValueBytes(value: Value): number {
+  if (typeof value === 'string') return value.length < LARGE_LENGTH_MIN ? 0 : textBytes(value);
+  return value instanceof Uint8Array && value.length >= LARGE_LENGTH_MIN ? value.length : 0;
 }
 
 /** The size of a key in a hash table. */

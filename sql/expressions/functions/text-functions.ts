@@ -26,10 +26,10 @@ import { type SqlFunction, ofStrings } from './define-function';
 /** The most characters that `REPEAT`, `SPACE` and the padding functions return. */
 const REPEATED_MAX = 16 * 1024 * 1024;
 /** The most characters that other functions return. */
-const LENGTH_MAX = 64 * 1024 * 1024;
+export const LENGTH_MAX = 64 * 1024 * 1024;
 
 /** As in MySQL, a result that is too long becomes NULL. */
-function limited(length: number, max: number, session: SessionContext, build: () => string): string | null {
+export function limited(length: number, max: number, session: SessionContext, build: () => string): string | null {
   if (length <= max) return build();
   return warn(
     session,

@@ -7,8 +7,10 @@ import { toText } from '#sql/values/convert';
 import { JSON_TYPE, type Json, jsonOfValue, parseJson, printJson, unquoted } from '#sql/values/json-text';
 import type { SqlType } from '#sql/values/sql-type';
 
+import type { SessionContext } from '../compile-context';
 import { type Expression, deriveExpression } from '../expression';
 import { type SqlFunction, strict, wrongCount } from '../functions/define-function';
+import { LENGTH_MAX, limited } from '../functions/text-functions';
 import { BOOLEAN, INT } from '../integer-types';
 import { tooComplex } from '../like-pattern';
 import { COERCIBLE_TEXT, SYSTEM_TEXT, stringForm } from '../strings';
@@ -24,7 +26,7 @@ function ofDocuments(
   documents: number,
   count: SqlFunction['count'],
   type: SqlType | ((operands: readonly Expression[]) => SqlType),
-  compute: (documents: readonly Json[], paths: readonly Path[]) => Value,
+  compute: (documents: readonly Json[], paths: readonly Path[], session: SessionContext) => Value,
 ): SqlFunction {
   return {
     count,
@@ -37,7 +39,7 @@ function ofDocuments(
         if (values.includes(undefined)) return invalid('ER_JSON_SYNTAX', 'text');
         return paths.includes(undefined)
           ? invalid('ER_JSON_PATH_SYNTAX', 'path')
-          : compute(values as Json[], paths as Path[]);
+          : compute(values as Json[], paths as Path[], session);
       };
       return canWarn(strict(['text'] as 'text'[], type, parsed).call(operands, session, name), session);
     },
@@ -59,6 +61,22 @@ function atPath(
 /** A part of a document has the collation of the document. */
 function textLike([document]: readonly Expression[]): SqlType {
   return document!.type.kind === 'text' ? stringForm([document!], 'json').type : SYSTEM_TEXT;
+}
+
+/** Each path can select the whole document, so the result is measured while it grows. */
+function extracted(json: Json, paths: readonly Path[], session: SessionContext): string | null {
+  const parts: string[] = [];
+  let length = 0;
+  for (const { select } of paths) {
+    const items = select(json);
+    if (items.length === 0) continue;
+    parts.push(items.map(printJson).join(', '));
+    length += parts.at(-1)!.length;
+    if (length > LENGTH_MAX) break;
+  }
+  if (parts.length === 0) return null;
+  const isList = paths.length > 1 || paths[0]!.hasWildcard;
+  return limited(length, LENGTH_MAX, session, () => (isList ? `[${parts.join(', ')}]` : parts[0]!));
 }
 
 function typeName(json: Json): string {
@@ -126,11 +144,7 @@ export const JSON_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
     1,
     [2, Infinity],
     (operands) => ({ ...textLike(operands), declared: { name: 'json' }, isJsonPart: true }),
-    ([json], paths) => {
-      const items = paths.flatMap(({ select }) => select(json!));
-      if (items.length === 0) return null;
-      return printJson(paths.length > 1 || paths[0]!.hasWildcard ? { items } : items[0]!);
-    },
+    ([json], paths, session) => extracted(json!, paths, session),
   ),
   JSON_VALUE: atPath([2, 2], textLike, (json) => {
     if (typeof json !== 'string' || json === 'null') return null;

@@ -14,7 +14,7 @@ export interface Path {
   readonly legs: readonly Leg[];
 }
 
-const STEP = /\s*(?:(\*\*)|\.\s*(\*|"(?:[^"\\]|\\.)*"|[^\s.[*"]+)|\[\s*(\*|[^\]]*?)\s*\])/y;
+const STEP = /\s*(?:(\*\*)|\.\s*(\*|"(?:[^"\\]|\\.)*"|[^\s.[*"]+)|\[([^\]]*)\])/y;
 const INDEX = /^(?:(\d+)|last(?:\s*-\s*(\d+))?|-(\d+))$/;
 const PATH_LENGTH_MAX = 1_000;
 
@@ -27,7 +27,8 @@ export function parsePath(text: string): Path | undefined {
   let [hasWildcard, hasDescendants] = [false, false];
   for (let at = 1; at < path.length;) {
     STEP.lastIndex = at;
-    const [all, anyDepth, key, index] = STEP.exec(path) ?? [];
+    const [all, anyDepth, key, inBrackets] = STEP.exec(path) ?? [];
+    const index = inBrackets?.trim();
     if (all === undefined || (anyDepth !== undefined && hasDescendants)) return undefined;
     const step = anyDepth !== undefined ? descendants : key !== undefined ? member(key) : elements(index!);
     if (step === undefined) return undefined;
@@ -68,7 +69,7 @@ function positionOf([, fromStart, beforeLast = '0', fromEnd = '1']: RegExpExecAr
 function elements(index: string): Step | undefined {
   const isArray = (json: Json): json is Exclude<Json, string> => typeof json !== 'string' && json.keys === undefined;
   if (index === '*') return (json) => (isArray(json) ? json.items : []);
-  const bounds = index.split(/\s+to\s+/).map((bound) => INDEX.exec(bound));
+  const bounds = index.split(/(?<!\s)\s+to\s+/).map((bound) => INDEX.exec(bound));
   if (bounds.length > 2 || bounds.includes(null)) return undefined;
   return (json) => {
     const items = isArray(json) ? json.items : [json];

@@ -4,6 +4,7 @@
  */
 import { type Pattern, tooComplex } from '../like-pattern';
 import { widthAt } from '../strings';
+import { countProperties } from './compile-cost';
 import { type RegexpNode, type RepeatNode, invalidRegexp } from './parse-regexp';
 
 /** Matches one part of a pattern. @returns the next step, or the end of this path: whether it has matched */
@@ -11,7 +12,7 @@ type Step = () => Step | boolean;
 
 /** The most numbers on the stack. This limits the memory of a match. */
 const STACK_MAX = 8_000_000;
-/** The most different classes of characters in a pattern. A large class is slow to compile. */
+/** The most different classes of characters and Unicode properties in a pattern. They are slow to compile. */
 const CLASSES_MAX = 1_000;
 
 export class BacktrackingMatcher implements Pattern {
@@ -157,7 +158,8 @@ export class BacktrackingMatcher implements Pattern {
     const flags = ignoresCase ? 'iuy' : 'uy';
     const key = `${flags} ${source}`;
     if (this.atoms.has(key)) return this.atoms.get(key)!;
-    if (source.startsWith('[') && ++this.classes > CLASSES_MAX) throw tooComplex('REGEXP');
+    this.classes += Math.max(Number(source.startsWith('[')), countProperties(source));
+    if (this.classes > CLASSES_MAX) throw tooComplex('REGEXP');
     this.atoms.set(key, new Atom(source, flags));
     return this.atoms.get(key)!;
   }
@@ -233,7 +235,7 @@ export class BacktrackingMatcher implements Pattern {
 class Atom {
   private readonly sticky: RegExp;
   /** The results for the characters of ASCII that were tested. */
-  private readonly known: (boolean | undefined)[] = new Array<undefined>(128).fill(undefined);
+  private readonly known: (boolean | undefined)[] = [];
 
   constructor(source: string, flags: string) {
     try {

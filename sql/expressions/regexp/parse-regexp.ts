@@ -70,8 +70,9 @@ export function invalidRegexp(reason: string): SqlError {
 class RegexpParser {
   private position = 0;
   private depth = 0;
-  /** The names of the capturing groups. The first group has the number 1. */
-  private readonly groups: (string | undefined)[] = [];
+  /** The number of capturing groups. The first group has the number 1. */
+  private groups = 0;
+  private readonly namedGroups = new Map<string, number>();
   private referencedMax = 0;
 
   /** @param flags the active ones of `i`, `m`, `s` and `x` */
@@ -83,7 +84,7 @@ class RegexpParser {
   parse(): RegexpNode {
     const node = this.alternatives();
     if (this.position < this.pattern.length) throw invalidRegexp('unmatched closing parenthesis');
-    if (this.referencedMax > this.groups.length) throw invalidRegexp('reference to a group that does not exist');
+    if (this.referencedMax > this.groups) throw invalidRegexp('reference to a group that does not exist');
     return node;
   }
 
@@ -144,7 +145,7 @@ class RegexpParser {
     }
     const reference = this.accept(/\\([1-9]\d*)|\\k<(\w+)>/y);
     if (reference === null) return { kind: 'character', source: this.character(), ignoresCase };
-    const group = reference[2] === undefined ? Number(reference[1]) : this.groups.indexOf(reference[2]) + 1 || Infinity;
+    const group = reference[2] === undefined ? Number(reference[1]) : (this.namedGroups.get(reference[2]) ?? Infinity);
     this.referencedMax = Math.max(this.referencedMax, group);
     return { kind: 'backreference', group, ignoresCase };
   }
@@ -159,7 +160,9 @@ class RegexpParser {
     const name = this.accept(/\?P?<(\w+)>/y)?.[1];
     const other = name === undefined ? this.accept(/\?[^]/y) : null;
     if (other) throw unsupported(`(${other[0]} in a REGEXP`);
-    return { kind: 'capture', group: this.groups.push(name), body: this.body() };
+    const group = ++this.groups;
+    if (name !== undefined && !this.namedGroups.has(name)) this.namedGroups.set(name, group);
+    return { kind: 'capture', group, body: this.body() };
   }
 
   /** A change of the flags ends with its group. */

@@ -10,11 +10,14 @@ import type { Collation } from '#sql/values/collations';
 
 import type { Pattern } from '../like-pattern';
 import { BacktrackingMatcher } from './backtracking';
+import { compileCost } from './compile-cost';
 import { parseRegexp } from './parse-regexp';
 
 const PATTERN_LENGTH_MAX = 100_000;
 /** RE2 needs too long to compile a longer pattern. */
 const RE2_LENGTH_MAX = 10_000;
+/** Nothing can interrupt the compilation. This is about a tenth of a second: see `compileCost`. */
+const RE2_COST_MAX = 50_000;
 /** The limit for the steps of one match. */
 const STEPS_MAX = 20_000_000;
 
@@ -37,8 +40,10 @@ export function regexpPattern(pattern: string, { isCaseSensitive }: Pick<Collati
 
 function compileForRe2(pattern: string, isCaseSensitive: boolean): RE2JS | undefined {
   if (pattern.length > RE2_LENGTH_MAX) return undefined;
+  const translated = withUnicodeSpaces(pattern);
+  if (compileCost(translated) > RE2_COST_MAX) return undefined;
   try {
-    return RE2JS.compile(withUnicodeSpaces(pattern), isCaseSensitive ? 0 : RE2JS.CASE_INSENSITIVE);
+    return RE2JS.compile(translated, isCaseSensitive ? 0 : RE2JS.CASE_INSENSITIVE);
   } catch {
     return undefined;
   }
