@@ -20,6 +20,7 @@ import { type SaveTime, SavesBench } from '#tools/bench/saves';
 import { isInstalled } from '#tools/bench/programs';
 import { BulkBench, type BulkWork, COUNT_AND_SUM, CREATE_INDEX } from '#tools/bench/sql/bulk-bench';
 import { SqlLatencyBench } from '#tools/bench/sql/sql-latency-bench';
+import { SHAPE_SIZE, shapeGrowths } from '#tools/bench/sql/statement-shapes';
 import { SysbenchBench } from '#tools/bench/sql/sysbench-bench';
 import { benchedSolutionOption, benchEngines } from '#operations/engine/bench-engines';
 import { Interrupted, unlessInterrupted } from '#cli/interrupted';
@@ -71,6 +72,7 @@ const BENCHMARKS: readonly Benchmark[] = [
   { name: 'overload', run: benchOverload },
   { name: 'idle', run: benchIdle },
   { name: 'sql', run: benchSql },
+  { name: 'statements', run: benchStatements },
   { name: 'sysbench', run: benchSysbench },
   { name: 'count', run: (flags) => benchBulk('count', COUNT_AND_SUM, flags) },
   { name: 'index', run: (flags) => benchBulk('index', CREATE_INDEX, flags) },
@@ -376,6 +378,17 @@ async function benchSql(): Promise<void> {
       `sql: SELECT 1 beside ${beside} that never ends`,
       `p50 ${p50Ms.toFixed(1)} ms, max ${maxMs.toFixed(0)} ms; KILL QUERY ${killMs.toFixed(0)} ms`,
     );
+}
+
+async function benchStatements(): Promise<void> {
+  for await (const { name, smallMs, largeMs, refusal } of shapeGrowths()) {
+    const growth = refusal === undefined ? `${(largeMs / smallMs).toFixed(0)} times` : `refused: ${refusal}`;
+    print(`statements: ${name}`, `${smallMs.toFixed(1)} ms, ${largeMs.toFixed(1)} ms, ${growth}`);
+  }
+  explain(
+    'statements',
+    `The sizes are ${SHAPE_SIZE} and ${rounded(10 * SHAPE_SIZE)}. Linear work grows about 10 times.`,
+  );
 }
 
 async function benchSysbench(flags: BenchFlags): Promise<void> {
