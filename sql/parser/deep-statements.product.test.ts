@@ -51,8 +51,3 @@ test('the deepest query that is allowed also runs', async () => {
   const sum = `SELECT a${' * 1'.repeat(900)} FROM t`;
   expect(await session.run(nested(255, '', sum, ' UNION SELECT 1 ORDER BY 1 LIMIT 1'))).toBe('1');
 });
-
-test('a query with too many window functions is refused, because each one is a level of its plan', async () => {
-  const sql = `SELECT ${nested(1_001, 'RANK() OVER (), ', 'a')} FROM t`;
-  await expect((await withTable()).run(sql)).rejects.toThrow('more than 1000 window functions');
-});

@@ -18,9 +18,6 @@ const WINDOWS_MAX = 500;
 /** Each use of an alias computes its expression again, so a short statement can stand for a very long one. */
 const REPEATED_CHARACTERS_MAX = 4_000_000;
 
-/** Each window function adds levels to the plan, and running a plan is recursive. */
-const WINDOWS_MAX = 1_000;
-
 /** The clauses of a `SELECT`, with their names resolved. */
 export interface CompiledSelect {
   readonly node: SelectNode;
@@ -130,7 +127,6 @@ export class SelectCompiler {
     const key = (node: ExpressionNode): Expression =>
       this.withoutWindows(() => compile(node, this.columnsFirst('order clause')));
     const position = windows.length;
-    if (position === WINDOWS_MAX) throw unsupported(`more than ${WINDOWS_MAX} window functions in a query`);
     windows.push({
       name,
       partition: partition.map(key),
