@@ -8,16 +8,19 @@ import { checkedMaximum, timingOf } from '#teach/course/work-score';
 import { identitiesOf, missingRow, withRoster } from '#teach/gradebook/class-gradebook';
 import { Gradebook } from '#teach/gradebook/gradebook';
 import type { Roster } from '#teach/gradebook/roster';
+import type { HandIn } from '#teach/hand-in/hand-in';
 import { neededFolders } from '#teach/hand-in/part-files';
-import { readHandIn } from '#teach/hand-in/read-hand-in';
+import { readHandIn, unreadableHandIn } from '#teach/hand-in/read-hand-in';
+import { internalReason } from '#teach/hand-in/unreadable';
 import { rosterEntry } from '#teach/term/roster-entry';
 
 import { readCommits, standIn } from './best-attempt';
 import { readDownloads } from './downloads/read-downloads';
-import type { Student } from './downloads/student';
+import type { Attempt, Student } from './downloads/student';
 import { studentKeys } from './downloads/student-keys';
 import { personalGrades } from './personal-grades';
 import type { Regrade } from './regrade/regrade';
+import { isSameCode } from './similarity/same-code';
 import type { FoundClass, Submission } from './submission';
 
 /** The number of hand-ins that are read at the same time. Reading a repository mostly waits for git. */
@@ -116,18 +119,8 @@ async function readAttempt(
   work?: CountingWork,
 ): Promise<Submission> {
   const { name, id, email, login, platform, members, attempts, ambiguity } = student;
-  const { assignment } = options;
   const attempt = work?.attempt ?? attempts.at(-1)!;
-  const { files, notes, account, repository, isUntouched, problem } = await readHandIn(attempt.items, {
-    course: options.selection.course,
-    parts: neededFolders(options.selection),
-    graded: options.selection.parts.filter((part) => !options.selection.assumed.has(part.name)),
-    skipsRemote: options.skipsRemote,
-    ...work?.options,
-  });
-  // Without files there is no grade. Then the time does not matter, and that of a commit is not known.
-  const timing =
-    files.size === 0 ? undefined : assignment && timingOf(assignment, { attempt, repository }, work!.settings);
+  const { files, notes, account, repository, isUntouched, problem, timing } = await readWork(attempt, options, work);
   const { source, time, isLate } = attempt;
   // The instructor's choice of files replaces an incomplete attempt.
   const damage = work?.options.use === undefined ? attempt.damage : undefined;
@@ -152,6 +145,32 @@ async function readAttempt(
     files: obstacle === undefined ? files : new Map(),
     problem: obstacle ?? problem,
   };
+}
+
+/** Whatever a hand-in causes here, even a bug of ours, costs only that hand-in its grade. */
+async function readWork(
+  attempt: Attempt,
+  { selection, assignment, skipsRemote }: ReadClassOptions,
+  work?: CountingWork,
+): Promise<HandIn & Pick<Submission, 'timing'>> {
+  try {
+    const handIn = await readHandIn(attempt.items, {
+      course: selection.course,
+      parts: neededFolders(selection),
+      graded: selection.parts.filter((part) => !selection.assumed.has(part.name)),
+      skipsRemote,
+      isSameCode,
+      ...work?.options,
+    });
+    // Without files there is no grade. Then the time does not matter, and that of a commit is not known.
+    if (handIn.files.size === 0 || assignment === undefined) return handIn;
+    return { ...handIn, timing: timingOf(assignment, { attempt, repository: handIn.repository }, work!.settings) };
+  } catch (error) {
+    return unreadableHandIn(
+      attempt.items,
+      `${internalReason(error)} Name a repaired copy with 'use' in the course file.`,
+    );
+  }
 }
 
 /** The name of a new column of the gradebook, such as `TypeKV lab1`. */

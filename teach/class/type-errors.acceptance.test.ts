@@ -45,6 +45,20 @@ async function checkSubmissions(sandbox: Sandbox | undefined): Promise<void> {
 
 test('each submission has its own type errors, whatever the others declare', () => checkSubmissions(undefined));
 
+test('a file that is no code, or has a million empty lines, does not hide the errors of others', async () => {
+  const texts = {
+    utf16: Buffer.from('let a = 1;', 'utf16le'),
+    empty: Buffer.alloc(1e6, '\n'),
+    wrong: Buffer.from(codes['wrong']!),
+  };
+  const submissions = new Map(Object.entries(texts).map(([name, bytes]) => [name, new Map([['lab1/a.ts', bytes]])]));
+  const errors = await typeErrorsOf(submissions, {
+    selection: select({ parts: ['lab1'] }, EDITION),
+    sandbox: undefined,
+  });
+  expect(errors.get('wrong')).toHaveLength(1);
+});
+
 // Many containers forbid bubblewrap. Then it counts as missing.
 const { sandbox } = findSandbox();
 needing('a bubblewrap that may create namespaces (Debian: bubblewrap)', sandbox !== undefined).test(

@@ -7,11 +7,11 @@ import { copyFiles, discardFiles, makeTemporaryFolder } from '#server/system/fil
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import type { Selection } from '#grader/run/plan/plan';
 import { errorsIn, solutionProject } from '#grader/run/type-check';
-import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 import { PARTS, type Part } from '#kit/parts';
 import { compilerCommand } from '#grader/run/compiler';
 import { withSlashes } from '#server/system/paths';
+import { decodeSource } from '#teach/hand-in/part-files';
 
 import type { Sandbox } from './jobs/sandbox';
 
@@ -26,6 +26,10 @@ export interface TypeCheckOptions {
 
 /** The timeout of the compiler. If it needs longer, it has probably met an infinitely expanding type. */
 const SECONDS_MAX = 120;
+/** With more output, the compiler counts as failed. */
+const OUTPUT_LENGTH_MAX = 50_000_000;
+/** Only this many errors of a submission are listed. */
+const ERRORS_MAX = 10_000;
 
 /**
  * Finds the type errors in the graded parts of all submissions. They have the same format as in a grade:
@@ -56,7 +60,9 @@ export async function typeErrorsOf(
  */
 function changesOthers(files: Files): boolean {
   return [...files.values()].some((bytes) =>
-    /\bdeclare\s+(?:global|module)\b|^\s*\/\/\/\s*<|^export .*\btakeOver\b/m.test(decodeText(bytes)),
+    /\bdeclare\s+(?:global|module)\b|^[^\S\n\u2028\u2029]*\/\/\/\s*<|^export .*\btakeOver\b/m.test(
+      decodeSource(bytes) ?? '',
+    ),
   );
 }
 
@@ -71,7 +77,13 @@ async function check(
   options: TypeCheckOptions,
 ): Promise<readonly (readonly [string, readonly string[]])[]> {
   const errors = await checkTogether(group, options);
-  if (errors !== undefined) return errors;
+  if (errors !== undefined) {
+    // After a syntax error in any file, the compiler checks no types at all. So check the others again.
+    const withErrors = errors.filter(([, lines]) => lines.length > 0);
+    const others = group.filter((_, i) => errors[i]![1].length === 0);
+    if (withErrors.length === 0 || others.length === 0) return errors;
+    return [...withErrors, ...(await check(others, options))];
+  }
   if (group.length === 1) return [];
   const half = Math.ceil(group.length / 2);
   return [...(await check(group.slice(0, half), options)), ...(await check(group.slice(half), options))];
@@ -93,7 +105,7 @@ async function checkTogether(
     const errors = errorsIn(output, home);
     return group.map(([key], i) => {
       const folder = folders[i]! + sep;
-      const own = errors.filter(({ path }) => path.startsWith(folder));
+      const own = errors.filter(({ path }) => path.startsWith(folder)).slice(0, ERRORS_MAX);
       // The compiler writes paths with `/` on every system.
       const lines = own.map(({ path, text }) => `${withSlashes(path)}${text}`.replaceAll(withSlashes(folder), 'labs/'));
       return [key, lines] as const;
@@ -145,10 +157,14 @@ async function compile(home: string, sandbox: Sandbox | undefined): Promise<stri
     killSignal: 'SIGKILL',
   });
   let output = '';
-  child.stdout.setEncoding('utf8').on('data', (piece: string) => (output += piece));
+  child.stdout.setEncoding('utf8').on('data', (piece: string) => {
+    if (output.length > OUTPUT_LENGTH_MAX) child.kill('SIGKILL');
+    else output += piece;
+  });
   const code = await new Promise<number | null>((resolve) =>
     child.on('close', resolve).on('error', () => resolve(null)),
   );
+  if (output.length > OUTPUT_LENGTH_MAX) return undefined;
   return code === 0 || /error TS\d+/.test(output) ? output : undefined;
 }
 

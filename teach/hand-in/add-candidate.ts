@@ -39,7 +39,7 @@ export async function addCandidate(unread: UnreadCandidate, findings: HandInFind
   let totalBytes = 0;
   for (const [file, name] of sources) {
     try {
-      const bytes = await readBytes(file);
+      const bytes = await readBytes(file, findings);
       totalBytes += bytes.length;
       if (files.length === FILES_MAX || totalBytes > BYTES_MAX) {
         addObstacle(place, TOO_LARGE);
@@ -51,11 +51,13 @@ export async function addCandidate(unread: UnreadCandidate, findings: HandInFind
     } catch (error) {
       const reason = reasonOf(error);
       findings.mark(file, 'ignored', reason);
-      const isNeeded = standardFiles(candidate.part, course).includes(name) || (await isImported(name, sources));
+      const isNeeded =
+        standardFiles(candidate.part, course).includes(name) || (await isImported(name, sources, findings));
       if (isNeeded) addObstacle(file, reason);
       else notes.push(`${file.path} was left out. ${reason}`);
     }
   }
+  findings.allowances.sources.spend(files.length);
   if (files.length > 0) findings.candidates.push({ ...candidate, notes, files });
 }
 

@@ -1,6 +1,7 @@
 /** What the search of a hand-in has found, and what became of each file. */
 import type { Course } from '#grader/catalogue/course';
 
+import { HandInAllowances } from './allowance';
 import type { TreeFile, TreeFolder, TreeNode } from './file-tree';
 import type { GradedCommit } from './graded-commit';
 import type { FileAccount, RepositoryCommit } from './hand-in';
@@ -38,6 +39,7 @@ export interface Obstacle {
 }
 
 export class HandInFindings {
+  readonly allowances = new HandInAllowances();
   readonly candidates: Candidate[] = [];
   readonly obstacles: Obstacle[] = [];
   readonly notes: string[] = [];

@@ -1,14 +1,16 @@
 /** What the history of a repository says about the commit that is graded. */
-import type { Course } from '#grader/catalogue/course';
 import type { CoursePart } from '#grader/catalogue/course-part';
 import { isStub } from '#grader/next/find-stub';
 import { isForeign } from '#server/system/list-files';
 
 import type { TreeNode } from './file-tree';
-import type { LastChange, RepositoryCommit } from './hand-in';
+import type { HandInOptions, LastChange, RepositoryCommit } from './hand-in';
 import { FILE_BYTES_MAX, decodeSource } from './part-files';
-import type { Branch, GitRepository } from './repository';
+import type { Branch, GitRepository, LoggedCommit } from './repository';
 import { ownFiles } from './used-files';
+
+/** Each commit that changes only comments costs several processes, so we look through this many in a row. */
+const COMMENT_COMMITS_MAX = 100;
 
 /** A commit that changes a graded file, and does not count. */
 export interface LaterChange {
@@ -28,17 +30,18 @@ export class GradedCommit {
     private readonly repository: RepositoryCommit,
     private readonly root: string,
     private readonly others: readonly Branch[],
-    private readonly course: Course,
+    private readonly options: Pick<HandInOptions, 'course' | 'isSameCode'>,
   ) {}
 
   /** @param files those that the part uses, at least one */
   async lastChange(part: CoursePart, files: readonly TreeNode[]): Promise<LastChange> {
     const paths = this.pathsOf(files);
-    const changes = await this.git.changes(this.repository.commit, paths);
+    const changes = await this.codeChanges(paths);
     const { commit, time } = changes[0]!;
     const before = await this.git.find(`${commit}^`);
     // A merge brings work that was committed before it, and so does the squashed copy of a branch.
-    const { written } = (await this.originalOf(paths)) ?? changes.find(({ isMerge }) => !isMerge) ?? changes[0]!;
+    const { written } =
+      (await this.originalOf(commit, paths)) ?? changes.find(({ parents }) => parents.length < 2) ?? changes[0]!;
     const latest = await this.git.latestAncestor(commit);
     return {
       ...{ commit, time },
@@ -49,11 +52,49 @@ export class GradedCommit {
     };
   }
 
-  /** The last change on another branch that has some files exactly as the graded commit has them. */
-  private async originalOf(paths: readonly string[]): Promise<{ readonly written: string } | undefined> {
+  /** The history of some files, the last commit first. It begins with the last change of their code. */
+  private async codeChanges(paths: readonly string[]): Promise<readonly LoggedCommit[]> {
+    let changes = await this.git.changes(this.repository.commit, paths);
+    for (let skipped = 0; skipped < COMMENT_COMMITS_MAX; skipped++) {
+      const parent = await this.parentWithSameCode(changes[0]!, paths);
+      if (parent === undefined) break;
+      changes = await this.git.changes(parent, paths);
+    }
+    return changes;
+  }
+
+  private async parentWithSameCode(
+    { commit, parents }: LoggedCommit,
+    paths: readonly string[],
+  ): Promise<string | undefined> {
+    for (const parent of parents) if (await this.haveSameCode([parent, commit], paths)) return parent;
+    return undefined;
+  }
+
+  private async haveSameCode(commits: readonly [string, string], paths: readonly string[]): Promise<boolean> {
+    const { isSameCode } = this.options;
+    if (isSameCode === undefined) return false;
+    const wanted = new Set(paths);
+    const filesIn = async (commit: string) =>
+      (await this.git.entries(commit)).filter(({ names }) => wanted.has(names.join('/')));
+    const [before, after] = [await filesIn(commits[0]), await filesIn(commits[1])];
+    if (before.length !== after.length) return false;
+    for (const [i, file] of after.entries()) {
+      const old = before[i]!;
+      if (old.path !== file.path || old.kind !== file.kind) return false;
+      if (old.id === file.id) continue;
+      if (Math.max(old.size, file.size) > FILE_BYTES_MAX) return false;
+      const [left, right] = [decodeSource(await old.read()), decodeSource(await file.read())];
+      if (left === undefined || right === undefined || !isSameCode(left, right)) return false;
+    }
+    return true;
+  }
+
+  /** The last change on another branch that has some files exactly as the commit `copy` has them. */
+  private async originalOf(copy: string, paths: readonly string[]): Promise<{ readonly written: string } | undefined> {
     const contentIn = async (commit: string): Promise<string> =>
       (await this.git.entries(commit)).flatMap(({ names, id }) => (paths.includes(names.join('/')) ? id : [])).join();
-    const graded = await contentIn(this.repository.commit);
+    const graded = await contentIn(copy);
     for (const { commit } of this.others.filter(({ isDefault }) => !isDefault)) {
       if ((await contentIn(commit)) !== graded) continue;
       const [change] = await this.git.changes(commit, paths, this.repository.commit);
@@ -67,11 +108,18 @@ export class GradedCommit {
     if (files.length === 0 || this.others.length === 0) return [];
     const { commit } = this.repository;
     const paths = this.pathsOf(files);
-    const graded = Date.parse((await this.git.changes(commit, paths))[0]!.written);
+    const graded = Date.parse((await this.codeChanges(paths))[0]!.written);
     const found: LaterChange[] = [];
-    for (const branch of this.others)
-      for (const change of await this.git.changes(branch.commit, paths, commit))
-        if (branch.isDefault || Date.parse(change.written) >= graded) found.push({ ...change, branch });
+    for (const branch of this.others) {
+      const all = await this.git.changes(branch.commit, paths, commit);
+      const changes = all.filter(({ written }) => branch.isDefault || Date.parse(written) >= graded);
+      // Leave out the oldest commits, as long as they change only comments.
+      for (let skipped = 0; skipped < COMMENT_COMMITS_MAX && changes.length > 0; skipped++) {
+        if ((await this.parentWithSameCode(changes.at(-1)!, paths)) === undefined) break;
+        changes.pop();
+      }
+      for (const change of changes) found.push({ ...change, branch });
+    }
     return found;
   }
 
@@ -86,13 +134,13 @@ export class GradedCommit {
   private async hasWork(commit: string, part: CoursePart, ignored: ReadonlySet<string> = new Set()): Promise<boolean> {
     const names = ownFiles(part).map((path) => path.slice(part.folder.length + 1));
     const isElsewhere = (name: string): boolean =>
-      isForeign(name) || name === 'reference' || (name !== part.folder && this.course.folders.includes(name));
+      isForeign(name) || name === 'reference' || (name !== part.folder && this.options.course.folders.includes(name));
     for (const { id, kind, size, names: path, read } of await this.git.entries(commit)) {
       if (kind !== 'file' || size > FILE_BYTES_MAX || ignored.has(id)) continue;
       if (
         names.includes(path.at(-1)!) &&
         !path.some(isElsewhere) &&
-        !isStub(decodeSource(await read()) ?? '', this.course)
+        !isStub(decodeSource(await read()) ?? '', this.options.course)
       )
         return true;
     }

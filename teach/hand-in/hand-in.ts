@@ -35,6 +35,11 @@ export interface HandInOptions {
    * branch, take the last commit that is not later than `until`, if it has one.
    */
   readonly commit?: { readonly before: Date } | { readonly revision: string; readonly until?: Date };
+  /**
+   * Whether two versions of a file have the same code. A commit that changes no code is no change. Default: the bytes
+   * must be equal. The caller provides it, so that the autograder for Gradescope needs no parser.
+   */
+  readonly isSameCode?: (left: string, right: string) => boolean;
   /** The file or folder that the instructor has chosen, if the hand-in has several readings. */
   readonly use?: string;
   /** List remote repositories without cloning them. The hand-in then has no files, no problem, and a note. */
@@ -60,7 +65,7 @@ export interface RepositoryCommit {
   readonly commit: string;
   /** The committer's date, in ISO 8601. */
   readonly time: string;
-  /** For each graded part, the last commit that changed a file that the part uses. Only if there is a deadline. */
+  /** For each graded part, the last commit that changed the code that the part uses. Only if there is a deadline. */
   readonly lastChanges?: Readonly<Record<string, LastChange>>;
   /** Present if a deadline chose the commit, and no later commit of the default branch changes a graded file. */
   readonly isLatest?: true;

@@ -6,12 +6,33 @@ import { join } from 'node:path';
 import type { Course } from '#grader/catalogue/course';
 import { withEarlierParts } from '#grader/catalogue/course-part';
 import type { Selection } from '#grader/run/plan/plan';
+import { folded } from '#harness/workers/loader/find-file';
 import { isSimilar } from '#harness/workers/loader/similar-names';
 import { NotText, decodeText } from '#kit/decode-text';
 import { isForeign, treeFiles } from '#server/system/list-files';
 
 /** The maximum size of a source file. The loader has the same limit. */
 export const FILE_BYTES_MAX = 1_000_000;
+
+/** Limits for the path of a graded file, which is written below other folders. macOS allows 1,024 bytes in all. */
+export const PATH_BYTES_MAX = 700;
+const NAME_BYTES_MAX = 255;
+
+/** Why a file cannot be written to disk together with the others; `undefined` if all can. */
+export function whyNotWritable(paths: readonly string[]): string | undefined {
+  // The type check writes a package.json beside the parts.
+  const files = new Set([...paths.map(folded), 'package.json']);
+  for (const path of paths) {
+    const names = path.split('/');
+    if (Buffer.byteLength(path) > PATH_BYTES_MAX || names.some((name) => Buffer.byteLength(name) > NAME_BYTES_MAX))
+      return `${path}: Its path has more than ${PATH_BYTES_MAX} bytes, or a name has more than ${NAME_BYTES_MAX}.`;
+    if (/\0|(?:^|[/\\])\.\.[/\\]/.test(path)) return `${path}: Its name is not valid.`;
+    const folders = names.slice(1).map((_, i) => names.slice(0, i + 1).join('/'));
+    const both = folders.find((folder) => files.has(folded(folder)));
+    if (both !== undefined) return `${both} is the name of a file and of a folder.`;
+  }
+  return undefined;
+}
 
 /** The folders that a student hands in: the graded parts and those that they build on, unless they are assumed. */
 export function neededFolders({ parts, assumed }: Selection): readonly string[] {

@@ -5,11 +5,12 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, isAbsolute, posix } from 'node:path';
 
+import { AllowanceExceeded } from './allowance';
 import { choosePart, missingFiles } from './choose-files';
 import { type TreeFolder, type TreeNode, diskNode, filesOf, foldersOf } from './file-tree';
 import type { Candidate, HandInFindings, Obstacle } from './findings';
-import type { HandIn, HandInOptions, HandedItem } from './hand-in';
-import { standardFiles } from './part-files';
+import type { FileAccount, HandIn, HandInOptions, HandedItem } from './hand-in';
+import { standardFiles, whyNotWritable } from './part-files';
 import { isOf, readHistory } from './read-history';
 import { isRemoteAddress, isRepositoryAddress, repositoryOf, withoutCredentials } from './git-addresses';
 import { HandInSearch } from './search-hand-in';
@@ -28,6 +29,11 @@ const ADVICE = {
   },
 } as const;
 
+/** The results of a class have these for every student. A checkout of TypeKV has about 100 entries in its account. */
+const ACCOUNT_ENTRIES_MAX = 2_000;
+const NOTES_MAX = 100;
+const TEXT_LENGTH_MAX = 2_000;
+
 /** Never throws for a fault of the hand-in: the result then has a `problem`. */
 export async function readHandIn(items: readonly HandedItem[], options: HandInOptions): Promise<HandIn> {
   const { use, ...withoutChoice } = options;
@@ -40,10 +46,38 @@ export async function readHandIn(items: readonly HandedItem[], options: HandInOp
     const account = nodes.flatMap((node) => search.findings.accountOf(node));
     const { skipped, candidates, obstacles, notes } = search.findings;
     const isUnknown = skipped.size > 0 && candidates.length + obstacles.length === 0;
-    return isUnknown ? { files: new Map(), notes, account } : { ...decision, account };
+    return abridged(isUnknown ? { files: new Map(), notes, account } : { ...decision, account });
+  } catch (error) {
+    const reason = error instanceof AllowanceExceeded ? error.message : reasonOf(error);
+    return unreadableHandIn(items, `${reason} ${ADVICE[options.audience ?? 'instructor'].unreadable}`);
   } finally {
     search.discard();
   }
+}
+
+/** The result for a hand-in whose search has not ended. */
+export function unreadableHandIn(items: readonly HandedItem[], reason: string): HandIn {
+  const account = items.map(({ source }): FileAccount => {
+    return { path: withoutCredentials(source), use: 'ignored', reason: 'The hand-in is not graded.' };
+  });
+  return { files: new Map(), notes: [], account, problem: { state: 'unreadable', reason } };
+}
+
+/** Limits the texts that stay in memory until the whole class is graded. The end of a long text has the advice. */
+function abridged({ notes, account, problem, ...rest }: HandIn): HandIn {
+  const short = (text: string): string =>
+    text.length <= TEXT_LENGTH_MAX ? text : `${text.slice(0, TEXT_LENGTH_MAX / 2)}…${text.slice(-TEXT_LENGTH_MAX / 2)}`;
+  const listed = account.filter(({ use }, i) => i < ACCOUNT_ENTRIES_MAX || use === 'used');
+  const leftOut = account.length - listed.length + Math.max(0, notes.length - NOTES_MAX);
+  return {
+    ...rest,
+    notes: [
+      ...notes.slice(0, NOTES_MAX).map(short),
+      ...(leftOut > 0 ? [`${leftOut} more files and notes are not listed.`] : []),
+    ],
+    account: listed.map(({ path, use, reason }) => ({ path: short(path), use, reason: short(reason) })),
+    ...(problem && { problem: { ...problem, reason: short(problem.reason) } }),
+  };
 }
 
 async function readReplacement(items: readonly HandedItem[], use: string, options: HandInOptions): Promise<HandIn> {
@@ -69,10 +103,10 @@ async function searchAll(
 ): Promise<readonly TreeNode[]> {
   const { findings } = search;
   const [onDisk, others]: [TreeNode[], TreeNode[]] = [[], []];
-  const sources: string[] = [];
+  const counts = new Map<string, number>();
   for (const item of items) {
     const source = withoutCredentials(item.source).normalize('NFC');
-    const count = sources.filter((other) => other === source).length;
+    const count = counts.get(source) ?? 0;
     const path = count === 0 ? source : `${source}#${count + 1}`;
     const placeholder = {
       kind: 'file',
@@ -81,7 +115,7 @@ async function searchAll(
       size: 0,
       read: () => Promise.resolve(new Uint8Array()),
     } as const;
-    sources.push(source);
+    counts.set(source, count + 1);
     if (item.kind === 'path') {
       try {
         onDisk.push(diskNode(item.path, item.name, path));
@@ -131,6 +165,7 @@ async function decide(
   const places = [...new Set(findings.candidates.map(({ path }) => path))];
   if (obstacles.length > 0) {
     const sentences = obstacles.slice(0, 3).map(({ node, reason }) => `${node.path}: ${reason}`);
+    findings.allowances.comparisons.spend(places.length * obstacles.length);
     const readable = places.filter((place) => !obstacles.some(({ node }) => isBelow(node.path, place)));
     if (readable.length === 0 || use !== undefined) return refuse('unreadable', ...sentences);
     for (const { node, reason } of obstacles) findings.mark(node, 'ambiguous', reason);
@@ -149,6 +184,8 @@ async function decide(
     const versions = new Set(taken.filter(({ key }) => key === helper.key).map(({ file }) => file.path));
     return refuse('ambiguous', `There are different versions of ${helper.key}: ${list([...versions])}.`);
   }
+  const unwritable = whyNotWritable(taken.map(({ key }) => key));
+  if (unwritable !== undefined) return refuse('unreadable', unwritable);
   const history = await readHistory(findings.commits, taken, options).catch(reasonOf);
   if (typeof history === 'string') return refuse('unreadable', history);
   // A student sees the notes at once and can hand in again. An instructor would only see 0 points among many rows.

@@ -63,6 +63,41 @@ test.each([
   expect([timing.daysLate, notes]).toEqual([days, []]);
 });
 
+const commented = (version: string): Files => ({ 'labs/lab1/raw-api.ts': `/** New words. */\r\n${work(version)}` });
+
+test('a late commit that changes only comments is graded, but the last change of the code gives the time', async () => {
+  const name = repository([ON_TIME, SOLVED], [DAY_2, commented('old')]);
+  const [last, first] = folder.git(name, 'rev-list HEAD').split('\n');
+  expect(await read(name)).toMatchObject({
+    timing: { daysLate: 0 },
+    repository: { commit: last, lastChanges: { lab1: { commit: first } } },
+  });
+});
+
+test('late code stays late, also before a commit of comments or together with them', async () => {
+  const days = async (...steps: [string, Files][]) =>
+    (await read(repository([EARLY, SOLVED], ...steps))).timing.daysLate;
+  expect(await days([DAY_2, commented('new')])).toBe(2);
+  expect(await days([DAY_2, project('.', 'new')], [at('03-30'), commented('new')])).toBe(2);
+});
+
+test('a merge of timely code with late comments is not late', async () => {
+  const name = repository(
+    [EARLY, SOLVED],
+    'checkout -b update',
+    [DAY_2, commented('old')],
+    'checkout main',
+    [ON_TIME, { 'labs/lab1/standalone-storage.ts': work('new') }],
+    'merge update',
+  );
+  expect((await read(name)).timing.daysLate).toBe(0);
+});
+
+test('comments after the last day are not reported as work that is left out', async () => {
+  const handIn = await read(repository([ON_TIME, SOLVED], [TOO_LATE, commented('old')]));
+  expect([handIn.notes, handIn.repository?.leftOut, handIn.repository?.isLatest]).toEqual([[], undefined, true]);
+});
+
 test('a late merge does not make the timely work of a partner late', async () => {
   const name = repository(
     [EARLY, project('.', 'stubs')],

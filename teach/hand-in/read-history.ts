@@ -38,7 +38,7 @@ export async function readHistory(commits: Commits, taken: readonly Taken[], opt
       files.filter(({ candidate }) => candidate.repository === repository).map(({ file }) => file);
     const changes = await commit.laterChanges(filesIn([...new Set([...used.values()].flat())]));
     const branches = [...new Set(changes.map(({ branch }) => branch))];
-    later.push(...changes);
+    for (const change of changes) later.push(change);
     isLatest &&= !branches.some(({ isDefault }) => isDefault);
     notes.push(...notesOn(branches, options));
     for (const [part, files] of options.commit === undefined ? [] : used) {

@@ -21,7 +21,7 @@ export async function readLooseFiles(folder: TreeFolder, origin: Origin, finding
     const name = standardNames.find((wanted) => standsFor(file.name, wanted));
     if (name === undefined) continue;
     // A project can have other programs with a name such as `get.ts`.
-    if (origin.shadowedBy !== undefined && !(await importsKit(file))) continue;
+    if (origin.shadowedBy !== undefined && !(await importsKit(file, findings))) continue;
 
     const sources = await followImports({ file, name }, folder, origin, findings);
     const notes = [`The files of ${part} are not in a folder ${part}/.`];
@@ -30,8 +30,8 @@ export async function readLooseFiles(folder: TreeFolder, origin: Origin, finding
   }
 }
 
-async function importsKit(file: TreeFile): Promise<boolean> {
-  return /(?:#|typekv\/)kit\//.test(await readText(file));
+async function importsKit(file: TreeFile, findings: HandInFindings): Promise<boolean> {
+  return /(?:#|typekv\/)kit\//.test(await readText(file, findings));
 }
 
 /**
@@ -48,7 +48,7 @@ async function followImports(
   const reached = new Map([[start.file, start.name]]);
   // The loop also visits the files that it adds.
   for (const [importer, name] of reached) {
-    for (const path of await readImports(importer, name)) {
+    for (const path of await readImports(importer, name, findings)) {
       if (standardNames.includes(folded(path))) continue;
       const [first, ...others] = findSimilarFiles(folder, path.split('/'), findings);
       if (first !== undefined) reached.set(first, path);
@@ -67,6 +67,7 @@ function findSimilarFiles(
   [name, ...rest]: readonly string[],
   findings: HandInFindings,
 ): readonly TreeFile[] {
+  findings.allowances.comparisons.spend(folder.children().length);
   findings.searched.add(folder);
   if (rest.length === 0) return filesOf(folder).filter((file) => standsFor(file.name, name!));
   const inner = findName(foldersOf(folder), name!);
@@ -102,9 +103,12 @@ async function matchImportsInParts(looseFiles: readonly TreeFile[], findings: Ha
   const folders = findings.candidates.filter(({ isLoose, shadowedBy }) => !isLoose && shadowedBy === undefined);
   for (const { part, files: sources } of folders) {
     const standardNames = standardFiles(part, findings.course);
-    const imports = await Promise.all(sources.map(({ file, name }) => readImports(file, name)));
-    const paths = imports.flat().filter((path) => !path.startsWith('../') && !standardNames.includes(path));
+    const imports = await Promise.all(sources.map(({ file, name }) => readImports(file, name, findings)));
+    const paths = [...new Set(imports.flat())].filter(
+      (path) => !path.startsWith('../') && !standardNames.includes(path),
+    );
 
+    findings.allowances.comparisons.spend(looseFiles.length * paths.length);
     for (const file of looseFiles) {
       const path = paths.find((each) => standsFor(file.name, posix.basename(each)));
       if (path === undefined) continue;
@@ -126,11 +130,12 @@ async function matchImportsOfHelpers(looseFiles: readonly TreeFile[], findings: 
   // The loop also visits the candidates that it adds, so it finds the helpers of helpers.
   for (const { part, files, shadowedBy } of findings.candidates) {
     if (shadowedBy !== undefined) continue;
-    const imports = await Promise.all(files.map(({ file, name }) => readHelperImports(file, name, findings.course)));
+    const imports = await Promise.all(files.map(({ file, name }) => readHelperImports(file, name, findings)));
     for (const path of imports.flat()) {
       const key = `${part}/${path}`;
       if (seen.has(key)) continue;
       seen.add(key);
+      findings.allowances.comparisons.spend(unused.length);
       const fitting = unused.filter((file) => fitsHelperPath(file, path));
       for (const file of fitting) await addLooseFile(file, { part, name: path }, findings);
     }

@@ -67,8 +67,9 @@ class PartFolderReader {
 
   /** @param path the path of `folder` from the part's folder */
   private collectSources(folder: TreeFolder, path: string): void {
+    const nodes = folder.children();
     this.findings.searched.add(folder);
-    for (const node of folder.children()) {
+    for (const node of nodes) {
       if (isForeign(node.name)) continue;
       const name = below(path, node.name);
       if (node.kind === 'folder') this.collectSources(node, name);
@@ -108,7 +109,7 @@ class PartFolderReader {
 
     for (const file of copies) {
       // `raw-api-2.ts` beside `raw-api.ts` can be a module that the student imports.
-      if (isSource(file.name) && (await isImported(file.name, this.sources))) continue;
+      if (isSource(file.name) && (await isImported(file.name, this.sources, this.findings))) continue;
       // An archive can have two files with the same name. Then nobody knows which of them the student has run.
       const shadowedBy = file.name === original.name ? undefined : original.path;
       this.setAside({ file, name, shadowedBy });
@@ -122,9 +123,9 @@ class PartFolderReader {
     for (const file of filesOf(this.folder)) {
       const name = folded(file.name);
       if (!isSource(file.name) || !name.includes(stem) || this.standardNames.includes(name)) continue;
-      const originalExports = await readExports(original);
-      const exports = await readExports(file);
-      if (exports.some((exported) => originalExports.includes(exported))) copies.push(file);
+      const originalExports = new Set(await readExports(original, this.findings));
+      const exports = await readExports(file, this.findings);
+      if (exports.some((exported) => originalExports.has(exported))) copies.push(file);
     }
     return copies;
   }
@@ -132,10 +133,10 @@ class PartFolderReader {
   private async collectHelpers(home: TreeFolder): Promise<void> {
     // The loop also visits the helpers that it adds, so it finds the helpers of helpers.
     for (const [importer, name] of this.sources) {
-      for (const imported of await readHelperImports(importer, name, this.findings.course)) {
+      for (const imported of await readHelperImports(importer, name, this.findings)) {
         // The path of a helper begins with `..`, which is `home`.
         const pathFromHome = imported.split('/').slice(1);
-        for (const { file, path } of findFiles(home, pathFromHome)) this.sources.set(file, `../${path}`);
+        for (const { file, path } of findFiles(home, pathFromHome, this.findings)) this.sources.set(file, `../${path}`);
       }
     }
   }
@@ -173,8 +174,8 @@ class PartFolderReader {
 }
 
 /** Returns the names of the functions and classes that a file exports. */
-async function readExports(file: TreeFile): Promise<readonly string[]> {
-  const text = await readText(file);
+async function readExports(file: TreeFile, findings: HandInFindings): Promise<readonly string[]> {
+  const text = await readText(file, findings);
   const matches = text.matchAll(/^export (?:async )?(?:function|class) (\w+)/gm);
   return Array.from(matches, (match) => match[1]!);
 }
@@ -186,7 +187,8 @@ interface FoundFile {
 }
 
 /** Finds the file that the loader would find at a path below `folder`. An archive can have several there. */
-function findFiles(folder: TreeFolder, [name, ...rest]: readonly string[]): FoundFile[] {
+function findFiles(folder: TreeFolder, [name, ...rest]: readonly string[], findings: HandInFindings): FoundFile[] {
+  findings.allowances.comparisons.spend(folder.children().length);
   if (rest.length === 0) {
     const spelling = findName(filesOf(folder), name!)?.name;
     const files = filesOf(folder).filter((file) => file.name === spelling);
@@ -194,5 +196,5 @@ function findFiles(folder: TreeFolder, [name, ...rest]: readonly string[]): Foun
   }
   const inner = findName(foldersOf(folder), name!);
   if (inner === undefined) return [];
-  return findFiles(inner, rest).map(({ file, path }) => ({ file, path: below(inner.name, path) }));
+  return findFiles(inner, rest, findings).map(({ file, path }) => ({ file, path: below(inner.name, path) }));
 }

@@ -2,16 +2,22 @@
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-import type { ArchiveEntry } from './archives/entry';
+import type { HandInAllowances } from './allowance';
+import { type ArchiveEntry, PackageFolders } from './archives/entry';
 import { ARCHIVE_BYTES_MAX } from './archives/list-archive';
 import { type TreeFolder, type TreeNode, filesOf, foldersOf } from './file-tree';
 import type { HandInOptions } from './hand-in';
-import { git } from './run-git';
+import { type GitOptions, git } from './run-git';
 import { Unreadable } from './unreadable';
 
 /** Files of a commit up to this size are read together, because a process per file is slow. */
 const BATCHED_BYTES_MAX = 100_000;
 const BATCHED_FILES_MAX = 100;
+/** The lists of files of this many commits stay in memory, unless they are long. */
+const LISTINGS_MAX = 4;
+const LISTED_FILES_MAX = 2_000;
+/** Each branch is searched for work, with several processes. */
+const BRANCHES_MAX = 1_000;
 
 const REPOSITORY_NAMES = ['HEAD', 'objects', 'refs'];
 
@@ -32,10 +38,10 @@ export interface Commit {
   readonly time: string;
 }
 
-interface LoggedCommit extends Commit {
+export interface LoggedCommit extends Commit {
   /** The author's date. */
   readonly written: string;
-  readonly isMerge: boolean;
+  readonly parents: readonly string[];
 }
 
 /** A branch with its last commit. */
@@ -53,9 +59,12 @@ interface CommitEntry extends ArchiveEntry {
 
 /** A bare repository in a temporary folder. Its methods throw `Unreadable`. */
 export class GitRepository {
-  private readonly listings = new Map<string, Promise<readonly CommitEntry[]>>();
+  private readonly listings = new Map<string, readonly CommitEntry[]>();
 
-  private constructor(private readonly folder: string) {}
+  private constructor(
+    private readonly folder: string,
+    private readonly allowances: HandInAllowances,
+  ) {}
 
   /** @param from an address, or the path of a bundle */
   static async clone(
@@ -66,18 +75,19 @@ export class GitRepository {
       isFromStudent,
       branch,
     }: { readonly needsHistory: boolean; readonly isFromStudent: boolean; readonly branch?: string },
+    allowances: HandInAllowances,
   ): Promise<GitRepository> {
     const depth = needsHistory ? [] : ['--depth=1', '--no-tags', '--no-single-branch'];
     const head = branch === undefined ? [] : [`--branch=${branch}`];
     await git(['clone', '--quiet', '--bare', '--template=', ...depth, ...head, '--', from, folder], { isFromStudent });
-    return new GitRepository(folder);
+    return new GitRepository(folder, allowances);
   }
 
   /**
    * Takes only the objects, the references and their formats: the rest of a repository's configuration can name
    * programs to run.
    */
-  static async copy(from: TreeFolder, folder: string): Promise<GitRepository> {
+  static async copy(from: TreeFolder, folder: string, allowances: HandInAllowances): Promise<GitRepository> {
     mkdirSync(join(folder, 'refs'), { recursive: true });
     const objects = foldersOf(from).find(({ name }) => name === 'objects')?.diskPath;
     // Alternates name the objects of other repositories on this machine.
@@ -86,18 +96,21 @@ export class GitRepository {
     const names = ['HEAD', 'packed-refs', 'shallow', 'refs', 'reftable', ...(isLinked ? [] : ['objects'])];
     let bytes = 0;
     const copy = async (node: TreeNode, to: string): Promise<void> => {
+      // A tree of git can have a name such as `..`, which would lead out of the copy.
+      if (/^\.\.$|[\\\0]/.test(node.name)) return;
       if (node.kind === 'folder') {
         mkdirSync(to, { recursive: true });
         for (const child of node.children()) await copy(child, join(to, child.name));
-      } else if (node.kind === 'file' && !/^\._|^alternates$|\0/i.test(node.name)) {
+      } else if (node.kind === 'file' && !/^\._|^alternates$/i.test(node.name)) {
         if ((bytes += node.size) > ARCHIVE_BYTES_MAX)
           throw new Unreadable(`It has more than ${ARCHIVE_BYTES_MAX / 1e6} MB.`);
+        allowances.bytes.spend(node.size);
         writeFileSync(to, await node.read());
       }
     };
     for (const node of from.children()) if (names.includes(node.name)) await copy(node, join(folder, node.name));
     writeFileSync(join(folder, 'config'), await formatsOf(from));
-    return new GitRepository(folder);
+    return new GitRepository(folder, allowances);
   }
 
   /** The commit that counts. The default is the last commit of the default branch. */
@@ -140,9 +153,11 @@ export class GitRepository {
     const format = '--format=%(objectname) %(committerdate:iso-strict) %(refname:short) %(symref)';
     const output = await this.run(['for-each-ref', '--sort=refname', format, 'refs/heads', 'refs/remotes']);
     const branches = [{ ...(await this.last()), name: 'the default branch', isDefault: true }];
-    for (const [, commit, time, name] of output.toString().matchAll(/^(\w+) (\S+) (\S+) $/gm))
-      if (!branches.some((other) => other.commit === commit))
-        branches.push({ commit: commit!, time: time!, name: name!, isDefault: false });
+    for (const [, commit, time, name] of output.toString().matchAll(/^(\w+) (\S+) (\S+) $/gm)) {
+      if (branches.some((other) => other.commit === commit)) continue;
+      if (branches.length === BRANCHES_MAX) throw new Unreadable(`It has more than ${BRANCHES_MAX} branches.`);
+      branches.push({ commit: commit!, time: time!, name: name!, isDefault: false });
+    }
     return branches;
   }
 
@@ -169,40 +184,56 @@ export class GitRepository {
     return existsSync(file) && readFileSync(file, 'latin1').includes(commit);
   }
 
-  entries(commit: string): Promise<readonly CommitEntry[]> {
-    if (!this.listings.has(commit)) this.listings.set(commit, this.list(commit));
-    return this.listings.get(commit)!;
+  /** Of a `node_modules/`, only the first file is listed. */
+  async entries(commit: string): Promise<readonly CommitEntry[]> {
+    const listing = this.listings.get(commit) ?? (await this.list(commit));
+    // A map keeps the order of insertion, so its first key is the least recently used one.
+    this.listings.delete(commit);
+    if (listing.length <= LISTED_FILES_MAX) this.listings.set(commit, listing);
+    if (this.listings.size > LISTINGS_MAX) this.listings.delete([...this.listings.keys()][0]!);
+    return listing;
   }
 
   private async list(commit: string): Promise<readonly CommitEntry[]> {
-    const lines = (await this.run(['ls-tree', '-r', '-l', '-z', commit])).toString().split('\0').slice(0, -1);
-    const listed = lines.map((line) => {
-      const [, mode, id, size, path] = /^(\d+) \w+ (\w+) +(\S+)\t(.*)$/s.exec(line)!;
-      return { mode: mode!, id: id!, size: Number(size) || 0, path: path! };
-    });
-    const blobs = new Map<string, Uint8Array>();
+    const output = await this.run(['ls-tree', '-r', '-l', '-z', commit]);
+    this.allowances.bytes.spend(output.length);
+    const packages = new PackageFolders();
+    const listed: (Pick<CommitEntry, 'id' | 'size' | 'path'> & { readonly mode: string })[] = [];
+    for (let at = 0, end; (end = output.indexOf(0, at)) >= 0; at = end + 1) {
+      const [, mode, id, size, path] = /^(\d+) \w+ (\w+) +(\S+)\t(.*)$/s.exec(output.toString('utf8', at, end))!;
+      if (!packages.isRepeated(path!)) listed.push({ mode: mode!, id: id!, size: Number(size) || 0, path: path! });
+    }
+    let blobs = new Map<string, Uint8Array>();
     return listed.map(({ mode, id, size, path }, i) => ({
       ...{ id, size, path, names: path.normalize('NFC').split('/') },
       kind: mode === '160000' ? 'submodule' : mode === '120000' ? 'link' : 'file',
       read: async () => {
         if (!blobs.has(id)) {
           const next = listed.slice(i + 1, i + BATCHED_FILES_MAX).filter((blob) => blob.size <= BATCHED_BYTES_MAX);
-          await this.readBlobs([id, ...next.map((blob) => blob.id)], blobs);
+          // Only the last batch stays in memory.
+          blobs = await this.readBlobs([{ id, size }, ...next]);
         }
-        if (!blobs.has(id)) throw new Unreadable('The repository is damaged: the content of the file is missing.');
-        return blobs.get(id)!;
+        const bytes = blobs.get(id);
+        if (bytes === undefined) throw new Unreadable('The repository is damaged: the content of the file is missing.');
+        if (size > BATCHED_BYTES_MAX) blobs.delete(id);
+        return bytes;
       },
     }));
   }
 
-  private async readBlobs(ids: readonly string[], blobs: Map<string, Uint8Array>): Promise<void> {
-    const output = await this.run(['cat-file', '--batch'], `${ids.join('\n')}\n`);
+  private async readBlobs(wanted: readonly Pick<CommitEntry, 'id' | 'size'>[]): Promise<Map<string, Uint8Array>> {
+    const bytes = wanted.reduce((sum, { size }) => sum + size, 0);
+    this.allowances.bytes.spend(bytes);
+    const input = wanted.map(({ id }) => `${id}\n`).join('');
+    const output = await this.run(['cat-file', '--batch'], { input, contentBytes: bytes });
+    const blobs = new Map<string, Uint8Array>();
     for (let at = 0; at < output.length;) {
       const start = output.indexOf('\n', at) + 1;
       const [id, , size] = output.toString('latin1', at, start - 1).split(' ');
-      if (size !== undefined) blobs.set(id!, output.subarray(start, start + Number(size)));
+      if (size !== undefined) blobs.set(id!, Buffer.from(output.subarray(start, start + Number(size))));
       at = size === undefined ? start : start + Number(size) + 1;
     }
+    return blobs;
   }
 
   /** The commit that a revision names. */
@@ -229,12 +260,12 @@ export class GitRepository {
       commit: commit!,
       time: time!,
       written: written!,
-      isMerge: parents!.includes(' '),
+      parents: parents!.match(/\w+/g) ?? [],
     }));
   }
 
-  private run(words: readonly string[], input?: string): Promise<Buffer> {
-    return git([`--git-dir=${this.folder}`, '--no-replace-objects', '--literal-pathspecs', ...words], { input });
+  private run(words: readonly string[], options: GitOptions = {}): Promise<Buffer> {
+    return git([`--git-dir=${this.folder}`, '--no-replace-objects', '--literal-pathspecs', ...words], options);
   }
 }
 

@@ -6,9 +6,15 @@ import { Unreadable } from './unreadable';
 /** If git takes longer, the repository is too large for a student's solution, or its server does not answer. */
 const GIT_MINUTES_MAX = 10;
 
+/** A tree can name one subtree many times, so a tiny repository can list billions of files. */
+const OUTPUT_BYTES_MAX = 50_000_000;
+const MESSAGE_LENGTH_MAX = 10_000;
+
 const NO_PROMPTS = { GIT_ASKPASS: '', SSH_ASKPASS_REQUIRE: 'never', GCM_INTERACTIVE: 'never' };
 
-interface GitOptions {
+export interface GitOptions {
+  /** The size of the files that git is asked for. They do not count toward the limit of its output. */
+  readonly contentBytes?: number;
   readonly input?: string | undefined;
   readonly isFromStudent?: boolean;
 }
@@ -17,7 +23,10 @@ interface GitOptions {
  * Runs git, and returns its output. It never asks for a password on behalf of a student.
  * @throws Unreadable
  */
-export async function git(words: readonly string[], { input, isFromStudent = false }: GitOptions): Promise<Buffer> {
+export async function git(
+  words: readonly string[],
+  { input, isFromStudent = false, contentBytes = 0 }: GitOptions,
+): Promise<Buffer> {
   const child = spawn('git', words, {
     timeout: GIT_MINUTES_MAX * 60_000,
     // ssh asks its questions on the terminal, and a detached process has none.
@@ -26,9 +35,14 @@ export async function git(words: readonly string[], { input, isFromStudent = fal
   });
   const pieces: Buffer[] = [];
   let message = '';
-  child.stdout.on('data', (piece: Buffer) => pieces.push(piece));
+  let bytesLeft = OUTPUT_BYTES_MAX + contentBytes;
+  child.stdout.on('data', (piece: Buffer) => {
+    bytesLeft -= piece.length;
+    if (bytesLeft < 0) child.kill();
+    else pieces.push(piece);
+  });
   child.stderr.on('data', (piece: Buffer) => {
-    message += piece.toString();
+    message = (message + piece.toString()).slice(0, MESSAGE_LENGTH_MAX);
   });
   // If git ends early, its exit code says so.
   child.stdin.on('error', () => undefined).end(input);
@@ -39,6 +53,7 @@ export async function git(words: readonly string[], { input, isFromStudent = fal
       resolve(null);
     });
   });
+  if (bytesLeft < 0) throw new Unreadable(`Its list of files or commits has more than ${OUTPUT_BYTES_MAX / 1e6} MB.`);
   if (code !== 0) throw new Unreadable(explainFailure(message));
   return Buffer.concat(pieces);
 }

@@ -10,8 +10,9 @@ import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { isForeign } from '#server/system/list-files';
 
 import type { Origin } from './add-candidate';
-import { formatOf, hasArchiveEnding } from './archives/formats';
+import { SIGNATURE_BYTES, formatOf, hasArchiveEnding } from './archives/formats';
 import { ARCHIVE_BYTES_MAX, listArchive } from './archives/list-archive';
+import { Spool, type StoredBytes } from './archives/spool';
 import { type TreeFile, type TreeFolder, type TreeNode, entryFolder, filesOf, foldersOf } from './file-tree';
 import { HandInFindings } from './findings';
 import { GradedCommit } from './graded-commit';
@@ -25,6 +26,8 @@ import { Unreadable, reasonOf, unlessUnreadable } from './unreadable';
 
 const NESTED_ARCHIVES_MAX = 5;
 const ARCHIVES_MAX = 100;
+/** How many bytes `formatOf` and `isPackage` need. */
+const PACKAGE_START_BYTES = 2 * SIGNATURE_BYTES;
 /** In an archive or a project, files with these endings are not opened to see whether they are archives. */
 const NO_ARCHIVE =
   /\.(?:[cm]?[jt]sx?|json|map|md|html?|css|ya?ml|svg|png|jpe?g|gif|mp4|mov|pdf|docx|pptx|xlsx|od[tps])$/i;
@@ -45,6 +48,7 @@ interface Scope {
 export class HandInSearch {
   readonly findings: HandInFindings;
   private temporary: string | undefined;
+  private readonly spool = new Spool(() => this.newPath());
   private archives = 0;
   /** The files outside of projects and of the folders of parts. */
   private readonly looseFiles: TreeFile[] = [];
@@ -64,14 +68,21 @@ export class HandInSearch {
     return this.attempt(node, async () => {
       if (isFromStudent && !isRemoteAddress(address))
         throw new Unreadable('It is not the https or ssh address of a git repository.');
+      this.countArchive(0);
       const needsHistory = this.options.commit !== undefined;
-      const git = await GitRepository.clone(address, this.newPath(), { needsHistory, isFromStudent, branch });
+      const git = await GitRepository.clone(
+        address,
+        this.newPath(),
+        { needsHistory, isFromStudent, branch },
+        this.findings.allowances,
+      );
       await this.searchCommit(node, git, withoutCredentials(address), { depth: 0, branch });
     });
   }
 
   /** Deletes the temporary files. */
   discard(): void {
+    this.spool.close();
     if (this.temporary !== undefined) discardFiles(this.temporary);
   }
 
@@ -85,8 +96,8 @@ export class HandInSearch {
   /** @param ofParts the scope of the parts' folders in `folder`, if it is the `labs/` of a project */
   private async searchFiles(folder: TreeFolder, outer: Scope, ofParts = outer): Promise<void> {
     const { findings } = this;
-    findings.searched.add(folder);
     const home = homeIn(folder, foldersOf, findings.course);
+    findings.searched.add(folder);
     const labs = home === folder ? undefined : home;
     let scope = outer;
     if (labs !== undefined) {
@@ -100,7 +111,8 @@ export class HandInSearch {
       if (manifest !== undefined && (await isTypeKV(manifest))) return this.ignoreAllBut(folder, labs);
     }
     for (const part of this.options.parts) await readLooseFiles(folder, originOf(part, scope), findings);
-    if (scope.shadowedBy === undefined) this.looseFiles.push(...filesOf(folder).filter(({ name }) => isSource(name)));
+    if (scope.shadowedBy === undefined)
+      for (const file of filesOf(folder)) if (isSource(file.name)) this.looseFiles.push(file);
     for (const node of folder.children()) {
       if (node === labs) continue;
       if (isForeign(node.name)) this.ignoreForeign(node);
@@ -138,22 +150,44 @@ export class HandInSearch {
         ? findings.mark(file, 'ignored', `'npx typekv grade' in the project takes ${scope.shadowedBy}.`)
         : undefined;
     if (file.size > ARCHIVE_BYTES_MAX) throw new Unreadable(`It has more than ${ARCHIVE_BYTES_MAX / 1e6} MB.`);
-    const bytes = await file.read();
-    const format = formatOf(bytes);
+    const start = await file.read(PACKAGE_START_BYTES);
+    const format = formatOf(start);
     if (format === undefined && !isNamed) return;
-    if (isPackage(file, bytes) && !this.isChosen(file))
+    if (isPackage(file, start) && !this.isChosen(file))
       return findings.mark(file, 'ignored', 'It is the package of TypeKV.');
-    if (scope.depth >= NESTED_ARCHIVES_MAX || ++this.archives > ARCHIVES_MAX)
-      throw new Unreadable(`At most ${ARCHIVES_MAX} archives are read, and ${NESTED_ARCHIVES_MAX} inside each other.`);
+    this.countArchive(scope.depth);
     if (format === 'bundle') {
       const bundle = this.newPath();
-      writeFileSync(bundle, bytes);
-      const git = await GitRepository.clone(bundle, this.newPath(), { needsHistory: true, isFromStudent: true });
+      findings.allowances.bytes.spend(file.size);
+      writeFileSync(bundle, await file.read());
+      const git = await GitRepository.clone(
+        bundle,
+        this.newPath(),
+        { needsHistory: true, isFromStudent: true },
+        findings.allowances,
+      );
       return this.searchCommit(file, git, file.path, scope);
     }
-    const content = entryFolder(await listArchive(bytes), file.name, file.path);
+    const content = entryFolder(
+      await listArchive(await this.store(file), this.spool, findings.allowances),
+      file.name,
+      file.path,
+    );
     findings.contents.set(file, content);
     await this.searchFolder(content, { ...scope, depth: scope.depth + 1 });
+  }
+
+  private countArchive(depth: number): void {
+    if (depth >= NESTED_ARCHIVES_MAX || ++this.archives > ARCHIVES_MAX)
+      throw new Unreadable(
+        `At most ${ARCHIVES_MAX} archives and repositories are read, and ${NESTED_ARCHIVES_MAX} inside each other.`,
+      );
+  }
+
+  private async store(archive: TreeFile): Promise<StoredBytes> {
+    if (archive.diskPath !== undefined) return this.spool.link(archive.diskPath, archive.size);
+    this.findings.allowances.bytes.spend(archive.size);
+    return this.spool.store(await archive.read());
   }
 
   /**
@@ -197,7 +231,8 @@ export class HandInSearch {
     history: TreeFolder,
     first: number,
   ): Promise<(Commit & { git: GitRepository }) | undefined> {
-    const git = await GitRepository.copy(history, this.newPath());
+    this.countArchive(0);
+    const git = await GitRepository.copy(history, this.newPath(), this.findings.allowances);
     const last = await git.choose();
     const entries = new Map((await git.entries(last.commit)).map((entry) => [entry.names.join('/'), entry]));
     const own = this.findings.candidates.slice(first).filter(({ shadowedBy }) => shadowedBy === undefined);
@@ -210,14 +245,21 @@ export class HandInSearch {
   }
 
   private async searchRepository(folder: TreeFolder, address: string, scope: Scope): Promise<void> {
-    if (scope.depth >= NESTED_ARCHIVES_MAX) throw new Unreadable('It is inside too many archives and repositories.');
-    await this.searchCommit(folder, await GitRepository.copy(folder, this.newPath()), address, scope);
+    this.countArchive(scope.depth);
+    await this.searchCommit(
+      folder,
+      await GitRepository.copy(folder, this.newPath(), this.findings.allowances),
+      address,
+      scope,
+    );
   }
 
   private async searchCommit(node: TreeNode, git: GitRepository, address: string, scope: Scope): Promise<void> {
     const chosen = await git.choose(this.options);
     const repository = await this.record(git, chosen, { address, root: node.path }, scope);
-    const content = entryFolder(await git.entries(chosen.commit), node.name, node.path);
+    const entries = await git.entries(chosen.commit);
+    entries.forEach(({ names }, i) => this.findings.allowances.countEntry(names, entries[i - 1]?.names));
+    const content = entryFolder(entries, node.name, node.path);
     this.findings.contents.set(node, content);
     await this.searchFiles(content, { ...scope, repository, depth: scope.depth + 1 });
   }
@@ -236,7 +278,7 @@ export class HandInSearch {
         : await git.branches();
     const others = branches.filter((each) => each.commit !== commit && (each.isDefault || branch === undefined));
     const repository = { address, commit, time };
-    this.findings.commits.set(repository, new GradedCommit(git, repository, root, others, this.findings.course));
+    this.findings.commits.set(repository, new GradedCommit(git, repository, root, others, this.options));
     return repository;
   }
 
@@ -303,7 +345,7 @@ async function isTypeKV(manifest: TreeFile): Promise<boolean> {
 
 async function originIn(history: TreeFolder): Promise<string | undefined> {
   const config = await smallText(findName(filesOf(history), 'config'));
-  const [, address] = /^\[remote "origin"\][^[]*?^\s*url = (.+)$/m.exec(config) ?? [];
+  const [, address] = /^\[remote "origin"\][^[]*?^[ \t]*url = (.+)$/m.exec(config) ?? [];
   return address === undefined ? undefined : withoutCredentials(address);
 }
 
@@ -311,7 +353,7 @@ async function originIn(history: TreeFolder): Promise<string | undefined> {
 function isPackage({ name }: TreeFile, bytes: Uint8Array): boolean {
   if (!/^typekv.*\.tgz$/i.test(name)) return false;
   try {
-    const start = gunzipSync(bytes.subarray(0, 1024), { finishFlush: constants.Z_SYNC_FLUSH });
+    const start = gunzipSync(bytes.subarray(0, PACKAGE_START_BYTES), { finishFlush: constants.Z_SYNC_FLUSH });
     return start.toString('latin1', 0, 8) === 'package/';
   } catch {
     // The caller reports the damage when it unpacks the file.

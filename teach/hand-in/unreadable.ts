@@ -10,6 +10,11 @@ export function reasonOf(error: unknown): string {
   throw error;
 }
 
+/** The reason for an error that no reader expects. */
+export function internalReason(error: unknown): string {
+  return `An internal error of TypeKV occurred while it was read (${String(error).slice(0, 200)}). Please report it.`;
+}
+
 /** The result of `reading`, or `undefined` if the input cannot be read. Any other error is thrown again. */
 export async function unlessUnreadable<Result>(reading: Promise<Result>): Promise<Result | undefined> {
   try {

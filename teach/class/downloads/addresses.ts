@@ -1,5 +1,5 @@
 /** Addresses of git repositories: those that the instructor names, and those in a text that a student has typed. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 
 import { NotText, decodeText } from '#kit/decode-text';
 import type { FileAccount, HandedItem } from '#teach/hand-in/hand-in';
@@ -31,10 +31,15 @@ function locate(address: string): { readonly host: string; readonly path: readon
   return { host: host.toLowerCase(), path: path.filter((name) => name !== '').map(decodeName) };
 }
 
-/** The text of a file that a platform has written. It is empty if the file is not text. */
+/** A typed text with pasted pictures has a few megabytes. */
+const TEXT_BYTES_MAX = 20_000_000;
+/** A longer word is no address of a repository. */
+const LINK_LENGTH_MAX = 2_000;
+
+/** The text of a file that a platform has written. It is empty if the file is not text, or is too large. */
 export function readTextOrEmpty({ path, kind }: Entry): string {
   try {
-    return kind === 'file' ? decodeText(readFileSync(path)) : '';
+    return kind === 'file' && statSync(path).size <= TEXT_BYTES_MAX ? decodeText(readFileSync(path)) : '';
   } catch (error) {
     if (error instanceof NotText || (error as NodeJS.ErrnoException).code !== undefined) return '';
     throw error;
@@ -65,7 +70,8 @@ export function withTexts(
   );
   const items = [...files, ...repositories.values()];
   if (items.length === 0) return { items: texts.map((entry) => itemOf(entry, entry.name)), account: [] };
-  const unused = texts.filter((entry) => !items.some(({ source }) => source === entry.source));
+  const sources = new Set(items.map(({ source }) => source));
+  const unused = texts.filter(({ source }) => !sources.has(source));
   return { items, account: unused.map(({ source }) => ({ path: source, ...otherwise })) };
 }
 
@@ -79,13 +85,14 @@ const LINK = /\b(?:(?:https?|ssh):\/\/|git@[\w.-]+:)[^\s<>"'`&()[\]\u3000-\u303f
 /** The remote addresses in plain text or HTML. Of the attributes, only the targets of links count. */
 function linksIn(text: string): readonly string[] {
   const visible = text
-    .replace(/<a\s[^<>]*?href\s*=\s*["']?([^\s"'<>]*)[^<>]*>/gi, ' $1 ')
-    .replace(/<meta\s[^<>]*?url=([^\s"'<>]*)[^<>]*>/gi, ' $1 ')
+    .replace(/<a\s[^<>]*>/gi, (tag) => ` ${/href\s*=\s*["']?([^\s"'>]*)/i.exec(tag)?.[1] ?? ''} `)
+    .replace(/<meta\s[^<>]*>/gi, (tag) => ` ${/url=([^\s"'>]*)/i.exec(tag)?.[1] ?? ''} `)
     // Editors wrap pieces of a pasted address in inline elements.
     .replace(/<\/?(?:span|wbr|b|i|u|em|strong)(?:\s[^<>]*)?>/gi, '')
     .replace(/<(?:!|\/?[a-z]\w*(?=[\s/>]))[^<>]*>/gi, ' ')
     .replace(/&#0*64;|&#x0*40;/gi, '@');
-  return (visible.match(LINK) ?? []).map((link) => link.replace(/[.,;:!?]+$/, ''));
+  const links = [...new Set(visible.match(LINK))].filter((link) => link.length <= LINK_LENGTH_MAX);
+  return links.map((link) => link.replace(/(?<![.,;:!?])[.,;:!?]+$/, ''));
 }
 
 /** Whether an address certainly names a repository, and not a page that the student refers to. */

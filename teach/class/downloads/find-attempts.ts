@@ -4,11 +4,11 @@
  */
 
 import type { Course } from '#grader/catalogue/course';
-import { makeTemporaryFolder } from '#server/system/files';
+import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { isForeign } from '#server/system/list-files';
-import { unpackDownload } from '#teach/hand-in/archives/unpack-download';
+import { DownloadAllowances, unpackDownload } from '#teach/hand-in/archives/unpack-download';
 import type { FileAccount } from '#teach/hand-in/hand-in';
-import { Unreadable } from '#teach/hand-in/unreadable';
+import { Unreadable, internalReason } from '#teach/hand-in/unreadable';
 
 import { addPlaceholder, mayBeDownload, withDamage } from './download-archives';
 import {
@@ -31,12 +31,18 @@ import { readMoodle } from './platforms/moodle';
 
 /** An archive can contain itself, so the search for downloads stops at this depth. */
 const ARCHIVES_IN_ARCHIVES_MAX = 3;
+/** No download is inside more folders. A deeper folder is left to the reader of the hand-in. */
+const FOLDERS_MAX = 20;
 
 /** Where the search is. */
 interface Place {
   readonly course: Course;
   /** The folder for unpacked archives. */
   readonly scratch: string;
+  /** They are shared by all archives in one argument of the command. */
+  readonly allowances: DownloadAllowances;
+  /** The number of folders around the entry. */
+  readonly folders: number;
   /** The number of archives around the entry. */
   readonly depth: number;
   /** Whether the entry lies beside other submissions. It then is one student's, unless a platform has made it. */
@@ -54,8 +60,9 @@ export async function findAttempts(entries: readonly Entry[], scratch: string, c
   const account: FileAccount[] = [];
   for (const entry of named.rest) {
     const file = entries.length > 1 && !isContainer(entry) ? accountOf(entry) : undefined;
+    const place = { course, scratch, allowances: new DownloadAllowances(), folders: 0, depth: 0, isAmongOthers: false };
     if (file?.use === 'ignored') account.push(file);
-    else contents.set(entry, await contentOf(entry, { course, scratch, depth: 0, isAmongOthers: false }));
+    else contents.set(entry, await contentOf(entry, place));
   }
   // The files of one student count as Canvas's only now, because a whole download can have such a name, too.
   const singles = [...contents.keys()].filter((entry) => 'student' in contents.get(entry)!);
@@ -78,20 +85,39 @@ async function readPlatforms(entries: readonly Entry[], studentsMin: number): Pr
   return { ...joinFindings([gradescope, brightspace, moodle, blackboard, canvas]), rest };
 }
 
+/** An error in one entry must not end the search for the others. That entry then counts as one student's. */
 async function contentOf(entry: Entry, place: Place): Promise<Content> {
   const student = withoutEnding(entry.name);
-  if (entry.kind === 'folder') return contentOfFolder(entry, place);
-  if (entry.kind !== 'file' || place.depth === ARCHIVES_IN_ARCHIVES_MAX) return { student };
-  if (place.isAmongOthers && !mayBeDownload(entry)) return { student };
-  const path = makeTemporaryFolder('archive-', place.scratch);
-  let skipped: readonly FileAccount[];
   try {
-    skipped = await unpackDownload(entry.path, path);
+    if (entry.kind === 'folder') return place.folders < FOLDERS_MAX ? await contentOfFolder(entry, place) : { student };
+    if (entry.kind !== 'file' || place.depth === ARCHIVES_IN_ARCHIVES_MAX) return { student };
+    if (place.isAmongOthers && !mayBeDownload(entry)) return { student };
+    return await contentOfArchive(entry, place);
   } catch (error) {
-    if (!(error instanceof Unreadable) && (error as NodeJS.ErrnoException).code === undefined) throw error;
-    const note = `If this is the download of a class, none of its students has a row. ${(error as Error).message}`;
-    return { student, notes: place.isAmongOthers ? [] : [note] };
+    const isExpected = error instanceof Unreadable || (error as NodeJS.ErrnoException).syscall !== undefined;
+    const reason = isExpected ? (error as Error).message : internalReason(error);
+    return { student, notes: [`If this is the download of a class, none of its students has a row. ${reason}`] };
   }
+}
+
+/** The unpacked files stay only if the archive is a download. So the archives of students do not add up. */
+async function contentOfArchive(entry: Entry, place: Place): Promise<Content> {
+  const path = makeTemporaryFolder('archive-', place.scratch);
+  const giveBack = place.allowances.checkpoint();
+  let content: Content | undefined;
+  try {
+    content = await unpackedContent(entry, path, place);
+    return content;
+  } finally {
+    if (content === undefined || 'student' in content) {
+      discardFiles(path);
+      giveBack();
+    }
+  }
+}
+
+async function unpackedContent(entry: Entry, path: string, place: Place): Promise<Content> {
+  const skipped = await unpackDownload(entry.path, path, place.allowances);
   const account = skipped.map((file) => ({ ...file, path: `${entry.source}/${file.path}` }));
   for (const file of skipped) if (file.use === 'ambiguous') addPlaceholder(path, file.path);
   const content = await contentOfFolder({ ...entry, path, kind: 'folder' }, { ...place, depth: place.depth + 1 });
@@ -110,7 +136,7 @@ async function contentOfFolder(folder: Entry, place: Place): Promise<Content> {
   const containers = named.rest.filter(isContainer);
   const account = named.rest.filter((entry) => !isContainer(entry)).map(accountOf);
   const isWrapper = named.attempts.length === 0 && containers.length === 1;
-  const inner = { ...place, isAmongOthers: place.isAmongOthers || !isWrapper };
+  const inner = { ...place, folders: place.folders + 1, isAmongOthers: place.isAmongOthers || !isWrapper };
   const contents: Content[] = [];
   for (const entry of containers) contents.push(await contentOf(entry, inner));
   const students = contents.filter((content) => 'student' in content);

@@ -34,20 +34,29 @@ export function equalPlaces(left: CodeFiles, right: CodeFiles, ignored: Readonly
     pieces.map(({ nodes }) => new Uint8Array(nodes.length)),
   );
   const places: EqualPlace[] = [];
+  let length = 0;
   for (const match of matches) {
+    if (length > PLACES_LENGTH_MAX) break;
     const taken = [leftTaken![match.left.piece]!, rightTaken![match.right.piece]!] as const;
     const [leftFrom, rightFrom] = [match.left.from, match.right.from];
     const isTaken = (i: number): boolean => taken[0][leftFrom + i] === 1 || taken[1][rightFrom + i] === 1;
     if (isTaken(0) || isTaken(match.length - 1)) continue;
     taken[0].fill(1, leftFrom, leftFrom + match.length);
     taken[1].fill(1, rightFrom, rightFrom + match.length);
-    places.push({
+    const place = {
       left: placeOf(leftPieces[match.left.piece]!, leftFrom, match.length),
       right: placeOf(rightPieces[match.right.piece]!, rightFrom, match.length),
-    });
+    };
+    places.push(place);
+    length += place.left.text.length + place.right.text.length;
   }
   return places;
 }
+
+/** Each repeat of a fragment matches each repeat on the other side, so only the first few are tried. */
+const REPEATS_MAX = 20;
+/** Nobody reads more matches of one pair. A place has whole lines, and generated code can be one long line. */
+const PLACES_LENGTH_MAX = 1_000_000;
 
 interface Position {
   readonly piece: number;
@@ -72,7 +81,8 @@ function findMatches(
   const positions = new Map<number, Position[]>();
   right.forEach((each, piece) =>
     fragmentHashes(each).forEach((hash, from) => {
-      if (!ignored.has(hash)) positions.set(hash, [...(positions.get(hash) ?? []), { piece, from }]);
+      const known = positions.get(hash) ?? [];
+      if (!ignored.has(hash) && known.length < REPEATS_MAX) positions.set(hash, [...known, { piece, from }]);
     }),
   );
   return left.flatMap((each, piece) =>

@@ -2,6 +2,7 @@ import { type EqualPlace, equalPlaces } from './equal-places';
 import { fingerprints, fragmentHashes } from './fingerprints';
 import { groupsOf } from './groups';
 import { type CodeFiles, normalize } from './normalize';
+import { unlessTooComplex } from './syntax-tree';
 import { type FilePrints, allPrints, weightsOf } from './weights';
 
 export interface ClassCode {
@@ -81,7 +82,10 @@ export function findSimilar(classCode: ClassCode): readonly SimilarPair[] {
     .sort((one, other) => other.share - one.share);
   return groupsOf(found)
     .flatMap(({ pairs }) => pairs)
-    .map((pair) => ({ ...pair, places: equalPlaces(filesOf(pair.left), filesOf(pair.right), ignored) }));
+    .map((pair) => ({
+      ...pair,
+      places: unlessTooComplex(() => equalPlaces(filesOf(pair.left), filesOf(pair.right), ignored)) ?? [],
+    }));
 }
 
 type FoundPair = Omit<SimilarPair, 'places'>;
@@ -155,7 +159,10 @@ function equalWeights(
 const NEGLIGIBLE = 0.05;
 
 function printsOf(files: CodeFiles, ignored: ReadonlySet<number>): FilePrints {
-  return without(new Map(Array.from(files, ([path, text]) => [path, fingerprints(normalize(text))])), ignored);
+  const prints = unlessTooComplex(() =>
+    Array.from(files, ([path, text]) => [path, fingerprints(normalize(text))] as const),
+  );
+  return without(new Map(prints), ignored);
 }
 
 function without(files: FilePrints, ignored: ReadonlySet<number>): FilePrints {

@@ -1,5 +1,7 @@
 import * as ts from 'typescript';
 
+import { syntaxTree } from './syntax-tree';
+
 /**
  * A function, or a top-level statement, in a normalized form. It ignores what a copy can easily change: comments,
  * formatting, names, values, types and the order of functions.
@@ -19,15 +21,11 @@ export type CodeFiles = ReadonlyMap<string, string>;
 /** The maximum length of a file that is compared. A longer file was not written by a student. */
 const CHARACTERS_MAX = 300_000;
 
-const SYNTAX = { languageVersion: ts.ScriptTarget.Latest, jsDocParsingMode: ts.JSDocParsingMode.ParseNone };
-
 /** The pieces of a source file, in its order. A file that the compiler cannot read has none. */
 export function normalize(text: string): readonly Piece[] {
   if (text.length > CHARACTERS_MAX) return [];
   try {
-    return new PieceReader(ts.createSourceFile('solution.ts', text, SYNTAX)).pieces.filter(
-      ({ nodes }) => nodes.length > 0,
-    );
+    return new PieceReader(syntaxTree(text)).pieces.filter(({ nodes }) => nodes.length > 0);
   } catch (error) {
     // Skip a file whose expressions are nested so deeply that the stack overflows.
     if (error instanceof RangeError) return [];

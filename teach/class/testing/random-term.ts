@@ -112,7 +112,7 @@ export function stepsIn(plan: TermPlan, person: PersonPlan, { folder }: Assignme
 
 /** Each version of a file ends with this line. */
 export function markOf({ id }: PersonPlan, { hour }: Step): string {
-  return `// by ${id} in hour ${hour}\n`;
+  return `// by ${id} in hour ${hour}\nvoid ${hour};\n`;
 }
 
 function workOf(person: PersonPlan, step: Step, folders = step.folders): Tree {

@@ -5,10 +5,12 @@ import { crc32 } from 'node:zlib';
 import { zipSync } from 'fflate';
 import { create } from 'tar';
 
+import { HandInAllowances } from '#teach/hand-in/allowance';
 import { API, STORAGE, SampleFolder, lab1, outcome, project, work, zip } from '#teach/hand-in/testing/sample-hand-ins';
 
 import { listArchive } from './list-archive';
-import { unpackDownload } from './unpack-download';
+import { Spool } from './spool';
+import { DownloadAllowances, unpackDownload } from './unpack-download';
 
 let folder: SampleFolder;
 beforeEach(() => (folder = new SampleFolder()));
@@ -32,7 +34,8 @@ function tar(names: string[], gzip: boolean): Buffer {
 }
 
 async function pathIn(bytes: Uint8Array): Promise<string> {
-  return (await listArchive(bytes))[0]!.names.join('/');
+  const spool = new Spool(() => join(folder.path, 'spool'));
+  return (await listArchive(spool.store(bytes), spool, new HandInAllowances()))[0]!.names.join('/');
 }
 
 test.each(['kv\\a.ts', './kv/a.ts', '/kv//a.ts', 'C:\\kv\\a.ts', '../../kv/a.ts'])('%s is kv/a.ts', async (path) => {
@@ -96,10 +99,16 @@ test('a download keeps large files, writes only into its folder, and reports wha
     'eva-2': 'second',
   };
   folder.write({ 'all.zip': patched(zip(files), 'eva-2', 'eva-1') });
-  const account = await unpackDownload(join(folder.path, 'all.zip'), join(folder.path, 'out'));
+  const account = await unpackDownload(
+    join(folder.path, 'all.zip'),
+    join(folder.path, 'out'),
+    new DownloadAllowances(),
+  );
   expect(account).toMatchObject([{ path: 'eva-1', use: 'ambiguous' }]);
   expect(readdirSync(join(folder.path, 'out')).sort()).toEqual(['ada', 'ben.zip', 'eva-1']);
   tar(['out'], true);
-  expect(await unpackDownload(join(folder.path, 'made'), join(folder.path, 'again'))).toEqual([]);
+  expect(await unpackDownload(join(folder.path, 'made'), join(folder.path, 'again'), new DownloadAllowances())).toEqual(
+    [],
+  );
   expect(folder.bytes('again/out/ada/report.pdf').length).toBe(1_500_000);
 });

@@ -1,3 +1,4 @@
+import { AllowanceExceeded } from '#teach/hand-in/allowance';
 import { Unreadable } from '#teach/hand-in/unreadable';
 
 /** An entry of an archive or of a commit. */
@@ -6,8 +7,11 @@ export interface ArchiveEntry {
   readonly names: readonly string[];
   readonly kind: 'file' | 'folder' | 'link' | 'submodule';
   readonly size: number;
-  /** @throws Unreadable */
-  read(): Promise<Uint8Array>;
+  /**
+   * @param lengthMin the caller needs only this many bytes of the beginning, so the rest may be missing
+   * @throws Unreadable
+   */
+  read(lengthMin?: number): Promise<Uint8Array>;
 }
 
 /**
@@ -19,9 +23,31 @@ export function namesOf(path: string): readonly string[] {
   return names.split(/[/\\]/).filter((name) => !['', '.', '..'].includes(name));
 }
 
+/** Installed packages are never graded, but they are most of an archive. Only their folders are listed. */
+export class PackageFolders {
+  private readonly seen = new Set<string>();
+
+  /** Whether an entry is in a `node_modules/`, and is not the first there. */
+  isRepeated(path: string): boolean {
+    const index = path.search(/(?<![^/\\])node_modules[/\\]/);
+    if (index < 0) return false;
+    const parent = path.slice(0, index);
+    if (this.seen.has(parent)) return true;
+    this.seen.add(parent);
+    return false;
+  }
+}
+
+/** Replaces an entry in a `node_modules/` with that folder. */
+export function withoutPackages(entry: ArchiveEntry): ArchiveEntry {
+  const length = entry.names.indexOf('node_modules') + 1;
+  if (length === 0 || length === entry.names.length) return entry;
+  return { ...entry, names: entry.names.slice(0, length), kind: 'folder', size: 0 };
+}
+
 /** Turns the error of a library into the reason why an archive cannot be read. */
-export function damaged(error: unknown): Unreadable {
-  if (error instanceof Unreadable) return error;
+export function damaged(error: unknown): Error {
+  if (error instanceof Unreadable || error instanceof AllowanceExceeded) return error;
   const [sentence] = (error as Error).message.split(/\.(?: |$)/);
   return new Unreadable(`It is damaged or incomplete (${sentence}).`);
 }

@@ -1,36 +1,50 @@
 import { Readable } from 'node:stream';
 
+import type { HandInAllowances } from '#teach/hand-in/allowance';
 import { Unreadable } from '#teach/hand-in/unreadable';
 
 import type { ArchiveEntry } from './entry';
-import { formatOf, whyNotUnpacked } from './formats';
+import { SIGNATURE_BYTES, formatOf, whyNotUnpacked } from './formats';
 import { readTar } from './read-tar';
 import { readZip } from './read-zip';
+import { type Spool, type StoredBytes, piecesOf } from './spool';
 
 /** The maximum size of a student's archive. */
 export const ARCHIVE_BYTES_MAX = 500_000_000;
-/** The maximum size of a tar file after decompression, with its `node_modules/`. */
-const TAR_BYTES_MAX = 1_000_000_000;
-const ENTRIES_MAX = 200_000;
 
 /**
- * Lists a student's archive in memory.
+ * Lists a student's archive. A folder `node_modules/` is listed as empty.
  *
- * @throws Unreadable
+ * @throws Unreadable, AllowanceExceeded
  */
-export async function listArchive(bytes: Uint8Array): Promise<readonly ArchiveEntry[]> {
-  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  const format = formatOf(bytes);
-  if (format === 'zip') return readZip(buffer);
-  if (format !== 'gzip' && format !== 'tar') throw new Unreadable(whyNotUnpacked(bytes));
+export async function listArchive(
+  archive: StoredBytes,
+  spool: Spool,
+  allowances: HandInAllowances,
+): Promise<readonly ArchiveEntry[]> {
+  const start = archive.slice(0, SIGNATURE_BYTES);
+  const format = formatOf(start);
+  let previous: readonly string[] | undefined;
+  const count = (names: readonly string[]): void => {
+    allowances.countEntry(names, previous);
+    previous = names;
+  };
+  const skip = (): void => allowances.packageEntries.spend(1);
+  if (format === 'zip') return readZip(archive, { count, skip, bytes: allowances.bytes });
+  if (format !== 'gzip' && format !== 'tar') throw new Unreadable(whyNotUnpacked(start));
   const entries: ArchiveEntry[] = [];
   const byPath = new Map<string, ArchiveEntry>();
-  await readTar(Readable.from([buffer]), {
+  await readTar(Readable.from(piecesOf(archive)), {
     isCompressed: format === 'gzip',
-    bytesMax: TAR_BYTES_MAX,
-    wants: (names, size) => !names.includes('node_modules') && size <= ARCHIVE_BYTES_MAX,
+    unpacked: allowances.tarBytes,
+    fileBytesMax: ARCHIVE_BYTES_MAX,
+    skip,
+    store(piece) {
+      allowances.bytes.spend(piece.length);
+      return spool.store(piece);
+    },
     take(entry, original) {
-      if (entries.length === ENTRIES_MAX) throw new Unreadable(`It has more than ${ENTRIES_MAX} files.`);
+      count(entry.names);
       const content = original === undefined ? entry : byPath.get(original.join('/'));
       entries.push(content === undefined ? { ...entry, kind: 'link' } : { ...content, names: entry.names });
       if (original === undefined) byPath.set(entry.names.join('/'), entry);

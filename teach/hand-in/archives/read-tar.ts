@@ -3,17 +3,23 @@ import { createGunzip } from 'node:zlib';
 
 import { Parser, type ReadEntry } from 'tar';
 
+import type { Allowance } from '#teach/hand-in/allowance';
 import { Unreadable } from '#teach/hand-in/unreadable';
 
-import { type ArchiveEntry, damaged, namesOf } from './entry';
+import { type ArchiveEntry, PackageFolders, damaged, namesOf, withoutPackages } from './entry';
 import { SIGNATURE_BYTES, formatOf } from './formats';
+import type { StoredBytes } from './spool';
 
 export interface TarOptions {
   readonly isCompressed: boolean;
-  /** The maximum size of the archive after decompression. */
-  readonly bytesMax: number;
-  /** Whether the content of an entry is needed. The other entries cannot be read. */
-  wants(names: readonly string[], size: number): boolean;
+  /** Counts the bytes of the archive after decompression. */
+  readonly unpacked: Allowance;
+  /** A larger entry cannot be read. */
+  readonly fileBytesMax: number;
+  /** Holds a piece of an entry until it is read. */
+  store(piece: Buffer): StoredBytes;
+  /** Is called for each entry of a `node_modules/` that is left out. */
+  skip(): void;
   /** Receives each entry. For a hard link, `original` is the earlier entry that has the content. */
   take(entry: ArchiveEntry, original?: readonly string[]): void;
 }
@@ -38,7 +44,20 @@ export async function readTar(input: Readable, options: TarOptions): Promise<voi
   let hasEnd = false;
   parser.on('error', (error: Error) => (failure ??= error));
   parser.on('eof', () => (hasEnd = true));
-  parser.on('entry', (entry: ReadEntry) => readEntry(entry, options, (error) => (failure ??= error)));
+  // The parser does not propagate the errors of event handlers.
+  const guard = (step: () => void): void => {
+    try {
+      if (failure === undefined) step();
+    } catch (error) {
+      failure = error as Error;
+    }
+  };
+  const packages = new PackageFolders();
+  parser.on('entry', (entry: ReadEntry) => {
+    if (packages.isRepeated(entry.path)) guard(() => options.skip());
+    else readEntry(entry, options, guard);
+    entry.resume();
+  });
   // An error of either stream ends the loop below.
   const pieces = options.isCompressed ? pipeline(input, createGunzip({ chunkSize: 1 << 18 }), () => undefined) : input;
   let bytes = 0;
@@ -48,8 +67,9 @@ export async function readTar(input: Readable, options: TarOptions): Promise<voi
       if (bytes === 0 && formatOf(piece.subarray(0, SIGNATURE_BYTES)) === 'gzip')
         throw new Unreadable('It is compressed twice.');
       bytes += piece.length;
-      if (bytes > options.bytesMax) throw new Unreadable(`It unpacks to more than ${options.bytesMax / 1e6} MB.`);
-      parser.write(piece);
+      options.unpacked.spend(piece.length);
+      // After the end, the parser would collect all further bytes in memory.
+      if (!hasEnd) parser.write(piece);
       if (failure !== undefined) throw failure;
     }
     parser.end();
@@ -61,21 +81,31 @@ export async function readTar(input: Readable, options: TarOptions): Promise<voi
   }
 }
 
-/** @param fail receives errors, because the parser does not propagate them from event handlers */
-function readEntry(entry: ReadEntry, options: TarOptions, fail: (error: Error) => void): void {
+function readEntry(entry: ReadEntry, options: TarOptions, guard: (step: () => void) => void): void {
+  const { size } = entry;
   const names = namesOf(entry.path);
-  const isWanted = options.wants(names, entry.size);
-  const pieces: Buffer[] = [];
-  const read = (): Promise<Uint8Array> =>
-    isWanted ? Promise.resolve(Buffer.concat(pieces)) : Promise.reject(new Unreadable('It is too large.'));
-  entry.on('end', () => {
-    try {
-      const original = entry.type === 'Link' ? namesOf(entry.linkpath ?? '') : undefined;
-      options.take({ names, kind: KINDS[entry.type] ?? 'link', size: entry.size, read }, original);
-    } catch (error) {
-      fail(error as Error);
-    }
-  });
-  if (isWanted) entry.on('data', (piece: Buffer) => pieces.push(Buffer.from(piece)));
-  else entry.resume();
+  const isWanted = size <= options.fileBytesMax && !names.includes('node_modules');
+  const content = new TarContent(isWanted);
+  const kind = KINDS[entry.type] ?? 'link';
+  const original = entry.type === 'Link' && isWanted ? namesOf(entry.linkpath ?? '') : undefined;
+  entry.on('end', () =>
+    guard(() => options.take(withoutPackages({ names, kind, size, read: content.read }), original)),
+  );
+  if (isWanted) entry.on('data', (piece: Buffer) => guard(() => content.pieces.push(options.store(piece))));
+}
+
+/** It is a class of its own, so that an entry does not keep the streams of the parser alive. */
+class TarContent {
+  readonly pieces: StoredBytes[] = [];
+
+  constructor(private readonly isStored: boolean) {}
+
+  readonly read = (lengthMin = Infinity): Promise<Uint8Array> => {
+    if (!this.isStored) return Promise.reject(new Unreadable('It is too large.'));
+    const size = this.pieces.reduce((sum, piece) => sum + piece.size, 0);
+    const bytes = Buffer.alloc(Math.min(size, lengthMin));
+    let filled = 0;
+    for (const piece of this.pieces) filled += piece.slice(0, bytes.length - filled).copy(bytes, filled);
+    return Promise.resolve(bytes);
+  };
 }

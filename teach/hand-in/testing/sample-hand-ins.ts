@@ -8,6 +8,7 @@ import { zipSync } from 'fflate';
 import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
+import { isSameCode } from '#teach/class/similarity/same-code';
 import type { HandIn, HandInOptions } from '#teach/hand-in/hand-in';
 import { readHandIn } from '#teach/hand-in/read-hand-in';
 
@@ -15,8 +16,8 @@ export type Files = Readonly<Record<string, string | Uint8Array>>;
 
 export const [API, STORAGE] = ['raw-api.ts', 'standalone-storage.ts'];
 
-/** The text of a written file. */
-export const work = (version: string): string => `import '#kit/errors'; // ${version}\n`;
+/** The text of a written file. Two versions differ in their code, and not only in a comment. */
+export const work = (version: string): string => `import '#kit/errors'; // ${version}\nvoid '${version}';\n`;
 export const stub = (name: string): string => decodeText(readFileSync(join(PROJECT_ROOT, 'labs', 'lab1', name)));
 
 /** The two files of lab1 in a folder: stubs, or a version of the student's work. */
@@ -76,7 +77,7 @@ export class SampleFolder {
   /** Reads files and folders of this folder as the items of one hand-in. */
   read(names: readonly string[], options: Partial<HandInOptions> = {}): Promise<HandIn> {
     const items = names.map((name) => ({ kind: 'path' as const, path: join(this.path, name), name, source: name }));
-    return readHandIn(items, { course: EDITION, parts: ['lab1'], ...options });
+    return readHandIn(items, { course: EDITION, parts: ['lab1'], isSameCode, ...options });
   }
 
   handIn(files: Files, options?: Partial<HandInOptions>): Promise<HandIn> {

@@ -62,8 +62,8 @@ function nameOf(entry: Entry): readonly BlackboardName[] {
 /** A receipt begins with `Name: Ada Lovelace (alovelace)` and `Assignment: Lab 1`. Each file has two indented lines. */
 function readReceipt({ entry, head }: BlackboardName): Receipt {
   const lines = readTextOrEmpty(entry).normalize('NFC').split('\n');
-  const values = lines.map((line) => /^[^:：]+[:：]\s*(.*\S)/.exec(line)?.[1]);
-  const [, name = values[0], username] = /^(.*?)\s*\(([^()]+)\)$/.exec(values[0] ?? '') ?? [];
+  const values = lines.map((line) => /^[^:：]+[:：](.+)/.exec(line)?.[1]?.trim() || undefined);
+  const [, name = values[0], username] = /^(|.*?\S)\s*\(([^()]+)\)$/.exec(values[0] ?? '') ?? [];
   const isUsername = username !== undefined && head.toLowerCase().endsWith(`_${username.toLowerCase()}`);
   const originals = new Map<string, string>();
   for (const [i, value] of values.entries()) {

@@ -122,7 +122,7 @@ function attemptOf(names: readonly [CanvasName, ...CanvasName[]], isAlone: boole
   const [{ name, id, isLate, entry }] = names;
   const texts = names.filter(({ fileId }) => fileId === 0).map((text) => text.entry);
   const { items, account } = withTexts(filesOf(names.filter(({ fileId }) => fileId > 0)), texts);
-  const sequence = Math.max(...names.map(({ fileId }) => fileId)) || undefined;
+  const sequence = names.reduce((max, { fileId }) => Math.max(max, fileId), 0) || undefined;
   const notes = [...(isLate ? ['The platform says that it is late.'] : []), ...joinNotes(names, isAlone)];
   const attempt = { items, source: entry.source, isLate, notes, feedbackPath: feedbackPathOf(names) };
   return {

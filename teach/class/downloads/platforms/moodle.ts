@@ -48,10 +48,10 @@ function attemptOf(names: readonly [MoodleName, ...MoodleName[]]): Findings {
     return [{ inner: named, isText, as: /^[^.]/.test(file) ? file : named.name }];
   });
   // The folder of the text field also has the files that the student has put into the text.
-  const texts = entries.filter(({ isText, as }) => isText && as.endsWith('.html'));
+  const isPage = ({ isText, as }: (typeof entries)[number]): boolean => isText && as.endsWith('.html');
   const { items, account } = withTexts(
-    entries.filter((each) => !texts.includes(each)).map(({ inner, as }) => itemOf(inner, as)),
-    texts.map(({ inner }) => inner),
+    entries.filter((each) => !isPage(each)).map(({ inner, as }) => itemOf(inner, as)),
+    entries.filter(isPage).map(({ inner }) => inner),
   );
   // See `assignfeedback_file_zip_importer`. It takes the text after the first `_` for the id.
   const feedbackPath = id && `${name.replaceAll('_', ' ')}_${id}_assignsubmission_file_feedback.zip`;

@@ -1,0 +1,39 @@
+import { isSameCode } from './same-code';
+import { syntaxTree, unlessTooComplex } from './syntax-tree';
+
+test.each([
+  ['/** Old. */\nexport function f() {}', '/**\n * New.\n * @param a {@link b}\n */\nexport function f() {} // end'],
+  ['f(a, b);', 'f(\n  a, // first\n  /* second */ b\n);'],
+  [`f(\`\${b /* old */}\`);`, `f(\`\${b}\`);`],
+  ['function f() {}', 'function f() {\n  // nothing\n}'],
+  ['// @ts-ignore old\nf();', '// @ts-ignore new\nf();'],
+  ['', '// only a comment'],
+  ['f(', 'f('],
+])('%j and %j are the same code', (left, right) => expect(isSameCode(left, right)).toBe(true));
+
+test.each([
+  ["f('// a');", "f('// b');"],
+  [`f(\`\${a} /* a */\`);`, `f(\`\${a} /* b */\`);`],
+  ['f(/[//]a/);', 'f(/[//]b/);'],
+  ['function f() { return /* */ a; }', 'function f() { return /*\n*/ a; }'],
+  ['f(); // a g();', 'f(); // a\u2028g();'],
+  ['f();', '// f();'],
+  ['let a: A;', 'let a: B;'],
+  ['f();', '// @ts-expect-error\nf();'],
+  ['f();', '/// <reference lib="dom" />\nf();'],
+  ['f(); /* a', 'f(); /* a */'],
+  ['<<<<<<< HEAD\nf();', 'f();'],
+  ['f( // a', 'f( // b'],
+])('%j and %j are different code', (left, right) => expect(isSameCode(left, right)).toBe(false));
+
+test('code that overflows the stack of the parser counts as changed', () => {
+  const deep = `${'['.repeat(50_000)}${']'.repeat(50_000)}`;
+  expect(isSameCode(deep, `${deep} // a`)).toBe(false);
+});
+
+test('endless work on the code of a student is given up', () => {
+  const endless = (): void => {
+    for (;;) syntaxTree('f();');
+  };
+  expect(unlessTooComplex(endless, 0.01)).toBeUndefined();
+});
