@@ -116,7 +116,7 @@ test('of the archives that are unpacked to find downloads, those of single stude
   expect(unpacked).toHaveLength(1);
 });
 
-test('a download that announces more than 20 GB is refused before it is unpacked', async () => {
+test('a download that announces more than 20 GB is refused with a note', async () => {
   const bomb = rawZip(times(11, (i) => ({ path: `Eve_${i}_assignsubmission_file/a.md`, size: 1.9e9 })));
   expect((await readBob({ 'bob.zip': bomb })).notes).toEqual([expect.stringContaining('more than 20 GB')]);
 });

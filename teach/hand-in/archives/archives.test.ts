@@ -6,6 +6,7 @@ import { zipSync } from 'fflate';
 import { create } from 'tar';
 
 import { HandInAllowances } from '#teach/hand-in/allowance';
+import { rawZip } from '#teach/hand-in/testing/raw-archives';
 import { API, STORAGE, SampleFolder, lab1, outcome, project, work, zip } from '#teach/hand-in/testing/sample-hand-ins';
 
 import { listArchive } from './list-archive';
@@ -89,6 +90,14 @@ test.each<[string, Uint8Array | string]>([
     state: 'unreadable',
     reason: expect.stringContaining(reason) as string,
   });
+});
+
+test('a download that announces more than its limit is refused before any file is written', async () => {
+  const large = Array.from({ length: 11 }, (_, i) => ({ path: `${i}`, size: 1.9e9 }));
+  folder.write({ 'all.zip': rawZip([{ path: 'first' }, ...large]) });
+  const unpacking = unpackDownload(join(folder.path, 'all.zip'), folder.path, new DownloadAllowances());
+  await expect(unpacking).rejects.toThrow('more than 20 GB');
+  expect(readdirSync(folder.path)).toEqual(['all.zip']);
 });
 
 test('a download keeps large files, writes only into its folder, and reports what it cannot write', async () => {
