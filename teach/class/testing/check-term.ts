@@ -95,7 +95,7 @@ function expectedOutcome(plan: TermPlan, author: PersonPlan, assignment: Assignm
 function outcomeOf(row: Submission, { folder }: AssignmentPlan, { courseProblems = [] }: FoundClass): string {
   if (row.problem !== undefined) return row.problem.state;
   const texts = [...row.files].flatMap(([path, bytes]) => (path.startsWith(`${folder}/`) ? Buffer.from(bytes) : []));
-  const marks = [...new Set(texts.map((text) => /\/\/ by \d+ in hour \d+\n/.exec(text.toString())?.[0]))];
+  const marks = [...new Set(texts.map((text) => /void 'by \d+ in hour \d+';\n/.exec(text.toString())?.[0]))];
   if (marks.length === 1 && marks[0] === undefined) return 'stubs';
   const isReported = courseProblems.some(({ subject }) => subject === row.key);
   return `${marks.join()}${isReported ? 'reported as undated' : `${row.timing?.daysLate} days late`}`;

@@ -110,9 +110,9 @@ export function stepsIn(plan: TermPlan, person: PersonPlan, { folder }: Assignme
   return plan.source === 'blackboard' || plan.source === 'brightspace' ? uploads : uploads.slice(-1);
 }
 
-/** Each version of a file ends with this line. */
+/** Each version of a file ends with this line. It is code, because a comment would be no change. */
 export function markOf({ id }: PersonPlan, { hour }: Step): string {
-  return `// by ${id} in hour ${hour}\nvoid ${hour};\n`;
+  return `void 'by ${id} in hour ${hour}';\n`;
 }
 
 function workOf(person: PersonPlan, step: Step, folders = step.folders): Tree {
