@@ -30,6 +30,7 @@ export interface StoreModules {
   '#cluster/scheduler/times-in-data': typeof import('#cluster/scheduler/times-in-data');
   '#cluster/store/service/kv-service': typeof import('#cluster/store/service/kv-service');
   '#cluster/store/store': typeof import('#cluster/store/store');
+  '#cluster/transactions/future-guard': typeof import('#cluster/transactions/future-guard');
   '#cluster/transactions/safe-point-guard': typeof import('#cluster/transactions/safe-point-guard');
   '#cluster/transactions/transaction-service': typeof import('#cluster/transactions/transaction-service');
 }

@@ -168,6 +168,7 @@ test('the safe point of garbage collection never decreases, also not by a restar
   const client = await clientOn(engine);
   expect(await client.gcSafePoint()).toBe(0n);
   const later = 2n ** 60n + 1n;
+  await client.advanceTimestamps(later);
   expect(await client.updateGcSafePoint(later)).toBe(later);
   expect(await client.updateGcSafePoint(later - 1n)).toBe(later);
   const restarted = await clientOn(engine.restarted());
@@ -175,6 +176,24 @@ test('the safe point of garbage collection never decreases, also not by a restar
     await Promise.all([later + 2n, later + 1n].map((safePoint) => restarted.updateGcSafePoint(safePoint))),
   ).toEqual([later + 2n, later + 2n]);
   expect(await (await clientOn(engine.restarted())).gcSafePoint()).toBe(later + 2n);
+});
+
+test('a safe point after the timestamps of the scheduler is refused, also after a restart', async () => {
+  const engine = await CrashingEngine.opened();
+  const first = await clientOn(engine);
+  const allocated = await first.timestamp();
+  for (const client of [first, await clientOn(engine.restarted())]) {
+    for (const safePoint of [allocated + (1_000n << 18n), 2n ** 63n, 2n ** 64n - 1n])
+      await expect(client.updateGcSafePoint(safePoint)).rejects.toMatchObject({ code: 'InvalidArgument' });
+    expect(await client.updateGcSafePoint(allocated)).toBe(allocated);
+  }
+});
+
+test('a scheduler that was idle accepts a safe point between its last timestamp and its next one', async () => {
+  const client = await clientOn(await CrashingEngine.opened());
+  const safePoint = (await client.timestamp()) + (1_000n << 18n);
+  now += 2_000;
+  expect(await client.updateGcSafePoint(safePoint)).toBe(safePoint);
 });
 
 test.each([true, false])(

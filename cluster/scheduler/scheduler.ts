@@ -248,7 +248,12 @@ export class Scheduler implements SchedulerCalls {
     header,
     safePoint,
   }: wire.UpdateGCSafePointRequest): Promise<wire.UpdateGCSafePointResponse> {
-    const fields = await this.answer(header, async () => ({ newSafePoint: await this.gcSafePoint.raiseTo(safePoint) }));
+    const fields = await this.answer(header, async () => {
+      // The safe point never decreases, and stores refuse all transactions below it.
+      if (!(await this.timestamps.hasReached(decomposeTimestamp(safePoint).physicalMs)))
+        throw invalidRequest(`the safe point ${safePoint} is after the timestamps of the cluster: use one from Tso`);
+      return { newSafePoint: await this.gcSafePoint.raiseTo(safePoint) };
+    });
     return wire.UpdateGCSafePointResponse.create(fields);
   }
 

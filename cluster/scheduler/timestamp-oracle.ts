@@ -56,6 +56,14 @@ export class TimestampOracle {
     }
   }
 
+  /**
+   * Whether the timestamps have reached this millisecond. If the last one has not, it allocates another.
+   * @throws TypeKVError `DiskError`
+   */
+  async hasReached(physicalMs: number): Promise<boolean> {
+    return physicalMs <= this.last.physicalMs || physicalMs <= (await this.allocate()).physicalMs;
+  }
+
   /** Makes the next timestamps later than this millisecond. It is durable with the next allocation. */
   advancePast(physicalMs: number): void {
     const behindMs = physicalMs + 1 - this.currentMs();

@@ -29,6 +29,7 @@ export const SCHEDULER_METHODS = {
   getGCSafePoint: { request: wire.GetGCSafePointRequest, response: wire.GetGCSafePointResponse },
   /**
    * Raises the safe point. The response has the current one, which is greater if another client has raised it further.
+   * A safe point after the scheduler's own timestamps is refused.
    */
   updateGCSafePoint: { request: wire.UpdateGCSafePointRequest, response: wire.UpdateGCSafePointResponse },
 } as const satisfies Record<string, MethodMessages>;

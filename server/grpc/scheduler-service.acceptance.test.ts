@@ -46,7 +46,9 @@ function outcome<Response>(
 }
 
 test('a request is answered, also by methods whose generated names differ from those of the protocol', async () => {
-  await serve(await startedScheduler());
+  const scheduler = await startedScheduler();
+  await scheduler.tso({ header, count: 1, after: 2n ** 60n });
+  await serve(scheduler);
   expect(await outcome((done) => client.allocId({ header }, done))).toMatchObject({ id: 1 });
   expect(await outcome((done) => client.updateGcSafePoint({ header, safePoint: 2n ** 60n }, done))).toMatchObject({
     newSafePoint: 2n ** 60n,

@@ -1,4 +1,5 @@
 /** The steps of `production/failover` about time: transactions below the safe point, and timestamps that leap. */
+import { RequestRefused } from '#cluster/client/request-refused';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import { SQL_PREFIX, TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
@@ -144,6 +145,24 @@ export class SuspendedClient {
       () => `${POLL_MS} ms after the timestamps were advanced, they are ${passedMs} ms after the requested time.`,
       () => ({ unsafe: passedMs < 0 }),
     );
+    await this.writeAhead(composeTimestamp({ physicalMs: targetMs + YEAR_MS, logical: 0 }));
+  }
+
+  /** A store must follow the leap, but not a client: its rollback record would block the key for a year. */
+  private async writeAhead(startVersion: bigint): Promise<void> {
+    const key = concatBytes(TRANSACTION_PREFIX, KEY);
+    const reply = await this.options.requests
+      .send('kvBatchRollback', lockKey(key), (context) => ({ context, startVersion, keys: [key] }))
+      .catch((error: unknown) => {
+        if (!(error instanceof RequestRefused)) throw error;
+      });
+    check(
+      reply?.kind !== 'answered',
+      'snapshot isolation',
+      () => `A store has answered a rollback at ${printTimestamp(startVersion)}, a year after the scheduler's time.`,
+      alwaysUnsafe,
+    );
+    await this.transactions.run(async (transaction) => transaction.put(KEY, KEY));
   }
 }
 
