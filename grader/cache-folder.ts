@@ -1,5 +1,6 @@
 import { accessSync, constants, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
 
 import { makeFolder } from '#kit/engines/make-folder';
 import { PROJECT_ROOT } from '#grader/root';
@@ -31,22 +32,28 @@ export function cacheFolder(name: string): string {
   return replacement;
 }
 
-/** Reads a file of `cacheFolder(folder)`. It is empty if it cannot be read. */
-export function readCache(folder: string, name: string): Buffer {
+/** Reads the value that `writeCache` has stored. `undefined` if the file cannot be read, or is damaged. */
+export function readCache(folder: string, name: string): unknown {
   try {
-    return readFileSync(join(cacheFolder(folder), name));
+    const bytes = readFileSync(join(cacheFolder(folder), name));
+    const { crc, value } = JSON.parse(bytes.toString()) as { crc: unknown; value: unknown };
+    return crc === crc32(bytes.subarray(bytes.indexOf(','))) ? value : undefined;
   } catch {
-    return Buffer.alloc(0);
+    return undefined;
   }
 }
 
-/** Writes a file of `cacheFolder(folder)`, if that is possible. Other processes never see an incomplete file. */
-export function writeCache(folder: string, name: string, content: string | Uint8Array): void {
+/**
+ * Stores a value as JSON in a file of `cacheFolder(folder)`, if that is possible. Other processes never see an
+ * incomplete file. The first field is the checksum of the text after it.
+ */
+export function writeCache(folder: string, name: string, value: unknown): void {
+  const rest = `,"value":${JSON.stringify(value)}}\n`;
   let unfinished: string | undefined;
   try {
     const path = cacheFolder(folder);
     unfinished = join(path, unfinishedName('entry'));
-    writeFileSync(unfinished, content);
+    writeFileSync(unfinished, `{"crc":${crc32(rest)}${rest}`);
     replaceFile(unfinished, join(path, name));
   } catch {
     // Without the file, the next command repeats the work.

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { SiteStamp } from './site-stamp';
-import { writeSite } from './write-site';
+import { MANIFEST, filesOfSite, writeSite } from './write-site';
 
 let root: string;
 const stamp = (options = {}): SiteStamp => new SiteStamp(join(root, 'site'), options, root);
@@ -44,3 +44,15 @@ test.each(['docs/a.md', 'site/a.html', 'site'])('a site is outdated after %s is 
   rmSync(join(root, path), { recursive: true });
   expect(stamp().isCurrent()).toBe(false);
 });
+
+test.each(['null', '{}', '[7]', '["a\\u0000"]', '["a.h'])(
+  'a site whose list of files is %s is written again',
+  (list) => {
+    writeFileSync(join(root, 'site', MANIFEST), list);
+    const second = stamp();
+    expect(second.isCurrent()).toBe(false);
+    writeSite(join(root, 'site'), new Map([['a.html', 'A']]));
+    second.save();
+    expect(filesOfSite(join(root, 'site'))).toEqual(['a.html']);
+  },
+);

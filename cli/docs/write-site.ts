@@ -57,9 +57,14 @@ export function readSite(folder: string): ReadonlyMap<string, string> {
 export function filesOfSite(folder: string): string[] {
   const manifest = join(folder, MANIFEST);
   try {
-    return existsSync(manifest) ? (JSON.parse(decodeText(readFileSync(manifest))) as string[]) : [];
+    const paths: unknown = existsSync(manifest) ? JSON.parse(decodeText(readFileSync(manifest))) : [];
+    return Array.isArray(paths) && paths.every(isPath) ? paths : [];
   } catch (error) {
     if (error instanceof SyntaxError) return [];
     throw error;
   }
+}
+
+function isPath(value: unknown): value is string {
+  return typeof value === 'string' && !value.includes('\0');
 }

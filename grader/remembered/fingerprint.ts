@@ -1,7 +1,5 @@
 import { readCache, writeCache } from '#grader/cache-folder';
 import { PROJECT_ROOT } from '#grader/root';
-import { isRecord } from '#harness/workers/pool/protocol';
-import { decodeText } from '#kit/decode-text';
 
 import { type FilesState, typekvState } from './files-state';
 
@@ -17,20 +15,8 @@ const SETTLED_MS = 2_000;
  * be read. The last fingerprint is cached, so the files are read only after one of them was written.
  */
 export function typekvFingerprint(): FilesState | undefined {
-  const last = readLastState();
+  const last = readCache('results', NAME) as FilesState | undefined;
   const now = typekvState(PROJECT_ROOT, last);
-  if (now !== undefined && now !== last && Date.now() - now.changedMs >= SETTLED_MS)
-    writeCache('results', NAME, JSON.stringify(now));
+  if (now !== undefined && now !== last && Date.now() - now.changedMs >= SETTLED_MS) writeCache('results', NAME, now);
   return now;
-}
-
-function readLastState(): FilesState | undefined {
-  try {
-    const state = JSON.parse(decodeText(readCache('results', NAME))) as unknown;
-    return isRecord(state) && [state['hash'], state['stamp']].every((text) => typeof text === 'string')
-      ? (state as unknown as FilesState)
-      : undefined;
-  } catch {
-    return undefined;
-  }
 }

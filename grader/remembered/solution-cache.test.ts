@@ -1,8 +1,12 @@
-import { mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { removeOldest } from './solution-cache';
+import { cacheFolder } from '#grader/cache-folder';
+import type { Solution } from '#grader/run/plan/solution';
+import { damagedCopies } from '#harness/testing/damaged-copies';
+
+import { SolutionCache, removeOldest } from './solution-cache';
 
 const folder = mkdtempSync(join(tmpdir(), 'typekv-solution-cache-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -15,4 +19,19 @@ test('of too many files, the oldest are removed, and no others', () => {
   }
   removeOldest(folder, 2);
   expect(readdirSync(folder).sort()).toEqual([names[1], names[2], 'process-1-unfinished.json']);
+});
+
+test('a damaged file has no entries, even if it is valid JSON', () => {
+  const name = `damaged-test-${process.pid}`;
+  const cache = new SolutionCache<string>(name, { folder } as Solution);
+  const entries = { test: 'some text'.repeat(50) };
+  cache.write(entries);
+  const file = join(cacheFolder(name), readdirSync(cacheFolder(name))[0]!);
+  const wrongShape = Buffer.from(JSON.stringify({ schema: 1, [name]: { test: null } }));
+  const read = [readFileSync(file), wrongShape, ...damagedCopies(readFileSync(file))].flatMap((content) => {
+    writeFileSync(file, content);
+    return Object.entries(cache.read());
+  });
+  rmSync(cacheFolder(name), { recursive: true });
+  expect(read).toEqual(Object.entries(entries));
 });

@@ -5,8 +5,6 @@ import { join } from 'node:path';
 import { cacheFolder, readCache, writeCache } from '#grader/cache-folder';
 import { isFileError } from '#grader/file-error';
 import type { Solution } from '#grader/run/plan/solution';
-import { isRecord } from '#harness/workers/pool/protocol';
-import { decodeText } from '#kit/decode-text';
 import { discardFiles, realPath } from '#server/system/files';
 import { listNames } from '#server/system/list-files';
 
@@ -24,19 +22,14 @@ export class SolutionCache<Entry> {
     this.file = `${createHash('sha256').update(realPath(solution.folder)).digest('hex').slice(0, 16)}.json`;
   }
 
-  /** Reads the entries. Empty if the file is missing or is not a valid cache file. */
+  /** Reads the entries. Empty if the file is missing or is damaged. */
   read(): Record<string, Entry> {
-    try {
-      const content = JSON.parse(decodeText(readCache(this.name, this.file))) as unknown;
-      return isRecord(content) && content['schema'] === 1 ? { ...(content[this.name] as Record<string, Entry>) } : {};
-    } catch {
-      return {};
-    }
+    return (readCache(this.name, this.file) ?? {}) as Record<string, Entry>;
   }
 
   /** Writes the entries. Write errors are ignored, because the grade must not fail for lack of a cache. */
   write(entries: Readonly<Record<string, Entry>>): void {
-    writeCache(this.name, this.file, `${JSON.stringify({ schema: 1, [this.name]: entries })}\n`);
+    writeCache(this.name, this.file, entries);
     try {
       removeOldest(cacheFolder(this.name), MAX_FILES);
     } catch (error) {

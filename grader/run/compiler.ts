@@ -1,5 +1,10 @@
 import { accessSync, constants } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
+import { crc32 } from 'node:zlib';
+
+import { readCache, writeCache } from '#grader/cache-folder';
+import { readCacheFile } from '#harness/typescript/cache-file';
+import { discardFiles } from '#server/system/files';
 
 /**
  * Returns the command that starts the TypeScript compiler. The native compiler is preferred: it is five times faster,
@@ -15,4 +20,21 @@ export function compilerCommand(): [string, ...string[]] {
   } catch {
     return [process.execPath, require.resolve('typescript/bin/tsc')];
   }
+}
+
+/**
+ * Removes the compiler's incremental build information unless it is as `trustBuildInfo` has seen it. The compiler
+ * believes any file that is valid JSON, so a damaged one could hide errors.
+ */
+export function discardUntrustedBuildInfo(file: string): void {
+  if (readCache('type-check', checksumName(file)) !== crc32(readCacheFile(file))) discardFiles(file);
+}
+
+/** Call it after the compiler has ended by itself. */
+export function trustBuildInfo(file: string): void {
+  writeCache('type-check', checksumName(file), crc32(readCacheFile(file)));
+}
+
+function checksumName(file: string): string {
+  return `${basename(file)}.crc.json`;
 }

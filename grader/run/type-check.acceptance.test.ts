@@ -2,7 +2,8 @@
  * Goal: the type check reads a solution as the module loader does, wherever the solution is located.
  * Method: check a solution that has one real type error.
  */
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -66,4 +67,20 @@ test('the type errors of helpers are found, under both of their names', async ()
   expect(await startTypeCheck({ lab1: join(labs, 'lab1') }, [PARTS[0]!]).errors()).toEqual(
     ['one', 'two'].map((name) => expect.stringContaining(`${join(labs, name)}.ts(1,14): error TS2322`) as string),
   );
+});
+
+test('an error that only damaged build information has is not reported', async () => {
+  const folders = foldersFor(findSolution('reference', EDITION), EDITION.parts, new Set());
+  // No grade has the parts in this order, so no other test reads the same file.
+  const parts = [PARTS[1]!, PARTS[0]!];
+  const check = (): Promise<readonly string[]> => startTypeCheck(folders, parts).errors();
+  await check();
+  const graded = parts.map(({ folder }) => folders[folder]).join('\n');
+  const name = createHash('sha256').update(graded).digest('hex').slice(0, 16);
+  const file = join(cacheFolder('type-check'), `${name}.tsbuildinfo`);
+  const info = JSON.parse(readFileSync(file, 'utf8')) as { fileNames: string[] };
+  const id = info.fileNames.findIndex((path) => path.includes('reference/lab1/')) + 1;
+  const error = { pos: 0, end: 1, code: 1002, category: 1, messageKey: 'Unterminated_string_literal_1002' };
+  writeFileSync(file, JSON.stringify({ ...info, semanticDiagnosticsPerFile: [[id, [error]]] }));
+  expect(await check()).toEqual([]);
 });

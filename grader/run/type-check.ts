@@ -15,7 +15,7 @@ import type { Part } from '#kit/parts';
 import { FIRST_RELEASE_TYPES, isOfFirstRelease } from '#releases/first-release';
 import { discardFiles } from '#server/system/files';
 
-import { compilerCommand } from './compiler';
+import { compilerCommand, discardUntrustedBuildInfo, trustBuildInfo } from './compiler';
 
 export interface TypeCheck {
   /** The compiler's errors in the graded parts, one per line. Empty if the compiler could not run. */
@@ -38,7 +38,7 @@ export function startTypeCheck(folders: PartFolders, graded: readonly Part[]): T
     stdio: ['ignore', 'pipe', 'ignore'],
   });
   beNice(child);
-  const errors = readErrors(child, withHelpers(gradedFolders)).finally(project.discard);
+  const errors = readErrors(child, withHelpers(gradedFolders)).finally(() => project.end(child.exitCode !== null));
   return { errors: () => errors, hasSucceeded: () => child.exitCode === 0, cancel: () => void child.kill('SIGKILL') };
 }
 
@@ -62,7 +62,8 @@ export function tryTypeCheck(
 
 interface Project {
   readonly file: string;
-  discard(): void;
+  /** @param hasFinished false if the compiler was killed */
+  end(hasFinished: boolean): void;
 }
 
 /**
@@ -75,13 +76,16 @@ function projectFor(folders: PartFolders, graded: readonly string[]): Project {
   if (graded.every((folder) => GRADED_OFTEN.includes(dirname(folder)))) {
     // Use a hash, because a file name has at most 255 bytes.
     const name = createHash('sha256').update(graded.join('\n')).digest('hex').slice(0, 16);
-    return { file: writeProject(folders, graded, name), discard: () => undefined };
+    const file = writeProject(folders, graded, name);
+    discardUntrustedBuildInfo(buildInfoFile(file));
+    return { file, end: (hasFinished) => (hasFinished ? trustBuildInfo(buildInfoFile(file)) : undefined) };
   }
   const file = writeProject(folders, graded, unfinishedName('outside'));
-  return {
-    file,
-    discard: () => [file, file.replace(/json$/, 'tsbuildinfo')].forEach(discardFiles),
-  };
+  return { file, end: () => [file, buildInfoFile(file)].forEach(discardFiles) };
+}
+
+function buildInfoFile(project: string): string {
+  return project.replace(/json$/, 'tsbuildinfo');
 }
 
 function writeProject(folders: PartFolders, graded: readonly string[], name: string): string {

@@ -1,7 +1,7 @@
 'use strict';
 /**
- * Reads and writes the files in `.cache/`. They are only an optimization: if one cannot be read or written, the work is
- * repeated.
+ * Reads and writes the files in `.cache/`. They are only an optimization: if one is damaged, or cannot be read or written,
+ * the work is repeated.
  */
 const { mkdirSync, readFileSync, renameSync, unlinkSync, writeFileSync } = require('node:fs');
 const path = require('node:path');
@@ -66,4 +66,23 @@ function writeCheckedFile(file, seed, content) {
   writeCacheFile(file, Buffer.concat([checksum, content]));
 }
 
-module.exports = { readCacheFile, readCheckedFile, writeCacheFile, writeCheckedFile };
+/**
+ * Reads a text. `undefined` if the file is missing or damaged, or if it was written with another key.
+ * @param {string} file
+ * @param {string} key a hash of all that the text depends on, in hexadecimal digits
+ */
+function readKeyedText(file, key) {
+  const content = readCheckedFile(file, 0);
+  return content?.toString('latin1', 0, key.length) === key ? content.toString('utf8', key.length) : undefined;
+}
+
+/**
+ * @param {string} file
+ * @param {string} key
+ * @param {string} text
+ */
+function writeKeyedText(file, key, text) {
+  writeCheckedFile(file, 0, Buffer.from(key + text));
+}
+
+module.exports = { readCacheFile, readCheckedFile, readKeyedText, writeCheckedFile, writeKeyedText };

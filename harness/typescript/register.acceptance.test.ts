@@ -1,7 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
+
+import { damagedCopies } from '#harness/testing/damaged-copies';
 
 const ROOT = join(__dirname, '..', '..');
 
@@ -48,4 +50,14 @@ test('constants are exported as frozen values, and a variable stays live', () =>
     const { value, writable } = Object.getOwnPropertyDescriptor(require('./fixed'), 'one')!;
     console.log(count, value, writable);`);
   expect(stdout).toBe('1 1 false\n');
+});
+
+test('a file whose cached output is damaged is compiled again', () => {
+  const program = `console.log(${HAS_COMPILER});\n`;
+  run(program);
+  for (const damaged of damagedCopies(readFileSync(cached)).slice(0, 3)) {
+    writeFileSync(cached, damaged);
+    expect(run(program).stdout).toBe('compiled\n');
+  }
+  expect(run(program).stdout).toBe('cached\n');
 });

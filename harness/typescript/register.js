@@ -9,7 +9,7 @@ const path = require('node:path');
 
 const { install } = require('@cspotcode/source-map-support');
 
-const { readCacheFile, writeCacheFile } = require('./cache-file.js');
+const { readKeyedText, writeKeyedText } = require('./cache-file.js');
 const { loadCompiler } = require('./load-compiler.js');
 const { plainExports } = require('./plain-exports.js');
 
@@ -60,17 +60,16 @@ install({ environment: 'node', retrieveFile: (file) => outputs.get(file) ?? '', 
 require('./find-own-file.js');
 
 /**
- * Compiles a file, or takes the output from the cache. A cache entry contains its key and the output.
+ * Compiles a file, or takes the output from the cache.
  * @param {string} file
  * @param {string} source
  */
 function compile(file, source) {
   const key = createHash('sha256').update(`${SETTINGS}\n${file}\n${source}`).digest('hex');
   const entry = path.join(FOLDER, `${encodeURIComponent(path.relative(ROOT, file))}.js`);
-  const known = readCacheFile(entry).toString();
-  // The key is written at both ends of the entry, so that a partially written entry is detected and ignored.
-  if (known.startsWith(key) && known.endsWith(key)) return known.slice(key.length, -key.length);
+  const known = readKeyedText(entry, key);
+  if (known !== undefined) return known;
   const output = loadCompiler().transformSync(source, { ...OPTIONS, filename: file }).code;
-  writeCacheFile(entry, `${key}${output}${key}`);
+  writeKeyedText(entry, key, output);
   return output;
 }

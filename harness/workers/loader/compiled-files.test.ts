@@ -1,6 +1,8 @@
-import { appendFileSync, cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+
+import { damagedCopies } from '#harness/testing/damaged-copies';
 
 import { CompiledFiles } from './compiled-files';
 
@@ -17,4 +19,17 @@ test('a stored text is outdated after an edit of any file of the loader', () => 
     rmSync(loader, { recursive: true });
     rmSync(join(__dirname, '..', '..', '..', '.cache', 'solution-code', name), { force: true });
   }
+});
+
+test('a damaged text is not read', () => {
+  const name = `damaged-files-test-${process.pid}`;
+  const file = join(__dirname, '..', '..', '..', '.cache', 'solution-code', name);
+  const files = new CompiledFiles();
+  files.write(name, 'some text'.repeat(50));
+  const read = damagedCopies(readFileSync(file)).flatMap((damaged) => {
+    writeFileSync(file, damaged);
+    return files.read(name) ?? [];
+  });
+  rmSync(file);
+  expect(read).toEqual([]);
 });

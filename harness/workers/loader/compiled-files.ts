@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 
-import { readCacheFile, writeCacheFile } from '#harness/typescript/cache-file';
+import { readCacheFile, readKeyedText, writeKeyedText } from '#harness/typescript/cache-file';
 import type { TextStore } from '#harness/workers/loader/source-cache';
 import { treeFiles } from '#server/system/list-files';
 
@@ -20,22 +20,19 @@ function hashOfMakers(loader: string): string {
 
 /** Stores cached texts as files in `.cache/solution-code`. */
 export class CompiledFiles implements TextStore {
-  /** A hash that is written at both ends of each file, to detect outdated and incomplete files. */
-  private readonly mark: string;
+  private readonly key: string;
 
   /** @param loader the folder of the code that makes the values */
   constructor(loader = __dirname) {
-    this.mark = hashOfMakers(loader);
+    this.key = hashOfMakers(loader);
   }
 
   read(name: string): string | undefined {
-    const content = readCacheFile(join(FOLDER, name)).toString();
-    const { mark } = this;
-    return content.startsWith(mark) && content.endsWith(mark) ? content.slice(mark.length, -mark.length) : undefined;
+    return readKeyedText(join(FOLDER, name), this.key);
   }
 
   /** Stores a text, or does nothing if the checkout is not writable. */
   write(name: string, text: string): void {
-    writeCacheFile(join(FOLDER, name), this.mark + text + this.mark);
+    writeKeyedText(join(FOLDER, name), this.key, text);
   }
 }
