@@ -1,15 +1,22 @@
 import type { MethodDefinition, ServiceDefinition } from '@grpc/grpc-js';
 
+import { BATCH_COMMANDS_MAX, decodeRequest } from './decode-request';
+
 /** A method with any messages. */
 export type AnyMethod = MethodDefinition<object, object>;
 
 /**
  * Renames the methods of a generated service to match our method tables, which use the protocol's name with a
  * lower-case first letter. For example, `/tinykvpb.TinyKv/KvGC` becomes `kvGC`, while the generated code calls it
- * `kvGc`.
+ * `kvGc`. Requests are read with the limits of `decodeRequest`.
  */
 export function serviceDefinition(generated: ServiceDefinition): Readonly<Record<string, AnyMethod>> {
-  return Object.fromEntries(Object.values(generated).map((method) => [nameOf(method), method as AnyMethod]));
+  return Object.fromEntries(Object.values(generated).map((method) => [nameOf(method), limited(method as AnyMethod)]));
+}
+
+function limited(method: AnyMethod): AnyMethod {
+  const fieldsMax = nameOf(method) === 'commands' ? BATCH_COMMANDS_MAX : undefined;
+  return { ...method, requestDeserialize: (bytes) => decodeRequest(method.requestDeserialize, bytes, fieldsMax) };
 }
 
 function nameOf({ path }: { readonly path: string }): string {

@@ -7,6 +7,7 @@ import { EMPTY_BYTES } from '#kit/bytes';
 import { AnswerBatch, type Command, type CommandBatch } from '#kit/wire/kvrpc';
 import { AnswerBacklogs, type Backlog } from '#server/grpc/answer-backlogs';
 import { BatchWriter, type MessageStream } from '#server/grpc/batch-writer';
+import { decodeRequest } from '#server/grpc/decode-request';
 import { encodeMessage } from '#server/grpc/encode-message';
 import { asBytes } from '#server/grpc/grpc-adapters';
 import { MAX_STORE_MESSAGE_BYTES } from '#server/grpc/limits';
@@ -110,7 +111,8 @@ async function answerOf(calls: Partial<StoreCalls>, { id, method, request }: Com
       request: unknown,
       caller: Caller,
     ) => Promise<object>;
-    return encodeMessage(codecs.response, await handle.call(calls, codecs.request.decode(asBytes(request)), caller));
+    const decoded = decodeRequest(codecs.request.decode, asBytes(request));
+    return encodeMessage(codecs.response, await handle.call(calls, decoded, caller));
   });
   if ('error' in outcome) {
     const { code, details } = statusOfError(outcome.error);

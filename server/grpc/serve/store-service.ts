@@ -17,6 +17,7 @@ import { BatchRaftMessage, Done, type RaftMessage, type SnapshotChunk } from '#k
 import { AnswerBacklogs } from '#server/grpc/answer-backlogs';
 import { asBuffer } from '#server/grpc/grpc-adapters';
 import { clientMethods, STORE_SERVICE } from '#server/grpc/client-methods';
+import { BATCH_COMMANDS_MAX, decodeRequest } from '#server/grpc/decode-request';
 import { MAX_MESSAGE_BYTES } from '#server/grpc/limits';
 import { addSchedulerService } from '#server/grpc/scheduler-service';
 import type { FrameOffers } from '#server/grpc/frames/frame-offers';
@@ -106,7 +107,7 @@ export class StoreService {
       this.open.add(endFramed);
       frames.on('close', () => this.open.delete(endFramed));
       frames.on('close', () => framed.hangUp());
-      return (payload) => framed.receive(CommandBatch.decode(payload));
+      return (payload) => framed.receive(decodeRequest(CommandBatch.decode, payload, BATCH_COMMANDS_MAX));
     });
   }
 
