@@ -1,5 +1,6 @@
 /** Type-checks projects (`npm run typecheck`), and shows the errors of all of them. */
 import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
@@ -9,6 +10,7 @@ import { listNames } from '#server/system/list-files';
 const CACHE = join(PROJECT_ROOT, '.cache');
 
 function buildInfoFiles(): string[] {
+  if (!existsSync(CACHE)) return [];
   return listNames(CACHE).flatMap((name) => (name.endsWith('.tsbuildinfo') ? join(CACHE, name) : []));
 }
 
