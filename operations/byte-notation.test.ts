@@ -39,3 +39,9 @@ test('in hexadecimal, everything is', () => {
     '0x',
   ]);
 });
+
+test('a value of many megabytes is shown and read', () => {
+  const text = `${'a'.repeat(16_000_000)}ж`;
+  expect(new ByteNotation(false).showInRow(Buffer.from(text)) === text).toBe(true);
+  expect(new ByteNotation(true).parse('ab'.repeat(16_000_000)).length).toBe(16_000_000);
+});

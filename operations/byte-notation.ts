@@ -9,9 +9,9 @@ export class ByteNotation {
   parse(word: string): Uint8Array {
     if (!this.isHex) return bytesOf(word);
     const digits = word.replace(/^0x/, '');
-    if (!/^([0-9a-f]{2})*$/i.test(digits))
+    if (digits.length % 2 !== 0 || /[^0-9a-f]/i.test(digits))
       throw new UsageError(`'${word}' is not hexadecimal. Use two digits per byte, for example 0x00ff.`);
-    return Uint8Array.from(digits.match(/../g) ?? [], (byte) => Number.parseInt(byte, 16));
+    return new Uint8Array(Buffer.from(digits, 'hex'));
   }
 
   /** Formats a single value. Text is printed unchanged, even if it has several lines. Other bytes are hexadecimal. */
@@ -23,7 +23,7 @@ export class ByteNotation {
   /** Formats a value for a table row: always one line, and different bytes never look the same. */
   showInRow(bytes: Uint8Array): string {
     const text = this.isHex ? undefined : decodeStrictUtf8(bytes);
-    if (text !== undefined && /^(?!"|0x)\P{C}+$/u.test(text)) return text;
+    if (text !== undefined && !/^(?:"|0x|$)|\p{C}/u.test(text)) return text;
     return this.isHex ? `0x${toHex(bytes)}` : printBytes(bytes, Infinity);
   }
 }

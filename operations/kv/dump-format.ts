@@ -27,7 +27,12 @@ import { bytesOf, compareBytes, toHex } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import { composeTimestamp } from '#kit/timestamp';
 
+import { measureJson } from './json-text';
+
 export const DUMP_VERSION = 2;
+
+/** An entry has at most 8. Millions of them would fill the memory, and thousands of levels the stack. */
+const LINE_ITEMS_MAX = 100;
 
 /**
  * The key spaces of transactions, besides that of `kv txn`:
@@ -145,6 +150,7 @@ function checkNone(fields: object): void {
 }
 
 function objectIn(text: string): Partial<Record<string, unknown>> {
+  if (measureJson(text).items > LINE_ITEMS_MAX) throw new UsageError(`it has more than ${LINE_ITEMS_MAX} values`);
   try {
     const parsed = JSON.parse(text) as unknown;
     if (typeof parsed === 'object' && parsed !== null && !Array.isArray(parsed)) return parsed;

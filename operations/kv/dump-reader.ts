@@ -2,6 +2,7 @@ import { UsageError } from '#grader/usage-error';
 import { equalBytes } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 
+import { checkSchema } from './check-schema';
 import { type DumpEntry, type DumpHeader, type EntryLine, checksumOf, parseDumpLine } from './dump-format';
 import { type Line, linesOf, decodeLine } from './text-lines';
 
@@ -69,6 +70,7 @@ export class DumpReader {
     else this.checkFirstVersion(line);
     if (entry.space === 'schema' ? this.entries > 0 : entry.space === 'sql' && !this.hasSchema)
       throw new UsageError('the schema of SQL must be the first entry');
+    if (entry.space === 'schema') checkSchema(entry.value);
     this.hasSchema ||= entry.space === 'schema';
     this.entries++;
     return (this.previous = entry);

@@ -129,7 +129,7 @@ export class Shell {
 
   /** Tab completion for the name of an operation, or for a key. */
   private async complete(line: string): Promise<[string[], string]> {
-    const word = /\S*$/.exec(line)![0];
+    const word = line.split(/\s/).at(-1)!;
     const isRaw = /^raw\s/.test(line);
     const names = isRaw ? Object.keys(DATA_OPERATIONS) : NAMES;
     if (word === line.replace(/^raw\s+/, ''))

@@ -74,3 +74,7 @@ test('an operation that only raw data have is refused in a transaction', async (
   const withoutDelete = { get: () => Promise.resolve(undefined) } as unknown as Data;
   await expect(parseStatement('delete a', { limit: 7 }).run(withoutDelete)).rejects.toThrow('only on raw data');
 });
+
+test('a quoted value may have many megabytes', () => {
+  expect(parseStatement(`put a "${'a'.repeat(16_000_000)} \\" b"`, { limit: 1 }).isWrite).toBe(true);
+});

@@ -5,6 +5,7 @@ import { UsageError } from '#grader/usage-error';
 import { bytesOf } from '#kit/bytes';
 
 import { DATA_OPERATIONS, type DataOperation, type OperationResult, formatRow } from './data-operations';
+import { endOfString } from './json-text';
 
 /** An operation on data, as a person types it in a transaction: `put greeting "hello world"`. */
 export interface Statement {
@@ -64,7 +65,14 @@ async function formatResult(result: OperationResult, notation: ByteNotation): Pr
 
 /** Splits a line into words. A word is text between spaces, or a JSON string. */
 function wordsOf(line: string): string[] {
-  return line.match(/"(?:[^"\\]|\\.)*"(?!\S)|\S+/g) ?? [];
+  const words: string[] = [];
+  const unquoted = /\S+/g;
+  for (let found = unquoted.exec(line); found !== null; found = unquoted.exec(line)) {
+    const end = found[0].startsWith('"') ? endOfString(line, found.index) : Infinity;
+    if (end <= line.length && line.charAt(end).trim() === '') unquoted.lastIndex = end;
+    words.push(line.slice(found.index, unquoted.lastIndex));
+  }
+  return words;
 }
 
 /** Parses a word in the notation of scan output: `0x00ff` is hexadecimal, and any other word is text unless `hex`. */

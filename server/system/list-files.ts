@@ -10,7 +10,7 @@ const LITTER = [
   // Linux
   /^\.(?:directory|nfs[\da-f]+|fuse_hidden[\da-f]+)$/,
   // The backups, swap files and locks of Vim, Emacs, Kate, JetBrains' editors, Chromium and office programs
-  /~$|^\..*\.(?:sw[a-p]|kate-swp)$|^\.#|^#.*#$|___jb_\w+___$|\.crswap$|^~\$|^\.~lock\./,
+  /~$|^\..*\.(?:sw[a-p]|kate-swp)$|^\.#|^#.*#$|___jb_\w{1,20}___$|\.crswap$|^~\$|^\.~lock\./,
 ];
 
 /** Whether an operating system or an editor has made a file for itself: `._raw-api.ts`, `Thumbs.db`, `raw-api.ts~`. */

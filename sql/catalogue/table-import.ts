@@ -73,6 +73,8 @@ export class TableImport {
       if (isResumed) throw refused('no import of these tables has begun in this cluster, so no line can be skipped');
       const offset = schema.nextTableId - 1;
       const nextTableId = offset + this.imported.nextTableId;
+      // An id has 4 bytes. Half of them stay free for the tables that the cluster creates later.
+      if (nextTableId >= 2 ** 31) throw refused('the export and the cluster together have 2^31 or more ids of tables');
       transaction.put(SCHEMA_KEY, encodeSchema({ ...schema, version: schema.version + 1, nextTableId }));
       transaction.put(this.offsetKey, encodeUint64(BigInt(offset)));
       return offset;
