@@ -66,6 +66,15 @@ test('a TTL that the collector could not outlast is refused', async () => {
   expect(await calls.kvTxnHeartBeat({ ...heartbeat, adviseLockTtl: 2 ** 32 })).toEqual({ lockTtl: 2 ** 32 });
 });
 
+test('the TTL of a transaction that began before a leap of the timestamps may cover the leap', async () => {
+  const { calls, ask } = await locked();
+  ask.mockResolvedValue(NOW + minute(1e7));
+  const adviseLockTtl = 1e7 * 60_000 + 3_000;
+  expect(await calls.kvTxnHeartBeat({ primaryLock: KEY, startVersion: NOW, adviseLockTtl })).toEqual({
+    lockTtl: adviseLockTtl,
+  });
+});
+
 test('a read may have any timestamp, and does not move a later commit', async () => {
   const { calls, ask } = await locked();
   await calls.kvCheckTxnStatus({ primaryKey: KEY, lockTs: NOW, currentTs: MAX_TIMESTAMP });

@@ -1,15 +1,21 @@
 import { TypeKVError } from '#kit/errors';
 import type { SchedulerClient } from '#kit/scheduler-client';
 import { RegionRefusal, staleCommand } from '#kit/store/region-errors';
-import { composeTimestamp } from '#kit/timestamp';
+import { LOGICAL_LIMIT } from '#kit/timestamp';
 import { Unavailable } from '#kit/unavailable';
 
-/** How far a timestamp of a write may be after the scheduler's. Such a write blocks its keys for that long. */
-const LEAD_MINUTES_MAX = 10;
-const LEAD_MAX = composeTimestamp({ physicalMs: LEAD_MINUTES_MAX * 60_000, logical: 0 });
+/** The difference of two timestamps that are a millisecond apart. */
+const MILLISECOND = BigInt(LOGICAL_LIMIT);
+const MINUTE = 60_000n * MILLISECOND;
 
-/** One year. With a TTL of thousands of years, not even the garbage collector would find the lock expired. */
-const TTL_MS_MAX = 365 * 24 * 3_600_000;
+/** How far a timestamp of a write may be after the scheduler's. Such a write blocks its keys for that long. */
+const LEAD_MAX = 10n * MINUTE;
+
+/**
+ * The same for the end of a lock's TTL. With thousands of years, not even the garbage collector would find the lock
+ * expired. The TTL itself has no limit: it counts from the start timestamp, which can be from before a leap.
+ */
+const EXPIRY_LEAD_MAX = 365n * 24n * 60n * MINUTE;
 
 /** The numbers that a request would store. */
 interface StoredTimes {
@@ -18,6 +24,19 @@ interface StoredTimes {
   readonly lockTs?: bigint;
   readonly lockTtl?: number;
   readonly adviseLockTtl?: number;
+}
+
+/** Has a mark, because code that is loaded with a solution has its own copy of the class. */
+class FutureTimestamp extends TypeKVError {
+  readonly isFutureTimestamp = true;
+
+  constructor(message: string) {
+    super('InvalidArgument', message);
+  }
+}
+
+export function isFutureTimestamp(error: unknown): error is Error {
+  return error instanceof Error && 'isFutureTimestamp' in error;
 }
 
 /**
@@ -38,19 +57,20 @@ export class FutureGuard {
    *   is needed and does not answer, so that the client retries
    */
   async check(request: StoredTimes): Promise<void> {
-    checkTtl(request.lockTtl ?? request.adviseLockTtl ?? 0);
     const { lockTs = 0n, startVersion = lockTs, commitVersion = 0n } = request;
-    const timestamp = commitVersion > startVersion ? commitVersion : startVersion;
-    if (timestamp <= this.known + LEAD_MAX / 2n) return;
-    if (timestamp <= this.known + LEAD_MAX) return this.renew();
+    const ttlMs = request.lockTtl ?? request.adviseLockTtl ?? 0;
+    const timestamp = later(startVersion, commitVersion);
+    // The scheduler must have reached this timestamp.
+    const needed = later(timestamp - LEAD_MAX, startVersion + BigInt(ttlMs) * MILLISECOND - EXPIRY_LEAD_MAX);
+    if (needed <= this.known - LEAD_MAX / 2n) return;
+    if (needed <= this.known) return this.renew();
     // Do not share a call in flight: its answer may be older than this request, and the timestamps may have leapt.
     await this.ask();
-    if (timestamp <= this.known + LEAD_MAX) return;
-    throw new TypeKVError(
-      'InvalidArgument',
-      `the timestamp ${timestamp} is more than ${LEAD_MINUTES_MAX} minutes after that of the scheduler, ` +
-        `${this.known}: get the timestamps of a transaction from the scheduler`,
-    );
+    if (needed <= this.known) return;
+    const after = `after the scheduler's timestamp ${this.known}`;
+    if (timestamp > this.known + LEAD_MAX)
+      throw new FutureTimestamp(`the timestamp ${timestamp} is more than 10 minutes ${after}: use one from Tso`);
+    throw new FutureTimestamp(`the TTL of ${ttlMs} ms ends more than a year ${after}: use a shorter one`);
   }
 
   private renew(): void {
@@ -64,14 +84,13 @@ export class FutureGuard {
   private async ask(): Promise<void> {
     try {
       const timestamp = await this.scheduler.timestamp();
-      if (timestamp > this.known) this.known = timestamp;
+      this.known = later(this.known, timestamp);
     } catch (error) {
       throw error instanceof Unavailable ? new RegionRefusal(staleCommand()) : error;
     }
   }
 }
 
-function checkTtl(ttlMs: number): void {
-  if (ttlMs <= TTL_MS_MAX) return;
-  throw new TypeKVError('InvalidArgument', `the TTL of a lock is at most ${TTL_MS_MAX} ms (one year), not ${ttlMs}`);
+function later(left: bigint, right: bigint): bigint {
+  return left > right ? left : right;
 }

@@ -1,7 +1,7 @@
 'use strict';
 /**
- * Reads and writes the files in `.cache/`. They are only an optimization: if one is damaged, or cannot be read or written,
- * the work is repeated.
+ * Reads and writes the files in `.cache/`. They are only an optimization: if one is damaged, or cannot be read or
+ * written, the work is repeated.
  */
 const { mkdirSync, readFileSync, renameSync, unlinkSync, writeFileSync } = require('node:fs');
 const path = require('node:path');

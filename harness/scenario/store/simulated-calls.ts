@@ -2,6 +2,7 @@ import { isBelowSafePoint } from '#cluster/client/request-refused';
 import { methodNames } from '#cluster/services/method-table';
 import { type MemberCalls, SCHEDULER_METHODS, type SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { STORE_METHODS, type StoreCalls, type StoreMethods } from '#cluster/services/store-methods';
+import { isFutureTimestamp } from '#cluster/transactions/future-guard';
 import { Unavailable } from '#kit/unavailable';
 
 /**
@@ -16,13 +17,13 @@ export type SimulatedCalls = {
 
 /**
  * Wraps a store's methods so that they return `unknown` instead of rejecting with `Unavailable`. The refusal of a
- * timestamp below the safe point, a status in gRPC, becomes `{ refusal }`.
+ * timestamp below the safe point or far in the future, a status in gRPC, becomes `{ refusal }`.
  * @param calls the methods that the store implements. Calling any other method fails the run
  */
 export function simulatedCalls(calls: Partial<StoreCalls>): SimulatedCalls {
   const call = (method: keyof StoreMethods) => (request: never) =>
     (calls[method]!(request) as Promise<unknown>).catch((error: unknown) =>
-      isBelowSafePoint(error) ? { refusal: error.message } : ifUnknown('unknown')(error),
+      isBelowSafePoint(error) || isFutureTimestamp(error) ? { refusal: error.message } : ifUnknown('unknown')(error),
     );
   return Object.fromEntries(
     methodNames(STORE_METHODS).map((method) => [method, call(method)]),

@@ -25,9 +25,9 @@ import { askingForFrames, moveToFrames } from '#server/grpc/frames/move-to-frame
 import { asBuffer } from '#server/grpc/grpc-adapters';
 import { DIRECT_CONNECTION } from '#server/grpc/open-channel';
 import { SCHEDULER_SERVICE } from '#server/grpc/scheduler-service';
+import { type LoopbackStore, startLoopbackStore } from '#server/store-process/testing/loopback-store';
+import { ProcessRuntime } from '#server/system/process-runtime';
 import { sqlCoprocessor } from '#sql/coprocessor/coprocessor';
-
-import { type LoopbackStore, startLoopbackStore } from './testing/loopback-store';
 
 const REQUESTS_PER_SEED = 150;
 /** Requests move the timestamps far ahead, so a long search needs new clusters. */
@@ -158,8 +158,8 @@ async function checkService(): Promise<void> {
   const { client } = store;
   const scheduler = client.scheduler!.client;
   await scheduler.advanceTimestamps((await scheduler.timestamp()) + 11n * MINUTE);
-  const requests = client.requests({ timeoutMs: TIMEOUT_MS });
-  const options = { ...requests, requests: new RegionRequests(requests), timestamp: () => scheduler.timestamp() };
+  const requests = new RegionRequests(client.requests({ timeoutMs: TIMEOUT_MS }));
+  const options = { requests, runtime: new ProcessRuntime(() => undefined), timestamp: () => scheduler.timestamp() };
   await new GarbageCollector({ ...options, keyPrefix: TRANSACTION_PREFIX, lifetimeMs: 1 }, scheduler).collect();
   await client.transactions({ usesOnePhaseCommit: true, keyPrefix: new Uint8Array(0) }).run(async (transaction) => {
     for (const key of KEYS) transaction.put(key, key);
