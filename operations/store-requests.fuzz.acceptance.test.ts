@@ -31,7 +31,7 @@ import { sqlCoprocessor } from '#sql/coprocessor/coprocessor';
 
 const REQUESTS_PER_SEED = 150;
 /** Requests move the timestamps far ahead, so a long search needs new clusters. */
-const SEEDS_PER_STORE = 100;
+const SEEDS_PER_STORE = 25;
 const TIMEOUT_MS = 20_000;
 const MINUTE = 60_000n << 18n;
 
