@@ -46,7 +46,7 @@ export function describePoints({ before, after, states = ['graded', 'graded'], s
 }
 
 /** A sentence about the causes; empty if none is known. */
-export function describeCauses({ hasOtherFiles, causes }: SubmissionChange): string {
+export function describeCauses({ hasOtherFiles, causes }: Pick<SubmissionChange, 'hasOtherFiles' | 'causes'>): string {
   if (causes === undefined) return '';
   const all = [
     hasOtherFiles && 'other files',

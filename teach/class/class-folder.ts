@@ -1,23 +1,31 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { removeIfExists, replaceFile, writeFiles } from '#server/system/files';
+import { removeIfExists, writeFiles } from '#server/system/files';
 import { asJson, gradescope } from '#grader/output/write-results';
 import type { GradeResults } from '#grader/run/results';
-import { UsageError } from '#grader/usage-error';
-import { isRecord } from '#harness/workers/pool/protocol';
-import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 import { visibleTexts } from '#kit/visible-text';
 import { listNames } from '#server/system/list-files';
+import { CLASS_TIMES, FINISHED_GRADE, WRITTEN_FILES } from '#teach/stored/class-shapes';
+import { type FolderUse, refuseForeignFolder } from '#teach/stored/folder-lock';
+import type { Check } from '#teach/stored/shapes';
+import { DamagedFile, readStoredJson, writeWhole } from '#teach/stored/stored-files';
 
 import { filesOfRelease, moveAside, removeFiles } from './own-files';
+import { readClassResults } from './read-results';
 import type { ClassResults, ClassTimes, SubmissionResult, SubmissionTimes } from './results';
 import type { SubmissionHead } from './submission-result';
 
 /** A submission that is done. */
 export interface FinishedSubmission {
   readonly result: SubmissionResult;
+  readonly times: SubmissionTimes;
+}
+
+interface CachedGrade {
+  readonly inputs: string;
+  readonly grade: Omit<SubmissionResult, keyof SubmissionHead>;
   readonly times: SubmissionTimes;
 }
 
@@ -33,13 +41,15 @@ export const CLASS_FILE = 'class.json';
 const FINISHED = '.finished';
 const TIMES_FILE = 'times.json';
 
+export const CLASS_USE: FolderUse = { command: 'class', marker: FINISHED };
+
+const WITHOUT_RECORD = 'delete it and grade the whole class again';
+
 /** The output folder of `npx typekv class`. */
 export class ClassFolder {
   /** @throws UsageError if the folder contains other files, which ours could overwrite */
   constructor(readonly path: string) {
-    makeFolder(path);
-    if (listNames(path).length > 0 && !existsSync(join(path, FINISHED)))
-      throw new UsageError(`--out ${path}: this folder has other files. Name a new folder.`);
+    refuseForeignFolder(path, CLASS_USE);
     makeFolder(join(path, FINISHED));
   }
 
@@ -50,10 +60,19 @@ export class ClassFolder {
    * @param inputs a hash of everything that the grade depends on
    */
   finished(head: SubmissionHead, inputs: string): FinishedSubmission | undefined {
-    const record = readJson(this.recordOf(head.key));
-    if (record?.['inputs'] !== inputs || !existsSync(join(this.path, head.folder))) return undefined;
-    const result = { ...head, ...(record['grade'] as object) } as SubmissionResult;
-    return { result, times: record['times'] as SubmissionTimes };
+    const record = this.cachedGrade(head.key);
+    if (record?.inputs !== inputs || !existsSync(join(this.path, head.folder))) return undefined;
+    return { result: { ...head, ...record.grade }, times: record.times };
+  }
+
+  /** The record is only a cache: if it is damaged, the submission is graded again. */
+  private cachedGrade(key: string): CachedGrade | undefined {
+    try {
+      return readRecord(this.path, key, FINISHED_GRADE);
+    } catch (error) {
+      if (error instanceof DamagedFile) return undefined;
+      throw error;
+    }
   }
 
   /**
@@ -93,7 +112,7 @@ export class ClassFolder {
   /** Records a submission as finished. Call it after its other files are written. */
   finish(head: SubmissionHead, inputs: string, { result, times }: FinishedSubmission): void {
     const grade = Object.fromEntries(Object.entries(result).filter(([field]) => !(field in head)));
-    writeWhole(this.recordOf(head.key), asJson({ inputs, grade, times }));
+    this.writeRecord(head.key, { inputs, grade, times });
   }
 
   /** The times of submissions that are not in this run stay, until `writeClass` finds that they have no row. */
@@ -105,11 +124,12 @@ export class ClassFolder {
   /** Writes `class.json`, and removes TypeKV's files of the rows that it no longer has. */
   writeClass(results: ClassResults): void {
     const keys = new Set(results.submissions.map(({ key }) => key));
-    const before = (readJson(join(this.path, CLASS_FILE)) as Partial<ClassResults> | undefined)?.submissions ?? [];
+    const file = join(this.path, CLASS_FILE);
+    const before = existsSync(file) ? readClassResults('--out', file).submissions : [];
     makeFolder(join(this.path, 'submissions'));
     for (const name of listNames(join(this.path, 'submissions')))
       if (!keys.has(name) && before.some(({ key }) => key === name)) this.remove(name);
-    writeWhole(join(this.path, CLASS_FILE), asJson(results));
+    writeWhole(file, asJson(results));
     const times = readTimes(this.path);
     if (times === undefined) return;
     const submissions = Object.fromEntries(Object.entries(times.submissions).filter(([key]) => keys.has(key)));
@@ -118,52 +138,41 @@ export class ClassFolder {
 
   /** Saves something for later runs. See `readRecord`. */
   writeRecord(name: string, content: object): void {
-    writeWhole(this.recordOf(name), asJson(content));
+    writeWhole(recordPath(this.path, name), asJson(content));
   }
 
   /** Removes the record first, so that it never describes a folder with other files. */
   private remove(key: string): void {
     const home = join(this.path, 'submissions', key);
-    removeIfExists(this.recordOf(key));
+    removeIfExists(recordPath(this.path, key));
     removeFiles(home, [...(writtenFiles(this.path, key)?.names ?? filesOfRelease(home)), 'index.html']);
     this.writeRecord(`${key}.files`, { filesHash: null, names: [] } satisfies WrittenFiles);
   }
-
-  private recordOf(key: string): string {
-    return join(this.path, FINISHED, `${key}.json`);
-  }
 }
 
+/** @throws DamagedFile */
 export function readTimes(folder: string): ClassTimes | undefined {
-  return readJson(join(folder, TIMES_FILE)) as ClassTimes | undefined;
+  return readStoredJson(join(folder, TIMES_FILE), CLASS_TIMES, WITHOUT_RECORD);
 }
 
-/** What `writeRecord` has saved in a folder of results. Reading does not create the folder. */
-export function readRecord<Content>(folder: string, name: string): Content | undefined {
-  return readJson(join(folder, FINISHED, `${name}.json`)) as Content | undefined;
+export function recordPath(folder: string, name: string): string {
+  return join(folder, FINISHED, `${name}.json`);
+}
+
+/**
+ * What `writeRecord` has saved in a folder of results. Reading does not create the folder.
+ * @throws DamagedFile
+ */
+export function readRecord<Content>(folder: string, name: string, check: Check): Content | undefined {
+  return readStoredJson(recordPath(folder, name), check, WITHOUT_RECORD);
 }
 
 /** @returns `undefined` if a released version has written the files */
 export function writtenFiles(folder: string, key: string): WrittenFiles | undefined {
-  return readRecord(folder, `${key}.files`);
+  return readRecord(folder, `${key}.files`, WRITTEN_FILES);
 }
 
 /** Removes the execution time, which differs from run to run and which Gradescope does not need. */
 function withoutTime({ execution_time: _, ...results }: ReturnType<typeof gradescope>): unknown {
   return results;
-}
-
-/** Writes a file atomically, by renaming a temporary file, so that an interrupted run leaves no partial file. */
-function writeWhole(file: string, text: string): void {
-  writeFileSync(`${file}.new`, text);
-  replaceFile(`${file}.new`, file);
-}
-
-function readJson(file: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    const content = JSON.parse(decodeText(readFileSync(file))) as unknown;
-    return isRecord(content) ? content : undefined;
-  } catch {
-    return undefined;
-  }
 }

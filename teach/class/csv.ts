@@ -26,10 +26,14 @@ export function classCsv(results: ClassResults): string {
 }
 
 export function csvText(rows: readonly (readonly Cell[])[]): string {
-  return `\ufeff${rows.map((row) => `${row.map(cell).join(',')}\r\n`).join('')}`;
+  return `\ufeff${csvLines(rows)}`;
 }
 
-type Cell = string | number | undefined;
+export function csvLines(rows: readonly (readonly Cell[])[]): string {
+  return rows.map((row) => `${row.map(cell).join(',')}\r\n`).join('');
+}
+
+export type Cell = string | number | undefined;
 
 /** The columns after `type errors`. Add a new column at the end: spreadsheets refer to columns by their position. */
 const LAST_COLUMNS: Readonly<Record<string, (submission: SubmissionResult) => Cell>> = {

@@ -15,8 +15,13 @@ export function filesOfRelease(home: string): readonly string[] {
 export function removeFiles(home: string, names: readonly string[]): void {
   for (const name of names) {
     removeIfExists(join(home, name));
-    for (let folder = dirname(name); removeIfEmpty(join(home, folder)) && folder !== '.';) folder = dirname(folder);
+    for (let folder = dirname(name); isGone(join(home, folder)) && folder !== '.';) folder = dirname(folder);
   }
+}
+
+/** An interrupted run may have removed a folder, but not yet its parent. */
+function isGone(folder: string): boolean {
+  return !existsSync(folder) || removeIfEmpty(folder);
 }
 
 /** Frees a name that a file of the staff has: `results.json` becomes `results.json.yours`. */

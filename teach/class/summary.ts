@@ -30,9 +30,8 @@ export function gradeSummary({ submissions, account, courseProblems }: ClassResu
   return { lines: [...groups.flatMap(problemLines), '', total], exitCode: exitCodeOf(groups) };
 }
 
-/** Puts the stored grades that a run has changed before its summary. The list is never shortened. */
-export function withChangedGrades(summary: Summary, changes: readonly SubmissionChange[]): Summary {
-  if (changes.length === 0) return summary;
+/** Lists the stored grades that a run has changed. The list is never shortened. */
+export function changedGradeLines(changes: readonly SubmissionChange[]): string[] {
   const tests = (label: string, ids: readonly string[]): string =>
     ids.length === 0 ? '' : `${label}: ${ids.join(', ')}.`;
   const lines = changes.flatMap((change) => [
@@ -41,7 +40,7 @@ export function withChangedGrades(summary: Summary, changes: readonly Submission
       .filter((sentence) => sentence !== '')
       .flatMap((sentence) => indented(sentence, 4)),
   ]);
-  return { ...summary, lines: ['', `Stored points that have changed (${changes.length})`, ...lines, ...summary.lines] };
+  return ['', `Stored points that have changed (${changes.length})`, ...lines];
 }
 
 /** Who was found, and what becomes of each file. The problems are last, so that they stay on the screen. */

@@ -24,7 +24,7 @@ export interface ViewOptions {
   readonly stubs: CodeFiles;
   /** The results of an earlier run, with which these are compared. */
   readonly earlier?: ClassResults;
-  /** The stored grades that this run has changed. The overview shows them, unless `earlier` is given. */
+  /** The latest changes of stored grades. The overview shows them, unless `earlier` is given. */
   readonly changed?: readonly SubmissionChange[];
   /** The code of earlier terms, in which similar submissions are searched, too. */
   readonly earlierTerms?: ReadonlyMap<string, CodeFiles>;
@@ -39,7 +39,8 @@ export interface ViewOptions {
 export function writeViews(folder: string, results: ClassResults, options: ViewOptions): void {
   const similar = similarPairs(folder, results, options);
   const { earlier, changed = [] } = options;
-  const changes = earlier ? changesSince(earlier, results) : changed.length > 0 ? changed : undefined;
+  const changes = earlier && changesSince(earlier, results);
+  const lastChanges = changed.length > 0 ? changed : undefined;
   for (const submission of results.submissions) {
     const own = join(folder, submission.folder);
     if (existsSync(own)) writeFileSync(join(own, 'index.html'), studentPage(submission, results));
@@ -49,7 +50,7 @@ export function writeViews(folder: string, results: ClassResults, options: ViewO
   writeFileSync(join(folder, 'class.csv'), classCsv(results));
   writeFileSync(
     join(folder, 'index.html'),
-    overviewPage({ results: named, similar, changes }, htmlBundle(CLASS_PAGE_SCRIPT)),
+    overviewPage({ results: named, similar, changes, lastChanges }, htmlBundle(CLASS_PAGE_SCRIPT)),
   );
 }
 

@@ -12,25 +12,28 @@ import { print } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
 import { typekvFingerprint } from '#grader/remembered/fingerprint';
 import { GRADE_OPTION_NAMES, type GradeOptions, gradeOptionsIn } from '#grader/run/plan/grade-options';
-import { select } from '#grader/run/plan/plan';
+import { type Selection, select } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 import { quantity } from '#kit/quantity';
-import { ClassFolder } from '#teach/class/class-folder';
+import type { SubmissionChange } from '#teach/class/changes';
+import { CLASS_USE, ClassFolder } from '#teach/class/class-folder';
 import { ClassProgress } from '#teach/class/class-progress';
 import { type GradeClassOptions, gradeClass } from '#teach/class/grade-class';
 import { DEFAULT_LIMITS } from '#teach/class/jobs/grade-process';
 import { type QueueFlags, openQueue } from '#teach/class/open-queue';
 import { readClass } from '#teach/class/read-class';
 import { readClassResults } from '#teach/class/read-results';
+import { changeLines } from '#teach/class/regrade/change-log';
+import { commitClass, finishInterruptedCommit, lastChanges } from '#teach/class/regrade/commit';
 import { Regrade } from '#teach/class/regrade/regrade';
-import { CLASS_RECORD } from '#teach/class/regrade/saved-class';
 import type { ClassResults } from '#teach/class/results';
 import { readEarlierTerms } from '#teach/class/similarity/earlier-terms';
 import { type FoundClass, handedIn } from '#teach/class/submission';
-import { type Summary, dryRunSummary, gradeSummary, withChangedGrades, withRemarks } from '#teach/class/summary';
+import { type Summary, changedGradeLines, dryRunSummary, gradeSummary, withRemarks } from '#teach/class/summary';
 import { typeErrorsOf } from '#teach/class/type-errors';
 import { writeViews } from '#teach/class/write-views';
 import { withScores } from '#teach/course/class-scores';
+import type { Assignment } from '#teach/course/course';
 import {
   COURSE_RULES,
   type CourseFlags,
@@ -41,7 +44,8 @@ import {
 import { askWitness } from '#teach/own-tests/ask-witness';
 import { courseToGrade } from '#teach/own-tests/own-tests';
 import { withGradebookPlan, writeGradebook } from '#teach/gradebook/class-gradebook';
-import { readRoster } from '#teach/gradebook/roster';
+import { type Roster, readRoster } from '#teach/gradebook/roster';
+import { userName, withFolderLock } from '#teach/stored/folder-lock';
 
 interface ClassFlags extends QueueFlags, CourseFlags, GradeOptions {
   readonly out?: string;
@@ -125,7 +129,17 @@ const NO_GRADE =
   'Unless the course file lists such a test under drop, nobody gets a grade. Correct the test or your solution, or ' +
   'drop the test, and run this command again.';
 
-/** The steps of `class`. Options and their files are checked first, so that a mistake in them costs no time. */
+/** What the options and their files say. */
+interface ClassRun {
+  readonly paths: readonly string[];
+  readonly remove: readonly string[];
+  readonly assignment: Assignment | undefined;
+  readonly selection: Selection;
+  readonly earlier: ClassResults | undefined;
+  readonly roster: Roster | undefined;
+}
+
+/** Options and their files are checked first, so that a mistake in them costs no time. */
 async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<ExitCode> {
   const options = gradeOptionsIn(flags);
   const remove = flags.remove?.split(',').filter((key) => key !== '') ?? [];
@@ -139,7 +153,22 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
   const earlier = flags.since === undefined ? undefined : readClassResults('--since', flags.since);
   const roster = flags.roster === undefined ? undefined : readRoster(flags.roster);
   roster?.notes.forEach((note) => print(note));
-  const folder = flags.dryRun === true ? undefined : outputFolder(flags);
+  const run = { paths, remove, assignment, selection, earlier, roster };
+  if (flags.dryRun === true) return runSteps(run, flags, undefined);
+  const { out } = flags;
+  if (out === undefined) throw new UsageError('Name a folder for the results with --out <dir>, or add --dry-run.');
+  return withFolderLock(out, CLASS_USE, () => runSteps(run, flags, new ClassFolder(out)));
+}
+
+/**
+ * The steps of `class`.
+ * @param folder `undefined` in a dry run
+ */
+async function runSteps(run: ClassRun, flags: ClassFlags, folder: ClassFolder | undefined): Promise<ExitCode> {
+  const { paths, remove, assignment, selection, earlier, roster } = run;
+  const { course } = selection;
+  if (folder !== undefined) printChanges(finishInterruptedCommit(folder));
+  const earlierChanges = folder && lastChanges(folder);
   const typekv = typekvFingerprint()?.hash;
   const regrade = new Regrade({
     ...{ out: flags.out, remove, selection, assignment },
@@ -180,22 +209,21 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
   };
   const results = regrade.merged(withScores(await grade(toGrade, grading, flags), toGrade, assignment, course));
 
+  const changes = regrade.changes(results);
+  const logLines = changeLines(regrade.history(results), { time: new Date(), user: userName() });
+  commitClass(folder, { results, record: regrade.record(), changes, logLines });
+  printChanges(changes);
+
   showProgress('Comparing the submissions, and writing the pages');
-  folder.writeClass(results);
-  folder.writeRecord(CLASS_RECORD, regrade.record());
-  const changed = regrade.changes(results);
+  const changed = changes.length > 0 ? changes : earlierChanges;
   const stubs = await stubTexts(course);
   writeViews(folder.path, results, { course, stubs, earlier, changed, earlierTerms: terms.code });
-  const summary = withRemarks(
-    withChangedGrades(gradeSummary(results, join(folder.path, 'index.html')), changed),
-    remarks,
-  );
+  const summary = withRemarks(gradeSummary(results, join(folder.path, 'index.html')), remarks);
   return conclude(writeGradebook(summary, found, results, folder.path));
 }
 
-function outputFolder({ out }: ClassFlags): ClassFolder {
-  if (out === undefined) throw new UsageError('Name a folder for the results with --out <dir>, or add --dry-run.');
-  return new ClassFolder(out);
+function printChanges(changes: readonly SubmissionChange[]): void {
+  if (changes.length > 0) print(changedGradeLines(changes).join('\n'));
 }
 
 function conclude({ lines, exitCode }: Summary): ExitCode {

@@ -15,15 +15,16 @@ import type { Assignment } from '#teach/course/course';
 import { readCourse } from '#teach/course/read-course';
 import { suggest } from '#teach/course/setting';
 import { type Roster, readRoster } from '#teach/gradebook/roster';
+import { withFolderLock } from '#teach/stored/folder-lock';
 import { matchPeople } from '#teach/term/match-people';
 import { readFolders } from '#teach/term/read-folders';
-import { writeTerm } from '#teach/term/term-folder';
+import { TERM_USE, writeTerm } from '#teach/term/term-folder';
 import { chosenColumns, excuseMarks, importRemarks, termGradebooks } from '#teach/term/term-gradebook';
 import { termProblems, termRemarks } from '#teach/term/term-problems';
 import { termTable } from '#teach/term/term-table';
 import { completeness } from '#teach/term/term-views';
 
-interface TermFlags {
+export interface TermFlags {
   readonly course: string;
   readonly out: string;
   readonly roster?: string;
@@ -45,13 +46,13 @@ export function define(command: Command): Action {
       ),
     )
     .option('--until <assignment>', 'leave out the assignments that follow this one in the course file');
-  return term;
+  return (paths: readonly string[], flags: TermFlags) => withFolderLock(flags.out, TERM_USE, () => term(paths, flags));
 }
 
 export const optionRules: OptionRules<TermFlags> = always('course', 'out', 'roster', 'column', 'until');
 
 /** Applies the course file to the results of all assignments. It runs no test. */
-function term(paths: readonly string[], flags: TermFlags): ExitCode {
+export function term(paths: readonly string[], flags: TermFlags): ExitCode {
   const { course, out } = flags;
   const assignments = readCourse(course);
   const shown = until(assignments, flags);

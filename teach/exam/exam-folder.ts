@@ -1,7 +1,8 @@
 import { randomInt } from 'node:crypto';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
 
+import { print } from '#cli/print';
 import type { KeyPlace } from '#grader/exam/exam';
 import { renderKey } from '#grader/exam/sheets/key';
 import { type ExaminedCode, writeKeyRuns } from '#grader/exam/sheets/key-runs';
@@ -9,13 +10,14 @@ import { type Addressee, DUPLEX_NOTE, pagesIn, paperDocument } from '#grader/exa
 import { SHEET_POINTS, type SheetContent, renderSheet } from '#grader/exam/sheets/sheet';
 import { asJson } from '#grader/output/write-results';
 import { UsageError } from '#grader/usage-error';
-import { isRecord } from '#harness/workers/pool/protocol';
-import { decodeText } from '#kit/decode-text';
-import { makeFolder } from '#kit/engines/make-folder';
-import { removeFolder, replaceFile } from '#server/system/files';
-import { listNames } from '#server/system/list-files';
+import { visibleText } from '#kit/visible-text';
+import { copyFiles, removeFolder } from '#server/system/files';
 import { withSlashes } from '#server/system/paths';
+import type { FolderUse } from '#teach/stored/folder-lock';
+import { type Check, count, fields, flag, list, number, oneOf, optional, text } from '#teach/stored/shapes';
+import { DamagedFile, readStoredJson, readStoredText, writeWhole } from '#teach/stored/stored-files';
 
+import { KEY_PLACE, isExam } from './check-exam';
 import type { Examinee } from './examinees';
 import { releasedPoints } from './scales';
 
@@ -46,58 +48,90 @@ export interface SheetOutcome {
 const SETTINGS_FILE = 'exam.json';
 /** The folder in which each finished sheet is recorded, so that an interrupted run can resume. */
 const RECORDS = '.prepared';
+/** It has a subfolder for each run that has replaced pages, with the files as they were. */
+const REPLACED = 'replaced';
 /** A student must not find the seed by trying many. This is the largest range of `randomInt`. */
 const SEEDS = 2 ** 48 - 1;
+
+export const EXAM_USE: FolderUse = { command: 'exam', marker: SETTINGS_FILE };
+
+interface ExamSettings {
+  readonly seed: number;
+  readonly parts: readonly string[];
+  readonly earlier?: readonly string[];
+}
+
+const SETTINGS = fields<ExamSettings>({ seed: count, parts: list(text), earlier: optional(list(text)) });
+
+const NOTICE = fields({ kind: oneOf('none'), reason: text });
+/** Earlier versions had other fields in their questions. We use only these, unless we write the pages again. */
+const QUESTIONS = fields({
+  kind: oneOf('questions'),
+  questions: list(fields({ part: text, key: fields({ place: KEY_PLACE }) }), 3, 3),
+});
+const CONTENT: Check = (value, trail) => NOTICE(value) || QUESTIONS(value, trail);
+
+const SHEET = fields<PreparedSheet>({
+  ...{ inputs: text, content: CONTENT, commands: list(text), sandboxed: optional(flag) },
+  origin: optional(fields({ code: text, version: text })),
+  pages: optional(fields({ name: text, team: optional(text), points: number })),
+});
+
+const NEW_SHEET = 'delete it, so that the student gets a new sheet';
+const NEW_PAGE = 'delete it, so that it is written again';
 
 /** The output folder of `npx typekv exam`. It holds one exam, because its sheets may have been printed. */
 export class ExamFolder {
   readonly seed: number;
   /** The folders of earlier attempts, relative to this one. */
   private readonly earlier: readonly string[];
+  /** Where this run keeps the files that it replaces. */
+  private readonly copies: string;
 
   /**
    * @param seed default: that of the exam in the folder, or else a random one
    * @param earlier the folders of earlier attempts. Default: those of the exam in the folder
-   * @throws UsageError if the folder contains other files or another exam, or if one of `earlier` has no exam
+   * @throws UsageError if the folder contains another exam, or if one of `earlier` has no exam
    */
   constructor(
     readonly path: string,
-    parts: readonly string[],
+    private readonly parts: readonly string[],
     seed: number | undefined,
     earlier: readonly string[],
   ) {
     const refuse = (why: string): never => {
       throw new UsageError(`--out ${path}: this folder has ${why}. Name a new folder.`);
     };
-    makeFolder(path);
-    const stored = this.read(SETTINGS_FILE);
-    if (!Number.isSafeInteger(stored?.['seed']) && listNames(path).length > 0) refuse('other files');
-    this.seed = (stored?.['seed'] as number | undefined) ?? seed ?? randomInt(SEEDS);
+    const stored = readSettings(path);
+    this.seed = stored?.seed ?? seed ?? randomInt(SEEDS);
     if (seed !== undefined && seed !== this.seed) refuse(`an exam with the seed ${this.seed}`);
-    if (stored !== undefined && String(stored['parts']) !== String(parts))
-      refuse(`an exam with --parts ${String(stored['parts'])}`);
+    if (stored !== undefined && String(stored.parts) !== String(parts))
+      refuse(`an exam with --parts ${String(stored.parts)}`);
     const named = earlier.map((folder) => withSlashes(relative(path, folder))).sort();
-    this.earlier = stored === undefined ? named : ((stored['earlier'] as string[] | undefined) ?? []);
+    this.earlier = stored === undefined ? named : (stored.earlier ?? []);
     if (named.length > 0 && String(named) !== String(this.earlier)) refuse('an exam with other earlier attempts');
-    const missing = this.earlier.find((folder) => this.read(`${folder}/${SETTINGS_FILE}`) === undefined);
+    const missing = this.earlier.find((folder) => readSettings(resolve(path, folder)) === undefined);
     if (missing !== undefined)
       throw new UsageError(
         `--earlier ${resolve(path, missing)}: this folder has no exam. Name the --out of an earlier one.`,
       );
+    let run = 1;
+    while (existsSync(join(path, REPLACED, String(run)))) run++;
+    this.copies = join(path, REPLACED, String(run));
     this.write(SETTINGS_FILE, asJson({ schema: 1, seed: this.seed, parts, earlier: this.earlier }));
   }
 
   /** The lines that a person was asked about in the earlier attempts. */
   askedEarlier({ key }: Examinee): KeyPlace[] {
     return this.earlier.flatMap((folder) => {
-      const { content } = (this.read(`${folder}/${RECORDS}/${key}.json`) ?? {}) as Partial<PreparedSheet>;
+      const content = readSheet(resolve(this.path, folder), key)?.content;
       return content?.kind === 'questions' ? content.questions.map((question) => question.key.place) : [];
     });
   }
 
   /** The sheet that an earlier run has recorded. */
   saved({ key }: Examinee): PreparedSheet | undefined {
-    return this.read(`${RECORDS}/${key}.json`) as PreparedSheet | undefined;
+    return readSheet(this.path, key);
   }
 
   /** Records a sheet, after the files that its key needs. */
@@ -111,9 +145,22 @@ export class ExamFolder {
   }
 
   /** Removes the record first, so that it never describes missing files. */
-  remove({ key }: Examinee): void {
-    for (const name of [`${RECORDS}/${key}.json`, `sheets/${key}.html`, `keys/${key}.html`, `runs/${key}`])
-      removeFolder(join(this.path, name));
+  remove(examinee: Examinee): void {
+    this.keepPages(examinee);
+    for (const name of filesOf(examinee)) removeFolder(join(this.path, name));
+  }
+
+  private keepPages(examinee: Examinee): void {
+    const { key, name } = examinee;
+    if (!['sheets', 'keys'].some((folder) => existsSync(join(this.path, folder, `${key}.html`)))) return;
+    this.keep(filesOf(examinee), `the sheet and the key of ${name}`);
+  }
+
+  /** Copies files before they are replaced, and says so at once, so that no error can hide it. */
+  private keep(names: readonly string[], what: string): void {
+    for (const name of names)
+      if (existsSync(join(this.path, name))) copyFiles(join(this.path, name), join(this.copies, name));
+    print(visibleText(`Replacing ${what}. A copy is in ${this.copies}.`));
   }
 
   /**
@@ -127,10 +174,16 @@ export class ExamFolder {
       sheet === undefined ? [] : [{ examinee, kind: sheet.content.kind, points: this.writeOwnPages(examinee, sheet) }],
     );
     const pagesOf = (folder: string): string[] =>
-      all.map(({ examinee }) => pagesIn(this.text(`${folder}/${examinee.key}.html`)!));
+      all.map(({ examinee }) => this.storedPages(`${folder}/${examinee.key}.html`));
     this.writeJoined('sheets.html', 'Exam: all sheets', pagesOf('sheets'));
     this.writeJoined('keys.html', 'Exam: all keys', pagesOf('keys'), DUPLEX_NOTE);
     return new Map(all.filter(({ kind }) => kind === 'questions').map(({ examinee, points }) => [examinee, points]));
+  }
+
+  private storedPages(name: string): string {
+    const pages = pagesIn(this.text(name)!);
+    if (pages === '') throw new DamagedFile(join(this.path, name), 'it has no complete page', NEW_PAGE);
+    return pages;
   }
 
   /** @returns the highest score on the pages */
@@ -141,6 +194,10 @@ export class ExamFolder {
     const isRenamed = pages !== undefined && (pages.name !== name || pages.team !== team);
     if (storedSheet !== undefined && storedKey !== undefined && !isRenamed)
       return pages?.points ?? releasedPoints(storedKey);
+    const commandCount = content.kind === 'questions' ? content.questions.length : 0;
+    if (!isExam(content, this.parts) || commands.length !== commandCount)
+      throw new DamagedFile(join(this.path, RECORDS, `${key}.json`), 'its questions are incomplete', NEW_SHEET);
+    this.keepPages(examinee);
     this.write(`sheets/${key}.html`, paperDocument(`Exam: ${name}`, [renderSheet(examinee, content)]));
     this.write(`keys/${key}.html`, paperDocument(`Key: ${name}`, [renderKey(examinee, content, commands)]));
     this.write(`${RECORDS}/${key}.json`, asJson({ ...sheet, pages: { name, team, points: SHEET_POINTS } }));
@@ -149,30 +206,29 @@ export class ExamFolder {
 
   private writeJoined(name: string, title: string, pages: readonly string[], note?: string): void {
     const stored = this.text(name);
-    if (stored === undefined || pagesIn(stored) !== pages.join('\n'))
-      this.write(name, paperDocument(title, pages, note));
+    if (stored !== undefined && pagesIn(stored) === pages.join('\n')) return;
+    if (stored !== undefined) this.keep([name], name);
+    this.write(name, paperDocument(title, pages, note));
   }
 
-  /** Writes a file atomically, so that an interrupted run leaves no partial file. */
-  write(name: string, text: string): void {
-    const file = join(this.path, name);
-    makeFolder(dirname(file));
-    writeFileSync(`${file}.new`, text);
-    replaceFile(`${file}.new`, file);
+  write(name: string, content: string): void {
+    writeWhole(join(this.path, name), content);
   }
 
   private text(name: string): string | undefined {
-    const file = join(this.path, name);
-    return existsSync(file) ? decodeText(readFileSync(file)) : undefined;
+    return readStoredText(join(this.path, name), NEW_PAGE);
   }
+}
 
-  private read(name: string): Readonly<Record<string, unknown>> | undefined {
-    const file = resolve(this.path, name);
-    try {
-      const content = JSON.parse(decodeText(readFileSync(file))) as unknown;
-      return isRecord(content) ? content : undefined;
-    } catch {
-      return undefined;
-    }
-  }
+/** The record is the first. */
+function filesOf({ key }: Examinee): string[] {
+  return [`${RECORDS}/${key}.json`, `sheets/${key}.html`, `keys/${key}.html`, `runs/${key}`];
+}
+
+function readSettings(folder: string): ExamSettings | undefined {
+  return readStoredJson(join(folder, SETTINGS_FILE), SETTINGS, 'make the exam in a new folder');
+}
+
+function readSheet(folder: string, key: string): PreparedSheet | undefined {
+  return readStoredJson(join(folder, RECORDS, `${key}.json`), SHEET, NEW_SHEET);
 }

@@ -18,8 +18,9 @@ import { DEFAULT_LIMITS } from '#teach/class/jobs/grade-process';
 import { openQueue } from '#teach/class/open-queue';
 import { readClassResults } from '#teach/class/read-results';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
+import { withFolderLock } from '#teach/stored/folder-lock';
 
-import { ExamFolder, type SheetOutcome } from './exam-folder';
+import { EXAM_USE, ExamFolder, type SheetOutcome } from './exam-folder';
 import { chosenKeys } from './examinees';
 import { indexPage } from './index-page';
 import { type SheetSettings, prepareSheets } from './prepare-sheets';
@@ -33,14 +34,24 @@ export async function examineClass(classFolder: string, flags: ExamFlags): Promi
   const results = readResults(classFolder);
   const selection = selectParts(results, namesIn(flags.parts));
   const chosen = chosenKeys(results.submissions, namesIn(flags.student));
-  if (flags.out === undefined) throw new UsageError('Name a folder for the sheets with --out <dir>.');
+  const { out } = flags;
+  if (out === undefined) throw new UsageError('Name a folder for the sheets with --out <dir>.');
+  return withFolderLock(out, EXAM_USE, () => {
+    const parts = selection.parts.map(({ name }) => name);
+    const folder = new ExamFolder(out, parts, flags.seed, namesIn(flags.earlier));
+    return writeExam(results.submissions, { classFolder, options: results.options, selection, chosen, folder }, flags);
+  });
+}
+
+type ExamRun = Pick<SheetSettings, 'classFolder' | 'options' | 'selection' | 'chosen' | 'folder'>;
+
+async function writeExam(rows: readonly SubmissionResult[], settings: ExamRun, flags: ExamFlags): Promise<ExitCode> {
+  const { folder, chosen, selection } = settings;
   const parts = selection.parts.map(({ name }) => name);
-  const folder = new ExamFolder(flags.out, parts, flags.seed, namesIn(flags.earlier));
   print(`The seed of this exam is ${folder.seed}. Keep it secret.`);
   if (folder.seed < SECRET_SEED_MIN) print('Students can guess such a seed. For a real exam, leave out --seed.');
 
-  const settings = { classFolder, options: results.options, selection, chosen, folder };
-  const outcomes = await prepareRows(results.submissions, settings, flags);
+  const outcomes = await prepareRows(rows, settings, flags);
 
   showProgress('Writing the sheets');
   const scales = describeScales(folder.writePages(outcomes));
@@ -59,11 +70,7 @@ function readResults(folder: string): ClassResults {
       `${folder}: there is no class.json. Name the folder that class wrote with --out. ` +
         'To get a sheet about your own code, run: npx typekv exam --practice',
     );
-  const results = readClassResults('exam', file);
-  // Keys become the names of files.
-  if (!Array.isArray(results.options?.parts) || results.submissions.some(({ key }) => !/^[a-z0-9-]+$/.test(key)))
-    throw new UsageError(`${file} is damaged. Run class again.`);
-  return results;
+  return readClassResults('exam', file);
 }
 
 /** @throws UsageError if a named part was not graded, or is an own lab */
@@ -91,7 +98,7 @@ function selectParts({ options: { parts: graded } }: ClassResults, names: readon
 
 async function prepareRows(
   rows: readonly SubmissionResult[],
-  settings: Pick<SheetSettings, 'classFolder' | 'options' | 'selection' | 'chosen' | 'folder'>,
+  settings: ExamRun,
   flags: ExamFlags,
 ): Promise<readonly SheetOutcome[]> {
   const { queue } = await openQueue({ ...flags, minutes: flags.minutes ?? DEFAULT_LIMITS.minutes });

@@ -142,10 +142,17 @@ export class Gradebook {
     const excused = entries.filter(({ recipient: { person } }) => person !== undefined && this.excuses(person));
     const written = entries.filter((entry) => !unknown.includes(entry) && !excused.includes(entry));
     const replaced = written.filter(({ old, grade }) => (numberIn(old) ?? grade) !== grade);
+    const isMoodle = this.target.format.startsWith('moodle');
+    const tooHigh = written.filter(({ grade }) => isMoodle && grade > max);
     const list = (text: string, some: typeof entries): string[] =>
       some.length > 0 ? [`${text}: ${some.map(({ recipient }) => recipient.name).join('; ')}.`] : [];
     const remarks = [
       ...list('The import replaces another grade of', replaced),
+      ...list(
+        `Moodle does not import a grade above the maximum of ${max}. Raise the maximum in Moodle, or enter by hand ` +
+          'the grades of',
+        tooHigh,
+      ),
       ...list('Left out, because they are excused', excused),
       ...list(`Enter these grades by hand, because they have no id that ${format.platform} can match`, unknown),
     ];

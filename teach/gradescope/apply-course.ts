@@ -11,13 +11,23 @@ import {
   type SubmissionMetadata,
   scoredGrade,
 } from '#teach/course/gradescope-score';
+import { fields, list, number, optional, text, whyInvalid } from '#teach/stored/shapes';
+
+const GRADE = fields<GradescopeGrade>({
+  score: optional(number),
+  output: optional(text),
+  tests: optional(list(fields({ number: text, score: number, max_score: number }))),
+});
 
 const read = (file: string): unknown => JSON.parse(decodeText(readFileSync(file)));
 
 const [policy, metadata, results] = process.argv.slice(2) as [string, string, string];
 try {
   const submission = (existsSync(metadata) ? read(metadata) : {}) as SubmissionMetadata;
-  const grade = scoredGrade(read(results) as GradescopeGrade, read(policy) as GradescopePolicy, submission);
+  const points = read(results);
+  const why = whyInvalid(points, GRADE);
+  if (why !== undefined) throw new Error(`${results} is damaged: ${why}.`);
+  const grade = scoredGrade(points as GradescopeGrade, read(policy) as GradescopePolicy, submission);
   writeFileSync(results, JSON.stringify(grade));
 } catch (error) {
   console.error(`The score was not computed. ${String(error)}`);

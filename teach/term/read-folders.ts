@@ -6,9 +6,9 @@ import type { Course } from '#grader/catalogue/course';
 import { UsageError } from '#grader/usage-error';
 import { visibleText } from '#kit/visible-text';
 import { listNames } from '#server/system/list-files';
-import { readRecord, readTimes } from '#teach/class/class-folder';
+import { readTimes } from '#teach/class/class-folder';
 import { readClassResults } from '#teach/class/read-results';
-import { CLASS_RECORD, type ClassRecord, storedOwnTests } from '#teach/class/regrade/saved-class';
+import { type ClassRecord, readClassRecord, storedOwnTests } from '#teach/class/regrade/saved-class';
 import type { ClassResults } from '#teach/class/results';
 import type { Assignment } from '#teach/course/course';
 import { courseToGrade } from '#teach/own-tests/own-tests';
@@ -33,9 +33,8 @@ export function readFolders(paths: readonly string[], course: string, all: reado
   const byPlace = new Map(paths.flatMap(classFoldersIn).map((path) => [resolve(path), path]));
   return [...byPlace.values()].map((path) => {
     const results = readClassResults('The file', join(path, 'class.json'));
-    if (!Array.isArray(results.options?.parts)) throw new UsageError(`${path}: its class.json is incomplete.`);
     const assignment = assignmentOf(path, results, all);
-    const record = readRecord<ClassRecord>(path, CLASS_RECORD);
+    const record = readClassRecord(path);
     const outdated = whyOutdated(assignment, results, record, courseToGrade({ course, assignment: assignment.name }));
     return { path, assignment, results, history: historyOf(path, results, record), outdated };
   });

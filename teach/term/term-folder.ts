@@ -1,15 +1,15 @@
 /** The output folder of `npx typekv term`. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import { UsageError } from '#grader/usage-error';
-import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 import { removeIfExists } from '#server/system/files';
 import { listNames } from '#server/system/list-files';
 import { studentKeys } from '#teach/class/downloads/student-keys';
 import type { ProblemGroup } from '#teach/class/problems';
 import type { Gradebook, WrittenGradebook } from '#teach/gradebook/gradebook';
+import type { FolderUse } from '#teach/stored/folder-lock';
+import { readStoredText } from '#teach/stored/stored-files';
 
 import { namesOf } from './term-problems';
 import type { TermTable } from './term-table';
@@ -19,6 +19,8 @@ import { pathOfPage, studentTermPage, termCsv, termPage } from './term-views';
 const WRITTEN = '.written';
 const WRITTEN_PATH = /^(?:students\/[\w-]+\.html|import\/[\w-]+\/import-\w+\.csv)$/gm;
 
+export const TERM_USE: FolderUse = { command: 'term', marker: WRITTEN };
+
 export interface Term {
   readonly table: TermTable;
   readonly groups: readonly ProblemGroup[];
@@ -26,13 +28,9 @@ export interface Term {
   readonly gradebooks: readonly Gradebook[];
 }
 
-/** @throws UsageError if the folder has other files, which ours could overwrite */
+/** @throws DamagedFile */
 export function writeTerm(out: string, { table, groups, gradebooks }: Term): WrittenGradebook[] {
-  makeFolder(out);
-  const list = join(out, WRITTEN);
-  if (!existsSync(list) && listNames(out).length > 0)
-    throw new UsageError(`--out ${out}: this folder has other files. Name a new folder.`);
-  const earlier = existsSync(list) ? decodeText(readFileSync(list)).match(WRITTEN_PATH) : [];
+  const earlier = readStoredText(join(out, WRITTEN), 'name a new folder')?.match(WRITTEN_PATH);
   for (const path of earlier ?? []) removeIfExists(join(out, path));
   const write = (path: string, content: string): void => {
     makeFolder(dirname(join(out, path)));

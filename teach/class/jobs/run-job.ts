@@ -9,6 +9,7 @@ import { isRecord } from '#harness/workers/pool/protocol';
 import { assert } from '#kit/assert';
 import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
+import { GRADE_RESULTS } from '#teach/stored/class-shapes';
 
 import { type GradeLimits, GradeProcess } from './grade-process';
 import type { Job, JobEnd, JobResults } from './job';
@@ -82,5 +83,5 @@ function writeFiles(folder: string, files: Job['files']): void {
 }
 
 function isGrade(written: unknown): written is JobResults {
-  return isRecord(written) && isRecord(written['results']) && Array.isArray(written['reports']);
+  return isRecord(written) && GRADE_RESULTS(written['results']) && Array.isArray(written['reports']);
 }

@@ -21,6 +21,8 @@ export interface ClassOverview {
   readonly results: ClassResults;
   /** The changes since an earlier run; `undefined` if no earlier run was given. */
   readonly changes?: readonly SubmissionChange[];
+  /** The changes of the last run that has changed stored grades. They are shown if there are no `changes`. */
+  readonly lastChanges?: readonly SubmissionChange[];
   /** The pairs of suspiciously similar submissions; `undefined` if the submissions were not compared. */
   readonly similar?: readonly SimilarPair[];
 }
@@ -28,7 +30,7 @@ export interface ClassOverview {
 /**
  * The page of a class: `index.html` beside `class.json`. It is readable without its script, which sorts and filters.
  */
-export function overviewPage({ results, changes, similar }: ClassOverview, script: string): string {
+export function overviewPage({ results, changes, lastChanges, similar }: ClassOverview, script: string): string {
   const sections = [
     ['attention', 'Needs your attention', attentionSection(results)],
     ['students', 'Students', studentTable(results)],
@@ -36,7 +38,9 @@ export function overviewPage({ results, changes, similar }: ClassOverview, scrip
     ['mistakes', 'What to teach again', commonMistakes(results)],
     ['tests', 'Tests that students fail', failedTests(results)],
     ['designs', 'Designs side by side', figuresSection(results)],
-    ['changes', 'Changes since the earlier run', changes && changesSection(changes)],
+    changes === undefined
+      ? ['changes', 'Latest changes of stored points', lastChanges && changesSection(lastChanges)]
+      : ['changes', 'Changes since the earlier run', changesSection(changes)],
     ['similar', 'Similar submissions', similar && similarSection(similar, results)],
     ['notes', 'Notes about the files', notes(results)],
     ['other-files', 'Files that belong to no submission', otherFiles(results)],

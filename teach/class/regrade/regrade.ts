@@ -8,7 +8,7 @@ import { createHash } from 'node:crypto';
 import { differentOptions } from '#grader/run/plan/grade-options';
 import { UsageError } from '#grader/usage-error';
 import { VERSION } from '#grader/version';
-import type { SubmissionChange } from '#teach/class/changes';
+import { type ChangeCauses, type SubmissionChange, describeCauses } from '#teach/class/changes';
 import { withDistinctNames } from '#teach/class/describe';
 import { fromStored } from '#teach/class/jobs/class-options';
 import type { Download, Student } from '#teach/class/downloads/student';
@@ -20,6 +20,7 @@ import { hashOfFiles } from '#teach/hand-in/part-files';
 import { isRepositoryAddress } from '#teach/hand-in/git-addresses';
 import { hasSameOwnTests, ownSourcesHash, releasedTestFiles } from '#teach/own-tests/same-tests';
 
+import type { RowHistory } from './change-log';
 import { changedGrade } from './changed-grades';
 import { type CurrentRow, type RunSettings, checkKept, checkNotTooLate } from './check-kept';
 import { describeRegrade } from './describe-regrade';
@@ -37,6 +38,11 @@ import {
 
 const OTHER_TYPEKV = 'Another version of TypeKV has graded this hand-in.';
 
+const REMOVED = 'Cause: --remove.';
+const SETTLED = 'Cause: the download no longer has this row.';
+const ADDED = 'Cause: a new hand-in.';
+const GRADED_AGAIN = 'The same files were graded again.';
+
 export class Regrade {
   private readonly saved: SavedClass | undefined;
   private readonly removed: Set<SavedRow>;
@@ -53,9 +59,10 @@ export class Regrade {
   constructor(private readonly run: RunSettings) {
     this.saved = run.out === undefined ? undefined : readSavedClass(run.out);
     this.removed = new Set(
-      run.remove.map((key) => {
+      run.remove.flatMap((key) => {
         const row = this.saved?.rows.find(({ result }) => result.key === key);
-        if (row !== undefined) return row;
+        if (row !== undefined) return [row];
+        if (this.saved?.removed.includes(key) === true) return [];
         throw new UsageError(`--remove ${key}: ${run.out} has no hand-in with this key. The keys are in class.csv.`);
       }),
     );
@@ -180,30 +187,58 @@ export class Regrade {
   }
 
   record(): ClassRecord {
-    const { options, selection } = this.run;
-    return { options, ownSourcesHash: ownSourcesHash(selection.course), rows: Object.fromEntries(this.records) };
+    const { options, selection, remove } = this.run;
+    const removed = remove.length === 0 ? undefined : remove;
+    const rows = Object.fromEntries(this.records);
+    return { options, ownSourcesHash: ownSourcesHash(selection.course), removed, rows };
   }
 
   /** The grades of the folder that this run changes, in the order of their keys. */
-  changes({ options, submissions }: ClassResults): readonly SubmissionChange[] {
-    const earlier = this.saved?.results.options ?? options;
-    const hasOtherOptions =
-      String(earlier.parts) !== String(options.parts) ||
-      differentOptions(fromStored(earlier), fromStored(options)).length > 0;
-    const replaced = new Map(this.matches.map((match) => [match?.row.result.key, match?.row]));
-    return withDistinctNames(submissions).flatMap((after) => {
+  changes(results: ClassResults): readonly SubmissionChange[] {
+    const replaced = this.replacedRows();
+    return withDistinctNames(results.submissions).flatMap((after) => {
       const row = replaced.get(after.key);
-      if (row === undefined) return [];
-      const { courseChange, roster } = this.current.get(after.key)!;
-      const change = changedGrade(row.result, after, {
-        hasOtherOptions,
-        hasOtherCourse: courseChange !== undefined,
-        // The hash includes the time of the hand-in and its notes, which other files change, too.
-        hasOtherRoster: (row.roster ?? roster) !== roster && row.result.filesHash === after.filesHash,
-        typekv: row.typekv === this.run.typekv ? undefined : { version: row.version },
-      });
-      return change ?? [];
+      return (row && changedGrade(row.result, after, this.differences(row, after, results))) ?? [];
     });
+  }
+
+  /** What this run does to each row that it does not keep. The first run into a folder changes nothing. */
+  history(results: ClassResults): readonly RowHistory[] {
+    if (this.saved === undefined) return [];
+    const replaced = this.replacedRows();
+    const kept = new Set(this.kept.map(({ result }) => result.key));
+    const gone = [...this.removed].map(({ result }) => {
+      return { before: result, after: undefined, cause: this.run.remove.includes(result.key) ? REMOVED : SETTLED };
+    });
+    const graded = results.submissions.filter(({ key }) => !kept.has(key));
+    const others = graded.map((after): RowHistory => {
+      const row = replaced.get(after.key);
+      if (row === undefined) return { before: undefined, after, cause: ADDED };
+      const causes = this.differences(row, after, results);
+      const hasOtherFiles = row.result.filesHash !== after.filesHash;
+      const cause = describeCauses(changedGrade(row.result, after, causes) ?? { hasOtherFiles, causes });
+      return { before: row.result, after, cause: cause || GRADED_AGAIN };
+    });
+    return [...gone, ...others];
+  }
+
+  /** The saved rows of the students of this run, by key. */
+  private replacedRows(): ReadonlyMap<string | undefined, SavedRow | undefined> {
+    return new Map(this.matches.map((match) => [match?.row.result.key, match?.row]));
+  }
+
+  private differences(row: SavedRow, after: SubmissionResult, { options }: ClassResults): ChangeCauses {
+    const earlier = this.saved!.results.options;
+    const { courseChange, roster } = this.current.get(after.key)!;
+    return {
+      hasOtherOptions:
+        String(earlier.parts) !== String(options.parts) ||
+        differentOptions(fromStored(earlier), fromStored(options)).length > 0,
+      hasOtherCourse: courseChange !== undefined,
+      // The hash includes the time of the hand-in and its notes, which other files change, too.
+      hasOtherRoster: (row.roster ?? roster) !== roster && row.result.filesHash === after.filesHash,
+      typekv: row.typekv === this.run.typekv ? undefined : { version: row.version },
+    };
   }
 
   /** Says what becomes of the rows of the folder. */

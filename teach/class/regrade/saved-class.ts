@@ -9,6 +9,8 @@ import { readClassResults } from '#teach/class/read-results';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
 import { withoutCredentials } from '#teach/hand-in/git-addresses';
 import type { StoredOwnTests } from '#teach/own-tests/same-tests';
+import { STUDENT } from '#teach/stored/class-shapes';
+import { fields, isObject, list, optional, table, text } from '#teach/stored/shapes';
 
 import type { RowRules } from './row-rules';
 
@@ -18,6 +20,8 @@ export const CLASS_RECORD = '_class';
 export interface ClassRecord extends Pick<StoredOwnTests, 'ownSourcesHash'> {
   /** The options that a run must repeat if it keeps rows: `--roster`. */
   readonly options: readonly string[];
+  /** The keys that the last run has given to `--remove`, so that the same command can run again. */
+  readonly removed?: readonly string[];
   /** By key. */
   readonly rows: Readonly<Record<string, RowRecord>>;
 }
@@ -37,6 +41,25 @@ export interface RowRecord {
   readonly version?: string;
 }
 
+const maybeText = optional(text);
+
+export const CLASS_RECORD_SHAPE = fields<ClassRecord>({
+  options: list(text),
+  ownSourcesHash: maybeText,
+  removed: optional(list(text)),
+  rows: table(
+    fields<RowRecord>({
+      ...{ student: STUDENT, rules: optional(isObject) },
+      ...{ course: maybeText, roster: maybeText, typekv: maybeText, version: maybeText },
+    }),
+  ),
+});
+
+/** @throws DamagedFile */
+export function readClassRecord(folder: string): ClassRecord | undefined {
+  return readRecord(folder, CLASS_RECORD, CLASS_RECORD_SHAPE);
+}
+
 export interface SavedRow extends RowRecord {
   readonly result: SubmissionResult;
 }
@@ -45,6 +68,8 @@ export interface SavedClass {
   readonly results: ClassResults;
   readonly options: readonly string[];
   readonly ownTests: StoredOwnTests;
+  /** See `ClassRecord`. */
+  readonly removed: readonly string[];
   /** The rows with a hand-in. */
   readonly rows: readonly SavedRow[];
 }
@@ -53,7 +78,7 @@ export interface SavedClass {
 export function readSavedClass(folder: string): SavedClass | undefined {
   if (!existsSync(join(folder, CLASS_FILE))) return undefined;
   const results = readClassResults('--out', join(folder, CLASS_FILE));
-  const record = readRecord<ClassRecord>(folder, CLASS_RECORD);
+  const record = readClassRecord(folder);
   const records = new Map(Object.entries(record?.rows ?? {}));
   const handedIn = results.submissions.filter(({ state }) => state !== 'missing');
   // `class.json` has the version of the last run. It is that of each row only if one TypeKV has graded all of them.
@@ -61,6 +86,7 @@ export function readSavedClass(folder: string): SavedClass | undefined {
   const version = isOfOneTypekv ? results.version : undefined;
   return {
     results,
+    removed: record?.removed ?? [],
     ownTests: storedOwnTests(results, record),
     options: record?.options ?? (handedIn.length < results.submissions.length ? ['--roster'] : []),
     rows: handedIn.map((result) => {

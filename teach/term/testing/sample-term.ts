@@ -13,7 +13,7 @@ import { gradeClass } from '#teach/class/grade-class';
 import type { GradeJob, JobEnd, JobQueue } from '#teach/class/jobs/job';
 import { readClass } from '#teach/class/read-class';
 import type { ClassResults } from '#teach/class/results';
-import { define } from '#teach/commands/term';
+import { type TermFlags, define, term } from '#teach/commands/term';
 import { withScores } from '#teach/course/class-scores';
 import { partsToGrade, readAssignment } from '#teach/course/course-options';
 import { writeGradebook } from '#teach/gradebook/class-gradebook';
@@ -76,8 +76,10 @@ export class SampleTerm extends SampleFolder {
       const tests = selection.tests.map(({ test: { id } }) => ({
         id,
         verdict: id.startsWith(fails) ? 'crash' : 'pass',
+        ...{ seedsRun: 1, events: 1, traceHash: null },
       }));
-      return { kind: 'graded', results: { parts: [{ tests }] }, reports: [] } as unknown as JobEnd;
+      const results = { parts: [{ tests }], wallSeconds: 0, cpuSeconds: 0 };
+      return { kind: 'graded', results, reports: [] } as unknown as JobEnd;
     };
     const graded = await gradeClass(found, {
       ...{ selection, folder, typekv: 'a', queue: { run, close: async () => {} } as JobQueue },
@@ -92,14 +94,14 @@ export class SampleTerm extends SampleFolder {
   /** @param line the arguments of the command, in which `..` is this folder */
   term(line = '../grades --course ../course.yml --out ../term') {
     const command = new Command();
-    const action = define(command) as (paths: string[], flags: object) => number;
+    define(command);
     command.parse(
       line.split(' ').map((word) => word.replace('..', this.path)),
       { from: 'user' },
     );
     const write = jest.spyOn(process.stdout, 'write').mockReturnValue(true);
     try {
-      const exitCode = action(command.args, command.opts());
+      const exitCode = term(command.args, command.opts<TermFlags>());
       const output = write.mock.calls.map(([text]) => String(text).replace(/\s+/g, ' ')).join('');
       const rows = parse<Record<string, string>>(this.text('term/term.csv'), { bom: true, columns: true });
       /** Some columns of the table: `ada,20,,`. */

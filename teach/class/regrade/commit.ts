@@ -1,0 +1,62 @@
+/**
+ * Replaces the results of a folder atomically, although they are several files. A write-ahead record has all that a
+ * run stores, and it is removed when the files are written. After an interruption, the next run repeats these writes.
+ */
+import { dirname } from 'node:path';
+
+import { removeIfExists, syncFolder } from '#server/system/files';
+import type { SubmissionChange } from '#teach/class/changes';
+import { type ClassFolder, readRecord, recordPath } from '#teach/class/class-folder';
+import type { ClassResults } from '#teach/class/results';
+import { CHANGES, CLASS_RESULTS } from '#teach/stored/class-shapes';
+import { fields, text } from '#teach/stored/shapes';
+
+import { appendChanges } from './change-log';
+import { CLASS_RECORD, CLASS_RECORD_SHAPE, type ClassRecord } from './saved-class';
+
+const PENDING = '_pending';
+const LAST_CHANGES = '_changes';
+
+export interface ClassCommit {
+  readonly results: ClassResults;
+  readonly record: ClassRecord;
+  readonly changes: readonly SubmissionChange[];
+  /** See `changeLines`. */
+  readonly logLines: string;
+}
+
+const COMMIT = fields<ClassCommit>({
+  results: CLASS_RESULTS,
+  record: CLASS_RECORD_SHAPE,
+  changes: CHANGES,
+  logLines: text,
+});
+
+export function commitClass(folder: ClassFolder, commit: ClassCommit): void {
+  folder.writeRecord(PENDING, commit);
+  syncFolder(dirname(recordPath(folder.path, PENDING)));
+  apply(folder, commit);
+}
+
+/** @returns the changes of the interrupted run, if there was one */
+export function finishInterruptedCommit(folder: ClassFolder): readonly SubmissionChange[] {
+  const commit = readRecord<ClassCommit>(folder.path, PENDING, COMMIT);
+  if (commit !== undefined) apply(folder, commit);
+  return commit?.changes ?? [];
+}
+
+/** The changes of the last run that had any. */
+export function lastChanges(folder: ClassFolder): readonly SubmissionChange[] {
+  return readRecord<readonly SubmissionChange[]>(folder.path, LAST_CHANGES, CHANGES) ?? [];
+}
+
+function apply(folder: ClassFolder, { results, record, changes, logLines }: ClassCommit): void {
+  const pending = recordPath(folder.path, PENDING);
+  appendChanges(folder.path, logLines);
+  syncFolder(folder.path);
+  if (changes.length > 0) folder.writeRecord(LAST_CHANGES, changes);
+  folder.writeClass(results);
+  folder.writeRecord(CLASS_RECORD, record);
+  for (const path of [folder.path, dirname(pending)]) syncFolder(path);
+  removeIfExists(pending);
+}

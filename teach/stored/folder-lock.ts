@@ -1,0 +1,165 @@
+/**
+ * Lets one command at a time write a folder of results.
+ *
+ * Node has no file locks, but an open LevelDB holds a lock of the operating system on Linux, macOS and Windows. That
+ * lock ends with its process, so nobody has to decide whether it is stale. A file beside it names the holder.
+ */
+import { existsSync, writeFileSync } from 'node:fs';
+import { hostname, userInfo } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { ClassicLevel } from 'classic-level';
+
+import { print } from '#cli/print';
+import { UsageError } from '#grader/usage-error';
+import { diskRemedy, isLocked } from '#kit/engines/level-error';
+import { makeFolder } from '#kit/engines/make-folder';
+import { visibleText } from '#kit/visible-text';
+import { discardFiles, realPath } from '#server/system/files';
+import { listNames } from '#server/system/list-files';
+
+import { count, fields, text } from './shapes';
+import { DamagedFile, readStoredJson, unfinishedName, writeWhole } from './stored-files';
+
+export const LOCK_FOLDER = '.typekv-lock';
+/** The file that LevelDB locks. It is never removed: two commands could then lock two files with this name. */
+const LOCKED_FILE = 'LOCK';
+const HOLDER_FILE = 'holder.json';
+
+/** A command that has just taken the lock needs a moment to write its name. */
+const TRIES = 5;
+const PAUSE_MS = 100;
+
+/** LevelDB reports every failed call to lock as a held lock. These are the words of a drive that has no locks. */
+const NO_LOCKS = /No locks available|not supported|not implemented/i;
+
+interface Holder {
+  readonly command: string;
+  readonly user: string;
+  readonly machine: string;
+  readonly process: number;
+  /** In ISO 8601. */
+  readonly since: string;
+}
+
+const HOLDER = fields<Holder>({ command: text, user: text, machine: text, process: count, since: text });
+
+export interface FolderUse {
+  readonly command: string;
+  /** The first file or folder that the command writes. */
+  readonly marker: string;
+}
+
+/** @throws UsageError if the folder has files, but not from this command. Ours could overwrite them */
+export function refuseForeignFolder(out: string, { marker }: FolderUse): void {
+  const names = existsSync(out) ? listNames(out) : [];
+  if (!names.includes(marker) && names.some((name) => name !== LOCK_FOLDER && name !== unfinishedName(marker)))
+    throw new UsageError(`--out ${out}: this folder has other files. Name a new folder.`);
+}
+
+/**
+ * Creates the folder if necessary, and runs `work` while no other command writes it.
+ * @throws UsageError if another command uses the folder, or if it has other files
+ */
+export async function withFolderLock<Result>(
+  out: string,
+  use: FolderUse,
+  work: () => Result | Promise<Result>,
+): Promise<Result> {
+  const folder = join(out, LOCK_FOLDER);
+  // A foreign folder must stay unchanged.
+  if (!existsSync(folder)) refuseForeignFolder(out, use);
+  makeFolder(folder);
+  const lock = await takeLock(out, folder);
+  try {
+    refuseOtherMachine(out, folder);
+    refuseForeignFolder(out, use);
+    return await asHolder(join(folder, HOLDER_FILE), use, work);
+  } finally {
+    await lock?.close();
+    discardDatabase(folder);
+  }
+}
+
+async function asHolder<Result>(file: string, use: FolderUse, work: () => Result | Promise<Result>): Promise<Result> {
+  const since = new Date().toISOString();
+  const holder: Holder = { command: use.command, user: userName(), machine: hostname(), process: process.pid, since };
+  writeWhole(file, JSON.stringify(holder));
+  const leave = (): void => discardFiles(file);
+  // After Ctrl-C, the process exits while `work` is still pending.
+  process.on('exit', leave);
+  try {
+    return await work();
+  } finally {
+    process.off('exit', leave);
+    leave();
+  }
+}
+
+/** @returns `undefined` if the drive has no locks */
+async function takeLock(out: string, folder: string): Promise<ClassicLevel | undefined> {
+  // LevelDB would create the file so that only its owner can lock it, even in a folder of the whole staff.
+  if (!existsSync(join(folder, LOCKED_FILE))) writeFileSync(join(folder, LOCKED_FILE), '', { flag: 'a' });
+  for (let tries = 1; ; tries++) {
+    const lock = new ClassicLevel(realPath(folder));
+    const error = await lock.open().then(
+      () => undefined,
+      (thrown: Error) => (thrown.cause ?? thrown) as Error,
+    );
+    if (error === undefined) return lock;
+    const remedy = diskRemedy(error.message);
+    if (remedy !== undefined) throw new UsageError(`Cannot lock ${folder}: ${remedy}, then try again.`);
+    const isHeld = isLocked(error) && !NO_LOCKS.test(error.message);
+    // A power failure can damage the empty database.
+    if (!isHeld) discardDatabase(folder);
+    if (tries === TRIES) {
+      if (isHeld) throw new UsageError(`${inUse(out, readHolder(folder))} Wait until it has ended, or stop it.`);
+      print(`${out} cannot be locked (${error.message}). Make sure that no other command writes it now.`);
+      return undefined;
+    }
+    await sleep(PAUSE_MS);
+  }
+}
+
+/** Some shared drives, and all folders that are synced with a cloud, do not show a lock to other machines. */
+function refuseOtherMachine(out: string, folder: string): void {
+  const holder = readHolder(folder);
+  if (holder === undefined || holder.machine === hostname()) return;
+  const advice = `If it no longer runs there, delete ${join(folder, HOLDER_FILE)}, and run your command again.`;
+  throw new UsageError(`${inUse(out, holder)} Wait until it has ended. ${advice}`);
+}
+
+function inUse(out: string, holder: Holder | undefined): string {
+  if (holder === undefined) return `--out ${out}: another command is writing this folder.`;
+  const { command, user, machine, process: id, since } = holder;
+  return visibleText(
+    `--out ${out}: this folder is in use by npx typekv ${command} (user ${user}, machine ${machine}, process ${id}, ` +
+      `since ${since}).`,
+  );
+}
+
+function readHolder(folder: string): Holder | undefined {
+  try {
+    return readStoredJson<Holder>(join(folder, HOLDER_FILE), HOLDER, 'delete it');
+  } catch (error) {
+    // The holder may have ended just now.
+    if (error instanceof DamagedFile || (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    throw error;
+  }
+}
+
+/** Removes LevelDB's own files. This cannot take the lock from anybody: at worst, they try to open it again. */
+function discardDatabase(folder: string): void {
+  for (const name of listNames(folder))
+    if (name !== LOCKED_FILE && !name.startsWith(HOLDER_FILE)) discardFiles(join(folder, name));
+}
+
+export function userName(): string {
+  try {
+    return userInfo().username;
+  } catch {
+    // In a container, a user may have only a number.
+    return String(process.getuid?.());
+  }
+}

@@ -1,0 +1,68 @@
+/** Reads and writes the files that `class`, `exam` and `term` keep for later runs. */
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+
+import { UsageError } from '#grader/usage-error';
+import { tryDecode } from '#kit/decode-text';
+import { makeFolder } from '#kit/engines/make-folder';
+import { visibleText } from '#kit/visible-text';
+import { replaceFile } from '#server/system/files';
+
+import { type Check, whyInvalid } from './shapes';
+
+export class DamagedFile extends UsageError {
+  /** @param remedy what to do without a backup, as the end of a sentence */
+  constructor(file: string, why: string, remedy: string) {
+    super(visibleText(`${file} is damaged: ${why}. Restore it from a backup, or ${remedy}.`));
+  }
+}
+
+/**
+ * @returns `undefined` if there is no such file
+ * @throws DamagedFile
+ */
+export function readStoredText(file: string, remedy: string): string | undefined {
+  if (!existsSync(file)) return undefined;
+  if (!statSync(file).isFile()) throw new DamagedFile(file, 'it is not a file', remedy);
+  const { text } = tryDecode(readFileSync(file));
+  if (text === undefined) throw new DamagedFile(file, 'it is not text', remedy);
+  return text;
+}
+
+/**
+ * @returns `undefined` if there is no such file
+ * @throws DamagedFile
+ */
+export function readStoredJson<Content>(file: string, check: Check, remedy: string): Content | undefined {
+  const text = readStoredText(file, remedy);
+  if (text === undefined) return undefined;
+  let content: unknown;
+  try {
+    content = JSON.parse(text);
+  } catch {
+    throw new DamagedFile(file, 'it is not JSON', remedy);
+  }
+  const why = isTooDeep(content) ? 'it is nested too deeply' : whyInvalid(content, check);
+  if (why !== undefined) throw new DamagedFile(file, why, remedy);
+  return content as Content;
+}
+
+/** Our files have about ten levels. Unknown fields are written again, and `JSON.stringify` is recursive. */
+const DEPTH_MAX = 100;
+
+function isTooDeep(value: unknown, depth = 0): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  return depth === DEPTH_MAX || Object.values(value).some((each) => isTooDeep(each, depth + 1));
+}
+
+/** Writes a file atomically, so that neither an interrupted run nor a power failure leaves a part of it. */
+export function writeWhole(file: string, content: string | Uint8Array): void {
+  makeFolder(dirname(file));
+  writeFileSync(unfinishedName(file), content, { flush: true });
+  replaceFile(unfinishedName(file), file);
+}
+
+/** The name that a file has while `writeWhole` writes it. */
+export function unfinishedName(file: string): string {
+  return `${file}.new`;
+}
