@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { readClassResults } from './read-results';
 import { sampleClass } from './testing/sample-class';
 
-test('only the class.json of a class is accepted, and the message names the option and the file', () => {
+test('only the class.json of a class is accepted, and the message names the file', () => {
   const folder = mkdtempSync(join(tmpdir(), 'typekv-results-'));
   const file = join(folder, 'class.json');
   writeFileSync(file, JSON.stringify(sampleClass));
@@ -17,11 +17,14 @@ test('only the class.json of a class is accepted, and the message names the opti
     '{',
     '{"schema":1,"parts":[]}',
     '{"schema":1,"tests":[],"submissions":[null]}',
+    `${JSON.stringify(sampleClass).slice(0, -1)},"deep":${'['.repeat(100_000)}${']'.repeat(100_000)}}`,
+    JSON.stringify({ ...sampleClass, account: true }),
+    JSON.stringify({ ...sampleClass, submissions: [sampleClass.submissions[0], sampleClass.submissions[0]] }),
+    JSON.stringify(sampleClass).replace('"submissions/ada"', '"../ada"'),
+    JSON.stringify(sampleClass).replace('"earned":20', '"earned":"20"'),
   ]) {
     writeFileSync(file, text);
-    expect(() => readClassResults('--since', file)).toThrow(
-      `--since ${file}: this is not the class.json of an earlier run.`,
-    );
+    expect(() => readClassResults('--since', file)).toThrow(`${file} is damaged`);
   }
   rmSync(folder, { recursive: true });
   expect(() => readClassResults('--since', file)).toThrow(`--since ${file}: there is no such file.`);

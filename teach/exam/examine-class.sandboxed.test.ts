@@ -7,10 +7,12 @@ import { join } from 'node:path';
 
 import type { ExamFlags } from '#cli/exam/exam-flags';
 import { EXIT } from '#cli/exit-codes';
+import { print } from '#cli/print';
 import { SAMPLE_FILE, sampleExam } from '#grader/exam/sheets/testing/sample-exam';
 import { makeTemporaryFolder, removeFolder } from '#server/system/files';
 import type { ExamJob, JobEnd, JobQueue } from '#teach/class/jobs/job';
 import { openQueue } from '#teach/class/open-queue';
+import { sampleClass } from '#teach/class/testing/sample-class';
 
 import { examineClass } from './examine-class';
 
@@ -19,6 +21,7 @@ jest.mock('#cli/print');
 
 const run = jest.fn<Promise<JobEnd<ExamJob>>, [ExamJob]>();
 const examined = (exam: unknown): Promise<JobEnd<ExamJob>> => Promise.resolve({ kind: 'examined', exam });
+const SAMPLE_ROW = sampleClass.submissions[0]!;
 let folder: string;
 
 beforeEach(() => {
@@ -34,10 +37,12 @@ function writeClass(rows: Record<string, object>, code = 'one\ntwo\nthree'): voi
   const submissions = Object.entries(rows).map(([key, row]) => {
     mkdirSync(join(folder, 'submissions', key, 'labs', 'lab1'), { recursive: true });
     writeFileSync(join(folder, 'submissions', key, 'labs', SAMPLE_FILE), code);
-    return { key, name: key, source: key, state: 'graded', tests: [{ id: 'lab1/delete', verdict: 'pass' }], ...row };
+    const { tests = [{ id: 'lab1/delete', verdict: 'pass' }] } = row as { tests?: object[] };
+    const names = { key, name: key, source: key, folder: `submissions/${key}` };
+    return { ...SAMPLE_ROW, ...names, ...row, tests: tests.map((test) => ({ ...SAMPLE_ROW.tests[0], ...test })) };
   });
   const options = { parts: ['lab1'], assumed: [], seeds: null, seedBase: 1 };
-  writeFileSync(join(folder, 'class.json'), JSON.stringify({ schema: 1, options, tests: [], submissions }));
+  writeFileSync(join(folder, 'class.json'), JSON.stringify({ ...sampleClass, options, submissions }));
 }
 
 function examine(flags: Partial<ExamFlags> = {}): Promise<number> {
@@ -176,6 +181,32 @@ test('a corrected name reaches the pages without new questions', async () => {
   writeClass({ a: { name: 'Corrected' } });
   await examine();
   expect([run.mock.calls.length, read('sheets.html').includes('Corrected')]).toEqual([1, true]);
+});
+
+test.each<[string, () => void]>([
+  ['other code', () => writeClass({ a: {}, b: {} }, 'regraded')],
+  ['another name', () => writeClass({ a: { name: 'Corrected' }, b: {} })],
+  ['a lost verdict', () => writeClass({ a: { state: 'no verdict', tests: [] }, b: {} })],
+  ['a deleted record', () => removeFolder(join(folder, 'out/.prepared/a.json'))],
+])('pages that are replaced after %s are copied and named', async (_, change) => {
+  writeClass({ a: {}, b: {} });
+  await examine();
+  await examine();
+  expect(existsSync(join(folder, 'out/replaced'))).toBe(false);
+  const names = ['sheets/a.html', 'keys/a.html', `runs/a/3/${SAMPLE_FILE}`];
+  const before = names.map(read);
+  change();
+  await examine({ student: 'a' });
+  expect(names.map((name) => read(`replaced/1/${name}`))).toEqual(before);
+  expect(existsSync(join(folder, 'out/replaced/1/sheets/b.html'))).toBe(false);
+  expect(print).toHaveBeenCalledWith(expect.stringContaining(join(folder, 'out/replaced/1')));
+});
+
+test.each(['exam.json', '.prepared/a.json', 'sheets/a.html'])('a truncated %s is refused by name', async (name) => {
+  writeClass({ a: {} });
+  await examine();
+  writeFileSync(join(folder, 'out', name), read(name).slice(0, 20));
+  await expect(examine()).rejects.toThrow(`${join(folder, 'out', name)} is damaged`);
 });
 
 test('the job of an exam has the options of the grade', async () => {

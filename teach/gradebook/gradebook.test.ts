@@ -143,3 +143,15 @@ test("a partner is in the file if the roster has the platform's ids, and is othe
   expect([rows.slice(1), isComplete]).toEqual([['amesada,101,,,,50'], false]);
   expect(text).toMatch(/by hand.*: Bo Li\./);
 });
+
+test.each([
+  ['worksheet', WORKSHEET.replace('Rot', 'Gelb'), 50],
+  ['export', MOODLE_EXPORT, 100],
+])("a grade above the maximum of Moodle's %s is named, and one at the maximum is not", (_, roster, max) => {
+  const grades: Grade[] = [
+    ['Ada Ames', '11', 107.5],
+    ['Bo Müller', '12', 100],
+  ];
+  const named = /above the maximum of (\d+).*: (.*)\./.exec(written('moodle', grades, roster).text);
+  expect(named?.slice(1)).toEqual([String(max), 'Ada Ames']);
+});

@@ -148,11 +148,7 @@ export class Gradebook {
       some.length > 0 ? [`${text}: ${some.map(({ recipient }) => recipient.name).join('; ')}.`] : [];
     const remarks = [
       ...list('The import replaces another grade of', replaced),
-      ...list(
-        `Moodle does not import a grade above the maximum of ${max}. Raise the maximum in Moodle, or enter by hand ` +
-          'the grades of',
-        tooHigh,
-      ),
+      ...list(`Moodle imports no grade above the maximum of ${max}. Raise it, or enter these grades by hand`, tooHigh),
       ...list('Left out, because they are excused', excused),
       ...list(`Enter these grades by hand, because they have no id that ${format.platform} can match`, unknown),
     ];

@@ -44,13 +44,14 @@ const account = optional(
 );
 const handPoints = { score: maybeNumber, add: maybeNumber };
 
+/** A student chooses the dates of their commits, so these need not be valid. */
 const lastChange = fields<LastChange>({
-  ...{ commit: text, time, written: optional(time), ancestorTime: optional(time) },
+  ...{ commit: text, time: text, written: maybeText, ancestorTime: maybeText },
   ...{ hasEarlierWork: maybeFlag, isShallow: maybeFlag },
 });
 const repository = optional(
   fields<RepositoryCommit>({
-    ...{ address: text, commit: text, time, lastChanges: optional(table(lastChange)) },
+    ...{ address: text, commit: text, time: text, lastChanges: optional(table(lastChange)) },
     ...{ isLatest: mark, leftOut: maybeText, isLeftOutLate: mark },
   }),
 );

@@ -124,8 +124,9 @@ export class Regrade {
       const kept = this.kept[i - this.matches.length];
       const saved = kept ?? this.matches[i]?.row;
       const { typekv, version } = kept ?? { typekv: this.run.typekv, version: VERSION };
+      const replaces = kept?.replaces;
       const [rules, roster] = [rowRules(this.run.assignment, settings[i]), rosterHash(student)];
-      this.records.set(keys[i]!, { student: forRecord(this.students[i]!), rules, roster, typekv, version });
+      this.records.set(keys[i]!, { student: forRecord(this.students[i]!), rules, roster, typekv, version, replaces });
       this.current.set(keys[i]!, { student, roster, courseChange: saved && courseChangeOf(saved, settings[i]) });
     });
     if (this.kept.length > 0) checkKept(this.saved!, this.kept, this.current, this.run);
@@ -156,11 +157,20 @@ export class Regrade {
     const kept = new Set(this.kept.map(({ result }) => result.key));
     const submissions = found.submissions.map((submission, i) => {
       checkNotTooLate(submission, this.matches[i]?.row, this.run);
-      const source = this.doubtfulSource(submission, i);
-      const note = `This hand-in replaces ${source}, which has the same name.`;
-      return source === undefined ? submission : { ...submission, notes: [...submission.notes, note] };
+      const replaces = this.replacedSource(submission, i);
+      if (replaces === undefined) return submission;
+      this.records.set(submission.key, { ...this.records.get(submission.key)!, replaces });
+      const note = `This hand-in replaces ${replaces}, which has the same name.`;
+      return { ...submission, notes: [...submission.notes, note] };
     });
     return { ...found, submissions: submissions.filter(({ key }) => !kept.has(key)) };
+  }
+
+  /** Like `doubtfulSource`, but it is remembered while the files stay the same, so a repeated run has the same note. */
+  private replacedSource(submission: Submission, i: number): string | undefined {
+    const row = this.matches[i]?.row;
+    if (row === undefined) return undefined;
+    return row.result.filesHash === hashOfFiles(submission.files) ? row.replaces : this.doubtfulSource(submission, i);
   }
 
   /** The source of the row that a submission replaces, if it has other files and may be a namesake's. */

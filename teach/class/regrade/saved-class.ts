@@ -39,6 +39,8 @@ export interface RowRecord {
   readonly typekv?: string;
   /** The version of that TypeKV, if it is known. */
   readonly version?: string;
+  /** The source of the hand-in that these files have replaced, if only the name has matched them. */
+  readonly replaces?: string;
 }
 
 const maybeText = optional(text);
@@ -50,7 +52,7 @@ export const CLASS_RECORD_SHAPE = fields<ClassRecord>({
   rows: table(
     fields<RowRecord>({
       ...{ student: STUDENT, rules: optional(isObject) },
-      ...{ course: maybeText, roster: maybeText, typekv: maybeText, version: maybeText },
+      ...{ course: maybeText, roster: maybeText, typekv: maybeText, version: maybeText, replaces: maybeText },
     }),
   ),
 });

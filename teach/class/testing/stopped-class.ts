@@ -1,0 +1,65 @@
+/**
+ * Runs `npx typekv class` without its slow steps, and stops it on request: `node stopped-class.ts STOP HOME...`. It
+ * runs the words of `HOME/command` in each home. A solution fails the tests whose ids begin as its comment says.
+ *
+ * STOP is `never`, `grade` to wait forever in the first grade, or the number of the write at which it is killed.
+ */
+import fs from 'node:fs';
+import { createRequire } from 'node:module';
+import { join, resolve } from 'node:path';
+
+import { EDITION } from '#grader/catalogue/course';
+import { select } from '#grader/run/plan/plan';
+import { decodeText } from '#kit/decode-text';
+import type { GradeJob } from '#teach/class/jobs/job';
+
+const [stop, ...homes] = process.argv.slice(2);
+const load = createRequire(__filename);
+
+function replaceModule(name: string, exports: object): void {
+  load.cache[load.resolve(name)] = { exports, loaded: true } as NodeJS.Module;
+}
+
+async function run({ files, options }: GradeJob): Promise<object> {
+  if (stop === 'grade') await new Promise(() => setInterval(() => console.log('grading'), 50));
+  const fails = /fails (\S+)/.exec(atob(Object.values(files)[0]!))![1]!;
+  const tests = select({ parts: options.parts }, EDITION).tests.map(({ test: { id, points } }) => ({
+    ...{ id, name: id, points, seedsRun: 1, events: 1, traceHash: null },
+    ...(id.startsWith(fails) ? { verdict: 'crash', earned: 0 } : { verdict: 'pass', earned: points }),
+  }));
+  const results = { earned: 0, possible: 0, wallSeconds: 0, cpuSeconds: 0, parts: [{ part: 'lab1', tests }] };
+  return { kind: 'graded', results, reports: [] };
+}
+
+replaceModule('#teach/class/open-queue', { openQueue: async () => ({ queue: { run, close: async () => {} } }) });
+replaceModule('#teach/class/type-errors', { typeErrorsOf: async () => new Map() });
+replaceModule('#cli/pack/stub-texts', { stubTexts: async () => new Map() });
+replaceModule('#grader/output/html-bundle', { htmlBundle: () => '' });
+replaceModule('#grader/remembered/fingerprint', { typekvFingerprint: () => ({ hash: 'this' }) });
+replaceModule('#teach/class/similarity/find-similar', { findSimilar: () => [] });
+
+let writes = 0;
+for (const name of ['writeFileSync', 'appendFileSync', 'renameSync', 'unlinkSync', 'mkdirSync', 'rmdirSync'] as const) {
+  const original = fs[name] as (path: unknown, ...rest: unknown[]) => unknown;
+  const counted = (path: unknown, ...rest: unknown[]): unknown => {
+    if (!resolve(String(path)).startsWith(resolve('grades')) || String(++writes) !== stop)
+      return original(path, ...rest);
+    // The kill comes in the middle of a file.
+    const content = rest[0] as string | Uint8Array;
+    if (name.endsWith('FileSync')) original(path, content.slice(0, Math.floor(content.length / 2)));
+    return process.kill(process.pid, 'SIGKILL');
+  };
+  Object.assign(fs, { [name]: counted });
+}
+
+async function runAll(): Promise<void> {
+  const { runCommand } = load('#cli/main') as typeof import('#cli/main');
+  for (const home of homes) {
+    process.chdir(home);
+    const code = await runCommand(decodeText(fs.readFileSync(join(home, 'command'))).split(' '));
+    if (code !== 0) process.exitCode = code;
+  }
+  console.log(`writes: ${writes}`);
+}
+
+void runAll();
