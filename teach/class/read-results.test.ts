@@ -22,6 +22,7 @@ test('only the class.json of a class is accepted, and the message names the file
     JSON.stringify({ ...sampleClass, submissions: [sampleClass.submissions[0], sampleClass.submissions[0]] }),
     JSON.stringify(sampleClass).replace('"submissions/ada"', '"../ada"'),
     JSON.stringify(sampleClass).replace('"earned":20', '"earned":"20"'),
+    JSON.stringify(sampleClass).replace('"earned":20', '"earned":20,"score":5'),
   ]) {
     writeFileSync(file, text);
     expect(() => readClassResults('--since', file)).toThrow(`${file} is damaged`);

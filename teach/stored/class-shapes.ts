@@ -1,6 +1,7 @@
 /** The shapes of the files in a folder of `class`, as this version and all released ones write them. */
 import type { CostAdvice, CostGrowth } from '#grader/run/results';
 import type { Cause } from '#harness/verdict/cause';
+import { withSlashes } from '#server/system/paths';
 import type { ChangeCauses, SubmissionChange } from '#teach/class/changes';
 import type { Attempt, Identity, Student } from '#teach/class/downloads/student';
 import type * as Results from '#teach/class/results';
@@ -32,7 +33,7 @@ const maybeFlag = optional(flag);
 const mark = optional(oneOf(true));
 const time: Check = (value) => text(value) && !Number.isNaN(Date.parse(value as string));
 /** Keys become the names of files. */
-const key = matching(/^[a-z0-9-]+$/);
+const key = matching(/^[a-z0-9-]{1,240}$/);
 const partName = matching(/^[\w-]+$/);
 const state = oneOf('graded', 'unreadable', 'ambiguous', 'missing', 'no verdict');
 const platform = optional(oneOf('canvas', 'moodle', 'blackboard', 'brightspace', 'gradescope'));
@@ -126,7 +127,7 @@ const options = fields<Results.ClassOptions>({
   test: optional((value) => text(value) || texts(value)),
 });
 
-export const CLASS_RESULTS = fields<Results.ClassResults>({
+const results = fields<Results.ClassResults>({
   ...{ schema: oneOf(1), version: maybeText, options, possible: number, possibleScore: maybeNumber, account },
   tests: list(
     fields<Results.ClassTest>({ id: text, part: text, name: text, points: number, references: text, gate: mark }),
@@ -140,6 +141,13 @@ export const CLASS_RESULTS = fields<Results.ClassResults>({
   assignment: optional(fields({ name: text, ownTestsHash: maybeText })),
 });
 
+export const CLASS_RESULTS = withRule<Results.ClassResults>(
+  results,
+  'possibleScore',
+  ({ possibleScore, submissions }) =>
+    possibleScore !== undefined || submissions.every(({ score }) => score === undefined),
+);
+
 const times = fields<Results.SubmissionTimes>({ readAt: optional(time), wallSeconds: number, cpuSeconds: number });
 
 export const CLASS_TIMES = fields<Results.ClassTimes>({
@@ -152,7 +160,14 @@ export const FINISHED_GRADE = fields({ inputs: text, grade: fields(grade), times
 
 /** These files are deleted, so a name must not leave the folder of its submission. */
 const relativePath: Check = (value) =>
-  text(value) && (value as string).split(/[/\\]/).every((name) => name !== '..' && !name.includes('\0'));
+  text(value) &&
+  withSlashes(value as string)
+    .split('/')
+    .every(isFileName);
+
+function isFileName(name: string): boolean {
+  return name !== '..' && !name.includes('\0') && name.length <= 255;
+}
 
 export const WRITTEN_FILES = fields({ filesHash: nullable(text), names: list(relativePath) });
 

@@ -17,7 +17,7 @@ import { pathOfPage, studentTermPage, termCsv, termPage } from './term-views';
 
 /** Lists the pages and the files to import of the last run, so that the next one removes these and no others. */
 const WRITTEN = '.written';
-const WRITTEN_PATH = /^(?:students\/[\w-]+\.html|import\/[\w-]+\/import-\w+\.csv)$/gm;
+const WRITTEN_PATH = /^(?:students\/[\w-]{1,240}\.html|import\/[\w-]{1,240}\/import-\w{1,20}\.csv)$/gm;
 
 export const TERM_USE: FolderUse = { command: 'term', marker: WRITTEN };
 

@@ -11,6 +11,7 @@ import type { RandomIntegers } from '#harness/checkers/linearizability/random/ra
 import { fuzz, mutatedBytes } from '#harness/testing/fuzz';
 import { RELEASED_FILES } from '#harness/testing/released-files';
 import { makeTemporaryFolder, removeFolder } from '#server/system/files';
+import { treeFiles } from '#server/system/list-files';
 import { changesSince } from '#teach/class/changes';
 import { ClassFolder, writtenFiles } from '#teach/class/class-folder';
 import { classCsv } from '#teach/class/csv';
@@ -19,7 +20,7 @@ import { studentPage } from '#teach/class/overview/student-page';
 import { readClassResults } from '#teach/class/read-results';
 import { changeLines } from '#teach/class/regrade/change-log';
 import { Regrade } from '#teach/class/regrade/regrade';
-import type { ClassResults, SubmissionResult } from '#teach/class/results';
+import type { ClassResults, SubmissionFailure, SubmissionResult } from '#teach/class/results';
 import { gradeSummary } from '#teach/class/summary';
 import { sampleClass } from '#teach/class/testing/sample-class';
 import { term } from '#teach/commands/term';
@@ -41,10 +42,12 @@ const TIME = '2020-03-13T10:00:00Z';
 const lastChanges = { lab4a: { commit: 'c', time: TIME, written: TIME, ancestorTime: TIME, hasEarlierWork: true } };
 const repository = { address: 'https://git.example/a.git', commit: 'c', time: TIME, lastChanges, leftOut: 'Later.' };
 const cost = { function: 'f', work: 'w', unit: 'u', value: 2, reference: 1, docs: 'docs/lab1.md#a' };
-const failure = {
+const failure: SubmissionFailure = {
   ...sampleClass.submissions[1]!.tests[1]!.failure!,
-  ...{ unsafe: true, clause: 'f returned 1', cause: { kind: 'uncaught error', name: 'Stopped', error: 'Stopped: a' } },
-} as const;
+  unsafe: true,
+  clause: 'f returned 1',
+  cause: { kind: 'uncaught error', name: 'Stopped', error: 'Stopped: a' },
+};
 
 /** Adds the optional fields that the recorded students do not have. */
 function enriched(row: SubmissionResult): SubmissionResult {
@@ -126,19 +129,40 @@ const FILES = [
   ...Array<string>(4).fill('exam/.prepared/student-1.json'),
   ...['exam/exam.json', 'exam/sheets/student-1.html', 'exam/keys.html', 'term/.written'],
 ];
-const INPUTS_PER_SEED = 10;
+const INPUTS_PER_SEED = 20;
 
 const readJson = (name: string): unknown => JSON.parse(readFileSync(join(home, name), 'utf8'));
-/** Some questions are about `undefined`, and the pages have scripts. Damage can repeat these words. */
-const badWords = (text: string): string[] => text.match(/NaN|Infinity|undefined|\[object Object]/g) ?? [];
 
-function check(random: RandomIntegers): number {
+function badWords(pages: string): string[] {
+  const visible = pages.replace(/<script[^]*?<\/script>/g, '');
+  return [...visible.matchAll(/NaN|Infinity|undefined|\[object Object]/g)].map(({ index }) =>
+    visible.slice(Math.max(0, index - 80), index + 20),
+  );
+}
+
+/** Restores a course, without its own lab: to load that would take most of the time. */
+function restoreCourse(random: RandomIntegers): ClassResults {
   removeFolder(home);
   RELEASED_FILES.restore(random.pick(RECORDED), home, COURSE_FOLDER);
+  const edit = (file: string, from: RegExp, to: string): void =>
+    writeFileSync(file, readFileSync(file, 'utf8').replace(from, to));
+  edit(course, /^ *(?:labs|tests): .*\n|, greet: 5/gm, '');
+  // Some titles and questions have this word.
+  for (const name of ['grades/class.json', ...treeFiles(home, 'exam', { isSkipped: () => false })])
+    edit(join(home, name), /undefined/g, 'nothing');
+  const record = 'grades/.finished/_class.json';
+  writeFileSync(join(home, record), JSON.stringify({ ...(readJson(record) as object), ownSourcesHash: undefined }));
   const recorded = readClassResults('--out', classFile);
-  const submissions = recorded.submissions.map((row) => (row.state === 'graded' ? enriched(row) : row));
-  const original = random.chance(70) ? { ...recorded, submissions } : recorded;
-  writeFileSync(classFile, JSON.stringify(original));
+  const submissions = recorded.submissions.map((row) =>
+    row.state === 'graded' && random.chance(70) ? enriched(row) : row,
+  );
+  const results = { ...recorded, submissions, assignment: { name: recorded.assignment!.name } };
+  writeFileSync(classFile, JSON.stringify(results));
+  return results;
+}
+
+function check(random: RandomIntegers): number {
+  const original = restoreCourse(random);
   const { inputs } = readJson('grades/.finished/student-1.json') as { inputs: string };
 
   const name = random.pick(FILES);
@@ -146,7 +170,7 @@ function check(random: RandomIntegers): number {
   const bytes = readFileSync(file);
   const show = (): string[] =>
     name.startsWith('exam/') ? showExam(original, rewrites) : [...showClass(original, inputs), ...showTerm()];
-  const wordsBefore = badWords(withOutput(show));
+  expect(badWords(withOutput(show))).toEqual([]);
   for (let i = 0; i < INPUTS_PER_SEED; i++) {
     const isField = name.endsWith('.json') && random.chance(80);
     const damaged = isField
@@ -154,10 +178,7 @@ function check(random: RandomIntegers): number {
       : mutatedBytes(random, bytes);
     writeFileSync(file, damaged);
     try {
-      const words = badWords(withOutput(show));
-      const isInInput = !isField && badWords(String(damaged)).length > 0;
-      expect(isInInput ? [] : words.slice(wordsBefore.length)).toEqual([]);
-      process.stderr.write('ACCEPTED\n');
+      expect(badWords(withOutput(show))).toEqual([]);
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       // A file that is valid can still belong to another assignment or exam. Then the refusal names its folder.
@@ -168,4 +189,4 @@ function check(random: RandomIntegers): number {
 }
 
 test('a damaged file gives a result without NaN or undefined, or a refusal that names it', () =>
-  fuzz('stored results', 6, check));
+  fuzz('stored results', 5, check));

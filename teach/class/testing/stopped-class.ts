@@ -8,6 +8,7 @@ import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 
+import type * as Main from '#cli/main';
 import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
 import { decodeText } from '#kit/decode-text';
@@ -53,7 +54,7 @@ for (const name of ['writeFileSync', 'appendFileSync', 'renameSync', 'unlinkSync
 }
 
 async function runAll(): Promise<void> {
-  const { runCommand } = load('#cli/main') as typeof import('#cli/main');
+  const { runCommand } = load('#cli/main') as typeof Main;
   for (const home of homes) {
     process.chdir(home);
     const code = await runCommand(decodeText(fs.readFileSync(join(home, 'command'))).split(' '));
