@@ -6,7 +6,6 @@ import { asJson, gradescope } from '#grader/output/write-results';
 import type { GradeResults } from '#grader/run/results';
 import { makeFolder } from '#kit/engines/make-folder';
 import { visibleTexts } from '#kit/visible-text';
-import { listNames } from '#server/system/list-files';
 import { CLASS_TIMES, FINISHED_GRADE, WRITTEN_FILES } from '#teach/stored/class-shapes';
 import { type FolderUse, refuseForeignFolder } from '#teach/stored/folder-lock';
 import type { Check } from '#teach/stored/shapes';
@@ -127,8 +126,7 @@ export class ClassFolder {
     const file = join(this.path, CLASS_FILE);
     const before = existsSync(file) ? readClassResults('--out', file).submissions : [];
     makeFolder(join(this.path, 'submissions'));
-    for (const name of listNames(join(this.path, 'submissions')))
-      if (!keys.has(name) && before.some(({ key }) => key === name)) this.remove(name);
+    for (const { key } of before) if (!keys.has(key)) this.remove(key);
     writeWhole(file, asJson(results));
     const times = readTimes(this.path);
     if (times === undefined) return;

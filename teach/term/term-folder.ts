@@ -8,7 +8,7 @@ import { listNames } from '#server/system/list-files';
 import { studentKeys } from '#teach/class/downloads/student-keys';
 import type { ProblemGroup } from '#teach/class/problems';
 import type { Gradebook, WrittenGradebook } from '#teach/gradebook/gradebook';
-import type { FolderUse } from '#teach/stored/folder-lock';
+import { type FolderUse, refuseForeignFolder } from '#teach/stored/folder-lock';
 import { readStoredText } from '#teach/stored/stored-files';
 
 import { namesOf } from './term-problems';
@@ -28,8 +28,9 @@ export interface Term {
   readonly gradebooks: readonly Gradebook[];
 }
 
-/** @throws DamagedFile */
+/** @throws UsageError if the folder has other files, which ours could overwrite */
 export function writeTerm(out: string, { table, groups, gradebooks }: Term): WrittenGradebook[] {
+  refuseForeignFolder(out, TERM_USE);
   const earlier = readStoredText(join(out, WRITTEN), 'name a new folder')?.match(WRITTEN_PATH);
   for (const path of earlier ?? []) removeIfExists(join(out, path));
   const write = (path: string, content: string): void => {
