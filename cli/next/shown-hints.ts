@@ -18,7 +18,7 @@ export class ShownHints {
     private readonly testId: string,
     private readonly hints: readonly string[],
   ) {
-    this.cache = new SolutionCache('hints', solution);
+    this.cache = new SolutionCache('hints', solution, ({ count }) => Number.isSafeInteger(count));
   }
 
   get count(): number {

@@ -35,3 +35,14 @@ test('a damaged file has no entries, even if it is valid JSON', () => {
   rmSync(cacheFolder(name), { recursive: true });
   expect(read).toEqual(Object.entries(entries));
 });
+
+test('the valid entries of an earlier release are kept', () => {
+  const name = `released-test-${process.pid}`;
+  const cache = new SolutionCache<object>(name, { folder } as Solution, ({ count }) => count === 2);
+  cache.write({});
+  const file = join(cacheFolder(name), readdirSync(cacheFolder(name))[0]!);
+  writeFileSync(file, JSON.stringify({ schema: 1, [name]: { a: { count: 2 }, b: { count: '2' }, c: null } }));
+  const read = cache.read();
+  rmSync(cacheFolder(name), { recursive: true });
+  expect(read).toEqual({ a: { count: 2 } });
+});

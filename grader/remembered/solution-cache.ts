@@ -1,10 +1,12 @@
 import { createHash } from 'node:crypto';
-import { statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { cacheFolder, readCache, writeCache } from '#grader/cache-folder';
 import { isFileError } from '#grader/file-error';
 import type { Solution } from '#grader/run/plan/solution';
+import { isRecord } from '#harness/workers/pool/protocol';
+import { decodeText } from '#kit/decode-text';
 import { discardFiles, realPath } from '#server/system/files';
 import { listNames } from '#server/system/list-files';
 
@@ -15,16 +17,37 @@ const MAX_FILES = 500;
 export class SolutionCache<Entry> {
   private readonly file: string;
 
+  /**
+   * @param isEntry for data that cannot be computed again. The files of earlier releases have no checksum, so their
+   *   entries are read only if they pass this check. Default: such a file is ignored
+   */
   constructor(
     private readonly name: string,
     solution: Solution,
+    private readonly isEntry?: (entry: Readonly<Record<string, unknown>>) => boolean,
   ) {
     this.file = `${createHash('sha256').update(realPath(solution.folder)).digest('hex').slice(0, 16)}.json`;
   }
 
   /** Reads the entries. Empty if the file is missing or is damaged. */
   read(): Record<string, Entry> {
-    return (readCache(this.name, this.file) ?? {}) as Record<string, Entry>;
+    return (readCache(this.name, this.file) ?? this.readReleased()) as Record<string, Entry>;
+  }
+
+  private readReleased(): object {
+    const { name, isEntry } = this;
+    if (isEntry === undefined) return {};
+    try {
+      const content = JSON.parse(decodeText(readFileSync(join(cacheFolder(name), this.file)))) as Record<
+        string,
+        object
+      >;
+      return Object.fromEntries(
+        Object.entries(content[name]!).filter(([, entry]) => isRecord(entry) && isEntry(entry)),
+      );
+    } catch {
+      return {};
+    }
   }
 
   /** Writes the entries. Write errors are ignored, because the grade must not fail for lack of a cache. */

@@ -1,4 +1,5 @@
 import { SolutionCache } from '#grader/remembered/solution-cache';
+import { isRecord } from '#harness/workers/pool/protocol';
 
 import { compareGrades } from './compare-grades';
 import type { GradeResults, PartResult } from './results';
@@ -21,7 +22,7 @@ export class SavedGrades {
   private readonly assumed: string;
 
   constructor(solution: Solution, assumed: ReadonlySet<string>) {
-    this.cache = new SolutionCache('grades', solution);
+    this.cache = new SolutionCache('grades', solution, isSavedGrade);
     this.grades = this.cache.read();
     this.assumed = [...assumed].sort().join();
   }
@@ -50,6 +51,15 @@ export class SavedGrades {
   private key(part: string): string {
     return this.assumed === '' ? part : `${part} with ${this.assumed} assumed`;
   }
+}
+
+function isSavedGrade({ result }: Readonly<Record<string, unknown>>): boolean {
+  const isTest = (test: unknown): boolean =>
+    isRecord(test) &&
+    typeof test['id'] === 'string' &&
+    Number.isFinite(test['earned']) &&
+    Number.isFinite(test['points']);
+  return isRecord(result) && Array.isArray(result['tests']) && result['tests'].every(isTest);
 }
 
 /** Strips the failure details, because comparing grades needs only verdicts and points. */
