@@ -8,7 +8,7 @@ import { makeFolder } from '#kit/engines/make-folder';
 import { visibleTexts } from '#kit/visible-text';
 import { CLASS_TIMES, FINISHED_GRADE, WRITTEN_FILES } from '#teach/stored/class-shapes';
 import { type FolderUse, refuseForeignFolder } from '#teach/stored/folder-lock';
-import type { Check } from '#teach/stored/shapes';
+import type { Check } from '#grader/shapes';
 import { DamagedFile, readStoredJson, writeWhole } from '#teach/stored/stored-files';
 
 import { filesOfRelease, moveAside, removeFiles } from './own-files';

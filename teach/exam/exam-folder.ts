@@ -14,7 +14,7 @@ import { visibleText } from '#kit/visible-text';
 import { copyFiles, removeFolder } from '#server/system/files';
 import { withSlashes } from '#server/system/paths';
 import type { FolderUse } from '#teach/stored/folder-lock';
-import { type Check, count, fields, flag, list, number, oneOf, optional, text } from '#teach/stored/shapes';
+import { type Check, count, fields, flag, list, number, oneOf, optional, text } from '#grader/shapes';
 import { DamagedFile, readStoredJson, readStoredText, writeWhole } from '#teach/stored/stored-files';
 
 import { KEY_PLACE, isExam } from './check-exam';

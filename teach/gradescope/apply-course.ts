@@ -11,7 +11,7 @@ import {
   type SubmissionMetadata,
   scoredGrade,
 } from '#teach/course/gradescope-score';
-import { fields, list, number, optional, text, whyInvalid } from '#teach/stored/shapes';
+import { fields, list, number, optional, text, whyInvalid } from '#grader/shapes';
 
 const GRADE = fields<GradescopeGrade>({
   score: optional(number),

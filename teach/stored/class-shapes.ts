@@ -24,7 +24,7 @@ import {
   table,
   text,
   withRule,
-} from './shapes';
+} from '#grader/shapes';
 
 const texts = list(text);
 const maybeText = optional(text);

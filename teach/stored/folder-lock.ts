@@ -19,7 +19,7 @@ import { visibleText } from '#kit/visible-text';
 import { discardFiles, realPath } from '#server/system/files';
 import { listNames } from '#server/system/list-files';
 
-import { count, fields, text } from './shapes';
+import { count, fields, text } from '#grader/shapes';
 import { DamagedFile, readStoredJson, unfinishedName, writeWhole } from './stored-files';
 
 export const LOCK_FOLDER = '.typekv-lock';

@@ -8,7 +8,7 @@ import { makeFolder } from '#kit/engines/make-folder';
 import { visibleText } from '#kit/visible-text';
 import { replaceFile } from '#server/system/files';
 
-import { type Check, whyInvalid } from './shapes';
+import { type Check, whyInvalid } from '#grader/shapes';
 
 export class DamagedFile extends UsageError {
   /** @param remedy what to do without a backup, as the end of a sentence */

@@ -1,6 +1,6 @@
 /**
- * Goal: a folder of grades loses nothing, whenever `class` is killed, and whoever else runs it. Method: real processes
- * of the command, whose grades are made up, regrade one student and remove another.
+ * Goal: a folder of grades loses nothing, even if `class` is killed, or if two people run it at once. Method: real
+ * processes of the command, whose grades are made up, regrade one student and remove another.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, readdirSync, rmdirSync, writeFileSync } from 'node:fs';

@@ -9,7 +9,7 @@ import type { SubmissionChange } from '#teach/class/changes';
 import { type ClassFolder, readRecord, recordPath } from '#teach/class/class-folder';
 import type { ClassResults } from '#teach/class/results';
 import { CHANGES, CLASS_RESULTS } from '#teach/stored/class-shapes';
-import { fields, text } from '#teach/stored/shapes';
+import { fields, text } from '#grader/shapes';
 
 import { appendChanges } from './change-log';
 import { CLASS_RECORD, CLASS_RECORD_SHAPE, type ClassRecord } from './saved-class';

@@ -10,7 +10,7 @@ import type { ClassResults, SubmissionResult } from '#teach/class/results';
 import { withoutCredentials } from '#teach/hand-in/git-addresses';
 import type { StoredOwnTests } from '#teach/own-tests/same-tests';
 import { STUDENT } from '#teach/stored/class-shapes';
-import { fields, isObject, list, optional, table, text } from '#teach/stored/shapes';
+import { fields, isObject, list, optional, table, text } from '#grader/shapes';
 
 import type { RowRules } from './row-rules';
 
