@@ -66,13 +66,23 @@ async function formatResult(result: OperationResult, notation: ByteNotation): Pr
 /** Splits a line into words. A word is text between spaces, or a JSON string. */
 function wordsOf(line: string): string[] {
   const words: string[] = [];
-  const unquoted = /\S+/g;
-  for (let found = unquoted.exec(line); found !== null; found = unquoted.exec(line)) {
-    const end = found[0].startsWith('"') ? endOfString(line, found.index) : Infinity;
-    if (end <= line.length && line.charAt(end).trim() === '') unquoted.lastIndex = end;
-    words.push(line.slice(found.index, unquoted.lastIndex));
+  for (let start = findFrom(line, /\S/g, 0); start < line.length;) {
+    const closed = line[start] === '"' ? endOfString(line, start) : Infinity;
+    const isQuoted = closed <= line.length && line.charAt(closed).trim() === '';
+    const end = isQuoted ? closed : findFrom(line, /\s/g, start);
+    words.push(line.slice(start, end));
+    start = findFrom(line, /\S/g, end);
   }
   return words;
+}
+
+/**
+ * The position of the next such character, or the end of the line. A pattern with a repetition, such as `\S+`, can
+ * overflow the stack on a word of several megabytes.
+ */
+function findFrom(line: string, character: RegExp, from: number): number {
+  character.lastIndex = from;
+  return character.exec(line)?.index ?? line.length;
 }
 
 /** Parses a word in the notation of scan output: `0x00ff` is hexadecimal, and any other word is text unless `hex`. */
