@@ -16,10 +16,10 @@ export interface LoopbackStore {
 
 /** The garbage collector begins with a sleep of many minutes, whose timer would outlive the test. */
 function withoutCollector(load: ProcessCode['load']): ProcessCode['load'] {
-  class GarbageCollector {
+  class IdleCollector {
     readonly start = () => (): void => undefined;
   }
-  return (name) => (name.endsWith('/garbage-collector') ? ({ GarbageCollector } as never) : load(name));
+  return (name) => (name.endsWith('/garbage-collector') ? ({ GarbageCollector: IdleCollector } as never) : load(name));
 }
 
 /** Runs a cluster of one production store with its scheduler in this process, on LevelDB and gRPC. For tests. */
