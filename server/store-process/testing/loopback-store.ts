@@ -19,7 +19,8 @@ function withoutCollector(load: ProcessCode['load']): ProcessCode['load'] {
   class IdleCollector {
     readonly start = () => (): void => undefined;
   }
-  return (name) => (name.endsWith('/garbage-collector') ? ({ GarbageCollector: IdleCollector } as never) : load(name));
+  const module = { GarbageCollector: IdleCollector } as never;
+  return (name) => (name.endsWith('/garbage-collector') ? module : load(name));
 }
 
 /** Runs a cluster of one production store with its scheduler in this process, on LevelDB and gRPC. For tests. */
