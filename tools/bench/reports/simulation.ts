@@ -1,0 +1,79 @@
+/** Prints the benchmarks of the simulation and its checkers. */
+import { UsageError } from '#grader/usage-error';
+import { benchLinearizability } from '#harness/checkers/linearizability/linearizability.bench';
+import { run as soakProtocol } from '#harness/testing/primary-backup/soak';
+import { TypeKVError } from '#kit/errors';
+import { manyRegions } from '#tools/bench/many-regions';
+import { pingPong } from '#tools/bench/ping-pong';
+import { storeSimulation } from '#tools/bench/store-simulation';
+import { commitLatencies, transactionsPerSecond } from '#tools/bench/transactions';
+
+import { print } from './print';
+
+const MESSAGES = 300_000;
+
+export async function benchSimulation(): Promise<void> {
+  // The first run warms up the JIT compiler.
+  for (const stores of [2, 2, 5, 50]) {
+    const begun = process.hrtime.bigint();
+    const events = await pingPong(stores, MESSAGES);
+    const perSecond = events / (Number(process.hrtime.bigint() - begun) / 1e9);
+    print(
+      `simulation: messages forwarded among ${stores} stores, hash and one invariant`,
+      `${Math.round(perSecond).toLocaleString('en')} events/s`,
+    );
+  }
+}
+
+export async function benchStore(): Promise<void> {
+  const { eventsPerSecond, operationsPerSecond } = await storeSimulation();
+  const what = 'store: 5 stores, 5 clients in a closed loop, swarm faults, all invariants';
+  print(what, `${Math.round(eventsPerSecond).toLocaleString('en')} events/s`);
+  print(what, `${Math.round(operationsPerSecond).toLocaleString('en')} acknowledged operations/s`);
+}
+
+export async function benchRegions(): Promise<void> {
+  const { idle, operationsPerSecond } = await manyRegions();
+  print('regions: 1,000 on 3 stores, idle', `${idle.toFixed(1)} virtual seconds per second`);
+  print(
+    'regions: 1,000 on 3 stores, one client on each of 10',
+    `${Math.round(operationsPerSecond).toLocaleString('en')} operations/s`,
+  );
+}
+
+export async function benchTransactions(): Promise<void> {
+  const what = 'transactions: 3 stores with 4 regions, 5 clients in a closed loop';
+  print(what, `${Math.round(await transactionsPerSecond()).toLocaleString('en')} transactions/s`);
+  for (const { protocol, regions, roundTrips } of await commitLatencies())
+    print(
+      `transactions: writing in ${regions} region${regions === 1 ? '' : 's'}, ${protocol}`,
+      `${roundTrips.toFixed(1)} round trips`,
+    );
+}
+
+const PROTOCOL_SEEDS = 10_000;
+
+/**
+ * Simulates a replicated register under all faults, and runs each seed twice. No run should fail, and both runs should
+ * have the same trace hash.
+ */
+export async function benchProtocol(): Promise<void> {
+  const begun = process.hrtime.bigint();
+  const seconds = (): number => Number(process.hrtime.bigint() - begun) / 1e9;
+  await soakProtocol({
+    firstSeed: 1,
+    seeds: PROTOCOL_SEEDS,
+    print: (line) => process.stdout.write(`${line}\n`),
+    seconds,
+  });
+}
+
+/** @throws UsageError if a published history cannot be read */
+export async function benchHistories(histories: string | undefined): Promise<void> {
+  try {
+    await benchLinearizability({ histories });
+  } catch (error) {
+    if (error instanceof TypeKVError) throw new UsageError(`--histories ${histories}: ${error.message}`);
+    throw error;
+  }
+}
