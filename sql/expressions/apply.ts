@@ -25,35 +25,14 @@ export function applyOperation(
   const found = made(operation, operands, session);
   // A folded constant forgets its operands, so that their memory is free. The planner needs those of a test.
   const isFolded = found.isConstant && found.test === undefined;
-  const consumed = operands.filter(
-    (operand, i) => isString(operand.type) && (isFolded || isConsumed(operand, operation, i)),
-  );
+  const consumed = operands.filter((operand) => isString(operand.type) && (isFolded || isConsumed(operand)));
   const built = isFolded || found.needsSession === true ? found : { ...found, origin: { operation, operands } };
   return counted(built, session.heldValues, consumed);
 }
 
-/** Whether nothing keeps the value of an operand after the operation. The value of a column belongs to its row. */
-function isConsumed({ slot, isConstant, subqueries }: Expression, operation: Operation, position: number): boolean {
-  if (slot !== undefined) return true;
-  return !isConstant && subqueries.length === 0 && !remembers(operation, position);
-}
-
-/** Whether an operation remembers the latest value of an operand: as a compiled pattern, or with `evaluatedOnce`. */
-function remembers(operation: Operation, position: number): boolean {
-  switch (operation.kind) {
-    case 'like':
-    case 'regexp':
-      return position === 1;
-    case 'between':
-    case 'case':
-      return position === 0;
-    case 'in':
-      return position < (operation.width ?? 1);
-    case 'call':
-      return operation.name === 'REGEXP_LIKE' || (position === 0 && ['NULLIF', 'FIELD'].includes(operation.name));
-    default:
-      return false;
-  }
+/** Whether an operand no longer holds its value after the operation. The value of a column belongs to its row. */
+function isConsumed({ slot, isConstant, subqueries }: Expression): boolean {
+  return slot !== undefined || (!isConstant && subqueries.length === 0);
 }
 
 /** The parts of a condition that the planner can use separately. They must all be true. */
@@ -82,9 +61,9 @@ function made(operation: Operation, operands: readonly Expression[], session: Se
     case 'in':
       return membership(operation.width ?? 1, operands, session);
     case 'like':
-      return like(first, second, operation.escape);
+      return like(first, second, operation.escape, session);
     case 'regexp':
-      return regexp(first, second);
+      return regexp(first, second, session);
     case 'case':
       return caseOf(operation.hasOperand === true, operands, session);
     case 'cast':

@@ -127,7 +127,7 @@ export function caseConditions(
     adapted.map(({ type }) => type),
     operation,
   );
-  const [first, again] = evaluatedOnce(operand);
+  const [first, again] = evaluatedOnce(operand, session.heldValues);
   return adapted.map((item, i) => buildComparisonAs(types[i]!, '=', [i === 0 ? first : again, item], session));
 }
 
@@ -152,7 +152,7 @@ export function between(
     pairs.types,
   );
   for (const type of pairs.types) checkRepertoire(shared ?? type, operands, 'between');
-  const [first, again] = evaluatedOnce(operand);
+  const [first, again] = evaluatedOnce(operand, session.heldValues);
   const above = buildComparisonAs(shared ?? pairs.types[0]!, '>=', [first, bounds[0]!], session);
   const below = buildComparisonAs(shared ?? pairs.types[1]!, '<=', [again, bounds[1]!], session);
   return { above, below, isPairwise: shared === undefined && pairs.isPairwise };

@@ -10,6 +10,7 @@ import {
   type Expression,
   constant,
   deriveExpression,
+  retained,
   evaluateWithQueries,
   asyncExpression,
   toBoolean,
@@ -70,19 +71,19 @@ export function buildIsTest(operand: Expression, what: 'NULL' | 'TRUE' | 'FALSE'
   );
 }
 
-export function like(operand: Expression, pattern: Expression, escape: string): Expression {
+export function like(operand: Expression, pattern: Expression, escape: string, session: SessionContext): Expression {
   return {
-    ...matched('like', operand, pattern, (text, collation) => likePattern(text, escape, collation)),
+    ...matched('like', [operand, pattern], session, (text, collation) => likePattern(text, escape, collation)),
     test: { kind: 'like', operand, pattern, escape },
   };
 }
 
-export function regexp(operand: Expression, pattern: Expression): Expression {
-  return matched('regexp', operand, pattern, regexpPattern);
+export function regexp(operand: Expression, pattern: Expression, session: SessionContext): Expression {
+  return matched('regexp', [operand, pattern], session, regexpPattern);
 }
 
 /** MySQL's `REGEXP_LIKE`. Its flags override the collation: `c` for case-sensitive, and `i` for the opposite. */
-export function regexpLike([operand, pattern, given]: readonly Expression[]): Expression {
+export function regexpLike([operand, pattern, given]: readonly Expression[], session: SessionContext): Expression {
   if (given?.isConstant === false) throw unsupported('REGEXP_LIKE with flags that are not constant');
   const value = given === undefined ? '' : given.evaluate([]);
   if (value === null) return constant(null, BOOLEAN);
@@ -91,21 +92,22 @@ export function regexpLike([operand, pattern, given]: readonly Expression[]): Ex
   // `m`: multiline mode. `n`: a dot also matches a newline. `u` (only `\n` ends a line) is always on.
   const modes = (flags.includes('m') ? '(?m)' : '') + (flags.includes('n') ? '(?s)' : '');
   const lastCase = flags.replace(/[^ci]/g, '').at(-1);
-  return matched('regexp_like', operand!, pattern!, (text, { isCaseSensitive }) =>
+  return matched('regexp_like', [operand!, pattern!], session, (text, { isCaseSensitive }) =>
     regexpPattern(modes + text, { isCaseSensitive: lastCase === undefined ? isCaseSensitive : lastCase === 'c' }),
   );
 }
 
 function matched(
   operation: string,
-  operand: Expression,
-  pattern: Expression,
+  [operand, pattern]: readonly [Expression, Expression],
+  session: SessionContext,
   compile: (pattern: string, collation: Collation) => Pattern,
 ): Expression {
   const { read, collation } = stringForm([operand, pattern], operation, true);
+  const latest = retained(pattern, session.heldValues);
   let last: { readonly pattern: Value; readonly compiled: Pattern } | undefined;
   return deriveExpression(BOOLEAN, [operand, pattern], (row) => {
-    const [value, by] = [operand.evaluate(row), pattern.evaluate(row)];
+    const [value, by] = [operand.evaluate(row), latest.evaluate(row)];
     if (value === null || by === null) return null;
     if (last?.pattern !== by) last = { pattern: by, compiled: compile(read(by, pattern.type), collation) };
     return booleanOf(last!.compiled.test(read(value, operand.type)));

@@ -108,6 +108,15 @@ export function counted(expression: Expression, held: HeldValues, consumed: read
   return holder;
 }
 
+/**
+ * For an operation that keeps the latest value of an operand. The result takes the value over from the operand, so
+ * that it still counts when the operation has released its operands.
+ */
+export function retained(operand: Expression, held: HeldValues): Expression {
+  const isComputed = !operand.isConstant && operand.slot === undefined;
+  return isComputed && isString(operand.type) ? counted(operand, held, [operand]) : operand;
+}
+
 /** An expression that is computed asynchronously, before `evaluate`. `compute` runs the subqueries of the operands. */
 export function asyncExpression(
   type: SqlType,
@@ -130,12 +139,12 @@ export function asyncExpression(
  * For an operation that needs its operand several times. The first expression evaluates the operand. The second one
  * returns that value again.
  */
-export function evaluatedOnce(operand: Expression): readonly [first: Expression, again: Expression] {
+export function evaluatedOnce(operand: Expression, held: HeldValues): readonly [first: Expression, again: Expression] {
   if (operand.isConstant || operand.slot !== undefined) return [operand, operand];
   let value: Value = null;
-  const { type, uses } = operand;
+  const { type, uses, evaluate } = retained(operand, held);
   return [
-    deriveExpression(type, [operand], (row) => (value = operand.evaluate(row))),
+    deriveExpression(type, [operand], (row) => (value = evaluate(row))),
     { type, evaluate: () => value, uses, isConstant: false, subqueries: [] },
   ];
 }

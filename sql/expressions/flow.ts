@@ -72,7 +72,7 @@ export function coalesce(values: readonly Expression[]): Expression {
 
 /** `NULLIF(a, b)`: NULL if the two are equal, else `a`. */
 export function nullIf(value: Expression, other: Expression, session: SessionContext): Expression {
-  const [first, again] = evaluatedOnce(value);
+  const [first, again] = evaluatedOnce(value, session.heldValues);
   const isEqual =
     isExact(value.type) && isExact(other.type)
       ? buildComparison('=', roundToDisplayScale(first), roundToDisplayScale(other), session)

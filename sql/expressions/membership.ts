@@ -86,7 +86,7 @@ export function isIn(
       'in',
     ),
   );
-  const loaded = operand.map(evaluatedOnce);
+  const loaded = operand.map((value) => evaluatedOnce(value, session.heldValues));
   const groups = new Map<string, Group>();
   for (let i = 0; i < items.length / width; i++) {
     const types = columns.map((column) => column.types[i]!);
