@@ -2,13 +2,12 @@
  * Checks the schema of SQL in an export. A right checksum does not prove that `kv export` has written it, and the
  * import merges it into the one schema that every statement of the cluster reads.
  */
+import { measureJson } from '#grader/json-text';
 import { type Check, count, fields, list, nullable, optional, table, text, whyInvalid } from '#grader/shapes';
 import { UsageError } from '#grader/usage-error';
 import type { Schema, SchemaJob } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
 import { decodeSchema } from '#sql/catalogue/schema';
-
-import { measureJson } from './json-text';
 
 /** A real schema has fewer than ten. */
 const LEVELS_MAX = 32;

@@ -20,14 +20,13 @@
  */
 import { crc32 } from 'node:zlib';
 
+import { measureJson } from '#grader/json-text';
 import { UsageError } from '#grader/usage-error';
 import { RESERVED_KEYS_START } from '#cluster/keys/key-ranges';
 import { TIMESTAMP_MS_MAX } from '#cluster/scheduler/timestamp-oracle';
 import { bytesOf, compareBytes, toHex } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import { composeTimestamp } from '#kit/timestamp';
-
-import { measureJson } from './json-text';
 
 export const DUMP_VERSION = 2;
 

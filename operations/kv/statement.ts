@@ -1,3 +1,4 @@
+import { endOfString } from '#grader/json-text';
 import { ByteNotation } from '#operations/byte-notation';
 import type { Data, ScanOptions } from '#server/connect/data';
 import type { RawOperations } from '#server/connect/raw-data';
@@ -5,7 +6,6 @@ import { UsageError } from '#grader/usage-error';
 import { bytesOf } from '#kit/bytes';
 
 import { DATA_OPERATIONS, type DataOperation, type OperationResult, formatRow } from './data-operations';
-import { endOfString } from './json-text';
 
 /** An operation on data, as a person types it in a transaction: `put greeting "hello world"`. */
 export interface Statement {

@@ -2,16 +2,15 @@
 import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { ClassicLevel } from 'classic-level';
-
 import type { CreateEngine } from '#kit/design/files';
 import type { WriteBatch } from '#kit/engine';
 import { CheckedEngine } from '#kit/engines/checked-engine';
 import type { BackendView, EngineBackend, MaybePromise } from '#kit/engines/engine-backend';
-import { isLocked, levelError } from '#kit/engines/level-error';
+import { levelError } from '#kit/engines/level-error';
 import { checkFormat, type EngineName, LAB_FILES, recordFormat } from '#kit/engines/level-files/format-file';
 import { makeFolder } from '#kit/engines/make-folder';
-import { removeFolder, syncFolder } from '#server/system/files';
+import { syncFolder } from '#server/system/files';
+import { type ProcessLock, takeLock } from '#server/system/process-lock';
 
 import { DirectoryFiles } from './directory-files';
 import type { DiskEngine, DiskOptions } from './disk-engine';
@@ -35,7 +34,7 @@ interface LabOptions extends DiskOptions {
 
 /** The files of the engine have a subfolder of their own, because an engine may remove files that it does not know. */
 class LabBackend implements EngineBackend {
-  private lock: ClassicLevel | undefined;
+  private lock: ProcessLock | undefined;
   private files: DirectoryFiles | undefined;
   private engine: EngineBackend | undefined;
 
@@ -69,7 +68,7 @@ class LabBackend implements EngineBackend {
       await engine?.close();
     } finally {
       await files?.close();
-      await lock?.close();
+      await lock?.release();
     }
   }
 
@@ -91,22 +90,4 @@ class LabBackend implements EngineBackend {
       throw levelError(`cannot open the database in ${directory}`, error);
     }
   }
-}
-
-/**
- * Node has no file locks, and a file with a process id outlives its process. An empty LevelDB holds a lock of the
- * operating system on Linux, macOS and Windows, which ends with the process.
- */
-async function takeLock(folder: string): Promise<ClassicLevel> {
-  const open = async (): Promise<ClassicLevel> => {
-    const lock = new ClassicLevel(folder);
-    await lock.open();
-    return lock;
-  };
-  return open().catch((error: unknown) => {
-    if (isLocked(error)) throw error;
-    // A power failure can damage the empty database.
-    removeFolder(folder);
-    return open();
-  });
 }

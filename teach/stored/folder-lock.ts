@@ -1,30 +1,22 @@
-/**
- * Lets one command at a time write a folder of results.
- *
- * Node has no file locks, but an open LevelDB holds a lock of the operating system on Linux, macOS and Windows. That
- * lock ends with its process, so nobody has to decide whether it is stale. A file beside it names the holder.
- */
+/** Lets one command at a time write a folder of results. A file beside the lock names its holder. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { hostname, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { ClassicLevel } from 'classic-level';
-
 import { print } from '#cli/print';
+import { count, fields, text } from '#grader/shapes';
 import { UsageError } from '#grader/usage-error';
 import { diskRemedy, isLocked } from '#kit/engines/level-error';
 import { makeFolder } from '#kit/engines/make-folder';
 import { visibleText } from '#kit/visible-text';
 import { discardFiles, realPath } from '#server/system/files';
 import { listNames } from '#server/system/list-files';
+import { LOCKED_FILE, type ProcessLock, takeLock } from '#server/system/process-lock';
 
-import { count, fields, text } from '#grader/shapes';
 import { DamagedFile, readStoredJson, unfinishedName, writeWhole } from './stored-files';
 
 export const LOCK_FOLDER = '.typekv-lock';
-/** The file that LevelDB locks. It is never removed: two commands could then lock two files with this name. */
-const LOCKED_FILE = 'LOCK';
 const HOLDER_FILE = 'holder.json';
 
 /** A command that has just taken the lock needs a moment to write its name. */
@@ -71,14 +63,13 @@ export async function withFolderLock<Result>(
   // A foreign folder must stay unchanged.
   if (!existsSync(folder)) refuseForeignFolder(out, use);
   makeFolder(folder);
-  const lock = await takeLock(out, folder);
+  const lock = await lockResults(out, folder);
   try {
     refuseOtherMachine(out, folder);
     refuseForeignFolder(out, use);
     return await asHolder(join(folder, HOLDER_FILE), use, work);
   } finally {
-    await lock?.close();
-    discardDatabase(folder);
+    await lock?.release();
   }
 }
 
@@ -98,25 +89,22 @@ async function asHolder<Result>(file: string, use: FolderUse, work: () => Result
 }
 
 /** @returns `undefined` if the drive has no locks */
-async function takeLock(out: string, folder: string): Promise<ClassicLevel | undefined> {
+async function lockResults(out: string, folder: string): Promise<ProcessLock | undefined> {
   // LevelDB would create the file so that only its owner can lock it, even in a folder of the whole staff.
   if (!existsSync(join(folder, LOCKED_FILE))) writeFileSync(join(folder, LOCKED_FILE), '', { flag: 'a' });
   for (let tries = 1; ; tries++) {
-    const lock = new ClassicLevel(realPath(folder));
-    const error = await lock.open().then(
-      () => undefined,
-      (thrown: Error) => (thrown.cause ?? thrown) as Error,
-    );
-    if (error === undefined) return lock;
-    const remedy = diskRemedy(error.message);
-    if (remedy !== undefined) throw new UsageError(`Cannot lock ${folder}: ${remedy}, then try again.`);
-    const isHeld = isLocked(error) && !NO_LOCKS.test(error.message);
-    // A power failure can damage the empty database.
-    if (!isHeld) discardDatabase(folder);
-    if (tries === TRIES) {
-      if (isHeld) throw new UsageError(`${inUse(out, readHolder(folder))} Wait until it has ended, or stop it.`);
-      print(`${out} cannot be locked (${error.message}). Make sure that no other command writes it now.`);
-      return undefined;
+    try {
+      return await takeLock(realPath(folder));
+    } catch (thrown) {
+      const error = ((thrown as Error).cause ?? thrown) as Error;
+      const remedy = diskRemedy(error.message);
+      if (remedy !== undefined) throw new UsageError(`Cannot lock ${folder}: ${remedy}, then try again.`);
+      if (tries === TRIES) {
+        if (isLocked(error) && !NO_LOCKS.test(error.message))
+          throw new UsageError(`${inUse(out, readHolder(folder))} Wait until it has ended, or stop it.`);
+        print(`${out} cannot be locked (${error.message}). Make sure that no other command writes it now.`);
+        return undefined;
+      }
     }
     await sleep(PAUSE_MS);
   }
@@ -147,12 +135,6 @@ function readHolder(folder: string): Holder | undefined {
     if (error instanceof DamagedFile || (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw error;
   }
-}
-
-/** Removes LevelDB's own files. This cannot take the lock from anybody: at worst, they try to open it again. */
-function discardDatabase(folder: string): void {
-  for (const name of listNames(folder))
-    if (name !== LOCKED_FILE && !name.startsWith(HOLDER_FILE)) discardFiles(join(folder, name));
 }
 
 export function userName(): string {

@@ -2,13 +2,16 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 
+import { measureJson } from '#grader/json-text';
+import { type Check, whyInvalid } from '#grader/shapes';
 import { UsageError } from '#grader/usage-error';
 import { tryDecode } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 import { visibleText } from '#kit/visible-text';
 import { replaceFile } from '#server/system/files';
 
-import { type Check, whyInvalid } from '#grader/shapes';
+/** Our files have about ten levels. Unknown fields are written again, and `JSON.stringify` is recursive. */
+const LEVELS_MAX = 100;
 
 export class DamagedFile extends UsageError {
   /** @param remedy what to do without a backup, as the end of a sentence */
@@ -42,17 +45,9 @@ export function readStoredJson<Content>(file: string, check: Check, remedy: stri
   } catch {
     throw new DamagedFile(file, 'it is not JSON', remedy);
   }
-  const why = isTooDeep(content) ? 'it is nested too deeply' : whyInvalid(content, check);
+  const why = measureJson(text).levels > LEVELS_MAX ? 'it is nested too deeply' : whyInvalid(content, check);
   if (why !== undefined) throw new DamagedFile(file, why, remedy);
   return content as Content;
-}
-
-/** Our files have about ten levels. Unknown fields are written again, and `JSON.stringify` is recursive. */
-const DEPTH_MAX = 100;
-
-function isTooDeep(value: unknown, depth = 0): boolean {
-  if (typeof value !== 'object' || value === null) return false;
-  return depth === DEPTH_MAX || Object.values(value).some((each) => isTooDeep(each, depth + 1));
 }
 
 /** Writes a file atomically, so that neither an interrupted run nor a power failure leaves a part of it. */

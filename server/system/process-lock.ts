@@ -1,0 +1,55 @@
+/**
+ * A lock that ends with its process, so that nobody has to decide whether it is stale.
+ *
+ * Node has no file locks, but an open LevelDB holds a lock of the operating system on Linux, macOS and Windows.
+ */
+import { join } from 'node:path';
+
+import { ClassicLevel } from 'classic-level';
+
+import { isLocked } from '#kit/engines/level-error';
+import { makeFolder } from '#kit/engines/make-folder';
+
+import { discardFiles } from './files';
+import { listNames } from './list-files';
+
+/** The file that LevelDB locks. It is never removed: two processes could then lock two files with this name. */
+export const LOCKED_FILE = 'LOCK';
+
+/** The names of all other files of LevelDB. */
+const DATABASE_FILE = /^(CURRENT|LOG|LOG\.old|MANIFEST-\d+|\d+\.(log|ldb|dbtmp))$/;
+
+export interface ProcessLock {
+  release(): Promise<void>;
+}
+
+/**
+ * @param folder a real path. It is created if necessary, and may have other files
+ * @throws Error of LevelDB or the file system. `isLocked` tells whether the lock is held already
+ */
+export async function takeLock(folder: string): Promise<ProcessLock> {
+  makeFolder(folder);
+  const database = await openDatabase(folder).catch((error: unknown) => {
+    if (isLocked(error)) throw error;
+    // A power failure can damage the empty database.
+    discardDatabase(folder);
+    return openDatabase(folder);
+  });
+  return {
+    async release() {
+      await database.close();
+      discardDatabase(folder);
+    },
+  };
+}
+
+async function openDatabase(folder: string): Promise<ClassicLevel> {
+  const database = new ClassicLevel(folder);
+  await database.open();
+  return database;
+}
+
+/** This cannot take the lock from anybody: at worst, they have to open the database again. */
+function discardDatabase(folder: string): void {
+  for (const name of listNames(folder)) if (DATABASE_FILE.test(name)) discardFiles(join(folder, name));
+}
