@@ -48,3 +48,23 @@ export function mutatedBytes(random: RandomIntegers, original: Uint8Array): Buff
   }
   return bytes;
 }
+
+export interface Mutations {
+  /** The replacements. One with the type of the replaced value is preferred. */
+  readonly values: readonly unknown[];
+  /** Chooses a field of an object, given those that it has. It may choose a new one. */
+  pickField(names: readonly string[]): string;
+}
+
+/** Returns a copy of parsed JSON in which one value, at any depth, is replaced or removed. */
+export function mutatedValue(random: RandomIntegers, value: unknown, mutations: Mutations, depth = 0): unknown {
+  const names = typeof value === 'object' && value !== null ? Object.keys(value) : [];
+  if (names.length === 0 || (depth > 0 && random.chance(10))) {
+    const { values } = mutations;
+    return random.pick(random.chance(60) ? values.filter((each) => typeof each === typeof value) : values);
+  }
+  const name = Array.isArray(value) ? random.pick(names) : mutations.pickField(names);
+  const child = mutatedValue(random, (value as Record<string, unknown>)[name], mutations, depth + 1);
+  if (!Array.isArray(value)) return { ...(value as object), [name]: child };
+  return value.toSpliced(Number(name), 1, ...random.pick([[child], [child], [child], [], [child, value[0]]]));
+}

@@ -10,7 +10,7 @@ import { Readable } from 'node:stream';
 import { SQL_PREFIX } from '#cluster/keys/key-ranges';
 import { PROJECT_ROOT } from '#grader/root';
 import type { RandomIntegers } from '#harness/checkers/linearizability/random/random-integers';
-import { fuzz, mutatedBytes } from '#harness/testing/fuzz';
+import { fuzz, mutatedBytes, mutatedValue } from '#harness/testing/fuzz';
 import { requireModule } from '#harness/testing/require-module';
 import { bytesOf } from '#kit/bytes';
 import { findColumn, findIndex } from '#kit/sql/table';
@@ -43,21 +43,17 @@ const TEXTS = ['', 'lock', 'write', 'sql', 'schema', 'reserved', '__proto__', '\
 const ODD_VALUES = [...NUMBERS, ...TEXTS, undefined, null, true, [], [null], {}, { hex: 'f'.repeat(20) }, { hex: 'f' }];
 const TIMESTAMPS = [undefined, '0', '-1', '1e9', ...[2n ** 61n, 2n ** 62n, 2n ** 63n, 2n ** 64n].map(String)];
 
-/** Returns a copy in which one value, at any depth, is replaced. */
-function mutatedValue(random: RandomIntegers, value: unknown, stopPercent = 0): unknown {
-  if (typeof value !== 'object' || value === null || random.chance(stopPercent))
-    return random.pick(typeof value === 'number' && random.chance(50) ? NUMBERS : ODD_VALUES);
-  const copy = (Array.isArray(value) ? [...(value as unknown[])] : { ...value }) as Fields;
-  const name = random.pick([...Object.keys(copy), Array.isArray(value) ? '0' : random.pick(['cf', 'space', 'views'])]);
-  copy[name] = mutatedValue(random, copy[name], 20);
-  return copy;
+function mutatedFields(random: RandomIntegers, fields: Fields): Fields {
+  const pickField = (names: readonly string[]): string =>
+    random.pick([...names, random.pick(['cf', 'space', 'views'])]);
+  return mutatedValue(random, fields, { values: ODD_VALUES, pickField }) as Fields;
 }
 
 /** The tables get new names, because the cluster has those of earlier imports. */
 function anySchema(random: RandomIntegers): Fields {
   const schema = JSON.parse(SCHEMA['value'] as string) as { tables: Fields[] };
   for (const table of schema.tables) table['name'] = `t${random.below(2 ** 30)}`;
-  return { ...SCHEMA, value: withNesting(JSON.stringify(random.chance(70) ? mutatedValue(random, schema) : schema)) };
+  return { ...SCHEMA, value: withNesting(JSON.stringify(random.chance(70) ? mutatedFields(random, schema) : schema)) };
 }
 
 function withChecksum(header: Fields, number: number, fields: Fields): Fields {
@@ -71,7 +67,7 @@ function withChecksum(header: Fields, number: number, fields: Fields): Fields {
 }
 
 function anyExport(random: RandomIntegers): Uint8Array {
-  const sometimes = (fields: Fields): Fields => (random.chance(6) ? (mutatedValue(random, fields) as Fields) : fields);
+  const sometimes = (fields: Fields): Fields => (random.chance(6) ? mutatedFields(random, fields) : fields);
   const isFirstVersion = random.chance(30);
   const hasSql = !isFirstVersion && random.chance(60);
   // With tables, a leap of the timestamps waits for the leases of SQL servers.

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { select } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 import type { RandomIntegers } from '#harness/checkers/linearizability/random/random-integers';
-import { fuzz, mutatedBytes } from '#harness/testing/fuzz';
+import { fuzz, mutatedBytes, mutatedValue } from '#harness/testing/fuzz';
 import { RELEASED_FILES } from '#harness/testing/released-files';
 import { makeTemporaryFolder, removeFolder } from '#server/system/files';
 import { treeFiles } from '#server/system/list-files';
@@ -66,14 +66,10 @@ function enriched(row: SubmissionResult): SubmissionResult {
 
 const VALUES = [undefined, null, true, 0, -1, 0.5, 1e15, 1e308, '', 'x', 'constructor', '../x', [], [null], {}, [{}]];
 
-function mutatedValue(random: RandomIntegers, value: unknown, depth = 0): unknown {
-  const names = typeof value === 'object' && value !== null ? Object.keys(value) : [];
-  if (names.length === 0 || (depth > 0 && random.chance(10)))
-    return random.pick(random.chance(60) ? VALUES.filter((each) => typeof each === typeof value) : VALUES);
-  const name = names.includes('submissions') && random.chance(70) ? 'submissions' : random.pick(names);
-  const child = mutatedValue(random, (value as Record<string, unknown>)[name], depth + 1);
-  if (!Array.isArray(value)) return { ...(value as object), [name]: child };
-  return value.toSpliced(Number(name), 1, ...random.pick([[child], [child], [child], [], [child, value[0]]]));
+function mutatedFile(random: RandomIntegers, bytes: Buffer): string {
+  const pickField = (names: readonly string[]): string =>
+    names.includes('submissions') && random.chance(70) ? 'submissions' : random.pick(names);
+  return JSON.stringify(mutatedValue(random, JSON.parse(String(bytes)), { values: VALUES, pickField }));
 }
 
 function showClass(original: ClassResults, cachedInputs: string): string[] {
@@ -173,9 +169,7 @@ function check(random: RandomIntegers): number {
   expect(badWords(withOutput(show))).toEqual([]);
   for (let i = 0; i < INPUTS_PER_SEED; i++) {
     const isField = name.endsWith('.json') && random.chance(80);
-    const damaged = isField
-      ? JSON.stringify(mutatedValue(random, JSON.parse(String(bytes))))
-      : mutatedBytes(random, bytes);
+    const damaged = isField ? mutatedFile(random, bytes) : mutatedBytes(random, bytes);
     writeFileSync(file, damaged);
     try {
       expect(badWords(withOutput(show))).toEqual([]);
