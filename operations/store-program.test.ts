@@ -42,3 +42,16 @@ test.each([
   expect(Object.keys(JSON.parse(program.words[0]!) as object)).toEqual(present);
   expect(Object.entries(program).find(([, value]) => value === false)?.[0]).toBe(feature);
 });
+
+test("a store has two arenas of malloc, unless the operator's environment names another number", () => {
+  const arenas = (): string | undefined => storeProgram('reference').env['MALLOC_ARENA_MAX'];
+  const { env } = process;
+  try {
+    process.env = {};
+    expect(arenas()).toBe('2');
+    process.env = { MALLOC_ARENA_MAX: '8' };
+    expect(arenas()).toBe('8');
+  } finally {
+    process.env = env;
+  }
+});

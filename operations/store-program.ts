@@ -24,6 +24,12 @@ const REGION_PARTS = ['lab3a', 'lab3b', 'lab3c'];
 /** The default of Node 20. That of Node 24 takes about 100 MB more, and makes a store no faster. */
 const YOUNG_HEAP = '--max-semi-space-size=16';
 
+/**
+ * By default, glibc's `malloc` gives each thread its own arena, and each arena keeps the large buffers that were freed
+ * in it. With large values, that costs about 100 MB. Other C libraries ignore this variable.
+ */
+const MALLOC_ARENA_MAX = '2';
+
 export interface StoreProgramOptions {
   /** The value of `--assume`. Default: no part. */
   readonly assume?: string | undefined;
@@ -69,7 +75,7 @@ export function storeProgram(
     script: join(PROJECT_ROOT, 'operations', 'store-process.ts'),
     words: [folders, sqlFolders(solution), engine].map((value) => JSON.stringify(value)),
     execArgv: [YOUNG_HEAP, '-r', TYPESCRIPT_HOOK, ...execArgv],
-    env: process.env,
+    env: { MALLOC_ARENA_MAX, ...process.env },
   };
 }
 
