@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { removeIfExists, writeFiles } from '#server/system/files';
 import { asJson, gradescope } from '#grader/output/write-results';
 import type { GradeResults } from '#grader/run/results';
+import { assert } from '#kit/assert';
 import { makeFolder } from '#kit/engines/make-folder';
 import { visibleTexts } from '#kit/visible-text';
 import { CLASS_TIMES, FINISHED_GRADE, WRITTEN_FILES } from '#teach/stored/class-shapes';
@@ -103,6 +104,7 @@ export class ClassFolder {
 
   /** Lists files as TypeKV's. Call it before they are written, so that the list is complete after an interruption. */
   private claim(key: string, filesHash: string | null, names: readonly string[]): void {
+    assert(WRITTEN_FILES({ filesHash, names }), 'the name of a file is not valid');
     for (const name of names) moveAside(join(this.path, 'submissions', key, name));
     const written: WrittenFiles = { filesHash, names: [...(writtenFiles(this.path, key)?.names ?? []), ...names] };
     this.writeRecord(`${key}.files`, written);

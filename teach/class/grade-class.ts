@@ -3,7 +3,9 @@ import { createHash } from 'node:crypto';
 import { renderFiles } from '#grader/output/write-report';
 import { omit, takeOmissions } from '#grader/run/explain/omissions';
 import type { Selection } from '#grader/run/plan/plan';
+import { UsageError } from '#grader/usage-error';
 import { VERSION } from '#grader/version';
+import { diskRemedy } from '#kit/engines/level-error';
 import { passedTests } from '#teach/course/work-score';
 import { assumedFiles, hashOfFiles } from '#teach/hand-in/part-files';
 
@@ -11,7 +13,7 @@ import { type AttemptOutcome, bestAttempt, needsInstructor } from './best-attemp
 import type { ClassFolder, FinishedSubmission } from './class-folder';
 import { classOptions } from './jobs/class-options';
 import { type Job, type JobEnd, type JobQueue, encodeFiles } from './jobs/job';
-import type { ClassOptions, ClassResults, ClassTest, SubmissionResult } from './results';
+import type { ClassOptions, ClassResults, ClassTest, SubmissionResult, SubmissionTimes } from './results';
 import type { FoundClass, Submission } from './submission';
 import { type SubmissionHead, gradedResult, undecided, ungradedResult } from './submission-result';
 
@@ -40,6 +42,8 @@ export interface GradeClassOptions {
    */
   readonly finished: (submission: FinishedSubmission, isKnown: boolean) => void;
 }
+
+const NO_TIME: SubmissionTimes = { wallSeconds: 0, cpuSeconds: 0 };
 
 /**
  * Grades all submissions, and writes the folder of each. A submission that an earlier run graded into the
@@ -90,6 +94,21 @@ function renderReports(end: JobEnd): { end: JobEnd; reportFiles: ReadonlyMap<str
   };
 }
 
+/**
+ * Runs a step that stores or evaluates what one submission has produced. If it fails, only this submission has no
+ * verdict. An error that would affect all submissions, such as a full disk, is thrown again.
+ */
+function orNoVerdict<Result>(head: SubmissionHead, step: () => Result): Result | SubmissionResult {
+  try {
+    return step();
+  } catch (error) {
+    const message = String(error);
+    if (error instanceof UsageError || diskRemedy(message) !== undefined) throw error;
+    const reason = `TypeKV could not store its files or its results (${message.slice(0, 200)}). Please report it.`;
+    return { ...head, state: 'no verdict', reason, earned: 0, tests: [] };
+  }
+}
+
 class ClassGrading {
   readonly options: ClassOptions;
   readonly tests: readonly ClassTest[];
@@ -132,9 +151,9 @@ class ClassGrading {
     const known = this.saved(own, inputs);
     if (known !== undefined) return passedTests(known.result);
     const end = await this.runOnce(head.filesHash!, attempt.files);
-    const result = { ...gradedResult(own, this.tests, end, this.settings.dropped), sandboxed: end.sandboxed };
+    const result = orNoVerdict(own, () => this.resultOf(own, end));
     if (result.state !== 'graded') return 'no verdict';
-    this.settings.folder.finish(own, inputs, { result, times: { wallSeconds: 0, cpuSeconds: 0 } });
+    this.settings.folder.finish(own, inputs, { result, times: NO_TIME });
     return passedTests(result);
   }
 
@@ -176,19 +195,27 @@ class ClassGrading {
     { files, problem }: Submission,
   ): Promise<FinishedSubmission> {
     const { folder } = this.settings;
-    folder.writeFiles(head, files);
+    const unwritten = orNoVerdict(head, () => void folder.writeFiles(head, files));
+    if (unwritten !== undefined) return { result: unwritten, times: NO_TIME };
     if (problem !== undefined || head.filesHash === null) {
       const result = ungradedResult(head, problem ?? { state: 'unreadable', reason: 'There are no files.' });
-      return { result, times: { wallSeconds: 0, cpuSeconds: 0 } };
+      return { result, times: NO_TIME };
     }
     const { end, reportFiles } = renderReports(await this.runOnce(head.filesHash, files));
-    const result = { ...gradedResult(head, this.tests, end, this.settings.dropped), sandboxed: end.sandboxed };
-    if (end.kind === 'graded') folder.writeGrade(result, end.results, reportFiles);
-    const { wallSeconds, cpuSeconds } = end.kind === 'graded' ? end.results : { wallSeconds: 0, cpuSeconds: 0 };
+    const result = orNoVerdict(head, () => {
+      const graded = this.resultOf(head, end);
+      if (end.kind === 'graded') folder.writeGrade(graded, end.results, reportFiles);
+      return graded;
+    });
+    const { wallSeconds, cpuSeconds } = end.kind === 'graded' ? end.results : NO_TIME;
     const finished = { result, times: { wallSeconds, cpuSeconds } };
     // Record only graded submissions as finished, so that the next run retries the others.
     if (result.state === 'graded') folder.finish(head, inputs, finished);
     return finished;
+  }
+
+  private resultOf(head: SubmissionHead, end: JobEnd): SubmissionResult {
+    return { ...gradedResult(head, this.tests, end, this.settings.dropped), sandboxed: end.sandboxed };
   }
 
   private runOnce(filesHash: string, files: Submission['files']): Promise<JobEnd> {
