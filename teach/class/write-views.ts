@@ -14,7 +14,7 @@ import { overviewPage } from './overview/overview-page';
 import { similarPage } from './overview/similar-section';
 import { studentPage } from './overview/student-page';
 import type { ClassResults } from './results';
-import { type SimilarPair, findSimilar } from './similarity/find-similar';
+import { type ClassCode, type SkippedFile, findSimilar } from './similarity/find-similar';
 import type { CodeFiles } from './similarity/normalize';
 import { readCode, readGivenCode, readTestCode } from './similarity/read-code';
 
@@ -37,7 +37,8 @@ export interface ViewOptions {
  * @param folder has `class.json` and the folders of the submissions
  */
 export function writeViews(folder: string, results: ClassResults, options: ViewOptions): void {
-  const similar = similarPairs(folder, results, options);
+  const skipped: SkippedFile[] = [];
+  const similar = findSimilar(classCode(folder, results, options), (file) => skipped.push(file));
   const { earlier, changed = [] } = options;
   const changes = earlier && changesSince(earlier, results);
   const lastChanges = changed.length > 0 ? changed : undefined;
@@ -50,20 +51,20 @@ export function writeViews(folder: string, results: ClassResults, options: ViewO
   writeFileSync(join(folder, 'class.csv'), classCsv(results));
   writeFileSync(
     join(folder, 'index.html'),
-    overviewPage({ results: named, similar, changes, lastChanges }, htmlBundle(CLASS_PAGE_SCRIPT)),
+    overviewPage({ results: named, similar, skipped, changes, lastChanges }, htmlBundle(CLASS_PAGE_SCRIPT)),
   );
 }
 
-function similarPairs(
+function classCode(
   folder: string,
   { options, submissions }: ClassResults,
   { course, stubs, earlierTerms }: ViewOptions,
-): readonly SimilarPair[] {
+): ClassCode {
   const codeOf = (home: string): CodeFiles => readCode(home, options.parts, course);
   const ofOwnLabs = course.ownParts.flatMap(({ name, reference }) =>
     options.parts.includes(name) ? Object.entries(below(name, sourcesIn(reference))) : [],
   );
-  return findSimilar({
+  return {
     submissions: new Map(
       submissions.map((submission) => [submission.key, codeOf(join(folder, submission.folder, 'labs'))]),
     ),
@@ -71,5 +72,5 @@ function similarPairs(
     given: new Map([...stubs, ...readGivenCode()]),
     reference: new Map([...codeOf(join(PROJECT_ROOT, 'reference')), ...ofOwnLabs]),
     tests: new Map([...readTestCode(options.parts), ...Object.entries(course.files?.sources ?? {})]),
-  });
+  };
 }

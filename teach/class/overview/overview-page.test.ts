@@ -125,6 +125,16 @@ test('similar pairs are a hint, with the equal code side by side', () => {
   expect(visible(similarPage(similar, sampleClass))).toContain('lab1/raw-api.ts:3');
 });
 
+test('code that was not compared is named, also if no submissions are similar', () => {
+  const skipped = [
+    { owner: 'ada', file: 'lab1/<b>.ts' },
+    { owner: 'b-i-b', file: undefined },
+  ];
+  expect(visible(overviewPage({ results: sampleClass, similar: [], skipped }, ''))).toMatch(
+    /was not compared.* Ada Çelik ?: lab1\/&lt;b&gt;\.ts &lt;i&gt;b&lt;\/i&gt; ?: all files/,
+  );
+});
+
 test('the page of a student names no other student, and leads to its own reports', () => {
   const [ada, ben] = sampleClass.submissions;
   const own = studentPage(ben!, sampleClass);

@@ -5,14 +5,14 @@ import type { SubmissionChange } from '#teach/class/changes';
 import { fromStored } from '#teach/class/jobs/class-options';
 import { type Problem, problemGroups } from '#teach/class/problems';
 import type { ClassResults, SubmissionOrigin } from '#teach/class/results';
-import type { SimilarPair } from '#teach/class/similarity/find-similar';
+import type { SimilarPair, SkippedFile } from '#teach/class/similarity/find-similar';
 
 import { accountTable } from './account-table';
 import { changesSection } from './changes-section';
 import { commonMistakes, failedTests } from './failed-tests';
 import { figuresSection } from './figures-section';
 import { frame, linkTo, nameMarkup } from './frame';
-import { similarSection } from './similar-section';
+import { similarSection, skippedList } from './similar-section';
 import { studentTable } from './student-table';
 import { unsafeSection } from './unsafe-section';
 
@@ -25,12 +25,17 @@ export interface ClassOverview {
   readonly lastChanges?: readonly SubmissionChange[];
   /** The pairs of suspiciously similar submissions; `undefined` if the submissions were not compared. */
   readonly similar?: readonly SimilarPair[];
+  /** The code that was left out of this comparison. */
+  readonly skipped?: readonly SkippedFile[];
 }
 
 /**
  * The page of a class: `index.html` beside `class.json`. It is readable without its script, which sorts and filters.
  */
-export function overviewPage({ results, changes, lastChanges, similar }: ClassOverview, script: string): string {
+export function overviewPage(
+  { results, changes, lastChanges, similar, skipped = [] }: ClassOverview,
+  script: string,
+): string {
   const sections = [
     ['attention', 'Needs your attention', attentionSection(results)],
     ['students', 'Students', studentTable(results)],
@@ -41,7 +46,7 @@ export function overviewPage({ results, changes, lastChanges, similar }: ClassOv
     changes === undefined
       ? ['changes', 'Latest changes of stored points', lastChanges && changesSection(lastChanges)]
       : ['changes', 'Changes since the earlier run', changesSection(changes)],
-    ['similar', 'Similar submissions', similar && similarSection(similar, results)],
+    ['similar', 'Similar submissions', similar && similarSection(similar, results) + skippedList(skipped, results)],
     ['notes', 'Notes about the files', notes(results)],
     ['other-files', 'Files that belong to no submission', otherFiles(results)],
   ].filter((section): section is [string, string, string] => section[2] !== undefined);

@@ -1,7 +1,13 @@
 import { escapeMarkup as text } from '#harness/story/html/escape';
 import type { ClassResults } from '#teach/class/results';
 import type { CodePlace, EqualPlace } from '#teach/class/similarity/equal-places';
-import { EDITION_TESTS, SOURCES, type SimilarPair, type Source } from '#teach/class/similarity/find-similar';
+import {
+  EDITION_TESTS,
+  SOURCES,
+  type SimilarPair,
+  type SkippedFile,
+  type Source,
+} from '#teach/class/similarity/find-similar';
 import { groupsOf } from '#teach/class/similarity/groups';
 
 import { frame, nameMarkup } from './frame';
@@ -33,6 +39,16 @@ ${rows.join('\n')}
 </table></div>`;
 }
 
+/** Names the code that was not compared, because a copy could hide in it. */
+export function skippedList(skipped: readonly SkippedFile[], results: ClassResults): string {
+  if (skipped.length === 0) return '';
+  const items = skipped.map(({ owner, file }) => {
+    const what = file === undefined ? 'all files' : `<code>${text(file)}</code>`;
+    return `<li>${nameOf(owner, results)}: ${what}</li>`;
+  });
+  return `\n<p>This code was not compared, because it is too long or too complex:</p>\n<ul>${items.join('\n')}</ul>`;
+}
+
 /** Names the file of the tests in which each pair has its longest match. */
 function copiedTests(pairs: readonly SimilarPair[]): string {
   const files = pairs.flatMap(({ right, places }) => (right === EDITION_TESTS && places[0]?.right.file) || []);
@@ -60,10 +76,12 @@ export function similarPage(pairs: readonly SimilarPair[], results: ClassResults
   });
 }
 
-function namesOf(members: readonly (string | Source)[], { submissions }: ClassResults): string {
-  const names = members
-    .filter((key) => typeof key === 'string')
-    .map((key) => nameMarkup(submissions.find((submission) => submission.key === key)?.name ?? key));
+function nameOf(key: string, { submissions }: ClassResults): string {
+  return nameMarkup(submissions.find((submission) => submission.key === key)?.name ?? key);
+}
+
+function namesOf(members: readonly (string | Source)[], results: ClassResults): string {
+  const names = members.filter((key) => typeof key === 'string').map((key) => nameOf(key, results));
   names.push(...SOURCES.filter((source) => members.includes(source)).map(({ name }) => text(name)));
   return `${names.slice(0, -1).join(', ')} and ${names.at(-1)!}`;
 }

@@ -103,7 +103,7 @@ function equalLength(left: readonly number[], leftFrom: number, right: readonly 
 }
 
 function piecesOf(files: CodeFiles): PieceOfFile[] {
-  return [...files].flatMap(([file, text]) => normalize(text).map((piece) => ({ ...piece, file, text })));
+  return [...files].flatMap(([file, text]) => (normalize(text) ?? []).map((piece) => ({ ...piece, file, text })));
 }
 
 function placeOf({ file, text, nodes, starts, end }: PieceOfFile, from: number, length: number): CodePlace {

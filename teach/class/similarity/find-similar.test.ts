@@ -7,7 +7,7 @@ import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
 
-import { EDITION_TESTS, REFERENCE, type SimilarPair, findSimilar } from './find-similar';
+import { EDITION_TESTS, REFERENCE, type SimilarPair, type SkippedFile, findSimilar } from './find-similar';
 import { groupsOf } from './groups';
 import type { CodeFiles } from './normalize';
 import { readCode } from './read-code';
@@ -163,8 +163,11 @@ test('a submission is compared with those of earlier terms, but these not with e
   ]);
 });
 
-test('files that no compiler can read are like empty ones', () => {
+test('files that no compiler can read are like empty ones, and are reported', () => {
   const strange = ['('.repeat(100_000), '`${'.repeat(1_000), '\u0000\ufffd', 'class {', 'a'.repeat(400_000)];
   const submissions = new Map(strange.map((text, i) => [`student-${i}`, new Map([['a.ts', text]])]));
-  expect(findSimilar({ submissions, given })).toEqual([]);
+  const skipped: SkippedFile[] = [];
+  expect(findSimilar({ submissions, given }, (file) => skipped.push(file))).toEqual([]);
+  expect(skipped).toEqual(expect.arrayContaining([0, 4].map((i) => ({ owner: `student-${i}`, file: 'a.ts' }))));
+  expect(skipped.filter(({ owner }) => ['student-2', 'student-3'].includes(owner))).toEqual([]);
 });

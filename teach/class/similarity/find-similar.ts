@@ -45,6 +45,14 @@ export interface SimilarPair {
   readonly places: readonly EqualPlace[];
 }
 
+/** Code that is too long or too complex to be compared. */
+export interface SkippedFile {
+  /** The key of a submission, or the label of an earlier one. */
+  readonly owner: string;
+  /** `undefined` for all of its files. */
+  readonly file: string | undefined;
+}
+
 /** The minimum share for reporting a pair. Independent solutions of the same tasks have up to a third in common. */
 const SHARE_MIN = 0.5;
 
@@ -59,11 +67,14 @@ const WEIGHT_MIN = 15;
  *
  * @returns the pairs that connect each group of similar submissions. See `groupsOf`
  */
-export function findSimilar(classCode: ClassCode): readonly SimilarPair[] {
+export function findSimilar(classCode: ClassCode, onSkip?: (skipped: SkippedFile) => void): readonly SimilarPair[] {
   const { submissions, earlier = new Map(), given } = classCode;
-  const ignored = new Set([...given.values()].flatMap(normalize).flatMap(fragmentHashes));
+  const ignored = new Set([...given.values()].flatMap((text) => normalize(text) ?? []).flatMap(fragmentHashes));
   const code = new Map([...submissions, ...earlier]);
-  const all = Array.from(code, ([key, files]) => ({ key, prints: printsOf(files, ignored) }));
+  const all = Array.from(code, ([key, files]) => ({
+    key,
+    prints: printsOf(files, ignored, (file) => onSkip?.({ owner: key, file })),
+  }));
   const filesOf = (owner: string | Source): CodeFiles =>
     typeof owner === 'string' ? code.get(owner)! : (classCode[owner.field] ?? new Map());
   const sources = SOURCES.map((source) => ({ source, known: allPrints(printsOf(filesOf(source), ignored)) }));
@@ -158,10 +169,15 @@ function equalWeights(
 /** Fragments with a smaller weight are skipped to save time. Nearly all submissions have them. */
 const NEGLIGIBLE = 0.05;
 
-function printsOf(files: CodeFiles, ignored: ReadonlySet<number>): FilePrints {
+function printsOf(files: CodeFiles, ignored: ReadonlySet<number>, onSkip?: (file?: string) => void): FilePrints {
   const prints = unlessTooComplex(() =>
-    Array.from(files, ([path, text]) => [path, fingerprints(normalize(text))] as const),
+    Array.from(files, ([path, text]) => {
+      const pieces = normalize(text);
+      if (pieces === undefined) onSkip?.(path);
+      return [path, fingerprints(pieces ?? [])] as const;
+    }),
   );
+  if (prints === undefined) onSkip?.();
   return without(new Map(prints), ignored);
 }
 

@@ -21,14 +21,14 @@ export type CodeFiles = ReadonlyMap<string, string>;
 /** The maximum length of a file that is compared. A longer file was not written by a student. */
 const CHARACTERS_MAX = 300_000;
 
-/** The pieces of a source file, in its order. A file that the compiler cannot read has none. */
-export function normalize(text: string): readonly Piece[] {
-  if (text.length > CHARACTERS_MAX) return [];
+/** The pieces of a source file, in its order. `undefined` if it is too long or too deeply nested. */
+export function normalize(text: string): readonly Piece[] | undefined {
+  if (text.length > CHARACTERS_MAX) return undefined;
   try {
     return new PieceReader(syntaxTree(text)).pieces.filter(({ nodes }) => nodes.length > 0);
   } catch (error) {
     // Skip a file whose expressions are nested so deeply that the stack overflows.
-    if (error instanceof RangeError) return [];
+    if (error instanceof RangeError) return undefined;
     throw error;
   }
 }
