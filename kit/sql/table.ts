@@ -110,18 +110,10 @@ export interface Table {
   readonly isBlocked?: boolean;
 }
 
-/** A statement can name thousands of columns, so a search of the table for each name would be too slow. */
-const columnIds = new WeakMap<Table, ReadonlyMap<string, number>>();
-
 /** The id of the public column with this name, in any case of letters; `undefined` if there is none. */
 export function findColumn(table: Table, name: string): number | undefined {
-  let ids = columnIds.get(table);
-  if (ids === undefined) {
-    // Of two columns with the same name, the first one wins.
-    ids = new Map(table.order.toReversed().map((id) => [table.columns[id]!.name.toLowerCase(), id]));
-    columnIds.set(table, ids);
-  }
-  return ids.get(name.toLowerCase());
+  const lower = name.toLowerCase();
+  return table.order.find((id) => table.columns[id]!.name.toLowerCase() === lower);
 }
 
 /** The index with this name, in any case of letters; `undefined` if there is none. */

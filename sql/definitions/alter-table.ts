@@ -3,13 +3,13 @@
  * rows stay where they are if they are valid under both definitions. Otherwise the table is copied.
  */
 import { type Schema, type SchemaJob, withTable } from '#kit/sql/schema';
-import { type Check, type Index, type Table, autoIncrementColumn, findColumn } from '#kit/sql/table';
+import { type Check, type Index, type Table, autoIncrementColumn } from '#kit/sql/table';
 import { stateBefore } from '#labs/lab6b/index-states';
 import { findTable, isSameValue, withJobs } from '#sql/catalogue/schema';
 import type { ExpressionNode } from '#sql/parser/ast';
 import type { AlterTableNode } from '#sql/parser/definition-nodes';
 import { parseExpressionText } from '#sql/parser/parse';
-import { checkForeignKeys, checkTable, withEntryFormat } from '#sql/table-definition/define-table';
+import { checkForeignKeys, checkTable, publicIdsOf, withEntryFormat } from '#sql/table-definition/define-table';
 
 import { alteredTable } from './altered-table';
 import { canKeepStoredValues } from './column-changes';
@@ -228,10 +228,10 @@ class TableAlteration {
 }
 
 /** The syntax tree of a check's condition as text, with the ids of its columns in place of their names. */
-function conditionByIds(table: Table, { condition }: Check): string {
+function conditionByIds({ columns }: Table, { condition }: Check): string {
   return JSON.stringify(parseExpressionText(condition), (_, value: unknown) => {
     if (typeof value === 'bigint') return `${value}n`;
     const node = value as ExpressionNode | null | undefined;
-    return node?.kind === 'column' ? { column: findColumn(table, node.name) } : value;
+    return node?.kind === 'column' ? { column: publicIdsOf(columns).get(node.name.toLowerCase()) } : value;
   });
 }

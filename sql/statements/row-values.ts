@@ -1,11 +1,12 @@
 import { type SqlError, unknownColumn } from '#kit/sql/errors';
-import { type Column, type Table, findColumn } from '#kit/sql/table';
+import type { Column, Table } from '#kit/sql/table';
 import type { Row, Value } from '#kit/sql/value';
 import { valueTypeOf } from '#sql/catalogue/column-type';
 import { invalidJson } from '#sql/catalogue/stored-string';
 import { type ColumnTarget, implicitDefault, decodeDefault, toStored } from '#sql/catalogue/stored-value';
 import { compileChecks } from '#sql/constraints/checks';
 import { type Expression, constant } from '#sql/expressions/expression';
+import { publicIdsOf } from '#sql/table-definition/define-table';
 import { equalValues } from '#sql/values/compare';
 import type { SqlType } from '#sql/values/sql-type';
 
@@ -44,7 +45,7 @@ export class RowValues {
 
   /** @throws SqlError ER_BAD_FIELD_ERROR */
   columnNamed(name: string): number {
-    const found = findColumn(this.table, name);
+    const found = publicIdsOf(this.table.columns).get(name.toLowerCase());
     if (found === undefined) throw unknownColumn(name);
     return found;
   }

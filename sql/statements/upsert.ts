@@ -1,6 +1,6 @@
 /** The assignments of `ON DUPLICATE KEY UPDATE`. */
 import { unknownColumn } from '#kit/sql/errors';
-import { type Table, findColumn } from '#kit/sql/table';
+import type { Table } from '#kit/sql/table';
 import type { Row, Value } from '#kit/sql/value';
 import { valueTypeOf } from '#sql/catalogue/column-type';
 import { isSameName } from '#sql/catalogue/schema';
@@ -10,6 +10,7 @@ import { Scope, type ScopeSource } from '#sql/expressions/scope';
 import type { ExpressionNode, InsertNode } from '#sql/parser/ast';
 import type { ResultColumn } from '#sql/planner/planner';
 import { columnsOfTable } from '#sql/planner/query-source';
+import { publicIdsOf } from '#sql/table-definition/define-table';
 
 import type { RowValues } from './row-values';
 import type { StatementContext } from './statement-context';
@@ -28,7 +29,7 @@ export function foreignColumnsOf({ onDuplicate }: InsertNode, table: Table): rea
     const column = node as ColumnNode;
     if (['literal', 'select', 'union'].includes(column.kind)) continue;
     if (column.kind !== 'column') for (const part of Object.values(node)) nodes.push(part);
-    else if (!isSameName(column.table ?? table.name, table.name) || findColumn(table, column.name) === undefined)
+    else if (!isSameName(column.table ?? table.name, table.name) || !hasColumn(table, column.name))
       found.set(`${column.table}.${column.name}`.toLowerCase(), column);
   }
   // A name without a table also finds the column that is named with one.
@@ -36,6 +37,10 @@ export function foreignColumnsOf({ onDuplicate }: InsertNode, table: Table): rea
     [...found.values()].flatMap(({ table: alias, name }) => (alias === undefined ? [] : name.toLowerCase())),
   );
   return [...found.values()].filter((column) => column.table !== undefined || !named.has(column.name.toLowerCase()));
+}
+
+function hasColumn({ columns }: Table, name: string): boolean {
+  return publicIdsOf(columns).has(name.toLowerCase());
 }
 
 /** The assignments see the old row, the new row through `VALUES(column)`, and the row of the query. */
@@ -53,7 +58,7 @@ export class Upsert {
     const own = { alias: table.name, columns: columnsOfTable(table, 0), bit: 1 };
     const sources = sourceColumns.map(({ table: alias = '', name, type }, i): ScopeSource => {
       // A column with the name of one of the target's is found only with its table.
-      const isMerged = findColumn(table, name) !== undefined;
+      const isMerged = hasColumn(table, name);
       return { alias, columns: [{ name, type, slot: table.columns.length + i, isMerged }], bit: 1 };
     });
     const columnOf = (column: string, alias = table.name): number => {

@@ -1,20 +1,23 @@
 /** Builds the definitions of indexes and of the primary key. */
 import { kindOf } from '#kit/sql/column-type';
 import { sqlError, unsupported } from '#kit/sql/errors';
-import { type Column, type Index, type Table, findIndex, findColumn } from '#kit/sql/table';
+import { type Column, type Index, type Table, findIndex } from '#kit/sql/table';
 import { isSameName } from '#sql/catalogue/schema';
 import type { IndexNode } from '#sql/parser/definition-nodes';
 import { INDEX_ID_MAX } from '#sql/rows/key-row';
 import { collationOf } from '#sql/values/collations';
 
+import { publicIdsOf } from './column-ids';
+
 /** The maximum total size of an index's columns, in bytes, as in MySQL. */
 const INDEX_BYTES_MAX = 3072;
 
 /** @throws SqlError ER_KEY_COLUMN_DOES_NOT_EXITS for an unknown column, ER_DUP_FIELDNAME for a repeated one */
-export function keyColumnIds(table: Table, names: readonly string[]): number[] {
+export function keyColumnIds({ columns }: Table, names: readonly string[]): number[] {
+  const ids = publicIdsOf(columns);
   const seen = new Set<number>();
   return names.map((name) => {
-    const id = findColumn(table, name);
+    const id = ids.get(name.toLowerCase());
     if (id === undefined) throw sqlError('ER_KEY_COLUMN_DOES_NOT_EXITS', `Key column '${name}' doesn't exist in table`);
     if (seen.has(id)) throw sqlError('ER_DUP_FIELDNAME', `Duplicate column name '${name}'`);
     seen.add(id);

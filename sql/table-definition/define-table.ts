@@ -8,6 +8,7 @@ import { defineColumn, storedCollation } from './define-column';
 import { checkChildColumns, withForeignKey } from './define-foreign-key';
 import { checkKeySize, hasKeyOn, withIndex, withPrimaryKey } from './define-index';
 
+export { publicIdsOf } from './column-ids';
 export { checkColumns, withCheck, withColumnRenamedInChecks } from './define-check';
 export { convertedColumn, defaultOfNode, defineColumn, storedCollation } from './define-column';
 export { checkForeignKeys, withForeignKey } from './define-foreign-key';
