@@ -3,6 +3,7 @@
  *
  * Node has no file locks, but an open LevelDB holds a lock of the operating system on Linux, macOS and Windows.
  */
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { ClassicLevel } from 'classic-level';
@@ -14,7 +15,7 @@ import { discardFiles } from './files';
 import { listNames } from './list-files';
 
 /** The file that LevelDB locks. It is never removed: two processes could then lock two files with this name. */
-export const LOCKED_FILE = 'LOCK';
+const LOCKED_FILE = 'LOCK';
 
 /** The names of all other files of LevelDB. */
 const DATABASE_FILE = /^(CURRENT|LOG|LOG\.old|MANIFEST-\d+|\d+\.(log|ldb|dbtmp))$/;
@@ -29,6 +30,9 @@ export interface ProcessLock {
  */
 export async function takeLock(folder: string): Promise<ProcessLock> {
   makeFolder(folder);
+  // LevelDB would create the file so that only its owner can lock it, even in a shared folder. An existing file must
+  // not be opened here: closing it would release a lock that this process holds.
+  if (!existsSync(join(folder, LOCKED_FILE))) writeFileSync(join(folder, LOCKED_FILE), '', { flag: 'a' });
   const database = await openDatabase(folder).catch((error: unknown) => {
     if (isLocked(error)) throw error;
     // A power failure can damage the empty database.
@@ -38,7 +42,7 @@ export async function takeLock(folder: string): Promise<ProcessLock> {
   return {
     async release() {
       await database.close();
-      discardDatabase(folder);
+      if (existsSync(folder)) discardDatabase(folder);
     },
   };
 }

@@ -1,5 +1,5 @@
 /** Lets one command at a time write a folder of results. A file beside the lock names its holder. */
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { hostname, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -12,7 +12,7 @@ import { makeFolder } from '#kit/engines/make-folder';
 import { visibleText } from '#kit/visible-text';
 import { discardFiles, realPath } from '#server/system/files';
 import { listNames } from '#server/system/list-files';
-import { LOCKED_FILE, type ProcessLock, takeLock } from '#server/system/process-lock';
+import { type ProcessLock, takeLock } from '#server/system/process-lock';
 
 import { DamagedFile, readStoredJson, unfinishedName, writeWhole } from './stored-files';
 
@@ -90,8 +90,6 @@ async function asHolder<Result>(file: string, use: FolderUse, work: () => Result
 
 /** @returns `undefined` if the drive has no locks */
 async function lockResults(out: string, folder: string): Promise<ProcessLock | undefined> {
-  // LevelDB would create the file so that only its owner can lock it, even in a folder of the whole staff.
-  if (!existsSync(join(folder, LOCKED_FILE))) writeFileSync(join(folder, LOCKED_FILE), '', { flag: 'a' });
   for (let tries = 1; ; tries++) {
     try {
       return await takeLock(realPath(folder));
