@@ -16,8 +16,13 @@ function headOf(key: string): SubmissionHead {
   return { key, name: key, source: `${key}.zip`, notes: [], filesHash: key, folder: `submissions/${key}` };
 }
 
+function replaceFiles(head: SubmissionHead, files: ReadonlyMap<string, Uint8Array>): void {
+  folder.clear(head);
+  folder.writeFiles(head, files);
+}
+
 function finish(head: SubmissionHead): void {
-  folder.writeFiles(head, new Map([['lab1/raw-api.ts', new Uint8Array()]]));
+  replaceFiles(head, new Map([['lab1/raw-api.ts', new Uint8Array()]]));
   const result = { ...head, state: 'graded' as const, reason: null, earned: 5, tests: [] };
   folder.finish(head, 'inputs', { result, times: { wallSeconds: 1, cpuSeconds: 1 } });
 }
@@ -32,7 +37,7 @@ test('a later run reuses the grade, but not what the earlier run knew about the 
 
 test('a grade is not reused after other files have replaced its folder', () => {
   finish(headOf('ada'));
-  folder.writeFiles(headOf('ada'), new Map());
+  replaceFiles(headOf('ada'), new Map());
   expect(folder.finished(headOf('ada'), 'inputs')).toBeUndefined();
 });
 
@@ -63,7 +68,7 @@ test("a row that is gone loses TypeKV's files, and no others", () => {
 test("a new hand-in replaces the old one's files, and neither deletes nor overwrites those of the staff", () => {
   finish(headOf('ada'));
   add('ada', 'labs/lab1/fix.ts', 'labs/lab1/helper.ts', 'reports/lab1-notes-1.txt');
-  folder.writeFiles(headOf('ada'), new Map([['lab1/helper.ts', new Uint8Array()]]));
+  replaceFiles(headOf('ada'), new Map([['lab1/helper.ts', new Uint8Array()]]));
   expect(filesOf('ada')).toEqual([
     'labs/lab1/fix.ts',
     'labs/lab1/helper.ts',
@@ -74,6 +79,6 @@ test("a new hand-in replaces the old one's files, and neither deletes nor overwr
 
 test('in the folder of a released version, only files with the names that it wrote are replaced', () => {
   add('ada', 'labs/lab1/old.ts', 'reports/lab1-put-then-get-2.html', 'results.json', 'reports/oral.txt', 'labs/a.md');
-  folder.writeFiles(headOf('ada'), new Map());
+  replaceFiles(headOf('ada'), new Map());
   expect(filesOf('ada')).toEqual(['labs/a.md', 'reports/oral.txt']);
 });

@@ -75,13 +75,17 @@ export class ClassFolder {
     }
   }
 
+  /** Removes TypeKV's files from the output folder of a submission, or creates that folder. */
+  clear({ key, folder }: SubmissionHead): void {
+    this.remove(key);
+    makeFolder(join(this.path, folder));
+  }
+
   /**
-   * Replaces TypeKV's files in the output folder of a submission with these files.
+   * Writes the files of a submission into its output folder. Call it after `clear`.
    * @param files the contents of the files, keyed by paths such as `lab1/raw-api.ts`
    */
   writeFiles({ key, folder, filesHash }: SubmissionHead, files: ReadonlyMap<string, Uint8Array>): void {
-    this.remove(key);
-    makeFolder(join(this.path, folder));
     this.claim(
       key,
       filesHash,

@@ -1,5 +1,5 @@
 /** Goal: the results of one job never stop a class. Method: a fake queue returns damaged ones for one student. */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -63,6 +63,12 @@ test.each([
   const states = async (each: object): Promise<string[]> => (await gradeWith(each)).map(({ state }) => state);
   expect(await states(damage)).toEqual(['no verdict', 'graded']);
   expect(await states({})).toEqual(['graded', 'graded']);
+});
+
+test('an obstacle in the folder stops the class, so that it replaces no stored grade', async () => {
+  mkdirSync(join(folder.path, 'submissions'));
+  writeFileSync(join(folder.path, 'submissions', 'ben'), '');
+  await expect(gradeWith({})).rejects.toMatchObject({ code: expect.any(String) });
 });
 
 test('a full disk stops the class, because it is not the fault of a submission', async () => {

@@ -195,6 +195,7 @@ class ClassGrading {
     { files, problem }: Submission,
   ): Promise<FinishedSubmission> {
     const { folder } = this.settings;
+    folder.clear(head);
     const unwritten = orNoVerdict(head, () => void folder.writeFiles(head, files));
     if (unwritten !== undefined) return { result: unwritten, times: NO_TIME };
     if (problem !== undefined || head.filesHash === null) {
