@@ -175,8 +175,10 @@ function check(random: RandomIntegers): number {
       expect(badWords(withOutput(show))).toEqual([]);
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      // A file that is valid can still belong to another assignment or exam. Then the refusal names its folder.
-      expect(error.message).toContain(error instanceof DamagedFile ? file : join(home, name.split('/')[0]!));
+      // A file that is valid can still belong to another assignment or exam, or make a line of the course file
+      // ambiguous. Then the refusal names its folder, or that line.
+      const places = error instanceof DamagedFile ? [file] : [join(home, name.split('/')[0]!), `${course}:`];
+      if (!places.some((place) => error.message.includes(place))) throw error;
     }
   }
   return INPUTS_PER_SEED;
