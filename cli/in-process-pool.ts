@@ -12,11 +12,11 @@ import type { TaskEnd } from '#harness/workers/pool/pool-worker';
 import { TIME_ZONE } from '#harness/workers/pool/worker-environment';
 import { assert } from '#kit/assert';
 
-const WHY_NO_STOP: Readonly<Record<NoStop | Stop, string>> = {
+const WHY_NO_STOP: Readonly<Record<NoStop | Stop['kind'], string>> = {
   'symptom first': 'failures show the symptom first',
   'no clause': 'the failure names no wrong call and no line that threw',
   'changed files': 'your files have changed since the grade. Grade again to stop at the wrong call',
-  'wrong call': 'the wrong call was not found in this run',
+  call: 'the wrong call was not found in this run',
   throw: 'the statement that threw was not found in this run',
 };
 
@@ -93,10 +93,11 @@ class DebuggedRuns {
   /** Finds the throw or the wrong call, and tells the student about it. */
   private async chooseStop(task: SeedsTask, onlyPath: SeedsResult['failingPath']): Promise<DebuggerStop | undefined> {
     const { stop } = this;
-    if (stop === undefined) return undefined;
-    const kind = stop === 'throw' ? 'throw' : 'call';
-    const isSearched = stop === 'throw' || stop === 'wrong call';
-    const result = isSearched ? await this.runInWorker({ ...task, kind, onlyPath }) : undefined;
+    if (typeof stop !== 'object') {
+      this.noStop = stop;
+      return undefined;
+    }
+    const result = await this.runInWorker({ ...task, ...stop, onlyPath });
     if (result?.kind === 'throw' && result.found !== undefined) {
       print(STOPS_AT_THROW[result.found.at]);
       return result.found;
@@ -106,7 +107,7 @@ class DebuggedRuns {
       print(`The debugger stops at the call in which ${clause.claim}. ${clause.given}`.trimEnd());
       return call;
     }
-    this.noStop = stop;
+    this.noStop = stop.kind;
     return undefined;
   }
 

@@ -1,6 +1,7 @@
 import { courseFor } from '#cli/checkout';
 import { endCommand } from '#cli/end-command';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { Corrections } from '#cli/grade/correction';
 import { KnownResults, isForPerson } from '#cli/grade/known-results';
 import { LastFailure } from '#cli/grade/last-failure';
 import { hasOnlyStubFailures, printWhatNext } from '#cli/grade/print-what-next';
@@ -20,6 +21,7 @@ import { OldReports } from '#grader/output/old-reports';
 import { printDifference } from '#grader/output/print-difference';
 import type { Explanation } from '#grader/output/failure-facts';
 import { failedTests, reasonsOf } from '#grader/output/failure-reasons';
+import { clausesByTest } from '#grader/output/other-failures';
 import { type PrintOptions, printResults } from '#grader/output/print-results';
 import { printRun } from '#grader/output/print-run';
 import { type GradeProgress, makeProgress } from '#grader/output/progress';
@@ -87,6 +89,7 @@ export async function gradeParts(
   const selection = select({ parts, ...flags }, course, course.suites);
   checkWritable(flags);
   const isDefault = parts.length === 0 && (flags.test ?? flags.replay ?? flags.file) === undefined;
+  const corrections = new Corrections();
   const run = async (signal?: AbortSignal): Promise<ExitCode> => {
     const repeated = flags.lastFailure === true ? new LastFailure(solution, course) : undefined;
     const grading = new Grading(selection, solution, flags, takePool(repeated));
@@ -96,9 +99,11 @@ export async function gradeParts(
     // process.
     process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
     signal?.addEventListener('abort', stopListening);
-    const code = grading.print(await grading.run(signal));
+    const graded = await grading.run(signal);
+    const code = grading.print(graded);
     if (code === EXIT.interrupted) return endCommand(code);
     stopListening();
+    if (flags.watch === true) printCorrection(graded, corrections, course);
     if (isDefault) process.stdout.write(printOwnLabs('grade', { course, solution, assumed: selection.assumed }));
     return code;
   };
@@ -106,6 +111,12 @@ export async function gradeParts(
   // Refuse a wrong `--assume` or `--solution` at once, as without `--watch`.
   foldersFor(solution, selection.parts, selection.assumed);
   return watchSolution(solution.folder, run);
+}
+
+function printCorrection({ results, clauses }: Graded, corrections: Corrections, course: Course): void {
+  const test = reasonsOf(failedTests(results), course)[0]?.[0];
+  const correction = corrections.next(test && { test, clauses: clauses?.get(test.id) }, course.help);
+  if (correction !== undefined) print(correction);
 }
 
 type ChosenRun = { readonly parts: readonly string[]; readonly flags: GradeFlags; readonly course: Course };
@@ -316,6 +327,7 @@ class Grading {
       remembered: this.known.ids,
       omitsReasons,
       explanations: this.reports.explanations,
+      clauses: clausesByTest(this.finished),
     };
   }
 

@@ -37,14 +37,14 @@ export interface FailedGrade {
 }
 
 interface SavedRun extends FailingRun {
-  /** The files that the test could load. Present only if the failure has a broken clause. */
-  readonly filesOfClause?: PartHashes;
+  /** The text of the marked clause, and the files that the test could load. */
+  readonly clause?: { readonly text: string; readonly files: PartHashes };
   /** Whether the failure marks a line that threw. */
   readonly marksThrow?: boolean;
 }
 
 /** Where a debugger stops. */
-export type Stop = 'throw' | 'wrong call';
+export type Stop = { readonly kind: 'throw' } | { readonly kind: 'call'; readonly clause: string };
 
 /** Why a debugger does not stop. */
 export type NoStop = 'symptom first' | 'no clause' | 'changed files';
@@ -90,7 +90,7 @@ export class LastFailure {
       assume: [...assumed].join(','),
       course: course && resolve(course),
       file: file && resolve(file),
-      filesOfClause: clause && this.filesOfTest(first.id, assumed, files),
+      clause: clause && { text: clause.text, files: this.filesOfTest(first.id, assumed, files) },
       // With the symptom first, only a crash shows its line.
       marksThrow: marksThrow(first.failure!) && (this.course.help === 'full' || first.verdict === 'crash'),
     };
@@ -106,11 +106,11 @@ export class LastFailure {
   /** Where a debugger stops, or why it does not. A throw is a fact of the new run, so the files may have changed. */
   stop(): Stop | NoStop {
     const { run } = this.cache.read();
-    if (run?.marksThrow === true) return 'throw';
+    if (run?.marksThrow === true) return { kind: 'throw' };
     if (this.course.help === 'symptom-first') return 'symptom first';
-    const files = run?.filesOfClause;
-    if (files === undefined) return 'no clause';
-    return Object.entries(files).every(([folder, hash]) => hashPart(folder) === hash) ? 'wrong call' : 'changed files';
+    if (run?.clause === undefined) return 'no clause';
+    const isUnchanged = Object.entries(run.clause.files).every(([folder, hash]) => hashPart(folder) === hash);
+    return isUnchanged ? { kind: 'call', clause: run.clause.text } : 'changed files';
   }
 
   /** Forgets the failure if its test is among these results, and passes. */

@@ -89,6 +89,6 @@ function problemOf(
     isGuess ? `A guess, which can be wrong: ${line!.claim}` : clause ? undefined : line?.claim,
     clause && `${clause.claim}.`,
   ].flatMap((sentence) => sentence?.replaceAll('`', '') ?? []);
-  const fails = symptom === undefined ? `${id} fails.` : `${id} fails: ${symptom.message}`;
+  const fails = `${id} fails: ${symptom.message}`;
   return [{ ...place, severity: isGuess ? 'warning' : 'error', message: [...sentences, fails].join(' ') }];
 }

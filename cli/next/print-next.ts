@@ -67,8 +67,9 @@ function withoutHints({ failure }: TestResult): NextStep {
   return { docs: failure!.docs, page: failure!.docs.split('#')[0]!, section: undefined, stub: undefined, hints: [] };
 }
 
-function plainView({ name, failure }: TestResult): FailureView {
-  return { title: name, notices: failure!.message.split('\n'), isStub: false, isShrunk: false, stack: [], actions: [] };
+function plainView({ name, verdict, failure }: TestResult): FailureView {
+  const symptom = { name: `${verdict}: ${failure!.rule}`, steps: [], message: failure!.message, isAbridged: false };
+  return { title: name, notices: [], symptom, isStub: false, isShrunk: false, stack: [], actions: [] };
 }
 
 /** Searches for the slips of JavaScript that may explain a failure, and formats them as a grade does. */

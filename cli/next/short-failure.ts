@@ -20,13 +20,15 @@ export const RANK = {
   message: 1,
   /** What went wrong in words, and the last printed line. */
   sentence: 2,
-  /** The answer to a key. */
+  /** The answer to a key, or to a correction. */
   asked: 3,
-  moreValues: 4,
-  done: 5,
-  cause: 6,
-  details: 7,
-  context: 8,
+  /** What the test has found, beside a clause. */
+  finding: 4,
+  moreValues: 5,
+  done: 6,
+  cause: 7,
+  details: 8,
+  context: 9,
 } as const;
 
 export function shortFailure(failing: Failing, style: FailureStyle): readonly Block[] {
@@ -34,7 +36,7 @@ export function shortFailure(failing: Failing, style: FailureStyle): readonly Bl
   const test = visibleTexts(failing.test);
   const view = failureView(failureFacts(test, failing.explanation, style));
   const { clause, line, suspect, candidates } = view;
-  const comparison = clause === undefined ? view.symptom?.comparison : clause.comparison;
+  const comparison = clause === undefined ? view.symptom.comparison : clause.comparison;
   return [
     wholeBlock(RANK.verdict, verdictLines(failing, style)),
     wholeBlock(RANK.context, wrap(view.title, columns).map(colors.bold)),
@@ -94,7 +96,6 @@ const MESSAGE_LINES = 6;
 
 /** Without a clause, the message has the values. The story that leads to it needs more room. */
 function symptomBlock({ symptom, clause }: FailureView, style: FailureStyle): Block {
-  if (symptom === undefined) return [];
   const { message, story } = symptom;
   // A story with a summary tells the violation in its own words, which are shorter.
   const text = story?.summary === undefined ? message : story.steps.at(-1)!.say;
@@ -104,7 +105,7 @@ function symptomBlock({ symptom, clause }: FailureView, style: FailureStyle): Bl
     { ...style, rest: 'in the report' },
   );
   const rankOf = (count: number): number => {
-    if (clause !== undefined) return count === 1 ? RANK.details : RANK.context;
+    if (clause !== undefined) return count <= MESSAGE_LINES ? RANK.finding : RANK.context;
     return count <= MESSAGE_LINES && symptom.comparison === undefined ? RANK.message : RANK.moreValues;
   };
   return [...growing(lines.map(style.colors.red), rankOf), { lines: whole, rank: RANK.context }];

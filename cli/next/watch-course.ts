@@ -7,6 +7,7 @@ import type { TestResult } from '#grader/run/results';
 import { WarmPool } from '#grader/run/warm-pool';
 import { visibleText } from '#kit/visible-text';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { Corrections } from '#cli/grade/correction';
 import { printProblems } from '#cli/grade/problems';
 import { print } from '#cli/print';
 import { hideProgress } from '#cli/progress/progress';
@@ -58,6 +59,7 @@ class CourseWatch implements RoundListener {
   private screen: Screen = {};
   /** The task of the last failure that was shown in full. */
   private shownTask: Task | undefined;
+  private readonly corrections = new Corrections();
   /** Whether the last round has ended, so that nothing runs until the next save. */
   private isIdle = false;
   private exitCode: ExitCode = EXIT.pass;
@@ -147,8 +149,9 @@ class CourseWatch implements RoundListener {
 
     // A syntax error leads the walk to a task that the student has never seen fail. That task is not reported.
     const completed = passed === this.shownTask ? passed : undefined;
+    const correction = this.corrections.next(failing, this.watched.course.help);
     if (failing === undefined) this.screen = { completed, text: this.allPass() };
-    else this.screen = { completed, ...this.failureFields(failing), note: this.noteAbout(failing.task) };
+    else this.screen = { completed, correction, ...this.failureFields(failing), note: this.noteAbout(failing.task) };
     this.shownTask = failing?.task;
     if (!this.output.redraws) this.output.invalidate();
     this.draw();
@@ -243,6 +246,7 @@ class CourseWatch implements RoundListener {
       ...style,
       rows: this.hasPages ? terminalRows - freeRows : Infinity,
       width: stdout.columns || style.columns,
+      isLog: !this.output.redraws,
       withoutKeys: this.hasKeys ? undefined : visibleText(waitingFor(this.watched.solution.folder)),
     });
   }

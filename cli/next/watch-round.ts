@@ -29,6 +29,7 @@ import { tryTypeCheck } from '#grader/run/type-check';
 import { Witness, hasWitness } from '#grader/run/witness';
 import { SlipCheck } from '#grader/slips/slip-check';
 import type { PartFolders } from '#grader/worker/task';
+import type { ShownFailure } from '#cli/grade/correction';
 import { LastFailure } from '#cli/grade/last-failure';
 import { guidedStubs, stubTexts } from '#cli/pack/stub-texts';
 import { chooseGuidance } from '#cli/project/guidance';
@@ -49,10 +50,8 @@ export interface WatchedCourse extends GradedCode {
 }
 
 /** A task that fails, with all that is known so far. */
-export interface Failing extends Pick<PrintOptions, 'typeErrors' | 'encodings' | 'slips'> {
+export interface Failing extends ShownFailure, Pick<PrintOptions, 'typeErrors' | 'encodings' | 'slips'> {
   readonly task: Task;
-  /** The failure to work on. */
-  readonly test: TestResult;
   readonly explanation: Explanation | undefined;
   /** The results of the task's tests that have finished. */
   readonly results: readonly TestResult[];
@@ -126,7 +125,7 @@ export class WatchRound {
     const folders = foldersFor(this.watched.solution, [task.part], this.watched.assumed);
     const earlierParts = new EarlierParts(this.pool, folders, this.watched, this.search.remembered);
     // If an earlier part fails, a marked line may be correct code. So the earlier parts are tested before the
-    // failure is shown, unless a broken clause proves the mistake.
+    // failure is shown, unless a broken clause proves a mistake.
     if (failedClause(failed.run) === undefined) await earlierParts.blame([failed.run]);
     this.signal.throwIfAborted();
     const results = this.search.resultsOf(task.tests);
@@ -180,7 +179,7 @@ export class WatchRound {
   }
 
   /** Writes the report of the failure, and leaves the failure for the editor's debugger. */
-  private report({ run }: PlannedRun): Pick<Failing, 'test' | 'explanation' | 'problems'> {
+  private report({ run }: PlannedRun): Pick<Failing, 'test' | 'explanation' | 'clauses' | 'problems'> {
     const { course, solution, assumed, courseFile } = this.watched;
     const reports = new Reports(REPORTS, this.watched);
     reports.write(run);
@@ -189,7 +188,7 @@ export class WatchRound {
     const files = this.search.remembered.partHashes;
     new LastFailure(solution, course).save([test], { assumed, course: courseFile, files });
     const problems = reports.problems.concat(this.typeCheckWarning ?? []);
-    return { test, explanation: reports.explanations.get(test.id), problems };
+    return { test, explanation: reports.explanations.get(test.id), clauses: run.checkedCalls?.seen, problems };
   }
 
   private add(known: Partial<Failing>): void {

@@ -37,7 +37,14 @@ function failing(changes: Partial<TestFailure> = {}, next: Partial<NextTest> = {
 
 function print(screen: Screen, style: Partial<ScreenStyle> = {}) {
   const { width = 80, rows = 40 } = style;
-  const printed = printScreen(screen, tasks, { ...CODE, color: false, columns: Math.min(80, width), width, rows });
+  const printed = printScreen(screen, tasks, {
+    ...CODE,
+    ...style,
+    color: false,
+    columns: Math.min(80, width),
+    width,
+    rows,
+  });
   const lines = [...printed.body, ...printed.footer];
   return { ...printed, text: lines.join('\n'), rows: rowsOf(lines, width) };
 }
@@ -55,6 +62,20 @@ test.each([
 test('a narrow terminal breaks the list between two keys', () => {
   const keys = print(failing(), { width: 40 }).footer.slice(-2);
   expect(keys).toEqual(['h hint   l lesson   o report', 'd debugger   r run again   q quit']);
+});
+
+test('a log counts the other failures only when all tests have run, because it cannot correct the number', () => {
+  const screen = failing();
+  const { task, test } = screen.failing!;
+  const all = task.tests.map((plan) => ({ ...test, id: plan.test.id }));
+  const hasCount = (results: TestResult[]): boolean =>
+    print({ ...screen, failing: { ...screen.failing!, results } }, { isLog: true }).text.includes('more test');
+  expect([hasCount(all.slice(0, -1)), hasCount(all)]).toEqual([false, true]);
+});
+
+test.each([12, 40])('a terminal of %i rows shows a correction, and the finding beside a clause', (rows) => {
+  const { text } = print({ ...failing({ clause: CLAUSE }), correction: 'Progress' }, { rows });
+  expect(text).toMatch(/Progress.*Expected 1, found 2.*rawPut did not pass/s);
 });
 
 test('a hint cannot control the terminal', () => {

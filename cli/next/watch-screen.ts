@@ -7,7 +7,8 @@ import { reasonsOf } from '#grader/output/failure-reasons';
 import { describeOmissions, optional } from '#grader/run/explain/omissions';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import { type FailureStyle, printFailure } from '#grader/output/print-failure';
-import { describeOthers, printPlainFailure } from '#grader/output/print-reasons';
+import { describeOthers } from '#grader/output/other-failures';
+import { printPlainFailure } from '#grader/output/print-reasons';
 import { printFindings } from '#grader/output/print-results';
 import type { TextStyle } from '#grader/output/terminal';
 import { wrap, wrapCell } from '#harness/report/text/wrap';
@@ -42,6 +43,8 @@ export interface Screen {
   readonly next?: NextTest | undefined;
   /** The task that the last save has completed. */
   readonly completed?: Task | undefined;
+  /** Says that the last save has corrected a mistake, although its test still fails. */
+  readonly correction?: string | undefined;
   /** Is shown if no task fails: the end of the course, or why nothing could be graded. */
   readonly text?: string;
   /** What runs since the last save. The rest of the screen is then old. */
@@ -66,6 +69,8 @@ export interface ScreenStyle extends TextStyle, GradedCode {
   /** The size of the terminal. `columns` is less than `width` if the terminal is wider than text should be. */
   readonly rows: number;
   readonly width: number;
+  /** Whether the text is appended to a log, where nothing can be replaced. Default: false. */
+  readonly isLog?: boolean;
   /** The last line, if keys cannot be read. */
   readonly withoutKeys?: string | undefined;
 }
@@ -161,12 +166,15 @@ function printDetails({ failing, next, text }: Screen, room: number, style: Styl
   const others = reasonsOf(visibleTexts(failing.results), course).flatMap((tests) =>
     tests.filter(({ id }) => id !== failing.test.id),
   );
-  const below = [...(others.length === 0 ? [] : wrap(describeOthers(others, course.help), columns)), ...problems];
+  const mayChange = failing.results.length < failing.task.tests.length;
+  const hasSummary = others.length > 0 && !(style.isLog === true && mayChange);
+  const below = [...(hasSummary ? wrap(describeOthers(others, course.help), columns) : []), ...problems];
   const left = room - findings.length - below.length - 1;
   return [...findings, ...printFailure(visibleTexts(failing.test), failing.explanation, left, style), '', ...below];
 }
 
-function printDone({ completed }: Screen, { colors, columns }: Style): string[] {
+function printDone({ completed, correction }: Screen, { colors, columns }: Style): string[] {
+  if (correction !== undefined) return wrap(correction, columns).map(colors.green);
   if (completed === undefined) return [];
   const later = completed.testedLater === undefined ? [] : wrap(visibleText(completed.testedLater), columns);
   return [...wrap(`Done: ${completed.title}`, columns).map(colors.green), ...later];
@@ -201,7 +209,7 @@ function shortBody(screen: Screen, given: Style): readonly Block[] {
   const isShort = failing !== undefined && next!.stub === undefined;
   const short = isShort ? optional('details', () => shortFailure(failing, narrower)) : undefined;
   return [
-    growing(printDone(screen, narrower), () => RANK.done),
+    growing(printDone(screen, narrower), () => (screen.correction === undefined ? RANK.done : RANK.asked)),
     ...(short === undefined ? [text()] : [...short, growing(printOmissions(narrower), () => RANK.cause)]),
     [{ lines: printDeleted(screen, style), rank: RANK.sentence }],
     growing(printHint(screen, narrower), () => RANK.asked),

@@ -1,11 +1,12 @@
 import { testById } from '#grader/catalogue/suites';
 import { FEW_EVENTS, courseOfTask, newLoader, onStart } from '#grader/worker/run-task';
 import type { CallResult, CallTask } from '#grader/worker/task';
+import { clauseText } from '#harness/story/clue';
 import { assert } from '#kit/assert';
 
 import { CheckedSolution } from './checked-solution';
 
-/** Repeats a run with contracts, and finds the call that breaks the first clause. It runs in a worker. */
+/** Repeats a run with contracts, and finds the first call that breaks a clause. It runs in a worker. */
 export async function findCall(task: CallTask, beats: Record<number, number>): Promise<CallResult> {
   const { testId, folders, firstSeed: seed, variation, onlyPath, keepsOutput: keepEvents = false } = task;
   const course = courseOfTask(task);
@@ -16,7 +17,9 @@ export async function findCall(task: CallTask, beats: Record<number, number>): P
   });
   // These are the options of the run that the debugger sees, because describing an event can call the solution.
   const options = { seed, variation, onlyPath, keepEvents, keptMax: FEW_EVENTS, onStart, beats };
-  const { brokenCall: call, clues } = await solution.run(test, options);
+  const endsAt = (text: string): boolean => text === task.clause;
+  const { brokenCall: call, clues } = await solution.run(test, { ...options, endsAt });
   const [clause] = clues;
-  return { kind: 'call', found: call !== undefined && clause?.kind === 'clause' ? { call, clause } : undefined };
+  const isFound = call !== undefined && clause?.kind === 'clause' && endsAt(clauseText(clause));
+  return { kind: 'call', found: isFound ? { call, clause } : undefined };
 }

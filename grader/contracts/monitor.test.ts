@@ -11,8 +11,7 @@ type TestContracts = Record<string, (call: Call<any>, argument: any) => void>;
 const CLAUSE = { broken: 'did wrong', hint: 'Why?' };
 
 /** Runs `code`, which defines `f`, and returns the checked `f`. */
-function load(code: string, contracts: TestContracts) {
-  const monitor = new Monitor();
+function load(code: string, contracts: TestContracts, monitor = new Monitor()) {
   const at = (name: string, line: number) => () => ({ file: 'a.ts', line, function: name });
   const hooks: Hooks = {
     checked: (name, original) =>
@@ -96,4 +95,53 @@ test('a promise is checked before its caller continues, and a watch ends with th
 test('a contract that throws does not disturb the solution', () => {
   const { f, monitor } = load('function f() { return 1; }', { f: (call) => call.onReturn((result) => result.a.b) });
   expect([f(), monitor.clues, monitor.errors.length]).toEqual([1, [], 1]);
+});
+
+describe('with several mistakes', () => {
+  const alwaysBroken = (call: Call): void => call.onReturn(() => call.check(false, CLAUSE, () => ({})));
+  const blamed = ({ broken }: Monitor) => [...broken.values()].filter(({ isEcho }) => !isEcho).map(({ name }) => name);
+  const TWO_MISTAKES = 'function g() {} function h() {} function f() { g(); h(); g(); }';
+
+  test('the clause whose first break came last is marked', () => {
+    const { f, monitor } = load(TWO_MISTAKES, { g: alwaysBroken, h: alwaysBroken });
+    f();
+    expect([monitor.clues[0]!.place.function, blamed(monitor)]).toEqual(['h', ['g', 'h']]);
+  });
+
+  test('the checks can end at a clause, which stays marked', () => {
+    const { f, monitor } = load(TWO_MISTAKES, { g: alwaysBroken, h: alwaysBroken }, new Monitor(() => true));
+    f();
+    expect([monitor.clues[0]!.place.function, blamed(monitor)]).toEqual(['g', ['g']]);
+  });
+
+  test('a caller is blamed only for a call in which no callee breaks a clause, even after an await', async () => {
+    const code = 'function g() {} async function f(calls) { await null; if (calls) g(); }';
+    const { f, monitor } = load(code, { f: alwaysBroken, g: alwaysBroken });
+    await f(true);
+    await f(true);
+    expect(blamed(monitor)).toEqual(['g']);
+    await f(false);
+    expect(blamed(monitor)).toEqual(['g', 'f']);
+  });
+
+  test('only a rule of the course lets its call break a second clause', () => {
+    const markedAfter = (courseRule?: 'twoWrites'): string => {
+      const { f, monitor } = load('function f() {}', {
+        f(call) {
+          call.check(false, { broken: 'synced', hint: '', courseRule }, () => ({}));
+          alwaysBroken(call);
+        },
+      });
+      f();
+      return monitor.clues[0]!.claim;
+    };
+    expect([markedAfter(), markedAfter('twoWrites')]).toEqual(['`f` synced', '`f` did wrong']);
+  });
+
+  test('a call that throws before its checks is not counted as judged', () => {
+    const { f, monitor } = load('function f(p) { return p.x; }', { f: alwaysBroken });
+    f({});
+    expect(() => f()).toThrow(TypeError);
+    expect(monitor.judgedCalls).toEqual({ f: 1 });
+  });
 });

@@ -57,7 +57,8 @@ export class Trials {
     options: Pick<ExplainTask, 'variation' | 'compares' | 'checksPassing' | 'maxEvents'>,
     mutation?: Mutation,
   ): Promise<ExplainResult | undefined> {
-    const task = { ...this.taskFor(test, mutation), seed, ...options };
+    // A mutation is a single mistake, and a question is about its first effect.
+    const task = { ...this.taskFor(test, mutation), seed, marksFirstClause: true, ...options };
     const end = await this.pool.submit({ kind: 'explain', ...task }, limitsFor(mutation)).end;
     const result = end?.kind === 'done' && end.result.kind === 'explain' ? end.result : undefined;
     this.cost += result === undefined ? DEATH_COST : cost + Math.min(10 * cost, options.maxEvents * STEP_COST);

@@ -8,8 +8,9 @@ import type { Slip } from '#grader/slips/slip';
 import type { CauseKind } from '#harness/verdict/cause';
 import { PARTS } from '#kit/parts';
 
+import { describeOthers } from './other-failures';
 import { printFailure, printPreview } from './print-failure';
-import { describeOthers } from './print-reasons';
+import { printReasons } from './print-reasons';
 import { printResults } from './print-results';
 
 const COLUMNS = 80;
@@ -95,10 +96,20 @@ test('further failures take one sentence, by function, or else by what is wrong'
   expect(describeOthers(tests, 'full')).toBe('3 more tests fail in rawGet, and 1 on the property "scan".');
 });
 
-test('with the symptom first, the sentence about further failures names no function of a clause', () => {
+test('a grade lists the functions of other clauses only with full help', () => {
+  const clause = { text: 'rawScan skipped a key', file: 'a.ts', line: 1, function: 'rawScan', hint: 'Why?' };
+  const tests = [failed('lab1/put-then-get'), failed('lab1/scan-bounds', { rule: 'scan', clause })];
+  const namesFunction = (help: 'full' | 'symptom-first'): boolean => {
+    const style = { ...CODE, course: EDITION.with({ help }), colors: createColors(false), columns: COLUMNS };
+    return printReasons(tests, {}, Infinity, style).some((line) => line.includes('rawScan'));
+  };
+  expect([namesFunction('full'), namesFunction('symptom-first')]).toEqual([true, false]);
+});
+
+test('the sentence about further failures names no function of a clause', () => {
   const clause = { text: 'rawScan skipped a key', file: 'a.ts', line: 1, function: 'rawScan', hint: 'Why?' };
   const tests = [failed('lab1/scan-bounds', { rule: 'scan', clause })];
-  expect(describeOthers(tests, 'full')).toBe('1 more test fails in rawScan.');
+  expect(describeOthers(tests, 'full')).toBe('1 more test fails.');
   expect(describeOthers(tests, 'symptom-first')).toBe('1 more test fails on the property "scan".');
 });
 

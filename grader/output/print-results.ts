@@ -12,25 +12,21 @@ import { wrap } from '#harness/report/text/wrap';
 import { quantity } from '#kit/quantity';
 import { visibleText, visibleTexts } from '#kit/visible-text';
 
-import type { Explanation } from './failure-facts';
 import { failedTests } from './failure-reasons';
 import { explainNoVerdict } from './no-verdict';
 import { printCosts } from './print-costs';
 import { type FailureStyle, SCREEN_LINES } from './print-failure';
-import { printFigures } from './print-figures';
-import { printReasons } from './print-reasons';
-import { printTable } from './print-table';
+import { type FailureDetails, printReasons } from './print-reasons';
+import { printFigures, printTable } from './print-table';
 import { type Findings, firstEncodings, firstSlips, firstTypeErrors } from './type-errors';
 
-export interface PrintOptions extends TextStyle, SlipFindings, GradedCode {
+export interface PrintOptions extends TextStyle, SlipFindings, GradedCode, FailureDetails {
   /** The compiler's errors, one line each: `labs/lab1/raw-api.ts(3,1): error TS…`. */
   readonly typeErrors: readonly string[];
   /** The files that were read with replaced characters, one sentence each. Default: none. */
   readonly encodings?: readonly string[];
   /** Ids of tests that did not run, because they passed before with the same inputs. Default: none. */
   readonly remembered?: ReadonlySet<string>;
-  /** The stories and clues of the failures, by test. Default: none. */
-  readonly explanations?: ReadonlyMap<string, Explanation>;
   /** Whether to leave out why tests failed. Default: false. */
   readonly omitsReasons?: boolean;
 }
@@ -51,8 +47,7 @@ export function printResults(graded: GradeResults, options: PrintOptions): strin
   // Type errors and slips come first, because they give the exact line of a mistake.
   const findings = printFindings(options, paint);
   const sum = printSum(results, failed, paint);
-  const reasons =
-    options.omitsReasons === true ? [] : printReasons(failed, options.explanations, SCREEN_LINES - sum.length, paint);
+  const reasons = options.omitsReasons === true ? [] : printReasons(failed, options, SCREEN_LINES - sum.length, paint);
   return [
     ...findings,
     ...(failed.length === 0 ? [printTable(results, paint), '', ...printFigures(results, paint.columns)] : []),

@@ -136,7 +136,5 @@ function allClues({ explanation, guess }: TestRun, facts: readonly Clue[], folde
 function earlierTest(run: TestRun, code: GradedCode): FailureReport['earlier'] {
   const { earlierTest: testId } = run;
   if (testId === undefined) return undefined;
-  // If a clause is broken, `EarlierParts` blames no other part than that of the clause.
-  const isCause = failedClause(run) !== undefined;
-  return { testId, command: replayCommand({ kind: 'test', testId }, code), isCause };
+  return { testId, command: replayCommand({ kind: 'test', testId }, code) };
 }

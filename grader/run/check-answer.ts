@@ -164,10 +164,22 @@ function isLineClue(clue: unknown, kind: string): boolean {
 
 function areCheckedCalls(checked: unknown): boolean {
   if (!isRecord(checked) || !Array.isArray(checked.clues) || !Array.isArray(checked.used)) return false;
-  const { functions = [] } = checked;
+  const { functions = [], seen } = checked;
+  if (seen !== undefined && !areSeenClauses(seen)) return false;
   if (!Array.isArray(functions) || !functions.every((clue) => isLineClue(clue, 'fact'))) return false;
   const areClues = checked.clues.every((clue, i) => (i === 0 ? isClause(clue) : isLineClue(clue, 'fact')));
   return checked.clues.length <= 2 && areClues && checked.used.every(isShortText);
+}
+
+function areSeenClauses(seen: unknown): boolean {
+  if (!isRecord(seen) || !Array.isArray(seen.broken) || !isRecord(seen.judgedCalls)) return false;
+  return Array.from(seen.broken).every(isSeenClause) && Object.values(seen.judgedCalls).every(Number.isSafeInteger);
+}
+
+function isSeenClause(clause: unknown): boolean {
+  if (!isRecord(clause) || typeof clause.isEcho !== 'boolean') return false;
+  const { text, name, place, callsBefore } = clause;
+  return [text, name].every(isShortText) && isPlace(place) && Number.isSafeInteger(callsBefore);
 }
 
 function isClause(clue: unknown): boolean {

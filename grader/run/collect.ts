@@ -1,4 +1,5 @@
 import { VERSION } from '#grader/version';
+import { clauseText } from '#harness/story/clue';
 
 import { docsOf } from './explain/docs-of';
 import { applyGates } from './gates';
@@ -123,11 +124,11 @@ function failureOf(run: TestRun, { code, replayed, reportOf }: AboutRun): TestFa
   };
 }
 
-export function failedClause({ explanation, checked }: TestRun): FailedClause | undefined {
-  const [first] = (explanation?.checked ?? checked)?.clues ?? [];
+export function failedClause({ checkedCalls }: TestRun): FailedClause | undefined {
+  const [first] = checkedCalls?.clues ?? [];
   return first?.kind === 'clause'
     ? {
-        text: first.claim.replaceAll('`', ''),
+        text: clauseText(first),
         ...first.place,
         hint: first.hint,
         given: first.given,

@@ -149,11 +149,11 @@ export interface TestFailure {
   readonly eventsShrunk: number | null;
   /** Present only if the run was not shrunk because another failure is shown first. `replay` shrinks it. */
   readonly unshrunk?: true;
-  /** The first promise of a doc comment that a function broke in this run. Present only if one is known. */
+  /** The broken promise of a doc comment that the failure marks. Present only if one is known. */
   readonly clause?: FailedClause;
   /**
    * The id of a failing test of an earlier part whose code this run uses.
-   * Present only if there is one, and if no clause of another part is broken.
+   * Present only if there is one. If the failure marks a clause, that test marks the same clause.
    */
   readonly earlierTest?: string;
   /**

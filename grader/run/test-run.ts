@@ -78,6 +78,11 @@ export class TestRun {
     return this.failure && { seed: this.failedAt, failure: this.failure };
   }
 
+  /** What the contracts have seen in the failing run, with any effort. */
+  get checkedCalls(): CheckedCalls | undefined {
+    return this.explanation?.checked ?? this.checked;
+  }
+
   replaceFailure(failure: Failure): void {
     this.failure = failure;
   }

@@ -33,7 +33,7 @@ function view(facts: Partial<FailureFacts>, stepsMax?: number) {
 
 test('one wrong call has its inputs and its values, and no story', () => {
   const { symptom, clause } = view({ story: story(on('node 1'), on('node 1')), clues: [{ ...CLAUSE, step: 2 }] });
-  expect([symptom, clause]).toEqual([undefined, CLAUSE]);
+  expect([symptom.story, clause]).toEqual([undefined, CLAUSE]);
 });
 
 test.each([
@@ -41,20 +41,26 @@ test.each([
   ['a fault', CRASH],
 ])('a run with %s has a story, and the clause is one of its steps', (_, second) => {
   const { symptom, clause } = view({ story: story(on('node 1'), second), clues: [{ ...CLAUSE, step: 1 }] });
-  expect([symptom?.steps, clause?.step]).toEqual([[1, 2], 1]);
+  expect([symptom.steps, clause?.step]).toEqual([[1, 2], 1]);
 });
 
 test('a scripted test has a story only if the harm comes later than the wrong call', () => {
   const facts = { isScripted: true, story: story(on('node 1'), on('node 2')) };
-  const hasStory = (step: number): boolean => view({ ...facts, clues: [{ ...CLAUSE, step }] }).symptom !== undefined;
+  const hasStory = (step: number): boolean =>
+    view({ ...facts, clues: [{ ...CLAUSE, step }] }).symptom.story !== undefined;
   expect([1, 2, 3].map(hasStory)).toEqual([true, false, false]);
 });
 
-test('a clause that is no step of the story hides the violation and its headline', () => {
-  const facts = { headline: 'Headline', story: story(on('node 1'), CRASH) };
-  const { title, symptom, clause } = view({ ...facts, clues: [CLAUSE] });
-  expect([title, symptom, clause]).toEqual(['Title', undefined, CLAUSE]);
-  expect(view(facts)).toMatchObject({ title: 'Headline', symptom: { message: 'It is lost.' } });
+test('a clause that is no step of the story stands beside what the test has found', () => {
+  const { title, symptom, clause } = view({ headline: 'Headline', story: story(on('node 1'), CRASH), clues: [CLAUSE] });
+  expect([title, symptom.message, clause]).toEqual(['Headline', 'It is lost.', CLAUSE]);
+});
+
+test.each([
+  `No message was lost. Expected equal logs, found:${'\n  a node with another log'.repeat(9)}`,
+  `The test has done this. ${'Then it has done much more. '.repeat(12)}Expected equal logs, found another log.`,
+])('beside a clause, a long message keeps its finding', (message) => {
+  expect(view({ message, clues: [CLAUSE] }).symptom.message).toContain('another log');
 });
 
 test('the marked line names no caller that belongs to another call than that of the clause', () => {
@@ -64,18 +70,18 @@ test('the marked line names no caller that belongs to another call than that of 
   expect([2, 1, undefined].map(callerFor)).toEqual([fact.caller, undefined, undefined]);
 });
 
-test('an exception stands beside a clause only if it has passed through the function of the clause', () => {
+test('an exception stands beside a clause even if it has not passed through the function of the clause', () => {
   const thrownIn = (method: string) =>
     view({ verdict: 'crash', clues: [CLAUSE], stack: [{ name: method, method, file: 'a.ts', line: 3 }] });
-  expect([thrownIn('write').symptom?.message, thrownIn('scan').symptom]).toEqual(['It is lost.', undefined]);
+  expect([thrownIn('write').symptom.message, thrownIn('scan').symptom.message]).toEqual(['It is lost.', 'It is lost.']);
 });
 
 test('minor steps are left out first, and the step of the clause and the faults last', () => {
   const long = story({}, CRASH, {}, {}, {}, {}, { isMinor: true }, {}, {});
   const clues = [{ ...CLAUSE, step: 1 }];
-  expect(view({ story: long, clues }).symptom!.steps).toEqual([1, 2, 5, 6, 8, 9]);
-  expect(view({ story: long, clues }, 4).symptom!.steps).toEqual([1, 2, 9]);
-  expect(view({ story: long }, 4).symptom!.steps).toEqual([2, 4, 5, 6, 8, 9]);
+  expect(view({ story: long, clues }).symptom.steps).toEqual([1, 2, 5, 6, 8, 9]);
+  expect(view({ story: long, clues }, 4).symptom.steps).toEqual([1, 2, 9]);
+  expect(view({ story: long }, 4).symptom.steps).toEqual([2, 4, 5, 6, 8, 9]);
 });
 
 test('an editor underlines the marked line, or else the function of the clause, or else the line that threw', () => {
@@ -107,10 +113,10 @@ test('the function of a failed check is marked only if it is the only one, and i
   })) as [LineClue, LineClue];
   const facts = { story: { ...story({}), comparison: CLAUSE.comparison } };
   const one = view({ ...facts, clues: [read] });
-  expect([one.line, one.candidates, one.symptom?.comparison]).toEqual([read, undefined, CLAUSE.comparison]);
+  expect([one.line, one.candidates, one.symptom.comparison]).toEqual([read, undefined, CLAUSE.comparison]);
   const both = view({ ...facts, clues: [read, write] });
   expect([both.underlined, both.candidates]).toEqual([undefined, [read.place, write.place]]);
-  const earlier = { testId: 'lab1/put', command: 'grade', isCause: false };
+  const earlier = { testId: 'lab1/put', command: 'grade' };
   expect(view({ ...facts, earlier, clues: [read, write] }).candidates).toBeUndefined();
 });
 
@@ -134,28 +140,28 @@ test('a long message loses whole lists with their introduction, and the values t
 test.each([1, 8])('a message keeps its finding after %i sentences, and loses the later lists', (count) => {
   const finding = `${'The test has called a function with a long list of arguments. '.repeat(count)}It left:\n  a key`;
   const { symptom } = view({ message: `${finding}\nThe rows:${'\n  a row'.repeat(20)}`, story: story({}) });
-  expect(symptom!.message).toBe(finding);
+  expect(symptom.message).toBe(finding);
 });
 
 test('a long list that has its own introduction is left out', () => {
   const { symptom } = view({ message: `It is wrong.\nThe rows:${'\n  a row'.repeat(20)}`, story: story({}) });
-  expect(symptom!.message).toBe('It is wrong.');
+  expect(symptom.message).toBe('It is wrong.');
 });
 
 test('a message keeps the first item of a list that is too long for the screen', () => {
   const { symptom } = view({ message: `It was called. It left:${'\n  a key'.repeat(20)}`, story: story({}) });
-  expect(symptom!.message).toBe(`It was called. It left:${'\n  a key'.repeat(5)}`);
+  expect(symptom.message).toBe(`It was called. It left:${'\n  a key'.repeat(5)}`);
 });
 
 test('the first sentence of a message keeps the items of its list that fit', () => {
   const { symptom } = view({ message: `Nothing happens:${'\n  a node waits'.repeat(9)}`, story: story({}) });
-  expect(symptom!.message).toBe(`Nothing happens:${'\n  a node waits'.repeat(5)}`);
+  expect(symptom.message).toBe(`Nothing happens:${'\n  a node waits'.repeat(5)}`);
 });
 
 test('a stub has no story and no marked line', () => {
   const clues: LineClue[] = [{ kind: 'fact', claim: '', place: place('write') }];
   const { isStub, symptom, line } = view({ property: 'not implemented', story: story({}), clues });
-  expect([isStub, symptom!.story, line]).toEqual([true, undefined, undefined]);
+  expect([isStub, symptom.story, line]).toEqual([true, undefined, undefined]);
 });
 
 test('a failure offers its first hint, or else the command for hints and the page', () => {
@@ -176,17 +182,17 @@ describe('with the symptom first', () => {
   test('one wrong call has its story, and the clause and then the line wait until the reader asks', () => {
     const clues = [{ ...CLAUSE, step: 2, effect: EFFECT }];
     const hint = { text: CLAUSE.hint, count: 3 };
-    const earlier = { testId: 'lab1/put', command: 'grade lab1', isCause: true };
+    const earlier = { testId: 'lab1/put', command: 'grade lab1' };
     const facts = { story: story(on('node 1'), on('node 1')), clues, hint, earlier, stack: STACK, ...COMMANDS };
     const { withheld, ...shown } = view({ ...facts, isScripted: true, help });
-    expect(shown.symptom?.steps).toEqual([1, 2]);
-    expect(JSON.stringify(shown)).not.toMatch(/write|a\.ts|crash lose|The cause/);
+    expect(shown.symptom.steps).toEqual([1, 2]);
+    expect(JSON.stringify(shown)).not.toMatch(/write|a\.ts|crash lose/);
     expect(withheld).toEqual([{ clause: clues[0] }, { line: EFFECT }]);
   });
 
   test('the step of the wrong call is among the steps of a long story', () => {
     const facts = { story: story(...Array<Partial<Step>>(10).fill({})), clues: [{ ...CLAUSE, step: 1 }] };
-    expect(view({ ...facts, help }, 4).symptom?.steps).toEqual([1, 6, 7, 8, 9, 10]);
+    expect(view({ ...facts, help }, 4).symptom.steps).toEqual([1, 6, 7, 8, 9, 10]);
   });
 
   test('the commands lead to the debugger, or else to a breakpoint, and to more help', () => {
@@ -208,12 +214,12 @@ describe('with the symptom first', () => {
 });
 
 test.each<[string, Partial<FailureFacts>]>([
-  ['a check', breaksCourseRule('sortedPeers')],
-  ['a clause', { clues: [{ ...CLAUSE, courseRule: 'sortedPeers' }] }],
-  ['a withheld clause', { clues: [{ ...CLAUSE, courseRule: 'sortedPeers' }], help: 'symptom-first' }],
-])('if %s names a rule of the course, the failure says so, and links to the reason', (_, facts) => {
+  ['The failed check is about', breaksCourseRule('sortedPeers')],
+  ['The call of write breaks', { clues: [{ ...CLAUSE, courseRule: 'sortedPeers' }] }],
+  ['A call in this run breaks', { clues: [{ ...CLAUSE, courseRule: 'sortedPeers' }], help: 'symptom-first' }],
+])('a rule of the course is said of its check or its call, with a link to the reason: %s', (subject, facts) => {
   expect(view(facts).notices).toEqual([
-    'This is a rule of this course: a change of peers sorts the peers by id. ' +
+    `${subject} a rule of this course: a change of peers sorts the peers by id. ` +
       'For the reason, read docs/lab3b.md#where-we-differ-from-the-paper',
   ]);
 });

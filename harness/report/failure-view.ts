@@ -47,7 +47,7 @@ export function failureView(facts: FailureFacts, options: ViewOptions = {}): Fai
   const evidence = chooseEvidence(facts, layout, options);
   const isShort = (layout.kind === 'message' || layout.kind === 'call') && evidence.line === undefined;
   return {
-    ...chooseHeading(facts, { hasSymptom: evidence.symptom !== undefined }),
+    ...chooseHeading(facts),
     ...evidence,
     underlined: underlinedPlace(evidence),
     actions: layout.kind === 'symptom first' ? toolActions(facts) : helpActions(facts, { isLong: !isShort }),
@@ -59,12 +59,12 @@ export function reportView(report: FailureReport): ReportView {
   const layout = chooseLayout(report);
   const evidence = chooseEvidence(report, layout, { prefersSummary: true });
   return {
-    ...chooseHeading(report, { hasSymptom: evidence.symptom !== undefined }),
+    ...chooseHeading(report),
     ...evidence,
     actions: reportActions(report),
     wholeCall: wholeCall(layout),
     wholeMessage: wholeMessage(report, evidence),
-    hasMoreSteps: story.actors.length > 0 && evidence.symptom?.steps.length !== story.steps.length - 1,
+    hasMoreSteps: story.actors.length > 0 && evidence.symptom.steps.length !== story.steps.length - 1,
     hintCommands: layout.kind === 'symptom first' || !hintsMayMislead(report) ? hintCommands : undefined,
   };
 }
@@ -80,11 +80,6 @@ function wholeCall(layout: Layout): Section | undefined {
   return given.length > 0 ? { title: `The call in step ${step}`, text: given } : undefined;
 }
 
-function wholeMessage(
-  { verdict, property, message: text, story }: FailureReport,
-  { symptom }: Evidence,
-): Section | undefined {
-  if (symptom === undefined)
-    return { title: `What the test found in this run, which may have another cause (${verdict}: ${property})`, text };
+function wholeMessage({ message: text, story }: FailureReport, { symptom }: Evidence): Section | undefined {
   return symptom.isAbridged || story.summary !== undefined ? { title: 'The whole message', text } : undefined;
 }

@@ -38,7 +38,7 @@ export interface FailureReport extends Pick<Diagnosis, 'cause' | 'stack'> {
   /** All places in the solution that the failure points to. `failureView` chooses among them. */
   readonly clues?: readonly Clue[];
   /** A failing test of an earlier part that this run uses, and the command that runs it. */
-  readonly earlier?: { readonly testId: string; readonly command: string; readonly isCause: boolean } | undefined;
+  readonly earlier?: { readonly testId: string; readonly command: string } | undefined;
   /** Default: `full`. */
   readonly help?: HelpLevel | undefined;
   /** The first hint for the failure, and the number of all its hints. */

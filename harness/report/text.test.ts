@@ -91,7 +91,7 @@ test('a shrunk run of another seed is announced above its replay command; the he
 });
 
 test('a report offers no hints if the cause may be in an earlier part', () => {
-  const earlier = { testId: 'lab1/put', command: 'grade lab1', isCause: false };
+  const earlier = { testId: 'lab1/put', command: 'grade lab1' };
   expect(printReport(tinyReport(EVENTS, { earlier }))).not.toContain('Hints:');
 });
 

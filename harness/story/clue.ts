@@ -62,6 +62,11 @@ export interface Excerpt {
 /** Introduces the functions that a failed check is about, if none of them is known to be wrong. */
 export const CANDIDATES_LEAD = 'The check is about these functions, but another call can also be the cause:';
 
+/** The claim as plain text. Results identify a clause by it. */
+export function clauseText({ claim }: Pick<Clue, 'claim'>): string {
+  return claim.replaceAll('`', '');
+}
+
 export function clauseSentence({ claim, step }: ShownClause): string {
   return step === undefined ? claim : `In step ${step}, ${claim}`;
 }

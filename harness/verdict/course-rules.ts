@@ -36,8 +36,9 @@ export function breaksCourseRule(rule: CourseRule): Diagnosis {
   return { cause: { kind: 'course rule', name: rule } };
 }
 
+/** The end of a sentence about the check or the call that has this rule. */
 export function describeCourseRule(rule: CourseRule): string {
   const [page, requirement] = COURSE_RULES[rule];
   const reason = `docs/${page}.md#where-we-differ-from-the-paper`;
-  return `This is a rule of this course: ${requirement}. For the reason, read ${reason}`;
+  return `a rule of this course: ${requirement}. For the reason, read ${reason}`;
 }

@@ -84,7 +84,7 @@ async function withChange<Result>(
 /** If a key is about a clause, the changed code breaks that clause, with the values that the key quotes. */
 async function expectClause(pool: GradePool, folder: string, { key }: ExamQuestion): Promise<void> {
   const { testId, seed, variation } = key.run;
-  const task = { testId, seed, variation, folders: foldersOf(folder, key.run), maxEvents: 0 };
+  const task = { testId, seed, variation, folders: foldersOf(folder, key.run), maxEvents: 0, marksFirstClause: true };
   const end = await pool.submit({ kind: 'explain', ...task }).end;
   const checked = end?.kind === 'done' && end.result.kind === 'explain' ? end.result.explained?.checked : undefined;
   expect(key.mentions).toContain(`The rule. ${checked?.examNote?.rule}`);

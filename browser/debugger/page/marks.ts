@@ -13,7 +13,7 @@ export interface Mark {
 
 /** The steps of a story that tell of an event. Each has its number in the place of an actor. */
 export function storyMarks(explained: Explained | undefined): Mark[] {
-  return (explained?.view.symptom?.story?.steps ?? []).flatMap(({ say, event }, i) =>
+  return (explained?.view.symptom.story?.steps ?? []).flatMap(({ say, event }, i) =>
     event === undefined ? [] : [{ step: event, actor: `Step ${i + 1}`, text: say.replaceAll('`', ''), kind: 'story' }],
   );
 }

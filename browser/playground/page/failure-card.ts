@@ -57,7 +57,7 @@ export function failureCard(
 function verdictLabel({ verdict }: TestResult, view: FailureView | undefined): string {
   if (view === undefined) return verdict;
   if (view.isStub) return 'to do';
-  return view.symptom?.name ?? 'failed';
+  return view.symptom.name;
 }
 
 /** The notices and the evidence of a test that has failed. */
@@ -69,8 +69,7 @@ function explanation(
 ): HTMLElement[] {
   const notices = view.notices.map((notice) => element('p', {}, notice));
 
-  const evidence = [picture(view, report, actions)];
-  if (view.symptom !== undefined) evidence.push(message(failure!.message, actions));
+  const evidence = [picture(view, report, actions), message(failure!.message, actions)];
   // The message of an exception says more than the steps that led to it.
   if (verdict === 'crash') evidence.reverse();
   if (view.isShrunk) evidence.push(element('p', {}, 'These values come from a shrunk run.'));

@@ -17,7 +17,7 @@ export interface PlannedRun {
 }
 
 /** The kinds of failures that have no useful run to show, because another process detected them or nothing ran. */
-const WITHOUT_RUN = new Set([
+export const WITHOUT_RUN = new Set([
   'does not load',
   'spinning',
   'blocked',

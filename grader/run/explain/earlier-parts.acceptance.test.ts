@@ -66,3 +66,12 @@ test('of two parts that share a file, only the one with the broken function is b
   expect((await grade('lab2ab/simulated-replication', IN_LAB2AA, IN_LAB2AB)).earlierTest).toBeUndefined();
   expect((await grade('lab2b/follower-refuses', IN_LAB2AA, IN_LAB2AB)).earlierTest).toMatch(/^lab2ab\//);
 });
+
+test('a test of the part with the broken function is not named if it fails for another mistake', async () => {
+  const inTermAt: Replacement = [
+    'lab2a/log.ts',
+    '- 1]?.term;',
+    '- 1]?.term ?? (index > log.snapshotIndex ? 0 : undefined);',
+  ];
+  expect((await grade('lab2ab/log-functions', IN_LAB2AA, inTermAt)).earlierTest).toBeUndefined();
+});

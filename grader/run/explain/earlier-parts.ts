@@ -2,27 +2,37 @@ import type { Course } from '#grader/catalogue/course';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { findTask } from '#grader/next/task-section';
 import type { RememberedResults } from '#grader/remembered/remembered-results';
+import { urgently } from '#grader/run/budgets';
 import { failedClause, testResult } from '#grader/run/collect';
 import type { GradePool } from '#grader/run/make-pool';
+import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import { type PlannedTest, select } from '#grader/run/plan/plan';
+import type { TestResult } from '#grader/run/results';
 import { runTests } from '#grader/run/run-tests';
 import type { TestRun } from '#grader/run/test-run';
 import type { PartFolders } from '#grader/worker/task';
-import type { Place } from '#harness/story/clue';
+import { type Place, clauseText } from '#harness/story/clue';
 import type { Part } from '#kit/parts';
 
 import type { FailureKind } from './basic-first';
+import { WITHOUT_RUN } from './confirm';
 import { optionalAsync } from './omissions';
 import { inOrderOfWork } from './order-of-work';
 import type { GradedCode } from './replay-command';
 
+interface EarlierFailure extends FailureKind {
+  /** The text of its marked clause. It may have to repeat the run. */
+  findClause(): Promise<string | undefined>;
+}
+
 /**
  * Finds out whether a failure can come from an earlier part: one whose code has run in the failing run, and that fails
  * a test of its own. If no result of such a part is known, its scripted tests run, but only for the failure that is
- * shown first: they can take longer than the grade itself.
+ * shown first: they can take longer than the grade itself. If the failure marks a clause, only a test that marks the
+ * same clause counts, because any other would show the student a different mistake.
  */
 export class EarlierParts {
-  private readonly failures = new Map<Part, Promise<string | undefined>>();
+  private readonly failures = new Map<Part, Promise<readonly EarlierFailure[]>>();
 
   /** @param remembered the results of earlier grades. The tests that pass here are added to them */
   constructor(
@@ -44,8 +54,8 @@ export class EarlierParts {
     ]) {
       for (const part of this.suspects(run)) {
         if (!this.failures.has(part))
-          this.failures.set(part, this.firstFailure(part, runs, { mayRun: run.effort === 'full' }));
-        run.earlierTest ??= await this.failures.get(part);
+          this.failures.set(part, this.failuresOf(part, runs, { mayRun: run.effort === 'full' }));
+        run.earlierTest ??= await firstWithClause(await this.failures.get(part)!, failedClause(run)?.text);
         if (run.earlierTest !== undefined) break;
       }
     }
@@ -53,7 +63,7 @@ export class EarlierParts {
 
   /** In the order of the course. A broken clause is a known mistake, so only its own part remains a suspect. */
   private suspects(run: TestRun): readonly Part[] {
-    const { test, smallestFailure, explanation, checked = explanation?.checked } = run;
+    const { test, smallestFailure, checkedCalls: checked } = run;
     if (checked === undefined || smallestFailure!.failure.property === 'not implemented') return [];
     const { course, assumed } = this.code;
     const earlier = course
@@ -66,35 +76,69 @@ export class EarlierParts {
     return earlier.filter(({ name }) => name === owner?.name);
   }
 
-  /** The id of the test to work on first. A stub does not count: a run that calls one fails for that reason. */
-  private async firstFailure(
+  /** In the order of work. A stub does not count: a run that calls one fails for that reason. */
+  private async failuresOf(
     part: Part,
     graded: readonly TestRun[],
     { mayRun }: { mayRun: boolean },
-  ): Promise<string | undefined> {
-    const { tests } = select({ parts: [part.name] }, this.code.course);
-    const isGraded = ({ test }: PlannedTest): boolean => graded.some((run) => run.test === test);
-    const known = tests.flatMap((plan) => (isGraded(plan) ? [] : (this.remembered?.of(plan) ?? [])));
-    const failed: FailureKind[] = [
-      ...failuresIn(graded.filter(({ test }) => test.part === part.name)),
-      ...known.flatMap(({ id, verdict, failure }) => (failure ? { testId: id, verdict, property: failure.rule } : [])),
-    ].filter(isMistake);
-    const unknown = tests.filter(
-      (plan) => isQuick(plan.test, part) && !isGraded(plan) && known.every(({ id }) => id !== plan.test.id),
-    );
-    if (mayRun && failed.length === 0 && unknown.length > 0)
-      failed.push(...failuresIn(await this.run(unknown)).filter(isMistake));
-    return inOrderOfWork(failed, (failure) => failure, this.code.course)[0]?.testId;
+  ): Promise<readonly EarlierFailure[]> {
+    const failed: EarlierFailure[] = [];
+    const unknown: PlannedTest[] = [];
+    for (const plan of select({ parts: [part.name] }, this.code.course).tests) {
+      const run = graded.find(({ test }) => test === plan.test);
+      const result = run === undefined ? this.remembered?.of(plan) : this.resultOf(run);
+      if (result !== undefined) failed.push(...this.failureIn(result, plan, { isExplained: run !== undefined }));
+      else if (isQuick(plan.test, part)) unknown.push(plan);
+    }
+    if (mayRun && failed.length === 0 && unknown.length > 0) {
+      const results = await this.run(unknown);
+      failed.push(...results.flatMap((result, i) => this.failureIn(result, unknown[i]!, { isExplained: false })));
+    }
+    return inOrderOfWork(failed, (failure) => failure, this.code.course);
   }
 
-  private async run(plans: readonly PlannedTest[]): Promise<readonly TestRun[]> {
-    const runs = await runTests(this.pool, this.folders, plans, { course: this.code.course, confirm: false });
-    // A failure is not saved, because it has no explanation that `typekv next` could show.
-    const passed = runs.filter((run) => run.verdict() === 'pass');
-    const results = passed.map((run) => testResult(run, { code: this.code, reportOf: () => null }));
-    this.remembered?.save(plans, results);
-    return runs;
+  private failureIn(
+    { id, verdict, failure }: TestResult,
+    plan: PlannedTest,
+    { isExplained }: { isExplained: boolean },
+  ): EarlierFailure[] {
+    if (failure === undefined || verdict === 'unknown' || failure.rule === 'not implemented') return [];
+    const { rule: property, seed, clause } = failure;
+    const isKnown = isExplained || clause !== undefined || seed === null || WITHOUT_RUN.has(property);
+    let text = isKnown ? Promise.resolve(clause?.text) : undefined;
+    return [{ testId: id, verdict, property, findClause: () => (text ??= this.markedClause(plan.test, seed!)) }];
   }
+
+  private async markedClause({ id, part }: GradedTest, seed: number): Promise<string | undefined> {
+    const { course } = this.code;
+    const run = { testId: id, extraTests: course.files, folders: foldersUpTo(part, this.folders, course), seed };
+    const end = await this.pool.submit({ kind: 'explain', ...run, maxEvents: 0, effort: 'clause' }, urgently()).end;
+    const clause = end?.kind === 'done' && end.result.kind === 'explain' ? end.result.checked?.clues[0] : undefined;
+    return clause && clauseText(clause);
+  }
+
+  private async run(plans: readonly PlannedTest[]): Promise<readonly TestResult[]> {
+    const runs = await runTests(this.pool, this.folders, plans, { course: this.code.course, confirm: false });
+    const results = runs.map((run) => this.resultOf(run));
+    // A failure is not saved, because it has no explanation that `typekv next` could show.
+    const passed = results.filter(({ verdict }) => verdict === 'pass');
+    this.remembered?.save(plans, passed);
+    return results;
+  }
+
+  private resultOf(run: TestRun): TestResult {
+    return testResult(run, { code: this.code, reportOf: () => null });
+  }
+}
+
+/** The id of the first test that marks this clause, or of the first test if there is no clause. */
+async function firstWithClause(
+  failures: readonly EarlierFailure[],
+  clause: string | undefined,
+): Promise<string | undefined> {
+  for (const failure of failures)
+    if (clause === undefined || (await failure.findClause()) === clause) return failure.testId;
+  return undefined;
 }
 
 /** The part in which students write a function. If parts share its file, that is the last one whose tasks name it. */
@@ -109,14 +153,4 @@ function partOfFunction(place: Place, course: Course): Part | undefined {
 /** An own lab does not mark tests as scripted, so all of them count. */
 function isQuick(test: GradedTest, { isOwnLab }: Part): boolean {
   return test.kind === 'simulated' && (test.method === 'scripted' || isOwnLab === true);
-}
-
-function failuresIn(runs: readonly TestRun[]): FailureKind[] {
-  return runs.flatMap(({ test, smallestFailure }) =>
-    smallestFailure === undefined ? [] : { testId: test.id, ...smallestFailure.failure },
-  );
-}
-
-function isMistake({ verdict, property }: FailureKind): boolean {
-  return verdict !== 'unknown' && property !== 'not implemented';
 }

@@ -266,6 +266,18 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
     );
   }
 
+  /** The nodes whose last index or commit index is not `last`. */
+  lagging(last: number): number[] {
+    return this.ids.filter((id) => this.status(id).lastIndex !== last || this.status(id).commit !== last);
+  }
+
+  /** The lagging nodes come first, because a screen may have room for only one node. */
+  describeLagging(last: number): string {
+    const ids = new Set([...this.lagging(last), ...this.ids]);
+    const lines = [...ids].map((id) => `  node ${describeStatus(this.status(id))}`);
+    return [`Expected last index and commit index ${last} on all nodes, found:`, ...lines].join('\n');
+  }
+
   /** @param since the number of messages that had been sent before the first campaign */
   private describeAttempts(id: number, since: number): string {
     const hasCampaigned = this.sent

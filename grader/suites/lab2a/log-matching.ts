@@ -22,12 +22,11 @@ export const logMatching = gradedTest('lab2ab', 'log-matching', {
     const group = await ScriptedGroup.start(context, { size: SIZE, storage: (id) => storageOf(logs[id - 1]!) });
     await group.elect(leader);
     const { lastIndex: last, term } = group.status(leader);
-    for (let tick = 0; tick < 10 * group.electionTicks && !haveCaughtUp(group, last); tick++) await group.run(1);
+    for (let tick = 0; tick < 10 * group.electionTicks && group.lagging(last).length > 0; tick++) await group.run(1);
     check(
-      haveCaughtUp(group, last),
+      group.lagging(last).length === 0,
       'log matching',
-      () =>
-        `No message was lost. Expected last index and commit index ${last} on all nodes, found:\n${group.describe()}`,
+      () => `No message was lost. ${group.describeLagging(last)}`,
     );
     const expected = logs[leader - 1]!;
     for (const id of group.ids) {
@@ -48,7 +47,3 @@ export const logMatching = gradedTest('lab2ab', 'log-matching', {
     }
   },
 });
-
-function haveCaughtUp(group: ScriptedGroup, last: number): boolean {
-  return group.ids.every((id) => group.status(id).lastIndex === last && group.status(id).commit === last);
-}

@@ -194,14 +194,11 @@ async function staleResponses(context: ScenarioContext): Promise<void> {
 
 async function expectCaughtUp(group: ScriptedGroup, who: string): Promise<void> {
   const last = group.status(1).lastIndex;
-  const hasCaughtUp = (): boolean =>
-    group.ids.every((id) => group.status(id).lastIndex === last && group.status(id).commit === last);
+  const hasCaughtUp = (): boolean => group.lagging(last).length === 0;
   for (let tick = 0; tick < ENOUGH && !hasCaughtUp(); tick++) await group.run(1, [1]);
   check(
     hasCaughtUp(),
     PROPERTY,
-    () =>
-      `${who} did not catch up within ${ENOUGH / HEARTBEAT_TICKS} heartbeats. ` +
-      `Expected last index and commit index ${last} on all nodes, found:\n${group.describe()}`,
+    () => `${who} did not catch up within ${ENOUGH / HEARTBEAT_TICKS} heartbeats. ${group.describeLagging(last)}`,
   );
 }

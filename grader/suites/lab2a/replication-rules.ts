@@ -314,15 +314,12 @@ class ReplicationRun extends ReplicationChecks {
   async converge(): Promise<void> {
     const { group, leader } = this;
     const last = leader.lastIndex;
-    const hasConverged = (): boolean =>
-      group.ids.every((id) => group.status(id).lastIndex === last && group.status(id).commit === last);
+    const hasConverged = (): boolean => group.lagging(last).length === 0;
     for (let tick = 0; tick < 10 * ELECTION_TICKS && !hasConverged(); tick++) await group.run(1, [leader.id]);
     check(
       hasConverged(),
       'liveness',
-      () =>
-        `No message was lost for ${10 * ELECTION_TICKS} ticks. ` +
-        `Expected last and commit index ${last} on all nodes, found:\n${group.describe()}`,
+      () => `No message was lost for ${10 * ELECTION_TICKS} ticks. ${group.describeLagging(last)}`,
     );
   }
 }

@@ -63,11 +63,11 @@ ${trace(report)}
 const SHORT_HEADLINE_MAX = 50;
 
 function header({ testId, seed }: FailureReport, { isStub, title, isShrunk, notices, symptom }: ReportView): string {
-  const about = `${testId}, seed ${seed}${isShrunk ? ' (shrunk)' : ''}${symptom && !isStub ? `, ${symptom.name}` : ''}`;
+  const about = `${testId}, seed ${seed}${isShrunk ? ' (shrunk)' : ''}${isStub ? '' : `, ${symptom.name}`}`;
   return `<header>
   <p class="verdict"><strong class="badge">${isStub ? 'To do' : 'Failed'}</strong> ${text(about)}</p>
   <h1${title.length > SHORT_HEADLINE_MAX ? ' class="long"' : ''}>${text(title)}</h1>
-  ${symptom === undefined ? '' : subtitle(symptom)}
+  ${subtitle(symptom)}
   ${notices.map((notice) => `<p class="subtitle"><strong>${text(notice)}</strong></p>`).join('')}
 </header>`;
 }
@@ -79,7 +79,7 @@ function subtitle({ story, message }: Symptom): string {
 
 function renderRest(report: FailureReport, { symptom, wholeCall, wholeMessage }: ReportView): string {
   // If the head has the story, its picture has all steps.
-  const story = symptom?.story === undefined ? renderStory(report.story) : '';
+  const story = symptom.story === undefined ? renderStory(report.story) : '';
   return [
     wholeCall ? folded(wholeCall.title, `<p>${inline(wholeCall.text)}</p>`) : '',
     wholeMessage

@@ -5,9 +5,9 @@ import { renderStory } from '#harness/story/html/render-story';
 /** The story of a failure, with its clause and its marked line. A page has room for all steps. */
 export function renderView(view: Evidence): string {
   const { symptom, clause, withheld = [] } = view;
-  const comparison = clause === undefined ? symptom?.story?.comparison : undefined;
+  const comparison = clause === undefined ? symptom.story?.comparison : undefined;
   const cards = [...(comparison === undefined ? [] : [renderDifference(comparison)]), ...renderPointer(view)];
-  return renderStory(symptom?.story, cards) + withheld.map(renderClosed).join('');
+  return renderStory(symptom.story, cards) + withheld.map(renderClosed).join('');
 }
 
 function renderPointer({ clause, line, suspect, candidates }: Pointer): string[] {

@@ -36,9 +36,9 @@ test('the clause of a read has no step if another call throws', () => {
   expect(explain(events, { verdict: 'crash' }).clauseStep).toBeUndefined();
 });
 
-test('the last step leaves out a sentence together with the long list that it announces', () => {
+test('the last step keeps what the check has found, even if that is a long list', () => {
   const message = `Expected a leader. Found:${'\n  a follower'.repeat(5)}`;
-  expect(explain([], { message }).steps).toEqual(['Expected a leader.']);
+  expect(explain([], { message }).steps).toEqual(['Expected a leader. Found: a follower; a follower; a follower.']);
 });
 
 test('the step of a clause counts the answers to several clients, because any of them may be the wrong one', () => {

@@ -1,6 +1,6 @@
 /** Words the last step of a story. */
 import { printValue } from '#harness/checkers/compare';
-import { abridge } from '#harness/report/abridge';
+import { abridge, abridgeAfterFinding } from '#harness/report/abridge';
 import { type Comparison, aroundDifference, differs } from '#harness/story/comparison';
 import { SENTENCE_MAX } from '#harness/story/story';
 
@@ -14,7 +14,7 @@ const MESSAGE_LINES = 4;
 
 /** The first whole sentences of a message. The first difference of the comparison stands for the others. */
 export function withoutDetails(message: string, comparison: Comparison = []): string {
-  const start = abridge(message, MESSAGE_LINES);
+  const start = (comparison.some(differs) ? abridge : abridgeAfterFinding)(message, MESSAGE_LINES);
   const row = start === message.trimEnd() ? undefined : comparison.find(differs);
   const difference =
     row && `${row.label === '' ? 'Expected' : `At ${row.label}: expected`} ${row.expected}, found ${row.yours}.`;

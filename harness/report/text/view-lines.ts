@@ -33,7 +33,7 @@ export function viewParagraphs(
   const style = { columns, colors, rest };
   return [
     notices.flatMap((notice) => wrap(notice, columns)).map(colors.yellow),
-    symptom === undefined || view.isStub ? wrap(symptom?.message ?? '', columns) : symptomLines(symptom, style),
+    view.isStub ? wrap(symptom.message, columns) : symptomLines(symptom, style),
     pointerLines(view, style),
   ].filter((lines) => lines.some((text) => text !== ''));
 }

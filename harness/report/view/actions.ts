@@ -27,9 +27,9 @@ export function helpActions(facts: FailureFacts, { isLong }: { isLong: boolean }
   ];
 }
 
-/** If the cause may be in an earlier part, the hints of this test would mislead. */
-export function hintsMayMislead({ earlier }: FailureFacts): boolean {
-  return earlier?.isCause === false;
+/** If the cause may be in an earlier part, the hints of this test would mislead. A clause has its own hints. */
+export function hintsMayMislead(facts: FailureFacts): boolean {
+  return facts.earlier !== undefined && brokenClause(facts) === undefined;
 }
 
 /** A long failure has no room for the command that shows more hints. */

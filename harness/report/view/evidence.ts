@@ -1,4 +1,4 @@
-/** Chooses what a failure shows between its heading and its actions: the symptom, the wrong call, or both. */
+/** Chooses what a failure shows between its heading and its actions: the symptom, and the wrong call if one is known. */
 import type { BrokenClause, LineClue, ShownClause } from '#harness/story/clue';
 import { aroundDifference } from '#harness/story/comparison';
 import type { Story } from '#harness/story/story';
@@ -15,7 +15,7 @@ export interface Pointer extends Mark {
 }
 
 export interface Evidence extends Pointer {
-  readonly symptom?: Symptom | undefined;
+  readonly symptom: Symptom;
   /** The frames of the solution that may be named as the place of the failure. */
   readonly stack: NonNullable<Diagnosis['stack']>;
   /** What the reader gets only by asking, in this order, and before the hints. Missing with full help. */
@@ -28,7 +28,6 @@ export type Layout =
   | { readonly kind: 'message' }
   | { readonly kind: 'story'; readonly story: Story }
   | { readonly kind: 'call'; readonly clause: BrokenClause }
-  | { readonly kind: 'call that threw'; readonly clause: BrokenClause }
   | { readonly kind: 'call in story'; readonly clause: BrokenClause; readonly story: Story };
 
 export function chooseLayout(facts: FailureFacts): Layout {
@@ -37,7 +36,7 @@ export function chooseLayout(facts: FailureFacts): Layout {
   const story = isStub(facts) ? undefined : facts.story;
   if (clause === undefined) return story === undefined ? { kind: 'message' } : { kind: 'story', story };
   if (story !== undefined && needsStory(clause, story, facts)) return { kind: 'call in story', clause, story };
-  return { kind: hasThrown(clause, facts) ? 'call that threw' : 'call', clause };
+  return { kind: 'call', clause };
 }
 
 /** One wrong call needs no story, unless a fault or several machines take part in its harm. */
@@ -47,10 +46,6 @@ function needsStory(clause: BrokenClause, { actors, steps }: Story, { isScripted
   const changed = steps.flatMap(({ state = {} }) => Object.keys(state));
   const machines = actors.filter(({ name, kind }) => kind === 'machine' && changed.includes(name));
   return machines.length > 1 || steps.some(({ fault }) => fault !== undefined);
-}
-
-function hasThrown({ place }: BrokenClause, { verdict, stack = [] }: FailureFacts): boolean {
-  return verdict === 'crash' && stack.some(({ file, method }) => file === place.file && method === place.function);
 }
 
 export function chooseEvidence(facts: FailureFacts, layout: Layout, options: ViewOptions): Evidence {
@@ -73,9 +68,6 @@ export function chooseEvidence(facts: FailureFacts, layout: Layout, options: Vie
       return { ...places, symptom: { ...symptom, comparison } };
     }
     case 'call':
-      // Nothing links the call to the violation, which may be a second bug.
-      return { ...places, clause: showClause(layout.clause, { withInputs: true }) };
-    case 'call that threw':
       return {
         ...places,
         symptom: describeSymptom(facts, { ...options, isBesideClause: true }),

@@ -13,13 +13,12 @@ export interface Heading {
   readonly notices: readonly string[];
 }
 
-/** The headline is about the symptom, so it is the title only if the symptom is shown. */
-export function chooseHeading(facts: FailureFacts, { hasSymptom }: { hasSymptom: boolean }): Heading {
+export function chooseHeading(facts: FailureFacts): Heading {
   return {
     isStub: isStub(facts),
-    title: titleOfCause(facts) ?? (hasSymptom ? facts.headline : undefined) ?? facts.title,
+    title: titleOfCause(facts) ?? facts.headline ?? facts.title,
     isShrunk: facts.isShrunk === true,
-    notices: [...earlierTestNotice(facts), ...settingsNotice(facts), ...courseRuleNotice(facts)],
+    notices: [...earlierTestNotice(facts), ...settingsNotice(facts), ...courseRuleNotices(facts)],
   };
 }
 
@@ -46,10 +45,11 @@ function earlierTestNotice(facts: FailureFacts): string[] {
   const { earlier } = facts;
   if (earlier === undefined) return [];
   const [part, name] = earlier.testId.split('/');
+  const clause = isSymptomFirst(facts) ? undefined : brokenClause(facts);
   return [
-    earlier.isCause && !isSymptomFirst(facts)
-      ? `The cause is in ${part}, whose test ${name} fails too.`
-      : `This run uses your ${part}, which fails its own test ${name}. Correct that first.`,
+    clause === undefined
+      ? `This run uses your ${part}, which fails its own test ${name}. Correct that first.`
+      : `${clause.place.function} makes the same mistake in ${earlier.testId}.`,
   ];
 }
 
@@ -58,9 +58,17 @@ function settingsNotice({ settings = [] }: FailureFacts): string[] {
   return named.length === 0 ? [] : [`In this run, ${named.join(', and ')}.`];
 }
 
-/** It is shown even if the clause is withheld, because a student cannot find such a rule by debugging. */
-function courseRuleNotice(facts: FailureFacts): string[] {
-  const { cause } = facts;
-  const rule = brokenClause(facts)?.courseRule ?? (cause?.kind === 'course rule' ? cause.name : undefined);
-  return isCourseRule(rule) ? [describeCourseRule(rule)] : [];
+/**
+ * Each notice says whose rule it is, because the failure may have another cause than the call. The rule of a withheld
+ * clause is shown too, because a student cannot find it by debugging.
+ */
+function courseRuleNotices(facts: FailureFacts): string[] {
+  const ofCheck = facts.cause?.kind === 'course rule' ? facts.cause.name : undefined;
+  const notices = isCourseRule(ofCheck) ? [`The failed check is about ${describeCourseRule(ofCheck)}`] : [];
+  const clause = brokenClause(facts);
+  if (isCourseRule(clause?.courseRule) && clause.courseRule !== ofCheck) {
+    const call = isSymptomFirst(facts) ? 'A call in this run' : `The call of ${clause.place.function}`;
+    notices.push(`${call} breaks ${describeCourseRule(clause.courseRule)}`);
+  }
+  return notices;
 }

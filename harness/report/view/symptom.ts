@@ -32,7 +32,7 @@ export interface ViewOptions {
 
 interface SymptomOptions extends ViewOptions {
   readonly story?: Story | undefined;
-  /** Whether a clause shares the screen, and has the values. Default: false. */
+  /** Whether a clause shares the screen. Default: false. */
   readonly isBesideClause?: boolean;
 }
 
@@ -49,8 +49,8 @@ export function describeSymptom(facts: FailureFacts, options: SymptomOptions): S
   if (isBesideClause && retold !== undefined) return { name, story, steps, message: retold, isAbridged: false };
 
   const room = MESSAGE_LINES[isBesideClause ? 'besideClause' : steps.length > 0 ? 'afterSteps' : 'alone'];
-  // A clause or a comparison has the finding, so the message may lose it.
-  const hasValues = isBesideClause || story?.comparison !== undefined;
+  // A comparison has the finding, so the message may lose it. A clause does not: it may be about another mistake.
+  const hasValues = !isBesideClause && story?.comparison !== undefined;
   const abridged = (hasValues ? abridge : abridgeAfterFinding)(facts.message, room);
   const isAbridged = abridged !== facts.message.trimEnd();
   const comparison = isAbridged && !isBesideClause ? story?.comparison?.map(aroundDifference) : undefined;
@@ -58,8 +58,8 @@ export function describeSymptom(facts: FailureFacts, options: SymptomOptions): S
 }
 
 /** Whether the message needs more lines than a screen has for it below the steps of a story. */
-export function hasLongFinding({ symptom }: { readonly symptom?: Symptom | undefined }): boolean {
-  return symptom !== undefined && countLines(symptom.message) > MESSAGE_LINES.afterSteps;
+export function hasLongFinding({ symptom }: { readonly symptom: Symptom }): boolean {
+  return countLines(symptom.message) > MESSAGE_LINES.afterSteps;
 }
 
 /** If there is no room for all steps, those with a higher priority stay. */

@@ -1,0 +1,44 @@
+/** Tells a student in a watch that a save has corrected a mistake, although its test still fails. */
+import type { TestResult } from '#grader/run/results';
+import type { SeenClauses } from '#grader/worker/task';
+import type { HelpLevel } from '#harness/report/report-data';
+import { visibleText } from '#kit/visible-text';
+
+export interface ShownFailure {
+  readonly test: TestResult;
+  /** What the contracts have seen in its run. */
+  readonly clauses?: SeenClauses | undefined;
+}
+
+/** Compares each failure that a watch shows with the one before. */
+export class Corrections {
+  private last: ShownFailure | undefined;
+
+  /**
+   * @param shown `undefined` if no test fails
+   * @returns the sentence about the correction, if there is one
+   */
+  next(shown: ShownFailure | undefined, help: HelpLevel): string | undefined {
+    // An editor may save while the student types. With the symptom first, a screen names no function.
+    if (shown?.test.failure!.cause?.kind === 'syntax error' || help !== 'full') return undefined;
+    const before = this.last;
+    this.last = shown;
+    if (before === undefined || shown === undefined || !isCorrected(before, shown)) return undefined;
+    return visibleText(`Progress: the last screen's mistake in ${before.test.failure!.clause!.function} is gone.`);
+  }
+}
+
+/** Whether the same test fails `now` without breaking the clause that was marked `before`. */
+function isCorrected(before: ShownFailure, now: ShownFailure): boolean {
+  const { clause, seed } = before.test.failure!;
+  if (clause === undefined || now.test.id !== before.test.id || now.clauses === undefined) return false;
+  if (now.clauses.broken.some(({ text }) => text === clause.text)) return false;
+
+  // The smallest failing seed is shown, so all seeds below it pass.
+  const seedNow = now.test.failure!.seed!;
+  if (seedNow !== seed) return seedNow > seed!;
+
+  // A run that fails before it reaches the wrong call does not break the clause either.
+  const broken = before.clauses?.broken.find(({ text }) => text === clause.text);
+  return broken !== undefined && (now.clauses.judgedCalls[broken.name] ?? 0) > broken.callsBefore;
+}
