@@ -71,6 +71,7 @@ async function explain(id: string, withClause: boolean): Promise<Explained> {
     test: graded,
     smallestFailure: { seed, failure },
     explanation: withClause ? failure : { ...failure, checked: { clues: [], used: [] } },
+    checkedCalls: withClause ? failure.checked : undefined,
     verdict: () => failure.verdict,
     figures: () => undefined,
     summary: () => ({}),
@@ -124,8 +125,8 @@ test('a write without sync is shown in memory, then lost in the crash, then miss
 test('the clause of a lost write is a step of its story, and brings its own hint', async () => {
   const { report } = await explain(LOST_WRITE, true);
   const { symptom, clause, line, actions } = failureView(report);
-  expect(symptom!.steps).toEqual(report.story.steps.slice(1).map((_, i) => i + 1));
-  expect(symptom!.steps).toContain(clause!.step);
+  expect(symptom.steps).toEqual(report.story.steps.slice(1).map((_, i) => i + 1));
+  expect(symptom.steps).toContain(clause!.step);
   expect([line!.place.function, actions[0]!.text]).toEqual(['write', clause!.hint]);
 });
 
@@ -133,13 +134,13 @@ test.each(['lab2b/conflicting-entries-not-deleted', 'lab4b/some-keys-locked'])(
   '%s: one wrong call has its clause and its own hint, and no story',
   async (id) => {
     const { symptom, clause, actions } = failureView((await explain(id, true)).report);
-    expect([symptom, actions[0]!.text]).toEqual([undefined, clause!.hint]);
+    expect([symptom.story, actions[0]!.text]).toEqual([undefined, clause!.hint]);
   },
 );
 
 test('a short screen keeps the election before the wrong call, and leaves out a later heartbeat', async () => {
   const { symptom } = failureView((await explain('lab2a/batch-unlimited', true)).report, { stepsMax: 4 });
-  expect(symptom!.steps.map((number) => symptom!.story!.steps[number - 1]!.say)).toContain('Node 1 leads term 4.');
+  expect(symptom.steps.map((number) => symptom.story!.steps[number - 1]!.say)).toContain('Node 1 leads term 4.');
 });
 
 test('a story about two column families names them', async () => {

@@ -65,7 +65,7 @@ async function openingEvents(solution: string, file: string): Promise<readonly S
   const { steps, decisions, trace } = (await session.open()) as Opened;
   const explained = (await session.answer({ kind: 'explain', decisions })) as Explained;
   const position = openingPosition(explained, { trace, steps });
-  expect(explained.view.symptom!.story!.steps.map(({ event }) => event)).toContain(position);
+  expect(explained.view.symptom.story!.steps.map(({ event }) => event)).toContain(position);
   return trace.filter(({ step }) => step === position);
 }
 

@@ -16,6 +16,7 @@ import { readKnownKills } from '#grader/zoo/known-kills';
 import { type Mutant, findMutants } from '#grader/zoo/mutants';
 import { saveMutant } from '#grader/zoo/mutants-file';
 import { agreesWithLabels, judge, printLabels } from '#tools/zoo/check-labels';
+import { measureDrafts } from '#tools/zoo/drafts/drafts-command';
 import {
   HALVES,
   type Half,
@@ -24,6 +25,7 @@ import {
   halfWith,
   readMutants,
 } from '#tools/zoo/explanations/choose-mutants';
+import { explainMutant } from '#tools/zoo/explanations/explain-mutant';
 import { measureExplanations } from '#tools/zoo/explanations/measure-explanations';
 import { printExplanation, printExplanations } from '#tools/zoo/explanations/print-explanations';
 import { type GradingFlags, gradeGenerated } from '#tools/zoo/generated/generated-command';
@@ -48,6 +50,7 @@ interface ZooFlags extends GradingFlags {
   readonly resolved?: boolean;
   readonly generated?: boolean;
   readonly explanations?: boolean;
+  readonly drafts?: number;
   readonly half?: Half;
   readonly patches?: string;
   readonly solution?: string;
@@ -133,8 +136,16 @@ export function define(command: Command): Action {
         HALVES,
       ),
     )
+    .addOption(
+      new Option(
+        '--drafts <n>',
+        'with --explanations: draw this many drafts, each with four to six mutants of one part',
+      )
+        .argParser(positiveInteger)
+        .conflicts(['half', 'patches', 'sample', 'bug']),
+    )
     .option('--sample <n>', 'only this many mutants, evenly drawn from all selected parts', positiveInteger)
-    .option('--sample-seed <text>', 'with --sample: another text draws other mutants')
+    .option('--sample-seed <text>', 'with --sample or --drafts: another text draws other mutants')
     .option('--shard <K/N>', 'divide the mutants among N machines, and grade only those of machine K', parseShard)
     .option('--patches <folder>', 'with --explanations: the .patch files in this folder instead of the zoo')
     .option('--solution <PATH>', 'with --patches: the correct solution that they change (default: reference)');
@@ -142,6 +153,7 @@ export function define(command: Command): Action {
     if (flags.import !== undefined) return importDiff(parts, flags);
     if (flags.generated === true) return gradeGenerated(parts, flags);
     if (flags.rebase === true) return rebase(parts, flags);
+    if (flags.drafts !== undefined) return measureDrafts(parts, flags.drafts, flags);
     return flags.explanations === true ? explain(parts, flags) : zoo(parts, flags);
   };
 }
@@ -151,9 +163,12 @@ export const optionRules: OptionRules<ZooFlags> = {
   ...always('labels'),
   sample: withoutGrading,
   shard: withoutGrading,
-  sampleSeed: ({ sample }) => sample === undefined && 'without --sample',
+  sampleSeed: ({ sample, drafts }) => (sample ?? drafts) === undefined && 'without --sample or --drafts',
   variation: (flags) => flags.import === undefined && 'without --import',
-  ...sameRule(['half', 'patches'], ({ explanations }: ZooFlags) => explanations !== true && 'without --explanations'),
+  ...sameRule(
+    ['half', 'patches', 'drafts'],
+    ({ explanations }: ZooFlags) => explanations !== true && 'without --explanations',
+  ),
   solution: ({ patches }) => patches === undefined && 'without --patches',
   ...sameRule(
     ['base', 'rename', 'resolved'],
@@ -232,7 +247,7 @@ async function explain(parts: readonly string[], flags: ZooFlags): Promise<ExitC
   const inHalf = selected.filter((mutant) => half === undefined || halfWith(mutant) === half);
   const drawn = takeShard(evenSample(inHalf, sample, flags.sampleSeed), flags.shard);
   const results = await printAll(flags, drawn.length, printExplanation, (pool, folder) =>
-    measureExplanations(drawn, { pool, folder, solution, isZoo: patches === undefined }),
+    measureExplanations(drawn, explainMutant, { pool, folder, solution, isZoo: patches === undefined }),
   );
   process.stdout.write(printExplanations(results));
   const problems = writeFile('json', flags.json, () => asJson(results));

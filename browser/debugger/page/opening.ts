@@ -9,7 +9,7 @@ export function openingPosition(
   { view: { symptom, line } }: Explained,
   { trace, steps }: Pick<Opened, 'trace' | 'steps'>,
 ): number {
-  const positions = (symptom?.story?.steps ?? []).map(({ event }) => event);
+  const positions = (symptom.story?.steps ?? []).map(({ event }) => event);
   const ofClue = positions[(line?.step ?? 0) - 1];
   const busy = new Set(trace.filter((event) => !isIdle(event)).map(({ step }) => step));
   const told = positions.filter((position) => position !== undefined);

@@ -6,12 +6,15 @@ import { reportData } from '#grader/output/report-data';
 import type { GradePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
+import type { TestRun } from '#grader/run/test-run';
+import type { PartFolders } from '#grader/worker/task';
 import { EditRefused, applyEdits } from '#grader/zoo/edits';
 import type { Files } from '#grader/zoo/files';
 import type { KnownKills } from '#grader/zoo/known-kills';
 import type { Mutant } from '#grader/zoo/mutants';
 import { type FailureView, failureView } from '#harness/report/failure-view';
-import type { Clue, ShownClause } from '#harness/story/clue';
+import type { FailureReport } from '#harness/report/report-data';
+import type { Clue, Place, ShownClause } from '#harness/story/clue';
 import { COURSE_PARTS } from '#kit/parts';
 import { writeFiles } from '#server/system/files';
 
@@ -80,21 +83,13 @@ export interface ExplainOptions {
 
 /** Grades a mutant from its part to the end of lab4, and judges the explanation of the first failure. */
 export async function explainMutant(mutant: Mutant | PatchMutant, options: ExplainOptions): Promise<Explanation> {
-  const { pool, files, solution, known } = options;
+  const { pool, files, known } = options;
   const nothing = unexplained(mutant);
   const mutated = mutate(mutant, files);
   if (typeof mutated === 'string') return { ...nothing, broken: mutated };
-  const changed = [...mutated].filter(([path, text]) => text !== files.get(path));
-  const functions = changed.flatMap(([path, text]) =>
-    mutatedFunctions(files.get(path) ?? '', text).map((name) => `${path} ${name}`),
-  );
+  const functions = changedFunctions(files, mutated);
   const home = join(options.folder, 'mutants', mutant.id);
-  writeFiles(home, mutated);
-  // A worker reuses compiled and optimized code only for files with the same path.
-  const isChanged = (part: string): boolean => changed.some(([path]) => path.startsWith(`${part}/`));
-  const folders = Object.fromEntries(
-    COURSE_PARTS.map(({ folder }) => [folder, join(isChanged(folder) ? home : solution, folder)]),
-  );
+  const folders = writeSolution(home, mutated, options);
   const parts = COURSE_PARTS.slice(COURSE_PARTS.findIndex(({ folder }) => folder === mutant.part));
   const { tests } = select({ parts: parts.map(({ name }) => name) }, EDITION);
   const first = await findFirstFailure(pool, folders, tests, known[mutant.id]?.test);
@@ -102,13 +97,7 @@ export async function explainMutant(mutant: Mutant | PatchMutant, options: Expla
   // The earlier parts pass, because they are unchanged or have no failure that comes first.
   const [run] = await runTests(pool, folders, [first.plan], { course: EDITION, guess: guesser(pool, EDITION) });
   const { seed, failure } = run!.smallestFailure ?? {};
-  const report =
-    run!.explanation &&
-    reportData(run!, run!.explanation, undefined, {
-      course: EDITION,
-      solution: { name: 'labs', folder: home },
-      assumed: new Set(),
-    });
+  const report = reportOf(run!, home);
   const { clause, line, suspect } = report === undefined ? ({} as Partial<FailureView>) : failureView(report);
   return {
     ...nothing,
@@ -125,6 +114,30 @@ export async function explainMutant(mutant: Mutant | PatchMutant, options: Expla
     guessSeconds: run!.guessSeconds,
     ...(failure?.verdict === 'unknown' && { broken: failure.message }),
   };
+}
+
+/** The functions that differ, such as `lab1/raw-api.ts rawPut`. */
+export function changedFunctions(correct: Files, mutated: Files): string[] {
+  return [...mutated].flatMap(([path, text]) => {
+    const before = correct.get(path) ?? '';
+    return text === before ? [] : mutatedFunctions(before, text).map((name) => `${path} ${name}`);
+  });
+}
+
+/** Writes a solution into `home`. Unchanged parts keep their paths, so that a worker reuses their compiled code. */
+export function writeSolution(home: string, mutated: Files, { files, solution }: ExplainOptions): PartFolders {
+  const partOf = (path: string): string => path.split('/')[0]!;
+  const changed = new Set([...mutated].flatMap(([path, text]) => (text === files.get(path) ? [] : partOf(path))));
+  writeFiles(home, mutated);
+  return Object.fromEntries(
+    COURSE_PARTS.map(({ folder }) => [folder, join(changed.has(folder) ? home : solution, folder)]),
+  );
+}
+
+/** @param folder has the graded solution */
+export function reportOf(run: TestRun, folder: string): FailureReport | undefined {
+  const code = { course: EDITION, solution: { name: 'labs', folder }, assumed: new Set<string>() };
+  return run.explanation && reportData(run, run.explanation, undefined, code);
 }
 
 function unexplained(mutant: Mutant | PatchMutant): Explanation {
@@ -146,7 +159,7 @@ function unexplained(mutant: Mutant | PatchMutant): Explanation {
 }
 
 /** @returns all files of the mutated solution, or why the mutant does not apply */
-function mutate(mutant: Mutant | PatchMutant, files: Files): Files | string {
+export function mutate(mutant: Pick<Mutant, 'edits'> | PatchMutant, files: Files): Files | string {
   const prefix = 'patch' in mutant ? patchedPart(mutant.patch)!.prefix : 'reference/';
   const existing = new Map([...files].map(([path, text]) => [prefix + path, text]));
   try {
@@ -159,15 +172,20 @@ function mutate(mutant: Mutant | PatchMutant, files: Files): Files | string {
   }
 }
 
+/** Whether the function of a place, or one of its private helpers, is among these functions. */
+export function reachesAny(place: Place, functions: readonly string[], files: Files): boolean {
+  return functions.some((each) => {
+    const [path, name] = each.split(' ') as [string, string];
+    return `/${place.file}`.endsWith(`/${path}`) && isReachedFrom(files.get(path)!, place.function, name);
+  });
+}
+
 function judge(clue: Clue | ShownClause | undefined, functions: readonly string[], files: Files): JudgedClue | null {
   if (clue === undefined) return null;
   const { file, line, function: name } = clue.place;
   const mutated = functions.find((each) => `/${file} ${name}`.endsWith(`/${each}`));
   const shown = mutated ?? `${file.split('/').slice(-2).join('/')} ${name}`;
-  const isInHelper = functions.some((each) => {
-    const [path, helper] = each.split(' ') as [string, string];
-    return `/${file}`.endsWith(`/${path}`) && isReachedFrom(files.get(path)!, name, helper);
-  });
+  const isInHelper = reachesAny(clue.place, functions, files);
   const { kind, claim } = clue;
   const isMutated = mutated !== undefined;
   return { kind, claim, function: shown, line, isMutated, isRight: isMutated || (kind === 'clause' && isInHelper) };

@@ -6,13 +6,11 @@ import { STRICT_VARIABLE } from '#grader/run/explain/omissions';
 import type { GradePool } from '#grader/run/make-pool';
 import { findSolution } from '#grader/run/plan/solution';
 import { readKnownKills } from '#grader/zoo/known-kills';
-import type { Mutant } from '#grader/zoo/mutants';
 import type { Files } from '#grader/zoo/files';
 import { decodeText } from '#kit/decode-text';
 import { writeFiles } from '#server/system/files';
 
-import type { PatchMutant } from './choose-mutants';
-import { type Explanation, explainMutant } from './explain-mutant';
+import type { ExplainOptions } from './explain-mutant';
 
 export interface MeasureOptions {
   readonly pool: GradePool;
@@ -27,11 +25,12 @@ export interface MeasureOptions {
 /** The number of mutants that are measured concurrently. Each has at most two tasks in the pool. */
 const MUTANTS_IN_FLIGHT_MAX = 4;
 
-/** Measures the explanation of each mutant. The results come in the order of `mutants`. */
-export async function* measureExplanations(
-  mutants: readonly (Mutant | PatchMutant)[],
+/** Measures the explanations of each mutant or draft. The results come in the same order. */
+export async function* measureExplanations<Mutated, Result>(
+  mutants: Iterable<Mutated>,
+  explain: (mutant: Mutated, options: ExplainOptions) => Promise<Result>,
   { pool, folder, solution: name, isZoo }: MeasureOptions,
-): AsyncGenerator<Explanation> {
+): AsyncGenerator<Result> {
   // An error in an explanation must end the measurement, and not count as a failure without a mark.
   process.env[STRICT_VARIABLE] = '1';
   const files = readSources(findSolution(name, EDITION).folder);
@@ -39,15 +38,15 @@ export async function* measureExplanations(
   const solution = join(folder, 'solution');
   writeFiles(solution, files);
   const options = { pool, folder, solution, files, known: isZoo ? readKnownKills() : {} };
-  const inFlight: Promise<Explanation>[] = [];
+  const inFlight: Promise<Result>[] = [];
   for (const mutant of mutants) {
-    inFlight.push(explainMutant(mutant, options));
+    inFlight.push(explain(mutant, options));
     if (inFlight.length >= MUTANTS_IN_FLIGHT_MAX) yield await inFlight.shift()!;
   }
   for (const result of inFlight) yield await result;
 }
 
-function readSources(folder: string): Files {
+export function readSources(folder: string): Files {
   const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.ts'));
   return new Map(paths.map((path) => [path.replaceAll(sep, '/'), decodeText(readFileSync(join(folder, path)))]));
 }
