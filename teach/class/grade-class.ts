@@ -105,7 +105,7 @@ function orNoVerdict<Result>(head: SubmissionHead, step: () => Result): Result |
     const message = String(error);
     if (error instanceof UsageError || diskRemedy(message) !== undefined) throw error;
     const reason = `TypeKV could not store its files or its results (${message.slice(0, 200)}). Please report it.`;
-    return { ...head, state: 'no verdict', reason, earned: 0, tests: [] };
+    return ungradedResult(head, { state: 'no verdict', reason });
   }
 }
 

@@ -7,15 +7,14 @@ import { quantity } from '#kit/quantity';
 
 import type { JobEnd } from './jobs/job';
 import type { ClassTest, SubmissionFailure, SubmissionResult, SubmissionTest } from './results';
-import type { Submission } from './submission';
 
 /** What is known of a submission before it is graded. */
 export type SubmissionHead = Omit<SubmissionResult, 'state' | 'reason' | 'earned' | 'tests' | 'typeErrors'>;
 
-/** The result of a submission that cannot be graded. */
+/** The result of a submission that cannot be graded, or whose grading has failed. */
 export function ungradedResult(
   head: SubmissionHead,
-  { state, reason }: NonNullable<Submission['problem']>,
+  { state, reason }: Pick<SubmissionResult, 'state' | 'reason'>,
 ): SubmissionResult {
   return { ...head, state, reason, earned: 0, tests: [] };
 }
@@ -33,7 +32,7 @@ export function gradedResult(
   end: JobEnd,
   dropped: readonly string[] = [],
 ): SubmissionResult {
-  if (end.kind === 'failed') return { ...head, state: 'no verdict', reason: end.reason, earned: 0, tests: [] };
+  if (end.kind === 'failed') return ungradedResult(head, { state: 'no verdict', reason: end.reason });
   const reports = new Set(end.reports.map(({ base }) => `${base}.html`));
   const found = resultsById(end.results);
   const finished = tests.flatMap((test) => {
