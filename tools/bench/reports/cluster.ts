@@ -17,10 +17,7 @@ export async function benchCluster(): Promise<void> {
 async function printCluster(cluster: ClusterBench): Promise<void> {
   const { figures, syncsPerSecond } = await cluster.run();
   for (const figure of figures) printClusterFigure(figure);
-  print(
-    'cluster: synced writes of one writer to the same disk',
-    `${Math.round(syncsPerSecond).toLocaleString('en')} writes/s`,
-  );
+  print('cluster: synced writes of one writer to the same disk', `${rounded(syncsPerSecond)} writes/s`);
   if (!cluster.hasEtcd) {
     print('cluster: etcd, for comparison', 'not installed (Debian: etcd-server)');
     return print('cluster: puts and gets with h2load', 'skipped: they are a comparison with etcd');
@@ -43,7 +40,7 @@ function printClusterFigure({
   ratio,
 }: ClusterFigure): void {
   const what = `cluster: ${operation}, ${clients} client${clients === 1 ? '' : 's'}: ${database}`;
-  const speed = `${Math.round(perSecond).toLocaleString('en')}/s`.padStart(8);
+  const speed = `${rounded(perSecond)}/s`.padStart(8);
   const beside = ratio === undefined ? '' : `, ${ratio.toFixed(2)} times etcd`;
   print(
     what,

@@ -8,7 +8,7 @@ import { pingPong } from '#tools/bench/ping-pong';
 import { storeSimulation } from '#tools/bench/store-simulation';
 import { commitLatencies, transactionsPerSecond } from '#tools/bench/transactions';
 
-import { print } from './print';
+import { print, rounded } from './print';
 
 const MESSAGES = 300_000;
 
@@ -20,7 +20,7 @@ export async function benchSimulation(): Promise<void> {
     const perSecond = events / (Number(process.hrtime.bigint() - begun) / 1e9);
     print(
       `simulation: messages forwarded among ${stores} stores, hash and one invariant`,
-      `${Math.round(perSecond).toLocaleString('en')} events/s`,
+      `${rounded(perSecond)} events/s`,
     );
   }
 }
@@ -28,22 +28,19 @@ export async function benchSimulation(): Promise<void> {
 export async function benchStore(): Promise<void> {
   const { eventsPerSecond, operationsPerSecond } = await storeSimulation();
   const what = 'store: 5 stores, 5 clients in a closed loop, swarm faults, all invariants';
-  print(what, `${Math.round(eventsPerSecond).toLocaleString('en')} events/s`);
-  print(what, `${Math.round(operationsPerSecond).toLocaleString('en')} acknowledged operations/s`);
+  print(what, `${rounded(eventsPerSecond)} events/s`);
+  print(what, `${rounded(operationsPerSecond)} acknowledged operations/s`);
 }
 
 export async function benchRegions(): Promise<void> {
   const { idle, operationsPerSecond } = await manyRegions();
   print('regions: 1,000 on 3 stores, idle', `${idle.toFixed(1)} virtual seconds per second`);
-  print(
-    'regions: 1,000 on 3 stores, one client on each of 10',
-    `${Math.round(operationsPerSecond).toLocaleString('en')} operations/s`,
-  );
+  print('regions: 1,000 on 3 stores, one client on each of 10', `${rounded(operationsPerSecond)} operations/s`);
 }
 
 export async function benchTransactions(): Promise<void> {
   const what = 'transactions: 3 stores with 4 regions, 5 clients in a closed loop';
-  print(what, `${Math.round(await transactionsPerSecond()).toLocaleString('en')} transactions/s`);
+  print(what, `${rounded(await transactionsPerSecond())} transactions/s`);
   for (const { protocol, regions, roundTrips } of await commitLatencies())
     print(
       `transactions: writing in ${regions} region${regions === 1 ? '' : 's'}, ${protocol}`,
