@@ -17,8 +17,7 @@ function headOf(key: string): SubmissionHead {
 }
 
 function replaceFiles(head: SubmissionHead, files: ReadonlyMap<string, Uint8Array>): void {
-  folder.clear(head);
-  folder.writeFiles(head, files);
+  folder.clear(head).writeFiles(files);
 }
 
 function finish(head: SubmissionHead): void {

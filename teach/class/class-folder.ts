@@ -75,17 +75,18 @@ export class ClassFolder {
     }
   }
 
-  /** Removes TypeKV's files from the output folder of a submission, or creates that folder. */
-  clear({ key, folder }: SubmissionHead): void {
-    this.remove(key);
-    makeFolder(join(this.path, folder));
+  /**
+   * Removes TypeKV's files from the output folder of a submission, or creates that folder.
+   * @returns the step that fills the folder. It is separate, because only its errors can be caused by the submission
+   */
+  clear(head: SubmissionHead): { writeFiles(files: ReadonlyMap<string, Uint8Array>): void } {
+    this.remove(head.key);
+    makeFolder(join(this.path, head.folder));
+    return { writeFiles: (files) => this.writeFiles(head, files) };
   }
 
-  /**
-   * Writes the files of a submission into its output folder. Call it after `clear`.
-   * @param files the contents of the files, keyed by paths such as `lab1/raw-api.ts`
-   */
-  writeFiles({ key, folder, filesHash }: SubmissionHead, files: ReadonlyMap<string, Uint8Array>): void {
+  /** @param files the contents of the files, keyed by paths such as `lab1/raw-api.ts` */
+  private writeFiles({ key, folder, filesHash }: SubmissionHead, files: ReadonlyMap<string, Uint8Array>): void {
     this.claim(
       key,
       filesHash,

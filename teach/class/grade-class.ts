@@ -195,8 +195,8 @@ class ClassGrading {
     { files, problem }: Submission,
   ): Promise<FinishedSubmission> {
     const { folder } = this.settings;
-    folder.clear(head);
-    const unwritten = orNoVerdict(head, () => void folder.writeFiles(head, files));
+    const cleared = folder.clear(head);
+    const unwritten = orNoVerdict(head, () => void cleared.writeFiles(files));
     if (unwritten !== undefined) return { result: unwritten, times: NO_TIME };
     if (problem !== undefined || head.filesHash === null) {
       const result = ungradedResult(head, problem ?? { state: 'unreadable', reason: 'There are no files.' });

@@ -192,7 +192,7 @@ describe('a class of two', () => {
 
   test('a row whose files an interrupted run has replaced is not kept', async () => {
     const { results } = await run(['class']);
-    new ClassFolder(join(home, 'out')).writeFiles({ ...results.submissions[1]!, filesHash: 'other' }, new Map());
+    new ClassFolder(join(home, 'out')).clear({ ...results.submissions[1]!, filesHash: 'other' }).writeFiles(new Map());
     await expect(run(['class/ada'])).rejects.toThrow('An interrupted run');
   });
 });
