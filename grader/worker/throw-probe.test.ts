@@ -25,11 +25,27 @@ test.each([
   'outer: for (let i = x.missing[0]; i < 3; i++) for (;;) continue outer; return 1;',
   'return [x].map((each) => ({ found: each.missing }));',
   'switch (1) { case 1: const a = x.missing; return a; }',
+  'let a = [() => { a = 5; }, x.missing]; a[0](); return a;',
+  'let { a, b: [c] } = { a: () => c, b: x.missing }; c = 7; return a();',
+  'const read = () => a; const a = 1, b = [read(), x.missing], c = b; return c;',
+  'if (x !== 1) var a = x.missing; else return 0; return a;',
+  'const a = x.missing; try { a = 1; } catch { return "constant"; }',
 ])('a probe keeps the result of `%s`, and sees its error', (body) => {
   const code = compile(body);
   const probe = new ThrowProbe();
   expect(runInNewContext(withProbe(code), { [PROBE]: probe })).toBe(runInNewContext(code));
   expect([probe.starts, probe.errors.length]).toEqual([2, 1]);
+});
+
+test.each([
+  'const read = () => a; const { missing: a, b = read() } = x; return b;',
+  'const { a = "length", missing: { [a]: b } } = x; return b;',
+  'const Named = class { static a = x.missing; }; return Named.name;',
+])('a probe keeps the result of `%s`, and sees its start', (body) => {
+  const code = compile(body);
+  const probe = new ThrowProbe();
+  expect(runInNewContext(withProbe(code), { [PROBE]: probe })).toBe(runInNewContext(code));
+  expect(probe.starts).toBe(2);
 });
 
 test('the default value of a parameter gets no probe', () => {

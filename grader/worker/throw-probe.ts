@@ -1,6 +1,6 @@
 /** Adds a probe to the statement that threw, so that a debugger can stop at one of its many executions. */
 import { type SourceMapSegment, decode, encode } from '@jridgewell/sourcemap-codec';
-import { type AnyNode, getLineInfo, parse } from 'acorn';
+import { type AnyNode, type VariableDeclarator, getLineInfo, parse } from 'acorn';
 
 import { type Insertion, childrenOf, withInsertions } from '#harness/workers/loader/syntax-tree';
 
@@ -15,7 +15,7 @@ export interface ThrowStop {
   readonly offset: number;
   /**
    * `error` is when an error leaves the statement. `start` is before the statement runs. It is for a statement that
-   * passes a promise on, and so has ended when the promise rejects.
+   * passes a promise on, and so has ended when the promise rejects, and for a declaration that cannot be in a `try`.
    */
   readonly at: 'error' | 'start';
   /** Counts these moments in all stores, from 1. */
@@ -48,7 +48,8 @@ export class ThrowProbe {
   }
 }
 
-const BEFORE = `try{if(${PROBE}.start())debugger;`;
+const START = `if(${PROBE}.start())debugger;`;
+const BEFORE = `try{${START}`;
 
 /** The stop is in `finally`, because in `catch` an editor would show only the scope of the error. */
 const AFTER = `}catch(error){${PROBE}.fail(error);throw error}finally{if(${PROBE}.end())debugger}`;
@@ -65,11 +66,11 @@ export function withThrowProbe(code: string, offset: number): string {
     const child = childrenOf(node).find(({ start, end }) => start <= offset && offset < end);
     if (child !== undefined) around.push(child);
   }
-  return withMappedInsertions(code, probeInsertions(around), offset);
+  return withMappedInsertions(code, probeInsertions(around, offset), offset);
 }
 
 /** @param around the nodes around the place of the error, the outermost first */
-function probeInsertions(around: readonly AnyNode[]): Insertion[] {
+function probeInsertions(around: readonly AnyNode[], offset: number): Insertion[] {
   const [node, parent] = [around.at(-1), around.at(-2)];
   if (node === undefined || parent === undefined) return [];
   const surround = (before: string, after: string): Insertion[] => [
@@ -83,16 +84,44 @@ function probeInsertions(around: readonly AnyNode[]): Insertion[] {
   // A label must stay next to its loop, and the head of a loop cannot have a `try`.
   if (node.type.endsWith('Statement') && node.type !== 'BlockStatement' && parent.type !== 'LabeledStatement')
     return surround(BEFORE, AFTER);
-  if (node.type !== 'VariableDeclaration' || parent.type.startsWith('For')) return probeInsertions(around.slice(0, -1));
-  const names = `[${node.declarations.flatMap(({ id }) => declaredNames(id)).join()}]`;
-  return surround(BEFORE, `;${PROBE}.values=${names}${AFTER}${node.kind} ${names}=${PROBE}.values;`);
+  if (node.type !== 'VariableDeclaration' || parent.type.startsWith('For'))
+    return probeInsertions(around.slice(0, -1), offset);
+  if (node.kind === 'var') return surround(BEFORE, AFTER);
+  const declarator = node.declarations.findLast(({ start }) => start <= offset) ?? node.declarations[0]!;
+  return declaratorInsertions(declarator, node.kind);
 }
 
-function declaredNames(pattern: AnyNode): string[] {
-  if (pattern.type === 'Identifier') return [pattern.name];
-  if (pattern.type === 'Property') return declaredNames(pattern.value);
-  if (pattern.type === 'AssignmentPattern') return declaredNames(pattern.left);
-  return childrenOf(pattern).flatMap(declaredNames);
+/**
+ * A `try` block would hide the variables that it declares. So it declares copies with other names, which no closure
+ * can capture. `let a = f()` becomes `let {} = 0; try { let copy = f() } …; let [a] = values`.
+ */
+function declaratorInsertions({ id, init, start, end }: VariableDeclarator, kind: string): Insertion[] {
+  // Code in a pattern may read its earlier variables, and a class or function is named after its variable.
+  if (hasCode(id) || /Class|Function/.test(init?.type ?? '')) return [{ at: start, text: `{}=0;${START}${kind} ` }];
+  const variables = declaredVariables(id);
+  const names = variables.map(({ name }) => name);
+  const copies = names.map((name) => name + PROBE);
+  return [
+    { at: start, text: `{}=0;${BEFORE}${kind} ` },
+    ...variables.map(({ name, at, isShorthand }) => ({ at, text: isShorthand ? `:${name}${PROBE}` : PROBE })),
+    { at: end, text: `;${PROBE}.values=[${copies.join()}]${AFTER}${kind} [${names.join()}]=${PROBE}.values` },
+  ];
+}
+
+function hasCode(pattern: AnyNode): boolean {
+  if (pattern.type === 'Property' && pattern.computed) return true;
+  if (pattern.type === 'AssignmentPattern' && pattern.right.type !== 'Literal') return true;
+  return childrenOf(pattern).some(hasCode);
+}
+
+/** @returns each name with the offset of its end, and whether it is also a key, as in `{ name }` */
+function declaredVariables(
+  pattern: AnyNode,
+  isShorthand = false,
+): { name: string; at: number; isShorthand: boolean }[] {
+  if (pattern.type === 'Identifier') return [{ name: pattern.name, at: pattern.end, isShorthand }];
+  if (pattern.type === 'Property') return declaredVariables(pattern.value, pattern.shorthand);
+  return childrenOf(pattern).flatMap((child) => declaredVariables(child, isShorthand));
 }
 
 /**
