@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { UsageError } from '#grader/usage-error';
+import { writeFiles } from '#server/system/files';
 
 import { SolutionWatch } from './watch-solution';
 
@@ -27,6 +28,16 @@ test('a save by rename, a restart and a stop each abandon the work that is in fl
   });
   expect(signals.map(({ aborted }) => aborted)).toEqual([true, true, true]);
 });
+
+test.each(['lab1/.util/text.ts', 'lab1/.text.ts', 'lab1/node_modules/text/index.ts'])(
+  'a change of %s starts a round, because a part can import it',
+  async (path) => {
+    const watch = new SolutionWatch(folder, () => undefined);
+    const rounds = [() => writeFiles(folder, new Map([[path, 'new']])), () => watch.stop()];
+    await watch.run(async () => rounds.shift()!());
+    expect(rounds).toEqual([]);
+  },
+);
 
 test('an error of the work ends the watch', async () => {
   const watch = new SolutionWatch(folder, () => undefined);

@@ -43,7 +43,7 @@ export function listWithLitter(folder: string): Dirent[] {
 
 interface TreeOptions {
   /** Chooses by name the files and folders that are left out in addition to litter. Default: `isForeign`. */
-  readonly isSkipped?: (name: string) => boolean;
+  readonly isSkipped?: (name: string, folder: string) => boolean;
   /** Whether a folder that cannot be listed counts as empty. By default, it is an error. */
   readonly skipsUnreadable?: boolean;
 }
@@ -57,7 +57,7 @@ export function treeFiles(root: string, folder = '.', options: TreeOptions = {})
   const below = (path: string): string[] => {
     try {
       return listEntries(join(root, path))
-        .filter(({ name }) => !isSkipped(name))
+        .filter(({ name }) => !isSkipped(name, path))
         .flatMap((entry) => (entry.isDirectory() ? below(posix.join(path, entry.name)) : posix.join(path, entry.name)));
     } catch (error) {
       if (skipsUnreadable) return [];
@@ -65,4 +65,10 @@ export function treeFiles(root: string, folder = '.', options: TreeOptions = {})
     }
   };
   return existsSync(join(root, folder)) ? below(folder).sort() : [];
+}
+
+/** The files of a solution that an import can reach. Inside a part, even hidden files and `node_modules` can load. */
+export function importableFiles(solution: string): string[] {
+  const isSkipped = (name: string, folder: string): boolean => folder === '.' && isForeign(name);
+  return treeFiles(solution, '.', { isSkipped, skipsUnreadable: true });
 }

@@ -7,7 +7,7 @@ import { type FSWatcher, statSync, watch } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { treeFiles } from './list-files';
+import { importableFiles } from './list-files';
 
 /** The time between two looks: while notifications arrive, and after a change has come without one. */
 const POLL_MS = { notified: 2_000, silent: 150 };
@@ -54,7 +54,7 @@ class Notifications {
   constructor(root: string) {
     // Linux has no recursive watch. Node would imitate it with one watch per file.
     const recursive = process.platform !== 'linux';
-    const below = recursive ? [] : treeFiles(root, '.', { skipsUnreadable: true }).map(dirname);
+    const below = recursive ? [] : importableFiles(root).map(dirname);
     const notify = (): void => {
       this.hasArrived = true;
       this.waiting.abort();
@@ -94,7 +94,7 @@ function describeFiles(folder: string, pattern: RegExp): string {
       return path;
     }
   };
-  return treeFiles(folder, '.', { skipsUnreadable: true })
+  return importableFiles(folder)
     .filter((path) => pattern.test(path))
     .map(describe)
     .join('\n');
