@@ -5,7 +5,7 @@ import { dirname, join, relative, sep } from 'node:path';
 import { folded } from '#harness/workers/loader/find-file';
 import { findHelpers } from '#harness/workers/loader/helper-files';
 import { decodeText } from '#kit/decode-text';
-import { isForeign, listEntries } from '#server/system/list-files';
+import { importableFiles, isForeign, listEntries } from '#server/system/list-files';
 
 /** A fingerprint of a set of files at one moment. */
 export interface FilesState {
@@ -22,7 +22,7 @@ const MAX_BYTES = 1_000_000;
 
 /**
  * Fingerprints the files of a part's folder that a test can load, and the helpers that they import. The student's own
- * tests count only if a source file may load them.
+ * tests, of any part, count only if a source file may load them.
  *
  * @returns `undefined` if the folder is a link, or a file cannot be read
  */
@@ -30,15 +30,19 @@ export function partState(folder: string): FilesState | undefined {
   return unlessUnreadable(() => {
     if (lstatSync(folder, { throwIfNoEntry: false })?.isSymbolicLink() === true) return undefined;
     const entries = entriesBelow(folder).filter(({ name, isLink }) => isLink || folded(name).endsWith('.ts'));
-    const files = findEntries(folder, entries).map(read);
-    const sources = files.filter(({ name }) => !/\.test\.ts$/i.test(name));
-    // A helper is read as a link, so that the state changes if it becomes one.
-    const helpers = [...findHelpers([folder]).keys()].flatMap((name) =>
-      findEntry(dirname(folder), { name, isLink: true }),
-    );
-    const loaded = sources.some(({ text }) => /\.test\b|\brequire\b/.test(text)) ? files : sources;
-    return stateOf([...loaded, ...helpers.map(read)]);
+    const own = findEntries(folder, entries).filter(({ name }) => !isTest(name));
+    // A file outside of the part is read as a link, so that the state changes if it becomes one.
+    const inSolution = (name: string) => findEntry(dirname(folder), { name, isLink: true });
+    const helpers = [...findHelpers([folder]).keys()].flatMap(inSolution);
+    const sources = [...own, ...helpers].map(read);
+    if (!sources.some(({ text }) => /\.test\b|\brequire\b/i.test(text))) return stateOf(sources);
+    const tests = importableFiles(dirname(folder)).filter(isTest).flatMap(inSolution);
+    return stateOf([...sources, ...tests.map(read)]);
   });
+}
+
+function isTest(name: string): boolean {
+  return /\.test\.ts$/i.test(name);
 }
 
 /** The top folders that are not TypeKV's code. A solution has its own fingerprints: see `partState`. */

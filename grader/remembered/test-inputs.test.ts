@@ -40,6 +40,7 @@ test.each([...OTHER_FILES, 'labs/lab1/mine.test.ts', 'labs/lab1/notes.md'])('an 
 test.each([
   ['lab1/raw-api.ts', ['lab1', 'lab2aa', 'lab2b']],
   ['lab1/own/index.ts', ['lab1', 'lab2aa', 'lab2b']],
+  ['lab1/.util/text.ts', ['lab1', 'lab2aa', 'lab2b']],
   ['lab1/NEW.TS', ['lab1', 'lab2aa', 'lab2b']],
   // The Raft node that TypeKV provides loads all files of `lab2a/`, so even part 2aa depends on this file.
   ['lab2a/ready.ts', ['lab2aa', 'lab2b']],
@@ -57,6 +58,15 @@ test('a test file of the student counts if a source file imports it', () => {
   course.write('labs/lab1/raw-api.ts', "import './mine.test';");
   expect(changedBy(() => course.write('labs/lab1/mine.test.ts', 'edited'))).toEqual(['lab1', 'lab2aa', 'lab2b']);
 });
+
+test.each(['#labs/lab1/mine.test', '../lab1/mine.TEST', '../util'])(
+  'a test file counts for a later part that imports it through %s',
+  (name) => {
+    course.write('labs/util.ts', "import './lab1/mine.test';");
+    course.write('labs/lab2b/apply.ts', `import '${name}';`);
+    expect(changedBy(() => course.write('labs/lab1/mine.test.ts', 'edited'))).toEqual(['lab2b']);
+  },
+);
 
 test('a link counts by the file to which it leads; a part that is a link has no key', () => {
   const path = (name: string): string => join(course.solution.folder, name);
