@@ -5,7 +5,12 @@ import { runScenario } from './run-scenario';
 import type { Scenario } from './scenario';
 import { type Setting, changedSettings, drawSettings } from './settings';
 
-const TIMEOUT: Setting<number> = { name: 'timeout', meaning: '', default: 10, values: [5, 20] };
+const TIMEOUT: Setting<number> = {
+  name: 'timeout',
+  meaning: 'The `wait` in ticks. More.',
+  default: 10,
+  values: [5, 20],
+};
 const LIMIT: Setting<number> = { name: 'limit', meaning: '', default: 64, values: [1, 2] };
 
 const code = { instance: () => ({ load: () => undefined as never }) };
@@ -62,6 +67,6 @@ test('shrinking keeps only the settings that the failure needs', async () => {
   const { variation } = await shrink({ scenario: failsWithShortTimeout, code, run, maxEvents: 10_000 });
   expect(Object.keys(run.settings)).toEqual(['timeout', 'limit']);
   expect(changedSettings(failsWithShortTimeout, variation.settings)).toEqual([
-    { name: 'timeout', value: 5, default: 10 },
+    { name: 'timeout', meaning: 'the wait in ticks', value: 5, default: 10 },
   ]);
 });

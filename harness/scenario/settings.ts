@@ -15,7 +15,7 @@ export type SettingValue = number | boolean;
 export interface Setting<Value extends SettingValue = SettingValue> {
   /** Failures show the name, and replay files contain it, so it never changes. */
   readonly name: string;
-  /** A sentence for the page of the part. */
+  /** A text for the page of the part. A failure shows it up to its first full stop or colon. */
   readonly meaning: string;
   /** Replay files omit this value, so it never changes. */
   readonly default: Value;
@@ -55,13 +55,20 @@ export function drawSettings({ id, settings = [] }: WithSettings, seed: number):
 /** A setting that differs from its default in a run. */
 export interface ChangedSetting {
   readonly name: string;
+  /** A short phrase: `the shortest election timeout, in ticks`. */
+  readonly meaning: string;
   readonly value: SettingValue;
   readonly default: SettingValue;
 }
 
 export function changedSettings({ settings = [] }: WithSettings, values: SettingValues = {}): ChangedSetting[] {
-  return settings.flatMap(({ name, default: usual }) => {
+  return settings.flatMap(({ name, meaning, default: usual }) => {
     const value = values[name] ?? usual;
-    return value === usual ? [] : [{ name, value, default: usual }];
+    return value === usual ? [] : [{ name, meaning: firstPhrase(meaning), value, default: usual }];
   });
+}
+
+function firstPhrase(text: string): string {
+  const [phrase = ''] = text.replaceAll('`', '').split(/[.:](?: |$)/);
+  return phrase.charAt(0).toLowerCase() + phrase.slice(1);
 }

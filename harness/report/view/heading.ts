@@ -54,7 +54,10 @@ function earlierTestNotice(facts: FailureFacts): string[] {
 }
 
 function settingsNotice({ settings = [] }: FailureFacts): string[] {
-  const named = settings.map(({ name, value, default: usual }) => `${name} is ${value} instead of ${usual}`);
+  const named = settings.map(({ name, meaning, value, default: usual }) => {
+    const change = typeof value === 'boolean' ? value : `${value} instead of ${usual}`;
+    return `${name} (${meaning}) is ${change}`;
+  });
   return named.length === 0 ? [] : [`In this run, ${named.join(', and ')}.`];
 }
 
