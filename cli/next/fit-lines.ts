@@ -1,6 +1,8 @@
 /** Fits text into the rows of a terminal. */
 import { stripVTControlCharacters } from 'node:util';
 
+import { WIDE } from '#harness/report/text/wrap';
+
 /** One way to print a part of a screen. */
 export interface Form {
   readonly lines: readonly string[];
@@ -10,10 +12,6 @@ export interface Form {
 
 /** The ways to print one part of a screen, from the shortest to the longest. Without room, the part is left out. */
 export type Block = readonly Form[];
-
-/** Characters that a terminal draws two columns wide, although they are one code unit. */
-const WIDE =
-  /[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60]|\p{Emoji_Presentation}/gu;
 
 /** The width of a tab depends on the terminal. */
 export function withoutTabs(line: string): string {

@@ -28,3 +28,15 @@ test.each([-70, 0, 1, 2, 3])('a width of %i loses nothing, and divides no charac
 });
 
 test('the ellipsis divides no character', () => expect(wrapCell('ab😀cd', 4, 1)).toEqual(['ab…']));
+
+test.each([20, 35, 55, 75])('in %i columns, the carets of a syntax error stay below their code', (room) => {
+  const inCells = (line: string): string => line.replaceAll('鍵', '..');
+  for (const word of ['a, ', '    ', 'x', '鍵'])
+    for (let count = 0; count < 60; count++) {
+      const before = word.repeat(count);
+      const excerpt = ` 90 | ${before}WRONG, and the rest);\n    : ${' '.repeat(inCells(before).length)}^^^^^`;
+      const rows = wrapText(excerpt, room).split('\n').map(inCells);
+      const marked = rows.flatMap((row, i) => [...row.matchAll(/\^/g)].map(({ index }) => rows[i - 1]![index]));
+      expect([marked.join(''), rows.filter(({ length }) => length > room)]).toEqual(['WRONG', []]);
+    }
+});

@@ -3,6 +3,13 @@ import { visibleText } from '#kit/visible-text';
 /** A line has room for at least one character, which may be two code units. Otherwise, breaking would never end. */
 const WIDTH_MIN = 2;
 
+/** Characters that a terminal draws two columns wide, although they are one code unit. */
+export const WIDE =
+  /[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60]|\p{Emoji_Presentation}/gu;
+
+/** Matches a line break, except between the code of a syntax error, ` 12 | f(a b)`, and its marks, `    :     ^`. */
+const BREAK_OUTSIDE_EXCERPT = /\n(?! +: [ |]*[\^|`])/;
+
 /**
  * Breaks a long line at spaces into lines of at most `width` characters. They all keep the indentation of the line. A
  * word that is too long is not broken: it may be a path that a reader copies.
@@ -26,7 +33,36 @@ export function wrapText(text: string, room: number): string {
     const indentation = ' '.repeat(own === 0 ? 0 : Math.min(own + 2, Math.floor(width / 4)));
     return lines(line, width, Infinity, indentation, (rest) => breakOf(rest, width));
   };
-  return text.split('\n').flatMap(wrapLine).join('\n');
+  const wrapped = text.split(BREAK_OUTSIDE_EXCERPT).flatMap((block) => {
+    const [code = '', carets, ...labels] = block.split('\n');
+    const gutter = /^ *\d+ \| /.exec(code)?.[0].length ?? Infinity;
+    if (carets === undefined || gutter + WIDTH_MIN > width) return block.split('\n').flatMap(wrapLine);
+    const rows = wrapMarkedCode({ code, carets }, gutter, width);
+    // The labels of several marks cannot keep their columns if the code has several rows.
+    const placed = rows.length > 2 ? labels.map((label) => label.replace(/:[ |]+/, ': ')) : labels;
+    return [...rows, ...placed.flatMap(wrapLine)];
+  });
+  return wrapped.join('\n');
+}
+
+/**
+ * Breaks a line of code and its carets at the same columns, and puts the carets below the row that they mark.
+ * @param gutter the width of the line number with its bar
+ */
+function wrapMarkedCode({ code, carets }: { code: string; carets: string }, gutter: number, width: number): string[] {
+  // The compiler counts columns: an accent has none, and a wide character is followed by an empty cell.
+  const cells = code.match(/\P{Mn}\p{Mn}*/gu)!.flatMap((each) => (each.search(WIDE) < 0 ? [each] : [each, '']));
+  const rows: string[] = [];
+  for (let start = gutter; start < Math.max(gutter + 1, cells.length, carets.length);) {
+    let end = start + width - gutter;
+    if (cells[end] === '') end--;
+    const margin = start === gutter ? code.slice(0, gutter) : '| '.padStart(gutter);
+    rows.push(margin + cells.slice(start, end).join('').trimEnd());
+    const marks = carets.slice(start, end).trimEnd();
+    if (marks !== '') rows.push(carets.slice(0, gutter) + marks);
+    start = end;
+  }
+  return rows;
 }
 
 /**
