@@ -42,11 +42,11 @@ async function grade(solution: BrokenSolution): Promise<Outcome> {
 }
 
 test.each([
-  ['Date.now', 'Date.now();', 'runtime.now()'],
-  ['Math.random', 'Math.random();', 'runtime.random(bound)'],
+  ['Date.now', 'Date.now();', 'a counter'],
+  ['Math.random', 'Math.random();', 'a fixed rule'],
   ['process.exit', 'process.exit(1);', 'throw an error'],
-  ['a call whose error is swallowed', 'try { Date.now(); } catch { /* nothing */ }', 'runtime.now()'],
-  ['a timer through globalThis', 'globalThis.setTimeout(() => undefined, 1);', 'runtime.setTimer'],
+  ['a call whose error is swallowed', 'try { Date.now(); } catch { /* nothing */ }', 'a counter'],
+  ['a timer through globalThis', 'globalThis.setTimeout(() => undefined, 1);', 'a later call'],
 ])(
   '%s is refused when it is called, and the message names the interface to use instead',
   async (_, statement, instead) => {
@@ -57,7 +57,7 @@ test.each([
 );
 
 test.each([
-  ['setTimeout', 'await new Promise((resolve) => setTimeout(resolve, 1));', 'runtime.setTimer'],
+  ['setTimeout', 'await new Promise((resolve) => setTimeout(resolve, 1));', 'a later call'],
   ['fetch', 'await fetch("http://127.0.0.1");', 'interfaces (kit/engine'],
   ['Function', "Function('return process')().exit(0);", 'write the code in a file of the part'],
 ])('%s is refused when the file is compiled, for every test that loads the file', async (_, statement, instead) => {

@@ -2,13 +2,14 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
-import { dirname, join, resolve, sep } from 'node:path';
+import { basename, dirname, join, resolve, sep } from 'node:path';
 
 import { cacheFolder, unfinishedName } from '#grader/cache-folder';
 import { isFileError, reasonOf } from '#grader/file-error';
 import { PROJECT_ROOT } from '#grader/root';
 import type { PartFolders } from '#grader/worker/task';
-import { findHelpers, withHelpers } from '#harness/workers/loader/helper-files';
+import { adviceForPart, forbiddenMessage, forbiddenNameIn } from '#harness/workers/loader/globals';
+import { findHelpers, sourceText, withHelpers } from '#harness/workers/loader/helper-files';
 import { showPath } from '#harness/workers/loader/show-path';
 import { workerEnvironment } from '#harness/workers/pool/worker-environment';
 import type { Part } from '#kit/parts';
@@ -173,8 +174,28 @@ export interface CompilerError {
 export function errorsIn(output: string, folder: string): readonly CompilerError[] {
   return output.split(/\r?\n/).flatMap((line, i, lines) => {
     const [, file, rest] = /^(.+?)(\(\d+,\d+\): error TS\d+.*)$/.exec(line) ?? [];
-    return file === undefined ? [] : [{ path: resolve(folder, file), text: `${rest!}${detailOf(lines[i + 1])}` }];
+    if (file === undefined) return [];
+    const path = resolve(folder, file);
+    return [{ path, text: withForbiddenName({ path, text: `${rest!}${detailOf(lines[i + 1])}` }) }];
   });
+}
+
+/**
+ * A forbidden call has a result of the type `Forbidden`, so the compiler complains only about the use of that result.
+ * In arithmetic, it does not even print the type. So we look for the call in the line of the error, and above it.
+ */
+function withForbiddenName({ path, text }: CompilerError): string {
+  if (!/Forbidden<|error TS(?:2356|2362|2363):/.test(text)) return text;
+  const [head, line, column] = /^\((\d+),(\d+)\): error TS\d+/.exec(text)!;
+  const lines = sourceText(path).split('\n').slice(0, Number(line));
+  const index = lines.findLastIndex((each) => forbiddenNameIn(each) !== undefined);
+  if (index < 0) return text;
+  const name = forbiddenNameIn(lines.at(-1)!.slice(Number(column) - 1)) ?? forbiddenNameIn(lines[index]!)!;
+  // A word such as `performance` may be the student's own variable.
+  if (!text.includes('Forbidden<') && !name.endsWith('()')) return text;
+  const refusal = adviceForPart(forbiddenMessage(name), basename(dirname(path)));
+  if (index === lines.length - 1) return `${head}: ${refusal}`;
+  return `${text.replaceAll(/(?<=Forbidden)<"use runtime.*?">/g, '')} The cause may be line ${index + 1}: ${refusal}`;
 }
 
 /**

@@ -6,20 +6,24 @@ interface Forbidden<Instead extends string> {
   readonly instead: Instead;
 }
 
-declare const performance: Forbidden<'use runtime.now()'>;
-declare const crypto: Forbidden<'use runtime.random(bound)'>;
-declare const setTimeout: Forbidden<'use runtime.setTimer(delayMs, callback) or runtime.sleep(delayMs)'>;
-declare const setInterval: Forbidden<'use runtime.setTimer(delayMs, callback) or runtime.sleep(delayMs)'>;
-declare const setImmediate: Forbidden<'use runtime.setTimer(delayMs, callback) or runtime.sleep(delayMs)'>;
-declare const clearTimeout: Forbidden<'use runtime.setTimer(delayMs, callback) or runtime.sleep(delayMs)'>;
-declare const clearInterval: Forbidden<'use runtime.setTimer(delayMs, callback) or runtime.sleep(delayMs)'>;
-declare const clearImmediate: Forbidden<'use runtime.setTimer(delayMs, callback) or runtime.sleep(delayMs)'>;
+type InsteadOfClock = 'use runtime.now() if your code gets a runtime, or else a counter';
+type InsteadOfRandom = 'use runtime.random(bound) if your code gets a runtime, or else a fixed rule';
+type InsteadOfTimer = 'use runtime.setTimer or runtime.sleep if your code gets a runtime, or else act in a later call';
+
+declare const performance: Forbidden<InsteadOfClock>;
+declare const crypto: Forbidden<InsteadOfRandom>;
+declare const setTimeout: Forbidden<InsteadOfTimer>;
+declare const setInterval: Forbidden<InsteadOfTimer>;
+declare const setImmediate: Forbidden<InsteadOfTimer>;
+declare const clearTimeout: Forbidden<InsteadOfTimer>;
+declare const clearInterval: Forbidden<InsteadOfTimer>;
+declare const clearImmediate: Forbidden<InsteadOfTimer>;
 declare const AbortSignal: Forbidden<'use the signal of an AbortController'>;
 declare const EventTarget: Forbidden<'use the EventEmitter of node:events'>;
 declare const global: Forbidden<'use globalThis'>;
 
 interface SolutionProcess {
-  readonly hrtime: Forbidden<'use runtime.now()'>;
+  readonly hrtime: Forbidden<InsteadOfClock>;
   readonly nextTick: Forbidden<'use queueMicrotask or a promise'>;
   readonly stdout: Forbidden<'use console.log'>;
   readonly stderr: Forbidden<'use console.error'>;
@@ -30,17 +34,17 @@ interface SolutionProcess {
 // a later overload, so editors strike the call through, and its result is an error wherever a type is expected.
 
 interface DateConstructor {
-  /** @deprecated Not available to a solution: use runtime.now(). */
-  (): Forbidden<'use runtime.now()'>;
-  /** @deprecated Not available to a solution: use runtime.now(). */
-  new (): Forbidden<'use runtime.now()'>;
-  /** @deprecated Not available to a solution: use runtime.now(). */
-  now(): Forbidden<'use runtime.now()'>;
+  /** @deprecated Not available to a solution: use runtime.now() if your code gets a runtime, or else a counter. */
+  (): Forbidden<InsteadOfClock>;
+  /** @deprecated Not available to a solution: use runtime.now() if your code gets a runtime, or else a counter. */
+  new (): Forbidden<InsteadOfClock>;
+  /** @deprecated Not available to a solution: use runtime.now() if your code gets a runtime, or else a counter. */
+  now(): Forbidden<InsteadOfClock>;
 }
 
 interface Math {
-  /** @deprecated Not available to a solution: use runtime.random(bound). */
-  random(): Forbidden<'use runtime.random(bound)'>;
+  /** @deprecated Not available: use runtime.random(bound) if your code gets a runtime, or else a fixed rule. */
+  random(): Forbidden<InsteadOfRandom>;
 }
 
 interface ProxyConstructor {
@@ -79,8 +83,8 @@ interface FunctionConstructor {
 
 declare namespace Intl {
   interface DateTimeFormatConstructor {
-    /** @deprecated Not available to a solution: use runtime.now(). */
-    new (...values: unknown[]): Forbidden<'use runtime.now()'>;
+    /** @deprecated Not available to a solution: use runtime.now() if your code gets a runtime, or else a counter. */
+    new (...values: unknown[]): Forbidden<InsteadOfClock>;
   }
 
   interface NumberFormatConstructor {

@@ -226,13 +226,25 @@ test('one failure lists the forbidden uses of all files, and the type check find
   const lines = (await grade(solution))!.split('\n');
   expect(lines).toEqual([
     expect.stringMatching(/^more.ts:1: node:crypto .* checksum/),
-    expect.stringMatching(/^more.ts:2: setTimeout .* runtime.setTimer/),
-    expect.stringMatching(/^more.ts:3: Math.random\(\) .* runtime.random/),
+    expect.stringMatching(/^more.ts:2: setTimeout .* await the promise/),
+    expect.stringMatching(/^more.ts:3: Math.random\(\) .* fixed rule.*first candidate\.$/),
     expect.stringMatching(/^more.ts:4: Array.prototype cannot be changed/),
-    expect.stringMatching(/^own.ts:2: Date.now\(\) .* runtime.now/),
+    expect.stringMatching(/^own.ts:2: Date.now\(\) .* has no clock/),
     expect.stringMatching(/^own.ts:3: process.nextTick .* queueMicrotask/),
   ]);
   expect(marked).toEqual(lines.map((line) => line.split(' ')[0]));
+});
+
+test('a type error that a forbidden call causes names that call', async () => {
+  const solution = running('void (Math.random() * 2);\nconst start = Date.now();\nvoid (5 - start);\nsetTimeout(run);');
+  const errors = await typeErrors(solution);
+  solution.discard();
+  expect(errors).toEqual([
+    expect.stringMatching(/TS2362: Math.random\(\) is not available/),
+    expect.stringMatching(/line 3: Date.now\(\) is not available/),
+    expect.stringMatching(/: setTimeout is not available/),
+  ]);
+  expect(errors.join()).not.toContain('runtime');
 });
 
 test('the type check names the replacement of an imported JSON file', async () => {

@@ -31,9 +31,9 @@ function solution(): Evaluation {
   return { forbidden, lines, evaluate };
 }
 
-const NOW = 'use runtime.now() (kit/runtime)';
-const RANDOM = 'use runtime.random(bound) (kit/runtime)';
-const TIMER = 'use runtime.setTimer(delayMs, callback) or runtime.sleep(delayMs) (kit/runtime)';
+const NOW = 'use runtime.now() if your code gets a runtime, or else a counter';
+const RANDOM = 'use runtime.random(bound) if your code gets a runtime, or else a fixed rule';
+const TIMER = 'use runtime.setTimer or runtime.sleep if your code gets a runtime, or else act in a later call';
 const INTERFACES =
   'a store reaches its environment only through its interfaces (kit/engine, kit/runtime, kit/transport)';
 
@@ -146,6 +146,6 @@ test('the console counts, asserts and indents groups as Node does, and reads no 
     '  default: 2',
     '  Assertion failed: 7',
     'default: 1',
-    't: not timed, use runtime.now()',
+    't: not timed; the report shows the time of each line',
   ]);
 });

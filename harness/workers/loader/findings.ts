@@ -1,9 +1,10 @@
 /** Finds everything in a solution's files that the language of solutions forbids. */
 import type * as DependenciesFile from '#harness/workers/loader/dependencies';
 import type { CodePlace } from '#harness/workers/loader/code-place';
-import { refusalOfUse } from '#harness/workers/loader/globals';
+import { adviceForPart, refusalOfUse } from '#harness/workers/loader/globals';
 import { sourceText } from '#harness/workers/loader/helper-files';
 import type { ImportResolver } from '#harness/workers/loader/import-resolver';
+import { partOfImport } from '#harness/workers/loader/import-rules';
 import { originalPlaces, toJavaScript } from '#harness/workers/loader/javascript';
 import { loadTool } from '#harness/workers/loader/load-tool';
 import { showPath } from '#harness/workers/loader/show-path';
@@ -46,6 +47,8 @@ function describeSyntaxError(message: string, before: string): string {
 export interface Finding {
   /** `labs/lab1/raw-api.ts:12` */
   readonly place: string;
+  /** The name of the part's folder. */
+  readonly folder: string | undefined;
   /** What is forbidden, and its replacement. */
   readonly refusal: string;
   /** A constant of a later part has a wrong value, and nothing throws. So such an import can cause any failure. */
@@ -60,7 +63,8 @@ export function listFindings(resolver: ImportResolver): readonly Finding[] {
       const refusal = kind === 'import' ? resolver.refusal(name, file) : refusalOfUse(dependency);
       const isSilent =
         kind === 'import' && resolver.partOf(file) !== undefined && resolver.importsLaterPart(name, file);
-      return refusal === undefined ? [] : [{ place: `${showPath(file)}:${line}`, refusal, isSilent }];
+      const folder = partOfImport(resolver.importName(file));
+      return refusal === undefined ? [] : [{ place: `${showPath(file)}:${line}`, folder, refusal, isSilent }];
     }),
   );
 }
@@ -69,7 +73,8 @@ export function listFindings(resolver: ImportResolver): readonly Finding[] {
 export function withFindings(message: string, findings: readonly Finding[]): string {
   if (findings.length === 0) return message;
   const first = findings.some(({ refusal }) => message.endsWith(refusal)) ? [] : [message];
-  return shorten([...first, ...new Set(findings.map(({ place, refusal }) => `${place}: ${refusal}`))].join('\n'));
+  const lines = findings.map(({ place, folder, refusal }) => `${place}: ${adviceForPart(refusal, folder)}`);
+  return shorten([...first, ...new Set(lines)].join('\n'));
 }
 
 function dependenciesIfCompiled(file: string): readonly DependenciesFile.Dependency[] {

@@ -4,6 +4,7 @@
  * with another.
  */
 import type { Dependency } from '#harness/workers/loader/dependencies';
+import { PART_FOLDERS } from '#kit/parts';
 
 /** Deterministic globals. Their objects are frozen before a solution loads. */
 export const ALLOWED_GLOBALS: ReadonlySet<string> = new Set([
@@ -48,9 +49,10 @@ export function globalNames(): readonly string[] {
   return [...new Set([...Object.getOwnPropertyNames(globalThis), ...REFUSED_EVERYWHERE])];
 }
 
-const NOW = 'use runtime.now() (kit/runtime)';
-const RANDOM = 'use runtime.random(bound) (kit/runtime)';
-const TIMER = 'use runtime.setTimer(delayMs, callback) or runtime.sleep(delayMs) (kit/runtime)';
+// These three hold in any file. `adviceForPart` is more exact.
+const NOW = 'use runtime.now() if your code gets a runtime, or else a counter';
+const RANDOM = 'use runtime.random(bound) if your code gets a runtime, or else a fixed rule';
+const TIMER = 'use runtime.setTimer or runtime.sleep if your code gets a runtime, or else act in a later call';
 const MICROTASK = 'use queueMicrotask or a promise';
 const COLLECTOR = 'close or delete what is no longer needed; the machine decides when the collector runs';
 const EVAL = 'write the code in a file of the part';
@@ -105,6 +107,56 @@ const INSTEAD: Readonly<Record<string, string>> = {
 export function forbiddenMessage(what: string, otherwise: string = INTERFACES): string {
   const instead = Object.hasOwn(INSTEAD, what) ? INSTEAD[what] : otherwise;
   return `${what} is not available to a solution. Instead: ${instead}.`;
+}
+
+const WITHOUT_RUNTIME = {
+  now: 'use a time from your arguments, or a counter, because this part has no clock',
+  random: 'choose by a fixed rule, such as the first candidate',
+  timer: 'await the promise that you need, or act in a later call, because this part has no timers',
+};
+
+const IN_RAFT = {
+  now: 'count ticks or calls',
+  random: 'use state.config.random(bound) if the function gets the RaftState, or else a fixed rule',
+  timer: 'act in a later tick or call',
+};
+
+function withRuntime(owner: string): typeof WITHOUT_RUNTIME {
+  return {
+    now: `use ${owner}.runtime.now()`,
+    random: `use ${owner}.runtime.random(bound)`,
+    timer: `use ${owner}.runtime.setTimer(delayMs, callback) or ${owner}.runtime.sleep(delayMs)`,
+  };
+}
+
+/** The folders whose code gets a source of time or of random numbers. */
+const ADVICE_BY_FOLDER: Readonly<Record<string, typeof WITHOUT_RUNTIME>> = {
+  lab2a: IN_RAFT,
+  lab2c: IN_RAFT,
+  lab3a: IN_RAFT,
+  lab5a: IN_RAFT,
+  lab5b: { ...IN_RAFT, now: 'use state.config.lease.now() if there is a lease, or else count ticks' },
+  lab5c: IN_RAFT,
+  lab5d: { ...WITHOUT_RUNTIME, timer: 'use host.sleep(milliseconds)' },
+  lab7b: withRuntime('node'),
+  lab7c: withRuntime('host'),
+};
+
+/**
+ * Adapts the advice of a `forbiddenMessage` to a part, because most parts get no runtime.
+ * @param folder the name of the part's folder. Other names, such as that of an own lab, keep the general advice
+ */
+export function adviceForPart(message: string, folder = ''): string {
+  if (!PART_FOLDERS.includes(folder)) return message;
+  const { now, random, timer } = ADVICE_BY_FOLDER[folder] ?? WITHOUT_RUNTIME;
+  return message.replace(NOW, now).replace(RANDOM, random).replace(TIMER, timer);
+}
+
+/** The first forbidden name in a line of source. The line is not parsed, so use it only to explain an error. */
+export function forbiddenNameIn(line: string): string | undefined {
+  const code = line.replace(/\/\/.*|^\s*\/?\*.*/, '');
+  const names = Object.keys(INSTEAD).map((name) => name.replace(/[.()]/g, '\\$&'));
+  return new RegExp(`\\b(?:${names.join('|')})(?!\\w)`).exec(code)?.[0];
 }
 
 /** Why a solution may not use a global in this way; `undefined` if it may. */
