@@ -4,7 +4,7 @@ import type { TestResult } from '#grader/run/results';
 import { type FailureView, failureView } from '#harness/report/failure-view';
 import { comparisonLines } from '#harness/report/text/comparison-table';
 import { pointerLines, viewParagraphs } from '#harness/report/text/view-lines';
-import { wrap, wrapCell } from '#harness/report/text/wrap';
+import { wrap, wrapCell, wrapText } from '#harness/report/text/wrap';
 import { showPath } from '#harness/workers/loader/show-path';
 import { type Comparison, aroundDifference, differs, firstDifference } from '#harness/story/comparison';
 import { visibleText, visibleTexts } from '#kit/visible-text';
@@ -99,7 +99,7 @@ function symptomBlock({ symptom, clause }: FailureView, style: FailureStyle): Bl
   const { message, story } = symptom;
   // A story with a summary tells the violation in its own words, which are shorter.
   const text = story?.summary === undefined ? message : story.steps.at(-1)!.say;
-  const lines = text.split('\n').flatMap((line) => wrapCell(line, style.columns - 2, Infinity));
+  const lines = wrapText(text, style.columns - 2).split('\n');
   const [whole = []] = viewParagraphs(
     { symptom: { ...symptom, comparison: undefined }, notices: [], isStub: false },
     { ...style, rest: 'in the report' },

@@ -3,7 +3,7 @@
  */
 import type { Call, Effect } from './contract';
 import { type Hooks, HOOKS, instrument } from './instrument';
-import { Monitor } from './monitor';
+import { CALLS_AFTER_MARK_MAX, Monitor } from './monitor';
 
 // oxlint-disable-next-line typescript/no-explicit-any -- the functions under test are untyped text
 type TestContracts = Record<string, (call: Call<any>, argument: any) => void>;
@@ -112,6 +112,12 @@ describe('with several mistakes', () => {
     const { f, monitor } = load(TWO_MISTAKES, { g: alwaysBroken, h: alwaysBroken }, new Monitor(() => true));
     f();
     expect([monitor.clues[0]!.place.function, blamed(monitor)]).toEqual(['g', ['g']]);
+  });
+
+  test('the checks of a run that only repeats its mistake come to an end', () => {
+    const { f, monitor } = load('function f() {}', { f: alwaysBroken });
+    for (let i = 0; i < 2 * CALLS_AFTER_MARK_MAX; i++) f();
+    expect(monitor.breaks).toBe(CALLS_AFTER_MARK_MAX);
   });
 
   test('a caller is blamed only for a call in which no callee breaks a clause, even after an await', async () => {

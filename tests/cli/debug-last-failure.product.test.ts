@@ -66,7 +66,7 @@ test.each(['one-vote', 'explored-elections'])(
 );
 
 test('of several wrong calls, F5 stops at the one that the failure marks', async () => {
-  const solution = solutionWith(ELECTION, VOTES_TWICE, ["state.role = 'follower';", '$& state.transferTarget = 9;']);
+  const solution = solutionWith(ELECTION, VOTES_TWICE, ['state.leader = leader;', '$& state.leader ||= 5;']);
   await solution.grade('lab2aa', '--test', 'one-vote');
   const { pauses } = await solution.pressF5(HAS_VOTED_FOR_OTHER);
   expect(pauses).toEqual([{ place: solution.placeOf('function handleRequestVote('), copies: 1, value: true }]);

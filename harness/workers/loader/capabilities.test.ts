@@ -146,6 +146,6 @@ test('the console counts, asserts and indents groups as Node does, and reads no 
     '  default: 2',
     '  Assertion failed: 7',
     'default: 1',
-    't: not timed; the report shows the time of each line',
+    't: not timed, use runtime.now()',
   ]);
 });

@@ -30,7 +30,7 @@ function inElection(id: string, ...lines: string[]): Mutant {
 
 test('a mistake that the run survives is listed, and the later one that fails the test is marked', async () => {
   const mutants = [
-    inElection('stale transfer', "   state.role = 'follower';", '+  state.transferTarget = 9;'),
+    inElection('wrong leader', "   state.role = 'follower';", '+  leader ||= 5;'),
     inElection(
       'votes twice',
       '-  const isFree = state.vote === 0 || state.vote === message.from;',

@@ -34,7 +34,7 @@ export function makeConsole(watcher: CodeWatcher): unknown {
   };
   // A real duration would make the trace differ from run to run.
   const printTime: Method = (label = 'default', ...values) =>
-    print('%s: not timed; the report shows the time of each line', label, ...values);
+    print('%s: not timed, use runtime.now()', label, ...values);
   const methods: Record<string, Method> = {
     ...Object.fromEntries(LIKE_LOG.map((name) => [name, print])),
     ...Object.fromEntries([...SILENT, 'time'].map((name) => [name, () => undefined])),
