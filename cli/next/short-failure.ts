@@ -99,7 +99,7 @@ function symptomBlock({ symptom, clause }: FailureView, style: FailureStyle): Bl
   const { message, story } = symptom;
   // A story with a summary tells the violation in its own words, which are shorter.
   const text = story?.summary === undefined ? message : story.steps.at(-1)!.say;
-  const lines = wrapText(text, style.columns - 2).split('\n');
+  const lines = wrapText(text.replaceAll('\t', ' '), style.columns - 2).split('\n');
   const [whole = []] = viewParagraphs(
     { symptom: { ...symptom, comparison: undefined }, notices: [], isStub: false },
     { ...style, rest: 'in the report' },
