@@ -1,6 +1,7 @@
 /**
- * Goal: a broken clause does not call late work missing, and names the state that makes a result wrong. Method: inject
- * one mistake into the reference, and run the scripted tests of its part with the contracts, until a clause breaks.
+ * Goal: a broken clause blames the right function, shows true values that are safe to follow, does not call late work
+ * missing, and names the state that makes a result wrong. Method: inject mistakes into the reference, and run scripted
+ * tests with the contracts.
  */
 import { EDITION } from '#grader/catalogue/course';
 import { testsOf } from '#grader/catalogue/suites';
@@ -11,18 +12,28 @@ import { newLoader } from '#grader/worker/run-task';
 
 import { CheckedSolution } from './checked-solution';
 
-/** The claim, the inputs, the solution's values and the hint of the first broken clause. */
-async function clauseText(...replacements: Replacement[]): Promise<string> {
+/** The marked clause of the first scripted test that breaks one, in the part of the first replacement. */
+function clauseText(...replacements: Replacement[]): Promise<string> {
+  return clauseIn(replacements[0]![0].split('/')[0]!, replacements);
+}
+
+/**
+ * The claim, the inputs, the table and the hint of the marked clause. A row reads `label: expected / yours`.
+ * @param scope a part, or the id of one test
+ */
+async function clauseIn(scope: string, replacements: readonly Replacement[], seed = 1): Promise<string> {
   const { folder, discard } = withReplacements(replacements);
   try {
-    const { parts } = select({ parts: [replacements[0]![0].split('/')[0]!] }, EDITION);
+    const { parts } = select({ parts: [scope.split('/')[0]!] }, EDITION);
     const folders = foldersFor({ name: 'labs', folder }, parts, new Set());
     const checked = new CheckedSolution(folders, (compile) => newLoader(folders, EDITION, compile));
     for (const test of testsOf(parts[0]!, EDITION)) {
       if (test.kind !== 'simulated' || test.method !== 'scripted') continue;
-      const [clue] = (await checked.run(test, { seed: 1 })).clues;
-      if (clue?.kind === 'clause')
-        return [clue.claim, clue.given, ...clue.comparison.map(({ yours }) => yours), clue.hint].join(' | ');
+      if (scope.includes('/') && test.id !== scope) continue;
+      const [clue] = (await checked.run(test, { seed })).clues;
+      if (clue?.kind !== 'clause') continue;
+      const rows = clue.comparison.map(({ label, expected, yours }) => `${label}: ${expected} / ${yours}`);
+      return [clue.claim, clue.given, ...rows, clue.hint].join(' | ');
     }
     return 'no clause';
   } finally {
@@ -87,4 +98,36 @@ test.each([
   ['lab2c/install-snapshot.ts', '} finally {', '} finally {} {', /left a reader open.*threw DiskError/],
 ])('a mistake in %s is shown with the state that it depends on', async (file, from, to, expected) => {
   expect(await clauseText([file, from, to])).toMatch(expected);
+});
+
+const APPLY = 'lab2b/apply.ts';
+const NEW_BATCH = 'const batch: WriteOperation[] = [];';
+const SINGLE_ENTRIES = 'work.flatMap(({ peer, entries }) => entries.map((entry) => ({ peer, entries: [entry] })))';
+
+describe.each([
+  ['in a loop', `for (const part of ${SINGLE_ENTRIES}) await applyPart(engine, [part]);`],
+  [
+    'by recursion',
+    `const parts = ${SINGLE_ENTRIES};
+    for (const part of parts) await (parts.length > 1 ? applyCommitted : applyPart)(engine, [part]);`,
+  ],
+])('if applyCommitted writes one batch per entry %s', (_, body) => {
+  const split: Replacement = [APPLY, NEW_BATCH, `${body} } async function applyPart(engine, work) { ${NEW_BATCH}`];
+
+  test('the clause is about the number of writes', async () => {
+    expect(await clauseText(split)).toMatch(/exactly one disk write/);
+  });
+
+  test('another mistake is still found', async () => {
+    const skipNoop: Replacement = [APPLY, '= takeProposals(', '= entry.data.length === 0 ? [] : takeProposals('];
+    expect(await clauseIn('lab2b/overwritten-proposal', [split, skipNoop])).toMatch(/answer.* proposal|wrong answer/);
+  });
+});
+
+test('a ready may be persisted in two calls, even if it has a snapshot', async () => {
+  const twice =
+    'persistReady(peer, { ...ready, hardState: undefined }, batch); persistReady(peer, { ...ready, entries: [] }, batch);';
+  expect(
+    await clauseIn('lab2b/log-on-disk', [['lab2b/handle-readies.ts', 'persistReady(peer, ready, batch);', twice]]),
+  ).toBe('no clause');
 });

@@ -16,7 +16,16 @@ import type { RaftCmdRequest } from '#kit/wire/raft-command';
 import type { Committed } from '#labs/lab2b/apply';
 
 import * as clauses from './apply-clauses';
-import { showCommand, showPeer, showPositions, stateValues, storedApplyState } from './batches';
+import {
+  type Disks,
+  findWrongKey,
+  recordIn,
+  showCommand,
+  showPeer,
+  showPositions,
+  stateValues,
+  storedApplyState,
+} from './batches';
 import { WatchedProposals } from './proposals';
 
 /** The state of the call and of its write. */
@@ -43,7 +52,14 @@ export class Step {
   /** Whether `checkApply` got the command in an earlier phase, whose result no longer counts. */
   wasCheckedEarly = false;
   /** The result of `applyAdmin`. `afterWrites` counts the calls of its `afterWrite`, if they can be counted. */
-  admin: { readonly result: AppliedAdmin; readonly added: WriteBatch; afterWrites: number | undefined } | undefined;
+  admin:
+    | {
+        readonly result: AppliedAdmin;
+        readonly added: WriteBatch;
+        readonly applyState: DurableApplyState;
+        afterWrites: number | undefined;
+      }
+    | undefined;
 
   constructor(
     readonly entry: Entry,
@@ -82,6 +98,11 @@ export function operationsOf({ command, admin }: Step): WriteBatch {
   });
 }
 
+/** The changes of the commands that were not refused. */
+export function effectsOf(steps: readonly Step[]): WriteBatch {
+  return steps.flatMap((step) => (step.refusal === undefined ? operationsOf(step) : []));
+}
+
 export class AppliedPeer {
   readonly peer: StorePeer;
   readonly steps: readonly Step[];
@@ -92,6 +113,7 @@ export class AppliedPeer {
   /** `peer.applyState` after the latest admin command. */
   private afterAdmin: DurableApplyState;
   private phase: Phase;
+  private writtenCount = 0;
 
   constructor(
     private readonly call: Call,
@@ -109,9 +131,32 @@ export class AppliedPeer {
     call.watch(peer, 'applyAdmin', (effect, entry, command, batch) => this.onAdmin(effect, entry, command, batch));
   }
 
-  /** The changes of all commands that were not refused. */
-  effects(): WriteBatch {
-    return this.steps.flatMap((step) => (step.refusal === undefined ? operationsOf(step) : []));
+  get written(): readonly Step[] {
+    return this.steps.slice(0, this.writtenCount);
+  }
+
+  get unwritten(): readonly Step[] {
+    return this.steps.slice(this.writtenCount);
+  }
+
+  /**
+   * The steps that a batch is meant to apply. A solution may leave the others for later batches, and an applied index
+   * that included those would lose their effects in a crash.
+   */
+  stepsIn({ before, yours }: Omit<Disks, 'expected'>): readonly Step[] {
+    const { unwritten } = this;
+    const { appliedIndex } = storedApplyState(yours, this.peer.regionId);
+    const claimed = unwritten.filter(({ entry }) => entry.index <= appliedIndex).length;
+    const keys = effectsOf(unwritten).filter((operation) => recordIn(operation)?.kind !== 'apply state');
+    const fitsData = (count: number): boolean => {
+      const expected = before.apply(effectsOf(unwritten.slice(0, count)));
+      return findWrongKey(keys, { before, expected, yours }) === undefined;
+    };
+    for (let count = claimed; count <= unwritten.length; count++) if (fitsData(count)) return unwritten.slice(0, count);
+
+    // The effects are wrong in any case. Compare them with the commands that the call has reached.
+    const end = unwritten.findIndex((step, i) => i >= claimed && !step.isChecked);
+    return end > 0 ? unwritten.slice(0, end) : unwritten;
   }
 
   private onAdmin(effect: Effect<AppliedAdmin>, entry: Entry, command: RaftCmdRequest, batch: WriteBatch): void {
@@ -132,7 +177,7 @@ export class AppliedPeer {
     this.isInAdmin = true;
     effect.onReturn((result) => {
       this.isInAdmin = false;
-      step.admin = { result, added: batch.slice(length), afterWrites: undefined };
+      step.admin = { result, added: batch.slice(length), applyState: this.peer.applyState, afterWrites: undefined };
       this.watchAfterWrite(step);
       this.afterAdmin = this.peer.applyState;
       this.phase = { region: this.peer.region, checked: new Map() };
@@ -170,16 +215,12 @@ export class AppliedPeer {
   }
 
   /**
-   * @param written the disk after the call's batch
+   * @param steps the first of the unwritten steps, which the batch must apply
    * @param records how many apply states of this peer the call has added itself
    */
-  checkBatch(written: MemTree, records: number): void {
-    const { peer, steps, before } = this;
-    if (steps.length > 0) {
-      const values = stateValues(this.expectedState(), storedApplyState(written, peer.regionId), before);
-      this.check(isEqual(values), clauses.STORES_INDEX, () => values);
-    }
-    this.check(steps.length > 0 || records <= 0, clauses.SKIPS_IDLE_PEER, () => ({
+  checkBatch(steps: readonly Step[], records: number): void {
+    this.writtenCount += steps.length;
+    this.check(this.steps.length > 0 || records <= 0, clauses.SKIPS_IDLE_PEER, () => ({
       'apply state records': [0, records],
     }));
     for (const step of steps) {
@@ -187,6 +228,16 @@ export class AppliedPeer {
       const isMissing = step.command?.adminRequest && !step.refusal && !step.admin;
       this.check(!isMissing, clauses.APPLIES_ADMIN_IN_TIME, () => ({ 'calls so far': [1, 0] }), { step });
     }
+  }
+
+  /** @param disk the disk after the call's batches so far */
+  checkStoredState(disk: MemTree): void {
+    const last = this.written.at(-1);
+    if (last === undefined) return;
+    const admin = this.written.findLast((step) => step.admin)?.admin;
+    const expected = { ...(admin?.applyState ?? this.before), appliedIndex: last.entry.index };
+    const values = stateValues(expected, storedApplyState(disk, this.peer.regionId), this.before);
+    this.check(isEqual(values), clauses.STORES_INDEX, () => values);
   }
 
   /** @param appliedIndex if the call has not applied all entries yet */
