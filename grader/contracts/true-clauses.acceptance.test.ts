@@ -131,3 +131,31 @@ test('a ready may be persisted in two calls, even if it has a snapshot', async (
     await clauseIn('lab2b/log-on-disk', [['lab2b/handle-readies.ts', 'persistReady(peer, ready, batch);', twice]]),
   ).toBe('no clause');
 });
+
+test.each([
+  [
+    'lab2aa',
+    'lab2a/election.ts',
+    "state.role = 'leader';",
+    '$& state.transferTarget = 9;',
+    /votes: none . none . transferTarget/,
+  ],
+  [
+    'lab2aa',
+    'lab2a/election.ts',
+    "state.role = 'candidate';",
+    '$& state.transferTarget = 9;',
+    /other ids in votes: none/,
+  ],
+  ['lab2ab', 'lab2a/replication.ts', 'append(state.log, [entry]);', '', /entries after \d+: \S+ . none/],
+  [
+    'lab3a',
+    'lab3a/leader-transfer.ts',
+    'MessageType.MsgTimeoutNow',
+    'MessageType.MsgHeartbeat',
+    /sent besides appends/,
+  ],
+  ['lab2c', 'lab2c/compact-log.ts', 'batch.push(', 'void (', /deleted entries after \d+/],
+])('a row of %s that shows only a part of a value says so (%s, `%s`)', async (part, file, from, to, expected) => {
+  expect(await clauseIn(part, [[file, from, to]])).toMatch(expected);
+});

@@ -72,10 +72,16 @@ export function expectAppended(call: Call, log: LogState, outcome: AppendOutcome
   const yours = entriesIn(log, after, Infinity);
   if (outcome.conflictsWithCommitted) {
     const count = log.committed - after;
-    return expectEntries(call, KEEPS_COMMITTED, old.slice(0, count), yours.slice(0, count));
+    return expectEntries(
+      call,
+      KEEPS_COMMITTED,
+      old.slice(0, count),
+      yours.slice(0, count),
+      `committed entries after ${after}`,
+    );
   }
   const firstMissing = missing[0]?.index ?? Infinity;
   const expected = [...old.filter(({ index }) => index < firstMissing), ...missing];
-  expectEntries(call, missing.length === 0 ? KEEPS_ENTRIES : STORES_ENTRIES, expected, yours);
+  expectEntries(call, missing.length === 0 ? KEEPS_ENTRIES : STORES_ENTRIES, expected, yours, `entries after ${after}`);
   call.expect(MOVES_STABLE, { stable: [Math.min(stable, firstMissing - 1), log.stable, stable] });
 }

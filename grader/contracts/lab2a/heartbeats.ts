@@ -81,8 +81,14 @@ export function watchRecognition(call: Call, state: RaftState, leader: number): 
 }
 
 /** Each follower got one heartbeat, with the commit index from before or after the call, as far as that is safe. */
-export function expectHeartbeats(call: Call, state: RaftState, before: Before, sent: readonly Message[]): void {
-  expectSent(call, SENDS_HEARTBEATS, sent, MessageType.MsgHeartbeat, otherMembers(state));
+export function expectHeartbeats(
+  call: Call,
+  state: RaftState,
+  before: Before,
+  sent: readonly Message[],
+  label?: string,
+): void {
+  expectSent(call, SENDS_HEARTBEATS, sent, MessageType.MsgHeartbeat, otherMembers(state), label);
   for (const { to, commit } of sent) {
     const match = before.progress.get(to)?.match ?? 0;
     const safe = Math.min(match, state.log.committed);
@@ -134,7 +140,9 @@ export const HEARTBEATS: Contracts<typeof Election> = {
         if (checkQuorum)
           call.expect(COUNTS_TO_CHECK, { electionElapsed: [isCheckDue ? 0 : sinceCheck, state.electionElapsed] });
         if (isCheckDue)
-          call.expect(CLEARS_ACTIVE, { active: [[], heard.filter((member) => state.progress.get(member)?.active)] });
+          call.expect(CLEARS_ACTIVE, {
+            'active followers': [[], otherMembers(state).filter((member) => state.progress.get(member)?.active)],
+          });
         if (isHeartbeatDue) expectHeartbeats(call, state, before, sent);
         const ticks = isHeartbeatDue ? 0 : sinceHeartbeat;
         call.expect(COUNTS_TO_HEARTBEAT, { heartbeatElapsed: [ticks, state.heartbeatElapsed] });

@@ -8,6 +8,7 @@ import { type Message, MessageType } from '#kit/wire/raft';
 
 import { expectEntries, fittingEntries, knownTerm, lastPosition } from './log-facts';
 import {
+  BESIDES_APPENDS,
   type Before,
   type Part,
   describeNode,
@@ -155,7 +156,7 @@ export function expectAppends(
   sent: readonly Message[],
   except = 0,
 ): void {
-  expectSilent(call, withoutAppends(sent));
+  expectSilent(call, withoutAppends(sent), BESIDES_APPENDS);
   const followers = otherMembers(state);
   for (const append of sent) {
     call.check(followers.includes(append.to), SENDS_TO_FOLLOWERS, () => ({

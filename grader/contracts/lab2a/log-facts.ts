@@ -77,11 +77,17 @@ export function describeMarks({ snapshotIndex, snapshotTerm, lastIndex, lastTerm
 }
 
 /** Compares two lists of entries. The table also shows the first entry that differs. */
-export function expectEntries(call: Call, clause: Clause, expected: readonly Entry[], yours: readonly Entry[]): void {
-  if (!Array.isArray(yours)) return call.expect(clause, { entries: [showEntries(expected), yours] });
+export function expectEntries(
+  call: Call,
+  clause: Clause,
+  expected: readonly Entry[],
+  yours: readonly Entry[],
+  label = 'entries',
+): void {
+  if (!Array.isArray(yours)) return call.expect(clause, { [label]: [showEntries(expected), yours] });
   const at = expected.findIndex((entry, i) => !equalValues(entry, yours[i]));
   call.check(at < 0 && yours.length === expected.length, clause, () => ({
-    entries: [showEntries(expected), showEntries(yours)],
+    [label]: [showEntries(expected), showEntries(yours)],
     ...(at >= 0 && at < yours.length && compareEntries(expected[at]!, yours[at])),
   }));
 }

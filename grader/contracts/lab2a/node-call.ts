@@ -208,17 +208,21 @@ export function expectSent(
   sent: readonly Message[],
   msgType: MessageType,
   receivers: readonly number[],
+  label = 'sent',
 ): void {
   const isSent = (to: number): boolean => sent.some((each) => each.msgType === msgType && each.to === to);
   call.check(sent.length === receivers.length && receivers.every(isSent), clause, () => ({
-    sent: [showSent(receivers.map((to) => ({ msgType, to }))), showSent(sent)],
+    [label]: [showSent(receivers.map((to) => ({ msgType, to }))), showSent(sent)],
   }));
 }
+
+/** The label of a row that shows the result of `withoutAppends`. */
+export const BESIDES_APPENDS = 'sent besides appends';
 
 export function withoutAppends(sent: readonly Message[]): Message[] {
   return sent.filter(({ msgType }) => msgType !== MessageType.MsgAppend);
 }
 
-export function expectSilent(call: Call, sent: readonly Message[]): void {
-  call.check(sent.length === 0, KEEPS.messages, () => ({ sent: ['none', showSent(sent)] }));
+export function expectSilent(call: Call, sent: readonly Message[], label = 'sent'): void {
+  call.check(sent.length === 0, KEEPS.messages, () => ({ [label]: ['none', showSent(sent)] }));
 }

@@ -113,9 +113,12 @@ function expectStanding(call: Call, state: RaftState, before: Before, expected: 
 
 function expectForgotten(call: Call, state: RaftState): void {
   const { votes, progress, role, config } = state;
+  const voters = [...votes.keys()];
   call.expect(FORGETS_ROLE, {
-    'ids in votes': [[], [...votes.keys()].filter((voter) => role !== 'candidate' || voter !== config.id)],
-    'ids in progress': [[], role === 'leader' ? [] : [...progress.keys()]],
+    ...(role === 'candidate'
+      ? { 'other ids in votes': [[], voters.filter((voter) => voter !== config.id)] }
+      : { 'ids in votes': [[], voters] }),
+    ...(role !== 'leader' && { 'ids in progress': [[], [...progress.keys()]] }),
     transferTarget: [0, state.transferTarget],
   });
 }
@@ -151,7 +154,7 @@ export function expectLeader(call: Call, state: RaftState, before: Before, term:
       ...(member !== id && checkQuorum && { active: [false, active] }),
     });
   const arrays = new Set(otherMembers(state).map((member) => state.progress.get(member)?.inflight));
-  call.expect(HAS_RECORDS, { 'separate `inflight` arrays': [otherMembers(state).length, arrays.size] });
+  call.expect(HAS_RECORDS, { 'separate `inflight` arrays of followers': [otherMembers(state).length, arrays.size] });
 }
 
 /** Call it before the function runs. The result checks that the node has started an election since. */

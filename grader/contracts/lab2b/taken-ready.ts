@@ -190,8 +190,8 @@ export class TakenReady {
     // The solution may apply the entries in a function that has no contract.
     if (applying === 'not started' && this.hasApplied) applying = isWriting ? 'still running' : 'done';
     const values = (): Values => ({
-      'log and hard state': ['durable', stored],
-      'applying entries': ['done', applying],
+      'log, term and vote': ['durable', stored],
+      ...(ready.committedEntries.length > 0 && { 'applying entries': ['done', applying] }),
     });
     const clause = underCourseRule(clauses.ADVANCES_LAST, 'advanceLast', stored === 'durable');
     this.check(stored === 'durable' && applying === 'done', clause, values, effect);
