@@ -159,3 +159,14 @@ test.each([
 ])('a row of %s that shows only a part of a value says so (%s, `%s`)', async (part, file, from, to, expected) => {
   expect(await clauseIn(part, [[file, from, to]])).toMatch(expected);
 });
+
+test('a repeated rejection that lowers `next` into the discarded entries is marked', async () => {
+  const file = 'lab2a/replication.ts';
+  const decrement: Replacement[] = [
+    [file, 'if (progress.probing && next >= progress.next) return;', ''],
+    [file, 'progress.next = next;', 'progress.next = Math.max(progress.match + 1, Math.min(next, progress.next - 1));'],
+  ];
+  expect(await clauseIn('lab2ab/replication-rules', decrement, 2)).toMatch(
+    /^`handleAppendResponse` .* discarded entries/,
+  );
+});
