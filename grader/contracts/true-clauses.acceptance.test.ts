@@ -170,3 +170,31 @@ test('a repeated rejection that lowers `next` into the discarded entries is mark
     /^`handleAppendResponse` .* discarded entries/,
   );
 });
+
+test.each([
+  [
+    'StandaloneStorage.start',
+    'lab1/scan-is-one-moment',
+    'lab1/standalone-storage.ts',
+    'await this.engine.open(',
+    'void this.engine.open(',
+  ],
+  ['handleAppendResponse', 'lab2ab/losses', 'lab2a/replication.ts', 'progress.inflight = [];', ''],
+  [
+    'sendSnapshots',
+    'lab2c/snapshot-when-log-is-gone',
+    'lab2c/raft-snapshot.ts',
+    ' = [metadata.index]',
+    '.push(metadata.index)',
+  ],
+  ['applyConfChange', 'lab3a/add-member', 'lab3a/membership.ts', 'id].sort((left, right) => left - right)', 'id]'],
+  [
+    'proposeConfChange',
+    'lab3a/add-member',
+    'lab3a/membership.ts',
+    'state.pendingConfIndex = entry.index;',
+    '$& state.progress.set(change.nodeId, { match: 0, next: 1, probing: true, inflight: [], active: true });',
+  ],
+])('no later function is blamed for the state that %s has left in %s', async (name, id, file, from, to) => {
+  expect(await clauseIn(id, [[file, from, to]])).toMatch(new RegExp(`^\`${name}\``));
+});

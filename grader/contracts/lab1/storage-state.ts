@@ -14,8 +14,8 @@ const storedData = new WeakMap<SimulatedDisk, StoredData>();
 export class StorageState {
   readonly engine: ObservedEngine;
   readonly data: StoredData;
-  /** False if the disk is not simulated, or had data that no storage has written. */
-  readonly isDataKnown: boolean;
+  /** False if the disk is not simulated, or has changes that no call of `write` has made. */
+  isDataKnown: boolean;
   isStarted = false;
   /** The first call of `stop`. */
   stop: Call | undefined;
@@ -28,7 +28,10 @@ export class StorageState {
 
   /** @param onWrite runs before each write of the engine */
   constructor(call: Call, engine: Engine, onWrite: (effect: Effect, batch: WriteBatch) => void) {
-    this.engine = new ObservedEngine(call, engine, onWrite);
+    this.engine = new ObservedEngine(call, engine, (effect, batch) => {
+      if (!this.isStarted && this.data.inFlight.size === 0 && batch.length > 0) this.isDataKnown = false;
+      onWrite(effect, batch);
+    });
     const { disk } = this.engine;
     if (disk?.tree.size === 0) storedData.set(disk, new StoredData());
     const known = disk && storedData.get(disk);

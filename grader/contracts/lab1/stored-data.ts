@@ -45,14 +45,19 @@ export class StoredData {
     }
     this.inFlight.add(write);
     this.writes.push(write);
-    // A write that must fail changes nothing. If it does not fail, that is reported first.
-    const changed = write.mustFail ? [] : write.batch.filter(({ cf }) => isFamily(cf));
+    if (!write.mustFail) this.markUnknown(write);
+  }
+
+  private markUnknown({ batch }: StorageWrite): void {
+    const changed = batch.filter(({ cf }) => isFamily(cf));
     this.unknown = this.unknown.apply(changed.map(({ cf, key }) => ({ type: 'put', cf, key, value: EMPTY_BYTES })));
   }
 
   end(write: StorageWrite, hasSucceeded: boolean): void {
     this.inFlight.delete(write);
-    if (!hasSucceeded || write.mustFail) return;
+    if (!hasSucceeded) return;
+    // A write that was wrongly accepted may have stored any part of its batch.
+    if (write.mustFail) return this.markUnknown(write);
     this.completed = this.completed.apply(write.batch);
     const rivals = write.concurrent.filter(({ mustFail }) => !mustFail);
     const known = write.batch.filter((operation) => !rivals.some(({ slots }) => slots.has(slotId(operation))));

@@ -7,7 +7,16 @@ import { type Message, MessageType } from '#kit/wire/raft';
 import type * as Election from '#labs/lab2a/election';
 
 import { describeMarks, requiresUnlessTolerated } from './log-facts';
-import { type Before, describeReceived, expectSent, isLeading, isMajority, onNode, otherMembers } from './node-call';
+import {
+  type Before,
+  describeReceived,
+  expectSent,
+  hasValidMembers,
+  isLeading,
+  isMajority,
+  onNode,
+  otherMembers,
+} from './node-call';
 import { ROLE_CHANGE, expectFollower, watchTimer } from './roles';
 
 const CHECKS_QUORUM: Clause = {
@@ -119,6 +128,7 @@ export const HEARTBEATS: Contracts<typeof Election> = {
     const { id, checkQuorum, electionTicks, heartbeatTicks } = state.config;
     const [sinceCheck, sinceHeartbeat] = [state.electionElapsed + 1, state.heartbeatElapsed + 1];
     const [isCheckDue, isHeartbeatDue] = [checkQuorum && sinceCheck >= electionTicks, sinceHeartbeat >= heartbeatTicks];
+    call.requires(!isCheckDue || hasValidMembers(state));
     const heard = otherMembers(state).filter((member) => state.progress.get(member)!.active);
     const stepsDown = isCheckDue && !isMajority(state.members, (member) => member === id || heard.includes(member));
     const expectStepDown = stepsDown ? watchRecognition(call, state, 0) : undefined;

@@ -206,7 +206,8 @@ export function expectWindow(
   const { next, probing, inflight } = state.progress.get(id)!;
   const appends = sent.filter(({ to }) => to === id);
   const limit = probing ? 1 : state.config.maxInflightAppends;
-  call.check(inflight.length <= limit, KEEPS_LIMIT, () => ({
+  // An earlier call may have exceeded the limit.
+  call.check(inflight.length <= Math.max(limit, starts[0]!.inflight.length), KEEPS_LIMIT, () => ({
     [`appends in flight to ${id}`]: [`at most ${limit}`, inflight.length],
   }));
   const outcome = (start: Window, recorded: readonly Message[]) => {
@@ -228,6 +229,12 @@ export function expectWindow(
   call.expect(STARTS_AT_NEXT, { [`first index sent to ${id}`]: first.first });
   call.expect(MOVES_NEXT, { [`next of ${id}`]: first.next });
   call.expect(TRACKS_INFLIGHT, { [`inflight of ${id}`]: first.inflight });
+}
+
+/** Whether `resumeAppends` can send this follower an append, by giving up at most one of those in flight. */
+export function canResume(state: RaftState, id: number): boolean {
+  const { probing, inflight } = state.progress.get(id)!;
+  return isReachable(state, id) && inflight.length <= (probing ? 1 : state.config.maxInflightAppends);
 }
 
 /** Whether the leader can send this follower an append. Otherwise the follower needs a snapshot. */

@@ -184,6 +184,12 @@ export function isLeading({ role, members, progress, config }: RaftState): boole
   return role === 'leader' && members.every((member) => member === config.id || progress.has(member));
 }
 
+/** Whether the members are in ascending order, and only they have records. An earlier mistake can break both. */
+export function hasValidMembers({ members, progress }: RaftState): boolean {
+  const isAscending = members.every((member, i) => i === 0 || member > members[i - 1]!);
+  return isAscending && [...progress.keys()].every((id) => members.includes(id));
+}
+
 export function isMajority(members: readonly number[], counts: (member: number) => boolean): boolean {
   return 2 * members.filter(counts).length > members.length;
 }

@@ -1,5 +1,6 @@
 /** What a change of role must leave behind. Several functions promise each of these. */
 import type { Call, Clause } from '#grader/contracts/contract';
+import { ascending } from '#kit/raft/conf-state';
 import type { RaftState, Role } from '#kit/raft/state';
 import { type Message, MessageType } from '#kit/wire/raft';
 
@@ -144,7 +145,7 @@ export function expectLeader(call: Call, state: RaftState, before: Before, term:
     heartbeatElapsed: [0, state.heartbeatElapsed],
     ...(checkQuorum && { electionElapsed: [0, state.electionElapsed] }),
   });
-  call.expect(HAS_RECORDS, { 'ids in progress': [state.members, [...state.progress.keys()].sort((a, b) => a - b)] });
+  call.expect(HAS_RECORDS, { 'ids in progress': [ascending(state.members), ascending([...state.progress.keys()])] });
   const last = before.log.lastIndex;
   for (const [member, { match, next, probing, inflight, active }] of state.progress)
     call.expect(STARTS_PROGRESS, {
