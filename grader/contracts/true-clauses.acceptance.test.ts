@@ -198,3 +198,8 @@ test.each([
 ])('no later function is blamed for the state that %s has left in %s', async (name, id, file, from, to) => {
   expect(await clauseIn(id, [[file, from, to]])).toMatch(new RegExp(`^\`${name}\``));
 });
+
+test('a wrong timeout of a leader that steps down is blamed on the function that drew it', async () => {
+  const fixed: Replacement = ['lab2a/election.ts', 'state.electionTimeout =', "$& state.role === 'leader' ? 1 :"];
+  expect(await clauseIn('lab2aa/lower-term', [fixed])).toMatch(/^`resetElectionTimer`/);
+});

@@ -80,12 +80,11 @@ export function watchTimer(call: Call, state: RaftState, mayKeep?: 'timeout' | '
     drawnTimeouts.set(state, undefined);
   });
   return () => {
-    const [timeout, min] = [state.electionTimeout, config.electionTicks];
+    const timeout = state.electionTimeout;
     if (mayKeep === 'timer' && state.electionElapsed === electionElapsed && timeout === electionTimeout) return;
     call.expect(RESTARTS_TIMER, { electionElapsed: [0, state.electionElapsed, electionElapsed] });
-    call.check(Number.isInteger(timeout) && timeout >= min && timeout < 2 * min, TIMEOUT_IN_RANGE, () => ({
-      electionTimeout: [`${min} to ${2 * min - 1}`, timeout],
-    }));
+    // A timeout that may stay is the work of an earlier call.
+    if (mayKeep === undefined || timeout !== electionTimeout) expectTimeoutInRange(call, state);
     if (!drawnTimeouts.has(state)) return;
     const drawn = drawnTimeouts.get(state) ?? timeout;
     drawnTimeouts.set(state, drawn);
@@ -94,6 +93,13 @@ export function watchTimer(call: Call, state: RaftState, mayKeep?: 'timeout' | '
       electionTimeout: ['a new random value', `still ${timeout}`],
     }));
   };
+}
+
+export function expectTimeoutInRange(call: Call, state: RaftState): void {
+  const [timeout, min] = [state.electionTimeout, state.config.electionTicks];
+  call.check(Number.isInteger(timeout) && timeout >= min && timeout < 2 * min, TIMEOUT_IN_RANGE, () => ({
+    electionTimeout: [`${min} to ${2 * min - 1}`, timeout],
+  }));
 }
 
 interface Standing {
