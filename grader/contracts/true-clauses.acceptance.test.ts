@@ -195,6 +195,13 @@ test.each([
     'state.pendingConfIndex = entry.index;',
     '$& state.progress.set(change.nodeId, { match: 0, next: 1, probing: true, inflight: [], active: true });',
   ],
+  [
+    'restore',
+    'lab2c/snapshot-restores',
+    'lab2c/raft-snapshot.ts',
+    'resetTo(state.log,',
+    '((log, ...last) => { const old = [...log.entries]; resetTo(log, ...last); log.entries = old; })(state.log,',
+  ],
 ])('no later function is blamed for the state that %s has left in %s', async (name, id, file, from, to) => {
   expect(await clauseIn(id, [[file, from, to]])).toMatch(new RegExp(`^\`${name}\``));
 });
