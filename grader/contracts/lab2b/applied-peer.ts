@@ -16,17 +16,9 @@ import type { RaftCmdRequest } from '#kit/wire/raft-command';
 import type { Committed } from '#labs/lab2b/apply';
 
 import * as clauses from './apply-clauses';
-import {
-  type Disks,
-  findWrongKey,
-  recordIn,
-  showCommand,
-  showPeer,
-  showPositions,
-  stateValues,
-  storedApplyState,
-} from './batches';
+import { type Disks, recordIn, showCommand, showPeer, showPositions, stateValues, storedApplyState } from './batches';
 import { WatchedProposals } from './proposals';
+import { keyName } from './taken-ready';
 
 /** The state of the call and of its write. */
 export interface Progress {
@@ -147,12 +139,18 @@ export class AppliedPeer {
     const { unwritten } = this;
     const { appliedIndex } = storedApplyState(yours, this.peer.regionId);
     const claimed = unwritten.filter(({ entry }) => entry.index <= appliedIndex).length;
-    const keys = effectsOf(unwritten).filter((operation) => recordIn(operation)?.kind !== 'apply state');
-    const fitsData = (count: number): boolean => {
-      const expected = before.apply(effectsOf(unwritten.slice(0, count)));
-      return findWrongKey(keys, { before, expected, yours }) === undefined;
+    // The keys in which the batch differs from the effects of the first `count` steps.
+    const differing = new Set<string>();
+    const compare = (operation: WriteOperation, value: Uint8Array | undefined): void => {
+      if (equalValues(value, yours.shared(operation.cf, operation.key))) differing.delete(keyName(operation));
+      else if (recordIn(operation)?.kind !== 'apply state') differing.add(keyName(operation));
     };
-    for (let count = claimed; count <= unwritten.length; count++) if (fitsData(count)) return unwritten.slice(0, count);
+    for (const each of effectsOf(unwritten)) compare(each, before.shared(each.cf, each.key));
+    for (const [count, step] of unwritten.entries()) {
+      if (count >= claimed && differing.size === 0) return unwritten.slice(0, count);
+      for (const each of effectsOf([step])) compare(each, each.type === 'put' ? each.value : undefined);
+    }
+    if (differing.size === 0) return unwritten;
 
     // The effects are wrong in any case. Compare them with the commands that the call has reached.
     const end = unwritten.findIndex((step, i) => i >= claimed && !step.isChecked);
