@@ -130,8 +130,8 @@ describe('with several mistakes', () => {
     expect(blamed(monitor)).toEqual(['g', 'f']);
   });
 
-  test('only a rule of the course lets its call break a second clause', () => {
-    const markedAfter = (courseRule?: 'twoWrites'): string => {
+  test('only a needless write lets its call break a second clause', () => {
+    const markedAfter = (courseRule: 'sortedPeers' | 'twoWrites'): string => {
       const { f, monitor } = load('function f() {}', {
         f(call) {
           call.check(false, { broken: 'synced', hint: '', courseRule }, () => ({}));
@@ -141,7 +141,7 @@ describe('with several mistakes', () => {
       f();
       return monitor.clues[0]!.claim;
     };
-    expect([markedAfter(), markedAfter('twoWrites')]).toEqual(['`f` synced', '`f` did wrong']);
+    expect([markedAfter('sortedPeers'), markedAfter('twoWrites')]).toEqual(['`f` synced', '`f` did wrong']);
   });
 
   test('a call that throws before its checks is not counted as judged', () => {

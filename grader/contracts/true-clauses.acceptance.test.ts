@@ -124,6 +124,12 @@ describe.each([
   });
 });
 
+test('a rule of the course stays marked, although its wrong value breaks further clauses of the call', async () => {
+  expect(await clauseText(['lab3b/change-peer.ts', '.sort(', '.filter(() => true, '])).toMatch(
+    /did not set `peer.region`/,
+  );
+});
+
 test('a ready may be persisted in two calls, even if it has a snapshot', async () => {
   const twice =
     'persistReady(peer, { ...ready, hardState: undefined }, batch); persistReady(peer, { ...ready, entries: [] }, batch);';
