@@ -20,7 +20,7 @@ function reports(screens: (ShownFailure | undefined)[], help: 'full' | 'symptom-
 test.each([
   ['another clause is marked', shown(['b'])],
   ['no clause is broken', shown([])],
-  ['a later seed fails', shown(['b'], { seed: 3, calls: 0 })],
+  ['a later seed fails', shown(['b'], { seed: 3 })],
 ])('a correction is reported once if %s, even after a syntax error', (_, now) => {
   expect(reports([shown(['a']), SYNTAX_ERROR, now, now])).toEqual([false, false, true, false]);
 });
@@ -29,6 +29,8 @@ test.each([
   ['the clause is still broken, but not marked', shown(['a', 'b'])],
   ['it is still broken as an echo', shown(['a'], { isEcho: true })],
   ['the run ends before the wrong call', shown([], { calls: 2 })],
+  ['a later seed ends before such a call', shown([], { seed: 3, calls: 0 })],
+  ['only the shrunk run breaks it', { ...shown([]), test: shown(['a']).test }],
   ['an earlier seed fails', shown([], { seed: 1 })],
   ['another test is shown', shown([], { id: 'lab2aa/one-vote' })],
   ['the contracts have not run', { test: shown([]).test }],

@@ -24,7 +24,7 @@ export class Corrections {
     const before = this.last;
     this.last = shown;
     if (before === undefined || shown === undefined || !isCorrected(before, shown)) return undefined;
-    return visibleText(`Progress: the last screen's mistake in ${before.test.failure!.clause!.function} is gone.`);
+    return visibleText(`Progress: ${before.test.failure!.clause!.function} no longer shows the last screen's mistake.`);
   }
 }
 
@@ -32,11 +32,11 @@ export class Corrections {
 function isCorrected(before: ShownFailure, now: ShownFailure): boolean {
   const { clause, seed } = before.test.failure!;
   if (clause === undefined || now.test.id !== before.test.id || now.clauses === undefined) return false;
-  if (now.clauses.broken.some(({ text }) => text === clause.text)) return false;
+  const stillBroken = [now.test.failure!.clause, ...now.clauses.broken];
+  if (stillBroken.some((each) => each?.text === clause.text)) return false;
 
-  // The smallest failing seed is shown, so all seeds below it pass.
-  const seedNow = now.test.failure!.seed!;
-  if (seedNow !== seed) return seedNow > seed!;
+  // The smallest failing seed is shown, so a smaller one is a step back.
+  if (now.test.failure!.seed! < seed!) return false;
 
   // A run that fails before it reaches the wrong call does not break the clause either.
   const broken = before.clauses?.broken.find(({ text }) => text === clause.text);

@@ -153,7 +153,7 @@ export interface TestFailure {
   readonly clause?: FailedClause;
   /**
    * The id of a failing test of an earlier part whose code this run uses.
-   * Present only if there is one. If the failure marks a clause, that test marks the same clause.
+   * Present only if there is one. If the failure marks a clause, that test breaks the same clause.
    */
   readonly earlierTest?: string;
   /**
