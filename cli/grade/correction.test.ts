@@ -39,6 +39,13 @@ test.each([
   expect(reports([shown(['a']), now])).toEqual([false, false]);
 });
 
+test('a correction is reported even if the failure of another test comes first now', () => {
+  const corrections = new Corrections();
+  corrections.next(shown(['a']), 'full');
+  expect(corrections.markedTest).toBe('lab2aa/timeouts');
+  expect(corrections.next(shown(['b'], { id: 'lab2aa/one-vote' }), 'full', shown(['b']))).toBeDefined();
+});
+
 test('with the symptom first, no correction is reported', () => {
   expect(reports([shown(['a']), shown([])], 'symptom-first')).toEqual([false, false]);
 });

@@ -14,16 +14,22 @@ export interface ShownFailure {
 export class Corrections {
   private last: ShownFailure | undefined;
 
+  /** The id of the last test that was shown, if its failure marked a clause. */
+  get markedTest(): string | undefined {
+    return this.last?.test.failure!.clause && this.last.test.id;
+  }
+
   /**
    * @param shown `undefined` if no test fails
+   * @param now the new failure of `markedTest`, if another one is shown
    * @returns the sentence about the correction, if there is one
    */
-  next(shown: ShownFailure | undefined, help: HelpLevel): string | undefined {
+  next(shown: ShownFailure | undefined, help: HelpLevel, now = shown): string | undefined {
     // An editor may save while the student types. With the symptom first, a screen names no function.
     if (shown?.test.failure!.cause?.kind === 'syntax error' || help !== 'full') return undefined;
     const before = this.last;
     this.last = shown;
-    if (before === undefined || shown === undefined || !isCorrected(before, shown)) return undefined;
+    if (before === undefined || now === undefined || !isCorrected(before, now)) return undefined;
     return visibleText(`Progress: ${before.test.failure!.clause!.function} no longer shows the last screen's mistake.`);
   }
 }

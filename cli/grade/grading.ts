@@ -114,8 +114,10 @@ export async function gradeParts(
 }
 
 function printCorrection({ results, clauses }: Graded, corrections: Corrections, course: Course): void {
-  const test = reasonsOf(failedTests(results), course)[0]?.[0];
-  const correction = corrections.next(test && { test, clauses: clauses?.get(test.id) }, course.help);
+  const failed = reasonsOf(failedTests(results), course).flat();
+  const failures = failed.map((test) => ({ test, clauses: clauses?.get(test.id) }));
+  const marked = failures.find(({ test }) => test.id === corrections.markedTest);
+  const correction = corrections.next(failures[0], course.help, marked);
   if (correction !== undefined) print(correction);
 }
 

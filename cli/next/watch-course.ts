@@ -122,6 +122,10 @@ class CourseWatch implements RoundListener {
     this.draw();
   }
 
+  get markedTest(): string | undefined {
+    return this.corrections.markedTest;
+  }
+
   running({ title }: Task): void {
     const activity = `Grading ${title}`;
     if (!this.output.redraws && activity !== this.screen.activity) print(`${activity} …`);
@@ -149,7 +153,7 @@ class CourseWatch implements RoundListener {
 
     // A syntax error leads the walk to a task that the student has never seen fail. That task is not reported.
     const completed = passed === this.shownTask ? passed : undefined;
-    const correction = this.corrections.next(failing, this.watched.course.help);
+    const correction = this.corrections.next(failing, this.watched.course.help, failing?.lastMarked);
     if (failing === undefined) this.screen = { completed, text: this.allPass() };
     else this.screen = { completed, correction, ...this.failureFields(failing), note: this.noteAbout(failing.task) };
     this.shownTask = failing?.task;

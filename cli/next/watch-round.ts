@@ -15,7 +15,7 @@ import { Reports, explanationOf } from '#grader/output/write-report';
 import { PROJECT_ROOT } from '#grader/root';
 import { failedClause, testResult } from '#grader/run/collect';
 import { encodingWarnings } from '#grader/run/encoding-warnings';
-import type { PlannedRun } from '#grader/run/explain/confirm';
+import { type PlannedRun, confirmFailure, isExplainable } from '#grader/run/explain/confirm';
 import { EarlierParts } from '#grader/run/explain/earlier-parts';
 import { optionalAsync, takeOmissions } from '#grader/run/explain/omissions';
 import type { GradedCode } from '#grader/run/explain/replay-command';
@@ -53,6 +53,8 @@ export interface WatchedCourse extends GradedCode {
 export interface Failing extends ShownFailure, Pick<PrintOptions, 'typeErrors' | 'encodings' | 'slips'> {
   readonly task: Task;
   readonly explanation: Explanation | undefined;
+  /** The failure of `RoundListener.markedTest`, if that test still fails. */
+  readonly lastMarked?: ShownFailure | undefined;
   /** The results of the task's tests that have finished. */
   readonly results: readonly TestResult[];
   /** Why the report or the type check is missing. */
@@ -66,6 +68,8 @@ export function hasSyntaxError(failing: Failing | undefined): boolean {
 }
 
 export interface RoundListener {
+  /** See `Corrections.markedTest`. */
+  readonly markedTest?: string | undefined;
   /** Tests of this task are about to run, and no result has been shown yet. */
   running(task: Task): void;
   /** A test has a result. */
@@ -127,9 +131,17 @@ export class WatchRound {
     // If an earlier part fails, a marked line may be correct code. So the earlier parts are tested before the
     // failure is shown, unless a broken clause proves a mistake.
     if (failedClause(failed.run) === undefined) await earlierParts.blame([failed.run]);
+    const lastMarked = await this.checkMarkedTest();
     this.signal.throwIfAborted();
     const results = this.search.resultsOf(task.tests);
-    this.failing = { task, results, typeErrors: [], encodings: encodingWarnings(folders), ...this.report(failed) };
+    this.failing = {
+      task,
+      lastMarked,
+      results,
+      typeErrors: [],
+      encodings: encodingWarnings(folders),
+      ...this.report(failed),
+    };
     this.listener.show(this.failing, completed);
     if (hasSyntaxError(this.failing)) return;
     this.search.remember();
@@ -142,6 +154,16 @@ export class WatchRound {
     ]);
     this.signal.throwIfAborted();
     this.remember(task);
+  }
+
+  /** A correction may let another failure come first. Then no contract has checked the last screen's test yet. */
+  private async checkMarkedTest(): Promise<ShownFailure | undefined> {
+    const { markedTest } = this.listener;
+    const failed = markedTest === undefined ? undefined : this.search.runOf(markedTest);
+    if (failed === undefined || !isExplainable(failed.run)) return undefined;
+    const { run } = failed;
+    if (run.checkedCalls === undefined) await confirmFailure(this.pool, failed, 'clause');
+    return { test: testResult(run, { code: this.watched, reportOf: () => null }), clauses: run.checkedCalls?.seen };
   }
 
   private async fails(task: Task): Promise<boolean> {

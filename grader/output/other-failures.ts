@@ -78,7 +78,7 @@ export function printBrokenFunctions(
     isOnePart ? id.split('/')[1]! : id,
   ]);
   return [
-    ...wrap('Other functions that break their contracts, each with a test that shows it:', columns),
+    ...wrap('Other functions that break their contracts, and a test in which each does so:', columns),
     ...printRows(rows, columns),
     ...more,
   ];
