@@ -45,9 +45,17 @@ const STEPS_MIN = 4;
 
 export const SHORT_PRINTED = { count: 4, rowsEach: 1 };
 
+/** Each of these removes a piece that the report has too. The least useful piece comes first. */
+const DISPENSABLE: readonly ((view: FailureView) => FailureView)[] = [
+  (view) => ({ ...view, actions: view.actions.filter(({ label }) => label !== 'More') }),
+  (view) => ({ ...view, title: '' }),
+  (view) => ({ ...view, clause: view.clause && { ...view.clause, given: undefined } }),
+];
+
 /**
  * Prints a failure. If it needs more than `room` lines, it loses the context of its story, then its empty lines. A long
- * finding, and the functions that a check is about, take the room of further steps.
+ * finding, and the functions that a check is about, take the room of further steps. Beside a clause, it then loses
+ * the `DISPENSABLE` pieces.
  */
 export function printFailure(
   test: TestResult,
@@ -62,9 +70,16 @@ export function printFailure(
 
   const printDense = (view: FailureView): string[] => printSpaced(view).filter((line) => line !== '');
   const whole = failureView(facts);
-  const dropsSteps = hasLongFinding(whole) || namesFunctions(whole);
+  const dropsSteps = whole.clause === undefined && (hasLongFinding(whole) || namesFunctions(whole));
   const dense = (dropsSteps ? fittedStrictly : fitted)(facts, room, printDense);
   if (dense.length <= room) return dense;
+
+  for (let count = 1; whole.clause !== undefined && count <= DISPENSABLE.length; count++) {
+    const trim = (view: FailureView): FailureView =>
+      DISPENSABLE.slice(0, count).reduce((left, remove) => remove(left), view);
+    const trimmed = fitted(facts, room, (view) => printDense(trim(view)));
+    if (trimmed.length <= room) return trimmed;
+  }
 
   // If the reader must scroll anyway, leaving out a step gains nothing.
   return printDense(whole);
@@ -167,7 +182,7 @@ function printHeading({ id, points, failure }: TestResult, view: FailureView, st
   const [label, paint] = view.isStub ? ['TO DO', colors.yellow] : ['FAILED', colors.red];
   return [
     ...labelled(paint(colors.bold(label.padEnd(LABEL_WIDTH))), about),
-    ...wrap(view.title, columns).map(colors.bold),
+    ...(view.title === '' ? [] : wrap(view.title, columns).map(colors.bold)),
   ];
 }
 

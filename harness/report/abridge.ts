@@ -35,6 +35,25 @@ export function abridgeAfterFinding(message: string, linesMax: number): string {
 }
 
 /**
+ * Keeps only the first item of each list of a message that needs more than `linesMax` lines. All sentences stay, because
+ * any of them can say what is wrong, unless they would fill a screen.
+ */
+export function abridgeLists(message: string, linesMax: number): string {
+  const whole = message.trimEnd();
+  if (countLines(whole) <= linesMax) return whole;
+  const lines = whole.split('\n').flatMap((line, i, all) => {
+    if (!isItem(line)) return line;
+    if (isItem(all[i - 1])) return [];
+    return isItem(all[i + 1]) ? `${line}; …` : line;
+  });
+  return abridge(lines.join('\n'), FINDING_LINES_MAX);
+}
+
+function isItem(line = ''): boolean {
+  return line.startsWith(' ');
+}
+
+/**
  * The **finding** is the first line with the first item of its list. If a later line introduces the first list, that
  * list is background, and the finding ends before that line.
  */
@@ -54,7 +73,6 @@ export function countLines(message: string): number {
 function findEnds(message: string, linesMax: number): { parts: number[]; items: number[] } {
   const [parts, items]: [number[], number[]] = [[], []];
   const lines = message.split('\n');
-  const isItem = (line = ''): boolean => line.startsWith(' ');
   const sentences = new Intl.Segmenter('en', { granularity: 'sentence' });
   let start = 0;
   for (const [i, line] of lines.slice(0, linesMax + 1).entries()) {

@@ -58,6 +58,8 @@ test('a clause that is no step of the story stands beside what the test has foun
 
 test.each([
   `No message was lost. Expected equal logs, found:${'\n  a node with another log'.repeat(9)}`,
+  `A commit.\nThe response is right. The disk is not:\n  another log\nBefore, it had:${'\n  a record'.repeat(9)}`,
+  `A write.\nExpected the batch${'\n  a record'.repeat(9)}\nand found\n  another log`,
   `The test has done this. ${'Then it has done much more. '.repeat(12)}Expected equal logs, found another log.`,
 ])('beside a clause, a long message keeps its finding', (message) => {
   expect(view({ message, clues: [CLAUSE] }).symptom.message).toContain('another log');

@@ -1,5 +1,5 @@
 /** Shortens what the test has observed, so that it fits a screen. */
-import { abridge, abridgeAfterFinding, countLines } from '#harness/report/abridge';
+import { abridge, abridgeAfterFinding, abridgeLists, countLines } from '#harness/report/abridge';
 import { type Comparison, aroundDifference } from '#harness/story/comparison';
 import { STEPS_MAX, type Step, type Story } from '#harness/story/story';
 
@@ -37,7 +37,7 @@ interface SymptomOptions extends ViewOptions {
 }
 
 /** The room for a message, in lines of a standard terminal. */
-const MESSAGE_LINES = { besideClause: 3, afterSteps: 6, alone: 14 };
+const MESSAGE_LINES = { besideClause: 4, afterSteps: 6, alone: 14 };
 
 export function describeSymptom(facts: FailureFacts, options: SymptomOptions): Symptom {
   const { story, isBesideClause = false, prefersSummary = false } = options;
@@ -48,13 +48,17 @@ export function describeSymptom(facts: FailureFacts, options: SymptomOptions): S
   const retold = story?.summary === undefined ? undefined : story.steps.at(-1)!.say;
   if (isBesideClause && retold !== undefined) return { name, story, steps, message: retold, isAbridged: false };
 
-  const room = MESSAGE_LINES[isBesideClause ? 'besideClause' : steps.length > 0 ? 'afterSteps' : 'alone'];
-  // A comparison has the finding, so the message may lose it. A clause does not: it may be about another mistake.
-  const hasValues = !isBesideClause && story?.comparison !== undefined;
-  const abridged = (hasValues ? abridge : abridgeAfterFinding)(facts.message, room);
+  const abridged = abridgeMessage(facts.message, steps, options);
   const isAbridged = abridged !== facts.message.trimEnd();
   const comparison = isAbridged && !isBesideClause ? story?.comparison?.map(aroundDifference) : undefined;
   return { name, story, steps, message: prefersSummary ? (retold ?? abridged) : abridged, isAbridged, comparison };
+}
+
+function abridgeMessage(message: string, steps: readonly number[], { story, isBesideClause }: SymptomOptions): string {
+  // A clause cannot stand for the finding, because it may be about another mistake. A comparison can.
+  if (isBesideClause === true) return abridgeLists(message, MESSAGE_LINES.besideClause);
+  const room = steps.length > 0 ? MESSAGE_LINES.afterSteps : MESSAGE_LINES.alone;
+  return story?.comparison === undefined ? abridgeAfterFinding(message, room) : abridge(message, room);
 }
 
 /** Whether the message needs more lines than a screen has for it below the steps of a story. */
