@@ -200,7 +200,10 @@ describe('with the directories of other machines', () => {
       expect([lost, diagnosis.ifGone?.stores]).toEqual([[], [3]]);
       const isData = ({ cf }: WriteOperation): boolean => cf !== 'raft';
       const recovered = await withDisk(`${release}-1/store-${storeId}`, contentOf);
-      expect(recovered.filter(isData)).toEqual(before.filter(isData));
+      // A follower may stop before it has applied its last entry. Recovery applies it, as the leader has done.
+      const disks = await Promise.all([1, 2, 3].map((id) => withDisk(`${release}-2/store-${id}`, contentOf)));
+      const [fullest] = disks.map((disk) => disk.filter(isData)).sort((left, right) => right.length - left.length);
+      expect(recovered.filter(isData)).toEqual(fullest);
       expect(await withDisk(`${release}-2/store-2`, contentOf)).toEqual(before);
     },
   );
