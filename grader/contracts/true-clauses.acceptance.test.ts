@@ -132,7 +132,8 @@ test('a rule of the course stays marked, although its wrong value breaks further
 
 test('a ready may be persisted in two calls, even if it has a snapshot', async () => {
   const twice =
-    'persistReady(peer, { ...ready, hardState: undefined }, batch); persistReady(peer, { ...ready, entries: [] }, batch);';
+    'persistReady(peer, { ...ready, hardState: undefined }, batch); ' +
+    'persistReady(peer, { ...ready, entries: [] }, batch);';
   expect(
     await clauseIn('lab2b/log-on-disk', [['lab2b/handle-readies.ts', 'persistReady(peer, ready, batch);', twice]]),
   ).toBe('no clause');

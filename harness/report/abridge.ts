@@ -35,8 +35,8 @@ export function abridgeAfterFinding(message: string, linesMax: number): string {
 }
 
 /**
- * Keeps only the first item of each list of a message that needs more than `linesMax` lines. All sentences stay, because
- * any of them can say what is wrong, unless they would fill a screen.
+ * Keeps only the first item of each list of a message that needs more than `linesMax` lines. All sentences stay,
+ * because any of them can say what is wrong, unless they would fill a screen.
  */
 export function abridgeLists(message: string, linesMax: number): string {
   const whole = message.trimEnd();

@@ -1,4 +1,4 @@
-/** Chooses what a failure shows between its heading and its actions: the symptom, and the wrong call if one is known. */
+/** Chooses what a failure shows between its heading and its actions: the symptom, and perhaps a wrong call. */
 import type { BrokenClause, LineClue, ShownClause } from '#harness/story/clue';
 import { aroundDifference } from '#harness/story/comparison';
 import type { Story } from '#harness/story/story';
