@@ -8,7 +8,7 @@ import { cacheFolder, unfinishedName } from '#grader/cache-folder';
 import { isFileError, reasonOf } from '#grader/file-error';
 import { PROJECT_ROOT } from '#grader/root';
 import type { PartFolders } from '#grader/worker/task';
-import { adviceForPart, forbiddenMessage, forbiddenNameIn } from '#harness/workers/loader/globals';
+import { forbiddenMessage, forbiddenNameIn } from '#harness/workers/loader/globals';
 import { findHelpers, sourceText, withHelpers } from '#harness/workers/loader/helper-files';
 import { showPath } from '#harness/workers/loader/show-path';
 import { workerEnvironment } from '#harness/workers/pool/worker-environment';
@@ -193,7 +193,7 @@ function withForbiddenName({ path, text }: CompilerError): string {
   const name = forbiddenNameIn(lines.at(-1)!.slice(Number(column) - 1)) ?? forbiddenNameIn(lines[index]!)!;
   // A word such as `performance` may be the student's own variable.
   if (!text.includes('Forbidden<') && !name.endsWith('()')) return text;
-  const refusal = adviceForPart(forbiddenMessage(name), basename(dirname(path)));
+  const refusal = forbiddenMessage(name, { folder: basename(dirname(path)) });
   if (index === lines.length - 1) return `${head}: ${refusal}`;
   return `${text.replaceAll(/(?<=Forbidden)<"use runtime.*?">/g, '')} The cause may be line ${index + 1}: ${refusal}`;
 }

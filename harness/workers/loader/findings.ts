@@ -1,7 +1,7 @@
 /** Finds everything in a solution's files that the language of solutions forbids. */
 import type * as DependenciesFile from '#harness/workers/loader/dependencies';
 import type { CodePlace } from '#harness/workers/loader/code-place';
-import { adviceForPart, refusalOfUse } from '#harness/workers/loader/globals';
+import { refusalOfUse } from '#harness/workers/loader/globals';
 import { sourceText } from '#harness/workers/loader/helper-files';
 import type { ImportResolver } from '#harness/workers/loader/import-resolver';
 import { partOfImport } from '#harness/workers/loader/import-rules';
@@ -47,10 +47,10 @@ function describeSyntaxError(message: string, before: string): string {
 export interface Finding {
   /** `labs/lab1/raw-api.ts:12` */
   readonly place: string;
-  /** The name of the part's folder. */
-  readonly folder: string | undefined;
-  /** What is forbidden, and its replacement. */
+  /** What is forbidden, and its replacement in this part. */
   readonly refusal: string;
+  /** The message that the use throws, which has the advice for any part. */
+  readonly thrown: string;
   /** A constant of a later part has a wrong value, and nothing throws. So such an import can cause any failure. */
   readonly isSilent: boolean;
 }
@@ -60,11 +60,14 @@ export function listFindings(resolver: ImportResolver): readonly Finding[] {
   return resolver.solutionFiles().flatMap((file) =>
     dependenciesIfCompiled(file).flatMap((dependency) => {
       const { kind, name, line } = dependency;
-      const refusal = kind === 'import' ? resolver.refusal(name, file) : refusalOfUse(dependency);
+      const refusalIn = (folder?: string): string | undefined =>
+        kind === 'import' ? resolver.refusal(name, file, folder) : refusalOfUse(dependency, folder);
+      const thrown = refusalIn();
+      if (thrown === undefined) return [];
       const isSilent =
         kind === 'import' && resolver.partOf(file) !== undefined && resolver.importsLaterPart(name, file);
-      const folder = partOfImport(resolver.importName(file));
-      return refusal === undefined ? [] : [{ place: `${showPath(file)}:${line}`, folder, refusal, isSilent }];
+      const refusal = refusalIn(partOfImport(resolver.importName(file)))!;
+      return [{ place: `${showPath(file)}:${line}`, refusal, thrown, isSilent }];
     }),
   );
 }
@@ -72,8 +75,8 @@ export function listFindings(resolver: ImportResolver): readonly Finding[] {
 /** Adds the findings to the message of a failure. They replace the message if it only repeats one of them. */
 export function withFindings(message: string, findings: readonly Finding[]): string {
   if (findings.length === 0) return message;
-  const first = findings.some(({ refusal }) => message.endsWith(refusal)) ? [] : [message];
-  const lines = findings.map(({ place, folder, refusal }) => `${place}: ${adviceForPart(refusal, folder)}`);
+  const first = findings.some(({ thrown }) => message.endsWith(thrown)) ? [] : [message];
+  const lines = findings.map(({ place, refusal }) => `${place}: ${refusal}`);
   return shorten([...first, ...new Set(lines)].join('\n'));
 }
 

@@ -49,10 +49,12 @@ export function globalNames(): readonly string[] {
   return [...new Set([...Object.getOwnPropertyNames(globalThis), ...REFUSED_EVERYWHERE])];
 }
 
-// These three hold in any file. `adviceForPart` is more exact.
-const NOW = 'use runtime.now() if your code gets a runtime, or else a counter';
-const RANDOM = 'use runtime.random(bound) if your code gets a runtime, or else a fixed rule';
-const TIMER = 'use runtime.setTimer or runtime.sleep if your code gets a runtime, or else act in a later call';
+/** What a solution may want from a forbidden global. The advice depends on the part: most parts get no runtime. */
+type Advice = Readonly<Record<'now' | 'random' | 'timer', string>>;
+
+const NOW = ({ now }: Advice): string => now;
+const RANDOM = ({ random }: Advice): string => random;
+const TIMER = ({ timer }: Advice): string => timer;
 const MICROTASK = 'use queueMicrotask or a promise';
 const COLLECTOR = 'close or delete what is no longer needed; the machine decides when the collector runs';
 const EVAL = 'write the code in a file of the part';
@@ -60,7 +62,7 @@ const EVAL = 'write the code in a file of the part';
 const INTERFACES =
   'a store reaches its environment only through its interfaces (kit/engine, kit/runtime, kit/transport)';
 
-const INSTEAD: Readonly<Record<string, string>> = {
+const INSTEAD: Readonly<Record<string, string | ((advice: Advice) => string)>> = {
   performance: NOW,
   'Intl.DateTimeFormat': NOW,
   'Intl.NumberFormat': 'use toFixed',
@@ -97,17 +99,28 @@ const INSTEAD: Readonly<Record<string, string>> = {
   'process.stdout': 'use console.log',
   'process.stderr': 'use console.error',
   'process.exit': 'throw an error',
-  'node:crypto': `${RANDOM}, or the checksum of kit/design/checksum`,
+  'node:crypto': ({ random }) => `${random}, or the checksum of kit/design/checksum`,
   'node:perf_hooks': NOW,
   'node:timers': TIMER,
   'node:timers/promises': TIMER,
 };
 
-/** The error message for the use of `what`: a forbidden global, a member of a global, or one of Node's modules. */
-export function forbiddenMessage(what: string, otherwise: string = INTERFACES): string {
-  const instead = Object.hasOwn(INSTEAD, what) ? INSTEAD[what] : otherwise;
-  return `${what} is not available to a solution. Instead: ${instead}.`;
+/**
+ * The error message for the use of `what`: a forbidden global, a member of a global, or one of Node's modules.
+ *
+ * @param folder the name of the part's folder. Other names, such as that of an own lab, get the general advice
+ */
+export function forbiddenMessage(what: string, { otherwise = INTERFACES, folder = '' } = {}): string {
+  const instead = Object.hasOwn(INSTEAD, what) ? INSTEAD[what]! : otherwise;
+  const advice = PART_FOLDERS.includes(folder) ? (ADVICE_BY_FOLDER[folder] ?? WITHOUT_RUNTIME) : IN_ANY_FILE;
+  return `${what} is not available to a solution. Instead: ${typeof instead === 'string' ? instead : instead(advice)}.`;
 }
+
+const IN_ANY_FILE = {
+  now: 'use runtime.now() if your code gets a runtime, or else a counter',
+  random: 'use runtime.random(bound) if your code gets a runtime, or else a fixed rule',
+  timer: 'use runtime.setTimer or runtime.sleep if your code gets a runtime, or else act in a later call',
+};
 
 const WITHOUT_RUNTIME = {
   now: 'use a time from your arguments, or a counter, because this part has no clock',
@@ -121,7 +134,7 @@ const IN_RAFT = {
   timer: 'act in a later tick or call',
 };
 
-function withRuntime(owner: string): typeof WITHOUT_RUNTIME {
+function withRuntime(owner: string): Advice {
   return {
     now: `use ${owner}.runtime.now()`,
     random: `use ${owner}.runtime.random(bound)`,
@@ -130,7 +143,7 @@ function withRuntime(owner: string): typeof WITHOUT_RUNTIME {
 }
 
 /** The folders whose code gets a source of time or of random numbers. */
-const ADVICE_BY_FOLDER: Readonly<Record<string, typeof WITHOUT_RUNTIME>> = {
+const ADVICE_BY_FOLDER: Readonly<Record<string, Advice>> = {
   lab2a: IN_RAFT,
   lab2c: IN_RAFT,
   lab3a: IN_RAFT,
@@ -142,16 +155,6 @@ const ADVICE_BY_FOLDER: Readonly<Record<string, typeof WITHOUT_RUNTIME>> = {
   lab7c: withRuntime('host'),
 };
 
-/**
- * Adapts the advice of a `forbiddenMessage` to a part, because most parts get no runtime.
- * @param folder the name of the part's folder. Other names, such as that of an own lab, keep the general advice
- */
-export function adviceForPart(message: string, folder = ''): string {
-  if (!PART_FOLDERS.includes(folder)) return message;
-  const { now, random, timer } = ADVICE_BY_FOLDER[folder] ?? WITHOUT_RUNTIME;
-  return message.replace(NOW, now).replace(RANDOM, random).replace(TIMER, timer);
-}
-
 /** The first forbidden name in a line of source. The line is not parsed, so use it only to explain an error. */
 export function forbiddenNameIn(line: string): string | undefined {
   const code = line.replace(/\/\/.*|^\s*\/?\*.*/, '');
@@ -160,11 +163,11 @@ export function forbiddenNameIn(line: string): string | undefined {
 }
 
 /** Why a solution may not use a global in this way; `undefined` if it may. */
-export function refusalOfUse({ kind, name, use }: Dependency): string | undefined {
-  if (isRefusedGlobal(name)) return forbiddenMessage(name);
+export function refusalOfUse({ kind, name, use }: Dependency, folder?: string): string | undefined {
+  if (isRefusedGlobal(name)) return forbiddenMessage(name, { folder });
   if (kind === 'change' && ALLOWED_GLOBALS.has(name))
     return `${use} cannot be changed, because all stores share it. Instead: write a function of your own.`;
-  if (/^(?:process\.(?!env$)|Intl\.(?!Collator$))/.test(use)) return forbiddenMessage(use);
+  if (/^(?:process\.(?!env$)|Intl\.(?!Collator$))/.test(use)) return forbiddenMessage(use, { folder });
   const call = [use, `${use}()`].find((each) => use !== name && Object.hasOwn(INSTEAD, each));
-  return call && forbiddenMessage(call);
+  return call && forbiddenMessage(call, { folder });
 }

@@ -79,11 +79,11 @@ export class ImportResolver {
     return found;
   }
 
-  /** Why a file of the solution may not have this import; `undefined` if it may. */
-  refusal(written: string, importer: string): string | undefined {
+  /** Why a file of the solution may not have this import; `undefined` if it may. See `forbiddenMessage`. */
+  refusal(written: string, importer: string, folder?: string): string | undefined {
     const name = this.nameFor(written, importer);
     if (this.importsLaterPart(written, importer)) return this.refusalOfPart(name);
-    return isRelative(name) ? undefined : refusalOfImport(name);
+    return isRelative(name) ? undefined : refusalOfImport(name, folder);
   }
 
   importsLaterPart(written: string, importer: string): boolean {

@@ -53,9 +53,9 @@ export function checkName(name: unknown, importer: string): string {
 }
 
 /** Why a solution may not import the module with this standard name; `undefined` if it may. */
-export function refusalOfImport(name: string): string | undefined {
+export function refusalOfImport(name: string, folder?: string): string | undefined {
   if (isForSolutions(name)) return undefined;
-  if (isBuiltin(name)) return forbiddenMessage(name);
+  if (isBuiltin(name)) return forbiddenMessage(name, { folder });
   return (
     `'${name}' is not available to a solution. Instead: import '#kit/…' without its engines, parts such as ` +
     `'#labs/lab1/…', or your own files.`

@@ -42,7 +42,7 @@ export function withOnlyOwnMembers(name: string, members: object): object {
       if (receiver !== exports || member in target || typeof member === 'symbol' || member === 'then')
         return Reflect.get(target, member);
       const offered = `use what it has: ${Object.keys(target).join(', ')}`;
-      throw new ForbiddenCall(forbiddenMessage(`${name}.${member}`, offered));
+      throw new ForbiddenCall(forbiddenMessage(`${name}.${member}`, { otherwise: offered }));
     },
   });
   Object.defineProperties(members, { __esModule: { value: true }, default: { value: exports } });
