@@ -8,7 +8,8 @@ import type { Action } from '#cli/commands';
 import type { ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { seedRule } from '#cli/grade/seed-rule';
-import type * as GradingFile from '#cli/grade/grading';
+import type * as GradePartsFile from '#cli/grade/grade-parts';
+import type { GradeFlags } from '#cli/grade/grading';
 import type * as InProcessFile from '#cli/in-process-pool';
 import { addGradeOptions, courseOption, fileOption, integer, solutionOption, workersOption } from '#cli/options';
 
@@ -54,7 +55,7 @@ export function define(command: Command): Action {
 
 const CHOICES_OF_RUN = [...GRADE_OPTION_NAMES, 'partOf', 'seed', 'replay', 'course'] as const;
 
-export const optionRules: OptionRules<GradingFile.GradeFlags> = {
+export const optionRules: OptionRules<GradeFlags> = {
   ...always(...GRADE_OPTION_NAMES, 'solution', 'course', 'replay', 'json', 'junit', 'gradescope', 'report'),
   ...always('fresh', 'typeCheck', 'watch', 'inProcess', 'problems'),
   file: ({ partOf, course, lastFailure, gradescope, watch }) =>
@@ -71,7 +72,7 @@ export const optionRules: OptionRules<GradingFile.GradeFlags> = {
   workers: ({ workers, inProcess }) => workers !== 1 && inProcess === true && 'with --in-process',
 };
 
-async function grade(parts: readonly string[], flags: GradingFile.GradeFlags): Promise<ExitCode> {
+async function grade(parts: readonly string[], flags: GradeFlags): Promise<ExitCode> {
   if (flags.inProcess === true && flags.seed === undefined && flags.replay === undefined && flags.lastFailure !== true)
     throw new UsageError('--in-process runs one seed: add --seed N or --replay FILE, for example --seed 1.');
   if (flags.inProcess === true)
@@ -90,9 +91,9 @@ async function grade(parts: readonly string[], flags: GradingFile.GradeFlags): P
 }
 
 /** Loads the grading code lazily, so that the first worker can start before it. */
-function loadGrading(): typeof GradingFile {
+function loadGrading(): typeof GradePartsFile {
   // eslint-disable-next-line @typescript-eslint/no-require-imports
-  return require('#cli/grade/grading') as typeof GradingFile;
+  return require('#cli/grade/grade-parts') as typeof GradePartsFile;
 }
 
 /**
