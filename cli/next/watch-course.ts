@@ -7,7 +7,7 @@ import type { TestResult } from '#grader/run/results';
 import { WarmPool } from '#grader/run/warm-pool';
 import { visibleText } from '#kit/visible-text';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
-import { Corrections } from '#cli/grade/correction';
+import { Corrections, type ShownFailure } from '#cli/grade/correction';
 import { printProblems } from '#cli/grade/problems';
 import { print } from '#cli/print';
 import { hideProgress } from '#cli/progress/progress';
@@ -153,12 +153,17 @@ class CourseWatch implements RoundListener {
 
     // A syntax error leads the walk to a task that the student has never seen fail. That task is not reported.
     const completed = passed === this.shownTask ? passed : undefined;
-    const correction = this.corrections.next(failing, this.watched.course.help, failing?.lastMarked);
+    if (failing === undefined) this.corrections.next(undefined, this.watched.course.help);
     if (failing === undefined) this.screen = { completed, text: this.allPass() };
-    else this.screen = { completed, correction, ...this.failureFields(failing), note: this.noteAbout(failing.task) };
+    else this.screen = { completed, ...this.failureFields(failing), note: this.noteAbout(failing.task) };
     this.shownTask = failing?.task;
     if (!this.output.redraws) this.output.invalidate();
     this.draw();
+  }
+
+  checked(shown: ShownFailure, lastMarked: ShownFailure | undefined): void {
+    const correction = this.corrections.next(shown, this.watched.course.help, lastMarked);
+    if (correction !== undefined) this.update({ correction });
   }
 
   add(failing: Failing): void {

@@ -15,7 +15,7 @@ import { Reports, explanationOf } from '#grader/output/write-report';
 import { PROJECT_ROOT } from '#grader/root';
 import { failedClause, testResult } from '#grader/run/collect';
 import { encodingWarnings } from '#grader/run/encoding-warnings';
-import { type PlannedRun, confirmFailure, isExplainable } from '#grader/run/explain/confirm';
+import { type PlannedRun, checkWholeSeed } from '#grader/run/explain/confirm';
 import { EarlierParts } from '#grader/run/explain/earlier-parts';
 import { optionalAsync, takeOmissions } from '#grader/run/explain/omissions';
 import type { GradedCode } from '#grader/run/explain/replay-command';
@@ -50,11 +50,10 @@ export interface WatchedCourse extends GradedCode {
 }
 
 /** A task that fails, with all that is known so far. */
-export interface Failing extends ShownFailure, Pick<PrintOptions, 'typeErrors' | 'encodings' | 'slips'> {
+export interface Failing extends Pick<PrintOptions, 'typeErrors' | 'encodings' | 'slips'> {
   readonly task: Task;
+  readonly test: TestResult;
   readonly explanation: Explanation | undefined;
-  /** The failure of `RoundListener.markedTest`, if that test still fails. */
-  readonly lastMarked?: ShownFailure | undefined;
   /** The results of the task's tests that have finished. */
   readonly results: readonly TestResult[];
   /** Why the report or the type check is missing. */
@@ -83,6 +82,11 @@ export interface RoundListener {
   show(failing: Failing | undefined, completed: Task | undefined): void;
   /** More is known about the failure that was shown. */
   add(failing: Failing): void;
+  /**
+   * The contracts have checked the whole seed of the failure that was shown.
+   * @param lastMarked the failure of `markedTest`, if that test still fails
+   */
+  checked(shown: ShownFailure, lastMarked: ShownFailure | undefined): void;
 }
 
 export class WatchRound {
@@ -131,12 +135,10 @@ export class WatchRound {
     // If an earlier part fails, a marked line may be correct code. So the earlier parts are tested before the
     // failure is shown, unless a broken clause proves a mistake.
     if (failedClause(failed.run) === undefined) await earlierParts.blame([failed.run]);
-    const lastMarked = await this.checkMarkedTest();
     this.signal.throwIfAborted();
     const results = this.search.resultsOf(task.tests);
     this.failing = {
       task,
-      lastMarked,
       results,
       typeErrors: [],
       encodings: encodingWarnings(folders),
@@ -146,6 +148,7 @@ export class WatchRound {
     if (hasSyntaxError(this.failing)) return;
     this.search.remember();
     await Promise.all([
+      this.checkProgress(failed),
       this.addGuess(failed, earlierParts),
       optionalAsync('hints', () => this.addDeletedStub(this.failing!, folders)),
       this.addSlips(failed, folders),
@@ -156,14 +159,18 @@ export class WatchRound {
     this.remember(task);
   }
 
-  /** A correction may let another failure come first. Then no contract has checked the last screen's test yet. */
-  private async checkMarkedTest(): Promise<ShownFailure | undefined> {
+  /** A correction may let another failure come first, so the last screen's test is checked, too. */
+  private async checkProgress(shown: PlannedRun): Promise<void> {
+    const check = async (failed: PlannedRun): Promise<ShownFailure> => {
+      await checkWholeSeed(this.pool, failed);
+      const test = testResult(failed.run, { code: this.watched, reportOf: () => null });
+      return { test, clauses: failed.run.seenClauses };
+    };
     const { markedTest } = this.listener;
-    const failed = markedTest === undefined ? undefined : this.search.runOf(markedTest);
-    if (failed === undefined || !isExplainable(failed.run)) return undefined;
-    const { run } = failed;
-    if (run.checkedCalls === undefined) await confirmFailure(this.pool, failed, 'clause');
-    return { test: testResult(run, { code: this.watched, reportOf: () => null }), clauses: run.checkedCalls?.seen };
+    const marked = markedTest === undefined ? undefined : this.search.runOf(markedTest);
+    const now = await check(shown);
+    const lastMarked = marked?.run.smallestFailure && (await check(marked));
+    if (!this.signal.aborted) this.listener.checked(now, lastMarked);
   }
 
   private async fails(task: Task): Promise<boolean> {
@@ -201,7 +208,7 @@ export class WatchRound {
   }
 
   /** Writes the report of the failure, and leaves the failure for the editor's debugger. */
-  private report({ run }: PlannedRun): Pick<Failing, 'test' | 'explanation' | 'clauses' | 'problems'> {
+  private report({ run }: PlannedRun): Pick<Failing, 'test' | 'explanation' | 'problems'> {
     const { course, solution, assumed, courseFile } = this.watched;
     const reports = new Reports(REPORTS, this.watched);
     reports.write(run);
@@ -210,7 +217,7 @@ export class WatchRound {
     const files = this.search.remembered.partHashes;
     new LastFailure(solution, course).save([test], { assumed, course: courseFile, files });
     const problems = reports.problems.concat(this.typeCheckWarning ?? []);
-    return { test, explanation: reports.explanations.get(test.id), clauses: run.checkedCalls?.seen, problems };
+    return { test, explanation: reports.explanations.get(test.id), problems };
   }
 
   private add(known: Partial<Failing>): void {

@@ -20,7 +20,7 @@ export const LISTED_MAX = 8;
 export type ClausesByTest = ReadonlyMap<string, SeenClauses | undefined>;
 
 export function clausesByTest(runs: readonly TestRun[]): ClausesByTest {
-  return new Map(runs.map(({ test, checkedCalls }) => [test.id, checkedCalls?.seen]));
+  return new Map(runs.map(({ test, seenClauses }) => [test.id, seenClauses]));
 }
 
 export interface BrokenFunction {

@@ -7,7 +7,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 
 import { EXIT } from '#cli/exit-codes';
 import { WATCH_ENDED } from '#cli/watch-solution';
-import { inDelete } from '#grader/run/testing/broken-solution';
+import { inDelete, withReplacements } from '#grader/run/testing/broken-solution';
 
 import { reader } from './testing/read-output';
 import { startTypekv } from './testing/run-typekv';
@@ -32,6 +32,23 @@ test('a save that breaks an earlier task leads back to it, and the end of the wa
     expect(await until(/Waiting for a change/)).toMatch(/FAILED {2}lab1\/scan-bounds[^]*An earlier task fails now/);
     child.kill();
     await until(/problems begin\nTypeKV: problems end\nThe watch has ended/);
+  } finally {
+    child.kill();
+    solution.discard();
+  }
+});
+
+test.each(['next', 'grade'])('%s --watch reports the correction of one of two mistakes', async (command) => {
+  const [role, vote] = ["state.role = 'candidate';", 'state.vote = state.config.id;'];
+  const solution = withReplacements([role, vote].map((line) => ['lab2a/election.ts', line, `// ${line}`]));
+  const file = solution.file('../lab2a/election.ts');
+  const options = ['--test', 'one-vote', '--solution', solution.folder, '--workers', '1'];
+  const child = startTypekv(command, 'lab2aa', '--watch', ...options);
+  const until = reader(child);
+  try {
+    expect(await until(/Waiting for a change/)).not.toContain('Progress:');
+    writeFileSync(file, readFileSync(file, 'utf8').replace(`// ${role}`, role));
+    expect(await until(/Waiting for a change/)).toContain('Progress: becomeCandidate');
   } finally {
     child.kill();
     solution.discard();

@@ -1,6 +1,7 @@
 import type { Course } from '#grader/catalogue/course';
 import { firstDifference } from '#harness/trace/text';
-import type { Effort, ExplainTask, PartFolders } from '#grader/worker/task';
+import type { CheckedCalls, Effort, ExplainTask, PartFolders } from '#grader/worker/task';
+import { urgently } from '#grader/run/budgets';
 import type { GradePool } from '#grader/run/make-pool';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestRun } from '#grader/run/test-run';
@@ -106,6 +107,28 @@ async function confirm(pool: GradePool, failed: PlannedRun, effort: Effort): Pro
   run.checked = checked;
   if (explained !== undefined) run.replaceFailure(explained);
   run.effort = effort;
+}
+
+/** Repeats a failing run with the contracts. Returns `undefined` if the worker gives no answer. */
+export async function checkCalls(
+  pool: GradePool,
+  run: Omit<ExplainTask, 'kind' | 'maxEvents' | 'effort'>,
+): Promise<CheckedCalls | undefined> {
+  const end = await pool.submit({ ...run, kind: 'explain', maxEvents: 0, effort: 'clause' }, urgently()).end;
+  return end?.kind === 'done' && end.result.kind === 'explain' ? end.result.checked : undefined;
+}
+
+/**
+ * Sets `TestRun.checked`, unless the explanation has the same clauses. The contracts of a scripted test continue after
+ * a broken clause, and shrinking removes the calls that show the other mistakes.
+ */
+export async function checkWholeSeed(pool: GradePool, failed: PlannedRun): Promise<void> {
+  const { run } = failed;
+  const { test, explanation } = run;
+  if (run.checked !== undefined || !isExplainable(run)) return;
+  const isScripted = test.kind === 'simulated' && test.method === 'scripted';
+  if (explanation === undefined || (explanation.isShrunk && isScripted))
+    run.checked = await optionalAsync('contracts', () => checkCalls(pool, explainTask(failed, 0)));
 }
 
 /** Runs the seed twice more, in a used process and in a new one, and describes the first event that differs. */

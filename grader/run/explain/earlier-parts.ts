@@ -2,7 +2,6 @@ import type { Course } from '#grader/catalogue/course';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { findTask } from '#grader/next/task-section';
 import type { RememberedResults } from '#grader/remembered/remembered-results';
-import { urgently } from '#grader/run/budgets';
 import { failedClause, testResult } from '#grader/run/collect';
 import type { GradePool } from '#grader/run/make-pool';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
@@ -15,7 +14,7 @@ import { type Place, clauseText } from '#harness/story/clue';
 import type { Part } from '#kit/parts';
 
 import type { FailureKind } from './basic-first';
-import { WITHOUT_RUN } from './confirm';
+import { WITHOUT_RUN, checkCalls } from './confirm';
 import { optionalAsync } from './omissions';
 import { inOrderOfWork } from './order-of-work';
 import type { GradedCode } from './replay-command';
@@ -112,8 +111,7 @@ export class EarlierParts {
   private async markedClause({ id, part }: GradedTest, seed: number): Promise<string | undefined> {
     const { course } = this.code;
     const run = { testId: id, extraTests: course.files, folders: foldersUpTo(part, this.folders, course), seed };
-    const end = await this.pool.submit({ kind: 'explain', ...run, maxEvents: 0, effort: 'clause' }, urgently()).end;
-    const clause = end?.kind === 'done' && end.result.kind === 'explain' ? end.result.checked?.clues[0] : undefined;
+    const clause = (await checkCalls(this.pool, run))?.clues[0];
     return clause && clauseText(clause);
   }
 

@@ -1,7 +1,14 @@
 import type { Course } from '#grader/catalogue/course';
 import type { GradePool } from '#grader/run/make-pool';
 
-import { type PlannedRun, confirmFailure, isExplainable, needsConfirmation, reducedEffort } from './confirm';
+import {
+  type PlannedRun,
+  checkWholeSeed,
+  confirmFailure,
+  isExplainable,
+  needsConfirmation,
+  reducedEffort,
+} from './confirm';
 import { inOrderOfWork } from './order-of-work';
 import { type FailureOfTest, groupByReason } from './reasons';
 
@@ -30,6 +37,7 @@ export async function explainFailures(
     onProgress(left);
     const confirm = async (failure: PlannedRun): Promise<void> => {
       await confirmFailure(pool, failure, shrunk.includes(failure) ? 'full' : reducedEffort(failure.run));
+      if (failure.run.explanation !== undefined) await checkWholeSeed(pool, failure);
       onProgress(--left);
     };
     await Promise.all(waiting.filter((failure) => shrunk.includes(failure)).map(confirm));

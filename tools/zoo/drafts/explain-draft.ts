@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { EDITION } from '#grader/catalogue/course';
 import { LISTED_MAX, brokenFunctions, clausesByTest } from '#grader/output/other-failures';
 import { testResult } from '#grader/run/collect';
+import { checkCalls } from '#grader/run/explain/confirm';
 import { inOrderOfWork } from '#grader/run/explain/order-of-work';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import { select } from '#grader/run/plan/plan';
@@ -117,11 +118,10 @@ class DraftGrade {
 
   private async firstClauseOf(run: TestRun): Promise<Place | undefined> {
     if (run.explanation?.isShrunk !== true) return run.checkedCalls?.seen?.broken[0]?.place;
-    const task = { testId: run.test.id, folders: this.foldersWith(this.draft.mutants), maxEvents: 0, ...shownRun(run) };
-    const end = await this.options.pool.submit({ kind: 'explain', ...task, effort: 'clause', marksFirstClause: true })
-      .end;
-    assert(end?.kind === 'done' && end.result.kind === 'explain', 'a shrunk run could not be repeated');
-    return end.result.checked?.clues[0]?.place;
+    const task = { testId: run.test.id, folders: this.foldersWith(this.draft.mutants), ...shownRun(run) };
+    const checked = await checkCalls(this.options.pool, { ...task, marksFirstClause: true });
+    assert(checked !== undefined, 'a shrunk run could not be repeated');
+    return checked.clues[0]?.place;
   }
 
   private async judge(place: Place | undefined, run: TestRun): Promise<Judgement> {
