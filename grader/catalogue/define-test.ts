@@ -1,6 +1,7 @@
-import type { SimulatedTest } from '#grader/catalogue/graded-test';
+import type { GradedTest, SimulatedTest } from '#grader/catalogue/graded-test';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { DATABASE_REPORTING } from '#harness/scenario/database/reporting';
+import type { Detail } from '#harness/verdict/detail';
 
 /** The default number of seeds. It suits tests in which only election timeouts and disk latencies are random. */
 const DEFAULT_SEEDS = 3;
@@ -46,4 +47,18 @@ export function gradedTest(
     ...definition,
     ...(recordsName ? { run } : {}),
   };
+}
+
+/**
+ * Lets the tests of a part overlook each named detail, except for the tests that are listed for it. One mistake must
+ * fail at most two of those: usually the test that is about it, and one with random inputs.
+ */
+export function checkDetailsOnlyIn(
+  strict: { readonly [Name in Detail]?: readonly GradedTest[] },
+  tests: readonly GradedTest[],
+): readonly GradedTest[] {
+  const details = Object.keys(strict) as Detail[];
+  return tests.map((test) =>
+    test.kind === 'real' ? test : { ...test, overlooked: details.filter((detail) => !strict[detail]!.includes(test)) },
+  );
 }

@@ -1,6 +1,7 @@
 /** What the author of a contract uses. `README.md` has the rules, and an example. */
 import type { Place } from '#harness/story/clue';
 import type { CourseRule } from '#harness/verdict/course-rules';
+import type { Detail, Overlooked } from '#harness/verdict/detail';
 
 /** One promise of a doc comment. */
 export interface Clause {
@@ -12,6 +13,8 @@ export interface Clause {
   readonly exam?: ExamNote;
   /** Set it if each way to break the clause breaks this rule. Otherwise use `underCourseRule`. */
   readonly courseRule?: CourseRule;
+  /** Set it if each way to break the clause is this detail. A test that overlooks the detail ignores the clause. */
+  readonly detail?: Detail;
 }
 
 /** The clause for one call. It names the rule only if the call `isAboutRule`, and not about another mistake. */
@@ -69,6 +72,8 @@ export interface Ending<Result> {
 export interface Call<Result = unknown> extends Ending<Result> {
   /** The value of `this`. */
   readonly self: unknown;
+  /** The details that the running test overlooks. No clause may blame them. */
+  readonly overlooked: Overlooked;
   /**
    * Sets the sentences that say what the function got: `It got entries [4@3].`
    * @param describe is called only if a clause is broken, so it must use copies of values that the function changes

@@ -33,8 +33,11 @@ export interface KnownKill {
   readonly seed: number | null;
 }
 
-/** Whether a mutant can lose data or give a wrong answer, judged from its code alone. `zoo --labels` checks it. */
-export type HarmLabel = 'harmful' | 'harmless' | 'unclear';
+/**
+ * Whether a mutant can lose data or give a wrong answer, judged from its code alone. A `detail` is harmless, and also
+ * fails at most two tests: see `Detail`. `zoo --labels` checks it.
+ */
+export type HarmLabel = 'harmful' | 'harmless' | 'detail' | 'unclear';
 
 /**
  * A small change to the reference, or to another design of a part, that makes it wrong. A student could make the same
@@ -56,7 +59,7 @@ export interface Mutant {
 }
 
 export const MUTANT_NAME = /^[a-z0-9][a-z0-9-]*$/;
-const HEADING = /^## (\S+)(?: +(harmful|harmless|unclear))?(?: +killed by (\S+)(?: seed (\d+))?)? *$/;
+const HEADING = /^## (\S+)(?: +(harmful|harmless|detail|unclear))?(?: +killed by (\S+)(?: seed (\d+))?)? *$/;
 
 /**
  * The mutants in the folder of one part, in the order of their names.
@@ -105,7 +108,7 @@ export function readMutantsFile(file: string): readonly Mutant[] {
       fail(
         heading!,
         'expected "## NAME" or "## NAME  killed by TEST seed N". A name has only a-z, 0-9 and -. ' +
-          'One of the labels harmful, harmless and unclear may follow it.',
+          'One of the labels harmful, harmless, detail and unclear may follow it.',
       );
     const [description, edits] = splitBefore(rest, '@');
     if (edits.length === 0) fail(heading!, `${name} has no edit. Begin each edit with a line "@".`);

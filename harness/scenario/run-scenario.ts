@@ -144,6 +144,7 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
     simulation,
     kinds: scenario.faults,
     furtherKinds: furtherKindsOf(scenario, options.seed),
+    overlooked: scenario.overlooked,
     network: scenario.network ?? DEFAULT_NETWORK,
     loadCode: (actor) => instanceOf(options, simulation, actor),
     hasPart: (folder) => options.code.hasPart?.(folder) ?? true,

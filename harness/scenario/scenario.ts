@@ -3,6 +3,7 @@ import type { NetworkOptions } from '#harness/simulation/network/simulated-netwo
 import type { Reporting } from '#harness/simulation/simulation';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Setting } from '#harness/scenario/settings';
+import type { Overlooked } from '#harness/verdict/detail';
 
 /**
  * Kinds of faults that only some seeds draw. From seed 1 on, `usualSeeds` seeds without them alternate with
@@ -32,6 +33,8 @@ export interface Scenario {
   readonly furtherFaults?: FurtherFaults;
   /** The settings that seeds draw. All others have their defaults. Default: none. */
   readonly settings?: readonly Setting[];
+  /** The details that the shared checks and the contracts ignore. Default: none. */
+  readonly overlooked?: Overlooked;
   /** @throws RunFailed, made by the functions of `verdict.ts`, if a property is violated */
   run(context: ScenarioContext): Promise<void>;
   /** The one-way latency of the network. Default: 50 to 500 virtual microseconds. */

@@ -90,7 +90,7 @@ export function define(command: Command): Action {
     .addOption(
       new Option(
         '--labels',
-        'grade the mutants that are labelled harmful, harmless or unclear, and check which of them are called unsafe',
+        'grade the mutants that have a label; check which are called unsafe, and how many tests a detail fails',
       ).conflicts(['quick', 'update', 'all', 'shrink', 'import', 'rebase', 'explanations', 'generated']),
     )
     .option('--bug <text>', 'only the mutant with this name, or else all mutants whose name contains this text')

@@ -1,4 +1,4 @@
-/** Compares the word "unsafe" with the labels of mutants, which were given from their code alone. */
+/** Compares grades with the labels of mutants, which were given from their code alone. */
 import type { HarmLabel, Mutant } from '#grader/zoo/mutants-file';
 
 import type { ZooResult } from './kill-mutant';
@@ -6,31 +6,45 @@ import type { ZooResult } from './kill-mutant';
 /** A grade must call at least this share of the harmful mutants unsafe. It says nothing in doubt, so it misses some. */
 const FOUND_SHARE_MIN = 4 / 5;
 
-const LABELS: readonly HarmLabel[] = ['harmful', 'harmless', 'unclear'];
+/** A detail may fail the test that is about it, and one with random inputs. */
+const TESTS_PER_DETAIL_MAX = 2;
+
+const LABELS: readonly HarmLabel[] = ['harmful', 'harmless', 'detail', 'unclear'];
 
 export interface JudgedMutant {
   readonly id: string;
   readonly label: HarmLabel | undefined;
   readonly isCalledUnsafe: boolean;
+  readonly failedTests: number;
 }
 
 /** @param results in the order of `mutants` */
 export function judge(mutants: readonly Mutant[], results: readonly ZooResult[]): JudgedMutant[] {
-  return mutants.map(({ id, label }, i) => ({ id, label, isCalledUnsafe: results[i]!.unsafe.length > 0 }));
+  return mutants.map(({ id, label }, i) => ({
+    id,
+    label,
+    isCalledUnsafe: results[i]!.unsafe.length > 0,
+    failedTests: results[i]!.by.length,
+  }));
 }
 
 function falselyAccused(mutants: readonly JudgedMutant[]): JudgedMutant[] {
-  return mutants.filter(({ label, isCalledUnsafe }) => label === 'harmless' && isCalledUnsafe);
+  return mutants.filter(({ label, isCalledUnsafe }) => (label === 'harmless' || label === 'detail') && isCalledUnsafe);
+}
+
+function overcharged(mutants: readonly JudgedMutant[]): JudgedMutant[] {
+  return mutants.filter(({ label, failedTests }) => label === 'detail' && failedTests > TESTS_PER_DETAIL_MAX);
 }
 
 function missed(mutants: readonly JudgedMutant[]): JudgedMutant[] {
   return mutants.filter(({ label, isCalledUnsafe }) => label === 'harmful' && !isCalledUnsafe);
 }
 
-/** Whether no harmless mutant is called unsafe, and enough of the harmful ones are. */
+/** Whether no harmless mutant is called unsafe, enough harmful ones are, and no detail fails too many tests. */
 export function agreesWithLabels(mutants: readonly JudgedMutant[]): boolean {
   const harmful = mutants.filter(({ label }) => label === 'harmful').length;
-  return falselyAccused(mutants).length === 0 && harmful - missed(mutants).length >= FOUND_SHARE_MIN * harmful;
+  if (falselyAccused(mutants).length > 0 || overcharged(mutants).length > 0) return false;
+  return harmful - missed(mutants).length >= FOUND_SHARE_MIN * harmful;
 }
 
 /** Prints how many mutants of each lab and label are called unsafe, and those whose label differs. */
@@ -44,6 +58,7 @@ export function printLabels(mutants: readonly JudgedMutant[]): string {
     row('all', countsOf(mutants)),
     ...list('Harmful, but not called unsafe:', missed(mutants)),
     ...list('Harmless, but called unsafe:', falselyAccused(mutants)),
+    ...list(`Details that fail more than ${TESTS_PER_DETAIL_MAX} tests:`, overcharged(mutants)),
   ];
   return `${lines.join('\n')}\n`;
 }

@@ -12,6 +12,7 @@ import { intersection } from '#kit/store/key-range';
 const CLOSES_ITERATORS: Clause = {
   broken: 'left an iterator open',
   hint: 'Follow each path on which the function returns or throws. Does every path close the iterator?',
+  detail: 'open handles',
 };
 
 const KEEPS_READER: Clause = {

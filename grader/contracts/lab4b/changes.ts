@@ -4,8 +4,10 @@ import type { Call, Clause, Values } from '#grader/contracts/contract';
 import { showStoredKey, showStoredValue } from '#grader/contracts/lab4a/mvcc';
 import { checkReads } from '#grader/contracts/lab4a/observed-reads';
 import { describeKey, lockIn, recordsIn, showRow } from '#grader/contracts/lab4a/stored-keys';
+import { isGarbage } from '#grader/scenarios/mvcc/compare-records';
 import { printResponses, sameResponse } from '#grader/scenarios/transactions/compare-responses';
 import { equalValues } from '#harness/checkers/difference';
+import type { Overlooked } from '#harness/verdict/detail';
 import type { WriteBatch, WriteOperation } from '#kit/engine';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { decodeUserKey, lockKey, versionKey } from '#kit/mvcc/keys';
@@ -47,14 +49,19 @@ export interface Progress {
 
 /**
  * @returns `undefined` if nothing is promised for the state of a key: it has both the lock and a record of the
- *   transaction, a value without a put, or another transaction's commit at the same timestamp
+ *   transaction, garbage that the test checks, or another transaction's commit at the same timestamp
  */
-export function progressOn(tree: MemTree, keys: readonly Uint8Array[], start: bigint): Progress[] | undefined {
+export function progressOn(
+  { tree, overlooked }: Change,
+  keys: readonly Uint8Array[],
+  start: bigint,
+): Progress[] | undefined {
   const progress = keys.flatMap((key) => {
     const [held, records] = [lockIn(tree, key), recordsIn(tree, key)];
     const lock = held?.startTimestamp === start ? held : undefined;
     const record = records.find(({ startTimestamp }) => startTimestamp === start);
-    const hasStrayValue = (lock ?? record)?.kind !== WriteKind.Put && tree.get('default', versionKey(key, start));
+    const isPut = (lock ?? record)?.kind === WriteKind.Put;
+    const hasStrayValue = !isPut && !overlooked.includes('garbage') && tree.get('default', versionKey(key, start));
     const isTaken = records.some((other) => other !== record && other.commitTimestamp === start);
     return (lock && record) || hasStrayValue || isTaken ? [] : [{ key, lock, record }];
   });
@@ -69,12 +76,13 @@ export function isCommitted({ record }: Progress): boolean {
 export interface Change {
   readonly tree: MemTree;
   readonly batch: WriteBatch;
+  readonly overlooked: Overlooked;
   given(): string;
 }
 
 /** @param othersStay is broken if the batch changes an entry that is not promised */
 export function findWrongChange(
-  { tree, batch, given }: Change,
+  { tree, batch, overlooked, given }: Change,
   promised: readonly Promised[],
   othersStay: Clause,
 ): Breach | undefined {
@@ -82,17 +90,23 @@ export function findWrongChange(
   const isSame = (one: MemTree, other: MemTree, { cf, key }: WriteOperation): boolean =>
     equalValues(one.shared(cf, key), other.shared(cf, key));
   const all = [...promised, ...batch.map((operation): Promised => [othersStay, operation])];
-  const [clause, wrong] = all.find(([, entry]) => !isSame(expected, yours, entry)) ?? [];
+  const isOverlooked = (entry: WriteOperation): boolean =>
+    entry.cf === 'default' &&
+    overlooked.includes('garbage') &&
+    !isSame(expected, yours, entry) &&
+    isGarbage(entry.key, [expected, yours]);
+  const [clause, wrong] = all.find(([, entry]) => !isSame(expected, yours, entry) && !isOverlooked(entry)) ?? [];
   if (clause !== undefined && wrong !== undefined) {
     const userKey = decodeUserKey(wrong.key);
     const rows = all.flatMap(([, entry]): [string, Values[string]][] => {
-      if (!isOfKey(entry, lockKey(userKey))) return [];
+      if (!isOfKey(entry, lockKey(userKey)) || isOverlooked(entry)) return [];
       const row = [expected, yours, tree].map((data) => data.shared(entry.cf, entry.key));
       const show = (bytes: Uint8Array): string => showStoredValue(entry.cf, bytes);
       return [[showStoredKey(entry.cf, entry.key), showRow([row[0], row[1], row[2]], show)]];
     });
     return { clause, given: `${given()} ${describeKey(tree, userKey)}`, values: Object.fromEntries(rows) };
   }
+  if (overlooked.includes('needless writes')) return undefined;
   // Beside real changes, a batch may delete an entry that does not exist.
   const needless = batch.find((each) => (each.type === 'put' || promised.length === 0) && isSame(tree, yours, each));
   return (
@@ -115,13 +129,13 @@ function isOfKey({ key }: WriteOperation, encoded: Uint8Array): boolean {
  * @param key the key that decides about the response
  */
 export function findWrongError(
-  { tree, given }: Change,
+  { tree, overlooked, given }: Change,
   key: Uint8Array | undefined,
   clause: Clause,
   [expected, response]: readonly [CommitResponse, CommitResponse],
   name: 'kvCommit' | 'kvBatchRollback' = 'kvCommit',
 ): Breach | undefined {
-  if (sameResponse(name, expected, response)) return undefined;
+  if (sameResponse(name, expected, response, overlooked)) return undefined;
   return {
     clause,
     given: key ? `${given()} ${describeKey(tree, key)}` : given(),
@@ -150,7 +164,7 @@ export function checkKeyEnding(
     const { batch } = transaction;
     const isKept = earlier.every((operation, i) => operation === batch[i]);
     const own = writer.isAlone && isKept ? batch.slice(earlier.length) : batch.filter((each) => isOfKey(each, encoded));
-    const breach = judge({ tree, batch: own, given }, { error });
+    const breach = judge({ tree, batch: own, overlooked: call.overlooked, given }, { error });
     if (breach === undefined && isKept) return;
     // If a request names a key twice, the second call has nothing left to add. This search can only excuse a breach,
     // so it comes last: a request can have thousands of keys.

@@ -1,26 +1,55 @@
 /** Compares the records of two disks, byte for byte. */
 import { printBoth } from '#harness/checkers/difference';
 import { isSame } from '#harness/checkers/store/compare-data';
-import type { KeyValue } from '#kit/engine';
+import type { Overlooked } from '#harness/verdict/detail';
+import type { KeyValue, WriteOperation } from '#kit/engine';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { describeMvccRecord } from '#kit/mvcc/describe-mvcc';
-import { decodeUserKey } from '#kit/mvcc/keys';
+import { decodeUserKey, decodeVersionKey } from '#kit/mvcc/keys';
 import { decodeLock } from '#kit/mvcc/lock';
 import { describeRecord } from '#kit/store/describe-record';
+
+import { StoredKey } from './stored-key';
 
 interface StoredRecord extends KeyValue {
   readonly cf: string;
 }
 
 /** The records of `tree` that `other` does not have, or has with another value: locks, then writes, then values. */
-export function recordsNotIn(tree: MemTree, other: MemTree): StoredRecord[] {
-  return ['lock', 'write', 'default'].flatMap((cf) => {
+export function recordsNotIn(tree: MemTree, other: MemTree, families = ['lock', 'write', 'default']): StoredRecord[] {
+  return families.flatMap((cf) => {
     const cursor = tree.cursor(cf);
     const records: StoredRecord[] = [];
     for (let entry = cursor.next(); entry !== undefined; entry = cursor.next())
       if (!isSame(entry.value, other.shared(cf, entry.key))) records.push({ cf, ...entry });
     return records;
   });
+}
+
+/**
+ * If a test overlooks garbage, it expects whatever garbage the solution has left. Garbage is a value to which no lock
+ * and no record points, on either disk.
+ */
+export function withGarbageOf(found: MemTree, expected: MemTree, overlooked: Overlooked): MemTree {
+  if (found === expected || !overlooked.includes('garbage')) return expected;
+  const differing = [...recordsNotIn(expected, found, ['default']), ...recordsNotIn(found, expected, ['default'])];
+  const changes = differing.flatMap(({ key }): WriteOperation[] => {
+    if (!isGarbage(key, [expected, found])) return [];
+    const value = found.shared('default', key);
+    return [value === undefined ? { type: 'delete', cf: 'default', key } : { type: 'put', cf: 'default', key, value }];
+  });
+  return changes.length === 0 ? expected : expected.apply(changes);
+}
+
+/** Whether none of the disks has a lock or a record that points to this key of the column family `default`. */
+export function isGarbage(storedKey: Uint8Array, disks: readonly MemTree[]): boolean {
+  try {
+    const [key, { timestamp }] = [decodeUserKey(storedKey), decodeVersionKey(storedKey)];
+    return !disks.some((disk) => new StoredKey(disk, key).hasPutOf(timestamp));
+  } catch {
+    // A malformed key or record is a mistake of its own.
+    return false;
+  }
 }
 
 /** Lists the differences between the expected and the found records, one per line. Empty if there are none. */

@@ -28,6 +28,11 @@ export class StoredKey {
     return this.commits.find(({ startTimestamp }) => startTimestamp === start);
   }
 
+  /** Whether a lock or a record points to the value of this transaction. */
+  hasPutOf(start: bigint): boolean {
+    return [this.lock, ...this.commits].some((each) => each?.kind === WriteKind.Put && each.startTimestamp === start);
+  }
+
   /** The value to which a lock or a record points. Other values are garbage, which no reader sees. */
   storedValue({ kind, startTimestamp }: Lock | CommittedWrite): Uint8Array | undefined {
     return kind === WriteKind.Put ? this.disk.shared('default', versionKey(this.key, startTimestamp)) : undefined;

@@ -1,6 +1,7 @@
 /** The requests of lab4b as data: a test sends them to a solution and to a model, and compares the responses. */
 import type { RequestName, TransactionRequests } from '#grader/scenarios/mvcc/transaction-requests';
 import { type RegionModel, commit, lockOf, valueAt, withLocks } from '#grader/scenarios/mvcc/region-model';
+import type { Overlooked } from '#harness/verdict/detail';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { locked } from '#kit/mvcc/key-errors';
 import { describeRequest as describe } from '#kit/mvcc/describe-requests';
@@ -57,13 +58,18 @@ export function executed<Name extends RequestName>(
 }
 
 /** @param found the response of a solution. If the page leaves a choice, the model chooses as this response has */
-export function executeOnModel(region: RegionModel, { kind, request }: AnyRequest, found?: unknown): Executed {
+export function executeOnModel(
+  region: RegionModel,
+  { kind, request }: AnyRequest,
+  found?: unknown,
+  overlooked?: Overlooked,
+): Executed {
   if (kind === 'get') return executed('kvGet', region, getFromModel(region, request));
   if (kind === 'commit') {
     const after = commit(region, request);
     return executed('kvCommit', after ?? region, after === undefined ? ABORT : SUCCESS);
   }
-  const chosen = found === undefined ? undefined : allowedErrors(() => region, request, found);
+  const chosen = found === undefined ? undefined : allowedErrors(() => region, request, found, overlooked);
   const errors = chosen ?? prewriteErrors(() => region, request);
   const after = errors.length > 0 ? region : withLocks(region, request);
   return executed('kvPrewrite', after, PrewriteResponse.create({ errors }));

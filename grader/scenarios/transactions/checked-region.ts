@@ -1,5 +1,5 @@
 import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
-import { compareDisks } from '#grader/scenarios/mvcc/compare-records';
+import { compareDisks, withGarbageOf } from '#grader/scenarios/mvcc/compare-records';
 import {
   MvccRegion,
   type RequestObserver,
@@ -10,6 +10,7 @@ import { modelOfKey, recordsOf, withLocks } from '#grader/scenarios/mvcc/region-
 import type { RequestName } from '#grader/scenarios/mvcc/transaction-requests';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import type { Overlooked } from '#harness/verdict/detail';
 import type { Property } from '#harness/verdict/property';
 import type { WriteBatch } from '#kit/engine';
 import type { MemTree } from '#kit/engines/mem-tree';
@@ -64,14 +65,17 @@ export class CheckedRegion {
   /** The batch that the test itself has written since the last request began. */
   private written: WriteBatch = [];
 
-  private constructor(readonly region: MvccRegion) {}
+  private constructor(
+    readonly region: MvccRegion,
+    private readonly overlooked: Overlooked,
+  ) {}
 
   static async start(
     context: ScenarioContext,
     records?: WriteBatch,
     observer?: RequestObserver,
   ): Promise<CheckedRegion> {
-    return new CheckedRegion(await MvccRegion.start(context, records, observer));
+    return new CheckedRegion(await MvccRegion.start(context, records, observer), context.overlooked);
   }
 
   get disk(): MemTree {
@@ -155,21 +159,21 @@ export class CheckedRegion {
     send: () => Promise<unknown>,
     usual: Expectation,
   ): Promise<unknown> {
-    const before = this.disk;
+    const { disk: before, overlooked } = this;
     this.written = [];
     const found = await send();
     const [meanwhile, after] = [this.written, this.disk];
     const isChosen = (outcome?: Outcome): boolean =>
-      outcome !== undefined && sameResponse(name, outcome.response, found);
+      outcome !== undefined && sameResponse(name, outcome.response, found, overlooked);
     const other =
       name === 'kvPrewrite' && !isChosen(usual)
-        ? allowedPrewrite(before, request as PrewriteRequest, found)
+        ? allowedPrewrite(before, request as PrewriteRequest, found, overlooked)
         : usual.alternative;
     const expectation = { ...usual, ...(isChosen(other) && other) };
     const exchange: Exchange = {
       text,
       before,
-      isRight: () => sameResponse(name, expectation.response, found),
+      isRight: () => sameResponse(name, expectation.response, found, overlooked),
       print: () => printResponses(name, expectation.response, found),
       isUnsafe() {
         const disks = { before: before.apply(meanwhile), after };
@@ -231,15 +235,17 @@ export class CheckedRegion {
       () => ({ ...aboutResponses(...print()), unsafe: isUnsafe?.() }),
     );
     if (this.disk === disk) return;
-    const differences = compareDisks(disk, this.disk);
+    const expected = withGarbageOf(this.disk, disk, this.overlooked);
+    const differences = compareDisks(expected, this.disk);
     check(
       differences.length === 0,
       ofRecords,
       () =>
         `${what}.\nThe response is right: ${shortened(print()[0])}. The disk is not:\n` +
         `${indentedSome(differences)}\n${reason()}`,
-      () => ({ ...aboutRecords(disk, this.disk), unsafe: isUnsafe?.() }),
+      () => ({ ...aboutRecords(expected, this.disk), unsafe: isUnsafe?.() }),
     );
+    if (this.overlooked.includes('needless writes')) return;
     const needless = needlessWrites(before, this.disk);
     check(
       needless.length === 0,
@@ -251,8 +257,13 @@ export class CheckedRegion {
 }
 
 /** The response and the disk of the choice that a prewrite has made; `undefined` if the page does not allow it. */
-function allowedPrewrite(before: MemTree, request: PrewriteRequest, found: unknown): Outcome | undefined {
-  const errors = allowedErrors((key) => modelOfKey(before, key), request, found);
+function allowedPrewrite(
+  before: MemTree,
+  request: PrewriteRequest,
+  found: unknown,
+  overlooked: Overlooked,
+): Outcome | undefined {
+  const errors = allowedErrors((key) => modelOfKey(before, key), request, found, overlooked);
   if (errors === undefined) return undefined;
   const writes = (errors.length > 0 ? [] : request.mutations).flatMap((mutation) =>
     recordsOf(withLocks(modelOfKey(before, mutation.key), { ...request, mutations: [mutation] })),

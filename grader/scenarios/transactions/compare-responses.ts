@@ -1,6 +1,7 @@
 /** Compares the responses of a solution with expected ones, in the fields that the pages promise. */
 import type { RequestName, TransactionRequests } from '#grader/scenarios/mvcc/transaction-requests';
 import { equalValues, printBoth } from '#harness/checkers/difference';
+import type { Overlooked } from '#harness/verdict/detail';
 import { aborted } from '#kit/mvcc/key-errors';
 import type { CommitResponse, KeyError, KvPair, ScanResponse } from '#kit/wire/kvrpc';
 
@@ -27,27 +28,41 @@ export function errorFields({ locked, conflict, abort, retryable }: KeyError): o
   };
 }
 
-export function pairFields({ key, value, error }: KvPair): object {
-  return { key, value, error: error && errorFields(error) };
+/** What a client acts on: the lock, or else the kind of the error. It treats `abort` and `retryable` alike. */
+function decisiveFields(error: KeyError): object {
+  const { locked, conflict, abort, retryable } = error;
+  if (locked) return errorFields({ ...error, abort: '', retryable: '' });
+  return conflict ? { conflict: true } : { abort: Boolean(abort || retryable) };
 }
 
-function rollbackFields({ error }: CommitResponse): object {
-  return { error: error && errorFields(error) };
+type OfError = (error: KeyError) => object;
+
+/** Selects the fields of an error that a test compares. */
+export function comparedFields(overlooked: Overlooked): OfError {
+  return overlooked.includes('fields of errors') ? decisiveFields : errorFields;
+}
+
+export function pairFields(pair: KvPair): object {
+  return pairFieldsWith(pair, errorFields);
+}
+
+function pairFieldsWith({ key, value, error }: KvPair, ofError: OfError): object {
+  return { key, value, error: error && ofError(error) };
 }
 
 /** A commit that fails may use the field `retryable` instead of `abort`. */
-function commitFields({ error }: CommitResponse): object {
-  return { error: error && errorFields({ ...error, abort: error.abort || error.retryable, retryable: '' }) };
+function commitFields({ error }: CommitResponse, ofError: OfError): object {
+  return { error: error && ofError({ ...error, abort: error.abort || error.retryable, retryable: '' }) };
 }
 
-const FIELDS: { readonly [Name in RequestName]: (response: ResponseTo<Name>) => object } = {
-  kvGet: ({ error, value, notFound }) =>
-    error === undefined ? { value, notFound } : { value, error: errorFields(error) },
-  kvPrewrite: ({ errors }) => ({ errors: errors.map(errorFields) }),
+const FIELDS: { readonly [Name in RequestName]: (response: ResponseTo<Name>, ofError: OfError) => object } = {
+  kvGet: ({ error, value, notFound }, ofError) =>
+    error === undefined ? { value, notFound } : { value, error: ofError(error) },
+  kvPrewrite: ({ errors }, ofError) => ({ errors: errors.map(ofError) }),
   kvCommit: commitFields,
-  kvBatchRollback: rollbackFields,
+  kvBatchRollback: ({ error }, ofError) => ({ error: error && ofError(error) }),
   kvResolveLock: commitFields,
-  kvScan: ({ pairs }) => ({ pairs: pairs.map(pairFields) }),
+  kvScan: ({ pairs }, ofError) => ({ pairs: pairs.map((pair) => pairFieldsWith(pair, ofError)) }),
   kvCheckTxnStatus: ({ lockTtl, commitVersion, action }) => ({ lockTtl, commitVersion, action }),
 };
 
@@ -76,9 +91,16 @@ export function printFields<Value>(
 }
 
 /** @param expected a response, or in an instructor's test also a text as `describeAnswer` prints it */
-export function sameResponse(name: RequestName, expected: object | string, found: unknown): boolean {
+export function sameResponse(
+  name: RequestName,
+  expected: object | string,
+  found: unknown,
+  overlooked: Overlooked = [],
+): boolean {
   if (typeof expected === 'string') return expected === describeAnswer(name, found);
-  return sameFields<never>(expected as never, found as never, FIELDS[name]);
+  return sameFields<never>(expected as never, found as never, (response) =>
+    FIELDS[name](response, comparedFields(overlooked)),
+  );
 }
 
 /** Prints two responses for a message. If they differ only in bytes that a text omits, it shows these bytes. */
@@ -91,7 +113,12 @@ export function printResponses(
   if (typeof expected === 'string') return [expected, print(found)];
   if (name === 'kvScan' && print(expected) === print(found) && !sameResponse(name, expected, found))
     return printPairs(expected as ScanResponse, found as ScanResponse);
-  return printFields<never>(expected as never, found as never, FIELDS[name], print);
+  return printFields<never>(
+    expected as never,
+    found as never,
+    (response) => FIELDS[name](response, errorFields),
+    print,
+  );
 }
 
 /** A scan can have many pairs, so each difference is shown at its pair. */

@@ -1,9 +1,10 @@
 /** The page allows several responses to one prewrite. This file finds the one that a solution has chosen. */
 import { type PrewriteChecks, type RegionModel, obstacleOf } from '#grader/scenarios/mvcc/region-model';
+import type { Overlooked } from '#harness/verdict/detail';
 import { locked, writeConflict } from '#kit/mvcc/key-errors';
-import type { KeyError, PrewriteRequest } from '#kit/wire/kvrpc';
+import type { KeyError, PrewriteRequest, PrewriteResponse } from '#kit/wire/kvrpc';
 
-import { sameResponse } from './compare-responses';
+import { comparedFields, sameFields, sameResponse } from './compare-responses';
 
 const CHECKS: readonly PrewriteChecks[] = [
   {},
@@ -20,15 +21,30 @@ export function allowedErrors(
   regionOf: (key: Uint8Array) => RegionModel,
   request: PrewriteRequest,
   found: unknown,
+  overlooked: Overlooked = [],
 ): KeyError[] | undefined {
   for (const checks of CHECKS) {
-    const all = prewriteErrors(regionOf, request, checks);
+    const ordered = prewriteErrors(regionOf, request, checks);
+    const all = overlooked.includes('order of errors') ? inOrderOf(found, ordered, overlooked) : ordered;
     const firstConflict = all.find(({ conflict }) => conflict !== undefined);
     const lists = [all, all.slice(0, 1), ...(firstConflict === undefined ? [] : [[firstConflict]])];
-    const chosen = lists.find((errors) => sameResponse('kvPrewrite', { errors }, found));
+    const chosen = lists.find((errors) => sameResponse('kvPrewrite', { errors }, found, overlooked));
     if (chosen !== undefined) return chosen;
   }
   return undefined;
+}
+
+/** Sorts the errors as the response `found` does, up to its first error that is not among them. */
+function inOrderOf(found: unknown, errors: readonly KeyError[], overlooked: Overlooked): KeyError[] {
+  const reported = (found as PrewriteResponse | undefined)?.errors;
+  const sorted: KeyError[] = [];
+  const others = [...errors];
+  for (const error of Array.isArray(reported) ? reported : []) {
+    const i = others.findIndex((other) => sameFields(other, error, comparedFields(overlooked)));
+    if (i < 0) break;
+    sorted.push(...others.splice(i, 1));
+  }
+  return [...sorted, ...others];
 }
 
 /** One error for each mutation that fails. Without `checks`, these are the errors that a failure message expects. */

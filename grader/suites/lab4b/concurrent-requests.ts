@@ -5,7 +5,7 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { indented } from '#grader/scenarios/describe';
 import { Draws } from '#grader/scenarios/draws';
-import { compareDisks } from '#grader/scenarios/mvcc/compare-records';
+import { compareDisks, withGarbageOf } from '#grader/scenarios/mvcc/compare-records';
 import { MvccRegion, describeRecords } from '#grader/scenarios/mvcc/mvcc-region';
 import { unlocked } from '#grader/scenarios/mvcc/records';
 import { EMPTY_REGION, type RegionModel, recordsOf } from '#grader/scenarios/mvcc/region-model';
@@ -31,6 +31,7 @@ import { SUCCESS, sameResponse } from '#grader/scenarios/transactions/compare-re
 import { describeAnswer } from '#grader/scenarios/transactions/describe-responses';
 import { contradictsDisk } from '#grader/scenarios/transactions/harm';
 import { commitOf, getAt, prewriteOf, put, remove } from '#grader/scenarios/transactions/requests';
+import type { Overlooked } from '#harness/verdict/detail';
 
 const WORKLOAD = purpose('concurrent requests of transactions');
 const CLIENTS = 3;
@@ -46,16 +47,20 @@ interface Output {
 }
 
 /** The sequential model treats the whole region as one object, because a request can use several keys. */
-const regionModel: SequentialModel<RegionModel, Input, Output> = {
+const regionModel = (overlooked: Overlooked): SequentialModel<RegionModel, Input, Output> => ({
   name: 'region of transactions',
   initial: () => EMPTY_REGION,
   step(region, input, output) {
     if (input.kind === 'disk') {
-      const expected = MemTree.empty().apply(recordsOf(region));
-      return output === undefined || compareDisks(expected, output.found as MemTree).length === 0 ? region : ILLEGAL;
+      if (output === undefined) return region;
+      const found = output.found as MemTree;
+      const expected = withGarbageOf(found, MemTree.empty().apply(recordsOf(region)), overlooked);
+      return compareDisks(expected, found).length === 0 ? region : ILLEGAL;
     }
-    const { region: after, answer } = executeOnModel(region, input, output?.found);
-    return output === undefined || sameResponse(HANDLER_OF[input.kind], answer, output.found) ? after : ILLEGAL;
+    const { region: after, answer } = executeOnModel(region, input, output?.found, overlooked);
+    return output === undefined || sameResponse(HANDLER_OF[input.kind], answer, output.found, overlooked)
+      ? after
+      : ILLEGAL;
   },
   fingerprint: (region) =>
     recordsOf(region)
@@ -68,9 +73,12 @@ const regionModel: SequentialModel<RegionModel, Input, Output> = {
     return hash.digest();
   },
   isReadOnly: (input) => input.kind === 'get' || input.kind === 'disk',
-  describe: (input, output) =>
-    `${describeInput(input)} → ${output === undefined ? '?' : describeOutput(input, output)}`,
-};
+  describe: describeOperation,
+});
+
+function describeOperation(input: Input, output: Output | undefined): string {
+  return `${describeInput(input)} → ${output === undefined ? '?' : describeOutput(input, output)}`;
+}
 
 function describeInput(input: Input): string {
   return input.kind === 'disk' ? 'the disk at the end' : describeRequest(input);
@@ -92,7 +100,8 @@ export const concurrentRequests = gradedTest('lab4b', 'concurrent-requests', {
   async run(context) {
     const region = await MvccRegion.start(context);
     context.injectFaults([region.store], { untilMs: 20 });
-    const history = new History<Input, Output>(context, regionModel);
+    const model = regionModel(context.overlooked);
+    const history = new History<Input, Output>(context, model);
     context.describe = () => history.print();
     let now = 0n;
     const timestamp = (): bigint => ++now;
@@ -104,7 +113,7 @@ export const concurrentRequests = gradedTest('lab4b', 'concurrent-requests', {
       () => Promise.resolve({ kind: 'answered', response: disk }),
       (found) => ({ found }),
     );
-    checkLinearizable(regionModel, history, (explanation) => ({
+    checkLinearizable(model, history, (explanation) => ({
       ...explanation,
       message: describeIllegal(explanation),
       unsafe: hasWrongOutcome(history, disk),
@@ -129,9 +138,7 @@ function hasWrongOutcome({ operations }: History<Input, Output>, disk: MemTree):
 /** Describes the requests up to the first response that no sequential order explains. */
 function describeIllegal({ longestPrefix, stuck }: IllegalExplanation<Input, Output>): string {
   const lines = [...longestPrefix, ...stuck].map(({ client, input, output }) =>
-    input.kind === 'disk'
-      ? regionModel.describe(input, output)
-      : `client ${client}: ${regionModel.describe(input, output)}`,
+    input.kind === 'disk' ? describeOperation(input, output) : `client ${client}: ${describeOperation(input, output)}`,
   );
   return (
     'If requests are atomic, their responses are those of the same requests one after another, in some order. ' +

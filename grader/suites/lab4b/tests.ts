@@ -1,3 +1,4 @@
+import { checkDetailsOnlyIn } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 
 import { commitAllOrNothing, commitRefused, commitRepeated, commitWrites } from './commits';
@@ -9,7 +10,16 @@ import { randomRequests } from './random-requests';
 import { getLocked, getVersions } from './reads';
 import { transfers } from './transfers';
 
-export const tests: readonly GradedTest[] = [
+const STRICT = {
+  'order of errors': [prewriteAllOrNothing, randomRequests],
+  'fields of errors': [prewriteConflicts, randomRequests],
+  garbage: [prewriteLocks, randomRequests],
+  // The first two tests have no request in common.
+  'needless writes': [prewriteRepeated, commitRepeated, randomRequests],
+  'open handles': [],
+};
+
+export const tests: readonly GradedTest[] = checkDetailsOnlyIn(STRICT, [
   getVersions,
   getLocked,
   prewriteLocks,
@@ -27,4 +37,4 @@ export const tests: readonly GradedTest[] = [
   concurrentCommits,
   concurrentRequests,
   transfers,
-];
+]);

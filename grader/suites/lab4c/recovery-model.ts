@@ -3,6 +3,7 @@ import type { RequestName, TransactionRequests } from '#grader/scenarios/mvcc/tr
 import { type RegionModel, commit, lockOf, rollback, valueAt, writeOf } from '#grader/scenarios/mvcc/region-model';
 import { type Executed, executeOnModel, executed } from '#grader/scenarios/transactions/any-request';
 import { ABORT, SUCCESS } from '#grader/scenarios/transactions/compare-responses';
+import type { Overlooked } from '#harness/verdict/detail';
 import { EMPTY_BYTES, compareBytes, toHex } from '#kit/bytes';
 import { locked } from '#kit/mvcc/key-errors';
 import { WriteKind } from '#kit/mvcc/write';
@@ -23,12 +24,14 @@ type Execute = {
     region: RegionModel,
     request: Parameters<TransactionRequests[Name]>[0],
     found: unknown,
+    overlooked: Overlooked,
   ) => Executed;
 };
 
 const EXECUTE: Execute = {
   kvGet: (region, request) => executeOnModel(region, { kind: 'get', request }),
-  kvPrewrite: (region, request, found) => executeOnModel(region, { kind: 'prewrite', request }, found),
+  kvPrewrite: (region, request, found, overlooked) =>
+    executeOnModel(region, { kind: 'prewrite', request }, found, overlooked),
   kvCommit: (region, request) => executeOnModel(region, { kind: 'commit', request }),
   kvScan: (region, request) => executed('kvScan', region, { pairs: scan(region, request) }),
   kvBatchRollback: (region, { keys, startVersion }) => rollbackKeys(region, keys, startVersion),
@@ -45,8 +48,9 @@ export function execute<Name extends RequestName>(
   name: Name,
   request: Parameters<TransactionRequests[Name]>[0],
   found?: unknown,
+  overlooked: Overlooked = [],
 ): Executed {
-  return EXECUTE[name](region, request, found);
+  return EXECUTE[name](region, request, found, overlooked);
 }
 
 function scan(region: RegionModel, { startKey, limit, version }: ScanRequest): KvPair[] {

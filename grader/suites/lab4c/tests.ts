@@ -1,3 +1,4 @@
+import { checkDetailsOnlyIn } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 
 import { committedStays } from './committed-stays';
@@ -17,7 +18,15 @@ import { scanRange } from './scan-range';
 import { scanVersions } from './scan-versions';
 import { concurrentTransactions, crashedClients, everything } from './whole-transactions';
 
-export const tests: readonly GradedTest[] = [
+const STRICT = {
+  'order of errors': [randomRequests],
+  'fields of errors': [committedStays, randomRequests],
+  garbage: [rollback, randomRequests],
+  'needless writes': [rollback, randomRequests],
+  'open handles': [openIterators],
+};
+
+export const tests: readonly GradedTest[] = checkDetailsOnlyIn(STRICT, [
   // Scans.
   scanRange,
   scanVersions,
@@ -44,4 +53,4 @@ export const tests: readonly GradedTest[] = [
   concurrentTransactions,
   crashedClients,
   everything,
-];
+]);

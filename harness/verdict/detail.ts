@@ -1,0 +1,17 @@
+/**
+ * A **detail** is a mistake that changes no outcome and no value for a client. Only a few tests check each kind, so
+ * that it costs few points, and does not end a run that would find a worse mistake. An unexpected refusal is never one.
+ */
+export type Detail =
+  | 'order of errors'
+  /** The texts and fields of an expected error that our client only prints; never its code, or the fields of a lock. */
+  | 'fields of errors'
+  /** Stored data that no request can see. */
+  | 'garbage'
+  /** A write that changes no stored byte, and follows no failed write. */
+  | 'needless writes'
+  /** A reader or an iterator that stays open. */
+  | 'open handles';
+
+/** The details that a test does not check. */
+export type Overlooked = readonly Detail[];
