@@ -1,3 +1,4 @@
+import { checkDetailsOnlyIn } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 
 import { bytesOnDisk, onlyTheBatch } from './batches';
@@ -7,7 +8,7 @@ import { randomHistories } from './random-histories';
 import { newestRecord, ownRecord } from './records-of-a-key';
 import { deletesAreVersions, readByTimestamp, rollbacksAndLocks } from './versions';
 
-export const tests: readonly GradedTest[] = [
+export const tests: readonly GradedTest[] = checkDetailsOnlyIn({ 'open handles': [openIterators] }, [
   bytesOnDisk,
   locks,
   readByTimestamp,
@@ -18,4 +19,4 @@ export const tests: readonly GradedTest[] = [
   onlyTheBatch,
   openIterators,
   randomHistories,
-];
+]);
