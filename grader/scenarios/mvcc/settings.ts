@@ -27,6 +27,14 @@ export const TTL_UNIT: Setting<number> = {
   values: [7, 5_000_000_001],
 };
 
+export const UNFINISHED_TRANSACTIONS: Setting<boolean> = {
+  name: 'unfinishedTransactions',
+  meaning:
+    'Whether transactions stop between neighbouring keys. They prewrite, commit or roll back only some of their keys.',
+  default: false,
+  values: [true],
+};
+
 /** The settings that `RunData` reads. */
 export const DATA_SETTINGS: readonly Setting[] = [KEY_PREFIX, VALUE_PREFIX, BINARY_DATA, TIMESTAMP_OFFSET, TTL_UNIT];
 

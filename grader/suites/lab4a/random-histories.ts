@@ -6,6 +6,7 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
 import { percolator } from '#grader/suites/references';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import { WriteKind } from '#kit/mvcc/write';
@@ -24,7 +25,8 @@ import {
   writeOf,
   writesOf,
 } from '#grader/scenarios/mvcc/region-model';
-import { DATA_SETTINGS_WITH_ZERO_TTL, RunData } from '#grader/scenarios/mvcc/settings';
+import { DATA_SETTINGS_WITH_ZERO_TTL, RunData, UNFINISHED_TRANSACTIONS } from '#grader/scenarios/mvcc/settings';
+import { unfinishedTransactions } from '#grader/scenarios/mvcc/unfinished-transactions';
 import { ScriptedTransaction } from './scripted-transaction';
 import { LARGE } from '#grader/scenarios/mvcc/timestamps';
 
@@ -47,7 +49,7 @@ export const randomHistories = gradedTest('lab4a', 'random-histories', {
   title: 'After random transactions, every function returns the same result as a simple model',
   points: 2,
   seeds: 20,
-  settings: DATA_SETTINGS_WITH_ZERO_TTL,
+  settings: [...DATA_SETTINGS_WITH_ZERO_TTL, UNFINISHED_TRANSACTIONS],
   recordsName: true,
   coveragePoints: ['a rollback between two commits', 'a key with five versions', 'timestamps beyond 2^53'],
   references: percolator('section 2.2'),
@@ -67,17 +69,35 @@ export const randomHistories = gradedTest('lab4a', 'random-histories', {
     const keys = context.inputs.some('keys', allKeys);
     for (const _ of draws.steps('readers', READERS)) {
       const startTimestamp = base + BigInt(draws.below(Number(end - base)));
-      const transaction = new ScriptedTransaction(region, startTimestamp);
-      for (const key of keys) {
-        await transaction.expectLock(key, lockOf(model, key));
-        await transaction.expectValue(key, valueAt(model, key, startTimestamp));
-        await transaction.expectCurrentWrite(key, writeOf(model, key, startTimestamp));
-        await transaction.expectMostRecentWrite(key, writesOf(model, key)[0]);
-      }
-      transaction.end();
+      await expectReads(region, model, keys, startTimestamp);
     }
+    await context.partWith(UNFINISHED_TRANSACTIONS, () => readUnfinished(context, allKeys));
   },
 });
+
+async function readUnfinished(context: ScenarioContext, allKeys: readonly Uint8Array[]): Promise<void> {
+  const { model, timestamps } = unfinishedTransactions(new RunData(context), new Draws(context, HISTORY, 1), allKeys);
+  const region = await MvccRegion.start(context, recordsOf(model));
+  const keys = context.inputs.some('neighbouring keys', allKeys);
+  for (const timestamp of context.inputs.some('timestamps', timestamps))
+    await expectReads(region, model, keys, timestamp);
+}
+
+async function expectReads(
+  region: MvccRegion,
+  model: RegionModel,
+  keys: readonly Uint8Array[],
+  startTimestamp: bigint,
+): Promise<void> {
+  const transaction = new ScriptedTransaction(region, startTimestamp);
+  for (const key of keys) {
+    await transaction.expectLock(key, lockOf(model, key));
+    await transaction.expectValue(key, valueAt(model, key, startTimestamp));
+    await transaction.expectCurrentWrite(key, writeOf(model, key, startTimestamp));
+    await transaction.expectMostRecentWrite(key, writesOf(model, key)[0]);
+  }
+  transaction.end();
+}
 
 /**
  * Builds a region from overlapping transactions. Each commits or rolls back after later ones have begun, or keeps its

@@ -14,9 +14,11 @@ import {
   rollback,
   writeOf,
 } from '#grader/scenarios/mvcc/region-model';
-import { DATA_SETTINGS_WITH_ZERO_TTL, RunData } from '#grader/scenarios/mvcc/settings';
+import { DATA_SETTINGS_WITH_ZERO_TTL, RunData, UNFINISHED_TRANSACTIONS } from '#grader/scenarios/mvcc/settings';
 import { LARGE } from '#grader/scenarios/mvcc/timestamps';
+import { unfinishedTransactions } from '#grader/scenarios/mvcc/unfinished-transactions';
 import { percolator } from '#grader/suites/references';
+import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { WriteBatch } from '#kit/engine';
@@ -25,6 +27,7 @@ import type { KeyError } from '#kit/wire/kvrpc';
 
 import { type AnyRequest, type Executed, executeOnModel } from '#grader/scenarios/transactions/any-request';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
+import { getAt } from '#grader/scenarios/transactions/requests';
 import { RandomTransactions } from './random-transactions';
 
 const REQUESTS = purpose('random requests');
@@ -32,6 +35,7 @@ const STEPS = 60;
 /** The first timestamp in runs with small timestamps. It is large enough that reads in the past stay above zero. */
 const SMALL = 10n;
 const KEYS = ['a', 'ab', ''];
+const NEIGHBOURS = [...KEYS, 'b', 'c'];
 
 function errorsOf({ answer }: Executed): readonly KeyError[] {
   if ('errors' in answer) return answer.errors;
@@ -51,7 +55,7 @@ export const randomRequests = gradedTest('lab4b', 'random-requests', {
   title: 'Random requests have the same results as in a simple model of Percolator. Some requests are repeated or late',
   points: 2,
   seeds: 30,
-  settings: DATA_SETTINGS_WITH_ZERO_TTL,
+  settings: [...DATA_SETTINGS_WITH_ZERO_TTL, UNFINISHED_TRANSACTIONS],
   recordsName: true,
   coveragePoints: ['a read of a locked key', 'a write conflict', 'a prewrite after the rollback', 'a repeated commit'],
   references: percolator('figure 6'),
@@ -61,27 +65,61 @@ export const randomRequests = gradedTest('lab4b', 'random-requests', {
     const data = new RunData(context);
     const keys = KEYS.map((key) => data.key(key));
     const transactions = new RandomTransactions(draws, keys, data.timestamp(draws.oneIn(2) ? SMALL : LARGE), data);
-    const region = await CheckedRegion.start(context);
-    let model = EMPTY_REGION;
-    for (const _ of draws.steps('requests', STEPS)) {
-      const ended = draws.oneIn(10) ? transactions.toRollBack(model) : undefined;
-      if (ended !== undefined) {
-        await region.write(rollbackOf(model, ended));
-        model = rollback(model, ended.key, ended.start);
-      }
-      const request = transactions.request(model);
-      const expected = executeOnModel(model, request);
-      for (const point of coveredBy(model, request, expected)) context.cover(point);
-      const disk = MemTree.empty().apply(recordsOf(expected.region));
-      const found = await region.expect(request, {
-        response: expected.answer,
-        disk,
-        property: propertyOf(model, request, expected),
-      });
-      model = executeOnModel(model, request, found).region;
-    }
+    await sendRequests(context, draws, transactions, STEPS);
+    await context.partWith(UNFINISHED_TRANSACTIONS, sendWideTransactions);
+    await context.partWith(UNFINISHED_TRANSACTIONS, readUnfinished);
   },
 });
+
+/** Reads every key, because a random read rarely meets a lock whose transaction has ended on the next key. */
+async function readUnfinished(context: ScenarioContext): Promise<void> {
+  const data = new RunData(context);
+  const keys = NEIGHBOURS.map((key) => data.key(key));
+  const { model, timestamps } = unfinishedTransactions(data, new Draws(context, REQUESTS, 2), keys);
+  const region = await CheckedRegion.start(context, recordsOf(model));
+  const disk = MemTree.empty().apply(recordsOf(model));
+  for (const key of context.inputs.some('neighbouring keys', keys)) {
+    const request: AnyRequest = { kind: 'get', request: getAt(timestamps.at(-1)!, key) };
+    const expected = executeOnModel(model, request);
+    await region.expect(request, { response: expected.answer, disk, property: propertyOf(model, request, expected) });
+  }
+}
+
+/** Each transaction has all keys, and each of its requests names some of them. */
+function sendWideTransactions(context: ScenarioContext): Promise<void> {
+  const draws = new Draws(context, REQUESTS, 1);
+  const data = new RunData(context);
+  const keys = NEIGHBOURS.map((key) => data.key(key));
+  const transactions = new RandomTransactions(draws, keys, data.timestamp(SMALL), data, true);
+  return sendRequests(context, draws, transactions, STEPS / 4);
+}
+
+async function sendRequests(
+  context: ScenarioContext,
+  draws: Draws,
+  transactions: RandomTransactions,
+  steps: number,
+): Promise<void> {
+  const region = await CheckedRegion.start(context);
+  let model = EMPTY_REGION;
+  for (const _ of draws.steps('requests', steps)) {
+    const ended = draws.oneIn(10) ? transactions.toRollBack(model) : undefined;
+    if (ended !== undefined) {
+      await region.write(rollbackOf(model, ended));
+      model = rollback(model, ended.key, ended.start);
+    }
+    const request = transactions.request(model);
+    const expected = executeOnModel(model, request);
+    for (const point of coveredBy(model, request, expected)) context.cover(point);
+    const disk = MemTree.empty().apply(recordsOf(expected.region));
+    const found = await region.expect(request, {
+      response: expected.answer,
+      disk,
+      property: propertyOf(model, request, expected),
+    });
+    model = executeOnModel(model, request, found).region;
+  }
+}
 
 /** The operations of a rollback. */
 function rollbackOf(

@@ -23,18 +23,20 @@ export class RandomTransactions {
   /**
    * @param now the newest timestamp
    * @param data varies values and TTLs. Default: they stay as they are drawn
+   * @param usesAllKeys whether each transaction has all keys. Default: it has one or two
    */
   constructor(
     private readonly draws: Draws,
     private readonly keys: readonly Data[],
     private now: bigint,
     private readonly data?: RunData,
+    private readonly usesAllKeys = false,
   ) {
     for (let i = 0; i < OPEN; i++) this.open.push(this.begin());
   }
 
   private begin(): RandomTransaction {
-    const keys = this.draws.some(this.keys, this.draws.between(1, 2));
+    const keys = this.draws.some(this.keys, this.usesAllKeys ? this.keys.length : this.draws.between(1, 2));
     const start = ++this.now;
     const value = this.data?.value(`by ${start}`) ?? `by ${start}`;
     const mutations = keys.map((key) => this.draws.oneOf([put(key, value), put(key, ''), remove(key), lockOnly(key)]));

@@ -1,7 +1,9 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
 import { committed, committedPut, lockedBy, rolledBack, storedValue } from '#grader/scenarios/mvcc/records';
-import { DATA_SETTINGS, RunData } from '#grader/scenarios/mvcc/settings';
+import { recordsOf } from '#grader/scenarios/mvcc/region-model';
+import { DATA_SETTINGS, RunData, UNFINISHED_TRANSACTIONS } from '#grader/scenarios/mvcc/settings';
+import { unfinishedTransactions } from '#grader/scenarios/mvcc/unfinished-transactions';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -24,18 +26,32 @@ export const randomScans = gradedTest('lab4c', 'random-scans', {
   title: 'After random transactions, a scan gives the same result as kvGet for every key',
   points: 2,
   seeds: 20,
-  settings: [...DATA_SETTINGS, HISTORY_LENGTH, LIMIT_OFFSET],
+  settings: [...DATA_SETTINGS, HISTORY_LENGTH, LIMIT_OFFSET, UNFINISHED_TRANSACTIONS],
   recordsName: true,
   coveragePoints: ['a scan had a locked key', 'a scan skipped a key'],
   references: percolator('section 2.2'),
   docsAnchor: 'keys-of-a-scan',
   async run(context) {
     const draws = new Draws(context, SCANS);
+    const data = new RunData(context);
     const histories = KEYS.map((key) => randomHistory(context, draws, key));
     const region = await CheckedRegion.start(context, context.inputs.some('keys', histories).flat());
-    for (const _ of draws.steps('scans', 10)) await compareScan(context, region, draws);
+    for (const _ of draws.steps('scans', 10)) {
+      const version = data.timestamp(draws.between(1, TIMESTAMPS_PER_RECORD * context.setting(HISTORY_LENGTH)));
+      await compareScan(context, region, draws, version);
+    }
+    await context.partWith(UNFINISHED_TRANSACTIONS, scanUnfinished);
   },
 });
+
+async function scanUnfinished(context: ScenarioContext): Promise<void> {
+  const draws = new Draws(context, SCANS, 1);
+  const data = new RunData(context);
+  const keys = KEYS.map((key) => data.key(key));
+  const { model, timestamps } = unfinishedTransactions(data, draws, keys);
+  const region = await CheckedRegion.start(context, recordsOf(model));
+  for (const i of draws.steps('scans', timestamps.length)) await compareScan(context, region, draws, timestamps[i]!);
+}
 
 /** Draws the records of one key: those of some finished transactions, and sometimes a lock. */
 function randomHistory(context: ScenarioContext, draws: Draws, name: string): WriteBatch {
@@ -59,9 +75,13 @@ function randomHistory(context: ScenarioContext, draws: Draws, name: string): Wr
   ];
 }
 
-async function compareScan(context: ScenarioContext, region: CheckedRegion, draws: Draws): Promise<void> {
+async function compareScan(
+  context: ScenarioContext,
+  region: CheckedRegion,
+  draws: Draws,
+  version: bigint,
+): Promise<void> {
   const data = new RunData(context);
-  const version = data.timestamp(draws.between(1, TIMESTAMPS_PER_RECORD * context.setting(HISTORY_LENGTH)));
   const startKey = data.key(draws.oneOf(KEYS));
   const limit = draws.between(1, KEYS.length) + context.setting(LIMIT_OFFSET);
   const pairs: KvPair[] = [];

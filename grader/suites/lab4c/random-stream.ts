@@ -13,6 +13,8 @@ export interface StreamOptions {
   readonly requests: number;
   readonly transactions: number;
   readonly keys: readonly string[];
+  /** The maximum number of keys in one request. Default: 2. */
+  readonly requestKeysMax?: number;
 }
 
 /**
@@ -92,7 +94,8 @@ class RandomRequest {
   }
 
   private keys(): Uint8Array[] {
-    return this.draws.some(this.options.keys, this.draws.between(1, 2)).map((key) => this.data.key(key));
+    const { keys, requestKeysMax = 2 } = this.options;
+    return this.draws.some(keys, this.draws.between(1, requestKeysMax)).map((key) => this.data.key(key));
   }
 
   private key(): Uint8Array {
