@@ -1,4 +1,4 @@
-import { lockedBy, storedValue, unlocked } from '#grader/scenarios/mvcc/records';
+import { lockedBy, removedValue, storedValue, unlocked } from '#grader/scenarios/mvcc/records';
 import { WriteKind } from '#kit/mvcc/write';
 
 import { hidesConflict, isWrongOutcome, losesPut } from './harm';
@@ -22,4 +22,6 @@ test('a batch is harmful if it loses or changes a put, but not for a TTL, garbag
   expect(losesPut([lock], [lockedBy('k', 7n, { kind: WriteKind.Delete })])).toBe(true);
   expect(losesPut([lock], [lockedBy('k', 7n, { ttlMs: 1 }), storedValue('k', 'garbage', 7n)])).toBe(false);
   expect(losesPut([lock, unlocked('k')], [unlocked('k')])).toBe(false);
+  const value = storedValue('k', 'v', 7n);
+  expect(losesPut([value, removedValue('k', 7n)], [value, storedValue('k', '', 7n)])).toBe(false);
 });

@@ -62,7 +62,9 @@ export function losesPut(expected: WriteBatch, found: WriteBatch): boolean {
       const value = values.get(place(operation));
       if (value === undefined) return last.get(place(operation)) === operation;
       if (operation.cf === 'lock') return hidesLock(decodeLock(operation.value), decodeLock(value));
-      if (operation.cf === 'default') return isWrongValue(operation.value, value);
+      // Whatever remains in the place of a deleted value is garbage.
+      if (operation.cf === 'default')
+        return last.get(place(operation))!.type === 'put' && isWrongValue(operation.value, value);
       const [wanted, actual] = [decodeWrite(operation.value), decodeWrite(value)];
       return wanted.kind !== actual.kind || wanted.startTimestamp !== actual.startTimestamp;
     });
