@@ -6,6 +6,8 @@ export type Detail =
   | 'order of errors'
   /** The texts and fields of an expected error that our client only prints; never its code, or the fields of a lock. */
   | 'fields of errors'
+  /** In lab1, a response has the right code, but changes the storage's message or omits a field beside `error`. */
+  | 'incomplete errors'
   /** Stored data that no request can see. */
   | 'garbage'
   /** A write that changes no stored byte, and follows no failed write. */

@@ -1,6 +1,7 @@
 /** Records how one raw request uses its `Storage`, and checks the rules that hold for all four requests. */
 import { blame, findNoResponse } from '#grader/contracts/breach';
 import type { Call, Clause, Effect } from '#grader/contracts/contract';
+import { namesCode } from '#grader/suites/lab1/expect-error';
 import { copyBytes } from '#kit/bytes';
 import type { IteratorRange, KeyValue, WriteBatch } from '#kit/engine';
 import { type ErrorCode, TypeKVError, errorText } from '#kit/errors';
@@ -20,6 +21,7 @@ const READS_FAMILY: Clause = {
 const CLOSES_READER: Clause = {
   broken: 'left a reader open',
   hint: 'How can the request end after it has opened the reader? Do you close the reader in each case?',
+  detail: 'open handles',
 };
 
 const READS_BEFORE_CLOSING: Clause = {
@@ -186,17 +188,23 @@ export class ObservedStorage<Response extends { error: string }> {
     );
     const bug = relevant.find((failure) => !(failure instanceof TypeKVError));
     call.check(bug === undefined, PASSES_BUGS, () => ({ ending: [`throws ${showError(bug)}`, 'a response'] }));
-    const texts = relevant.flatMap((failure) => (failure instanceof TypeKVError ? errorText(failure) : []));
+    const named = relevant.filter((failure) => failure instanceof TypeKVError);
     const [refusal, ...others] = request.refusals ?? (isFamily(request.cf) ? [] : ['UnknownColumnFamily']);
-    if (texts.length > 0) {
-      const fields = Object.entries(request.afterError).map(([name, value]) => [
-        name,
-        [value, Reflect.get(response ?? {}, name)],
-      ]);
-      const expected = JSON.stringify(texts.find((text) => text === error) ?? texts[0]);
+    if (named.length > 0) {
+      const fields = Object.entries(request.afterError).flatMap(([name, value]) => {
+        const found: unknown = Reflect.get(response ?? {}, name);
+        const detail = found === undefined ? 'incomplete errors' : 'fields of errors';
+        return call.overlooked.includes(detail) ? [] : [[name, [value, found]]];
+      });
+      const isReported = named.some((failure) =>
+        call.overlooked.includes('incomplete errors')
+          ? namesCode(error, failure.code, call.overlooked)
+          : error === errorText(failure),
+      );
+      const expected = isReported ? yours : JSON.stringify(errorText(named[0]!));
       call.expect(REPORTS_ERRORS, { error: [expected, yours], ...Object.fromEntries(fields) });
     } else if (refusal !== undefined) {
-      const isRefused = [refusal, ...others].some((code) => String(error).startsWith(`${code}: `));
+      const isRefused = [refusal, ...others].some((code) => namesCode(error, code, call.overlooked));
       const isPending = this.writes.some(({ isDone }) => !isDone) && error === '';
       call.check(isRefused || isPending, REFUSES_INVALID, () => ({ error: [`"${refusal}: …"`, yours] }));
     } else call.expect(HAS_NO_ERROR, { error: ['""', yours] });

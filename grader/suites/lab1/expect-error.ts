@@ -2,6 +2,7 @@
 import { compareValues } from '#harness/checkers/compare';
 import { check, checkRefused } from '#harness/scenario/check';
 import { diagnose } from '#harness/simulation/failure-from';
+import type { Overlooked } from '#harness/verdict/detail';
 import { bytesOf } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
 import { TypeKVError, errorText } from '#kit/errors';
@@ -47,11 +48,22 @@ export async function checkDiskError(what: string, write: Promise<void>, engine:
   );
 }
 
-export function expectError(response: { error: string } | undefined, code: string, what: string): void {
+/** Whether the `error` of a response has this code. A strict test also demands the form `Code: message`. */
+export function namesCode(error: unknown, code: string, overlooked: Overlooked): boolean {
+  if (typeof error !== 'string') return false;
+  return overlooked.includes('fields of errors') ? error.split(/\W/).includes(code) : error.startsWith(`${code}: `);
+}
+
+export function expectError(
+  response: { error: string } | undefined,
+  code: string,
+  what: string,
+  overlooked: Overlooked = [],
+): void {
   const error = response?.error;
   const message = (): string =>
     `${what}: expected a response whose error begins with "${code}: ", found ${JSON.stringify(error)}.`;
-  check(typeof error === 'string' && error.startsWith(`${code}: `), PROPERTY, message, () => ({
+  check(namesCode(error, code, overlooked), PROPERTY, message, () => ({
     comparison: compareValues(`${code}: …`, error, 'error'),
     error,
   }));
@@ -62,6 +74,7 @@ export async function expectErrorResponse(
   code: string,
   what: string,
   request: () => Promise<{ error: string }>,
+  overlooked: Overlooked = [],
 ): Promise<void> {
   const found = await request().catch((error: unknown) => new Thrown(error));
   const message = ({ error }: Thrown): string =>
@@ -77,7 +90,7 @@ export async function expectErrorResponse(
           ? { cause: { kind: 'error not returned' }, error: errorText(found.error) }
           : diagnose(found.error),
     );
-  expectError(found, code, what);
+  expectError(found, code, what, overlooked);
 }
 
 class Thrown {

@@ -5,6 +5,7 @@ import { startServer } from '#server/grpc/serve/serve';
 import { check, checkBytes } from '#harness/scenario/check';
 import type { ModuleScope } from '#harness/simulation/code-source';
 import { alwaysUnsafe } from '#harness/verdict/cause';
+import type { Overlooked } from '#harness/verdict/detail';
 import { violation } from '#harness/verdict/verdict';
 import { bytesOf } from '#kit/bytes';
 import { MemEngine } from '#kit/engines/mem-engine';
@@ -14,13 +15,13 @@ import { makeRawNode } from '#grader/scenarios/store/raw-store';
 const PROPERTY = 'gRPC';
 
 /** Starts the solution's node behind a gRPC server, and sends it each request. */
-export async function callOverGrpc(code: ModuleScope): Promise<void> {
+export async function callOverGrpc(code: ModuleScope, overlooked: Overlooked = []): Promise<void> {
   const node = makeRawNode(code, new MemEngine());
   await node.start();
   const server = await startServer({ listen: '127.0.0.1:0', handlers: node });
   const client = new GrpcRawClient(server.address);
   try {
-    await sendEachRequest(client);
+    await sendEachRequest(client, overlooked);
   } finally {
     client.close();
     await server.stop();
@@ -28,7 +29,7 @@ export async function callOverGrpc(code: ModuleScope): Promise<void> {
   }
 }
 
-async function sendEachRequest(client: GrpcRawClient): Promise<void> {
+async function sendEachRequest(client: GrpcRawClient, overlooked: Overlooked): Promise<void> {
   const [key, value] = [bytesOf('key'), Uint8Array.of(0, 0xff)];
   checkAnswer(await sent('get', client.get({ key })), undefined, 'get of a missing key over gRPC');
   await sent('put', client.put({ key, value }));
@@ -44,7 +45,8 @@ async function sendEachRequest(client: GrpcRawClient): Promise<void> {
   checkAnswer(entries[0]?.key, key, 'the key of a scan over gRPC');
   checkAnswer(entries[0]?.value, value, 'the value of a scan over gRPC');
   const refusal = await client.get({ key, cf: 'nobody' }).catch((error: Error) => error.message);
-  const isNamed = typeof refusal === 'string' && refusal.includes('UnknownColumnFamily: ');
+  const expected = overlooked.includes('fields of errors') ? /\bUnknownColumnFamily\b/ : /UnknownColumnFamily: /;
+  const isNamed = typeof refusal === 'string' && expected.test(refusal);
   check(
     isNamed,
     PROPERTY,

@@ -11,5 +11,5 @@ export const realGrpc: RealTest = {
   maxMilliseconds: 10_000,
   references: '',
   docsAnchor: 'grpc',
-  run: callOverGrpc,
+  run: (code) => callOverGrpc(code, ['fields of errors']),
 };

@@ -143,6 +143,22 @@ export async function copiesLargeValues(context: ScenarioContext): Promise<void>
   for (const entry of batch) for (const bytes of [entry.key, entry.value]) bytes.fill(0x21);
   await writing;
   await expectScan(node, 2 ** 32 - 1, entries(), 'after the caller changed the buffers of a large batch');
+  if (!context.overlooked.includes('open handles')) expectReadersClosed(engine);
+}
+
+/** A request closes its reader, however much it has read. Other tests check the responses. */
+export async function closesAfterLargeReads(context: ScenarioContext): Promise<void> {
+  const engine = new RecordedEngine(new MemEngine());
+  const node = await start(context, engine.view());
+  const large = largeEntry('large', MIB + 1);
+  await node.rawPut({ ...large, cf: '' });
+  await node.storage.write(putsOf('default', numberedEntries('s', 300)));
+  await node.rawGet({ key: large.key, cf: '' });
+  await node.rawScan({ startKey: EMPTY_BYTES, limit: 2 ** 32 - 1, cf: '' });
+  expectReadersClosed(engine);
+}
+
+function expectReadersClosed(engine: RecordedEngine): void {
   checkEqual(engine.openReaders, 0, 'closed reader', 'Large values were read. Expected as the number of open readers');
 }
 

@@ -12,7 +12,7 @@ import type { EngineIterator, EngineSnapshot, KeyValue } from '#kit/engine';
 
 import { answeredClient } from './answered-client';
 import { expectErrorResponse } from './expect-error';
-import { copiesLargeValues } from './many-items';
+import { closesAfterLargeReads, copiesLargeValues } from './many-items';
 import { withLastingResponses } from './lasting-responses';
 import { type RawStore, startedNode, tracedNode } from '#grader/scenarios/store/raw-store';
 import { checkDone, entriesIn, valueIn } from '#grader/scenarios/store/simulated-raw-client';
@@ -68,6 +68,7 @@ export const closedReader = gradedTest('lab1', 'closed-reader', {
   title: 'A closed reader fails with the error ReaderClosed, and no request leaves a reader open',
   points: 3,
   seeds: 5,
+  settings: [manyItemsOnce(5)],
   references: '',
   docsAnchor: 'readers',
   async run(context) {
@@ -77,11 +78,17 @@ export const closedReader = gradedTest('lab1', 'closed-reader', {
     for (const limit of [0, 1, 3, 100]) await client.scan('', limit);
     await client.get('k1');
     await client.get('nobody');
-    await expectErrorResponse('UnknownColumnFamily', 'get from an unknown family', () =>
-      node.rawGet({ key: bytesOf('k'), cf: 'no such family' }),
+    await expectErrorResponse(
+      'UnknownColumnFamily',
+      'get from an unknown family',
+      () => node.rawGet({ key: bytesOf('k'), cf: 'no such family' }),
+      context.overlooked,
     );
-    await expectErrorResponse('UnknownColumnFamily', 'scan of an unknown family', () =>
-      node.rawScan({ startKey: bytesOf('k'), limit: 5, cf: 'no such family' }),
+    await expectErrorResponse(
+      'UnknownColumnFamily',
+      'scan of an unknown family',
+      () => node.rawScan({ startKey: bytesOf('k'), limit: 5, cf: 'no such family' }),
+      context.overlooked,
     );
     expectNoneOpen(client.store, 'after gets and scans, some of which failed');
     const reader = node.storage.reader();
@@ -99,6 +106,7 @@ export const closedReader = gradedTest('lab1', 'closed-reader', {
       iterator.next(),
     );
     expectNoneOpen(client.store, 'after the reader was closed');
+    if (context.setting(MANY_ITEMS)) await closesAfterLargeReads(context);
   },
 });
 

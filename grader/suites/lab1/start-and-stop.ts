@@ -31,7 +31,7 @@ export const beforeStartAfterStop = gradedTest('lab1', 'before-start-after-stop'
     const node = tracedNode(context, store);
     // Wait long enough to detect a constructor that wrongly starts to open the engine.
     await context.simulation.sleep(10);
-    await expectUnusable(node, 'NotStarted', 'before start');
+    await expectUnusable(context, node, 'NotStarted', 'before start');
     const starting = node.start();
     await expectStorageUnusable(node, 'NotStarted', 'before start has completed');
     await starting;
@@ -54,7 +54,7 @@ export const beforeStartAfterStop = gradedTest('lab1', 'before-start-after-stop'
     stopped();
     await expectDone('a write that was in flight at the stop', last);
     await expectReleased(store, engine!);
-    await expectUnusable(node, 'Stopped', 'after stop');
+    await expectUnusable(context, node, 'Stopped', 'after stop');
     await checkRefusedWith(['Stopped', 'ReaderClosed'], () => reader.get('default', bytesOf('k')));
     await expectDone('a second stop', node.stop());
     await expectBothWrites(store, new AnsweredClient(context, store, PROPERTY));
@@ -70,13 +70,18 @@ async function expectStorageUnusable({ storage }: RawNode, code: string, when: s
   await Promise.all([write, reader, empty]);
 }
 
-async function expectUnusable(node: RawNode, code: string, when: string): Promise<void> {
+async function expectUnusable(
+  { overlooked }: ScenarioContext,
+  node: RawNode,
+  code: string,
+  when: string,
+): Promise<void> {
   await expectStorageUnusable(node, code, when);
   const [key, value, cf] = [bytesOf('k'), bytesOf('v'), ''];
-  await expectErrorResponse(code, `get ${when}`, () => node.rawGet({ key, cf }));
-  await expectErrorResponse(code, `put ${when}`, () => node.rawPut({ key, value, cf }));
-  await expectErrorResponse(code, `delete ${when}`, () => node.rawDelete({ key, cf }));
-  await expectErrorResponse(code, `scan ${when}`, () => node.rawScan({ startKey: key, limit: 1, cf }));
+  await expectErrorResponse(code, `get ${when}`, () => node.rawGet({ key, cf }), overlooked);
+  await expectErrorResponse(code, `put ${when}`, () => node.rawPut({ key, value, cf }), overlooked);
+  await expectErrorResponse(code, `delete ${when}`, () => node.rawDelete({ key, cf }), overlooked);
+  await expectErrorResponse(code, `scan ${when}`, () => node.rawScan({ startKey: key, limit: 1, cf }), overlooked);
 }
 
 /** @param which names the call of `stop` in failure messages */

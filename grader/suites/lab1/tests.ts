@@ -1,3 +1,4 @@
+import { checkDetailsOnlyIn } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 
 import { batchInOrder } from './batches';
@@ -20,8 +21,14 @@ import { beforeStartAfterStop } from './start-and-stop';
  */
 const MAX_EVENTS = 20_000;
 
+const STRICT = {
+  'fields of errors': [refusalsChangeNothing],
+  'incomplete errors': [otherErrorsPassThrough],
+  'open handles': [closedReader, otherErrorsPassThrough],
+};
+
 /** lab1 StandaloneKV: 100 points. */
-export const tests: readonly GradedTest[] = [
+export const tests: readonly GradedTest[] = checkDetailsOnlyIn(STRICT, [
   putThenGet,
   missingAndEmpty,
   deletes,
@@ -43,4 +50,4 @@ export const tests: readonly GradedTest[] = [
   concurrentRequests,
   concurrentRequestsInCrashes,
   realGrpc,
-].map((test) => (test.kind === 'simulated' ? { ...test, maxEvents: MAX_EVENTS } : test));
+]).map((test) => (test.kind === 'simulated' ? { ...test, maxEvents: MAX_EVENTS } : test));
