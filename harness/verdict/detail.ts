@@ -13,7 +13,9 @@ export type Detail =
   /** A write that changes no stored byte, and follows no failed write. */
   | 'needless writes'
   /** A reader or an iterator that stays open. */
-  | 'open handles';
+  | 'open handles'
+  /** In lab3c, the balancer omits a move that would make the source and the target equally full. */
+  | 'boundary of the tolerance';
 
 /** The details that a test does not check. */
 export type Overlooked = readonly Detail[];

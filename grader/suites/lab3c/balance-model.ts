@@ -1,3 +1,4 @@
+import type { Overlooked } from '#harness/verdict/detail';
 import type { Property } from '#harness/verdict/property';
 import type { BalanceInput, BalanceStore, RegionMove } from '#kit/scheduler/balance';
 import { type RegionInfo, isPending } from '#kit/scheduler/region-info';
@@ -7,6 +8,8 @@ import { peerOnStore } from '#kit/store/region';
 interface PossibleMove {
   readonly move: RegionMove;
   readonly rank: readonly number[];
+  /** Whether the source and the target are equally full after the move. */
+  readonly isAtBoundary: boolean;
 }
 
 export interface Forbidden {
@@ -19,12 +22,21 @@ export interface Forbidden {
  * The brute-force model of the balancer: lists all allowed moves and returns the one with the best rank.
  * @param preferred decides between stores of the same size, and between regions with the same role. So the result
  *   equals `preferred` exactly if that move is correct
+ * @param overlooked if it has the boundary, a move at the boundary counts only if it is the preferred one
  */
-export function bestMove(input: BalanceInput, preferred?: RegionMove): RegionMove | undefined {
+export function bestMove(
+  input: BalanceInput,
+  preferred?: RegionMove,
+  overlooked: Overlooked = [],
+): RegionMove | undefined {
   const possible = input.stores.flatMap((source) =>
     input.stores.flatMap((target) => movesBetween(input, source, target, preferred)),
   );
-  return possible.sort((left, right) => compareRanks(left.rank, right.rank))[0]?.move;
+  const isStrict = !overlooked.includes('boundary of the tolerance');
+  const isPreferred = ({ regionId, fromStore, toStore }: RegionMove): boolean =>
+    regionId === preferred?.regionId && fromStore === preferred.fromStore && toStore === preferred.toStore;
+  const counted = possible.filter(({ move, isAtBoundary }) => isStrict || !isAtBoundary || isPreferred(move));
+  return counted.sort((left, right) => compareRanks(left.rank, right.rank))[0]?.move;
 }
 
 function movesBetween(
@@ -45,7 +57,8 @@ function movesBetween(
     const tie = (field: keyof RegionMove, order: number): number => (move[field] === preferred?.[field] ? -1 : order);
     const ofSource = [-source.size, tie('fromStore', source.id)];
     const ofRegion = [groupOf(info, source.id), tie('regionId', position)];
-    return [{ move, rank: [...ofSource, ...ofRegion, target.size, tie('toStore', target.id)] }];
+    const isAtBoundary = source.size - target.size === 2 * info.approximateSize;
+    return [{ move, isAtBoundary, rank: [...ofSource, ...ofRegion, target.size, tie('toStore', target.id)] }];
   });
 }
 

@@ -154,8 +154,9 @@ class ConvergingCluster {
         () => `${when}. Expected 3 peers per region on stores ${stores.join(', ')}, but ${where}.\n${this.describe()}`,
       );
       for (const from of own) {
+        // Other tests judge a difference of exactly twice the size.
         const better = stores.find(
-          (to) => !own.includes(to) && cluster.sizeOn(from) - cluster.sizeOn(to) >= 2 * approximateSize,
+          (to) => !own.includes(to) && cluster.sizeOn(from) - cluster.sizeOn(to) > 2 * approximateSize,
         );
         check(
           better === undefined,

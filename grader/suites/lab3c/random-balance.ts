@@ -66,7 +66,7 @@ export const noBackAndForth = gradedTest('lab3c', 'no-back-and-forth', {
     for (let moves = 0; ; moves++) {
       const input = inputFor(regions, maxReplicas);
       const next = decisions.decideNext(input);
-      if (next === undefined) return expectBalanced(input);
+      if (next === undefined) return expectBalanced(context, input);
       expectUseful(input, next, last);
       check(
         moves < movesMax,
@@ -144,8 +144,8 @@ function expectUseful(input: BalanceInput, move: RegionMove, last: RegionMove | 
   );
 }
 
-function expectBalanced(input: BalanceInput): void {
-  const possible = bestMove(input);
+function expectBalanced(context: ScenarioContext, input: BalanceInput): void {
+  const possible = bestMove(input, undefined, context.overlooked);
   check(
     possible === undefined,
     'source and target',

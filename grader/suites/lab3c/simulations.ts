@@ -55,6 +55,7 @@ const BOUNDS = ['b', 'c', 'd', 'e', 'f'];
 const PEERS = 3 * (BOUNDS.length + 1);
 
 const CONVERGED_WITHIN_MS = 20_000;
+const LAST_CHANCE_MS = 500;
 const STILL_MS = 3_000;
 
 export const newStore = gradedTest('lab3c', 'new-store', {
@@ -72,7 +73,11 @@ export const newStore = gradedTest('lab3c', 'new-store', {
     const untilMs = nowMs(context) + 3_000;
     const workload = new ClientWorkload(context, group, { clients: 3, untilMs });
     const balance = async (): Promise<void> => {
-      const isBalanced = (): boolean => isEven(countsOf(group)) && isComplete(group);
+      // A difference of two regions is the boundary of the tolerance, which other tests judge. We accept it only at the
+      // end of the wait, because most solutions make one more move.
+      const lateMs = nowMs(context) + CONVERGED_WITHIN_MS - LAST_CHANCE_MS;
+      const isBalanced = (): boolean =>
+        spread(countsOf(group)) <= (nowMs(context) < lateMs ? 1 : 2) && isComplete(group);
       await waitUntil(context, 'The stores have about the same number of regions', isBalanced, CONVERGED_WITHIN_MS);
       const moves = movesOf(group);
       const needed = Math.floor(PEERS / stores);
@@ -143,9 +148,9 @@ function countsOf(group: StoreGroup): readonly number[] {
   return group.stores.map(({ id }) => on(id));
 }
 
-/** Whether the stores are balanced: no move from the fullest to the emptiest store would make them more even. */
-function isEven(counts: readonly number[]): boolean {
-  return Math.max(...counts) - Math.min(...counts) < 2;
+/** The difference between the fullest and the emptiest store. */
+function spread(counts: readonly number[]): number {
+  return Math.max(...counts) - Math.min(...counts);
 }
 
 function isComplete(group: StoreGroup): boolean {

@@ -1,3 +1,4 @@
+import { checkDetailsOnlyIn } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 
 import { anyOrder } from './any-order';
@@ -15,7 +16,9 @@ import { staleOverlap } from './stale-overlap';
 import { storeCounters } from './store-counters';
 import { tolerance } from './tolerance';
 
-export const tests: readonly GradedTest[] = [
+const STRICT = { 'boundary of the tolerance': [tolerance, randomBalance] };
+
+export const tests: readonly GradedTest[] = checkDetailsOnlyIn(STRICT, [
   // Region heartbeats.
   sameEpoch,
   overlappingRegions,
@@ -37,4 +40,4 @@ export const tests: readonly GradedTest[] = [
   newStore,
   downStore,
   mixed,
-];
+]);
