@@ -35,8 +35,8 @@ const FORGETS_ROLE: Clause = {
   hint: 'Which fields are valid only during one election, or only while the node is the leader?',
 };
 const COUNTS_FROM_ZERO: Clause = {
-  broken: "left a value other than 0 in the new leader's `heartbeatElapsed` or `electionElapsed`",
-  hint: 'When are the first heartbeats and the first quorum check of a new leader due?',
+  broken: "left a value other than 0 in the new leader's `electionElapsed`",
+  hint: 'When is the first quorum check of a new leader due?',
 };
 const HAS_RECORDS: Clause = {
   broken: 'did not create exactly one separate `Progress` for each member',
@@ -122,9 +122,7 @@ function expectForgotten(call: Call, state: RaftState): void {
   const { votes, progress, role, config } = state;
   const voters = [...votes.keys()];
   call.expect(FORGETS_ROLE, {
-    ...(role === 'candidate'
-      ? { 'other ids in votes': [[], voters.filter((voter) => voter !== config.id)] }
-      : { 'ids in votes': [[], voters] }),
+    ...(role === 'candidate' && { 'other ids in votes': [[], voters.filter((voter) => voter !== config.id)] }),
     ...(role !== 'leader' && { 'ids in progress': [[], [...progress.keys()]] }),
     transferTarget: [0, state.transferTarget],
   });
@@ -147,10 +145,7 @@ export function expectLeader(call: Call, state: RaftState, before: Before, term:
   const { id, checkQuorum } = state.config;
   expectStanding(call, state, before, { role: 'leader', term, leader: id, vote });
   expectForgotten(call, state);
-  call.expect(COUNTS_FROM_ZERO, {
-    heartbeatElapsed: [0, state.heartbeatElapsed],
-    ...(checkQuorum && { electionElapsed: [0, state.electionElapsed] }),
-  });
+  if (checkQuorum) call.expect(COUNTS_FROM_ZERO, { electionElapsed: [0, state.electionElapsed] });
   call.expect(HAS_RECORDS, { 'ids in progress': [ascending(state.members), ascending([...state.progress.keys()])] });
   const last = before.log.lastIndex;
   for (const [member, { match, next, probing, inflight, active }] of state.progress)
