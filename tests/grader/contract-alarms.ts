@@ -32,15 +32,21 @@ export function foldersIn(solution: string): PartFolders {
 
 export interface AlarmOptions {
   readonly methods: readonly SimulatedTest['method'][];
+  /** The name of the only part whose tests run. Default: all parts. */
+  readonly part?: string;
+  /** Whether to run only the start of each test, with its first seed. Default: false. */
+  readonly isQuick?: boolean;
   /** Whether to repeat each run without contracts, and compare the hashes. Default: false. */
   readonly comparesHashes?: boolean;
 }
 
 /** One line for each run in which something has gone wrong. */
 export async function alarmsOf(all: PartFolders, options: AlarmOptions): Promise<readonly string[]> {
-  const { methods, comparesHashes = false } = options;
+  const { methods, comparesHashes = false, isQuick = false } = options;
+  const maxEvents = isQuick ? 200 : Infinity;
   const alarms: string[] = [];
   for (const part of COURSE_PARTS.filter(({ folder }) => folder in all)) {
+    if (options.part !== undefined && part.name !== options.part) continue;
     const folders = foldersUpTo(part.name, all, EDITION);
     const [checked, code] = [
       new CheckedSolution(folders, (compile) => newLoader(folders, EDITION, compile)),
@@ -49,8 +55,9 @@ export async function alarmsOf(all: PartFolders, options: AlarmOptions): Promise
     for (const test of testsOf(part, EDITION)) {
       if (test.kind !== 'simulated' || !methods.includes(test.method)) continue;
       // The first seed has the default settings.
-      for (const seed of test.settings === undefined && test.method !== 'simulation' ? [1] : [1, 2]) {
-        const { clues, errors, traceHash } = await checked.run(test, { seed });
+      const hasOneSeed = isQuick || (test.settings === undefined && test.method !== 'simulation');
+      for (const seed of hasOneSeed ? [1] : [1, 2]) {
+        const { clues, errors, traceHash } = await checked.run(test, { seed, maxEvents });
         const plain = comparesHashes ? await runScenario(test, { seed, code, keepEvents: false }) : { traceHash };
         const problem = clues[0]?.claim ?? errors[0] ?? (plain.traceHash === traceHash ? undefined : 'another hash');
         if (problem !== undefined) alarms.push(`${test.id}, seed ${seed}: ${String(problem as Error | string)}`);

@@ -9,6 +9,8 @@ import { join } from 'node:path';
 import { CONTRACTS } from '#grader/contracts/catalogue';
 import { PROJECT_ROOT } from '#grader/root';
 import { COURSE_PARTS } from '#kit/parts';
+import { generateMutants } from '#tools/zoo/generated/generate';
+import { readHarmless } from '#tools/zoo/generated/harmless';
 
 import { SECOND_SOLUTION, alarmsOf, variedSolutions } from './contract-alarms';
 import { withVariations } from './variations';
@@ -35,4 +37,19 @@ test('no contract fires for the second solution, or changes its runs', async () 
 test('no contract fires for a solution with a variation of each part', async () => {
   const alarms = withVariations(variedSolutions()[0]!, (folders) => alarmsOf(folders, { methods: ['scripted'] }));
   expect(await alarms).toEqual([]);
+});
+
+test('no contract fires for a mutant that is listed as harmless', async () => {
+  const mutants = generateMutants(COURSE_PARTS);
+  const alarms: string[] = [];
+  for (const { name, folder } of COURSE_PARTS) {
+    for (const { id } of readHarmless([{ name, folder }])) {
+      const { edits } = mutants.find((mutant) => mutant.id === id)!;
+      const [first] = await withVariations([{ id, folder, edits }], (folders) =>
+        alarmsOf(folders, { methods: ['scripted'], part: name, isQuick: true }),
+      );
+      if (first !== undefined) alarms.push(`${id} in ${first}`);
+    }
+  }
+  expect(alarms).toEqual([]);
 });
