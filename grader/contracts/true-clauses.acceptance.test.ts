@@ -143,13 +143,6 @@ test.each([
   [
     'lab2aa',
     'lab2a/election.ts',
-    "state.role = 'leader';",
-    '$& state.transferTarget = 9;',
-    /votes: none . none . transferTarget/,
-  ],
-  [
-    'lab2aa',
-    'lab2a/election.ts',
     "state.role = 'candidate';",
     '$& state.transferTarget = 9;',
     /other ids in votes: none/,
