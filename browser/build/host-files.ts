@@ -5,7 +5,7 @@
 export const HOST_FILES: Readonly<Record<string, string>> = {
   'harness/simulation/yield': 'browser/host/yield',
   'harness/workers/loader/javascript': 'browser/host/javascript',
-  'harness/workers/loader/shared/share-module': 'browser/host/share-module',
+  'harness/workers/loader/shared/shared-modules': 'browser/host/shared-modules',
   'grader/catalogue/extra-test-host': 'browser/host/extra-test-host',
   'grader/root': 'browser/host/root',
   'grader/worker/run-real': 'browser/host/run-real',

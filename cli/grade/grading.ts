@@ -41,7 +41,7 @@ import { SlipCheck } from '#grader/slips/slip-check';
 import type { PartFolders } from '#grader/worker/task';
 import { wrap } from '#harness/report/text/wrap';
 import type { CpuBudget } from '#harness/workers/pool/cpu-budget';
-import { visibleTexts } from '#kit/visible-text';
+import { visibleText, visibleTexts } from '#kit/visible-text';
 
 export interface GradeFlags extends GradeOptions {
   readonly solution: string;
@@ -272,6 +272,7 @@ export class Grading {
         process.stdout.write(printProblems(reasonsOf(failedTests(results), course)[0]?.[0], folders, options, course)),
       );
     }
+    process.stdout.write(printReloaded(this.finished, columns));
     const note = this.pool.note?.();
     if (note !== undefined) print(note);
     const problems = [...ofReports, ...writeResults(results, this.flags)];
@@ -346,6 +347,14 @@ function exitCode(results: GradeResults): ExitCode {
 /** Whether any test failed, including tests of suites without points. */
 function hasFailure({ earned, possible, parts }: GradeResults): boolean {
   return earned < possible || parts.some(({ tests }) => tests.some(({ verdict }) => verdict !== 'pass'));
+}
+
+/** Names the code that has made the explorations slow. */
+function printReloaded(runs: readonly TestRun[], columns: number): string {
+  const [first] = runs.flatMap(({ reloaded }) => reloaded ?? []).sort((a, b) => (a.place < b.place ? -1 : 1));
+  if (first === undefined) return '';
+  const line = `Slow: explorations reload ${first.place} because of ${first.what}.`;
+  return `${wrap(visibleText(line), columns).join('\n')}\n`;
 }
 
 /** Warns if a grade of some tests shows points that a gate, which has not run, may still withhold. */

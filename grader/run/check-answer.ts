@@ -23,7 +23,7 @@ export function isTaskResult(value: unknown, task: GradeTask): value is TaskResu
       isExplained(value.explained) &&
       (value.checked === undefined || areCheckedCalls(value.checked))
     );
-  const { runs, failure, covered, output, overlaid = [], failingPath = [] } = value;
+  const { runs, failure, covered, output, reloaded, overlaid = [], failingPath = [] } = value;
   if (!Array.isArray(runs) || runs.length > task.seeds || !runs.every((run, i) => isRun(run, task.firstSeed + i)))
     return false;
   return (
@@ -32,6 +32,7 @@ export function isTaskResult(value: unknown, task: GradeTask): value is TaskResu
     covered.every(isShortText) &&
     Array.isArray(overlaid) &&
     overlaid.every(isShortText) &&
+    (reloaded === undefined || (isRecord(reloaded) && isText(reloaded.place) && isText(reloaded.what))) &&
     Array.isArray(failingPath) &&
     failingPath.every(isText) &&
     isOutput(output)

@@ -20,7 +20,7 @@ function explore(
   { led = false, Node = RaftNode, onlyPath = undefined as string[] | undefined } = {},
 ): ReturnType<typeof exploreRaft> {
   return exploreRaft({
-    group: { members: [1, 2, 3], code: () => Node, replicates: led },
+    group: { members: [1, 2, 3], code: () => ({ RaftNode: Node }), replicates: led },
     led,
     onlyPath,
     bounds: { ...NO_INPUTS, ...bounds },

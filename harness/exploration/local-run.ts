@@ -5,6 +5,7 @@ import type { ConfChangeV2, HardState, Message } from '#kit/wire/raft';
 import { RaftDisk } from '#harness/scenario/raft/raft-disk';
 import { RaftDriver, type RaftNodeClass } from '#harness/scenario/raft/raft-driver';
 import type { MessageTable } from '#harness/exploration/message-table';
+import type { ModuleScope } from '#harness/simulation/code-source';
 
 /** An input of a node. `message` is the number of a message in the `MessageTable`. */
 export type Input =
@@ -22,7 +23,7 @@ export type Input =
 export interface GroupCode {
   readonly members: readonly number[];
   /** Returns a new instance of the solution's code. It is called whenever a node starts, in every replay. */
-  readonly code: (node: number) => RaftNodeClass;
+  readonly code: (node: number) => { readonly RaftNode: RaftNodeClass } & Pick<ModuleScope, 'within'>;
   readonly replicates: boolean;
   /** Returns the configuration of a node. The default configuration enables only the features of lab2a. */
   readonly config?: (node: number) => Partial<RaftConfig>;
@@ -44,6 +45,7 @@ export class LocalRun {
   incarnations = 0;
   private readonly disk = new RaftDisk();
   private driver: RaftDriver;
+  private within!: NonNullable<ModuleScope['within']>;
   private proposals = 0;
   private changes = 0;
 
@@ -60,7 +62,9 @@ export class LocalRun {
     const ticks = { electionTicks: ELECTION_TICKS, heartbeatTicks: 1 };
     const config: RaftConfig = { id: this.id, members, replicates, ...ticks, random: () => 0, ...more?.(this.id) };
     this.incarnations++;
-    return new RaftDriver(code(this.id), config, this.disk);
+    const { RaftNode, within } = code(this.id);
+    this.within = within ?? ((call) => call());
+    return this.within(() => new RaftDriver(RaftNode, config, this.disk));
   }
 
   /**
@@ -68,7 +72,12 @@ export class LocalRun {
    * @returns the messages that the node sends
    */
   take(input: Input): readonly Message[] {
-    this.perform(input);
+    // A restart replaces `within`, so these are two calls.
+    this.within(() => this.perform(input));
+    return this.within(() => this.settle());
+  }
+
+  private settle(): readonly Message[] {
     if (this.group.changes !== undefined) return this.driver.settle().flatMap(({ messages }) => messages);
     this.driver.persistState();
     return this.driver.node.takeMessages();

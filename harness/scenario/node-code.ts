@@ -15,7 +15,11 @@ export interface NodeCode extends ModuleScope {
 
 export function nodeCode(instantiate: () => ModuleScope): NodeCode {
   const scope = instantiate();
-  return { load: <Exports>(name: string) => scope.load<Exports>(name), fresh: () => nodeCode(instantiate) };
+  return {
+    load: <Exports>(name: string) => scope.load<Exports>(name),
+    within: scope.within,
+    fresh: () => nodeCode(instantiate),
+  };
 }
 
 type Functions = Readonly<Record<string, (subject: object, ...rest: unknown[]) => unknown>>;

@@ -32,6 +32,11 @@ export interface ModuleScope {
   load<Name extends ModuleName>(name: Name): Modules[Name];
   /** For a module that `Modules` does not list, as in an instructor's own test. Nothing checks the type. */
   load<Exports>(name: string): NoInfer<Exports>;
+  /**
+   * Runs a synchronous call that uses only these modules. Nobody has to use it, but then a module can print for this
+   * store although all stores share it.
+   */
+  readonly within?: (<Result>(call: () => Result) => Result) | undefined;
 }
 
 /** Receives the console output of a solution's code, and reports of its forbidden calls. */

@@ -38,7 +38,10 @@ export async function explore(
 ): Promise<void> {
   const stores = MEMBERS.map(() => context.store(async (_, code) => code));
   for (const store of stores) await store.start();
-  const code: GroupCode['code'] = (node) => stores[node - 1]!.service!.fresh().load('#cluster/raft-node').RaftNode;
+  const code: GroupCode['code'] = (node) => {
+    const scope = stores[node - 1]!.service!.fresh();
+    return { RaftNode: scope.load('#cluster/raft-node').RaftNode, within: scope.within };
+  };
   const { simulation, onlyPath } = context;
   const pause = (): Promise<void> => simulation.sleep(1);
   const group = { members: MEMBERS, replicates, config, changes, code };

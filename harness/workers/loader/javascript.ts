@@ -72,13 +72,17 @@ function inlineMapOf(code: string): string | undefined {
  */
 export function toJavaScript(file: string, source: string): string {
   const compiled = cached('code', file, source, () => toCommonJs(file, source));
+  return withInlineMap(file, compiled);
+}
+
+function withInlineMap(file: string, compiled: CompiledSource): string {
   const map = JSON.stringify({ ...compiled.map, sources: [file] });
   return `${compiled.code}\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString('base64')}`;
 }
 
 /** The code as an ECMAScript module, whose imports and exports are easier to analyze than those of CommonJS. */
 export function withoutTypes(file: string, source: string): string {
-  return transform(file, source, 'es6').code;
+  return withInlineMap(file, transform(file, source, 'es6'));
 }
 
 /** The helpers that swc adds for decorators and for `using`. */

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
 
-import { shareModule } from './share-module';
+import { SharedModules } from './shared-modules';
 
 const folder = mkdtempSync(join(tmpdir(), 'typekv-shared-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -23,7 +23,7 @@ function write(files: Record<string, string>): string {
 
 function loaderOf(root: string, parts = ['lab1']): ModuleLoader {
   const folders = new Map(parts.map((part) => [part, join(root, part)]));
-  return new ModuleLoader({ root, parts: folders, requireShared: () => KIT, share: shareModule });
+  return new ModuleLoader({ root, parts: folders, requireShared: () => KIT, share: SharedModules });
 }
 
 function isShared(files: Record<string, string>, name = '#labs/lab1/main'): boolean {
@@ -37,6 +37,14 @@ test.each([
   'const LIMIT = 2 ** 8, NAME = `at most ` + LIMIT; export const clamp = (n: number) => Math.min(n, LIMIT);',
   "import { limit } from '#kit/limits'; export const TWICE = 2 * limit;",
   "export { other } from './other';",
+  "const DEBUG = Boolean(process.env.DEBUG); export const say = () => DEBUG && console.log('a');",
+  "enum Role { Follower, Leader = -1 } export enum Tag { A = 'a' } export const name = (role: Role) => Role[role];",
+  'export class Group { static readonly MAX = 7; #size = 0; static of() { return new Group(); } }',
+  "export class Refused extends Error { name = 'Refused'; }",
+  'const A = [1, 2], B = new Set([...A, 3]); export const has = (n) => B.has(n) || A.some((a) => a > n) || A[n];',
+  "const NEXT = Object.freeze({ a: ['b'], max: 3 }); export const may = (s) => NEXT[s].includes(NEXT.max);",
+  "const NAMES = new Map([[1, 'a']]); export function all() { for (const [id] of NAMES) NAMES.get(id); }",
+  'const HANDLERS = { a: () => 1 }; export const handle = (type) => type in HANDLERS && HANDLERS[type]();',
 ])('stores share a module of a solution without state: %s', (text) => {
   expect(isShared({ 'lab1/main.ts': text, 'lab1/other.ts': 'export function other() {}' })).toBe(true);
 });
@@ -44,17 +52,16 @@ test.each([
 test.each([
   'let count = 0; export const next = () => ++count;',
   'const seen = new Map(); export const see = (key: string) => seen.set(key, 1);',
-  'export const state = { count: 0 };',
+  'const state = { count: 0 }; export const get = () => state;',
   'export const next = (() => { let count = 0; return () => ++count; })();',
   'export const { next } = { next: [] };',
   'export const WORD = /a/g;',
-  'export class Counter { static count = 0; }',
+  'export class Counter { static seen = []; }',
   'export function next() { return ((next as any).count = 1); }',
   'export function once() { (once as any) = () => 1; }',
   'export function keep() { (exports as any).kept = 1; }',
   'export const keep = () => (arguments[0].kept = 1);',
   "export const lazy = () => require('./counter');",
-  "export const say = () => console.log('with the name of its store');",
   'export const draw = () => Math.random();',
   "export const draw = () => Math['ran' + 'dom']();",
   'export const draw = () => (Math.valueOf() as Math).random();',

@@ -1,2 +1,2 @@
 /** A browser cannot freeze what stores would share, so each of them gets its own instance of every module. */
-export const shareModule = undefined;
+export const SharedModules = undefined;
