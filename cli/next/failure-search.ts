@@ -23,7 +23,7 @@ import type { PartFolders } from '#grader/worker/task';
 
 import type { Task } from './tasks';
 
-export interface SearchOptions extends Pick<RunTestsOptions, 'witness'> {
+export interface SearchOptions extends Pick<RunTestsOptions, 'witness' | 'spinning'> {
   /** Is called only if a test has to run. */
   readonly takePool: () => GradePool;
   /** Whether remembered failures count. They have no story, and no run from which a report could be made. */
@@ -160,13 +160,14 @@ export class FailureSearch {
 
   private async runTests(task: Task, plans: readonly PlannedTest[], listeners: Listeners): Promise<void> {
     if (plans.length === 0) return;
-    const { takePool, running, witness } = this.options;
+    const { takePool, running, witness, spinning } = this.options;
     running(task);
     await runTests(takePool(), this.foldersOf(task), plans, {
       ...listeners,
       course: this.code.course,
       confirm: false,
       witness,
+      spinning,
     });
   }
 

@@ -21,7 +21,15 @@ import { type Task, tasksOfCourse } from './tasks';
 import { WatchKeyboard } from './watch-keyboard';
 import { WatchOutput } from './watch-output';
 import { type Failing, type RoundListener, WatchRound, type WatchedCourse, hasSyntaxError } from './watch-round';
-import { KEYS, type Key, type PrintedScreen, type Screen, printScreen, whyUnavailable } from './watch-screen';
+import {
+  KEYS,
+  type Key,
+  type PrintedScreen,
+  type Screen,
+  describeSpin,
+  printScreen,
+  whyUnavailable,
+} from './watch-screen';
 
 export interface WatchOptions {
   /** The value of `--test`. */
@@ -113,7 +121,7 @@ class CourseWatch implements RoundListener {
   }
 
   private async grade(signal: AbortSignal): Promise<void> {
-    this.screen = { ...this.screen, passesNow: false };
+    this.screen = { ...this.screen, passesNow: false, spinning: undefined };
     this.isIdle = false;
     const round = new WatchRound(this.watched, this.pool.nextRound(), this, signal);
     await round.run(this.walk);
@@ -130,6 +138,12 @@ class CourseWatch implements RoundListener {
     const activity = `Grading ${title}`;
     if (!this.output.redraws && activity !== this.screen.activity) print(`${activity} …`);
     this.update({ activity, isPreview: false, page: undefined, note: undefined });
+  }
+
+  spinning(testId: string | undefined): void {
+    if (testId === this.screen.spinning) return;
+    if (!this.output.redraws && testId !== undefined) print(describeSpin(testId));
+    this.update({ spinning: testId });
   }
 
   /** The mark of a corrected mistake goes at once, although the simulations of the task may run much longer. */

@@ -71,6 +71,8 @@ export interface RoundListener {
   readonly markedTest?: string | undefined;
   /** Tests of this task are about to run, and no result has been shown yet. */
   running(task: Task): void;
+  /** This test seems to be in an endless loop; `undefined` if none does any more. */
+  spinning?(testId: string | undefined): void;
   /** A test has a result. */
   finished(result: TestResult): void;
   /** A slow test has failed. A more basic failure may replace this one, which has no report. */
@@ -91,6 +93,8 @@ export interface RoundListener {
 
 export class WatchRound {
   private readonly search: FailureSearch;
+  /** One test id per worker that seems to be in an endless loop. */
+  private readonly spins: string[] = [];
   private typeCheckWarning: string | undefined;
   private failing: Failing | undefined;
 
@@ -106,6 +110,7 @@ export class WatchRound {
     this.search = new FailureSearch(watched, parts, {
       takePool: () => pool,
       usesFailures: false,
+      spinning: (testId, isSpinning) => this.noteSpin(testId, isSpinning),
       witness: hasWitness(watched) ? new Witness(course, () => pool) : undefined,
       running: (task) => (this.failing === undefined ? listener.running(task) : undefined),
       finished: (result) => (this.failing === undefined ? listener.finished(result) : this.add({})),
@@ -178,6 +183,12 @@ export class WatchRound {
     this.signal.throwIfAborted();
     if (!fails) this.remember(task);
     return fails;
+  }
+
+  private noteSpin(testId: string, isSpinning: boolean): void {
+    if (isSpinning) this.spins.push(testId);
+    else this.spins.splice(this.spins.indexOf(testId), 1);
+    if (!this.signal.aborted) this.listener.spinning?.(this.spins[0]);
   }
 
   private preview(task: Task, run: TestRun): void {

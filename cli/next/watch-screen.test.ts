@@ -151,3 +151,8 @@ test.each([10, 40])('in %d rows, a completed task says what only later tasks tes
   const { text } = print({ ...failing(), completed: tasks[0] }, { rows });
   expect(text).toMatch(/^Done: lab1, Task 1: the storage\nTested later: Task 2 checks that a write is synced/);
 });
+
+test('a test that may be in an endless loop is named, even below an old result', () => {
+  const { text } = print({ ...failing(), activity: 'Grading', spinning: 'lab1/scan' });
+  expect(text).toContain('Old result. Still running: lab1/scan. An endless loop?');
+});

@@ -49,6 +49,8 @@ export interface Screen {
   readonly text?: string;
   /** What runs since the last save. The rest of the screen is then old. */
   readonly activity?: string | undefined;
+  /** The id of a test that seems to be in an endless loop. */
+  readonly spinning?: string | undefined;
   /** Whether the test of the old failure has passed since the last save. */
   readonly passesNow?: boolean;
   /** The failure of the last save, if a file does not compile. The rest of the screen is then old. */
@@ -251,11 +253,16 @@ function printFooter(screen: Screen, tasks: readonly Task[], style: Style, optio
 
 const BAR_WIDTH = 20;
 
+export function describeSpin(testId: string): string {
+  return `Still running: ${visibleText(testId)}. An endless loop?`;
+}
+
 /** `undefined` if the screen has the final result of the last save. */
 function describeState(screen: Screen): string | undefined {
   const { failing, text, activity, syntaxError, isPreview, passesNow, hasEnded } = screen;
   const old = failing === undefined && text === undefined ? '' : 'Old result. ';
   if (hasEnded === true) return old === '' ? undefined : old.trimEnd();
+  if (screen.spinning !== undefined) return (isOld(screen) ? old : '') + describeSpin(screen.spinning);
   if (isPreview === true) return 'The first failure that was found. A simpler one may replace it …';
   if (activity !== undefined && passesNow === true) return `${old}This test passes now. ${activity} …`;
   if (activity !== undefined) return `${old}${activity} …`;

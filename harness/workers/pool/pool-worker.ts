@@ -24,6 +24,7 @@ export interface PoolWorker<Task, Progress, Result> {
     onProgress: (progress: Progress) => void,
     budget?: CpuBudget,
     spinCpuSeconds?: number,
+    onSpin?: (isSpinning: boolean) => void,
   ): Promise<TaskEnd<Result>>;
   /** Asks the worker to stop its task early, because the result is no longer needed. */
   abandon(): void;

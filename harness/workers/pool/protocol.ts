@@ -40,7 +40,12 @@ export type WatchdogReport =
   /**
    * A heartbeat, about once per second during a task: the CPU time that the process has used so far, and its memory.
    */
-  | { readonly kind: 'alive'; readonly cpuMicroseconds: number; readonly residentBytes: number }
+  | {
+      readonly kind: 'alive';
+      readonly cpuMicroseconds: number;
+      readonly residentBytes: number;
+      readonly isSpinning?: boolean;
+    }
   /**
    * The main thread is in an endless loop. The stack is empty if the thread cannot be paused, as in a built-in
    * function.

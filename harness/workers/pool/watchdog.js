@@ -26,6 +26,8 @@ const spinLimitMicroseconds = () => Atomics.load(counters, 1) * 1000;
 
 const SAMPLE_MS = 250;
 const SAMPLES_PER_SIGN = 4;
+/** After this much CPU time without an event, heartbeats warn of an endless loop. */
+const SUSPECT_MICROSECONDS = 2_000_000;
 const MEMORY_SAMPLE_MS = 50;
 /** Without a task, the thread sleeps this long after each sample, so that an idle pool uses no processor time. */
 const IDLE_SLEEP_MS = 2_000;
@@ -111,7 +113,8 @@ setInterval(() => {
 /** @param {number} residentBytes */
 function writeSign(residentBytes) {
   residentBefore = residentBytes;
-  write({ kind: 'alive', cpuMicroseconds: cpuMicroseconds(), residentBytes });
+  const isSpinning = currentBeat() === lastBeat && cpuMicroseconds() - cpuAtLastBeat >= SUSPECT_MICROSECONDS;
+  write({ kind: 'alive', isSpinning, cpuMicroseconds: cpuMicroseconds(), residentBytes });
 }
 
 function cpuMicroseconds() {

@@ -58,6 +58,7 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
   private task: Task | undefined;
   private finish: ((end: TaskEnd<Result>) => void) | undefined;
   private onProgress: (progress: Progress) => void = () => undefined;
+  private onSpin?: (isSpinning: boolean) => void;
   private death: Death | undefined;
   private end: TaskEnd<Result> | undefined;
   private stderr = '';
@@ -113,10 +114,12 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
     onProgress: (progress: Progress) => void,
     budget?: CpuBudget,
     spinCpuSeconds = SPIN_CPU_SECONDS,
+    onSpin?: (isSpinning: boolean) => void,
   ): Promise<TaskEnd<Result>> {
     if (this.end !== undefined) return this.end;
     const end = new Promise<TaskEnd<Result>>((resolve) => (this.finish = resolve));
     this.onProgress = onProgress;
+    this.onSpin = onSpin;
     // The process may die, or the task may be abandoned, before the process has started.
     if ((await Promise.race([end, this.ready])) !== undefined || this.gone) return end;
     this.outputBytes = 0;
@@ -207,6 +210,7 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
     this.silentChecks = 0;
     this.residentBytes = report.residentBytes;
     this.countCpu(report);
+    if (this.state === 'busy') this.onSpin?.(report.isSpinning === true);
     if (this.state === 'busy') this.checkBudgets();
   }
 
