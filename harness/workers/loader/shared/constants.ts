@@ -11,14 +11,27 @@ const CONVERSIONS = /^(?:BigInt|Boolean|Math\.\w+|Number|parseInt|String)$/;
 export class Constants {
   /** The tables that have been declared so far. */
   readonly tables = new Map<string, Table>();
+  private readonly hasDelete: boolean;
 
-  constructor(private readonly syntax: ModuleSyntax) {}
+  constructor(private readonly syntax: ModuleSyntax) {
+    this.hasDelete = [...syntax.parents.keys()].some((node) => 'operator' in node && node.operator === 'delete');
+  }
 
   /** @returns whether the value is allowed */
   declare(name: string, value: AnyNode): boolean {
     const table = this.tableOf(value);
     if (table !== undefined) this.tables.set(name, table);
     return table !== undefined || this.isSimple(value);
+  }
+
+  /** Whether a statement is a line such as `if (DEBUG) console.log('loaded')`. */
+  onlyPrints(node: AnyNode): boolean {
+    if (node.type === 'IfStatement')
+      return this.isSimple(node.test) && !node.alternate && this.onlyPrints(node.consequent);
+    if (node.type === 'BlockStatement' || node.type === 'ExpressionStatement')
+      return childrenOf(node).every((child) => this.onlyPrints(child));
+    if (node.type !== 'CallExpression') return false;
+    return this.syntax.globalName(node.callee).startsWith('console.') && this.areSimple(node.arguments);
   }
 
   /** Whether an expression creates no object except for functions and classes. */
@@ -62,6 +75,8 @@ export class Constants {
       if (member.key.type === 'PrivateIdentifier') return !member.static && !superClass;
       if (!member.static) return this.isSimple(member.key);
 
+      // No guard can notice that a member is deleted.
+      if (this.hasDelete) return false;
       // A getter or a conversion could run while a constant is computed.
       if (member.computed || ['toString', 'valueOf'].includes(nameOf(member.key)!)) return false;
       if (member.type === 'MethodDefinition') return member.kind === 'method';

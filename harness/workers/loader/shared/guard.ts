@@ -37,8 +37,14 @@ function guardOwnProperties(target: object, refuse: () => never): void {
   for (const key of Reflect.ownKeys(target)) {
     const { value, writable, configurable } = Object.getOwnPropertyDescriptor(target, key)!;
     // The console finds the name of a class only through a plain `constructor`.
-    if (writable && configurable && key !== 'constructor')
-      Object.defineProperty(target, key, { get: () => value as unknown, set: refuse });
+    if (!writable || !configurable || key === 'constructor') continue;
+    Object.defineProperty(target, key, {
+      get: () => value as unknown,
+      set(this: object, own: unknown) {
+        // An instance may hide a method, as in `this.run = this.run.bind(this)`.
+        if (!Reflect.defineProperty(this, key, { value: own, writable, configurable, enumerable: true })) refuse();
+      },
+    });
   }
 }
 

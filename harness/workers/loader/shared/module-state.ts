@@ -88,6 +88,8 @@ function findState(node: AnyNode, constants: Constants | undefined): readonly An
       return node.declaration ? findState(node.declaration, constants) : [];
     case 'ExpressionStatement':
       return constants === undefined && isFreezing(node.expression) ? [] : [node];
+    case 'IfStatement':
+      return constants?.onlyPrints(node) === true ? [] : [node];
     case 'ClassDeclaration':
       return (constants?.declare(node.id!.name, node) ?? !node.body.body.some(isStaticData)) ? [] : [node.id!];
     case 'VariableDeclaration':
@@ -175,16 +177,24 @@ function findReflection(syntax: ModuleSyntax): AnyNode | undefined {
 function findImportUses(syntax: ModuleSyntax): ModuleState['importUses'] {
   const uses = importedFromSolution(syntax).flatMap((variable) => {
     const name = importedName(variable);
-    // A function that is called through a namespace gets all exports as `this`.
     return occurrences(variable).map((node) => {
-      const isRenamed = name !== variable.name && syntax.parents.get(node)!.type === 'ExportSpecifier';
-      return [name, name === null || isRenamed ? PASSED : syntax.useOf(node)] as const;
+      const isPassedOn = name === null || syntax.parents.get(node)!.type === 'ExportSpecifier';
+      return [name, isPassedOn ? PASSED : syntax.useOf(node)] as const;
     });
   });
-  const renamed = [...syntax.parents.keys()].flatMap((node) =>
-    node.type === 'ExportSpecifier' && nameOf(node.local) !== nameOf(node.exported) ? [nameOf(node.local)] : [],
-  );
-  return [...uses, ...renamed.map((name) => [name, PASSED] as const)];
+  const passed = [...syntax.parents].flatMap(([node, parent]): (string | null)[] => {
+    if (node.type === 'ExportAllDeclaration' || (node.type === 'ThisExpression' && mayBeExports(node, syntax)))
+      return [null];
+    return node.type === 'ExportSpecifier' && 'source' in parent! && parent.source ? [nameOf(node.local)] : [];
+  });
+  return [...uses, ...passed.map((name) => [name, PASSED] as const)];
+}
+
+/** A test may call a function as a member of its module. Only a class's instances keep `this` to themselves. */
+function mayBeExports(node: AnyNode, syntax: ModuleSyntax): boolean {
+  if (node.type === 'MethodDefinition' || node.type === 'PropertyDefinition') return node.static;
+  const parent = syntax.parents.get(node);
+  return parent === undefined || mayBeExports(parent, syntax);
 }
 
 function importedFromSolution({ variables }: ModuleSyntax): readonly Variable[] {

@@ -37,6 +37,7 @@ test.each([
   'const LIMIT = 2 ** 8, NAME = `at most ` + LIMIT; export const clamp = (n: number) => Math.min(n, LIMIT);',
   "import { limit } from '#kit/limits'; export const TWICE = 2 * limit;",
   "export { other } from './other';",
+  "if (process.env.DEBUG === 'all') console.log('loaded');",
   "const DEBUG = Boolean(process.env.DEBUG); export const say = () => DEBUG && console.log('a');",
   "enum Role { Follower, Leader = -1 } export enum Tag { A = 'a' } export const name = (role: Role) => Role[role];",
   'export class Group { static readonly MAX = 7; #size = 0; static of() { return new Group(); } }',
@@ -117,4 +118,28 @@ test('a shared module gets frozen functions instead of those of Node, on which i
   const root = write({ 'lab1/main.ts': 'export const globals = () => [queueMicrotask, structuredClone];' });
   const { globals } = loaderOf(root).instance(WATCHER).load<{ globals: () => object[] }>('#labs/lab1/main');
   expect(globals().map(Object.isFrozen)).toEqual([true, true]);
+});
+
+test('a shared module prints for the store whose code is called, with the counters of that store', () => {
+  const loader = loaderOf(write({ 'lab1/main.ts': "export const say = () => console.count('n');" }));
+  const lines: string[][] = [[], []];
+  const stores = lines.map((own) => loader.instance({ ...WATCHER, output: (line) => void own.push(line) }));
+  const { say } = stores[0]!.load<{ say: () => void }>('#labs/lab1/main');
+  for (const i of [0, 1, 0]) stores[i]!.within!(say);
+  expect(lines).toEqual([['n: 1', 'n: 2'], ['n: 1']]);
+});
+
+test('a table is not shared if an exported function can get it through `this`', () => {
+  const text = 'export const SEEN = new Set([0]); export function see() { this.SEEN.add(1); }';
+  expect(isShared({ 'lab1/main.ts': text })).toBe(false);
+});
+
+test('a file that is loaded again and again is named with its declaration, and its importer is not', () => {
+  const main = "import { next } from './counter'; export const twice = () => next() + next();";
+  const counter = 'type Count = number;\nlet count: Count = 0;\nexport const next = () => ++count;';
+  const loader = loaderOf(write({ 'lab1/main.ts': main, 'lab1/counter.ts': counter }));
+  loader.instance(WATCHER).load('#labs/lab1/main');
+  expect(loader.shared!.reloaded).toBeUndefined();
+  for (let i = 0; i < 1_000; i++) loader.instance(WATCHER).load('#labs/lab1/main');
+  expect(loader.shared!.reloaded).toEqual({ place: expect.stringMatching(/counter\.ts:2$/), what: '`count`' });
 });

@@ -36,7 +36,13 @@ export class SharedModules {
     assigned: (file, name) => SharedModules.running.exclude(file, { what: `an assignment to a member of \`${name}\`` }),
     usedConsole(file, method, values) {
       const { running } = SharedModules;
-      if (running.caller === undefined) return running.exclude(file, { what: 'its output' });
+      const isLoading = running.loading.size > 0;
+      if (isLoading || running.caller === undefined) {
+        running.exclude(file, { what: 'its output' });
+        // Each instance would print this line, so this one must not be kept.
+        if (isLoading) throw new ForbiddenCall(VOID_RUN);
+        return;
+      }
       const console = running.caller('console') as Record<string, (...values: unknown[]) => void>;
       console[method]!(...values);
     },
