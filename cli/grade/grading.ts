@@ -17,7 +17,7 @@ import { failedTests, reasonsOf } from '#grader/output/failure-reasons';
 import { clausesByTest } from '#grader/output/other-failures';
 import { type PrintOptions, printResults } from '#grader/output/print-results';
 import { printRun } from '#grader/output/print-run';
-import { type GradeProgress, makeProgress } from '#grader/output/progress';
+import { type GradeProgress, describeSpin, makeProgress } from '#grader/output/progress';
 import { reportSource } from '#grader/output/report-source';
 import { type TextStyle, styleFor } from '#grader/output/terminal';
 import { Reports, explanationOf } from '#grader/output/write-report';
@@ -102,6 +102,7 @@ export class Grading {
   private readonly witness: Witness | undefined;
   private costs: ReadonlyMap<string, CostAdvice> | undefined;
   private state: 'running' | 'complete' | 'interrupted' = 'running';
+  private hasSpun = false;
   /** Ends the wait for the tests. */
   private stopWaiting = (): void => undefined;
   /** The deadline for starting another report, as a value of `performance.now()`. */
@@ -138,6 +139,7 @@ export class Grading {
       course: this.code.course,
       progressed: (run) => this.progress.update(run),
       finished: (run) => this.testFinished(run),
+      spinning: (testId) => this.noteSpin(testId),
       previewed: this.showsPreview ? (run) => this.preview(run) : undefined,
       // With `--in-process`, do not rerun a failing seed to confirm the failure: under a debugger, the second run would
       // stop at every breakpoint again.
@@ -191,6 +193,13 @@ export class Grading {
     const source = reportSource(this.flags.report, run, code);
     if (source === undefined) return;
     this.progress.preview!(visibleTexts(testResult(run, { code, reportOf: () => null })), explanationOf(source));
+  }
+
+  /** One loop usually stops many tests, so a watch names only the first. */
+  private noteSpin(testId: string): void {
+    if (this.flags.watch !== true || this.hasSpun || this.state !== 'running') return;
+    this.hasSpun = true;
+    this.progress.print(`${describeSpin(testId)}\n`);
   }
 
   private testFinished(run: TestRun): void {

@@ -12,6 +12,7 @@ import { printProblems } from '#cli/grade/problems';
 import { print } from '#cli/print';
 import { hideProgress } from '#cli/progress/progress';
 import { SolutionWatch, WATCH_ENDED, explain, untilEnd, waitingFor } from '#cli/watch-solution';
+import { describeSpin } from '#grader/output/progress';
 
 import { CourseWalk } from './course-walk';
 import { openDebugger, openLesson, openReport } from './open-help';
@@ -21,15 +22,7 @@ import { type Task, tasksOfCourse } from './tasks';
 import { WatchKeyboard } from './watch-keyboard';
 import { WatchOutput } from './watch-output';
 import { type Failing, type RoundListener, WatchRound, type WatchedCourse, hasSyntaxError } from './watch-round';
-import {
-  KEYS,
-  type Key,
-  type PrintedScreen,
-  type Screen,
-  describeSpin,
-  printScreen,
-  whyUnavailable,
-} from './watch-screen';
+import { KEYS, type Key, type PrintedScreen, type Screen, printScreen, whyUnavailable } from './watch-screen';
 
 export interface WatchOptions {
   /** The value of `--test`. */

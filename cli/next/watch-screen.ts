@@ -15,6 +15,7 @@ import { wrap, wrapCell } from '#harness/report/text/wrap';
 import { quantity } from '#kit/quantity';
 import { visibleText, visibleTexts } from '#kit/visible-text';
 import { WATCH_ENDED } from '#cli/watch-solution';
+import { describeSpin } from '#grader/output/progress';
 
 import { type Block, fitBlocks, growing, pagesOf, rowsOf, withoutTabs } from './fit-lines';
 import { hintLines } from './print-hint';
@@ -252,10 +253,6 @@ function printFooter(screen: Screen, tasks: readonly Task[], style: Style, optio
 }
 
 const BAR_WIDTH = 20;
-
-export function describeSpin(testId: string): string {
-  return `Still running: ${visibleText(testId)}. An endless loop?`;
-}
 
 /** `undefined` if the screen has the final result of the last save. */
 function describeState(screen: Screen): string | undefined {

@@ -48,6 +48,10 @@ export function makeProgress(plan: ProgressPlan, out: NodeJS.WriteStream): Grade
   return canRedraw(out) && plan.isDebugged !== true ? new TerminalProgress(plan, out) : new PlainProgress(plan, out);
 }
 
+export function describeSpin(testId: string): string {
+  return `Still running: ${visibleText(testId)}. An endless loop?`;
+}
+
 /** A test that calls a stub has not found a mistake: the student has not written that function yet. */
 function hasMistake(run: TestRun): boolean {
   return run.verdict() !== 'pass' && run.smallestFailure?.failure.property !== 'not implemented';

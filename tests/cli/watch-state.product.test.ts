@@ -54,3 +54,16 @@ test.each(['next', 'grade'])('%s --watch reports the correction of one of two mi
     solution.discard();
   }
 });
+
+test.each(['next', 'grade'])('%s --watch names the test of an endless loop, and later its line', async (command) => {
+  const solution = inDelete('while (request.key.length >= 0);');
+  const options = ['--test', 'lab1/delete', '--solution', solution.folder, '--workers', '1'];
+  const child = startTypekv(command, 'lab1', '--watch', ...options);
+  try {
+    const output = await reader(child)(/Waiting for a change/);
+    expect(output).toMatch(/Still running: lab1\/delete[^]*FAILED[^]*raw-api\.ts:\d+/);
+  } finally {
+    child.kill();
+    solution.discard();
+  }
+});

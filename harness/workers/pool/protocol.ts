@@ -44,6 +44,7 @@ export type WatchdogReport =
       readonly kind: 'alive';
       readonly cpuMicroseconds: number;
       readonly residentBytes: number;
+      /** Whether the task has had no event for so long that it may be in an endless loop. */
       readonly isSpinning?: boolean;
     }
   /**
