@@ -26,7 +26,6 @@ import { gradeBudget } from '#grader/run/budgets';
 import { collect, testResult } from '#grader/run/collect';
 import { type GradeDifference, compareGrades } from '#grader/run/compare-grades';
 import { encodingWarnings } from '#grader/run/encoding-warnings';
-import { partOf } from '#grader/run/gates';
 import type { GradePool } from '#grader/run/make-pool';
 import { type GradeOptions, choosesRuns } from '#grader/run/plan/grade-options';
 import type { Selection } from '#grader/run/plan/plan';

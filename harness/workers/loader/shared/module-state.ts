@@ -35,8 +35,11 @@ const OF_INSTANCE = new Set(['arguments', 'Date', 'exports', 'globalThis', 'Math
 const ARITHMETIC = new Set(Object.getOwnPropertyNames(Math).filter((name) => name !== 'random'));
 
 /** The names that change an object without an assignment, lead to its prototype, or tell whether it is frozen. */
-const REFLECTION =
-  /^(?:Reflect|prototype|__\w+__|[gs]etPrototypeOf|definePropert\w+|getOwnPropertyDescriptors?|is(?:Frozen|Sealed|Extensible))$/;
+const REFLECTION = [
+  /^(?:Reflect|definePropert\w+)$/,
+  /^(?:prototype|__\w+__|[gs]etPrototypeOf)$/,
+  /^(?:getOwnPropertyDescriptors?|isFrozen|isSealed|isExtensible)$/,
+];
 
 const NAME_LENGTH_MAX = 60;
 
@@ -165,7 +168,8 @@ function findReflection(syntax: ModuleSyntax): AnyNode | undefined {
     if (node.type === 'ImportExpression' || (node.type === 'ExportAllDeclaration' && node.exported)) return node;
     if (syntax.globals.has(node) && /^(?:_|arguments$|require$)/.test(name)) return node;
     // The prototypes of the built-in classes are frozen in any case.
-    if (REFLECTION.test(name) && !(name === 'prototype' && syntax.globalName(parent!) !== '')) return node;
+    if (name === 'prototype' && syntax.globalName(parent!) !== '') continue;
+    if (REFLECTION.some((pattern) => pattern.test(name))) return node;
   }
   const namespaces = importedFromSolution(syntax).filter((variable) => importedName(variable) === null);
   return namespaces.flatMap(occurrences).find((node) => {
