@@ -138,7 +138,7 @@ export class Grading {
       course: this.code.course,
       progressed: (run) => this.progress.update(run),
       finished: (run) => this.testFinished(run),
-      spinning: (testId) => this.noteSpin(testId),
+      spinning: (testId) => this.printFirstSpin(testId),
       previewed: this.showsPreview ? (run) => this.preview(run) : undefined,
       // With `--in-process`, do not rerun a failing seed to confirm the failure: under a debugger, the second run would
       // stop at every breakpoint again.
@@ -195,7 +195,7 @@ export class Grading {
   }
 
   /** One loop usually stops many tests, so a watch names only the first. */
-  private noteSpin(testId: string): void {
+  private printFirstSpin(testId: string): void {
     if (this.flags.watch !== true || this.hasSpun || this.state !== 'running') return;
     this.hasSpun = true;
     this.progress.print(`${describeSpin(testId)}\n`);

@@ -72,7 +72,7 @@ export interface RoundListener {
   /** Tests of this task are about to run, and no result has been shown yet. */
   running(task: Task): void;
   /** This test seems to be in an endless loop; `undefined` if none does any more. */
-  spinning?(testId: string | undefined): void;
+  spinning(testId: string | undefined): void;
   /** A test has a result. */
   finished(result: TestResult): void;
   /** A slow test has failed. A more basic failure may replace this one, which has no report. */
@@ -188,7 +188,7 @@ export class WatchRound {
   private noteSpin(testId: string, isSpinning: boolean): void {
     if (isSpinning) this.spins.push(testId);
     else this.spins.splice(this.spins.indexOf(testId), 1);
-    if (!this.signal.aborted) this.listener.spinning?.(this.spins[0]);
+    if (!this.signal.aborted) this.listener.spinning(this.spins[0]);
   }
 
   private preview(task: Task, run: TestRun): void {

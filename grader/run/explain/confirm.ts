@@ -5,6 +5,7 @@ import { urgently } from '#grader/run/budgets';
 import type { GradePool } from '#grader/run/make-pool';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestRun } from '#grader/run/test-run';
+import { COURSE_PARTS } from '#kit/parts';
 
 import { omit, optionalAsync } from './omissions';
 
@@ -115,19 +116,24 @@ export async function checkCalls(
   run: Omit<ExplainTask, 'kind' | 'maxEvents' | 'effort'>,
 ): Promise<CheckedCalls | undefined> {
   const end = await pool.submit({ ...run, kind: 'explain', maxEvents: 0, effort: 'clause' }, urgently()).end;
-  return end?.kind === 'done' && end.result.kind === 'explain' ? end.result.checked : undefined;
+  if (end?.kind !== 'done' || end.result.kind !== 'explain') return undefined;
+  const { checked, omissions = [] } = end.result;
+  omit(...omissions);
+  return checked;
 }
 
 /**
  * Sets `TestRun.checked`, unless the explanation has the same clauses. The contracts of a scripted test continue after
- * a broken clause, and shrinking removes the calls that show the other mistakes.
+ * a broken clause, and shrinking removes the calls that show the other mistakes. This needs no limit of its own,
+ * because it keeps no events, and so costs less than the explanation of the same seed.
  */
 export async function checkWholeSeed(pool: GradePool, failed: PlannedRun): Promise<void> {
   const { run } = failed;
   const { test, explanation } = run;
   if (run.checked !== undefined || !isExplainable(run)) return;
   const isScripted = test.kind === 'simulated' && test.method === 'scripted';
-  if (explanation === undefined || (explanation.isShrunk && isScripted))
+  const hasContracts = COURSE_PARTS.some(({ name }) => name === test.part);
+  if (explanation === undefined || (explanation.isShrunk && isScripted && hasContracts))
     run.checked = await optionalAsync('contracts', () => checkCalls(pool, explainTask(failed, 0)));
 }
 

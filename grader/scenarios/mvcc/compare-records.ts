@@ -53,8 +53,11 @@ export function isGarbage(storedKey: Uint8Array, disks: readonly MemTree[]): boo
 }
 
 /** Lists the differences between the expected and the found records, one per line. Empty if there are none. */
-export function compareDisks(expected: MemTree, found: MemTree): readonly string[] {
-  const [missing, unexpected] = [recordsNotIn(expected, found), recordsNotIn(found, expected)];
+export function compareDisks(expected: MemTree, found: MemTree, overlooked: Overlooked = []): readonly string[] {
+  const counts = ({ cf, key }: StoredRecord): boolean =>
+    !(overlooked.includes('garbage') && cf === 'default' && isGarbage(key, [expected, found]));
+  const missing = recordsNotIn(expected, found).filter(counts);
+  const unexpected = recordsNotIn(found, expected).filter(counts);
   const [wanted, actual] = [missing.map(printRecord), unexpected.map(printRecord)];
   // Long keys and values are shortened, so a missing record can look like an unexpected one.
   for (const [i, record] of missing.entries()) {

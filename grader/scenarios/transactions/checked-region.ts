@@ -235,15 +235,14 @@ export class CheckedRegion {
       () => ({ ...aboutResponses(...print()), unsafe: isUnsafe?.() }),
     );
     if (this.disk === disk) return;
-    const expected = withGarbageOf(this.disk, disk, this.overlooked);
-    const differences = compareDisks(expected, this.disk);
+    const differences = compareDisks(disk, this.disk, this.overlooked);
     check(
       differences.length === 0,
       ofRecords,
       () =>
         `${what}.\nThe response is right: ${shortened(print()[0])}. The disk is not:\n` +
         `${indentedSome(differences)}\n${reason()}`,
-      () => ({ ...aboutRecords(expected, this.disk), unsafe: isUnsafe?.() }),
+      () => ({ ...aboutRecords(withGarbageOf(this.disk, disk, this.overlooked), this.disk), unsafe: isUnsafe?.() }),
     );
     if (this.overlooked.includes('needless writes')) return;
     const needless = needlessWrites(before, this.disk);

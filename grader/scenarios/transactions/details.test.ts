@@ -24,7 +24,7 @@ test.each([
   ['another rollback record', [rolledBack('d', 5n)], 1],
 ])('a test that overlooks garbage counts %s only if a request can see it', (_, changes, differences) => {
   const found = DISK.apply(changes);
-  expect(compareDisks(withGarbageOf(found, DISK, ['garbage']), found)).toHaveLength(differences);
+  expect(compareDisks(DISK, found, ['garbage'])).toHaveLength(differences);
   expect(withGarbageOf(found, DISK, [])).toBe(DISK);
 });
 

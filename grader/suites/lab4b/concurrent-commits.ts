@@ -4,7 +4,7 @@
  * transaction 5, and then deletes the lock of transaction 7.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
-import { compareDisks, withGarbageOf } from '#grader/scenarios/mvcc/compare-records';
+import { compareDisks } from '#grader/scenarios/mvcc/compare-records';
 import { MvccRegion } from '#grader/scenarios/mvcc/mvcc-region';
 import { committed, lockedBy, storedValue } from '#grader/scenarios/mvcc/records';
 import { percolator } from '#grader/suites/references';
@@ -61,7 +61,7 @@ export const concurrentCommits = gradedTest('lab4b', 'concurrent-commits', {
     if (isLocked) context.cover('the other transaction got the lock');
     const lock = isLocked ? [lockedBy('k', 7n), storedValue('k', 'by 7', 7n)] : [];
     const expected = MemTree.empty().apply([value, committed('k', WriteKind.Put, 5n, 6n), ...lock]);
-    const differences = compareDisks(withGarbageOf(tree, expected, context.overlooked), tree);
+    const differences = compareDisks(expected, tree, context.overlooked);
     const reported = isLocked ? 'no errors: transaction 7 has the lock' : 'an error';
     const outcome = `The response to the prewrite had ${reported}.`;
     check(

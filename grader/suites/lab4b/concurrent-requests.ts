@@ -5,7 +5,7 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { indented } from '#grader/scenarios/describe';
 import { Draws } from '#grader/scenarios/draws';
-import { compareDisks, withGarbageOf } from '#grader/scenarios/mvcc/compare-records';
+import { compareDisks } from '#grader/scenarios/mvcc/compare-records';
 import { MvccRegion, describeRecords } from '#grader/scenarios/mvcc/mvcc-region';
 import { unlocked } from '#grader/scenarios/mvcc/records';
 import { EMPTY_REGION, type RegionModel, recordsOf } from '#grader/scenarios/mvcc/region-model';
@@ -54,8 +54,8 @@ const regionModel = (overlooked: Overlooked): SequentialModel<RegionModel, Input
     if (input.kind === 'disk') {
       if (output === undefined) return region;
       const found = output.found as MemTree;
-      const expected = withGarbageOf(found, MemTree.empty().apply(recordsOf(region)), overlooked);
-      return compareDisks(expected, found).length === 0 ? region : ILLEGAL;
+      const expected = MemTree.empty().apply(recordsOf(region));
+      return compareDisks(expected, found, overlooked).length === 0 ? region : ILLEGAL;
     }
     const { region: after, answer } = executeOnModel(region, input, output?.found, overlooked);
     return output === undefined || sameResponse(HANDLER_OF[input.kind], answer, output.found, overlooked)

@@ -2,7 +2,7 @@ import { type AnyNode, type Node, parse } from 'acorn';
 import { analyze } from 'eslint-scope';
 
 import type { CodePlace } from '#harness/workers/loader/code-place';
-import { childrenOf } from '#harness/workers/loader/syntax-tree';
+import { mapParents } from '#harness/workers/loader/syntax-tree';
 
 /** One use of something that a module does not declare itself. */
 export interface Dependency extends CodePlace {
@@ -22,8 +22,7 @@ export interface Dependency extends CodePlace {
  */
 export function findDependencies(code: string): readonly Dependency[] {
   const program = parse(code, { ecmaVersion: 2024, locations: true, ranges: true, allowReturnOutsideFunction: true });
-  const parents = new Map<Node, AnyNode | undefined>([[program, undefined]]);
-  for (const node of parents.keys()) for (const child of childrenOf(node)) parents.set(child, node as AnyNode);
+  const parents = mapParents(program);
   const scopes = analyze(program as never, { ecmaVersion: 2022, nodejsScope: true, impliedStrict: true });
   return scopes
     .globalScope!.through.map(({ identifier }) => describe(identifier as never, parents))

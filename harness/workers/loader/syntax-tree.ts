@@ -5,6 +5,13 @@ export function childrenOf(node: Node): readonly AnyNode[] {
   return Object.values(node).flat().filter(isNode);
 }
 
+/** Each node of a tree with its parent. A parent comes before its children. */
+export function mapParents(root: AnyNode): ReadonlyMap<AnyNode, AnyNode | undefined> {
+  const parents = new Map<AnyNode, AnyNode | undefined>([[root, undefined]]);
+  for (const node of parents.keys()) for (const child of childrenOf(node)) parents.set(child, node);
+  return parents;
+}
+
 function isNode(value: unknown): value is AnyNode {
   return typeof (value as Partial<AnyNode> | null | undefined)?.type === 'string';
 }

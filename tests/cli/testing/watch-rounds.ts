@@ -28,7 +28,15 @@ process.on('message', (save: number) => {
     const shown = failing && { ...failing.test, cpuSeconds: 0, explanation: failing.explanation };
     process.send!({ save, shown: shown ?? null });
   };
-  const listener = { running: ignore, finished: ignore, preview: ignore, add: ignore, checked: ignore, show };
+  const listener = {
+    running: ignore,
+    finished: ignore,
+    preview: ignore,
+    add: ignore,
+    checked: ignore,
+    spinning: ignore,
+    show,
+  };
   const { signal } = round;
   new WatchRound(watched, pool.nextRound(), listener, signal).run(walk).catch((error: unknown) => {
     if (!signal.aborted) throw error;

@@ -1,7 +1,7 @@
 import { type AnyNode, type Program, parse } from 'acorn';
 import { type Variable, analyze } from 'eslint-scope';
 
-import { childrenOf } from '#harness/workers/loader/syntax-tree';
+import { mapParents } from '#harness/workers/loader/syntax-tree';
 
 import type { Use } from './tables';
 
@@ -16,12 +16,11 @@ export class ModuleSyntax {
   /** The identifiers that the module does not declare. */
   readonly globals: ReadonlySet<AnyNode>;
   /** Each node with its parent. */
-  readonly parents = new Map<AnyNode, AnyNode | undefined>();
+  readonly parents: ReadonlyMap<AnyNode, AnyNode | undefined>;
 
   constructor(code: string) {
     this.program = parse(code, { ecmaVersion: 'latest', sourceType: 'module', locations: true, ranges: true });
-    this.parents.set(this.program, undefined);
-    for (const node of this.parents.keys()) for (const child of childrenOf(node)) this.parents.set(child, node);
+    this.parents = mapParents(this.program);
     const { globalScope } = analyze(this.program as never, { ecmaVersion: 2022, sourceType: 'module' });
     this.variables = globalScope!.childScopes[0]!.variables;
     this.globals = new Set(globalScope!.through.map(({ identifier }) => identifier as AnyNode));
