@@ -1,4 +1,5 @@
 import type { HeldValues } from '#sql/limits/held-values';
+import { checkValueSize, isStringOverflow, valueTooLarge } from '#sql/limits/value-size';
 import type { BinaryOperator } from '#sql/parser/ast';
 import { Decimal } from '#kit/sql/decimal';
 import { convert, needsConversion, toDouble } from '#sql/values/convert';
@@ -82,7 +83,9 @@ export function deriveExpression(
   if (!isConstant) return found;
   try {
     return constant(evaluate([]), type);
-  } catch {
+  } catch (error) {
+    // Each enclosing operation would try again, and each try takes seconds.
+    if (isStringOverflow(error)) throw valueTooLarge();
     // Constant folding failed. Keep the expression, so that the error surfaces only if a row is evaluated. A store has
     // no session, so it might not fail.
     return { ...found, needsSession: true };
@@ -92,13 +95,14 @@ export function deriveExpression(
 /**
  * Makes an expression the holder of its values: see `HeldValues`. A constant holds its value from now on.
  * @param consumed the operands whose values are no longer needed when the expression has its own
- * @throws SqlError ER_OUT_OF_SORTMEMORY if there is no room for a constant
+ * @throws SqlError if a constant exceeds the limit of a value, or if there is no room for it
  */
 export function counted(expression: Expression, held: HeldValues, consumed: readonly Expression[] = []): Expression {
   const { type, evaluate, isConstant, isParameter } = expression;
   // A parameter is part of the statement, whose size has its own limit.
   if (isParameter === true || (!isString(type) && consumed.length === 0)) return expression;
   const hold = (value: Value): Value => {
+    checkValueSize(value, type);
     for (const operand of consumed) held.release(operand);
     held.hold(holder, value);
     return value;

@@ -2,6 +2,7 @@
 import { Decimal } from '#kit/sql/decimal';
 import { sqlError } from '#kit/sql/errors';
 import type { Row, Value } from '#kit/sql/value';
+import { VALUE_BYTES_MAX } from '#sql/limits/value-size';
 import { hashKeyOf, rowComparator } from '#sql/values/compare';
 import { toBinary } from '#sql/values/convert';
 import { JSON_TYPE, jsonOfValue } from '#sql/values/json-text';
@@ -13,7 +14,6 @@ import type { Expression } from './expression';
 import { stringForm } from './strings';
 import { warn } from './warnings';
 
-const LIST_BYTES_MAX = 64 * 1024 * 1024;
 /** If `group_concat_max_len` is greater, clients see a `TEXT` or a `BLOB`. */
 const VARCHAR_BYTES_MAX = 512;
 
@@ -56,7 +56,7 @@ interface ListFormat {
 
 export function groupConcat(operands: readonly Expression[], separator: string, session?: SessionContext): ListFormat {
   const { type, read, write, collation } = stringForm(operands, 'group_concat');
-  const bytesMax = Math.min(LIST_BYTES_MAX, Number(session?.variable('group_concat_max_len', true) ?? Infinity));
+  const bytesMax = Math.min(VALUE_BYTES_MAX, Number(session?.variable('group_concat_max_len', true) ?? Infinity));
   const between = read(separator, TEXT);
   return {
     type:

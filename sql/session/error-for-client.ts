@@ -2,6 +2,7 @@ import { NotCommitted, OutcomeUnknown } from '#cluster/client/transactions/trans
 import { TypeKVError } from '#kit/errors';
 import { Unavailable } from '#kit/unavailable';
 import { SqlError, conflict, sqlError } from '#kit/sql/errors';
+import { isStringOverflow, valueTooLarge } from '#sql/limits/value-size';
 import { tooDeep } from '#sql/parser/expression-depth';
 
 /**
@@ -22,6 +23,7 @@ export function errorForClient(error: unknown): SqlError {
   if (error instanceof TypeKVError && error.code === 'InvalidArgument')
     return sqlError('ER_TRANS_CACHE_FULL', `Too large: ${error.message}`);
   if (isStackOverflow(error)) return tooDeep('the statement and its views are nested too deeply. Simplify them');
+  if (isStringOverflow(error)) return valueTooLarge();
   return sqlError('ER_UNKNOWN_ERROR', `Internal error: ${error instanceof Error ? error.message : String(error)}`);
 }
 

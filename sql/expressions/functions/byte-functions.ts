@@ -20,10 +20,8 @@ function hash(digest: (message: Uint8Array) => Uint8Array): SqlFunction {
 }
 
 const DIGITS = '0123456789ABCDEF';
-const HEX_BYTES_MAX = 64 * 1024 * 1024;
 
-function hexOfBytes(bytes: Uint8Array): string | null {
-  if (bytes.length > HEX_BYTES_MAX) return null;
+function hexOfBytes(bytes: Uint8Array): string {
   const units = new Uint8Array(2 * bytes.length);
   for (let i = 0; i < bytes.length; i++) {
     units[2 * i] = DIGITS.charCodeAt(bytes[i]! >> 4);

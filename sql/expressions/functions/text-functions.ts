@@ -2,6 +2,7 @@
 import { SCALE_MAX } from '#kit/sql/decimal';
 import { sqlError } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
+import { VALUE_BYTES_MAX } from '#sql/limits/value-size';
 import { DOUBLE, decimalType, isExact, isTemporal } from '#sql/values/sql-type';
 
 import { toIntegerArgument } from '../arithmetic';
@@ -26,7 +27,7 @@ import { type SqlFunction, ofStrings } from './define-function';
 /** The most characters that `REPEAT`, `SPACE` and the padding functions return. */
 const REPEATED_MAX = 16 * 1024 * 1024;
 /** The most characters that other functions return. */
-export const LENGTH_MAX = 64 * 1024 * 1024;
+export const LENGTH_MAX = VALUE_BYTES_MAX;
 
 /** As in MySQL, a result that is too long becomes NULL. */
 export function limited(length: number, max: number, session: SessionContext, build: () => string): string | null {

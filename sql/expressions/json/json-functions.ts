@@ -63,15 +63,16 @@ function textLike([document]: readonly Expression[]): SqlType {
   return document!.type.kind === 'text' ? stringForm([document!], 'json').type : SYSTEM_TEXT;
 }
 
-/** Each path can select the whole document, so the result is measured while it grows. */
+/** Each selected item can be as large as the document, so the result is measured while it grows. */
 function extracted(json: Json, paths: readonly Path[], session: SessionContext): string | null {
   const parts: string[] = [];
   let length = 0;
   for (const { select } of paths) {
-    const items = select(json);
-    if (items.length === 0) continue;
-    parts.push(items.map(printJson).join(', '));
-    length += parts.at(-1)!.length;
+    for (const item of select(json)) {
+      parts.push(printJson(item));
+      length += parts.at(-1)!.length;
+      if (length > LENGTH_MAX) break;
+    }
     if (length > LENGTH_MAX) break;
   }
   if (parts.length === 0) return null;
