@@ -1,6 +1,6 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 
-import { replaceFile } from '#server/system/files';
+import { writeDurably } from '#server/system/files';
 import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
 
@@ -21,7 +21,6 @@ export class PositionFile {
 
   /** Replaces the file atomically, so that a crash leaves either the old or the new position. */
   write(position: bigint): void {
-    writeFileSync(`${this.path}.new`, `${position}\n`);
-    replaceFile(`${this.path}.new`, this.path);
+    writeDurably(this.path, `${position}\n`);
   }
 }

@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseListenAddress } from '#server/grpc/listen-address';
 import { DATA_FORMAT, formatProblem } from '#kit/data-format';
@@ -8,7 +8,7 @@ import { makeFolder } from '#kit/engines/make-folder';
 import { ClusterError } from '#server/system/cluster-error';
 import type { ClusterFile, SchedulerRecord } from './cluster-record';
 import { networkIn, networkJson } from './network-record';
-import { replaceFile, syncFolder } from '#server/system/files';
+import { writeDurably } from '#server/system/files';
 import { isIdentity } from '#cluster/cluster-identity';
 
 const NAME = 'cluster.json';
@@ -108,9 +108,7 @@ export function writeClusterFile(directory: string, cluster: ClusterFile): void 
   };
   try {
     makeFolder(directory);
-    writeFileSync(`${file}.new`, `${JSON.stringify(content, undefined, 2)}\n`, { flush: true });
-    replaceFile(`${file}.new`, file);
-    syncFolder(directory);
+    writeDurably(file, `${JSON.stringify(content, undefined, 2)}\n`);
   } catch (error) {
     throw new ClusterError(
       withRemedy(`${directory} cannot be written to: ${(error as Error).message}`, OTHER_DIRECTORY),

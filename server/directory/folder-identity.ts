@@ -3,7 +3,7 @@
  * checked before the data are opened. Earlier releases ignore it.
  */
 import { randomBytes } from 'node:crypto';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   folderProblem,
@@ -17,7 +17,7 @@ import { decodeText } from '#kit/decode-text';
 import { LAB_FILES } from '#kit/engines/level-files/format-file';
 import { makeFolder } from '#kit/engines/make-folder';
 import { TypeKVError } from '#kit/errors';
-import { replaceFile, syncFolder } from '#server/system/files';
+import { writeDurably } from '#server/system/files';
 import type { ClusterFile } from './cluster-record';
 
 const NAME = 'identity.json';
@@ -78,9 +78,7 @@ export function markFolder(folder: string, { cluster, storeId }: StoreIdentity):
   const file = join(folder, NAME);
   try {
     makeFolder(folder);
-    writeFileSync(`${file}.new`, `${JSON.stringify({ cluster, storeId })}\n`, { flush: true });
-    replaceFile(`${file}.new`, file);
-    syncFolder(folder);
+    writeDurably(file, `${JSON.stringify({ cluster, storeId })}\n`);
   } catch (error) {
     throw new TypeKVError('DiskError', `${folder} cannot be written to: ${(error as Error).message}`);
   }

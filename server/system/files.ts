@@ -133,6 +133,24 @@ export function overwriteFile(file: string, content: string | Uint8Array): void 
   retryWhileInUse(() => writeFileSync(file, content), FILE_CALLS);
 }
 
+interface DurableOptions {
+  /** The path of the file while it is written, in the same folder. Default: its own path with `.new`. */
+  readonly temporary?: string;
+  /** The permissions. Default: those of any new file. */
+  readonly mode?: number;
+}
+
+/**
+ * Creates or replaces a file. A crash or a power failure leaves the old content or the new one, never a part of it.
+ * @throws Error of the file system
+ */
+export function writeDurably(file: string, content: string | Uint8Array, options: DurableOptions = {}): void {
+  const { temporary = `${file}.new`, mode } = options;
+  writeFileSync(temporary, content, { mode, flush: true });
+  replaceFile(temporary, file);
+  syncFolder(dirname(file));
+}
+
 /**
  * Replaces the content of an existing file, or of the target of a link. If the disk is full, the old content stays.
  * @throws Error of the file system
@@ -143,8 +161,7 @@ export function rewriteFile(file: string, content: string | Uint8Array): void {
   // A rename would also replace a read-only file.
   accessSync(target, constants.W_OK);
   try {
-    writeFileSync(temporary, content, { mode: statSync(target).mode, flush: true });
-    replaceFile(temporary, target);
+    writeDurably(target, content, { temporary, mode: statSync(target).mode });
   } finally {
     discardFiles(temporary);
   }
