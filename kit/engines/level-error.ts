@@ -26,7 +26,16 @@ interface LevelError {
 /** Whether LevelDB refused to open a database because it is open already. It also accepts a `levelError`. */
 export function isLocked(error: unknown): boolean {
   const { cause, code } = error as LevelError;
-  return (cause?.code ?? code) === 'LEVEL_LOCKED';
+  return (cause?.code ?? code) === 'LEVEL_LOCKED' && !lacksLocks(error);
+}
+
+/** classic-level reports every failed call to lock as a held lock. On POSIX, only EAGAIN and EACCES mean that. */
+const NO_LOCKS = /IO error: lock .*\/LOCK: (?!Resource temporarily unavailable|Permission denied|already held)/s;
+
+/** Whether LevelDB refused to open a database because its drive cannot lock files. */
+export function lacksLocks(error: unknown): boolean {
+  const { cause, message } = error as LevelError;
+  return NO_LOCKS.test(cause?.message ?? message);
 }
 
 /** Node names the code of an error. LevelDB has only the text of the C library, or that of Windows. */
@@ -42,6 +51,7 @@ const REMEDIES: readonly (readonly [cause: RegExp, remedy: string])[] = [
   ],
   [/\bE[MN]FILE: |Too many open files/, 'raise the limit of open files (ulimit -n)'],
   [/\bENOMEM: |Cannot allocate memory/, 'free some memory'],
+  [NO_LOCKS, 'move the directory to a drive that can lock files, such as a local disk'],
 ];
 
 /**

@@ -6,18 +6,14 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { ClassicLevel } from 'classic-level';
-
-import { isLocked } from '#kit/engines/level-error';
+import { isLocked, lacksLocks } from '#kit/engines/level-error';
+import { LOCKED_FILE, openDatabase } from '#kit/engines/level-files/open-database';
 import { makeFolder } from '#kit/engines/make-folder';
 
 import { discardFiles } from './files';
 import { listNames } from './list-files';
 
-/** The file that LevelDB locks. It is never removed: two processes could then lock two files with this name. */
-const LOCKED_FILE = 'LOCK';
-
-/** The names of all other files of LevelDB. */
+/** The names of all files of LevelDB, except for the locked one. */
 const DATABASE_FILE = /^(CURRENT|LOG|LOG\.old|MANIFEST-\d+|\d+\.(log|ldb|dbtmp))$/;
 
 export interface ProcessLock {
@@ -25,7 +21,7 @@ export interface ProcessLock {
 }
 
 /**
- * @param folder a real path. It is created if necessary, and may have other files
+ * @param folder is created if necessary, and may have other files
  * @throws Error of LevelDB or the file system. `isLocked` tells whether the lock is held already
  */
 export async function takeLock(folder: string): Promise<ProcessLock> {
@@ -34,7 +30,7 @@ export async function takeLock(folder: string): Promise<ProcessLock> {
   // not be opened here: closing it would release a lock that this process holds.
   if (!existsSync(join(folder, LOCKED_FILE))) writeFileSync(join(folder, LOCKED_FILE), '', { flag: 'a' });
   const database = await openDatabase(folder).catch((error: unknown) => {
-    if (isLocked(error)) throw error;
+    if (isLocked(error) || lacksLocks(error)) throw error;
     // A power failure can damage the empty database.
     discardDatabase(folder);
     return openDatabase(folder);
@@ -45,12 +41,6 @@ export async function takeLock(folder: string): Promise<ProcessLock> {
       if (existsSync(folder)) discardDatabase(folder);
     },
   };
-}
-
-async function openDatabase(folder: string): Promise<ClassicLevel> {
-  const database = new ClassicLevel(folder);
-  await database.open();
-  return database;
 }
 
 /** This cannot take the lock from anybody: at worst, they have to open the database again. */
