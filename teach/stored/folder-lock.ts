@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { print } from '#cli/print';
 import { count, fields, text } from '#grader/shapes';
 import { UsageError } from '#grader/usage-error';
-import { diskRemedy, isLocked } from '#kit/engines/level-error';
+import { diskRemedy, isLocked, lacksLocks } from '#kit/engines/level-error';
 import { makeFolder } from '#kit/engines/make-folder';
 import { visibleText } from '#kit/visible-text';
 import { discardFiles, realPath } from '#server/system/files';
@@ -22,9 +22,6 @@ const HOLDER_FILE = 'holder.json';
 /** A command that has just taken the lock needs a moment to write its name. */
 const TRIES = 5;
 const PAUSE_MS = 100;
-
-/** LevelDB reports every failed call to lock as a held lock. These are the words of a drive that has no locks. */
-const NO_LOCKS = /No locks available|not supported|not implemented/i;
 
 interface Holder {
   readonly command: string;
@@ -95,10 +92,10 @@ async function lockResults(out: string, folder: string): Promise<ProcessLock | u
       return await takeLock(realPath(folder));
     } catch (thrown) {
       const error = ((thrown as Error).cause ?? thrown) as Error;
-      const remedy = diskRemedy(error.message);
+      const remedy = isLocked(error) || lacksLocks(error) ? undefined : diskRemedy(error.message);
       if (remedy !== undefined) throw new UsageError(`Cannot lock ${folder}: ${remedy}, then try again.`);
       if (tries === TRIES) {
-        if (isLocked(error) && !NO_LOCKS.test(error.message))
+        if (isLocked(error))
           throw new UsageError(`${inUse(out, readHolder(folder))} Wait until it has ended, or stop it.`);
         print(`${out} cannot be locked (${error.message}). Make sure that no other command writes it now.`);
         return undefined;

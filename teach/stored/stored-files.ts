@@ -1,5 +1,5 @@
 /** Reads and writes the files that `class`, `exam` and `term` keep for later runs. */
-import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 
 import { measureJson } from '#grader/json-text';
@@ -8,7 +8,7 @@ import { UsageError } from '#grader/usage-error';
 import { tryDecode } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 import { visibleText } from '#kit/visible-text';
-import { replaceFile } from '#server/system/files';
+import { writeDurably } from '#server/system/files';
 
 /** Our files have about ten levels. Unknown fields are written again, and `JSON.stringify` is recursive. */
 const LEVELS_MAX = 100;
@@ -53,8 +53,7 @@ export function readStoredJson<Content>(file: string, check: Check, remedy: stri
 /** Writes a file atomically, so that neither an interrupted run nor a power failure leaves a part of it. */
 export function writeWhole(file: string, content: string | Uint8Array): void {
   makeFolder(dirname(file));
-  writeFileSync(unfinishedName(file), content, { flush: true });
-  replaceFile(unfinishedName(file), file);
+  writeDurably(file, content, { temporary: unfinishedName(file) });
 }
 
 /** The name that a file has while `writeWhole` writes it. */
