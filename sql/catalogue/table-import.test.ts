@@ -130,3 +130,19 @@ test('views, collations and constraints come with the tables, and an unfinished 
   };
   await clock.run(run());
 });
+
+test(
+  'a table with AUTO_INCREMENT and without a primary key is imported, although it uses the counter of no table',
+  withTarget(async ({ clock, session, newImport }) => {
+    const insert = 'INSERT INTO log VALUES (NULL)';
+    const source = await cluster(clock, ['CREATE TABLE log (n INT AUTO_INCREMENT, KEY (n))', insert]);
+    await source.node.stop();
+    const snapshot = await source.client.begin();
+    const tables = newImport(decodeSchema(await snapshot.get(SCHEMA_KEY)));
+    await tables.begin(false);
+    await tables.write((await snapshot.scan({ limit: 100 })).filter(({ key }) => belongsToTable(key)));
+    await tables.publish();
+    await session.run(insert);
+    expect(await session.run('SELECT COUNT(DISTINCT n) FROM log')).toBe('2');
+  }),
+);

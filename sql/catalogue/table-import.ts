@@ -1,6 +1,6 @@
 import { Backoff } from '#cluster/client/backoff';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
-import { concatBytes } from '#kit/bytes';
+import { concatBytes, equalBytes } from '#kit/bytes';
 import { decodeUint64, encodeUint64 } from '#kit/codec/uint64';
 import type { KeyValue } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
@@ -8,6 +8,7 @@ import { SqlError } from '#kit/sql/errors';
 import { catalogueKey, tablePrefix } from '#kit/sql/keys';
 import type { Schema, SchemaJob } from '#kit/sql/schema';
 
+import { counterKey } from './auto-id-allocator';
 import { EarlierServers } from './earlier-servers';
 import { type CatalogueAccess, isAnyBehind, startTimeMs, readLeases, untilLoaded } from './leases';
 import { SCHEMA_KEY, decodeSchema, encodeSchema, findTable, findView, isSameName } from './schema';
@@ -88,6 +89,8 @@ export class TableImport {
       if ((await this.storedOffset(transaction)) !== this.offset)
         throw refused('another import of the same tables has finished');
       for (const { key, value } of entries) {
+        // The counter 0 numbers rows of several tables. This cluster keeps its own, and inserts skip used numbers.
+        if (equalBytes(key, counterKey(0))) continue;
         const found = tableKeyOf(key);
         if (found === undefined || found.id < 1 || found.id >= this.imported.nextTableId)
           throw refused('an entry of SQL belongs to no table of its schema');
