@@ -51,6 +51,7 @@ interface Counter {
 class TableAlteration {
   readonly counter: Counter | undefined;
   private readonly next: Table;
+  private readonly isRebuild: boolean;
   private readonly notes = new Notes();
   /** The ids of the table, and of its parents and children before and after the change. */
   private readonly family: readonly number[];
@@ -66,6 +67,7 @@ class TableAlteration {
     const to = changes.flatMap((change) => (change.kind === 'rename' ? [change.to] : [])).at(-1);
     const place = to === undefined ? old : { database: databaseNamed(schema, context.databaseOf(to)), name: to.name };
     this.next = alteredTable(old, { changes, place, nowMs: context.nowMs, notes: this.notes });
+    this.isRebuild = changes.some(({ kind }) => kind === 'rebuild');
     this.counter = autoIncrementColumn(this.next) === undefined ? undefined : counter;
     this.family = [...new Set([...relatedTableIds(schema, old), ...relatedTableIds(schema, this.next)])];
     requireIdle(schema, this.family);
@@ -92,6 +94,7 @@ class TableAlteration {
       old.indexes.some((index) => index.id === id && !isSameValue(index.prefixLengths, prefixLengths)),
     );
     return (
+      this.isRebuild ||
       changesValues ||
       indexesHidden ||
       changesEntries ||

@@ -101,6 +101,8 @@ export type TableChange =
   | { readonly kind: 'collation'; readonly collation: string }
   /** `CONVERT TO CHARACTER SET`: sets the collation of the table and of all its text columns. */
   | { readonly kind: 'convert'; readonly collation: string }
+  /** `FORCE`: copies the table, which builds its indexes again from its rows. */
+  | { readonly kind: 'rebuild' }
   /** A clause of the list in `ignored.ts`. */
   | { readonly kind: 'nothing' };
 

@@ -36,7 +36,7 @@ export const IGNORED = {
   alterMethod: {
     place: 'ALTER TABLE',
     reason: 'The server chooses how it changes a table. The result is the same.',
-    clauses: ['ALGORITHM', 'LOCK', 'FORCE', 'DISABLE KEYS', 'ENABLE KEYS'],
+    clauses: ['ALGORITHM', 'LOCK', 'DISABLE KEYS', 'ENABLE KEYS'],
   },
   dropBehavior: { place: 'DROP', reason: 'MySQL ignores them after DROP, too.', clauses: ['RESTRICT', 'CASCADE'] },
   viewOptions: {

@@ -48,6 +48,7 @@ function parseChanges(parser: ExpressionParser, options: TableOptions): TableCha
   if (tokens.accept('RENAME')) return [parseRename(tokens)];
   if (tokens.accept('ALTER')) return [parseNewDefault(parser)];
   if (tokens.accept('CONVERT', 'TO')) return [parseConversion(tokens)];
+  if (tokens.accept('FORCE')) return [{ kind: 'rebuild' }];
   const verb = tokens.acceptOneOf('CHANGE', 'MODIFY');
   if (verb !== undefined) return [parseModification(parser, verb)];
   if (acceptAlterMethod(tokens)) return [];
