@@ -178,6 +178,12 @@ export function byteSize(text: string): number {
   return value;
 }
 
+/** The inverse of `byteSize`, with the largest unit that needs no rounding. */
+export function printByteSize(bytes: number): string {
+  const [unit, size] = Object.entries(UNITS).findLast(([, unitBytes]) => bytes % unitBytes === 0)!;
+  return `${bytes / size}${unit}`;
+}
+
 export function fileOption(): Option {
   return new Option(
     '--file <file>',

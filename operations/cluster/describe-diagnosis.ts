@@ -1,4 +1,5 @@
 /** Puts a diagnosis into words. It decides nothing: see `server/supervisor/diagnosis.ts`. */
+import { printByteSize } from '#cli/options';
 import { shellCommand } from '#grader/shell-command';
 import type { ClusterFile } from '#server/directory/cluster-record';
 import type { StoreStatus } from '#server/supervisor/cluster-status';
@@ -130,8 +131,17 @@ function describeJoin(at: string, isHere: boolean, { directory, record, code }: 
     ...(code?.options ?? []),
     ...engine,
     ...options,
+    ...settingsToRepeat(record),
   ]);
   return `To join again from a new directory, run${code ? '' : ', with your --solution'}: ${command}`;
+}
+
+/** The options for the settings that a new directory does not learn from the cluster when it joins. */
+export function settingsToRepeat({ scheduler, avoidsLeases }: ClusterFile): string[] {
+  const options: string[] = [];
+  if (scheduler?.regionMaxBytes !== undefined) options.push('--region-size', printByteSize(scheduler.regionMaxBytes));
+  if (avoidsLeases) options.push('--raft', 'read-index');
+  return options;
 }
 
 function recoverCommand(copied: readonly number[], reader: Reader): string {

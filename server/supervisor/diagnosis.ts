@@ -113,21 +113,24 @@ function repair({ stores, scheduler }: Situation, starts: readonly Step[]): Pick
   const lost = ids(here.filter(({ condition }) => condition === 'lost'));
   const running = stores.filter(({ condition }) => condition === 'running');
   const own = running.find(({ isHere }) => isHere);
-  const rejoin = (gone: readonly number[], on: number, isHere: boolean): Step[] => [
-    ...gone.map((store): Step => ({ kind: 'remove', store, on })),
-    { kind: 'join', at: on, isHere },
-  ];
+  const removals = (gone: readonly number[], on: number): Step[] =>
+    gone.map((store) => ({ kind: 'remove', store, on }));
   if (own === undefined) {
     // To replace a store, its machine must run. A machine that cannot run any store must join again.
     const intact = ids(here.filter(({ condition }) => condition === 'intact'));
     if (intact.length > 0) return { steps: [{ kind: 'start', stores: intact }, ...starts] };
     if (here.length === 0 || here.some(({ condition }) => condition === 'down')) return { steps: starts };
-    return { steps: [...starts, ...rejoin(lost, running[0]!.id, true)] };
+    // The process of a removed store can still run, and have the port that the new store needs.
+    const stop: Step = { kind: 'stop', on: here[0]!.id };
+    const at = running[0]!.id;
+    return { steps: [...starts, ...removals(lost, at), stop, { kind: 'join', at, isHere: true }] };
   }
   if (scheduler === undefined) return { steps: lost.length === 0 ? starts : [...starts, { kind: 'export' }] };
   const steps = [...starts, ...lost.map((store): Step => ({ kind: 'replace', store }))];
   const gone = starts.flatMap((step) => (step.kind === 'start' ? step.stores : []));
-  return { steps, ...(gone.length > 0 && { ifGone: { stores: gone, steps: rejoin(gone, own.id, false) } }) };
+  if (gone.length === 0) return { steps };
+  const join: Step = { kind: 'join', at: own.id, isHere: false };
+  return { steps, ifGone: { stores: gone, steps: [...removals(gone, own.id), join] } };
 }
 
 /**

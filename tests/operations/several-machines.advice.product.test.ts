@@ -40,7 +40,7 @@ async function type(machine: string, command: string, answer?: string): Promise<
 
 async function succeed(machine: string, command: string): Promise<string> {
   const result = await type(machine, command);
-  expect({ command, ...result }).toMatchObject({ status: 0 });
+  if (result.status !== 0) throw new Error(`${command} ended with status ${result.status}:\n${result.text}`);
   return result.text;
 }
 
@@ -190,6 +190,20 @@ describe('two machines with one store each', () => {
     await stop('b');
     expect((await printed).stderr).toContain('Another cluster runs');
     expect((await type('b', 'cluster recover', 'n')).text).toContain(`another cluster answers at ${address}`);
+  });
+});
+
+describe('three machines with one store each', () => {
+  withCluster(1, ['b', 'c']);
+
+  test('a machine whose store was removed while it was off stops, and joins again', async () => {
+    await start('a', 'b');
+    await succeed('a', `cluster remove-store ${storesOf('c')[0]}`);
+    await start('c');
+    const advice = await succeed('c', 'cluster status');
+    const withSolution = advice.replace(/, with your --solution(.*)/, '$1 --solution reference');
+    expect(await follow('c', withSolution)).toEqual(['stop', 'join']);
+    await untilReplicated('a', 3);
   });
 });
 
