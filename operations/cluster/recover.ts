@@ -10,13 +10,23 @@ import { EMPTY_BYTES } from '#kit/bytes';
 import type { KeyRange } from '#kit/engine';
 import { quantity } from '#kit/quantity';
 import { printRange } from '#kit/store/region';
+import type { ClusterFile } from '#server/directory/cluster-record';
 import { hasControlFile } from '#server/directory/control-file';
 import { planRecovery, type RecoveryPlan } from '#server/supervisor/recovery/recover-cluster';
 import type { RecordedSource, Source } from '#server/supervisor/recovery/open-directories';
 import { workDone } from '#server/system/waiting';
+import { type RecoveredTables, recoverTables } from '#sql/catalogue/recover-tables';
+import { quotedName } from '#sql/introspection/quote';
 
 import type { ActionFlags } from './ask-cluster';
-import { describeDiagnosis, describeSteps, nameStores, type Reader, SILENT_DISK } from './describe-diagnosis';
+import {
+  describeDiagnosis,
+  describeSteps,
+  nameStores,
+  type Reader,
+  settingsToRepeat,
+  SILENT_DISK,
+} from './describe-diagnosis';
 
 export interface RecoverFlags extends ActionFlags, EngineFlags {
   /** Copies of the directories of other machines. */
@@ -40,13 +50,16 @@ export async function recover(flags: RecoverFlags): Promise<ExitCode> {
       printError('Nothing was changed.');
       return EXIT.failed;
     }
-    const { storeId, address, entries } = await patiently(plan.write(), `${disks} to be copied`);
+    const writing = plan.write((store) => recoverTables(store, [...plan.lost, ...plan.incomplete]));
+    const { storeId, record, entries, report } = await patiently(writing, `${disks} to be copied`);
     print(
       `store ${storeId} is new and has all that was found: ${quantity(entries, 'entry', 'entries')}. ` +
         'The folders of the old stores stay.',
     );
     const hasOtherMachines = plan.diagnosis.ifGone !== undefined || given.length > 0;
-    for (const line of describeNextSteps(address, hasOtherMachines)) print(line);
+    for (const line of describeSettings(record)) print(line);
+    for (const line of describeNextSteps(record, hasOtherMachines)) print(line);
+    for (const line of describeTables(report)) print(line);
     return EXIT.pass;
   } finally {
     await plan.close();
@@ -58,12 +71,40 @@ export function needsCode(flags: RecoverFlags): boolean {
   return [flags.directory, ...(flags.with ?? [])].some((path) => engineOfCluster(path, flags).name !== 'level');
 }
 
-function describeNextSteps(address: string, hasOtherMachines: boolean): string[] {
+/** Each directory records only the settings of its own machine, so a lost one may have had others. */
+function describeSettings(record: ClusterFile): string[] {
+  const options = ['--replicas', record.scheduler!.replicas, ...settingsToRepeat(record)];
+  return [
+    `These settings were kept: ${options.join(' ')}`,
+    'If you had another --replicas, --region-size or --raft, repeat it at the start.',
+  ];
+}
+
+function describeTables({ tables, isSchemaInDoubt }: RecoveredTables): string[] {
+  const lines: string[] = [];
+  if (isSchemaInDoubt)
+    lines.push(
+      "SQL's schema may be old or lost. So tables may be missing, empty, or have an old definition. Restore such " +
+        'tables from your last export.',
+    );
+  if (tables.length > 0)
+    lines.push(
+      'These tables may lack writes, and their indexes may give wrong answers. Rebuild them before you use them ' +
+        '(see "Tables after a recovery" in the manual):',
+    );
+  const names = new Set(tables.map(({ database, name }) => `${quotedName(database)}.${quotedName(name)}`));
+  for (const name of names) lines.push(`  ALTER TABLE ${name} FORCE;`);
+  return lines;
+}
+
+function describeNextSteps(record: ClusterFile, hasOtherMachines: boolean): string[] {
   if (!hasOtherMachines) return ['Start the cluster, then add stores with npx typekv cluster add-store.'];
+  const [address] = record.addresses.values();
+  const options = ['--detach', ...settingsToRepeat(record), '--directory', '.cluster-new'];
   return [
     'Start this machine with its usual command. Never start the old directories of the other machines again.',
     'To add another machine, run there, with its usual --solution, --listen and certificates: ' +
-      `npx typekv cluster join ${address} --detach --directory .cluster-new`,
+      `npx typekv cluster join ${address} ${options.join(' ')}`,
   ];
 }
 
@@ -118,7 +159,18 @@ function describeLosses({ unreadable, lost, incomplete }: RecoveryPlan): string[
     ...incomplete.map(
       (range) => `The last writes may be missing, and transactions may be incomplete: ${describe(range)}`,
     ),
+    ...describeUnlisted([...lost, ...incomplete]),
   ];
+}
+
+/** The losses that the disks cannot show. */
+function describeUnlisted(listed: readonly KeyRange[]): string[] {
+  if (listed.some(({ start = EMPTY_BYTES, end }) => start.length === 0 && end === undefined)) return [];
+  const ofBackups =
+    'If a directory is a backup or another older copy, any key may lack writes, and you must rebuild all tables of ' +
+    'SQL. The disks do not show this.';
+  if (listed.length === 0) return [ofBackups];
+  return ['A transaction that wrote a listed key can also lose its keys outside of the list.', ofBackups];
 }
 
 function describeDisplaced({ displaced }: RecoveryPlan): string[] {
@@ -131,7 +183,8 @@ function describeDisplaced({ displaced }: RecoveryPlan): string[] {
 /** Why the operator may not want this recovery. */
 function describeRisks(plan: RecoveryPlan): string[] {
   const needless =
-    'These disks have a majority of all replicas. If their machines can start again, no recovery is needed.';
+    'These disks have a majority of all replicas. If their machines can start again, no recovery is needed. ' +
+    'But never start a store from a backup.';
   return [
     ...describeDisplaced(plan),
     ...describeSilent(plan),

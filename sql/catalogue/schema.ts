@@ -10,6 +10,9 @@ export const SCHEMA_KEY = catalogueKey('schema');
 
 export const DEFAULT_DATABASE = 'test';
 
+/** An id has 16 bits. Those above this one are for second entries: see `Index.hasTwoEntries`. */
+export const INDEX_ID_MAX = 0x7fff;
+
 export const FIRST_SCHEMA: Schema = { version: 1, databases: [DEFAULT_DATABASE], tables: [], nextTableId: 1, jobs: [] };
 
 export function encodeSchema(schema: Schema): Uint8Array {

@@ -18,7 +18,7 @@ const TABLE_PREFIX = tablePrefix({ id: 0 });
 const decoder = new TextDecoder();
 
 /** The table of a row, an index entry or a counter, and the same key for another table. */
-function tableKeyOf(key: Uint8Array): { readonly id: number; withId(id: number): Uint8Array } | undefined {
+export function tableKeyOf(key: Uint8Array): { readonly id: number; withId(id: number): Uint8Array } | undefined {
   if (key[0] === TABLE_PREFIX[0] && key.length >= TABLE_PREFIX.length)
     return {
       id: new DataView(key.buffer, key.byteOffset).getUint32(1),
@@ -31,6 +31,11 @@ function tableKeyOf(key: Uint8Array): { readonly id: number; withId(id: number):
 /** Whether a key of SQL is a row, an index entry or a counter. The others are the schema and the state of programs. */
 export function belongsToTable(key: Uint8Array): boolean {
   return tableKeyOf(key) !== undefined;
+}
+
+/** The key under which an unfinished import has reserved its ids. */
+export function importKey(name: string): Uint8Array {
+  return catalogueKey(`import/${name}`);
 }
 
 /**
@@ -56,7 +61,7 @@ export class TableImport {
     private readonly imported: Schema,
     name: string,
   ) {
-    this.offsetKey = catalogueKey(`import/${name}`);
+    this.offsetKey = importKey(name);
     this.earlierServers = new EarlierServers(access);
   }
 

@@ -8,6 +8,7 @@ import type { StoredRow } from '#kit/sql/row-change';
 import type { Index, Table } from '#kit/sql/table';
 import type { Row, Value } from '#kit/sql/value';
 import { encodeKeyValue } from '#labs/lab6a/key-codec';
+import { INDEX_ID_MAX } from '#sql/catalogue/schema';
 import { collationOf } from '#sql/values/collations';
 
 /**
@@ -41,9 +42,6 @@ export function uniqueValue(value: Value, type: ColumnType, prefixLength = 0): V
 export function hasUniqueKeys({ isUnique, hasTwoEntries }: Index): boolean {
   return isUnique && hasTwoEntries !== true;
 }
-
-/** An id has 16 bits. Those above this one are for second entries: see `Index.hasTwoEntries`. */
-export const INDEX_ID_MAX = 0x7fff;
 
 export function secondEntriesId({ id }: Pick<Index, 'id'>): number {
   return id + INDEX_ID_MAX + 1;

@@ -2,9 +2,8 @@
 import { kindOf } from '#kit/sql/column-type';
 import { sqlError, unsupported } from '#kit/sql/errors';
 import { type Column, type Index, type Table, findIndex } from '#kit/sql/table';
-import { isSameName } from '#sql/catalogue/schema';
+import { INDEX_ID_MAX, isSameName } from '#sql/catalogue/schema';
 import type { IndexNode } from '#sql/parser/definition-nodes';
-import { INDEX_ID_MAX } from '#sql/rows/key-row';
 import { collationOf } from '#sql/values/collations';
 
 import { publicIdsOf } from './column-ids';

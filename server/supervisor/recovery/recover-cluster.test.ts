@@ -43,7 +43,10 @@ async function recoverCluster(place: string, ...given: string[]) {
   });
   const plan = await planRecovery(source(place), given.map(source));
   try {
-    return { ...plan, ...(plan.diagnosis.mayRecover ? await plan.write() : { storeId: undefined, entries: 0 }) };
+    return {
+      ...plan,
+      ...(plan.diagnosis.mayRecover ? await plan.write(async () => undefined) : { storeId: undefined, entries: 0 }),
+    };
   } finally {
     await plan.close();
   }
@@ -232,6 +235,12 @@ describe('with the directories of other machines', () => {
     const own = machine('0.6.0', 1, 'own', { scheduler: { founders: [2], initialized: new Set([1]), replicas: 3 } });
     await recoverCluster(own, machine('0.6.0', 2));
     expect(readClusterFile(own)!.scheduler!.regionMaxBytes).toBe(4096);
+  });
+
+  test('leases stay off if any directory has turned them off', async () => {
+    const own = machine('0.6.0', 1);
+    await recoverCluster(own, machine('0.6.0', 2, 'other', { avoidsLeases: true }));
+    expect(readClusterFile(own)!.avoidsLeases).toBe(true);
   });
 
   test('disks with all majorities are recovered without a loss, because their machines may be broken', async () => {

@@ -24,15 +24,19 @@ export interface RecoveryPlan extends Survey, Pick<Choice, 'lost' | 'incomplete'
   /** The stores that could not be read, and why. */
   readonly unreadable: ReadonlyMap<number, string>;
   /** Carries out the recovery. The diagnosis must allow it. */
-  write(): Promise<Recovery>;
+  write<Report>(repair: Repair<Report>): Promise<Recovery<Report>>;
   close(): Promise<void>;
 }
 
-export interface Recovery {
+/** Corrects the data of a higher layer in the new store, before that store becomes the cluster. */
+type Repair<Report> = (store: Engine) => Promise<Report>;
+
+export interface Recovery<Report> {
   /** The id of the new store, which holds all recovered data. */
   readonly storeId: number;
-  readonly address: string;
+  readonly record: ClusterFile;
   readonly entries: number;
+  readonly report: Report;
 }
 
 /** The new folders are written in this one, and then moved. So no cluster has ever used what it contains. */
@@ -58,9 +62,9 @@ export async function planRecovery(own: Source, given: readonly Source[] = []): 
     const members = await openDisks(sources, 'scheduler', opened);
     const { pieces, lost, incomplete } = chooseCopies(copiesOf(disks));
     const found = survey(sources, { disks, members }, await askStores(sources, members));
-    const write = (): Promise<Recovery> => {
+    const write = <Report>(repair: Repair<Report>): Promise<Recovery<Report>> => {
       assert(found.diagnosis.mayRecover, 'the diagnosis allows no recovery');
-      return writeCluster(sources, { disks, members: home.record.scheduler && members, pieces });
+      return writeCluster(sources, { disks, members: home.record.scheduler && members, pieces }, repair);
     };
     return { ...found, sources, unreadable: disks.unreadable, lost, incomplete, write, close };
   } catch (error) {
@@ -74,7 +78,11 @@ export async function planRecovery(own: Source, given: readonly Source[] = []): 
  * The new cluster has a new identity, so that it refuses the old stores and clients: they know writes and regions that
  * it does not have. The directory belongs to the old cluster until the last step, so an interruption loses nothing.
  */
-async function writeCluster(sources: readonly RecordedSource[], remains: Remains): Promise<Recovery> {
+async function writeCluster<Report>(
+  sources: readonly RecordedSource[],
+  remains: Remains,
+  repair: Repair<Report>,
+): Promise<Recovery<Report>> {
   const { directory, record, engine } = sources[0]!;
   const storeId = unusedId(directory, record);
   const unfinished = join(directory, UNFINISHED);
@@ -85,9 +93,11 @@ async function writeCluster(sources: readonly RecordedSource[], remains: Remains
     scheduler: engine(join(unfinished, 'scheduler')),
   };
   let entries: number;
+  let report: Report;
   try {
     for (const kind of KINDS) await target[kind].open();
     entries = await writeDisks(remains, target);
+    report = await repair(target.store);
   } finally {
     for (const kind of KINDS) await target[kind].close();
   }
@@ -107,7 +117,7 @@ async function writeCluster(sources: readonly RecordedSource[], remains: Remains
     identity,
   };
   writeClusterFile(directory, recovered);
-  return { storeId, address: recovered.addresses.get(storeId)!, entries };
+  return { storeId, record: recovered, entries, report };
 }
 
 /** A folder that `cluster.json` does not name may have data too, such as that of a recovery which was undone. */
@@ -119,7 +129,7 @@ function unusedId(directory: string, { addresses, removed = new Set() }: Cluster
 /** The new store takes the place of this machine's first store. */
 function recoveredFile(records: readonly ClusterFile[], storeId: number): ClusterFile {
   const known = records[0]!;
-  const { addresses, removed = new Set(), scheduler, network, avoidsLeases } = known;
+  const { addresses, removed = new Set(), scheduler, network } = known;
   const [oldId, address] = [...addresses][0]!;
   const ids = new Set([storeId]);
   // A machine that has joined knows the size of regions only if its own command named it.
@@ -128,7 +138,7 @@ function recoveredFile(records: readonly ClusterFile[], storeId: number): Cluste
     addresses: new Map([[storeId, address]]),
     basePortStore: storeId - portOffset(oldId, known),
     initialized: ids,
-    avoidsLeases,
+    avoidsLeases: records.some(({ avoidsLeases }) => avoidsLeases) || undefined,
     ranOwnCode: records.some(({ ranOwnCode }) => ranOwnCode) || undefined,
     removed: new Set([...removed, ...addresses.keys()]),
     scheduler: { replicas: addresses.size, ...scheduler, regionMaxBytes, founders: [storeId], initialized: ids },
