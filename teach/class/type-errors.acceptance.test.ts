@@ -45,6 +45,25 @@ async function checkSubmissions(sandbox: Sandbox | undefined): Promise<void> {
 
 test('each submission has its own type errors, whatever the others declare', () => checkSubmissions(undefined));
 
+test.each([
+  ['a declaration file', 'lab1/types.d.ts', 'type Id = string;'],
+  ['a declaration file beside the parts', 'types.d.ts', 'type Id = string;'],
+  ['a declaration file for another language', 'lab1/types.d.css.ts', 'type Id = string;'],
+  ['a comment in a global declaration', 'lab1/a.ts', 'declare /* mine */ global { type Id = string; }'],
+  ['an augmented module', 'lab1/a.ts', "declare/**/module '#kit/storage' { interface Mine {} }"],
+  ['a reference after a comment', 'lab1/a.ts', '/* mine */ /// <reference lib="dom" />'],
+  ['an import of global declarations', 'lab1/a.ts', "import '#kit/engines/level-files/snappyjs';"],
+])('%s does not change the errors of another submission', async (_, name, text) => {
+  const uses = "export type All = [Id, HTMLElement, import('#kit/storage').Mine, typeof import('snappyjs')];";
+  const submissions = new Map([
+    ['ann', new Map([[name, Buffer.from(text)]])],
+    ['ben', new Map([['lab1/a.ts', Buffer.from(uses)]])],
+  ]);
+  const selection = select({ parts: ['lab1'] }, EDITION);
+  const errors = await typeErrorsOf(submissions, { selection, sandbox: undefined });
+  expect(errors.get('ben')!.map((line) => /TS\d+/.exec(line)![0])).toEqual(['TS2304', 'TS2304', 'TS2694', 'TS2307']);
+});
+
 test('a file that is no code, or has a million empty lines, does not hide the errors of others', async () => {
   const texts = {
     utf16: Buffer.from('let a = 1;', 'utf16le'),

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative, sep } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { dirname, isAbsolute, join, relative, sep } from 'node:path';
 
 import { copyFiles, discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
@@ -52,6 +52,13 @@ export async function typeErrorsOf(
   return errors;
 }
 
+/** Matches the name of a declaration file. Unless it is a module, all of its names are global. */
+const DECLARATION_FILE = /\.d\.(?:[^/]*\.)?[cm]?ts$/i;
+/** Matches `declare global`, `declare module` and triple-slash references. A comment may hide the second word. */
+const GLOBAL_DECLARATION = /\bdeclare[^!-~]*(?:global|module|export|\/)|\/\/\/\s*</;
+/** Matches the declarations that every solution gets: the standard library, and the language of solutions. */
+const ALWAYS_INCLUDED = /\/(?:lib\/lib\.|harness\/language\/)[^/]*d\.ts$/;
+
 /**
  * Whether a submission must be type-checked alone, because it could change the type errors of others. That is the case
  * if it has global declarations, which apply to all files that are checked together. It is also the case for a solution
@@ -59,18 +66,26 @@ export async function typeErrorsOf(
  * names are global, too.
  */
 function changesOthers(files: Files): boolean {
-  return [...files.values()].some((bytes) =>
-    /\bdeclare\s+(?:global|module)\b|^[^\S\n\u2028\u2029]*\/\/\/\s*<|^export .*\btakeOver\b/m.test(
-      decodeSource(bytes) ?? '',
-    ),
-  );
+  return [...files].some(([name, bytes]) => {
+    const text = decodeSource(bytes) ?? '';
+    return DECLARATION_FILE.test(name) || GLOBAL_DECLARATION.test(text) || /^export .*\btakeOver\b/m.test(text);
+  });
+}
+
+/**
+ * Whether an import has led the compiler to global declarations in TypeKV or in a package.
+ * @param output has a line for each file that the compiler has read
+ */
+function importsGlobals(output: string): boolean {
+  const files = output.split(/\r?\n/).filter((line) => isAbsolute(line) && !ALWAYS_INCLUDED.test(line));
+  return files.some((file) => existsSync(file) && GLOBAL_DECLARATION.test(decodeSource(readFileSync(file)) ?? ''));
 }
 
 type Group = readonly (readonly [string, Files])[];
 
 /**
- * Type-checks a group of submissions. If the compiler fails, the group is bisected to isolate the submission that
- * caused it.
+ * Type-checks a group of submissions. If the compiler fails or meets global declarations, the group is bisected to
+ * isolate the submission that caused it.
  */
 async function check(
   group: Group,
@@ -101,7 +116,7 @@ async function checkTogether(
     );
     writeFileSync(join(home, 'tsconfig.json'), JSON.stringify(projectFor(folders, options)));
     const output = await compile(home, options.sandbox);
-    if (output === undefined) return undefined;
+    if (output === undefined || (group.length > 1 && importsGlobals(output))) return undefined;
     const errors = errorsIn(output, home);
     return group.map(([key], i) => {
       const folder = folders[i]! + sep;
@@ -148,7 +163,7 @@ function projectFor(folders: readonly string[], { selection: { parts, assumed } 
 
 /** @returns what the compiler prints; `undefined` if it has failed */
 async function compile(home: string, sandbox: Sandbox | undefined): Promise<string | undefined> {
-  const words = [...compilerCommand().map(inSandbox), '-p', home, '--pretty', 'false'];
+  const words = [...compilerCommand().map(inSandbox), '-p', home, '--pretty', 'false', '--listFiles'];
   const [program, ...rest] = sandbox?.wrap(home, words) ?? words;
   const child = spawn(program!, rest, {
     cwd: home,
