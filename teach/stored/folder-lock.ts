@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { print } from '#cli/print';
+import { isRunning } from '#grader/cache-folder';
 import { count, fields, text } from '#grader/shapes';
 import { UsageError } from '#grader/usage-error';
 import { diskRemedy, isLocked, lacksLocks } from '#kit/engines/level-error';
@@ -62,19 +63,24 @@ export async function withFolderLock<Result>(
   makeFolder(folder);
   const lock = await lockResults(out, folder);
   try {
-    refuseOtherMachine(out, folder);
+    refuseOtherHolder(out, folder, lock);
     refuseForeignFolder(out, use);
-    return await asHolder(join(folder, HOLDER_FILE), use, work);
+    return await asHolder(folder, use, work);
   } finally {
     await lock?.release();
   }
 }
 
-async function asHolder<Result>(file: string, use: FolderUse, work: () => Result | Promise<Result>): Promise<Result> {
+async function asHolder<Result>(folder: string, use: FolderUse, work: () => Result | Promise<Result>): Promise<Result> {
+  const file = join(folder, HOLDER_FILE);
   const since = new Date().toISOString();
   const holder: Holder = { command: use.command, user: userName(), machine: hostname(), process: process.pid, since };
   writeWhole(file, JSON.stringify(holder));
-  const leave = (): void => discardFiles(file);
+  const leave = (): void => {
+    // Without locks, a command that started at the same moment may have replaced our name.
+    const current = readHolder(folder);
+    if (current?.machine === holder.machine && current.process === holder.process) discardFiles(file);
+  };
   // After Ctrl-C, the process exits while `work` is still pending.
   process.on('exit', leave);
   try {
@@ -105,10 +111,15 @@ async function lockResults(out: string, folder: string): Promise<ProcessLock | u
   }
 }
 
-/** Some shared drives, and all folders that are synced with a cloud, do not show a lock to other machines. */
-function refuseOtherMachine(out: string, folder: string): void {
+/**
+ * Some shared drives, and all folders that are synced with a cloud, do not show a lock to other machines. On a drive
+ * without locks, only the holder's name shows a command of this machine, too.
+ */
+function refuseOtherHolder(out: string, folder: string, lock: ProcessLock | undefined): void {
   const holder = readHolder(folder);
-  if (holder === undefined || holder.machine === hostname()) return;
+  if (holder === undefined) return;
+  const mayRunHere = lock === undefined && holder.process !== process.pid && isRunning(holder.process);
+  if (holder.machine === hostname() && !mayRunHere) return;
   const advice = `If it no longer runs there, delete ${join(folder, HOLDER_FILE)}, and run your command again.`;
   throw new UsageError(`${inUse(out, holder)} Wait until it has ended. ${advice}`);
 }
