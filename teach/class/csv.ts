@@ -29,8 +29,8 @@ export function csvText(rows: readonly (readonly Cell[])[]): string {
   return `\ufeff${csvLines(rows)}`;
 }
 
-export function csvLines(rows: readonly (readonly Cell[])[]): string {
-  return rows.map((row) => `${row.map(cell).join(',')}\r\n`).join('');
+export function csvLines(rows: readonly (readonly Cell[])[], delimiter = ',', lineEnd = '\r\n'): string {
+  return rows.map((row) => row.map(cell).join(delimiter) + lineEnd).join('');
 }
 
 export type Cell = string | number | undefined;

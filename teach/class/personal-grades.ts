@@ -28,7 +28,11 @@ export function needsScore(row: SubmissionOrigin): boolean {
 }
 
 /** The grade of one person for a row with this score; `undefined` if they get none. */
-export function gradeOf(person: Identity, { personal }: SubmissionOrigin, score: number): number | undefined {
+export function gradeOf(
+  person: Identity,
+  { personal }: SubmissionOrigin,
+  score: number | undefined,
+): number | undefined {
   if (personal === undefined) return score;
   const members = personal.map((member) => [member]);
   const own = personal[personal.length === 1 ? 0 : (indexOfPerson(person, members) ?? -1)];

@@ -1,9 +1,13 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
 import { parse } from 'csv-parse/sync';
 
+import { makeTemporaryFolder, removeFolder } from '#server/system/files';
 import type { SubmissionResult } from '#teach/class/results';
 import { sampleClass } from '#teach/class/testing/sample-class';
 
-import { changeLines } from './change-log';
+import { CHANGE_LOG, appendChanges, changeLines } from './change-log';
 
 const team: SubmissionResult = { ...sampleClass.submissions[0]!, name: '=team', score: 10 };
 
@@ -16,4 +20,64 @@ test.each<[string, Partial<SubmissionResult>, string[]]>([
   const history = [{ before: team, after: { ...team, ...change }, cause: '' }];
   const lines = parse(changeLines(history, { time: new Date(0), user: 'ines' }));
   expect(lines.map((cells) => cells.slice(1, 7).join())).toEqual(expected);
+});
+
+function linesFor(before: Partial<SubmissionResult>, after: Partial<SubmissionResult>, time = 0): string {
+  const history = [{ before: { ...team, ...before }, after: { ...team, ...after }, cause: '' }];
+  return changeLines(history, { time: new Date(time), user: 'inés' });
+}
+
+test.each(['graded', 'missing', 'unreadable', 'ambiguous', 'no verdict'] as const)(
+  "points by hand are logged for a row without a score that is '%s'",
+  (state) => {
+    const row: Partial<SubmissionResult> = { state, score: undefined };
+    const scores = (before: Partial<SubmissionResult>, after: Partial<SubmissionResult>): string[] =>
+      parse(linesFor({ ...row, ...before }, { ...row, ...after })).map((cells) => cells.slice(5, 7).join());
+    const given = { byHand: { score: 11, reason: 'Oral' } };
+    expect([scores({}, given), scores(given, given), scores(given, {})]).toEqual([[',11'], [], ['11,']]);
+    expect(scores(given, { byHand: { score: 11, add: 4, reason: 'Appeal' } })).toEqual(['11,15']);
+    expect(scores({}, { personal: [{ name: 'a' }, { name: 'b', points: { score: 0 } }] })).toEqual([',0']);
+    const [added] = parse(linesFor(row, { ...row, byHand: { add: 2, reason: 'Bonus' } }));
+    expect(added?.[9]).toBe('Points added by hand: 0 before, 2 after.');
+  },
+);
+
+describe('a log that a spreadsheet has saved', () => {
+  let folder: string;
+  beforeEach(() => (folder = makeTemporaryFolder('typekv-log-')));
+  afterEach(() => removeFolder(folder));
+
+  const [first, second] = [linesFor({}, { score: 8.5 }), linesFor({ score: 8.5 }, { score: 9.5 }, 1)];
+  const read = (): Buffer => readFileSync(join(folder, CHANGE_LOG));
+  const write = (content: string | Buffer): void => writeFileSync(join(folder, CHANGE_LOG), content);
+  const semicolons = (text: string): string => text.replaceAll(',', ';');
+  const utf16 = (text: string): Buffer => Buffer.from(text.replaceAll(',', '\t'), 'utf16le');
+
+  test.each<[string, (text: string) => string | Buffer]>([
+    ['semicolons', semicolons],
+    ['decimal commas', (text) => semicolons(text).replace(/(\d)\.5/g, '"$1,5"')],
+    ['tabs and UTF-16', utf16],
+    ['big-endian UTF-16', (text) => utf16(text).swap16()],
+    ['line feeds', (text) => text.replaceAll('\r', '')],
+    ['a line above the header', (text) => semicolons(text).replace('time', 'sep=;\r\ntime')],
+    ['a further column', (text) => text.replace(/time,|Z,/g, '$&,')],
+  ])('continues with %s, and gets no line twice', (_, save) => {
+    appendChanges(folder, first);
+    const original = String(read());
+    for (const text of [original, original.trimEnd()]) {
+      write(save(text));
+      for (const lines of [first, second, second]) appendChanges(folder, lines);
+      expect(read()).toEqual(Buffer.from(save(original + second)));
+    }
+  });
+
+  test.each<[string, (text: string) => string | Buffer]>([
+    ['not UTF-8', (text) => Buffer.from(text.slice(1), 'latin1')],
+    ['no header', (text) => text.replace('score after', 'mine')],
+    ['quotation mark', (text) => `${text}"open`],
+  ])('is refused if new lines would be unreadable: %s', (reason, save) => {
+    appendChanges(folder, first);
+    write(save(String(read())));
+    expect(() => appendChanges(folder, second)).toThrow(reason);
+  });
 });

@@ -20,7 +20,7 @@ import { hashOfFiles } from '#teach/hand-in/part-files';
 import { isRepositoryAddress } from '#teach/hand-in/git-addresses';
 import { hasSameOwnTests, ownSourcesHash, releasedTestFiles } from '#teach/own-tests/same-tests';
 
-import type { RowHistory } from './change-log';
+import { type RowHistory, historyWithoutHandIn } from './change-log';
 import { changedGrade } from './changed-grades';
 import { type CurrentRow, type RunSettings, checkKept, checkNotTooLate } from './check-kept';
 import { describeRegrade } from './describe-regrade';
@@ -40,7 +40,6 @@ const OTHER_TYPEKV = 'Another version of TypeKV has graded this hand-in.';
 
 const REMOVED = 'Cause: --remove.';
 const SETTLED = 'Cause: the download no longer has this row.';
-const ADDED = 'Cause: a new hand-in.';
 const GRADED_AGAIN = 'The same files were graded again.';
 
 export class Regrade {
@@ -221,15 +220,16 @@ export class Regrade {
       return { before: result, after: undefined, cause: this.run.remove.includes(result.key) ? REMOVED : SETTLED };
     });
     const graded = results.submissions.filter(({ key }) => !kept.has(key));
-    const others = graded.map((after): RowHistory => {
+    const others = graded.flatMap((after): RowHistory | [] => {
       const row = replaced.get(after.key);
-      if (row === undefined) return { before: undefined, after, cause: ADDED };
+      if (row === undefined) return [];
       const causes = this.differences(row, after, results);
       const hasOtherFiles = row.result.filesHash !== after.filesHash;
       const cause = describeCauses(changedGrade(row.result, after, causes) ?? { hasOtherFiles, causes });
       return { before: row.result, after, cause: cause || GRADED_AGAIN };
     });
-    return [...gone, ...others];
+    const added = graded.filter(({ key }) => !replaced.has(key));
+    return [...gone, ...others, ...historyWithoutHandIn(this.saved.results, added)];
   }
 
   /** The saved rows of the students of this run, by key. */
