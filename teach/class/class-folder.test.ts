@@ -18,12 +18,18 @@ function headOf(key: string): SubmissionHead {
 
 function replaceFiles(head: SubmissionHead, files: ReadonlyMap<string, Uint8Array>): void {
   folder.clear(head).writeFiles(files);
+  folder.writeClass(sampleClass);
+}
+
+function stage(head: SubmissionHead): void {
+  folder.clear(head).writeFiles(new Map([['lab1/raw-api.ts', new Uint8Array()]]));
+  const result = { ...head, state: 'graded' as const, reason: null, earned: 5, tests: [] };
+  folder.finish(head, 'inputs', { result, times: { wallSeconds: 1, cpuSeconds: 1 } });
 }
 
 function finish(head: SubmissionHead): void {
-  replaceFiles(head, new Map([['lab1/raw-api.ts', new Uint8Array()]]));
-  const result = { ...head, state: 'graded' as const, reason: null, earned: 5, tests: [] };
-  folder.finish(head, 'inputs', { result, times: { wallSeconds: 1, cpuSeconds: 1 } });
+  stage(head);
+  folder.writeClass(sampleClass);
 }
 
 test('a later run reuses the grade, but not what the earlier run knew about the student', () => {
@@ -41,6 +47,14 @@ test('a grade is not reused after other files have replaced its folder', () => {
 });
 
 const filesOf = (key: string): string[] => treeFiles(join(folder.path, 'submissions', key), '.');
+
+test('the next run reuses a grade that was only staged, and commits its files', () => {
+  stage(headOf('ada'));
+  const next = new ClassFolder(folder.path);
+  expect([next.finished(headOf('ada'), 'inputs')?.result.earned, filesOf('ada')]).toEqual([5, []]);
+  next.writeClass(sampleClass);
+  expect(filesOf('ada')).toEqual(['labs/lab1/raw-api.ts']);
+});
 
 function add(key: string, ...names: readonly string[]): void {
   for (const name of names) {

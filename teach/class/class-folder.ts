@@ -1,19 +1,20 @@
-import { existsSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 
-import { removeIfExists, writeFiles } from '#server/system/files';
+import { removeFolder, removeIfEmpty, removeIfExists, replaceFile, writeFiles } from '#server/system/files';
 import { asJson, gradescope } from '#grader/output/write-results';
 import type { GradeResults } from '#grader/run/results';
 import { assert } from '#kit/assert';
 import { makeFolder } from '#kit/engines/make-folder';
 import { visibleTexts } from '#kit/visible-text';
-import { CLASS_TIMES, FINISHED_GRADE, WRITTEN_FILES } from '#teach/stored/class-shapes';
+import { CLASS_TIMES, FINISHED_GRADE, ROW_KEY, WRITTEN_FILES } from '#teach/stored/class-shapes';
 import { type FolderUse, refuseForeignFolder } from '#teach/stored/folder-lock';
-import type { Check } from '#grader/shapes';
+import { type Check, fields, optional } from '#grader/shapes';
+import { listNames } from '#server/system/list-files';
 import { DamagedFile, readStoredJson, writeWhole } from '#teach/stored/stored-files';
 
 import { filesOfRelease, moveAside, removeFiles } from './own-files';
-import { readClassResults } from './read-results';
+import { CLASS_FILE, FINISHED, readClassFile, recordPath } from './read-results';
 import type { ClassResults, ClassTimes, SubmissionResult, SubmissionTimes } from './results';
 import type { SubmissionHead } from './submission-result';
 
@@ -36,39 +37,80 @@ export interface WrittenFiles {
   readonly names: readonly string[];
 }
 
-export const CLASS_FILE = 'class.json';
-/** The name under which finished submissions are recorded, so that an interrupted run can resume. */
-const FINISHED = '.finished';
+/** The new files of a submission, which wait in the staging folder until the commit. */
+export interface StagedSubmission {
+  readonly key: string;
+  readonly files: WrittenFiles;
+  /** Present if the submission has a grade. */
+  readonly cached?: CachedGrade;
+}
+
+export const STAGED_SUBMISSION = fields<StagedSubmission>({
+  key: ROW_KEY,
+  files: WRITTEN_FILES,
+  cached: optional(FINISHED_GRADE),
+});
+
+export interface StagedRun {
+  readonly submissions: readonly StagedSubmission[];
+  readonly times?: ClassTimes;
+}
+
+/** The staging folder, inside of `FINISHED`. It has a folder and a record per submission. */
+const STAGED = '_staged';
+/** Matches the files that each run makes from `class.json` after its commit. */
+const VIEW = /^(?:(?:index|similar)\.html|class\.csv)$/;
+const UPLOAD = /^(?:import-(?:canvas|moodle|blackboard|brightspace)\.csv|feedback-(?:canvas|moodle|brightspace)\.zip)$/;
 const TIMES_FILE = 'times.json';
 
 export const CLASS_USE: FolderUse = { command: 'class', marker: FINISHED };
 
 const WITHOUT_RECORD = 'delete it and grade the whole class again';
 
-/** The output folder of `npx typekv class`. */
+/** The output folder of `npx typekv class`. New results are staged, and only `writeClass` replaces earlier ones. */
 export class ClassFolder {
+  private readonly staged = new Map<string, StagedSubmission>();
+  private times: ClassTimes | undefined;
+
   /** @throws UsageError if the folder contains other files, which ours could overwrite */
   constructor(readonly path: string) {
     refuseForeignFolder(path, CLASS_USE);
     makeFolder(join(path, FINISHED));
   }
 
+  /** @throws DamagedFile if `writeClass` would meet one */
+  check(): void {
+    readTimes(this.path);
+    for (const name of listNames(join(this.path, FINISHED)))
+      if (name.endsWith('.files.json')) writtenFiles(this.path, basename(name, '.files.json'));
+  }
+
   /**
    * The result that an earlier run has recorded for these inputs. Only its grade is reused: the name, the attempt and
-   * the notes are those of `head`.
+   * the notes are those of `head`. If that run was interrupted, its staged files become a part of this run.
    *
    * @param inputs a hash of everything that the grade depends on
    */
   finished(head: SubmissionHead, inputs: string): FinishedSubmission | undefined {
-    const record = this.cachedGrade(head.key);
-    if (record?.inputs !== inputs || !existsSync(join(this.path, head.folder))) return undefined;
-    return { result: { ...head, ...record.grade }, times: record.times };
+    const staged = this.readCache<StagedSubmission>(`${STAGED}/${head.key}`, STAGED_SUBMISSION);
+    const isStaged = (name: string): boolean => existsSync(join(this.stagingFolder(head.key), name));
+    if (staged?.key === head.key && staged.cached?.inputs === inputs && staged.files.names.every(isStaged)) {
+      this.staged.set(head.key, staged);
+      return fromCache(head, staged.cached);
+    }
+    return existsSync(join(this.path, head.folder)) ? this.cachedGrade(head, inputs) : undefined;
+  }
+
+  /** Like `finished`, for a caller that needs no files. */
+  cachedGrade(head: SubmissionHead, inputs: string): FinishedSubmission | undefined {
+    const cached = this.readCache<CachedGrade>(head.key, FINISHED_GRADE);
+    return cached?.inputs === inputs ? fromCache(head, cached) : undefined;
   }
 
   /** The record is only a cache: if it is damaged, the submission is graded again. */
-  private cachedGrade(key: string): CachedGrade | undefined {
+  private readCache<Content>(name: string, check: Check): Content | undefined {
     try {
-      return readRecord(this.path, key, FINISHED_GRADE);
+      return readRecord(this.path, name, check);
     } catch (error) {
       if (error instanceof DamagedFile) return undefined;
       throw error;
@@ -76,68 +118,83 @@ export class ClassFolder {
   }
 
   /**
-   * Removes TypeKV's files from the output folder of a submission, or creates that folder.
+   * Gives a submission an empty staging folder.
    * @returns the step that fills the folder. It is separate, because only its errors can be caused by the submission
    */
-  clear(head: SubmissionHead): { writeFiles(files: ReadonlyMap<string, Uint8Array>): void } {
-    this.remove(head.key);
-    makeFolder(join(this.path, head.folder));
-    return { writeFiles: (files) => this.writeFiles(head, files) };
-  }
-
-  /** @param files the contents of the files, keyed by paths such as `lab1/raw-api.ts` */
-  private writeFiles({ key, folder, filesHash }: SubmissionHead, files: ReadonlyMap<string, Uint8Array>): void {
-    this.claim(
-      key,
-      filesHash,
-      [...files.keys()].map((name) => `labs/${name}`),
-    );
-    writeFiles(join(this.path, folder, 'labs'), files);
+  clear({ key, folder, filesHash }: SubmissionHead): { writeFiles(files: ReadonlyMap<string, Uint8Array>): void } {
+    const home = join(this.path, folder);
+    if (existsSync(home) && !statSync(home).isDirectory())
+      throw new DamagedFile(home, 'it is not a folder', 'rename it');
+    this.discardStaged(key);
+    makeFolder(this.stagingFolder(key));
+    this.staged.set(key, { key, files: { filesHash, names: [] } });
+    return {
+      writeFiles: (files) => this.stage(key, new Map([...files].map(([name, bytes]) => [`labs/${name}`, bytes]))),
+    };
   }
 
   /** @param reports the texts of the reports' files, by paths that start at the folder of the submission */
-  writeGrade(result: SubmissionResult, results: GradeResults, reports: ReadonlyMap<string, string>): void {
-    const { key, folder, state, filesHash } = result;
-    const home = join(this.path, folder);
-    const names = [...reports.keys()];
-    this.claim(key, filesHash, state === 'graded' ? [...names, 'results.json'] : names);
-    writeFiles(home, reports);
+  writeGrade({ key, state }: SubmissionResult, results: GradeResults, reports: ReadonlyMap<string, string>): void {
+    const files = new Map(reports);
     // Write the file only for a graded submission: Gradescope treats every valid file as a complete grade.
-    if (state === 'graded')
-      writeFileSync(join(home, 'results.json'), asJson(withoutTime(gradescope(visibleTexts(results)))));
+    if (state === 'graded') files.set('results.json', asJson(withoutTime(gradescope(visibleTexts(results)))));
+    this.stage(key, files);
   }
 
-  /** Lists files as TypeKV's. Call it before they are written, so that the list is complete after an interruption. */
-  private claim(key: string, filesHash: string | null, names: readonly string[]): void {
-    assert(WRITTEN_FILES({ filesHash, names }), 'the name of a file is not valid');
-    for (const name of names) moveAside(join(this.path, 'submissions', key, name));
-    const written: WrittenFiles = { filesHash, names: [...(writtenFiles(this.path, key)?.names ?? []), ...names] };
-    this.writeRecord(`${key}.files`, written);
+  private stage(key: string, contents: ReadonlyMap<string, string | Uint8Array>): void {
+    const { filesHash, names } = this.staged.get(key)!.files;
+    const files: WrittenFiles = { filesHash, names: [...names, ...contents.keys()] };
+    assert(WRITTEN_FILES(files), 'the name of a file is not valid');
+    writeFiles(this.stagingFolder(key), contents);
+    this.staged.set(key, { key, files });
   }
 
   /** Records a submission as finished. Call it after its other files are written. */
-  finish(head: SubmissionHead, inputs: string, { result, times }: FinishedSubmission): void {
-    const grade = Object.fromEntries(Object.entries(result).filter(([field]) => !(field in head)));
-    this.writeRecord(head.key, { inputs, grade, times });
+  finish(head: SubmissionHead, inputs: string, finished: FinishedSubmission): void {
+    const staged: StagedSubmission = { ...this.staged.get(head.key)!, cached: toCache(head, inputs, finished) };
+    this.writeRecord(`${STAGED}/${head.key}`, staged);
+    this.staged.set(head.key, staged);
+  }
+
+  /** Like `finish`, for an attempt whose files are not written. */
+  cacheGrade(head: SubmissionHead, inputs: string, finished: FinishedSubmission): void {
+    this.writeRecord(head.key, toCache(head, inputs, finished));
   }
 
   /** The times of submissions that are not in this run stay, until `writeClass` finds that they have no row. */
-  writeTimes(times: ClassTimes): void {
-    const submissions = { ...readTimes(this.path)?.submissions, ...times.submissions };
-    writeWhole(join(this.path, TIMES_FILE), asJson({ ...times, submissions }));
+  stageTimes(times: ClassTimes): void {
+    this.times = { ...times, submissions: { ...readTimes(this.path)?.submissions, ...times.submissions } };
   }
 
-  /** Writes `class.json`, and removes TypeKV's files of the rows that it no longer has. */
-  writeClass(results: ClassResults): void {
-    const keys = new Set(results.submissions.map(({ key }) => key));
+  stagedRun(): StagedRun {
+    return { submissions: [...this.staged.values()], times: this.times };
+  }
+
+  /**
+   * Writes `class.json` and the staged files, and removes TypeKV's files that show earlier results. It can be repeated
+   * after an interruption at any point.
+   */
+  writeClass(results: ClassResults, staged: StagedRun = this.stagedRun()): void {
+    const rows = new Map(results.submissions.map((row) => [row.key, row]));
     const file = join(this.path, CLASS_FILE);
-    const before = existsSync(file) ? readClassResults('--out', file).submissions : [];
+    for (const name of listNames(this.path))
+      if (VIEW.test(name) || UPLOAD.test(name)) removeIfExists(join(this.path, name));
     makeFolder(join(this.path, 'submissions'));
-    for (const { key } of before) if (!keys.has(key)) this.remove(key);
+    for (const before of readClassFile(file)?.submissions ?? []) {
+      const after = rows.get(before.key);
+      if (after === undefined) this.install({ key: before.key, files: { filesHash: null, names: [] } });
+      else if (asJson(before) !== asJson(after)) removeIfExists(join(this.path, before.folder, 'index.html'));
+    }
+    for (const submission of staged.submissions) {
+      this.install(submission);
+      // Even a submission without files gets a page.
+      makeFolder(join(this.path, 'submissions', submission.key));
+    }
+    removeIfEmpty(join(this.path, FINISHED, STAGED));
     writeWhole(file, asJson(results));
-    const times = readTimes(this.path);
+    const times = staged.times ?? readTimes(this.path);
     if (times === undefined) return;
-    const submissions = Object.fromEntries(Object.entries(times.submissions).filter(([key]) => keys.has(key)));
+    const submissions = Object.fromEntries(Object.entries(times.submissions).filter(([key]) => rows.has(key)));
     writeWhole(join(this.path, TIMES_FILE), asJson({ ...times, submissions }));
   }
 
@@ -146,22 +203,49 @@ export class ClassFolder {
     writeWhole(recordPath(this.path, name), asJson(content));
   }
 
-  /** Removes the record first, so that it never describes a folder with other files. */
-  private remove(key: string): void {
+  /** Replaces TypeKV's files in the folder of a submission with the staged ones. */
+  private install({ key, files, cached }: StagedSubmission): void {
     const home = join(this.path, 'submissions', key);
+    // Remove the grade first, so that it never describes a folder with other files.
     removeIfExists(recordPath(this.path, key));
-    removeFiles(home, [...(writtenFiles(this.path, key)?.names ?? filesOfRelease(home)), 'index.html']);
-    this.writeRecord(`${key}.files`, { filesHash: null, names: [] } satisfies WrittenFiles);
+    const earlier = writtenFiles(this.path, key)?.names ?? filesOfRelease(home);
+    removeFiles(home, [...earlier.filter((name) => !files.names.includes(name)), 'index.html']);
+    for (const name of files.names) if (!earlier.includes(name)) moveAside(join(home, name));
+
+    // List the files before they arrive. Otherwise a repetition would take them for those of the staff.
+    this.writeRecord(`${key}.files`, files);
+    for (const name of files.names) {
+      const source = join(this.stagingFolder(key), name);
+      makeFolder(dirname(join(home, name)));
+      if (existsSync(source)) replaceFile(source, join(home, name));
+    }
+    if (cached !== undefined) this.writeRecord(key, cached);
+    this.discardStaged(key);
   }
+
+  private discardStaged(key: string): void {
+    removeIfExists(recordPath(this.path, `${STAGED}/${key}`));
+    removeFolder(this.stagingFolder(key));
+    this.staged.delete(key);
+  }
+
+  private stagingFolder(key: string): string {
+    return join(this.path, FINISHED, STAGED, key);
+  }
+}
+
+function toCache(head: SubmissionHead, inputs: string, { result, times }: FinishedSubmission): CachedGrade {
+  const grade = Object.fromEntries(Object.entries(result).filter(([field]) => !(field in head)));
+  return { inputs, grade: grade as CachedGrade['grade'], times };
+}
+
+function fromCache(head: SubmissionHead, { grade, times }: CachedGrade): FinishedSubmission {
+  return { result: { ...head, ...grade }, times };
 }
 
 /** @throws DamagedFile */
 export function readTimes(folder: string): ClassTimes | undefined {
   return readStoredJson(join(folder, TIMES_FILE), CLASS_TIMES, WITHOUT_RECORD);
-}
-
-export function recordPath(folder: string, name: string): string {
-  return join(folder, FINISHED, `${name}.json`);
 }
 
 /**

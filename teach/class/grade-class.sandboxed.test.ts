@@ -25,6 +25,9 @@ const selection = select({ parts: ['lab1'], seedBase: 1 }, EDITION);
 const failure = { seed: 1, rule: 'durability', message: '', replay: '', docs: '', report: 'reports/first.html' };
 const tests = selection.tests.map(({ test: { id, points } }, i) => ({
   ...{ id, name: id, points, earned: i === 0 ? 0 : points },
+  seedsRun: 1,
+  events: 1,
+  traceHash: null,
   ...(i === 0 ? { verdict: 'violation', failure } : { verdict: 'pass' }),
 }));
 const report = { base: 'reports/first', replay: {}, report: tinyReport([]) };
@@ -44,6 +47,7 @@ async function gradeWith(damage: object): Promise<readonly SubmissionResult[]> {
     ...{ selection, folder, queue: { run } as unknown as JobQueue },
     ...{ checkTypes: async () => new Map(), finished() {} },
   });
+  folder.writeClass(graded);
   return graded.submissions;
 }
 
@@ -68,7 +72,7 @@ test.each([
 test('an obstacle in the folder stops the class, so that it replaces no stored grade', async () => {
   mkdirSync(join(folder.path, 'submissions'));
   writeFileSync(join(folder.path, 'submissions', 'ben'), '');
-  await expect(gradeWith({})).rejects.toMatchObject({ code: expect.any(String) });
+  await expect(gradeWith({})).rejects.toThrow('it is not a folder');
 });
 
 test('a full disk stops the class, because it is not the fault of a submission', async () => {

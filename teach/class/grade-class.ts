@@ -46,7 +46,7 @@ export interface GradeClassOptions {
 const NO_TIME: SubmissionTimes = { wallSeconds: 0, cpuSeconds: 0 };
 
 /**
- * Grades all submissions, and writes the folder of each. A submission that an earlier run graded into the
+ * Grades all submissions, and stages the folder of each. A submission that an earlier run graded into the
  * same folder is skipped if its files, the options and TypeKV are unchanged.
  */
 export async function gradeClass(
@@ -69,7 +69,7 @@ export async function gradeClass(
     account,
   };
   const times = Object.fromEntries(finished.map((each) => [each.result.key, { ...each.times, readAt }]));
-  settings.folder.writeTimes({ schema: 1, wallSeconds: secondsSince(begun), submissions: times });
+  settings.folder.stageTimes({ schema: 1, wallSeconds: secondsSince(begun), submissions: times });
   return results;
 }
 
@@ -148,17 +148,17 @@ class ClassGrading {
     if (attempt.files.size === 0) return 'unreadable';
     const { head, inputs } = this.describe(attempt);
     const own = { ...head, key: `${head.key}.attempt-${head.filesHash!.slice(0, 12)}` };
-    const known = this.saved(own, inputs);
+    const known = this.ifReusable(this.settings.folder.cachedGrade(own, inputs));
     if (known !== undefined) return passedTests(known.result);
     const end = await this.runOnce(head.filesHash!, attempt.files);
     const result = orNoVerdict(own, () => this.resultOf(own, end));
     if (result.state !== 'graded') return 'no verdict';
-    this.settings.folder.finish(own, inputs, { result, times: NO_TIME });
+    this.settings.folder.cacheGrade(own, inputs, { result, times: NO_TIME });
     return passedTests(result);
   }
 
-  private saved(head: SubmissionHead, inputs: string): FinishedSubmission | undefined {
-    const saved = this.settings.typekv === undefined ? undefined : this.settings.folder.finished(head, inputs);
+  private ifReusable(saved: FinishedSubmission | undefined): FinishedSubmission | undefined {
+    if (this.settings.typekv === undefined) return undefined;
     if (saved !== undefined && undecided(saved.result.tests, this.settings.dropped).length > 0) return undefined;
     return this.settings.requiresSandbox === true && saved?.result.sandboxed !== true ? undefined : saved;
   }
@@ -183,7 +183,8 @@ class ClassGrading {
 
   private async gradeOne(submission: Submission): Promise<FinishedSubmission> {
     const { head, inputs } = this.describe(submission);
-    const known = submission.problem === undefined ? this.saved(head, inputs) : undefined;
+    const known =
+      submission.problem === undefined ? this.ifReusable(this.settings.folder.finished(head, inputs)) : undefined;
     const finished = known ?? (await this.gradeNew(head, inputs, submission));
     this.settings.finished(finished, known !== undefined);
     return finished;

@@ -22,8 +22,8 @@ import { type GradeClassOptions, gradeClass } from '#teach/class/grade-class';
 import { DEFAULT_LIMITS } from '#teach/class/jobs/grade-process';
 import { type QueueFlags, openQueue } from '#teach/class/open-queue';
 import { readClass } from '#teach/class/read-class';
-import { readClassResults } from '#teach/class/read-results';
-import { changeLines } from '#teach/class/regrade/change-log';
+import { hasUnfinishedCommit, readClassResults } from '#teach/class/read-results';
+import { changeLines, checkChangeLog } from '#teach/class/regrade/change-log';
 import { commitClass, finishInterruptedCommit, lastChanges } from '#teach/class/regrade/commit';
 import { Regrade } from '#teach/class/regrade/regrade';
 import type { ClassResults } from '#teach/class/results';
@@ -143,8 +143,7 @@ interface ClassRun {
 async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<ExitCode> {
   const options = gradeOptionsIn(flags);
   const remove = flags.remove?.split(',').filter((key) => key !== '') ?? [];
-  if (paths.length + remove.length === 0)
-    throw new UsageError('Name the submissions: folders, archives or repositories.');
+  if (paths.length + remove.length === 0) return finishCommit(flags);
   const assignment = readAssignment(flags);
   const course = courseToGrade({ ...flags, assignment: assignment?.name });
   const named = flags.parts?.split(',').filter((name) => name !== '') ?? [];
@@ -160,6 +159,20 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
   return withFolderLock(out, CLASS_USE, () => runSteps(run, flags, new ClassFolder(out)));
 }
 
+/** Without submissions, `class` can only finish a commit. That needs none of the inputs of the interrupted run. */
+function finishCommit({ out, dryRun }: ClassFlags): Promise<ExitCode> {
+  if (out === undefined || dryRun === true || !hasUnfinishedCommit(out))
+    throw new UsageError('Name the submissions: folders, archives or repositories.');
+  return withFolderLock(out, CLASS_USE, () => {
+    printChanges(finishInterruptedCommit(new ClassFolder(out)));
+    print(
+      `${out} now has the results of the interrupted run. To get its pages, class.csv and the files for your ` +
+        'platform, run the interrupted command again.',
+    );
+    return EXIT.pass;
+  });
+}
+
 /**
  * The steps of `class`.
  * @param folder `undefined` in a dry run
@@ -167,7 +180,11 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
 async function runSteps(run: ClassRun, flags: ClassFlags, folder: ClassFolder | undefined): Promise<ExitCode> {
   const { paths, remove, assignment, selection, earlier, roster } = run;
   const { course } = selection;
-  if (folder !== undefined) printChanges(finishInterruptedCommit(folder));
+  if (folder !== undefined) {
+    folder.check();
+    checkChangeLog(folder.path);
+    printChanges(finishInterruptedCommit(folder));
+  }
   const earlierChanges = folder && lastChanges(folder);
   const typekv = typekvFingerprint()?.hash;
   const regrade = new Regrade({
@@ -211,7 +228,7 @@ async function runSteps(run: ClassRun, flags: ClassFlags, folder: ClassFolder | 
 
   const changes = regrade.changes(results);
   const logLines = changeLines(regrade.history(results), { time: new Date(), user: userName() });
-  commitClass(folder, { results, record: regrade.record(), changes, logLines });
+  commitClass(folder, { results, record: regrade.record(), changes, logLines, staged: folder.stagedRun() });
   printChanges(changes);
 
   showProgress('Comparing the submissions, and writing the pages');

@@ -1,5 +1,4 @@
 /** `npx typekv exam` for a class. It reads the results and the files that `class` has stored. */
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { endCommand } from '#cli/end-command';
@@ -16,7 +15,7 @@ import { visibleText } from '#kit/visible-text';
 import { ClassProgress } from '#teach/class/class-progress';
 import { DEFAULT_LIMITS } from '#teach/class/jobs/grade-process';
 import { openQueue } from '#teach/class/open-queue';
-import { readClassResults } from '#teach/class/read-results';
+import { hasClassResults, readClassResults } from '#teach/class/read-results';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
 import { withFolderLock } from '#teach/stored/folder-lock';
 
@@ -65,7 +64,7 @@ async function writeExam(rows: readonly SubmissionResult[], settings: ExamRun, f
 
 function readResults(folder: string): ClassResults {
   const file = join(folder, 'class.json');
-  if (!existsSync(file))
+  if (!hasClassResults(folder))
     throw new UsageError(
       `${folder}: there is no class.json. Name the folder that class wrote with --out. ` +
         'To get a sheet about your own code, run: npx typekv exam --practice',

@@ -156,6 +156,8 @@ export const CLASS_TIMES = fields<Results.ClassTimes>({
   submissions: table(times),
 });
 
+export const ROW_KEY = key;
+
 export const FINISHED_GRADE = fields({ inputs: text, grade: fields(grade), times });
 
 /** These files are deleted, so a name must not leave the folder of its submission. */

@@ -1,5 +1,5 @@
 /** Reads the folders that `class` has written, and finds the assignment of each. */
-import { existsSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 import type { Course } from '#grader/catalogue/course';
@@ -7,7 +7,7 @@ import { UsageError } from '#grader/usage-error';
 import { visibleText } from '#kit/visible-text';
 import { listNames } from '#server/system/list-files';
 import { readTimes } from '#teach/class/class-folder';
-import { readClassResults } from '#teach/class/read-results';
+import { hasClassResults, readClassResults } from '#teach/class/read-results';
 import { type ClassRecord, readClassRecord, storedOwnTests } from '#teach/class/regrade/saved-class';
 import type { ClassResults } from '#teach/class/results';
 import type { Assignment } from '#teach/course/course';
@@ -58,10 +58,9 @@ function historyOf(
 function classFoldersIn(path: string): string[] {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true)
     throw new UsageError(`${path}: there is no such folder. Name the folders that you gave to --out of class.`);
-  const isClass = (folder: string): boolean => existsSync(join(folder, 'class.json'));
-  if (isClass(path)) return [path];
+  if (hasClassResults(path)) return [path];
   const inside = listNames(path).map((name) => join(path, name));
-  if (inside.some(isClass)) return inside.filter(isClass).sort();
+  if (inside.some(hasClassResults)) return inside.filter(hasClassResults).sort();
   throw new UsageError(`${path}: it has no class.json. Name the folders that you gave to --out of class.`);
 }
 

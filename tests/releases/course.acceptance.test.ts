@@ -50,6 +50,17 @@ describe.each(RECORDED)('the course of version %s', (release) => {
     expect(totals(home)).toEqual(totals(recorded));
   });
 
+  test('a commit that is unfinished, in the format of versions up to 0.7.0, can be finished', async () => {
+    const results = readJson(home, 'grades/class.json');
+    const record = readJson(home, 'grades/.finished/_class.json');
+    const commit = { results, record, changes: [], logLines: '' };
+    writeFileSync(join(home, 'grades/.finished/_pending.json'), JSON.stringify(commit));
+    rmSync(join(home, 'grades/class.json'));
+    await typekv.run(COURSE_COMMANDS.term, EXIT.usage);
+    await typekv.run(['class', '--out', 'grades']);
+    expect(readJson(home, 'grades/class.json')).toEqual(results);
+  });
+
   test('term gives no totals if an own test has changed', async () => {
     const file = 'greet/hidden.ts';
     writeFileSync(join(home, file), read(file).replaceAll('two', 'three'));

@@ -74,6 +74,7 @@ export function checkKept(
     return roster === undefined && (ambiguity ?? rosterProblem) !== result.rosterProblem && result.state === 'graded';
   });
   refuse([...rematched, ...unmatched], 'The roster now matches them differently.', regrade);
+  // Versions up to 0.7.0 replaced a student's files before the commit.
   const overwritten = kept.filter(({ result }) => {
     const written = writtenFiles(run.out!, result.key);
     return written !== undefined && written.filesHash !== result.filesHash;

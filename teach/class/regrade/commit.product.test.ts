@@ -3,7 +3,7 @@
  * processes of the command, whose grades are made up, regrade one student and remove another.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdirSync, readFileSync, readdirSync, rmdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, readdirSync, rmdirSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 
@@ -20,6 +20,8 @@ const PROGRAM = [
   join(PROJECT_ROOT, 'teach/class/testing/stopped-class.ts'),
 ];
 const OPTIONS = '--course course.yml --out grades';
+const REGRADE = `class in/ada --remove ben ${OPTIONS}`;
+const TERM = 'term grades --course course.yml --out term';
 const COURSE = 'timezone: UTC\nassignments:\n  a: { parts: { lab1: 20 } }\n';
 
 const root = makeTemporaryFolder('typekv-commit-');
@@ -54,7 +56,7 @@ beforeAll(async () => {
   for (const name of ['ada', 'ben', 'eva']) write(prepared, solution(`in/${name}`));
   write(prepared, { 'course.yml': COURSE, command: `class in ${OPTIONS}` });
   expect(await run('never', prepared)).toMatchObject({ code: 0 });
-  write(prepared, { ...solution('in/ada', 'lab1/put-then-get'), command: `class in/ada --remove ben ${OPTIONS}` });
+  write(prepared, { ...solution('in/ada', 'lab1/put-then-get'), command: REGRADE });
 });
 
 function copy(name: string): string {
@@ -84,7 +86,34 @@ const CHANGES = [
   ['ada', '100', '97', '20', '19.4', 'Cause: other files.'],
 ];
 
-test('after a kill at any write, the same command gives the folder of an undisturbed run', async () => {
+/** What people and other commands read. */
+function published(home: string): Record<string, string> {
+  return Object.fromEntries(Object.entries(contents(home)).filter(([path]) => !/\.finished|\.typekv-lock/.test(path)));
+}
+
+/** The results and the students' folders, without the views that are made from them after the commit. */
+function stored(home: string): [string, string][] {
+  return Object.entries(published(home)).filter(([path]) => !/\.html$|class\.csv$/.test(path));
+}
+
+function runCommand(command: string, ...homes: string[]): ReturnType<typeof run> {
+  for (const home of homes) write(home, { command });
+  return run('never', ...homes);
+}
+
+function termTotals(home: string): string {
+  const file = join(home, 'term/term.csv');
+  if (!existsSync(file)) return 'refused';
+  const rows = parse<{ total: string }>(readFileSync(file), { bom: true, columns: true });
+  return rows.map(({ total }) => total).join(' ');
+}
+
+const [OLD_TOTALS, NEW_TOTALS] = ['20 20 20', '19.4 20'];
+
+// The next test starts one process per write.
+jest.setTimeout(600_000);
+
+test('after a kill at any write, the folder is old, new or refused, and the same command completes it', async () => {
   const undisturbed = copy('undisturbed');
   const writes = Number(/writes: (\d+)/.exec((await run('never', undisturbed)).output)![1]);
   expect(logged(undisturbed)).toEqual(CHANGES);
@@ -92,10 +121,63 @@ test('after a kill at any write, the same command gives the folder of an undistu
 
   const homes = Array.from({ length: writes }, (_, i) => copy(`killed-at-${i + 1}`));
   for (const [i, home] of homes.entries()) expect((await run(i + 1, home)).output).not.toContain('writes:');
-  expect(await run('never', ...homes)).toMatchObject({ code: 0 });
 
+  const { output } = await runCommand(TERM, ...homes);
+  const homesWith = (totals: string): string[] => homes.filter((home) => termTotals(home) === totals);
+  expect([...new Set(homes.map(termTotals))]).toEqual([OLD_TOTALS, 'refused', NEW_TOTALS]);
+  expect(output.match(/npx typekv class --out grades/g)).toHaveLength(homesWith('refused').length);
+  for (const home of homesWith(OLD_TOTALS)) expect(published(home)).toEqual(published(prepared));
+  for (const home of homesWith(NEW_TOTALS)) expect(stored(home)).toEqual(stored(undisturbed));
+
+  expect(await runCommand(REGRADE, ...homes)).toMatchObject({ code: 0 });
   const expected = contents(undisturbed);
   for (const home of homes) expect({ home, files: contents(home) }).toEqual({ home, files: expected });
+});
+
+test('each reader refuses an unfinished commit, and names a command that finishes it', async () => {
+  const home = copy('unfinished');
+  write(home, { 'grades/import-canvas.csv': 'old grades' });
+  mkdirSync(join(home, 'grades/class.json.new'));
+  await run('never', home);
+  rmdirSync(join(home, 'grades/class.json.new'));
+  const finish = 'class --out grades';
+  for (const reader of [
+    TERM,
+    'exam grades --out exam',
+    `${REGRADE} --dry-run`,
+    'class in --dry-run --since grades/class.json',
+    'class in --dry-run --compare-with grades',
+  ]) {
+    const { code, output } = await runCommand(reader, home);
+    expect([reader, code, /run: npx typekv (.*)/.exec(output)?.[1]]).toEqual([reader, EXIT.usage, finish]);
+  }
+  expect(await runCommand(finish, home)).toMatchObject({ code: 0 });
+  await runCommand(TERM, home);
+  expect([termTotals(home), logged(home)]).toEqual([NEW_TOTALS, CHANGES]);
+  expect(readdirSync(join(home, 'grades')).filter((name) => /\.(?:csv|html)$/.test(name))).toEqual(['changes.csv']);
+});
+
+test('a damaged file is refused before the first grade, and nothing changes', async () => {
+  const records = ['_class', '_changes', '_pending', 'ada.files', 'ben.files', 'eva.files'];
+  const names = ['class.json', 'times.json', 'changes.csv', ...records.map((name) => `.finished/${name}.json`)];
+  const homes = names.map((_, i) => copy(`damaged-${i}`));
+  homes.forEach((home, i) => write(home, { [`grades/${names[i]!}`]: '{' }));
+  const before = homes.map(contents);
+  const { output } = await run('grade', ...homes);
+  expect(output.match(/\S+(?= is damaged)/g)).toEqual(names.map((name) => join('grades', name)));
+  expect(homes.map(contents)).toEqual(before);
+});
+
+test('a score by hand for a missing hand-in is logged when it is added, changed and withdrawn', async () => {
+  const home = copy('by-hand');
+  write(home, { 'roster.csv': 'name\nada\nben\neva\nzoe\n' });
+  for (const score of [11, 11, 15, undefined]) {
+    const students = score === undefined ? '' : `, students: { zoe: { score: ${score}, reason: Oral } }`;
+    write(home, { 'course.yml': COURSE.replace('20 }', `20 }${students}`) });
+    await runCommand(`class in --roster roster.csv ${OPTIONS}`, home);
+  }
+  const lines = logged(home).filter(([key]) => key === 'zoe');
+  expect(lines.map((cells) => cells.slice(3, 5).join())).toEqual([',11', '11,15', '15,']);
 });
 
 test('results are not replaced before the log has the change, and a change that recurs is logged again', async () => {

@@ -1,20 +1,21 @@
 /**
  * Replaces the results of a folder atomically, although they are several files. A write-ahead record has all that a
- * run stores, and it is removed when the files are written. After an interruption, the next run repeats these writes.
+ * run stores, or names its staged files, and it is removed when the files are in place. After an interruption, readers
+ * refuse the folder, and the next run repeats these writes.
  */
 import { dirname } from 'node:path';
 
 import { removeIfExists, syncFolder } from '#server/system/files';
 import type { SubmissionChange } from '#teach/class/changes';
-import { type ClassFolder, readRecord, recordPath } from '#teach/class/class-folder';
+import { type ClassFolder, STAGED_SUBMISSION, type StagedRun, readRecord } from '#teach/class/class-folder';
+import { PENDING, recordPath } from '#teach/class/read-results';
 import type { ClassResults } from '#teach/class/results';
-import { CHANGES, CLASS_RESULTS } from '#teach/stored/class-shapes';
-import { fields, text } from '#grader/shapes';
+import { CHANGES, CLASS_RESULTS, CLASS_TIMES } from '#teach/stored/class-shapes';
+import { fields, list, optional, text } from '#grader/shapes';
 
 import { appendChanges } from './change-log';
 import { CLASS_RECORD, CLASS_RECORD_SHAPE, type ClassRecord } from './saved-class';
 
-const PENDING = '_pending';
 const LAST_CHANGES = '_changes';
 
 export interface ClassCommit {
@@ -23,6 +24,8 @@ export interface ClassCommit {
   readonly changes: readonly SubmissionChange[];
   /** See `changeLines`. */
   readonly logLines: string;
+  /** Versions up to 0.7.0 staged nothing: they replaced these files before the commit. */
+  readonly staged?: StagedRun;
 }
 
 const COMMIT = fields<ClassCommit>({
@@ -30,6 +33,7 @@ const COMMIT = fields<ClassCommit>({
   record: CLASS_RECORD_SHAPE,
   changes: CHANGES,
   logLines: text,
+  staged: optional(fields<StagedRun>({ submissions: list(STAGED_SUBMISSION), times: optional(CLASS_TIMES) })),
 });
 
 export function commitClass(folder: ClassFolder, commit: ClassCommit): void {
@@ -50,12 +54,12 @@ export function lastChanges(folder: ClassFolder): readonly SubmissionChange[] {
   return readRecord<readonly SubmissionChange[]>(folder.path, LAST_CHANGES, CHANGES) ?? [];
 }
 
-function apply(folder: ClassFolder, { results, record, changes, logLines }: ClassCommit): void {
+function apply(folder: ClassFolder, { results, record, changes, logLines, staged }: ClassCommit): void {
   const pending = recordPath(folder.path, PENDING);
   appendChanges(folder.path, logLines);
   syncFolder(folder.path);
   if (changes.length > 0) folder.writeRecord(LAST_CHANGES, changes);
-  folder.writeClass(results);
+  folder.writeClass(results, staged);
   folder.writeRecord(CLASS_RECORD, record);
   for (const path of [folder.path, dirname(pending)]) syncFolder(path);
   removeIfExists(pending);

@@ -190,9 +190,9 @@ describe('a class of two', () => {
     expect(results.submissions[1]!.notes.join()).toContain('Another version of TypeKV');
   });
 
-  test('a row whose files an interrupted run has replaced is not kept', async () => {
-    const { results } = await run(['class']);
-    new ClassFolder(join(home, 'out')).clear({ ...results.submissions[1]!, filesHash: 'other' }).writeFiles(new Map());
+  test('a row whose files an interrupted run of a released version has replaced is not kept', async () => {
+    await run(['class']);
+    new ClassFolder(join(home, 'out')).writeRecord('ben.files', { filesHash: 'other', names: [] });
     await expect(run(['class/ada'])).rejects.toThrow('An interrupted run');
   });
 });

@@ -1,11 +1,10 @@
 /** What a folder of results remembers about its rows, so that a later run can keep them without their hand-ins. */
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { CLASS_FILE, readRecord } from '#teach/class/class-folder';
+import { readRecord } from '#teach/class/class-folder';
 import type { Student } from '#teach/class/downloads/student';
 import { platformId } from '#teach/class/match-rows';
-import { readClassResults } from '#teach/class/read-results';
+import { CLASS_FILE, hasClassResults, readClassResults } from '#teach/class/read-results';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
 import { withoutCredentials } from '#teach/hand-in/git-addresses';
 import type { StoredOwnTests } from '#teach/own-tests/same-tests';
@@ -78,7 +77,7 @@ export interface SavedClass {
 
 /** @returns `undefined` if no run has ended in this folder */
 export function readSavedClass(folder: string): SavedClass | undefined {
-  if (!existsSync(join(folder, CLASS_FILE))) return undefined;
+  if (!hasClassResults(folder)) return undefined;
   const results = readClassResults('--out', join(folder, CLASS_FILE));
   const record = readClassRecord(folder);
   const records = new Map(Object.entries(record?.rows ?? {}));

@@ -9,10 +9,9 @@ import { makeFolder } from '#kit/engines/make-folder';
 import { quantity } from '#kit/quantity';
 import { discardFiles, makeTemporaryFolder, realPath } from '#server/system/files';
 import { listNames } from '#server/system/list-files';
-import { CLASS_FILE } from '#teach/class/class-folder';
 import { nameWithId } from '#teach/class/describe';
 import { readClass } from '#teach/class/read-class';
-import { readClassResults } from '#teach/class/read-results';
+import { CLASS_FILE, hasUnfinishedCommit, readClassResults } from '#teach/class/read-results';
 import type { Submission } from '#teach/class/submission';
 import { isRepositoryAddress, withoutCredentials } from '#teach/hand-in/git-addresses';
 
@@ -88,7 +87,7 @@ function resultFolders(path: string): readonly string[] {
   if (!existsSync(path)) return [];
   if (!statSync(path).isDirectory()) return path.endsWith(CLASS_FILE) ? [dirname(path)] : [];
   const hasResults = (folder: string): boolean =>
-    [CLASS_FILE, 'submissions'].every((name) => existsSync(join(folder, name)));
+    hasUnfinishedCommit(folder) || [CLASS_FILE, 'submissions'].every((name) => existsSync(join(folder, name)));
   return hasResults(path)
     ? [path]
     : listNames(path)
