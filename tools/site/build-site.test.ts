@@ -171,9 +171,9 @@ describe('a document with a mistake is refused with file and line', () => {
       "docs/index.md:3: the file ../etc does not exist (link to '../../etc')",
     ],
     [
-      'a link to another host',
-      '# H\n\n[a](https://example.com/)\n',
-      "docs/index.md:3: links to addresses outside the project are not allowed (link to 'https://example.com/')",
+      'a link to another host without https',
+      '# H\n\n[a](http://example.com/)\n',
+      "docs/index.md:3: an address outside the project must begin with https:// (link to 'http://example.com/')",
     ],
     ['an image', '# H\n\n![a](a.png)\n', "docs/index.md:3: only pictures of figures are supported (image 'a.png')"],
     [

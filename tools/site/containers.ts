@@ -11,8 +11,8 @@ import { parseMarkedBlocks } from './marked-blocks';
 /**
  * Renders the containers, which are the blocks that `marked-blocks.ts` parses:
  *
- * - `note`, `question`, `hint`, `algorithm` and `answer` contain Markdown and have a title. The last three are
- *   collapsed until the reader opens them.
+ * - `note`, `question`, `hint`, `algorithm`, `answer` and `more` contain Markdown and have a title. The last four are
+ *   collapsed until the reader opens them. `more` reveals no solution, so the search finds its text.
  * - `kit MODULE…` contains the generated sections about these modules of the kit.
  * - `simulation NAME` becomes a figure, and `simulation NAME strip` shows its steps side by side.
  * - `tile` is a block of the first page, and `tile NAME` one that begins with an illustration.
@@ -32,7 +32,7 @@ export function addContainers(markdown: Markdown, edition: PageEdition, generato
     '</aside>\n',
   ]);
   add(markdown, 'hint', (title) => [`<details class="hint"><summary>${title}</summary>\n`, '</details>\n']);
-  for (const name of ['algorithm', 'answer'])
+  for (const name of ['algorithm', 'answer', 'more'])
     add(markdown, name, (title) => [`<details class="hint ${name}"><summary>${title}</summary>\n`, '</details>\n']);
   add(markdown, 'kit', () => ['', '']);
   add(markdown, 'tile', (name) => [`<div class="tile">${ILLUSTRATIONS[name] ?? ''}\n`, '</div>\n']);
@@ -62,7 +62,7 @@ export const TABLES: Readonly<Record<string, (from: Generators, words: readonly 
 /** Whether a page may have a container with this name. */
 export function isContainer(name: string): boolean {
   return (
-    ['note', 'question', 'hint', 'algorithm', 'answer', 'kit', 'tile', 'simulation'].includes(name) ||
+    ['note', 'question', 'hint', 'algorithm', 'answer', 'more', 'kit', 'tile', 'simulation'].includes(name) ||
     Object.hasOwn(TABLES, name)
   );
 }

@@ -28,6 +28,8 @@ export function resolveLinks(document: Document, options: LinkOptions): LinkResu
   const sources: string[] = [];
   for (const { token, line } of linksOf(document.tokens)) {
     const href = String(token.attrGet('href') ?? '');
+    // The build needs no network, so it cannot check a link to a paper.
+    if (href.startsWith('https://')) continue;
     const target = targetOf(href, document, options);
     if ('problem' in target)
       problems.push({ file: document.file, line, message: `${target.problem} (link to '${href}')` });
@@ -68,7 +70,7 @@ interface SourceTarget {
 
 function targetOf(href: string, from: Document, { root, documents, published }: LinkOptions): Target {
   if (/^[a-z][a-z+.-]*:|^\/\//i.test(href))
-    return { problem: 'links to addresses outside the project are not allowed' };
+    return { problem: 'an address outside the project must begin with https://' };
   const [path = '', anchor = ''] = decodeURI(href).split('#');
   const file = path === '' ? from.file : posix.normalize(posix.join(posix.dirname(from.file), path));
   const fragment = anchor === '' ? '' : `#${anchor}`;

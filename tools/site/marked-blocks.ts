@@ -9,6 +9,7 @@
  * | `<details>`, and `<summary>WORDS</summary>` on the next line, up to `</details>` | `hint` |
  * | the same with `<details class="answer">` | `answer` |
  * | the same with `<details class="algorithm">` | `algorithm` |
+ * | the same with `<details class="more">` | `more` |
  * | a block quote whose first paragraph is `**Think first**` | `question` |
  * | a block quote whose first paragraph is any other `**WORDS**` | `note` |
  *
@@ -43,7 +44,7 @@ const MARKERS: readonly Markers[] = [
   {
     begin: '<details',
     end: '</details>',
-    head: /^<details(?: class="(answer|algorithm)")?>\n<summary>(.+)<\/summary>$/,
+    head: /^<details(?: class="(answer|algorithm|more)")?>\n<summary>(.+)<\/summary>$/,
     info: ([, name = 'hint', title]) => `${name} ${title}`,
   },
 ];

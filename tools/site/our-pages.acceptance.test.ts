@@ -33,9 +33,9 @@ function pages(folder = output): string[] {
 test('no page needs another host or a server', () => {
   expect(pages().length).toBeGreaterThan(8);
   for (const path of pages()) {
-    const addresses = [...readFileSync(join(output, path), 'utf8').matchAll(/\b(?:href|src)="([^"]*)"/g)].map(
-      (match) => match[1]!,
-    );
+    // A page may link to a paper, because it loads nothing from there.
+    const html = readFileSync(join(output, path), 'utf8').replaceAll('<a href="https://', '');
+    const addresses = [...html.matchAll(/\b(?:href|src)="([^"]*)"/g)].map((match) => match[1]!);
     expect(addresses.filter((address) => /^(?:[a-z]+:)?\/\//i.test(address) || address.startsWith('/'))).toEqual([]);
   }
 });

@@ -87,6 +87,17 @@ describeInBrowser('the site', () => {
     await page.waitForURL(/cluster-operation\.html#back-up-the-data$/);
   });
 
+  test('a link to the heading of a closed block opens it, and a link to rules or hints opens nothing', async () => {
+    const openBlocks = (): Promise<number> => page.locator('details.hint[open]').count();
+    await open('lab2ab.html#pipelining');
+    await open('lab2ab.html#sending-never-ends');
+    expect(await openBlocks()).toBe(0);
+    await open('lab2ab.html#where-we-differ-from-the-paper');
+    await page.locator('#where-we-differ-from-the-paper + details[open]').waitFor();
+    await open('lab3b.html#where-we-differ-from-the-paper');
+    expect(await openBlocks()).toBe(1);
+  });
+
   test('a task is shown alone with its rules and hints, but is printed with the whole lesson', async () => {
     const visible = (): Promise<boolean[]> =>
       Promise.all(

@@ -14,7 +14,7 @@ export const EXPLORED_ELECTIONS: readonly ExploredGroup[] = [
 
 export const allElections = gradedTest('lab2aa', 'explored-elections', {
   method: 'exploration',
-  title: 'No term has two leaders. The test tries every sequence of up to eight steps among three nodes',
+  title: 'No term has two leaders, in a bounded search of short runs with up to three elections',
   points: 1,
   seeds: 1,
   coveragePoints: ['a node was leader'],
@@ -38,7 +38,7 @@ export const EXPLORED_REPLICATION: readonly ExploredGroup[] = [
 
 export const allReplication = gradedTest('lab2ab', 'explored-replication', {
   method: 'exploration',
-  title: 'A new leader loses no committed entry. The test tries every sequence of up to 13 steps among three nodes',
+  title: 'A new leader loses no committed entry, in a bounded search of short runs with one proposal',
   points: 1,
   seeds: 1,
   coveragePoints: ['an entry was committed'],

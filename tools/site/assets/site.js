@@ -26,11 +26,14 @@
     for (const link of document.querySelectorAll('a[href*="playground.html"]')) link.setAttribute('target', '_top');
   }
 
-  // A link to a target inside a closed hint opens the hint.
+  // A link to a target inside a closed block opens the block. So does a link to the heading directly above it, unless
+  // the block is a hint or an answer.
 
   function openTarget() {
     const target = location.hash === '' ? null : document.getElementById(decodeURIComponent(location.hash.slice(1)));
     target?.closest('details:not([open])')?.setAttribute('open', '');
+    const below = target?.closest('h2, h3, h4')?.nextElementSibling;
+    if (below?.matches('details.more')) below.setAttribute('open', '');
   }
   addEventListener('hashchange', openTarget);
   openTarget();

@@ -68,7 +68,7 @@ function searchableText(token: Token): string {
   return token.type === 'fence' ? token.content : visibleText(token);
 }
 
-/** For each heading, the tokens with text or code that follow it and are not in a closed block. */
+/** For each heading, the tokens with text or code that follow it and are not in a hint or an answer. */
 function openBodies(tokens: readonly Token[]): readonly (readonly Token[])[] {
   const bodies: Token[][] = [];
   let depth = 0;
