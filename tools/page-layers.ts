@@ -1,4 +1,4 @@
-/** Checks that the page of a part has its layers: see "The page of a part" in CONTRIBUTING.md. */
+/** Checks that the page of a part has its layers: see "The page of a part" in tools/site/README.md. */
 import type { Finding } from '#cli/checkout';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 

@@ -16,6 +16,18 @@ export function cheatSheetFile(folder: string): string {
   return `docs/cheatsheets/${folder}.md`;
 }
 
+const FOR_CONTRIBUTORS = [
+  'CONTRIBUTING.md',
+  'grader/zoo/README.md',
+  'grader/suites/README.md',
+  'tools/stubs/README.md',
+  'tools/site/README.md',
+  'tests/README.md',
+  'releases/README.md',
+  'docs/contributor-commands.md',
+  'SECURITY.md',
+];
+
 /** The pages of the site in their order. The sidebar shows this order, and "Next" follows it. */
 export const NAVIGATION: readonly NavigationGroup[] = [
   { title: 'Start', files: ['docs/index.md', 'docs/playground.md', 'docs/course.md', 'docs/start.md'] },
@@ -54,7 +66,7 @@ export const NAVIGATION: readonly NavigationGroup[] = [
       'docs/upgrading.md',
     ],
   },
-  { title: 'The project', files: ['CONTRIBUTING.md', 'docs/contributor-commands.md', 'SECURITY.md'] },
+  { title: 'The project', files: FOR_CONTRIBUTORS },
   {
     title: 'Decisions',
     files: [
@@ -80,14 +92,13 @@ export const NAVIGATION: readonly NavigationGroup[] = [
   },
 ];
 
-const FOR_CHECKOUTS =
-  /^(?:docs\/(?:architecture|contributor-commands|performance|decisions\/.*)|CONTRIBUTING|SECURITY)\.md$/;
+const FOR_CHECKOUTS = /^docs\/(?:architecture|performance|decisions\/.*)\.md$/;
 const FOR_INSTRUCTORS =
   /^docs\/(?:course-file|exam|gradebook|instructor-commands|instructors|plans|submissions|write-a-lab)\.md$/;
 
 /** Whether an edition has a file, as far as the pages decide that. */
 export function hasPage(kind: EditionKind, file: string): boolean {
-  if (FOR_CHECKOUTS.test(file)) return kind === 'checkout';
+  if (FOR_CHECKOUTS.test(file) || FOR_CONTRIBUTORS.includes(file)) return kind === 'checkout';
   return kind !== 'students' || !FOR_INSTRUCTORS.test(file);
 }
 

@@ -1,4 +1,4 @@
-/** Runs the seeds of a fuzz test, in a file `*.fuzz.acceptance.test.ts`. See CONTRIBUTING.md. */
+/** Runs the seeds of a fuzz test, in a file `*.fuzz.acceptance.test.ts`. See tests/README.md. */
 import { RandomIntegers } from '#harness/checkers/linearizability/random/random-integers';
 
 /**
