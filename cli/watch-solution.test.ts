@@ -47,8 +47,11 @@ test('an error of the work ends the watch', async () => {
 test('the watch reports a folder that vanishes during the work, and a mistake of the user, and continues', async () => {
   writeFileSync(join(folder, 'code.ts'), 'first');
   const problems: string[] = [];
-  const reactions = [() => renameSync(`${folder}-away`, folder), () => watch.stop()];
-  const watch = new SolutionWatch(folder, (message) => reactions[problems.push(message) - 1]!());
+  const watch = new SolutionWatch(folder, (message) => {
+    problems.push(message);
+    if (problems.length === 1) renameSync(`${folder}-away`, folder);
+    else watch.stop();
+  });
   await watch.run(async () => {
     if (problems.length > 0) throw new UsageError('Rename Lab1/.');
     renameSync(folder, `${folder}-away`);

@@ -41,7 +41,7 @@ const BUFFER = /<Buffer ((?:[\da-f]{2} ?)*)(?:\.\.\. (\d+) more bytes?)?>/g;
 /** How Node names a subclass of `Uint8Array`, such as the `Buffer` of a solution. */
 const SUBCLASS = /\b\w+\((\d+)\) \[Uint8Array\]/g;
 
-/** The printed text is part of the trace's hash, so `console` itself must print bytes as Node does. */
+/** Shows printed bytes as text. `console` itself cannot do that, because it would change the hashes of traces. */
 function withBytesAsText(text: string): string {
   return text
     .replace(SUBCLASS, 'Uint8Array($1)')

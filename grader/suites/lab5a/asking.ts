@@ -187,11 +187,12 @@ async function onTime(context: ScenarioContext): Promise<void> {
         if (ticks === ELECTION_TICKS / 2 && two) group.step(1, yesTo(two));
         group.tick(1);
         const sent = ofType(group.takeInFlight(), MessageType.MsgPreVote);
+        const hasAsked = sent.length > 0;
         const isOver = ticks === electionTimeout;
         const elapsed = `${ticks} have passed since ${since}`;
         const what = `The election timeout of node 1 has ${electionTimeout} ticks, and ${elapsed}`;
         check(
-          sent.length > 0 === isOver,
+          hasAsked === isOver,
           PROPERTY,
           () => `${what}. Expected ${isOver ? 'a' : 'no'} question, found ${sent.length} MsgPreVote.`,
         );
