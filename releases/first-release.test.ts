@@ -16,8 +16,10 @@ test('a renamed function has both names, whichever of them the module defines', 
   const takeOver = (): number => 1;
   const compact = (): number => 2;
   expect(adaptExports('#labs/lab2a/log', '', { takeOver, compact, lastIndex: 3 })).toMatchObject({
-    ...{ takeOver, maybeAppend: takeOver },
-    ...{ compact, discardThrough: compact },
+    takeOver,
+    maybeAppend: takeOver,
+    compact,
+    discardThrough: compact,
     lastIndex: 3,
   });
 });

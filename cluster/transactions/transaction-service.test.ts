@@ -124,23 +124,25 @@ test('if the region was split between snapshot and write, the request is refused
 test('a region error is a response of every method, and a later request for the same keys is served', async () => {
   const { store, calls } = await started();
   const request = {
-    ...{
-      context: { ...CONTEXT, regionId: 9 },
-      key: bytesOf('a'),
-      keys: [bytesOf('a')],
-      startKey: bytesOf('a'),
-      endKey: bytesOf(''),
-    },
-    ...{
-      primaryKey: bytesOf('a'),
-      primaryLock: bytesOf('a'),
-      mutations: prewriteOf(['a']).mutations,
-      secondaries: [],
-      limit: 9,
-      lockTtl: 1,
-      adviseLockTtl: 1,
-    },
-    ...{ version: 5n, startVersion: 5n, commitVersion: 6n, lockTs: 5n, currentTs: 5n, maxVersion: 5n, safePoint: 5n },
+    context: { ...CONTEXT, regionId: 9 },
+    key: bytesOf('a'),
+    keys: [bytesOf('a')],
+    startKey: bytesOf('a'),
+    endKey: bytesOf(''),
+    primaryKey: bytesOf('a'),
+    primaryLock: bytesOf('a'),
+    mutations: prewriteOf(['a']).mutations,
+    secondaries: [],
+    limit: 9,
+    lockTtl: 1,
+    adviseLockTtl: 1,
+    version: 5n,
+    startVersion: 5n,
+    commitVersion: 6n,
+    lockTs: 5n,
+    currentTs: 5n,
+    maxVersion: 5n,
+    safePoint: 5n,
   };
   for (const call of Object.values(calls) as ((request: object) => Promise<object>)[])
     expect(await call(request)).toMatchObject({ regionError: { regionNotFound: { regionId: 9 } } });

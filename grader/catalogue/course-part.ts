@@ -84,7 +84,14 @@ function ownPart(
   const needs = earlier.filter((part) => listed.some((each) => each === part || each.needs?.includes(part)));
   const loaded = withEarlierParts(listed);
   return Object.freeze({
-    ...{ name, lab: name, folder: name, title, page: name, optional: true, isOwnLab: true, isAboveRaft: true },
+    name,
+    lab: name,
+    folder: name,
+    title,
+    page: name,
+    optional: true,
+    isOwnLab: true,
+    isAboveRaft: true,
     actor: 'node',
     heading: title,
     reference,

@@ -137,8 +137,19 @@ const OPPOSITE_METHODS: ReadonlyMap<string, string> = new Map(
 
 const BOUNDARIES: Readonly<Record<string, string>> = { '<': '<=', '<=': '<', '>': '>=', '>=': '>' };
 const OPPOSITES: Readonly<Record<string, string>> = {
-  ...{ '<': '>', '<=': '>=', '>': '<', '>=': '<=', '===': '!==', '!==': '===', '==': '!=', '!=': '==' },
-  ...{ '&&': '||', '||': '&&', '-': '+', '+=': '-=', '-=': '+=' },
+  '<': '>',
+  '<=': '>=',
+  '>': '<',
+  '>=': '<=',
+  '===': '!==',
+  '!==': '===',
+  '==': '!=',
+  '!=': '==',
+  '&&': '||',
+  '||': '&&',
+  '-': '+',
+  '+=': '-=',
+  '-=': '+=',
 };
 
 /** The other names in the function that end in the same word, and so probably have the same type: `commitVersion`. */

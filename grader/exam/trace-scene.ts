@@ -85,7 +85,12 @@ function runOf(failure: ExplainedFailure, { events, isScripted, names }: Failing
   // The step of the broken clause would give the answer away.
   const shown = reportEvents(events).filter(({ kind }) => kind !== 'clause');
   return {
-    ...{ verdict, property, anomaly, subject, illegalOperations: operations, topic: recordOf(property).topic },
+    verdict,
+    property,
+    anomaly,
+    subject,
+    illegalOperations: operations,
+    topic: recordOf(property).topic,
     // The test's own message would explain the right result.
     message: `The test fails, because the property ${code(property)} is violated.`,
     events: isScripted ? withoutIdle(shown) : shown,

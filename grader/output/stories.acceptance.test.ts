@@ -192,7 +192,12 @@ test('a story has the entry that was replaced, and the healing of the partition'
 
 test('a call and a result that have only descriptions are told with these', () => {
   const { story } = explainRun({
-    ...{ verdict: 'violation', property: 'log', topic: 'log', message: 'Wrong.', faults: [], illegalOperations: [] },
+    verdict: 'violation',
+    property: 'log',
+    topic: 'log',
+    message: 'Wrong.',
+    faults: [],
+    illegalOperations: [],
     events: [
       { at: 1, actor: 'cache', kind: 'call', data: { what: 'evict "a"' } },
       { at: 1, actor: 'cache', kind: 'result', data: { what: 'it is gone' } },

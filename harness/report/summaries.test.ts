@@ -45,7 +45,12 @@ function expectIndexes(text: string, indexes: readonly number[]): void {
 function tellCall(effects: readonly Event[], before: readonly Event[] = []): string {
   const events: Event[] = [...before, ['node 1', 'call', { what: 'f' }], ['node 1', 'clause', {}], ...effects];
   const { story, clauseStep } = explainRun({
-    ...{ verdict: 'violation', property: 'log', topic: 'log', message: 'Wrong.', faults: [], illegalOperations: [] },
+    verdict: 'violation',
+    property: 'log',
+    topic: 'log',
+    message: 'Wrong.',
+    faults: [],
+    illegalOperations: [],
     events: events.map(([actor, kind, data]) => ({ at: 1, actor, kind, data }) as ReportEvent),
   });
   return story.steps[clauseStep! - 1]!.say;
@@ -134,7 +139,9 @@ test('folded repetitions stand for as many rows as they say, and are called the 
     const rows = all
       .flatMap(([each, copies]) => range(1, copies).map(() => each))
       .map(({ text, kind }, event) => ({
-        ...{ at: 0, event, folded: kind === 'count' },
+        at: 0,
+        event,
+        folded: kind === 'count',
         cells: [{ actor: 'node 1', text: `${kind} ${text}`, iterates: kind === 'scan' }],
       }));
     const read: (string | undefined)[] = [];

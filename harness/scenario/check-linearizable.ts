@@ -38,7 +38,10 @@ export function checkLinearizable<State, Input, Output>(
       const illegal = explanation.stuck.slice(0, 1).flatMap((operation) => history.nameOf(operation) ?? []);
       throw violation(property, message, illegal, () => ({
         requests: named.flatMap((operation) => history.nameOf(operation) ?? []),
-        ...{ comparison, values, difference, unsafe },
+        comparison,
+        values,
+        difference,
+        unsafe,
       }));
     }
     if (result.verdict === 'linearizable') return;

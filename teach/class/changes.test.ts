@@ -44,7 +44,11 @@ test('only tests that both runs have are compared, and points without a verdict 
 describe('students are matched by their identity', () => {
   const namesake = (id: string, key: string, about: SubmissionResult): SubmissionResult => ({
     ...about,
-    ...{ name: 'studenta', id, key, account: [], source: `submissions/studenta_${id}_${key.length}_my-kv.zip` },
+    name: 'studenta',
+    id,
+    key,
+    account: [],
+    source: `submissions/studenta_${id}_${key.length}_my-kv.zip`,
   });
 
   test('a namesake who hands in again has changed, also with another key and source', () => {

@@ -29,7 +29,11 @@ test.each(['unreadable', 'ambiguous', 'missing', 'no verdict'] as const)('the st
 
 test('a row has the score, the ids, the attempt, the repository and the commit, and all of them are text', () => {
   const row = rowOf({
-    ...{ score: 18, lateness: { days: 1, penalty: 2 }, id: '101', email: '=a@example.com', login: '@ada' },
+    score: 18,
+    lateness: { days: 1, penalty: 2 },
+    id: '101',
+    email: '=a@example.com',
+    login: '@ada',
     members: [{ name: '+Ada', id: '101' }, { name: 'Ben' }],
     attempt: { number: 2, count: 3, time: '2026-10-01T12:00:00' },
     repository: { address: 'https://git.example/ada/my-kv', commit: 'abc123', time: '2026-10-01T11:00:00Z' },

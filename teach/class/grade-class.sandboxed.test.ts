@@ -24,7 +24,10 @@ afterEach(() => rmSync(folder.path, { recursive: true }));
 const selection = select({ parts: ['lab1'], seedBase: 1 }, EDITION);
 const failure = { seed: 1, rule: 'durability', message: '', replay: '', docs: '', report: 'reports/first.html' };
 const tests = selection.tests.map(({ test: { id, points } }, i) => ({
-  ...{ id, name: id, points, earned: i === 0 ? 0 : points },
+  id,
+  name: id,
+  points,
+  earned: i === 0 ? 0 : points,
   seedsRun: 1,
   events: 1,
   traceHash: null,
@@ -39,13 +42,19 @@ async function gradeWith(damage: object): Promise<readonly SubmissionResult[]> {
   const run = async ({ files }: GradeJob): Promise<object> =>
     atob(files['lab1/raw-api.ts']!) === 'ada' ? { ...end, ...damage } : end;
   const submissions = ['ada', 'ben'].map((key) => ({
-    ...{ key, name: key, source: key, notes: [] },
+    key,
+    name: key,
+    source: key,
+    notes: [],
     files: new Map([['lab1/raw-api.ts', Buffer.from(key)]]),
   }));
   const graded = await gradeClass({ submissions } as unknown as FoundClass, {
     typekv: 'a',
-    ...{ selection, folder, queue: { run } as unknown as JobQueue },
-    ...{ checkTypes: async () => new Map(), finished() {} },
+    selection,
+    folder,
+    queue: { run } as unknown as JobQueue,
+    checkTypes: async () => new Map(),
+    finished() {},
   });
   folder.writeClass(graded);
   return graded.submissions;

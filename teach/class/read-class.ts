@@ -130,11 +130,22 @@ async function readAttempt(
     .flatMap((other) => (other === attempt ? [] : other.items))
     .map((item) => ({ path: item.source, use: 'ignored' as const, reason: 'Another attempt counts.' }));
   return {
-    ...{ key, name, id, email, login, platform, members, source, repository, isUntouched, timing },
+    key,
+    name,
+    id,
+    email,
+    login,
+    platform,
+    members,
+    source,
+    repository,
+    isUntouched,
+    timing,
     attempt: { number: attempts.indexOf(attempt) + 1, count: attempts.length, time, isLate },
     choice: work && {
       attempts: attempts.map((each) => ({
-        ...{ time: each.time, isLate: each.isLate },
+        time: each.time,
+        isLate: each.isLate,
         ...(isNamedBy(work.options.use, each) && { isNamed: true as const }),
       })),
       commit: work.commitRule,

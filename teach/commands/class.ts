@@ -188,7 +188,10 @@ async function runSteps(run: ClassRun, flags: ClassFlags, folder: ClassFolder | 
   const earlierChanges = folder && lastChanges(folder);
   const typekv = typekvFingerprint()?.hash;
   const regrade = new Regrade({
-    ...{ out: flags.out, remove, selection, assignment },
+    out: flags.out,
+    remove,
+    selection,
+    assignment,
     options: [...(roster ? ['--roster'] : []), ...(flags.compareWith ? ['--compare-with'] : [])],
     requiresSandbox: flags.requireSandbox,
     typekv,

@@ -34,8 +34,15 @@ export function examOf(setting: Setting): Omit<Assignment, 'name' | 'place' | 'z
     return { id: entry.key, place: entry.place, ...handSettingsOf(own, fields.reason) };
   });
   return {
-    ...{ outOf, students, parts: [], dropped: [], tests: [] },
-    ...{ late: NO_LATE_WORK, isUndatedOnTime: false, attempt: 'last', commit: 'last' },
+    outOf,
+    students,
+    parts: [],
+    dropped: [],
+    tests: [],
+    late: NO_LATE_WORK,
+    isUndatedOnTime: false,
+    attempt: 'last',
+    commit: 'last',
   };
 }
 

@@ -72,7 +72,10 @@ const QUESTIONS = fields({
 const CONTENT: Check = (value, trail) => NOTICE(value) || QUESTIONS(value, trail);
 
 const SHEET = fields<PreparedSheet>({
-  ...{ inputs: text, content: CONTENT, commands: list(text), sandboxed: optional(flag) },
+  inputs: text,
+  content: CONTENT,
+  commands: list(text),
+  sandboxed: optional(flag),
   origin: optional(fields({ code: text, version: text })),
   pages: optional(fields({ name: text, team: optional(text), points: number })),
 });

@@ -83,7 +83,11 @@ export function identitiesOf(person: Person): Identity[] {
 export function missingRow({ name, id, email, login, line, repository }: Person, key: string): Submission {
   const hint = repository === undefined ? '' : ' The roster names a repository: give it to the command as an argument.';
   return {
-    ...{ key, name, id, email, login },
+    key,
+    name,
+    id,
+    email,
+    login,
     source: `line ${line} of the roster`,
     notes: [],
     files: new Map(),

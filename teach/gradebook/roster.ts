@@ -144,12 +144,15 @@ function personOf(row: TableRow, { format, kinds }: Layout): Person | undefined 
     (format === 'blackboard' && ownId.endsWith('_previewuser'));
   const isStaff = /^(?:instructor|teacher|h?ta|reader|grader|observer|designer)$/i.test(first('role') ?? '');
   return {
-    ...{ ...row, name, id, ids, email, login },
-    ...{
-      repository: first('repository'),
-      group: all('group').find((cell) => !NO_GROUP.test(cell)),
-      handIn: first('handIn'),
-    },
+    ...row,
+    name,
+    id,
+    ids,
+    email,
+    login,
+    repository: first('repository'),
+    group: all('group').find((cell) => !NO_GROUP.test(cell)),
+    handIn: first('handIn'),
     isStudent: !isTestStudent && !isStaff,
   };
 }

@@ -64,7 +64,10 @@ function diskFolder(diskPath: string, name: string, path: string): TreeFolder {
 
 function diskFile(diskPath: string, name: string, path: string, kind: TreeFile['kind']): TreeFile {
   return {
-    ...{ kind, name, path, diskPath },
+    kind,
+    name,
+    path,
+    diskPath,
     get size() {
       return kind === 'file' ? statSync(diskPath).size : 0;
     },

@@ -44,7 +44,8 @@ export class GradedCommit {
       (await this.originalOf(commit, paths)) ?? changes.find(({ parents }) => parents.length < 2) ?? changes[0]!;
     const latest = await this.git.latestAncestor(commit);
     return {
-      ...{ commit, time },
+      commit,
+      time,
       ...(Date.parse(written) !== Date.parse(time) && { written }),
       ...(before !== undefined && (await this.hasWork(before.commit, part)) && { hasEarlierWork: true }),
       ...(Date.parse(latest.time) > Date.parse(time) && { ancestorTime: latest.time }),

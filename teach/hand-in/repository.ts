@@ -205,7 +205,10 @@ export class GitRepository {
     }
     let blobs = new Map<string, Uint8Array>();
     return listed.map(({ mode, id, size, path }, i) => ({
-      ...{ id, size, path, names: path.normalize('NFC').split('/') },
+      id,
+      size,
+      path,
+      names: path.normalize('NFC').split('/'),
       kind: mode === '160000' ? 'submodule' : mode === '120000' ? 'link' : 'file',
       read: async () => {
         if (!blobs.has(id)) {

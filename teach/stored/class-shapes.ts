@@ -47,36 +47,66 @@ const handPoints = { score: maybeNumber, add: maybeNumber };
 
 /** A student chooses the dates of their commits, so these need not be valid. */
 const lastChange = fields<LastChange>({
-  ...{ commit: text, time: text, written: maybeText, ancestorTime: maybeText },
-  ...{ hasEarlierWork: maybeFlag, isShallow: maybeFlag },
+  commit: text,
+  time: text,
+  written: maybeText,
+  ancestorTime: maybeText,
+  hasEarlierWork: maybeFlag,
+  isShallow: maybeFlag,
 });
 const repository = optional(
   fields<RepositoryCommit>({
-    ...{ address: text, commit: text, time: text, lastChanges: optional(table(lastChange)) },
-    ...{ isLatest: mark, leftOut: maybeText, isLeftOutLate: mark },
+    address: text,
+    commit: text,
+    time: text,
+    lastChanges: optional(table(lastChange)),
+    isLatest: mark,
+    leftOut: maybeText,
+    isLeftOutLate: mark,
   }),
 );
 
 /** A solution chooses the code of its errors, and so the type of `name`. */
 const cause = optional(fields<Cause>({ kind: text, name: anything, folder: maybeText, error: maybeText }));
 const failure = {
-  ...{ seed: nullable(number), rule: text, message: text, unsafe: maybeFlag, cause },
-  ...{ replay: text, docs: text, report: nullable(text) },
+  seed: nullable(number),
+  rule: text,
+  message: text,
+  unsafe: maybeFlag,
+  cause,
+  replay: text,
+  docs: text,
+  report: nullable(text),
 };
 const testOutcome = {
-  ...{ id: text, verdict: oneOf('pass', 'violation', 'stuck', 'crash', 'unknown'), earned: number },
-  ...{ seedsRun: number, events: number, traceHash: nullable(text), gate: mark, withheldBy: optional(texts) },
+  id: text,
+  verdict: oneOf('pass', 'violation', 'stuck', 'crash', 'unknown'),
+  earned: number,
+  seedsRun: number,
+  events: number,
+  traceHash: nullable(text),
+  gate: mark,
+  withheldBy: optional(texts),
   // JSON has `null` for a measurement that is not finite.
   figures: optional(table(nullable((value) => typeof value === 'number' && Number.isFinite(value)))),
 };
 const costs: Record<keyof CostAdvice, Check> = {
-  ...{ function: text, work: text, unit: text, value: number, reference: number, docs: text },
+  function: text,
+  work: text,
+  unit: text,
+  value: number,
+  reference: number,
+  docs: text,
   growth: optional(fields<CostGrowth>({ unrelated: text, from: number })),
 };
 
 /** The fields of a row that come from its tests. */
 const grade = {
-  ...{ state, reason: nullable(text), earned: number, sandboxed: maybeFlag, unexplained: maybeText },
+  state,
+  reason: nullable(text),
+  earned: number,
+  sandboxed: maybeFlag,
+  unexplained: maybeText,
   costs: optional(list(fields<Results.SubmissionCosts>({ ...costs, part: text }))),
   tests: list(
     fields<Results.SubmissionTest>({
@@ -89,13 +119,21 @@ const grade = {
 const attemptTime = { time: maybeText, isLate: maybeFlag };
 const origin: Record<keyof Results.SubmissionOrigin, Check> = {
   ...identity,
-  ...{ key, source: text, platform, members, rosterProblem: maybeText, isUntouched: mark },
-  ...{ repository, account, notes: texts },
+  key,
+  source: text,
+  platform,
+  members,
+  rosterProblem: maybeText,
+  isUntouched: mark,
+  repository,
+  account,
+  notes: texts,
   people: optional(list(fields<RosterEntry>({ ...identity, platform, ids: optional(texts), isExcused: mark }))),
   choice: optional(
     fields<Results.WorkChoice>({
       attempts: list(fields({ ...attemptTime, isNamed: mark }), Infinity, 1),
-      ...{ commit: text, use: maybeText },
+      commit: text,
+      use: maybeText,
     }),
   ),
   byHand: optional(fields<HandPoints>({ ...handPoints, reason: text })),
@@ -114,21 +152,35 @@ const origin: Record<keyof Results.SubmissionOrigin, Check> = {
 const row = fields<Results.SubmissionResult>({
   ...origin,
   ...grade,
-  ...{ score: maybeNumber, toCheck: maybeText, leftToTerm: maybeText },
-  ...{ filesHash: nullable(text), folder: text, typeErrors: optional(texts) },
+  score: maybeNumber,
+  toCheck: maybeText,
+  leftToTerm: maybeText,
+  filesHash: nullable(text),
+  folder: text,
+  typeErrors: optional(texts),
   lateness: optional(fields<Results.Lateness>({ days: number, penalty: number })),
   gradedAttempts: optional(list(fields<Results.GradedAttempt>({ number: count, repository, passed: nullable(texts) }))),
 });
 const rowInItsFolder = withRule<Results.SubmissionResult>(row, 'folder', (r) => r.folder === `submissions/${r.key}`);
 
 const options = fields<Results.ClassOptions>({
-  ...{ parts: list(partName, Infinity, 1), assumed: list(partName), seeds: nullable(number), seedBase: number },
-  ...{ guesses: maybeFlag, help: optional(oneOf('symptom-first')), algorithmHints: maybeFlag },
+  parts: list(partName, Infinity, 1),
+  assumed: list(partName),
+  seeds: nullable(number),
+  seedBase: number,
+  guesses: maybeFlag,
+  help: optional(oneOf('symptom-first')),
+  algorithmHints: maybeFlag,
   test: optional((value) => text(value) || texts(value)),
 });
 
 const results = fields<Results.ClassResults>({
-  ...{ schema: oneOf(1), version: maybeText, options, possible: number, possibleScore: maybeNumber, account },
+  schema: oneOf(1),
+  version: maybeText,
+  options,
+  possible: number,
+  possibleScore: maybeNumber,
+  account,
   tests: list(
     fields<Results.ClassTest>({ id: text, part: text, name: text, points: number, references: text, gate: mark }),
   ),
@@ -177,24 +229,39 @@ const pathItem = fields({ kind: oneOf('path'), path: text, name: text, source: t
 const repositoryItem = fields({ kind: oneOf('repository'), address: text, branch: maybeText, source: text });
 const attempt = fields<Attempt>({
   ...attemptTime,
-  ...{ source: text, notes: optional(texts), damage: maybeText, feedbackPath: maybeText },
+  source: text,
+  notes: optional(texts),
+  damage: maybeText,
+  feedbackPath: maybeText,
   items: list((value) => pathItem(value) || repositoryItem(value)),
 });
 
 export const STUDENT = fields<Student>({
   ...identity,
-  ...{ platform, members, attempts: list(attempt, Infinity, 1), notes: texts, ambiguity: maybeText },
+  platform,
+  members,
+  attempts: list(attempt, Infinity, 1),
+  notes: texts,
+  ambiguity: maybeText,
 });
 
 export const CHANGES = list(
   fields<SubmissionChange>({
-    ...{ key, name: text, kind: oneOf('new', 'missing', 'changed'), hasOtherFiles: flag },
-    ...{ before: number, after: number, gained: texts, lost: texts },
+    key,
+    name: text,
+    kind: oneOf('new', 'missing', 'changed'),
+    hasOtherFiles: flag,
+    before: number,
+    after: number,
+    gained: texts,
+    lost: texts,
     states: optional(list(state, 2, 2)),
     scores: optional(list(nullable(number), 2, 2)),
     causes: optional(
       fields<ChangeCauses>({
-        ...{ hasOtherOptions: flag, hasOtherCourse: flag, hasOtherRoster: flag },
+        hasOtherOptions: flag,
+        hasOtherCourse: flag,
+        hasOtherRoster: flag,
         typekv: optional(fields({ version: maybeText })),
       }),
     ),
@@ -203,12 +270,16 @@ export const CHANGES = list(
 
 const gradedTest = fields({
   ...testOutcome,
-  ...{ name: text, points: number },
+  name: text,
+  points: number,
   failure: optional(fields({ ...failure, clause: optional(fields({ text })) })),
 });
 
 /** What `class` uses of the results of `grade --json`. It stores these values, so they must fit `CLASS_RESULTS`. */
 export const GRADE_RESULTS = fields({
-  ...{ earned: number, possible: number, wallSeconds: number, cpuSeconds: number },
+  earned: number,
+  possible: number,
+  wallSeconds: number,
+  cpuSeconds: number,
   parts: list(fields({ part: text, tests: list(gradedTest), costs: optional(fields(costs)) })),
 });

@@ -53,7 +53,9 @@ export function sheetOf(assignment: Assignment, facts: TermFacts): MatchedSheet 
   const isExam = assignment.parts.length === 0;
   const tests = isExam ? [] : own.find(({ outdated }) => outdated === undefined)?.results.tests;
   return {
-    ...{ assignment, entries, problems },
+    assignment,
+    entries,
+    problems,
     isGraded: isExam || own.length > 0,
     possible: tests && checkedMaximum(assignment, tests),
     hasStrays:

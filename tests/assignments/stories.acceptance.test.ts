@@ -42,7 +42,9 @@ async function startStore(node: Node, { describes, savesNothing }: Options) {
   const submit = (type: Command['type']) => (request: Omit<Command, 'type'>) =>
     new Promise<string>((resolve) => waiting.set(raft.propose({ type, ...request })!.index, resolve));
   return {
-    ...{ get: submit('get'), append: submit('append'), install: submit('install') },
+    get: submit('get'),
+    append: submit('append'),
+    install: submit('install'),
     isLeader: () => raft.status().role === 'leader',
     value: (key: string) => values[key] ?? '',
     forget: (key: string) => void delete values[key],

@@ -54,7 +54,10 @@ function enriched(row: SubmissionResult): SubmissionResult {
   const [first, second, ...others] = row.tests;
   return {
     ...row,
-    ...{ repository, toCheck: 'Look.', lateness: { days: 1, penalty: 2 }, unexplained: 'No report.' },
+    repository,
+    toCheck: 'Look.',
+    lateness: { days: 1, penalty: 2 },
+    unexplained: 'No report.',
     attempt: { number: 1, count: 1, time: TIME, isLate: true },
     choice: { attempts: [{ time: TIME }], commit: 'last' },
     gradedAttempts: [{ number: 1, repository, passed: [second!.id] }],

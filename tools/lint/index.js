@@ -6,6 +6,7 @@ module.exports = {
   rules: {
     'decode-text': require('./decode-text'),
     layout: require('./layout'),
+    'no-literal-spread': require('./no-literal-spread'),
     'no-node-api': require('./no-node-api'),
     'no-profile': require('./no-profile'),
     'reference-shape': require('./reference-shape'),

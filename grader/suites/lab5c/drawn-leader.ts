@@ -284,7 +284,9 @@ class JointLeader {
       // An append changes `next` and `inflight`, and the leader may already have sent one after the change.
       const mayHaveSent = kept === undefined || sent.some(({ to }) => to === id);
       const fields = ({ match, probing, active, next, inflight }: Progress) => ({
-        ...{ match, probing, active },
+        match,
+        probing,
+        active,
         window: mayHaveSent ? undefined : { next, appends: inflight.length },
       });
       const print = (each: ReturnType<typeof fields> | undefined): string =>

@@ -12,8 +12,15 @@ import type { Transaction } from './transaction';
  */
 
 const SMALL = {
-  ...{ clients: 3, transactions: 6, keys: 3, operations: 4, values: undefined },
-  ...{ unknownPercent: 20, mistakePercent: 0, deletePercent: 0, scanPercent: 20 },
+  clients: 3,
+  transactions: 6,
+  keys: 3,
+  operations: 4,
+  values: undefined,
+  unknownPercent: 20,
+  mistakePercent: 0,
+  deletePercent: 0,
+  scanPercent: 20,
 };
 const SEEDS = Array.from({ length: 150 }, (_, index) => index + 1);
 

@@ -10,8 +10,15 @@ import type { Transaction } from './transaction';
  */
 
 const SMALL = {
-  ...{ clients: 3, transactions: 6, keys: 3, operations: 4, values: undefined },
-  ...{ unknownPercent: 25, mistakePercent: 0, deletePercent: 0, scanPercent: 25 },
+  clients: 3,
+  transactions: 6,
+  keys: 3,
+  operations: 4,
+  values: undefined,
+  unknownPercent: 25,
+  mistakePercent: 0,
+  deletePercent: 0,
+  scanPercent: 25,
 };
 const SEEDS = Array.from({ length: 200 }, (_, index) => index + 1);
 

@@ -7,7 +7,12 @@ type Event = readonly [actor: string, kind: string, data?: object];
 
 function explain(events: readonly Event[], run: Partial<FailedRun> = {}) {
   const { story, clauseStep } = explainRun({
-    ...{ verdict: 'violation', property: 'log', topic: 'log', message: 'Wrong.', faults: [], illegalOperations: [] },
+    verdict: 'violation',
+    property: 'log',
+    topic: 'log',
+    message: 'Wrong.',
+    faults: [],
+    illegalOperations: [],
     events: events.map(([actor, kind, data = {}]) => ({ at: 1, actor, kind, data }) as ReportEvent),
     ...run,
   });

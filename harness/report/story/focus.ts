@@ -68,7 +68,11 @@ export function focusOf(run: FailedRun, subject: Subject, all: readonly Reaction
   // It may also make a call for another region first.
   const isElsewhere = shown?.cause === 'call' && !takesPart(shown, actors) && clause && takesPart(clause, actors);
   return {
-    ...{ nodes, request, clause, end, source: request && source },
+    nodes,
+    request,
+    clause,
+    end,
+    source: request && source,
     culprit: addsNothing || isElsewhere ? clause : shown,
     topic: asked.filter((value) => carried.has(value)),
     found: yours.filter((value) => !values?.expected.includes(value)),

@@ -5,7 +5,9 @@ export function sampleAnomaly(text = 'a/list'): Anomaly {
   const key = `"${text}"`;
   const transaction = (client: number, start: string, commit: string): Anomaly['transactions'][number] => ({
     name: `client ${client}, transaction 1`,
-    ...{ start, commit, status: 'committed' },
+    start,
+    commit,
+    status: 'committed',
     operations: [
       { kind: 'read', key, value: `"old ${text}"`, version: '480.0', isWrong: client === 2 },
       { kind: 'write', key, value: `"${client}"`, version: commit, isWrong: false },

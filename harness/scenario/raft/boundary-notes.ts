@@ -35,8 +35,12 @@ function noteFor(crossing: Crossing): RaftNote | undefined {
   const json = String(crossing.json);
   const data: unknown = JSON.parse(json);
   return {
-    ...{ call, index: Number(crossing.index), term: Number(crossing.term) },
-    ...{ summary: printCommand(data), values: valuesIn(data, VISITS_MAX), names: namesIn(data, VISITS_MAX) },
+    call,
+    index: Number(crossing.index),
+    term: Number(crossing.term),
+    summary: printCommand(data),
+    values: valuesIn(data, VISITS_MAX),
+    names: namesIn(data, VISITS_MAX),
     ...(json.length <= JSON_MAX && { json }),
   };
 }

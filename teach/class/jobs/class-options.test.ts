@@ -36,7 +36,11 @@ describe.each(SAMPLE_OPTIONS)('%s', (_, options) => {
 test('class.json has the released form of the options', () => {
   expect(JSON.stringify(classOptions(lab1({})))).toBe('{"parts":["lab1"],"assumed":[],"seeds":null,"seedBase":1}');
   expect(classOptions(lab1({ assume: 'lab4a,lab4b', test: ['put', 'scan'], seeds: 2, seedBase: 0 }))).toEqual({
-    ...{ parts: ['lab1'], assumed: ['lab4a', 'lab4b'], test: ['put', 'scan'], seeds: 2, seedBase: 0 },
+    parts: ['lab1'],
+    assumed: ['lab4a', 'lab4b'],
+    test: ['put', 'scan'],
+    seeds: 2,
+    seedBase: 0,
   });
 });
 

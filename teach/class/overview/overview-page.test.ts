@@ -57,7 +57,11 @@ test('the pages account for the files, and whatever a student or a platform has 
   const account = (['used', 'ignored', 'ambiguous'] as const).map((use) => ({ use, path: hostile, reason: hostile }));
   const row: SubmissionResult = {
     ...sampleClass.submissions[3]!,
-    ...{ state: 'ambiguous', id: hostile, source: hostile, members: [{ name: hostile }], account },
+    state: 'ambiguous',
+    id: hostile,
+    source: hostile,
+    members: [{ name: hostile }],
+    account,
     attempt: { number: 1, count: 2, time: hostile },
     repository: { address: `${hostile}.git`, commit: hostile, time: hostile },
   };

@@ -16,7 +16,11 @@ test('an upgrade that changes no points is no change, and neither is a first gra
 test('a new test that takes points from an old one is the one that newly fails', () => {
   const before = { ...ada!, tests: [{ ...ada!.tests[0]!, earned: 20 }] };
   expect(changedGrade(before, { ...ada!, earned: 5, tests: ben!.tests }, upgrade)).toMatchObject({
-    ...{ before: 20, after: 5, hasOtherFiles: false, lost: ['lab1/crash'], causes: { typekv } },
+    before: 20,
+    after: 5,
+    hasOtherFiles: false,
+    lost: ['lab1/crash'],
+    causes: { typekv },
   });
 });
 

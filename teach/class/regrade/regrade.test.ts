@@ -64,13 +64,11 @@ async function run(paths: string[], { roster: file, ...settings }: Options = {})
   const roster = file === undefined ? undefined : readRoster(file);
   const options = classOptions(selection);
   const regrade = new Regrade({
-    ...{
-      out: folder.path,
-      remove: [],
-      typekv: 'this',
-      selection: lab1,
-      options: roster ? ['--roster'] : [],
-    },
+    out: folder.path,
+    remove: [],
+    typekv: 'this',
+    selection: lab1,
+    options: roster ? ['--roster'] : [],
     ...settings,
   });
   const given = paths.map((path) => join(home, path));
@@ -81,8 +79,13 @@ async function run(paths: string[], { roster: file, ...settings }: Options = {})
     return { ...head, state: problem?.state ?? 'graded', reason: null, earned, tests: [] };
   });
   const results: ClassResults = regrade.merged({
-    ...{ schema: 1, options, possible: 100, submissions, account: found.account },
-    ...{ courseProblems: found.courseProblems, possibleScore: assignment && 100 },
+    schema: 1,
+    options,
+    possible: 100,
+    submissions,
+    account: found.account,
+    courseProblems: found.courseProblems,
+    possibleScore: assignment && 100,
     tests: selection.tests.map(({ test }) => ({ ...test, name: test.title, gate: undefined })),
   });
   folder.writeClass(results);

@@ -35,10 +35,17 @@ function assignmentRules(assignment: Assignment): RowRules {
   const { guesses, help, algorithmHints, ...otherHelp } = new Course(helpSettings).gradeSettings;
   otherHelp satisfies NoOthers;
   return {
-    ...{ assignment: name, timezone: zone, guesses, help, 'algorithm-hints': algorithmHints },
+    assignment: name,
+    timezone: zone,
+    guesses,
+    help,
+    'algorithm-hints': algorithmHints,
     parts: Object.fromEntries(parts.flatMap(weights)),
     drop: dropped.map(({ id }) => id).sort(),
-    ...{ deadline, late: lateRules(late), undated: isUndatedOnTime ? 'on-time' : undefined, attempt },
+    deadline,
+    late: lateRules(late),
+    undated: isUndatedOnTime ? 'on-time' : undefined,
+    attempt,
     ...(typeof commit === 'string' ? { commit } : { revision: commit.revision }),
   };
 }
@@ -52,8 +59,11 @@ function lateRules(late: LatePolicy): RowRules {
   const { graceMinutes = 0, freeDays, penaltyPercent, penaltyPercentMax = 100, lastDay, budget, ...others } = late;
   others satisfies NoOthers;
   return {
-    ...{ grace: graceMinutes, 'free-days': freeDays, 'last-day': lastDay },
-    ...{ penalty: penaltyPercent, 'max-penalty': penaltyPercentMax },
+    grace: graceMinutes,
+    'free-days': freeDays,
+    'last-day': lastDay,
+    penalty: penaltyPercent,
+    'max-penalty': penaltyPercentMax,
     'max-budget': budget && [budget.max ?? null, budget.unit],
   };
 }

@@ -50,8 +50,13 @@ export const CLASS_RECORD_SHAPE = fields<ClassRecord>({
   removed: optional(list(text)),
   rows: table(
     fields<RowRecord>({
-      ...{ student: STUDENT, rules: optional(isObject) },
-      ...{ course: maybeText, roster: maybeText, typekv: maybeText, version: maybeText, replaces: maybeText },
+      student: STUDENT,
+      rules: optional(isObject),
+      course: maybeText,
+      roster: maybeText,
+      typekv: maybeText,
+      version: maybeText,
+      replaces: maybeText,
     }),
   ),
 });

@@ -25,7 +25,12 @@ async function run({ files, options }: GradeJob): Promise<object> {
   if (stop === 'grade') await new Promise(() => setInterval(() => console.log('grading'), 50));
   const fails = /fails (\S+)/.exec(atob(Object.values(files)[0]!))![1]!;
   const tests = select({ parts: options.parts }, EDITION).tests.map(({ test: { id, points } }) => ({
-    ...{ id, name: id, points, seedsRun: 1, events: 1, traceHash: null },
+    id,
+    name: id,
+    points,
+    seedsRun: 1,
+    events: 1,
+    traceHash: null,
     ...(id.startsWith(fails) ? { verdict: 'crash', earned: 0 } : { verdict: 'pass', earned: points }),
   }));
   const results = { earned: 0, possible: 0, wallSeconds: 0, cpuSeconds: 0, parts: [{ part: 'lab1', tests }] };

@@ -76,14 +76,20 @@ export class SampleTerm extends SampleFolder {
       const tests = selection.tests.map(({ test: { id } }) => ({
         id,
         verdict: id.startsWith(fails) ? 'crash' : 'pass',
-        ...{ seedsRun: 1, events: 1, traceHash: null },
+        seedsRun: 1,
+        events: 1,
+        traceHash: null,
       }));
       const results = { parts: [{ tests }], wallSeconds: 0, cpuSeconds: 0 };
       return { kind: 'graded', results, reports: [] } as unknown as JobEnd;
     };
     const graded = await gradeClass(found, {
-      ...{ selection, folder, typekv: 'a', queue: { run, close: async () => {} } as JobQueue },
-      ...{ checkTypes: async () => new Map(), finished() {} },
+      selection,
+      folder,
+      typekv: 'a',
+      queue: { run, close: async () => {} } as JobQueue,
+      checkTypes: async () => new Map(),
+      finished() {},
     });
     const results = withScores(graded, found, assignment, EDITION);
     folder.writeClass(results);

@@ -52,12 +52,15 @@ function describe({ driver, disk }: ComparedNode, history: readonly Entry[]): De
   const { role, term, vote, leader, commit } = driver.status;
   const { voters, votersOutgoing, learners, learnersNext, autoLeave } = driver.node.inspect().confState;
   const state = {
-    ...{ role, term, vote, leader, commit, autoLeave },
-    ...{
-      voters: `${voters.join('')}&${votersOutgoing.join('')}`,
-      learners: learners.join(''),
-      next: learnersNext.join(''),
-    },
+    role,
+    term,
+    vote,
+    leader,
+    commit,
+    autoLeave,
+    voters: `${voters.join('')}&${votersOutgoing.join('')}`,
+    learners: learners.join(''),
+    next: learnersNext.join(''),
   };
   return { state: Object.fromEntries(Object.entries(state).map(([field, value]) => [field, String(value)])), log };
 }

@@ -17,7 +17,10 @@ interface SampleOptions {
 export function sampleExam({ text = '', story = LOST_WRITE, line = 2 }: SampleOptions = {}): ExamWithQuestions {
   const secret = `SECRET ${text}`;
   const key: Key = {
-    ...{ answer: secret, mentions: [secret, secret, secret], property: secret, rule: secret },
+    answer: secret,
+    mentions: [secret, secret, secret],
+    property: secret,
+    rule: secret,
     place: { file: SAMPLE_FILE, line, function: secret, text: secret },
     story: { ...story, steps: story.steps.map((step) => ({ ...step, say: secret })) },
     run: { testId: 'lab1/delete', seed: 1, change: { file: SAMPLE_FILE, line, before: secret, after: secret } },

@@ -10,8 +10,15 @@ import { randomTransactions } from './random-transactions';
  */
 
 const OPTIONS = {
-  ...{ clients: 3, transactions: 30, keys: 3, operations: 4, values: undefined },
-  ...{ unknownPercent: 10, mistakePercent: 30, deletePercent: 0, scanPercent: 30 },
+  clients: 3,
+  transactions: 30,
+  keys: 3,
+  operations: 4,
+  values: undefined,
+  unknownPercent: 10,
+  mistakePercent: 30,
+  deletePercent: 0,
+  scanPercent: 30,
 };
 
 function resultsOf(

@@ -67,7 +67,10 @@ function attemptOf(names: readonly [BrightspaceName, ...BrightspaceName[]]): Fin
   const time = brightspaceTime(when);
   const unread = `The time "${when}" cannot be read. Set your language in Brightspace to English, and download again.`;
   const attempt = {
-    ...{ items, source: entry.source, time, notes: time === undefined ? [unread] : [] },
+    items,
+    source: entry.source,
+    time,
+    notes: time === undefined ? [unread] : [],
     feedbackPath: `${head}/feedback.zip`,
   };
   const doubtOfOrder = time === undefined ? unread : undefined;
