@@ -24,9 +24,7 @@ const GROUPS: readonly ExploredGroup[] = [
 
 export const explored = gradedTest('lab5a', 'explored-pre-votes', {
   method: 'exploration',
-  title:
-    'Three nodes with PreVote keep the properties of Raft in any order of all inputs within eight steps, or ' +
-    'fourteen after an election',
+  title: 'Three nodes with PreVote keep the properties of Raft, in a bounded search of short runs',
   points: 8,
   seeds: 1,
   coveragePoints: ['a node was leader', 'an entry was committed'],

@@ -35,7 +35,7 @@ const CHANGES: readonly ConfChangeV2[] = [
 export const commonMajorities = gradedTest('lab5c', 'common-majorities', {
   method: 'exploration',
   title:
-    'In all orders of changes among four nodes, any majority before a change and any majority after it have a ' +
+    'Among four nodes, any majority before a change of up to two nodes and any majority after it have a ' +
     'node in common',
   points: 8,
   seeds: 1,

@@ -6,7 +6,7 @@ import type { ConfChangeSingle } from '#kit/wire/raft';
 import { add, changeOf, learn, remove } from './joint-changes';
 import { JOINT_CONFIG } from './joint-group';
 
-/** A group of three nodes in which `voters` are the initial voters. Every elected leader proposes the change. */
+/** A group of three nodes in which `voters` are the initial voters. Any leader can propose the change. */
 function groupOf(
   voters: readonly number[],
   ...changes: readonly ConfChangeSingle[]
@@ -38,9 +38,7 @@ const GROUPS: readonly ExploredGroup[] = [
 
 export const explored = gradedTest('lab5c', 'explored-changes', {
   method: 'exploration',
-  title:
-    'Three nodes that change several members keep the properties of Raft in any order of all inputs within ' +
-    'twelve to fifteen steps',
+  title: 'Three nodes keep the properties of Raft, in a bounded search of short runs with one joint change',
   points: 8,
   seeds: 1,
   coveragePoints: ['a node was leader', 'an entry was committed'],

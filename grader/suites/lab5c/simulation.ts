@@ -35,7 +35,7 @@ const TRANSITIONS = [
 
 export const simulatedJoint = gradedTest('lab5c', 'simulated-joint-changes', {
   title:
-    'Any sequence of changes of several members, under faults and crashes, keeps all properties of Raft; ' +
+    'Random changes of several members, under faults and crashes, keep all properties of Raft; ' +
     'then the members elect a leader',
   points: 12,
   ...withFurtherFaults(80, 30, RAFT_TACTICS),
