@@ -9,7 +9,7 @@ import { rollbackKey } from './batch-rollback';
 
 /**
  * Commits or rolls back the locks that the transaction `request.startVersion` has in this region. The client got the
- * decision, `request.commitVersion`, from `kvCheckTxnStatus`. You may write one batch or several.
+ * decision, `request.commitVersion`, from `kvCheckTxnStatus`.
  *
  * The rules are in "Resolving locks" and "Between reading and latching": `npx typekv docs lab4c#resolving-locks`.
  *

@@ -1,6 +1,6 @@
 /**
  * Goal: two transactions have snapshot isolation in whatever order their steps happen, and wherever their clients
- * crash. Method: all orders are explored, for several pairs of transactions.
+ * crash. Method: for each of the `PAIRS`, all orders are explored within the limits of `DISTURBANCES`.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { allStates } from '#grader/suites/all-states';
@@ -44,7 +44,9 @@ export async function explorePair(
 
 export const exploredTransactions = gradedTest('lab4c', 'explored', {
   method: 'exploration',
-  title: 'Two transactions have snapshot isolation in every order of their steps, even if their clients crash',
+  title:
+    'Four pairs of transactions have snapshot isolation in every order of their steps, with crashes, at most one ' +
+    'expiry of locks and at most one duplicate',
   points: 3,
   seeds: 1,
   coveragePoints: ['write skew'],
