@@ -1,4 +1,4 @@
-/** Tells the effects of a reaction as predicates: `appends 2@1`, `answers client 1 with "ok"`. */
+/** A **deed** is one effect of a reaction, told as a predicate: `appends 2@1`, `answers client 1 with "ok"`. */
 import { isClientActor } from '#harness/report/model/event-data';
 import { type MessageNote, type OperationFacts, messageDetail } from '#harness/trace/facts';
 import { printBatch } from '#harness/trace/printers';
