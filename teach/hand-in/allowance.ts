@@ -27,7 +27,7 @@ export class Allowance {
   }
 }
 
-/** What the reading of one hand-in may cost. docs/submissions.md states these limits. */
+/** What the reading of one hand-in may cost. docs/submissions.md states the main limits. */
 export class HandInAllowances {
   /** The bytes that are taken from archives and commits. */
   readonly bytes = new Allowance(2e9, 'It unpacks to more than 2 GB, not counting node_modules.');
