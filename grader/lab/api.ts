@@ -41,7 +41,15 @@ export interface TestOptions {
   readonly part?: string;
 }
 
-/** Runs at each start of a node. It returns the node's **service**: an object whose methods clients can call. */
+/**
+ * Runs at each start of a node. It returns the node's **service**: an object whose methods clients can call.
+ *
+ * Give the solution its own copy of an object, or freeze the object deeply, which cannot protect a `Map` or `Set`.
+ * You can share a function, even inside an object, because each start gets its own wrapper of it.
+ *
+ * Such a function may take time with `world.sleep`. A node that awaits it waits during a pause, and never continues
+ * after a crash. Declare the function `async`, so that TypeKV knows what to return to a node that has just crashed.
+ */
 // With `any`, a test can pass the node on to a function that declares the messages of its protocol.
 // eslint-disable-next-line @typescript-eslint/no-explicit-any
 export type Start<Service> = (node: Node<any>) => Service | Promise<Service>;
@@ -85,7 +93,8 @@ export interface World {
   random(bound: number): number;
 
   /**
-   * Sets the latency and the loss of all links between nodes, from now on. Each link stays in order.
+   * Sets the latency and the loss of all links between nodes, from now on. Each link stays in order, and the links of
+   * clients do not change.
    *
    * - `latencyMs`: a number, or the minimum and the maximum. Default: `[1, 5]`.
    * - `loss`: the probability that a message is lost. Default: 0.
@@ -93,11 +102,15 @@ export interface World {
   network(options: { readonly latencyMs?: number | readonly [number, number]; readonly loss?: number }): void;
   /** How often the nodes have called `send` so far, with a message of this type. Default: of any type. */
   countMessages(type?: string): number;
-  /** Drops all messages between `side` and `others`, until the returned function is called. Default: all the rest. */
+  /**
+   * Drops all messages between `side` and `others`, until the returned function is called. Default: all the rest,
+   * including the clients that use the network.
+   */
   partition(side: readonly Actor[], others?: readonly Actor[]): () => void;
   /**
    * Calls `decide` before each message leaves a node, until the returned function is called. It can check the
    * message, drop, delay or replace it, or crash a node. If it crashes the sender, the message does not leave.
+   * It sees each message of `send`, but no call. Later messages overtake a delayed one.
    * With several interceptors, each sees the message that the one before has left, and the longest delay applies.
    */
   intercept<Message extends TypedMessage>(
@@ -121,9 +134,9 @@ export interface World {
    */
   underFaults(period: FaultPeriod, work: () => Promise<unknown>): Promise<void>;
 
-  /** Runs `checks` after every event from now on. */
+  /** Runs `checks` after every event from now on. The function cannot be `async`. */
   invariant(checks: () => void): void;
-  /** Like `check`, but it asks `found` again and again, and fails only if the value is still wrong after `withinMs`. */
+  /** Like `check`, but it asks `found` up to about 20 times, and fails only if it is still wrong after `withinMs`. */
   eventually<Value>(
     property: string,
     expectation: Expectation<Found<Value>> & {
@@ -147,7 +160,10 @@ export interface FaultPeriod {
   readonly forMs: number;
   /** The longest duration of one fault, such as a node's downtime. Default: a quarter of `forMs`. */
   readonly longestMs?: number;
-  /** The nodes that can crash, pause, or get a slow disk or a wrong clock. Default: all. */
+  /**
+   * The nodes that can crash, pause, or get a slow disk or a wrong clock. Default: all. Faults of the network can hit
+   * the other nodes, too.
+   */
   readonly nodes?: readonly NodeHandle<unknown>[];
 }
 
