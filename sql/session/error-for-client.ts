@@ -18,13 +18,20 @@ export function errorForClient(error: unknown): SqlError {
       `Lock wait timeout exceeded; try restarting transaction (${error.message})`,
     );
   if (error instanceof OutcomeUnknown) return outcomeUnknown();
-  if (error instanceof TypeKVError && error.code === 'KeyTooLarge')
-    return sqlError('ER_TOO_LONG_KEY', `Specified key was too long: ${error.message}`);
-  if (error instanceof TypeKVError && error.code === 'InvalidArgument')
-    return sqlError('ER_TRANS_CACHE_FULL', `Too large: ${error.message}`);
+  if (hasCode(error, 'KeyTooLarge')) return sqlError('ER_TOO_LONG_KEY', `Specified key was too long: ${error.message}`);
+  if (hasCode(error, 'InvalidArgument')) return sqlError('ER_TRANS_CACHE_FULL', `Too large: ${error.message}`);
   if (isStackOverflow(error)) return tooDeep('the statement and its views are nested too deeply. Simplify them');
   if (isStringOverflow(error)) return valueTooLarge();
   return sqlError('ER_UNKNOWN_ERROR', `Internal error: ${error instanceof Error ? error.message : String(error)}`);
+}
+
+/**
+ * The connection to a real cluster throws `RequestRefused`, whose message begins with the code. `instanceof` would miss
+ * it, because code that is loaded with a solution has its own copy of that class.
+ */
+function hasCode(error: unknown, code: TypeKVError['code']): error is Error {
+  if (error instanceof TypeKVError) return error.code === code;
+  return error instanceof Error && error.name === 'RequestRefused' && error.message.startsWith(`${code}:`);
 }
 
 /**
