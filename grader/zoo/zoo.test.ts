@@ -16,14 +16,18 @@ const mutants = findMutants();
  */
 const DESCRIPTION_LENGTH_MIN = 60;
 
-test('every mutant has a description of at most four lines, and changes only its own part or given code', () => {
-  for (const { id, part, description, edits } of mutants) {
+test('every mutant has a description below its name: at least 60 characters, in at most four lines of 140', () => {
+  const isGood = (description: string): boolean => {
     const lines = description.split('\n');
-    expect([
-      id,
-      description.length >= DESCRIPTION_LENGTH_MIN && lines.length <= 4,
-      lines.every((line) => line.length <= 140),
-    ]).toEqual([id, true, true]);
+    return (
+      description.length >= DESCRIPTION_LENGTH_MIN && lines.length <= 4 && lines.every((line) => line.length <= 140)
+    );
+  };
+  expect(mutants.filter(({ description }) => !isGood(description)).map(({ id }) => id)).toEqual([]);
+});
+
+test('every mutant changes only its own part or given code', () => {
+  for (const { id, part, edits } of mutants) {
     const changed = editedPaths(edits);
     const solutions = [`reference/${part}/`, ...designsOf(part).map((design) => `${DESIGNS_FOLDER}/${design}/`)];
     const isOwn = EDITION.isWithoutPoints(part)
