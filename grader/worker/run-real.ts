@@ -7,6 +7,7 @@ import { unexpectedError } from '#harness/verdict/cause';
 import { type Failure, RunFailed, crash, machineProblem, stuck } from '#harness/verdict/verdict';
 import { errorName, failureFrom } from '#harness/simulation/failure-from';
 import type { RealTest } from '#grader/catalogue/graded-test';
+import { type NotImplemented, onStubCalled } from '#kit/errors';
 
 const HEARTBEAT_MS = 1000;
 
@@ -38,6 +39,9 @@ export async function runReal(
     // A process that is being debugged may pause for any time.
     if (debuggerUrl() === undefined) timer = setTimeout(() => fail(stuck(message)), test.maxMilliseconds);
   });
+  // A client gets only a gRPC status, so we note the stub when the server calls it.
+  let stub: NotImplemented | undefined;
+  const stopHearing = onStubCalled((called) => (stub ??= called));
   try {
     const scope = code.instance({
       forbidden: (message) => forbidden(message),
@@ -47,8 +51,10 @@ export async function runReal(
     await Promise.race([test.run(scope), failed]);
     return undefined;
   } catch (error) {
+    if (stub !== undefined) return failureFrom(stub).failure;
     return RunFailed.is(error) ? error.failure : failureOfRequest(error);
   } finally {
+    stopHearing();
     clearTimeout(timer);
     clearInterval(heartbeat);
   }
