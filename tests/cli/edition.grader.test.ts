@@ -128,11 +128,11 @@ describe('a new project', () => {
     });
   });
 
-  test('every link of the Markdown pages leads to a file, and those to labs/ lead to the files of the student', () => {
+  test('every local link of the Markdown pages leads to a file, and those to labs/ to the files of the student', () => {
     const docs = join(home, 'docs');
     const pages = readdirSync(docs, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.md'));
     const links = pages.flatMap((page) =>
-      [...readFileSync(join(docs, page), 'utf8').matchAll(/\]\(([^)#\s]+)[^)]*\)/g)].map(([, link]) =>
+      [...readFileSync(join(docs, page), 'utf8').matchAll(/\]\((?!https:)([^)#\s]+)[^)]*\)/g)].map(([, link]) =>
         join(docs, dirname(page), link!),
       ),
     );
