@@ -3,6 +3,7 @@
  * Windows, some versions of Node crash in them, or do nothing, if a path is not ASCII.
  */
 import {
+  type WriteFileOptions,
   accessSync,
   closeSync,
   constants,
@@ -118,10 +119,14 @@ export function copyFiles(from: string, to: string, calls: FileCalls = FILE_CALL
  * @param files the contents by path
  * @throws Error of the file system
  */
-export function writeFiles(folder: string, files: ReadonlyMap<string, string | Uint8Array>): void {
+export function writeFiles(
+  folder: string,
+  files: ReadonlyMap<string, string | Uint8Array>,
+  options?: WriteFileOptions,
+): void {
   for (const [path, content] of files) {
     makeFolder(dirname(join(folder, path)));
-    writeFileSync(join(folder, path), content);
+    writeFileSync(join(folder, path), content, options);
   }
 }
 

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import fs, { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
@@ -10,6 +10,7 @@ import { sampleClass } from './testing/sample-class';
 
 let folder: ClassFolder;
 beforeEach(() => (folder = new ClassFolder(mkdtempSync(join(tmpdir(), 'typekv-results-')))));
+afterEach(() => jest.restoreAllMocks());
 afterEach(() => rmSync(folder.path, { recursive: true }));
 
 function headOf(key: string): SubmissionHead {
@@ -21,10 +22,10 @@ function replaceFiles(head: SubmissionHead, files: ReadonlyMap<string, Uint8Arra
   folder.writeClass(sampleClass);
 }
 
-function stage(head: SubmissionHead): void {
+function stage(head: SubmissionHead, inputs = 'inputs'): void {
   folder.clear(head).writeFiles(new Map([['lab1/raw-api.ts', new Uint8Array()]]));
   const result = { ...head, state: 'graded' as const, reason: null, earned: 5, tests: [] };
-  folder.finish(head, 'inputs', { result, times: { wallSeconds: 1, cpuSeconds: 1 } });
+  folder.finish(head, inputs, { result, times: { wallSeconds: 1, cpuSeconds: 1 } });
 }
 
 function finish(head: SubmissionHead): void {
@@ -54,6 +55,36 @@ test('the next run reuses a grade that was only staged, and commits its files', 
   expect([next.finished(headOf('ada'), 'inputs')?.result.earned, filesOf('ada')]).toEqual([5, []]);
   next.writeClass(sampleClass);
   expect(filesOf('ada')).toEqual(['labs/lab1/raw-api.ts']);
+});
+
+test('a staged file and its folders are synced before the commit, and its new folders during the commit', () => {
+  const [writes, opens] = [jest.spyOn(fs, 'writeFileSync'), jest.spyOn(fs, 'openSync')];
+  const synced: unknown[] = [];
+  jest.spyOn(fs, 'fsyncSync').mockImplementation(() => void synced.push(opens.mock.lastCall?.[0]));
+  const foldersBelow = (top: string): string[] =>
+    ['', 'ada', 'ada/labs', 'ada/labs/lab1'].map((name) => join(folder.path, top, name));
+
+  stage(headOf('ada'));
+  expect(writes.mock.calls.find(([file]) => String(file).endsWith('raw-api.ts'))?.[2]).toEqual({ flush: true });
+  expect(synced).toEqual(expect.arrayContaining(foldersBelow('.finished/_staged')));
+  folder.writeClass(sampleClass);
+  expect(synced).toEqual(expect.arrayContaining(foldersBelow('submissions')));
+});
+
+test.each([
+  ['other files', 'new', 'inputs'],
+  ['the same files and other seeds', 'ada', 'other inputs'],
+])('a regrade with %s has lost its staged files if they were deleted, but not if installed', (_, filesHash, inputs) => {
+  finish(headOf('ada'));
+  const head = { ...headOf('ada'), filesHash };
+  stage(head, inputs);
+  const staged = folder.stagedRun().submissions[0]!;
+  expect(folder.hasLostFiles(staged)).toBe(false);
+  rmSync(join(folder.path, '.finished/_staged'), { recursive: true });
+  expect(folder.hasLostFiles(staged)).toBe(true);
+  stage(head, inputs);
+  folder.writeClass(sampleClass);
+  expect(folder.hasLostFiles(staged)).toBe(false);
 });
 
 function add(key: string, ...names: readonly string[]): void {

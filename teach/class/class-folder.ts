@@ -13,7 +13,7 @@ import { type Check, fields, optional } from '#grader/shapes';
 import { listNames } from '#server/system/list-files';
 import { DamagedFile, readStoredJson, writeWhole } from '#teach/stored/stored-files';
 
-import { filesOfRelease, moveAside, removeFiles } from './own-files';
+import { filesOfRelease, moveAside, removeFiles, syncFoldersOf } from './own-files';
 import { CLASS_FILE, FINISHED, readClassFile, recordPath } from './read-results';
 import type { ClassResults, ClassTimes, SubmissionResult, SubmissionTimes } from './results';
 import type { SubmissionHead } from './submission-result';
@@ -65,7 +65,7 @@ const TIMES_FILE = 'times.json';
 
 export const CLASS_USE: FolderUse = { command: 'class', marker: FINISHED };
 
-const WITHOUT_RECORD = 'delete it and grade the whole class again';
+export const WITHOUT_RECORD = 'delete it and grade the whole class again';
 
 /** The output folder of `npx typekv class`. New results are staged, and only `writeClass` replaces earlier ones. */
 export class ClassFolder {
@@ -93,12 +93,25 @@ export class ClassFolder {
    */
   finished(head: SubmissionHead, inputs: string): FinishedSubmission | undefined {
     const staged = this.readCache<StagedSubmission>(`${STAGED}/${head.key}`, STAGED_SUBMISSION);
-    const isStaged = (name: string): boolean => existsSync(join(this.stagingFolder(head.key), name));
-    if (staged?.key === head.key && staged.cached?.inputs === inputs && staged.files.names.every(isStaged)) {
+    if (staged?.key === head.key && staged.cached?.inputs === inputs && this.isStaged(staged)) {
       this.staged.set(head.key, staged);
       return fromCache(head, staged.cached);
     }
     return existsSync(join(this.path, head.folder)) ? this.cachedGrade(head, inputs) : undefined;
+  }
+
+  /** Whether someone has deleted staged files of a submission before `writeClass` began to install them. */
+  hasLostFiles(submission: StagedSubmission): boolean {
+    const { key, files, cached } = submission;
+    // Before it moves a file, `install` removes the earlier grade and lists the new files.
+    const grade = this.readCache<CachedGrade>(key, FINISHED_GRADE);
+    const hasEarlierGrade = grade !== undefined && grade.inputs !== cached?.inputs;
+    const isListed = asJson(writtenFiles(this.path, key) ?? {}) === asJson(files);
+    return (hasEarlierGrade || !isListed) && !this.isStaged(submission);
+  }
+
+  private isStaged({ key, files }: StagedSubmission): boolean {
+    return files.names.every((name) => existsSync(join(this.stagingFolder(key), name)));
   }
 
   /** Like `finished`, for a caller that needs no files. */
@@ -145,7 +158,8 @@ export class ClassFolder {
     const { filesHash, names } = this.staged.get(key)!.files;
     const files: WrittenFiles = { filesHash, names: [...names, ...contents.keys()] };
     assert(WRITTEN_FILES(files), 'the name of a file is not valid');
-    writeFiles(this.stagingFolder(key), contents);
+    writeFiles(this.stagingFolder(key), contents, { flush: true });
+    syncFoldersOf(this.stagingFolder(key), [...contents.keys()]);
     this.staged.set(key, { key, files });
   }
 
@@ -219,6 +233,7 @@ export class ClassFolder {
       makeFolder(dirname(join(home, name)));
       if (existsSync(source)) replaceFile(source, join(home, name));
     }
+    syncFoldersOf(home, files.names);
     if (cached !== undefined) this.writeRecord(key, cached);
     this.discardStaged(key);
   }

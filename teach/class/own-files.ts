@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import { removeIfEmpty, removeIfExists, replaceFile } from '#server/system/files';
+import { removeIfEmpty, removeIfExists, replaceFile, syncFolder } from '#server/system/files';
 import { treeFiles } from '#server/system/list-files';
 
 /** Matches the files that released versions, which kept no list, have written into the folder of a submission. */
@@ -22,6 +22,13 @@ export function removeFiles(home: string, names: readonly string[]): void {
 /** An interrupted run may have removed a folder, but not yet its parent. */
 function isGone(folder: string): boolean {
   return !existsSync(folder) || removeIfEmpty(folder);
+}
+
+/** Makes the paths of new files durable: syncs the folders that lead to them, from the parent of `home` on. */
+export function syncFoldersOf(home: string, names: readonly string[]): void {
+  const foldersAbove = (name: string): string[] =>
+    name === '.' ? ['..'] : [dirname(name), ...foldersAbove(dirname(name))];
+  for (const folder of new Set(names.flatMap(foldersAbove))) syncFolder(join(home, folder));
 }
 
 /** Frees a name that a file of the staff has: `results.json` becomes `results.json.yours`. */

@@ -33,7 +33,7 @@ const maybeFlag = optional(flag);
 const mark = optional(oneOf(true));
 const time: Check = (value) => text(value) && !Number.isNaN(Date.parse(value as string));
 /** Keys become the names of files. */
-const key = matching(/^[a-z0-9-]{1,240}$/);
+export const ROW_KEY = matching(/^[a-z0-9-]{1,240}$/);
 const partName = matching(/^[\w-]+$/);
 const state = oneOf('graded', 'unreadable', 'ambiguous', 'missing', 'no verdict');
 const platform = optional(oneOf('canvas', 'moodle', 'blackboard', 'brightspace', 'gradescope'));
@@ -119,7 +119,7 @@ const grade = {
 const attemptTime = { time: maybeText, isLate: maybeFlag };
 const origin: Record<keyof Results.SubmissionOrigin, Check> = {
   ...identity,
-  key,
+  key: ROW_KEY,
   source: text,
   platform,
   members,
@@ -208,8 +208,6 @@ export const CLASS_TIMES = fields<Results.ClassTimes>({
   submissions: table(times),
 });
 
-export const ROW_KEY = key;
-
 export const FINISHED_GRADE = fields({ inputs: text, grade: fields(grade), times });
 
 /** These files are deleted, so a name must not leave the folder of its submission. */
@@ -247,7 +245,7 @@ export const STUDENT = fields<Student>({
 
 export const CHANGES = list(
   fields<SubmissionChange>({
-    key,
+    key: ROW_KEY,
     name: text,
     kind: oneOf('new', 'missing', 'changed'),
     hasOtherFiles: flag,

@@ -11,7 +11,7 @@ import { parse } from 'csv-parse/sync';
 
 import { EXIT } from '#cli/exit-codes';
 import { PROJECT_ROOT } from '#grader/root';
-import { copyFiles, makeTemporaryFolder, removeFolder, writeFiles } from '#server/system/files';
+import { copyFiles, makeTemporaryFolder, removeFile, removeFolder, writeFiles } from '#server/system/files';
 import { userName } from '#teach/stored/folder-lock';
 import { solution } from '#teach/term/testing/sample-term';
 
@@ -30,9 +30,9 @@ afterEach(() => children.splice(0).forEach((child) => child.kill('SIGKILL')));
 afterAll(() => removeFolder(root));
 
 /** `stopped` resolves when the process has ended, or waits in a grade. */
-function start(stop: string | number, ...homes: string[]) {
+function start(stop: 'never' | 'grade' | 'writes', ...homes: string[]) {
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('npm_')));
-  const child = spawn(process.execPath, [...PROGRAM, String(stop), ...homes], { env });
+  const child = spawn(process.execPath, [...PROGRAM, stop, ...homes], { env });
   children.push(child);
   let output = '';
   const closed = new Promise((resolve) => child.on('close', resolve));
@@ -45,7 +45,7 @@ function start(stop: string | number, ...homes: string[]) {
   return { child, stopped, closed };
 }
 
-const run = (stop: string | number, ...homes: string[]) => start(stop, ...homes).stopped;
+const run = (stop: 'never' | 'grade' | 'writes', ...homes: string[]) => start(stop, ...homes).stopped;
 
 function write(home: string, files: object): void {
   writeFiles(home, new Map(Object.entries(files) as [string, string][]));
@@ -110,17 +110,13 @@ function termTotals(home: string): string {
 
 const [OLD_TOTALS, NEW_TOTALS] = ['20 20 20', '19.4 20'];
 
-// The next test starts one process per write.
-jest.setTimeout(600_000);
-
 test('after a kill at any write, the folder is old, new or refused, and the same command completes it', async () => {
   const undisturbed = copy('undisturbed');
-  const writes = Number(/writes: (\d+)/.exec((await run('never', undisturbed)).output)![1]);
+  const writes = Number(/writes: (\d+)/.exec((await run('writes', undisturbed)).output)![1]);
   expect(logged(undisturbed)).toEqual(CHANGES);
   expect(writes).toBeGreaterThan(30);
 
-  const homes = Array.from({ length: writes }, (_, i) => copy(`killed-at-${i + 1}`));
-  for (const [i, home] of homes.entries()) expect((await run(i + 1, home)).output).not.toContain('writes:');
+  const homes = Array.from({ length: writes }, (_, i) => `${undisturbed}-${i + 1}`);
 
   const { output } = await runCommand(TERM, ...homes);
   const homesWith = (totals: string): string[] => homes.filter((home) => termTotals(home) === totals);
@@ -134,12 +130,28 @@ test('after a kill at any write, the folder is old, new or refused, and the same
   for (const home of homes) expect({ home, files: contents(home) }).toEqual({ home, files: expected });
 });
 
+async function interruptAt(file: string, home: string): Promise<void> {
+  const obstacle = join(home, `grades/${file}.new`);
+  mkdirSync(obstacle);
+  expect(await run('never', home)).toMatchObject({ code: EXIT.usage });
+  rmdirSync(obstacle);
+}
+
+test('a commit whose staged files were deleted is refused, and the advice leads to the new grades', async () => {
+  const home = copy('unstaged');
+  await interruptAt('changes.csv', home);
+  removeFolder(join(home, 'grades/.finished/_staged'));
+  expect(await run('never', home)).toEqual({ code: EXIT.usage, output: expect.stringContaining('files of ada') });
+  expect(published(home)).toEqual(published(prepared));
+  removeFile(join(home, 'grades/.finished/_pending.json'));
+  expect(await runCommand(`class in ${OPTIONS}`, home)).toMatchObject({ code: 0 });
+  expect(logged(home)).toEqual([CHANGES[1]]);
+});
+
 test('each reader refuses an unfinished commit, and names a command that finishes it', async () => {
   const home = copy('unfinished');
   write(home, { 'grades/import-canvas.csv': 'old grades' });
-  mkdirSync(join(home, 'grades/class.json.new'));
-  await run('never', home);
-  rmdirSync(join(home, 'grades/class.json.new'));
+  await interruptAt('class.json', home);
   const finish = 'class --out grades';
   for (const reader of [
     TERM,
@@ -183,10 +195,8 @@ test('a score by hand for a missing hand-in is logged when it is added, changed 
 test('results are not replaced before the log has the change, and a change that recurs is logged again', async () => {
   const home = copy('blocked');
   const before = readFileSync(join(home, 'grades/class.json'));
-  mkdirSync(join(home, 'grades/changes.csv.new'));
-  expect(await run('never', home)).toMatchObject({ code: EXIT.usage });
+  await interruptAt('changes.csv', home);
   expect(readFileSync(join(home, 'grades/class.json'))).toEqual(before);
-  rmdirSync(join(home, 'grades/changes.csv.new'));
   for (const fails of ['nothing', 'lab1/put-then-get']) {
     write(home, solution('in/ada', fails));
     await run('never', home);

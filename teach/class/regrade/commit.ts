@@ -3,14 +3,19 @@
  * run stores, or names its staged files, and it is removed when the files are in place. After an interruption, readers
  * refuse the folder, and the next run repeats these writes.
  */
-import { dirname } from 'node:path';
-
-import { removeIfExists, syncFolder } from '#server/system/files';
+import { removeIfExists } from '#server/system/files';
 import type { SubmissionChange } from '#teach/class/changes';
-import { type ClassFolder, STAGED_SUBMISSION, type StagedRun, readRecord } from '#teach/class/class-folder';
+import {
+  type ClassFolder,
+  STAGED_SUBMISSION,
+  type StagedRun,
+  WITHOUT_RECORD,
+  readRecord,
+} from '#teach/class/class-folder';
 import { PENDING, recordPath } from '#teach/class/read-results';
 import type { ClassResults } from '#teach/class/results';
 import { CHANGES, CLASS_RESULTS, CLASS_TIMES } from '#teach/stored/class-shapes';
+import { DamagedFile } from '#teach/stored/stored-files';
 import { fields, list, optional, text } from '#grader/shapes';
 
 import { appendChanges } from './change-log';
@@ -38,15 +43,21 @@ const COMMIT = fields<ClassCommit>({
 
 export function commitClass(folder: ClassFolder, commit: ClassCommit): void {
   folder.writeRecord(PENDING, commit);
-  syncFolder(dirname(recordPath(folder.path, PENDING)));
   apply(folder, commit);
 }
 
-/** @returns the changes of the interrupted run, if there was one */
+/**
+ * @returns the changes of the interrupted run, if there was one
+ * @throws DamagedFile
+ */
 export function finishInterruptedCommit(folder: ClassFolder): readonly SubmissionChange[] {
   const commit = readRecord<ClassCommit>(folder.path, PENDING, COMMIT);
-  if (commit !== undefined) apply(folder, commit);
-  return commit?.changes ?? [];
+  if (commit === undefined) return [];
+  const lost = commit.staged?.submissions.find((submission) => folder.hasLostFiles(submission));
+  if (lost !== undefined)
+    throw new DamagedFile(recordPath(folder.path, PENDING), `the new files of ${lost.key} are missing`, WITHOUT_RECORD);
+  apply(folder, commit);
+  return commit.changes;
 }
 
 /** The changes of the last run that had any. */
@@ -55,12 +66,9 @@ export function lastChanges(folder: ClassFolder): readonly SubmissionChange[] {
 }
 
 function apply(folder: ClassFolder, { results, record, changes, logLines, staged }: ClassCommit): void {
-  const pending = recordPath(folder.path, PENDING);
   appendChanges(folder.path, logLines);
-  syncFolder(folder.path);
   if (changes.length > 0) folder.writeRecord(LAST_CHANGES, changes);
   folder.writeClass(results, staged);
   folder.writeRecord(CLASS_RECORD, record);
-  for (const path of [folder.path, dirname(pending)]) syncFolder(path);
-  removeIfExists(pending);
+  removeIfExists(recordPath(folder.path, PENDING));
 }

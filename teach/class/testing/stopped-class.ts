@@ -2,11 +2,12 @@
  * Runs `npx typekv class` without its slow steps, and stops it on request: `node stopped-class.ts STOP HOME...`. It
  * runs the words of `HOME/command` in each home. A solution fails the tests whose ids begin as its comment says.
  *
- * STOP is `never`, `grade` to wait forever in the first grade, or the number of the write at which it is killed.
+ * STOP is `never`, `grade` to wait forever in the first grade, or `writes` to save what a kill at each write would
+ * leave: the home is copied to `HOME-1`, `HOME-2`, and so on. A killed process runs no cleanup, so the copy is exact.
  */
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
-import { join, resolve } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 
 import type * as Main from '#cli/main';
 import { EDITION } from '#grader/catalogue/course';
@@ -48,12 +49,15 @@ let writes = 0;
 for (const name of ['writeFileSync', 'appendFileSync', 'renameSync', 'unlinkSync', 'mkdirSync', 'rmdirSync'] as const) {
   const original = fs[name] as (path: unknown, ...rest: unknown[]) => unknown;
   const counted = (path: unknown, ...rest: unknown[]): unknown => {
-    if (!resolve(String(path)).startsWith(resolve('grades')) || String(++writes) !== stop)
-      return original(path, ...rest);
-    // The kill comes in the middle of a file.
-    const content = rest[0] as string | Uint8Array;
-    if (name.endsWith('FileSync')) original(path, content.slice(0, Math.floor(content.length / 2)));
-    return process.kill(process.pid, 'SIGKILL');
+    if (stop === 'writes' && resolve(String(path)).startsWith(resolve('grades'))) {
+      const copy = `${process.cwd()}-${++writes}`;
+      fs.cpSync('.', copy, { recursive: true });
+      // The kill comes in the middle of a file.
+      const content = rest[0] as string | Uint8Array;
+      if (name.endsWith('FileSync'))
+        original(join(copy, relative('.', String(path))), content.slice(0, Math.floor(content.length / 2)));
+    }
+    return original(path, ...rest);
   };
   Object.assign(fs, { [name]: counted });
 }
