@@ -93,3 +93,8 @@ Nothing handed in (1)
 Dry run: 1 of 3 submissions would be graded. Nothing was written.
 Not checked: 1 submission in a repository that was not cloned.`);
 });
+
+test('the summary of a regrade does not count the rows that it has only kept', () => {
+  const regraded = sampleClass.submissions.slice(0, 1);
+  expect(gradeSummary(sampleClass, 'index.html', regraded).lines.at(-1)).toBe('Graded 1 submission. Open index.html.');
+});

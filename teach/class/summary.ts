@@ -7,7 +7,7 @@ import type { FileAccount } from '#teach/hand-in/hand-in';
 import { type SubmissionChange, describeCauses, describePoints } from './changes';
 import { accountGroups, nameWithId, originFacts, withDistinctNames } from './describe';
 import { type ProblemGroup, type ProblemRow, exitCodeOf, problemGroups } from './problems';
-import type { ClassResults } from './results';
+import type { ClassResults, SubmissionResult } from './results';
 import type { FoundClass, Submission } from './submission';
 
 const WIDTH = 80;
@@ -21,10 +21,17 @@ export interface Summary {
   readonly exitCode: ExitCode;
 }
 
-/** @param page the path of the overview */
-export function gradeSummary({ submissions, account, courseProblems }: ClassResults, page: string): Summary {
+/**
+ * @param page the path of the overview
+ * @param ofThisRun the submissions without the rows that a regrade has kept
+ */
+export function gradeSummary(
+  { submissions, account, courseProblems }: ClassResults,
+  page: string,
+  ofThisRun: readonly SubmissionResult[] = submissions,
+): Summary {
   const groups = problemGroups(withDistinctNames(submissions), account, courseProblems);
-  const handedIn = submissions.filter(({ state }) => state !== 'missing');
+  const handedIn = ofThisRun.filter(({ state }) => state !== 'missing');
   const graded = handedIn.filter(({ state }) => state === 'graded');
   const total = `Graded ${share(graded.length, handedIn.length)}. Open ${page}.`;
   return { lines: [...groups.flatMap(problemLines), '', total], exitCode: exitCodeOf(groups) };

@@ -227,7 +227,8 @@ async function runSteps(run: ClassRun, flags: ClassFlags, folder: ClassFolder | 
     typekv,
     dropped: assignment?.dropped.map(({ id }) => id),
   };
-  const results = regrade.merged(withScores(await grade(toGrade, grading, flags), toGrade, assignment, course));
+  const graded = withScores(await grade(toGrade, grading, flags), toGrade, assignment, course);
+  const results = regrade.merged(graded);
 
   const changes = regrade.changes(results);
   const logLines = changeLines(regrade.history(results), { time: new Date(), user: userName() });
@@ -238,7 +239,7 @@ async function runSteps(run: ClassRun, flags: ClassFlags, folder: ClassFolder | 
   const changed = changes.length > 0 ? changes : earlierChanges;
   const stubs = await stubTexts(course);
   writeViews(folder.path, results, { course, stubs, earlier, changed, earlierTerms: terms.code });
-  const summary = withRemarks(gradeSummary(results, join(folder.path, 'index.html')), remarks);
+  const summary = withRemarks(gradeSummary(results, join(folder.path, 'index.html'), graded.submissions), remarks);
   return conclude(writeGradebook(summary, found, results, folder.path));
 }
 

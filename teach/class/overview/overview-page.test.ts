@@ -152,6 +152,16 @@ test('the page of a student names no other student, and leads to its own reports
   );
 });
 
+test('the page of a student names the broken clause, unless the course shows the symptom first', () => {
+  const ben = sampleClass.submissions[1]!;
+  const clause = 'write did not sync <its> batch';
+  const tests = ben.tests.map((test) => (test.failure ? { ...test, failure: { ...test.failure, clause } } : test));
+  const pageWith = (help?: 'symptom-first'): string =>
+    studentPage({ ...ben, tests }, { ...sampleClass, options: { ...sampleClass.options, help } });
+  expect(pageWith()).toContain('write did not sync &lt;its&gt; batch');
+  expect(pageWith('symptom-first')).not.toContain('did not sync');
+});
+
 test('students are grouped by the broken clause, whichever tests it fails, and each counts once', () => {
   const clause = 'persistReady did not store <an> entry';
   const submissions = sampleClass.submissions.map((submission) => ({

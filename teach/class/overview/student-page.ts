@@ -4,7 +4,7 @@ import { firstTypeErrors } from '#grader/output/type-errors';
 import { describeUnsafe } from '#grader/run/unsafe';
 import { escapeMarkup as text } from '#harness/story/html/escape';
 import { latenessWords, nameWithId, originFacts } from '#teach/class/describe';
-import type { ClassResults, ClassTest, SubmissionResult, SubmissionTest } from '#teach/class/results';
+import type { ClassOptions, ClassResults, ClassTest, SubmissionResult, SubmissionTest } from '#teach/class/results';
 
 import { accountTable } from './account-table';
 import { frame, linkTo, nameMarkup } from './frame';
@@ -22,7 +22,7 @@ export function studentPage(submission: SubmissionResult, results: ClassResults)
   const points = gradeWords(submission, results);
   const rows = results.tests.flatMap((test) => {
     const result = byId.get(test.id);
-    return result === undefined ? [] : [testRow(test, result, submission.folder)];
+    return result === undefined ? [] : [testRow(test, result, submission.folder, results.options)];
   });
   const table = `<table class="results">
 <thead><tr><th scope="col">Points</th><th scope="col">Test</th></tr></thead>
@@ -68,9 +68,14 @@ function typeErrorsMarkup(errors: readonly string[]): string {
   return `<p class="note">${text(title)}</p><pre tabindex="0">${text(lines.join('\n'))}</pre>`;
 }
 
-function testRow({ id, name, points }: ClassTest, result: SubmissionTest, folder: string): string {
+function testRow(
+  { id, name, points }: ClassTest,
+  result: SubmissionTest,
+  folder: string,
+  options: ClassOptions,
+): string {
   const { earned, failure, withheldBy } = result;
-  const about = failure === undefined ? passMarkup(result) : failureMarkup(failure, folder);
+  const about = failure === undefined ? passMarkup(result) : failureMarkup(failure, folder, options);
   return (
     '<tr><td ' +
     `class="points${(failure ?? withheldBy) === undefined ? ' all' : ''}">${earned}/${points}</td>` +
@@ -86,11 +91,13 @@ function passMarkup(result: SubmissionTest): string {
 }
 
 function failureMarkup(
-  { rule, message, replay, docs, report }: NonNullable<SubmissionTest['failure']>,
+  { rule, message, clause, replay, docs, report }: NonNullable<SubmissionTest['failure']>,
   folder: string,
+  { help }: ClassOptions,
 ): string {
+  const mistake = clause === undefined || help === 'symptom-first' ? '' : `<li>Wrong call: ${text(clause)}</li>`;
   const command = replay === '' ? NO_REPLAY : `<code>${text(replay)}</code>`;
   const picture = report === null ? '' : `<li>${linkTo(report.replace(`${folder}/`, ''), 'Open the report')}</li>`;
   return `<p class="reason"><strong>${text(rule)}</strong></p><pre tabindex="0">${text(message)}</pre>
-<ul><li>Reproduce: ${command}</li><li>Read: ${text(docs)}</li>${picture}</ul>`;
+<ul>${mistake}<li>Reproduce: ${command}</li><li>Read: ${text(docs)}</li>${picture}</ul>`;
 }
