@@ -65,7 +65,10 @@ function problemOf({ id, state, process, answers, problem }: StoreStatus): strin
     : [];
 }
 
-function summary({ regions, replicas }: ClusterStatus): string[] {
+function summary(status: ClusterStatus): string[] {
+  const { regions, replicas } = status;
+  const down = new Set(status.stores.filter(({ state }) => state === 'down').map(({ id }) => id));
+  const degraded = regions.filter(({ stores }) => stores.some((id) => down.has(id))).length;
   const incomplete = regions.filter(({ stores, learners }) => stores.length - learners.length < replicas).length;
   const learning = regions.filter(({ learners }) => learners.length > 0).length;
   const joint = regions.filter((region) => region.joint !== null).length;
@@ -73,6 +76,7 @@ function summary({ regions, replicas }: ClusterStatus): string[] {
   return [
     `${describeRegions(regions)}, ${quantity(replicas, 'replica')} each.`,
     ...(incomplete > 0 ? [`${quantity(incomplete, 'region has', 'regions have')} fewer replicas.`] : []),
+    ...(degraded > 0 ? [`${quantity(degraded, 'region has', 'regions have')} a replica on a store that is down.`] : []),
     ...(learning > 0
       ? [`${quantity(learning, 'region has', 'regions have')} a learner: a replica that does not vote.`]
       : []),
