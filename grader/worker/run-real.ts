@@ -5,9 +5,8 @@ import { type AddressInfo, type Socket, connect, createServer } from 'node:net';
 import type { CodeSource } from '#harness/simulation/code-source';
 import { unexpectedError } from '#harness/verdict/cause';
 import { type Failure, RunFailed, crash, machineProblem, stuck } from '#harness/verdict/verdict';
-import { errorName, failureFrom } from '#harness/simulation/failure-from';
+import { errorName, failureFrom, failureOf } from '#harness/simulation/failure-from';
 import type { RealTest } from '#grader/catalogue/graded-test';
-import { type NotImplemented, onStubCalled } from '#kit/errors';
 
 const HEARTBEAT_MS = 1000;
 
@@ -39,25 +38,21 @@ export async function runReal(
     // A process that is being debugged may pause for any time.
     if (debuggerUrl() === undefined) timer = setTimeout(() => fail(stuck(message)), test.maxMilliseconds);
   });
-  // A client gets only a gRPC status, so we note the stub when the server calls it.
-  let stub: NotImplemented | undefined;
-  const stopHearing = onStubCalled((called) => (stub ??= called));
-  try {
-    const scope = code.instance({
-      forbidden: (message) => forbidden(message),
-      output: () => undefined,
-      wantsOutput: () => false,
-    });
-    await Promise.race([test.run(scope), failed]);
-    return undefined;
-  } catch (error) {
-    if (stub !== undefined) return failureFrom(stub).failure;
-    return RunFailed.is(error) ? error.failure : failureOfRequest(error);
-  } finally {
-    stopHearing();
-    clearTimeout(timer);
-    clearInterval(heartbeat);
-  }
+  return failureOf(async () => {
+    try {
+      const scope = code.instance({
+        forbidden: (message) => forbidden(message),
+        output: () => undefined,
+        wantsOutput: () => false,
+      });
+      await Promise.race([test.run(scope), failed]);
+    } catch (error) {
+      throw RunFailed.is(error) ? error : new RunFailed(failureOfRequest(error));
+    } finally {
+      clearTimeout(timer);
+      clearInterval(heartbeat);
+    }
+  });
 }
 
 /** A gRPC client throws the error of a response as a `RequestError`, and that of a status with `details`. */

@@ -10,13 +10,12 @@ import { type Scenario, furtherKindsOf } from '#harness/scenario/scenario';
 import { type SettingValues, drawSettings } from '#harness/scenario/settings';
 import { Trace, type TraceEvent } from '#harness/trace/trace';
 import { SIMULATION_ACTOR } from '#harness/trace/vocabulary';
-import { type Failure, RunFailed, crash } from '#harness/verdict/verdict';
-import { failureFrom } from '#harness/simulation/failure-from';
+import { type Failure, crash } from '#harness/verdict/verdict';
+import { failureOf } from '#harness/simulation/failure-from';
 import type { EarlyAnswer } from '#harness/simulation/early-answers';
 import type { RefusedCall } from '#harness/simulation/refused-calls';
 import type { NetworkOptions } from '#harness/simulation/network/simulated-network';
 import { MICROSECONDS_PER_MILLISECOND, Simulation, type SimulationOptions } from '#harness/simulation/simulation';
-import { type NotImplemented, onStubCalled } from '#kit/errors';
 
 export interface RunOptions {
   readonly seed: number;
@@ -199,22 +198,4 @@ function instanceOf({ code, beats }: RunOptions, simulation: Simulation, actor: 
     output: simulation.output.writer((line) => simulation.record(actor, 'output', { line })),
     wantsOutput: () => !simulation.output.isCut,
   });
-}
-
-/**
- * Runs `run`, and returns its failure. If a failing run called an unimplemented stub, the stub is reported instead of
- * the failure that the test noticed first, because the stub's error may not have surfaced yet.
- */
-async function failureOf(run: () => Promise<void>): Promise<Failure | undefined> {
-  let stub: NotImplemented | undefined;
-  const stopHearing = onStubCalled((called) => (stub ??= called));
-  try {
-    await run();
-    return undefined;
-  } catch (error) {
-    if (!RunFailed.is(error)) throw error;
-    return stub === undefined ? error.failure : failureFrom(stub).failure;
-  } finally {
-    stopHearing();
-  }
 }

@@ -1,8 +1,8 @@
 import { attempt } from '#harness/trace/attempt';
 import { type PrintedFrame, stackFramesIn, standardStack } from '#harness/trace/stack-frame';
 import type { Cause, Diagnosis } from '#harness/verdict/cause';
-import { RunFailed, crash, shorten } from '#harness/verdict/verdict';
-import type { NotImplemented, TypeKVError } from '#kit/errors';
+import { type Failure, RunFailed, crash, shorten } from '#harness/verdict/verdict';
+import { type NotImplemented, type TypeKVError, onStubCalled } from '#kit/errors';
 
 /** The names of errors with a specific meaning, and the property under which each is reported. */
 const KNOWN: Readonly<Record<string, string>> = {
@@ -29,6 +29,24 @@ const NOT_A_CLASS = /\b(\w{1,200}) is not a constructor/;
 
 /** The errors that JavaScript throws by itself. */
 const PROGRAMMING_ERRORS = ['TypeError', 'ReferenceError', 'RangeError', 'SyntaxError'];
+
+/**
+ * Runs `run`, and returns the failure of the `RunFailed` that it throws. If a failing run has called a stub, the stub
+ * is reported instead, because its error may not have reached the test.
+ */
+export async function failureOf(run: () => Promise<void>): Promise<Failure | undefined> {
+  let stub: NotImplemented | undefined;
+  const stopHearing = onStubCalled((called) => (stub ??= called));
+  try {
+    await run();
+    return undefined;
+  } catch (error) {
+    if (!RunFailed.is(error)) throw error;
+    return stub === undefined ? error.failure : failureFrom(stub).failure;
+  } finally {
+    stopHearing();
+  }
+}
 
 /** Converts a value that the solution threw, or rejected with, into the failure of the run. It may be any value. */
 export function failureFrom(error: unknown): RunFailed {

@@ -2,7 +2,7 @@
 import { printBoth } from '#harness/checkers/difference';
 import { isSame } from '#harness/checkers/store/compare-data';
 import type { Overlooked } from '#harness/verdict/detail';
-import type { KeyValue, WriteOperation } from '#kit/engine';
+import type { KeyValue } from '#kit/engine';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { describeMvccRecord } from '#kit/mvcc/describe-mvcc';
 import { decodeUserKey, decodeVersionKey } from '#kit/mvcc/keys';
@@ -16,8 +16,8 @@ interface StoredRecord extends KeyValue {
 }
 
 /** The records of `tree` that `other` does not have, or has with another value: locks, then writes, then values. */
-export function recordsNotIn(tree: MemTree, other: MemTree, families = ['lock', 'write', 'default']): StoredRecord[] {
-  return families.flatMap((cf) => {
+export function recordsNotIn(tree: MemTree, other: MemTree): StoredRecord[] {
+  return ['lock', 'write', 'default'].flatMap((cf) => {
     const cursor = tree.cursor(cf);
     const records: StoredRecord[] = [];
     for (let entry = cursor.next(); entry !== undefined; entry = cursor.next())
@@ -27,18 +27,20 @@ export function recordsNotIn(tree: MemTree, other: MemTree, families = ['lock', 
 }
 
 /**
- * If a test overlooks garbage, it expects whatever garbage the solution has left. Garbage is a value to which no lock
- * and no record points, on either disk.
+ * The records in which two disks differ. A test may overlook garbage: a value to which no lock and no record points, on
+ * either disk.
  */
-export function withGarbageOf(found: MemTree, expected: MemTree, overlooked: Overlooked): MemTree {
-  if (found === expected || !overlooked.includes('garbage')) return expected;
-  const differing = [...recordsNotIn(expected, found, ['default']), ...recordsNotIn(found, expected, ['default'])];
-  const changes = differing.flatMap(({ key }): WriteOperation[] => {
-    if (!isGarbage(key, [expected, found])) return [];
-    const value = found.shared('default', key);
-    return [value === undefined ? { type: 'delete', cf: 'default', key } : { type: 'put', cf: 'default', key, value }];
-  });
-  return changes.length === 0 ? expected : expected.apply(changes);
+export function differingRecords(
+  expected: MemTree,
+  found: MemTree,
+  overlooked: Overlooked,
+): Record<'missing' | 'unexpected', StoredRecord[]> {
+  const counts = ({ cf, key }: StoredRecord): boolean =>
+    !(overlooked.includes('garbage') && cf === 'default' && isGarbage(key, [expected, found]));
+  return {
+    missing: recordsNotIn(expected, found).filter(counts),
+    unexpected: recordsNotIn(found, expected).filter(counts),
+  };
 }
 
 /** Whether none of the disks has a lock or a record that points to this key of the column family `default`. */
@@ -54,10 +56,7 @@ export function isGarbage(storedKey: Uint8Array, disks: readonly MemTree[]): boo
 
 /** Lists the differences between the expected and the found records, one per line. Empty if there are none. */
 export function compareDisks(expected: MemTree, found: MemTree, overlooked: Overlooked = []): readonly string[] {
-  const counts = ({ cf, key }: StoredRecord): boolean =>
-    !(overlooked.includes('garbage') && cf === 'default' && isGarbage(key, [expected, found]));
-  const missing = recordsNotIn(expected, found).filter(counts);
-  const unexpected = recordsNotIn(found, expected).filter(counts);
+  const { missing, unexpected } = differingRecords(expected, found, overlooked);
   const [wanted, actual] = [missing.map(printRecord), unexpected.map(printRecord)];
   // Long keys and values are shortened, so a missing record can look like an unexpected one.
   for (const [i, record] of missing.entries()) {

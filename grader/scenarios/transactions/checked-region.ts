@@ -1,5 +1,5 @@
 import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
-import { compareDisks, withGarbageOf } from '#grader/scenarios/mvcc/compare-records';
+import { compareDisks } from '#grader/scenarios/mvcc/compare-records';
 import {
   MvccRegion,
   type RequestObserver,
@@ -242,7 +242,7 @@ export class CheckedRegion {
       () =>
         `${what}.\nThe response is right: ${shortened(print()[0])}. The disk is not:\n` +
         `${indentedSome(differences)}\n${reason()}`,
-      () => ({ ...aboutRecords(withGarbageOf(this.disk, disk, this.overlooked), this.disk), unsafe: isUnsafe?.() }),
+      () => ({ ...aboutRecords(disk, this.disk, this.overlooked), unsafe: isUnsafe?.() }),
     );
     if (this.overlooked.includes('needless writes')) return;
     const needless = needlessWrites(before, this.disk);

@@ -1,4 +1,4 @@
-import { compareDisks, withGarbageOf } from '#grader/scenarios/mvcc/compare-records';
+import { compareDisks } from '#grader/scenarios/mvcc/compare-records';
 import { committedPut, lockedBy, removedValue, rolledBack, storedValue } from '#grader/scenarios/mvcc/records';
 import { modelOfKey } from '#grader/scenarios/mvcc/region-model';
 import type { Overlooked } from '#harness/verdict/detail';
@@ -25,7 +25,7 @@ test.each([
 ])('a test that overlooks garbage counts %s only if a request can see it', (_, changes, differences) => {
   const found = DISK.apply(changes);
   expect(compareDisks(DISK, found, ['garbage'])).toHaveLength(differences);
-  expect(withGarbageOf(found, DISK, [])).toBe(DISK);
+  expect(compareDisks(DISK, found)).not.toEqual([]);
 });
 
 const REQUEST = prewriteOf(7n, ['a', 'b'].map(remove));

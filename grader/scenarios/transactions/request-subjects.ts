@@ -1,7 +1,8 @@
 /** The subjects of the checks of a request: its response, and the records that it leaves on the disk. */
-import { recordsNotIn } from '#grader/scenarios/mvcc/compare-records';
+import { differingRecords } from '#grader/scenarios/mvcc/compare-records';
 import { compareLists, compareValues } from '#harness/checkers/compare';
 import { printBoth } from '#harness/checkers/difference';
+import type { Overlooked } from '#harness/verdict/detail';
 import type { CheckSubject, ComparedValues } from '#harness/verdict/subject';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { describeKey, describeRecord } from '#kit/store/describe-record';
@@ -16,9 +17,10 @@ export function aboutResponses(expected: string, found: string): CheckSubject {
   };
 }
 
-export function aboutRecords(expected: MemTree, found: MemTree): CheckSubject {
-  const onlyFound = recordsNotIn(found, expected).filter(({ cf, key }) => expected.shared(cf, key) === undefined);
-  const comparison = [...recordsNotIn(expected, found), ...onlyFound].flatMap(({ cf, key }): ComparedValues[] => {
+export function aboutRecords(expected: MemTree, found: MemTree, overlooked: Overlooked): CheckSubject {
+  const { missing, unexpected } = differingRecords(expected, found, overlooked);
+  const onlyFound = unexpected.filter(({ cf, key }) => expected.shared(cf, key) === undefined);
+  const comparison = [...missing, ...onlyFound].flatMap(({ cf, key }): ComparedValues[] => {
     const texts = printBoth(expected.shared(cf, key), found.shared(cf, key), (value) => printValue(cf, key, value));
     return compareValues(...texts, describeKey(cf, key));
   });

@@ -26,8 +26,6 @@ import { type SqlFunction, ofStrings } from './define-function';
 
 /** The most characters that `REPEAT`, `SPACE` and the padding functions return. */
 const REPEATED_MAX = 16 * 1024 * 1024;
-/** The most characters that other functions return. */
-export const LENGTH_MAX = VALUE_BYTES_MAX;
 
 /** As in MySQL, a result that is too long becomes NULL. */
 export function limited(length: number, max: number, session: SessionContext, build: () => string): string | null {
@@ -40,7 +38,7 @@ export function limited(length: number, max: number, session: SessionContext, bu
 
 function joined(texts: readonly string[], separator: string, session: SessionContext): string | null {
   const length = texts.reduce((sum, text) => sum + text.length + separator.length, -separator.length);
-  return limited(length, LENGTH_MAX, session, () => texts.join(separator));
+  return limited(length, VALUE_BYTES_MAX, session, () => texts.join(separator));
 }
 
 function left(text: string, count: number): string {
@@ -110,7 +108,7 @@ function replaced(text: string, from: string, to: string, session: SessionContex
   if (from === '' || searchFor(from)(text, 0) < 0) return text;
   let length = text.length;
   forEachMatch(text, from, () => void (length += to.length - from.length));
-  return limited(length, LENGTH_MAX, session, () => {
+  return limited(length, VALUE_BYTES_MAX, session, () => {
     const units = new Uint16Array(length);
     let [read, written] = [0, 0];
     const copy = (source: string, start: number, end: number): void => {

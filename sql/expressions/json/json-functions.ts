@@ -2,6 +2,7 @@
 import type { ErrorName } from '#kit/sql/error-codes';
 import { sqlError } from '#kit/sql/errors';
 import { type Value, booleanOf } from '#kit/sql/value';
+import { VALUE_BYTES_MAX } from '#sql/limits/value-size';
 import { UTF8MB4 } from '#sql/values/character-sets';
 import { toText } from '#sql/values/convert';
 import { JSON_TYPE, type Json, jsonOfValue, parseJson, printJson, unquoted } from '#sql/values/json-text';
@@ -10,7 +11,7 @@ import type { SqlType } from '#sql/values/sql-type';
 import type { SessionContext } from '../compile-context';
 import { type Expression, deriveExpression } from '../expression';
 import { type SqlFunction, strict, wrongCount } from '../functions/define-function';
-import { LENGTH_MAX, limited } from '../functions/text-functions';
+import { limited } from '../functions/text-functions';
 import { BOOLEAN, INT } from '../integer-types';
 import { tooComplex } from '../like-pattern';
 import { COERCIBLE_TEXT, SYSTEM_TEXT, stringForm } from '../strings';
@@ -71,13 +72,13 @@ function extracted(json: Json, paths: readonly Path[], session: SessionContext):
     for (const item of select(json)) {
       parts.push(printJson(item));
       length += parts.at(-1)!.length;
-      if (length > LENGTH_MAX) break;
+      if (length > VALUE_BYTES_MAX) break;
     }
-    if (length > LENGTH_MAX) break;
+    if (length > VALUE_BYTES_MAX) break;
   }
   if (parts.length === 0) return null;
   const isList = paths.length > 1 || paths[0]!.hasWildcard;
-  return limited(length, LENGTH_MAX, session, () => (isList ? `[${parts.join(', ')}]` : parts[0]!));
+  return limited(length, VALUE_BYTES_MAX, session, () => (isList ? `[${parts.join(', ')}]` : parts[0]!));
 }
 
 function typeName(json: Json): string {
