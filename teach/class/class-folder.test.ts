@@ -126,3 +126,8 @@ test('in the folder of a released version, only files with the names that it wro
   replaceFiles(headOf('ada'), new Map());
   expect(filesOf('ada')).toEqual(['labs/a.md', 'reports/oral.txt']);
 });
+
+test('a list of files with an absolute path is damaged', () => {
+  folder.writeRecord('ada.files', { filesHash: null, names: ['/results.json'] });
+  expect(() => folder.check()).toThrow('ada.files.json is damaged');
+});

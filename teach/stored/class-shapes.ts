@@ -1,4 +1,6 @@
 /** The shapes of the files in a folder of `class`, as this version and all released ones write them. */
+import { parse } from 'node:path';
+
 import type { CostAdvice, CostGrowth } from '#grader/run/results';
 import type { Cause } from '#harness/verdict/cause';
 import { withSlashes } from '#server/system/paths';
@@ -213,6 +215,7 @@ export const FINISHED_GRADE = fields({ inputs: text, grade: fields(grade), times
 /** These files are deleted, so a name must not leave the folder of its submission. */
 const relativePath: Check = (value) =>
   text(value) &&
+  parse(value as string).root === '' &&
   withSlashes(value as string)
     .split('/')
     .every(isFileName);
