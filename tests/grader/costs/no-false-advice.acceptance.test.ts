@@ -25,8 +25,9 @@ afterAll(() => pool.close());
 
 /** The advice that is true, by solution. */
 const TRUE_ADVICE: Readonly<Record<string, readonly [part: string, name: string, unit: CostUnit]>> = {
-  // It sends the missing entries again for each of 20 rejections that one lost append causes: 92,000 bytes for 12,200.
+  // These two send the missing entries again for each of 20 rejections after one lost append: 92,000 bytes for 12,200.
   'second solution': ['lab2ab', 'handleAppendResponse', 'bytes sent'],
+  'lab2a/probe-after-every-rejection': ['lab2ab', 'handleAppendResponse', 'bytes sent'],
   // It syncs twice for each batch.
   'lab1/extra-syncs': ['lab1', 'StandaloneStorage.write', 'syncs'],
   // It writes the apply state 20 times where once is enough: 21 records for 2 in a round of reads.
