@@ -7,7 +7,7 @@
  */
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
-import { join, relative, resolve } from 'node:path';
+import { basename, join, relative, resolve } from 'node:path';
 
 import type * as Main from '#cli/main';
 import { EDITION } from '#grader/catalogue/course';
@@ -51,7 +51,8 @@ for (const name of ['writeFileSync', 'appendFileSync', 'renameSync', 'unlinkSync
   const counted = (path: unknown, ...rest: unknown[]): unknown => {
     if (stop === 'writes' && resolve(String(path)).startsWith(resolve('grades'))) {
       const copy = `${process.cwd()}-${++writes}`;
-      fs.cpSync('.', copy, { recursive: true });
+      // Reading the locked file would release the lock on Linux, and fail on Windows.
+      fs.cpSync('.', copy, { recursive: true, filter: (file) => basename(file) !== 'LOCK' });
       // The kill comes in the middle of a file.
       const content = rest[0] as string | Uint8Array;
       if (name.endsWith('FileSync'))
