@@ -21,8 +21,8 @@ import { COURSE_COMMANDS, COURSE_FOLDER } from '#tools/release/sample-course';
 
 const RECORDED = RELEASES.filter((release) => RELEASED_FILES.has(release, COURSE_FOLDER));
 
-test('versions 0.4.0 to 0.7.0 have recorded a course', () => {
-  expect(RECORDED).toEqual(expect.arrayContaining(['0.4.0', '0.5.0', '0.6.0', '0.7.0']));
+test('versions 0.4.0 to 0.8.0 have recorded a course', () => {
+  expect(RECORDED).toEqual(expect.arrayContaining(['0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0']));
 });
 
 describe.each(RECORDED)('the course of version %s', (release) => {
