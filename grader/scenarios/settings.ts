@@ -70,6 +70,13 @@ export const MANY_ITEMS: Setting<boolean> = {
   values: [false, true],
 };
 
+export const CLUSTER_INPUTS: Setting<boolean> = {
+  name: 'clusterInputs',
+  meaning: 'Whether a test adds inputs that your code gets in a real cluster.',
+  default: false,
+  values: [true],
+};
+
 export const ID_OFFSET: Setting<number> = {
   name: 'idOffset',
   meaning: 'A number that is added to the ids.',
