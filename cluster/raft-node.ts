@@ -26,7 +26,7 @@ import {
   tickLeader,
 } from './raft/elections';
 import { countHeartbeatResponse, handleMessage, startTransfer } from './raft/handle-message';
-import { learnCommitted } from './raft/learn-committed';
+import { conflictsWithCommitted, learnCommitted } from './raft/learn-committed';
 import { mergeAppends } from './raft/merge-appends';
 import { type Quorum, quorumOf } from './raft/quorum';
 import { fixFields } from './raft/fix-fields';
@@ -39,6 +39,8 @@ import { fixFields } from './raft/fix-fields';
 export class RaftNode {
   readonly #state: RaftState;
   readonly #quorum: Quorum;
+  /** Whether the commit index may come from `learnCommitted`, even from a call before a restart. */
+  #learnsCommitted: boolean;
   /** The index up to which the log will be compacted as soon as it is applied; 0 for none. */
   private pendingCompactIndex = 0;
   /** The ready that was handed out and not advanced yet. */
@@ -48,6 +50,7 @@ export class RaftNode {
   constructor(config: RaftConfig, storage: RaftStorage) {
     this.#state = newRaftState(config, storage);
     this.#quorum = quorumOf(this.#state);
+    this.#learnsCommitted = this.#state.config.changesMembers;
     // This call only picks the first random election timeout. The term and the vote do not change.
     becomeFollower(this.#state, this.#state.term, 0);
     fixFields(this, []);
@@ -91,7 +94,9 @@ export class RaftNode {
   /** Handles a message that arrived. The caller must not modify it afterwards. */
   step(message: Message): void {
     const handle = (): void => {
-      if (!isIgnored(this.#state, message) && hasCurrentTerm(this.#state, message)) handleMessage(this.#state, message);
+      if (isIgnored(this.#state, message) || !hasCurrentTerm(this.#state, message)) return;
+      if (this.#learnsCommitted && conflictsWithCommitted(this.#state, message)) return;
+      handleMessage(this.#state, message);
     };
     this.process(() => this.#quorum.receiving(this.#state, message, handle));
   }
@@ -343,6 +348,7 @@ export class RaftNode {
 
   /** Commits the log up to an entry that another node knows to be committed, if this log has the entry. */
   learnCommitted(entry: CommittedEntry): void {
+    this.#learnsCommitted = true;
     learnCommitted(this.#state, entry);
   }
 

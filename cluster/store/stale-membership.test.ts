@@ -150,3 +150,44 @@ test('an addition that only the new peer knows to be committed reaches a member 
   cluster.passes = without(1);
   await expectLeaderOf(cluster, [11, 12, 13]);
 });
+
+test.each([false, true])('a deposed leader cannot replace a learned commit (restart: %s)', async (restarts) => {
+  const cluster = await started(5);
+  const status = (storeId: number) => cluster.peer(storeId, REGION)!.status();
+  const { term, lastIndex } = status(1);
+  // Only the peers 11 and 12 get a removal, and a write that fills an append of its own.
+  cluster.passes = withoutAll([3, 4, 5]);
+  await proposeRemoval(cluster, 3);
+  const write = putOf(cluster.peer(1, REGION)!.region, 'b', 'x'.repeat(1024 * 1024));
+  cluster
+    .store(1)
+    .execute(write)
+    .catch(() => undefined);
+  await cluster.settle();
+  // Peer 15 is elected, and has another entry at that index. Its append to peer 11 is delayed, and the others are lost.
+  const delayed: RaftMessage[] = [];
+  cluster.passes = (envelope) => {
+    if (envelope.message?.msgType !== MessageType.MsgAppend) return withoutAll([1, 2])(envelope);
+    if (envelope.fromPeer!.id === 15 && envelope.toPeer!.id === 11) delayed.push(envelope);
+    return false;
+  };
+  await cluster.elect(5);
+  // Peer 12 is elected in a later term, and commits its log. Peer 14 gets only the removal, and applies it.
+  cluster.passes = (envelope) => {
+    const hasLaterEntry = envelope.message?.entries.some(({ index }) => index > lastIndex + 1) === true;
+    return without(1)(envelope) && !(envelope.toPeer!.id === 14 && status(4).lastIndex > lastIndex && hasLaterEntry);
+  };
+  while (status(4).applied === lastIndex) await cluster.tick(2);
+  // Peer 11 campaigns in the term of peer 15. It gets the answer of store 4, but not the rejection of its vote.
+  cluster.passes = (envelope) => withoutAll([2, 3, 5])(envelope) && (envelope.message?.term ?? 0) <= term + 1;
+  while (status(1).term === term) await cluster.tick(1);
+  expect(status(1)).toMatchObject({ term: term + 1, commit: lastIndex + 1 });
+
+  expect(delayed[0]!.message!.entries).toMatchObject([{ index: lastIndex + 1, term: term + 1 }]);
+  if (restarts) await cluster.restart(1);
+  cluster.store(1).receive(delayed);
+  await cluster.settle();
+  expect(cluster.peer(1, REGION)!.raft.termAt(lastIndex + 1)).toBe(term);
+  cluster.passes = without(2);
+  await expectLeaderOf(cluster, [11, 12, 14, 15]);
+});
