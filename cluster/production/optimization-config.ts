@@ -49,8 +49,8 @@ export interface OptimizationConfig {
   readonly hibernateTicks?: number;
 
   /**
-   * A hibernating follower wakes after about one to two times this many ticks, to check its membership.
-   * The minimum is 1, and the default is 12,000.
+   * A hibernating follower wakes after about one to two times this many ticks, to check its membership. A leader that
+   * no follower has woken does so a little later. The minimum is 1, and the default is 12,000.
    */
   readonly hibernateTicksMax?: number;
 

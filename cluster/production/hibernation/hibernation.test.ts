@@ -138,6 +138,29 @@ test('a follower that slept through its removal asks after hibernateTicksMax', a
   expect(cluster.peer(3, REGION)).toBeUndefined();
 });
 
+test('a leader that slept through its removal wakes, and deletes its replica', async () => {
+  const { cluster } = await hibernating({ hibernateTicksMax: 50 });
+  cluster.passes = without(1);
+  await cluster.until(() => cluster.leader(REGION)!.self.storeId !== 1);
+  await cluster.remove(REGION, { id: 11, storeId: 1 });
+  cluster.passes = ALL;
+  expect(cluster.peer(1, REGION)!.status().role).toBe('leader');
+  await ticks(cluster, 150);
+  expect(cluster.peer(1, REGION)).toBeUndefined();
+  expect(await cluster.data(1)).toEqual([]);
+});
+
+test('a leader that has followers never wakes by itself, because one of them wakes it first', async () => {
+  const { cluster, sent } = await hibernating({ hibernateTicksMax: 50 });
+  const firstOfRegion = () => sent.find(({ regionId }) => regionId === REGION);
+  for (let check = 0; check < 8; check++) {
+    await cluster.until(() => firstOfRegion() !== undefined);
+    expect(firstOfRegion()!.fromPeer!.storeId).not.toBe(1);
+    await cluster.until(() => [1, 2, 3].every((storeId) => cluster.optimizations(storeId).hibernation!.isIdle));
+    sent.length = 0;
+  }
+});
+
 test('keep-alive messages accompany other messages to a store, and continue when those end', async () => {
   const { cluster, sent } = await hibernating();
   const sentTo2 = (): number => sent.filter(({ toPeer }) => toPeer!.storeId === 2).length;

@@ -18,7 +18,7 @@ export interface HibernationConfig
   /** The interval of keep-alive messages. */
   readonly keepAliveTicks: number;
   /**
-   * Followers check their membership only at multiples of this many ticks. Regions that are awake together share their
+   * Peers check their membership only at multiples of this many ticks. Regions that are awake together share their
    * batches of messages. With 1, a store with many regions always has one that is awake.
    */
   readonly checkIntervalTicks: number;
@@ -40,7 +40,7 @@ interface Awake {
 
 interface Hibernating {
   readonly since: number;
-  /** The tick at which a follower wakes, to check that it is still a member. */
+  /** The tick at which the peer wakes, to check that it is still a member. */
   readonly until: number;
 }
 
@@ -50,7 +50,7 @@ interface Summary {
   readonly followerStores: Set<number>;
   /** The stores with leaders of this store's followers. */
   readonly leaderStores: Set<number>;
-  /** The earliest `until` of a follower. */
+  /** The earliest `until` of a peer. */
   until: number;
 }
 
@@ -64,7 +64,7 @@ interface Summary {
  *   still hibernate.
  * - A store with hibernating leaders sends keep-alive messages to the stores of their followers. If a store is silent
  *   for an election timeout, the followers of its leaders wake.
- * - A follower also wakes after a long time, in case it has missed its own removal.
+ * - A peer also wakes after a long time, in case it has missed its own removal.
  */
 export class Hibernation {
   private readonly awakePeers = new Map<Peer, Awake>();
@@ -106,10 +106,10 @@ export class Hibernation {
     return msgType === MessageType.MsgHeartbeatResponse && this.hibernatingPeers.has(peer);
   }
 
-  /** Advances the time by one tick. Wakes the followers whose leader may be gone. */
+  /** Advances the time by one tick. Wakes the followers whose leader may be gone, and the peers whose check is due. */
   tick(): void {
     this.ticks++;
-    if (this.ticks % this.config.heartbeatTicks === 0 && this.mayHaveToWake()) this.wakeFollowers();
+    if (this.ticks % this.config.heartbeatTicks === 0 && this.mayHaveToWake()) this.wakePeers();
     for (const storeId of this.summarize().followerStores)
       if (this.isKeepAliveDue(storeId)) this.sendKeepAlive(storeId);
   }
@@ -139,8 +139,8 @@ export class Hibernation {
         for (const { storeId } of peer.region.peers) summary.followerStores.add(storeId);
       } else {
         summary.leaderStores.add(peer.leaderStoreId());
-        summary.until = Math.min(summary.until, until);
       }
+      summary.until = Math.min(summary.until, until);
     }
     summary.followerStores.delete(this.config.storeId);
     return (this.summary = summary);
@@ -151,12 +151,16 @@ export class Hibernation {
     return this.ticks >= until || [...leaderStores].some((id) => this.silentTicks(id, 0) > this.config.electionTicks);
   }
 
-  private wakeFollowers(): void {
+  private wakePeers(): void {
     const silent: Peer[] = [];
     for (const [peer, { since, until }] of this.hibernatingPeers) {
-      if (peer.inspect().role === 'leader') continue;
-      if (this.silentTicks(peer.leaderStoreId(), since) > this.config.electionTicks) silent.push(peer);
-      else if (this.ticks >= until) this.wake(peer);
+      const isLeader = peer.inspect().role === 'leader';
+      if (!isLeader && this.silentTicks(peer.leaderStoreId(), since) > this.config.electionTicks) {
+        silent.push(peer);
+      } else if (this.ticks >= until) {
+        if (isLeader) cover('a leader woke because no follower had woken it');
+        this.wake(peer);
+      }
     }
     for (const peer of silent) {
       this.wake(peer);
@@ -240,15 +244,24 @@ export class Hibernation {
   private hibernate(peer: Peer): void {
     cover('a region hibernated');
     this.awakePeers.delete(peer);
-    const until = this.hibernatingPeers.get(peer)?.until ?? this.nextCheck();
+    const until = this.hibernatingPeers.get(peer)?.until ?? this.nextCheck(peer);
     this.hibernatingPeers.set(peer, { since: this.ticks, until });
     this.summary = undefined;
   }
 
-  /** The tick at which a follower that hibernates from now on checks its membership. */
-  private nextCheck(): number {
-    const { hibernateTicksMax, checkIntervalTicks } = this.config;
-    const tick = this.ticks + hibernateTicksMax + this.environment.random(hibernateTicksMax);
+  /**
+   * The tick at which a peer that hibernates from now on checks its membership. The check of a follower wakes its
+   * leader. So a leader waits longer than any follower, and wakes by itself only if it has lost them all.
+   */
+  private nextCheck(peer: Peer): number {
+    const { hibernateTicksMax, checkIntervalTicks, electionTicks } = this.config;
+    const { role, members } = peer.inspect();
+    // A leader draws too, because replay files depend on the sequence of draws.
+    const followerDelay = this.environment.random(hibernateTicksMax);
+    const leaderDelay = hibernateTicksMax + checkIntervalTicks + electionTicks;
+    // Nobody else can remove the only member.
+    if (role === 'leader' && members.length === 1) return Infinity;
+    const tick = this.ticks + hibernateTicksMax + (role === 'leader' ? leaderDelay : followerDelay);
     return tick - (tick % checkIntervalTicks);
   }
 

@@ -19,6 +19,7 @@ import { runRawRequests } from './raw-request-run';
 import { runReelection } from './reelection-run';
 import { runRoundTrips } from './round-trip-run';
 import { runSilentStore } from './silent-store-run';
+import { SLEEPING_LEADER_COVERAGE, runSleepingLeader } from './sleeping-leader-run';
 import { SQL_COVERAGE } from './sql-workload';
 
 /** The coverage points that the harness observes from outside of the stores. */
@@ -48,6 +49,7 @@ const SCRIPTED_COVERAGE = [
   ...SILENT_STORE_COVERAGE,
   ...FAILOVER_COVERAGE,
   ...LEASE_COVERAGE,
+  ...SLEEPING_LEADER_COVERAGE,
   ...LOAD_POINTS,
   ...LARGE_REQUEST_POINTS,
 ];
@@ -169,6 +171,16 @@ export const tests: readonly GradedTest[] = [
     references: 'Peng and Dabek, Large-scale Incremental Processing (Percolator, 2010), section 2.2',
     docsAnchor: 'the-production-suite',
     run: runReelection,
+  }),
+  gradedTest('production', 'sleeping-leader', {
+    ...STORE_DEFAULTS,
+    title: 'A hibernating leader that has missed its removal deletes its replica',
+    points: 0,
+    seeds: 1,
+    references: 'Ongaro, Consensus: Bridging Theory and Practice (2014), section 4.2',
+    docsAnchor: 'the-production-suite',
+    coveragePoints: SLEEPING_LEADER_COVERAGE,
+    run: runSleepingLeader,
   }),
   gradedTest('production', 'load', {
     ...STORE_DEFAULTS,
