@@ -26,8 +26,14 @@ function load(): ProcessCode {
     requireShared: require,
     hasPlainExports: true,
   });
-  const { load: module } = loader.instance({ forbidden: () => undefined, output });
-  return { load: module, engine: loadEngine(engine, output), ...loadCoprocessor() };
+  const watcher = { forbidden: () => undefined, output };
+  const { load: module } = loader.instance(watcher);
+  return {
+    load: module,
+    schedulerCode: loader.instance(watcher),
+    engine: loadEngine(engine, output),
+    ...loadCoprocessor(),
+  };
 }
 
 function loadCoprocessor(): Pick<ProcessCode, 'coprocessor'> {

@@ -76,11 +76,12 @@ export class ReplicatedScheduler implements SchedulerClients {
   }
 
   /** Creates the scheduler member for one incarnation of a store. */
-  memberOn(interfaces: NodeInterfaces): SchedulerMember {
+  memberOn(interfaces: NodeInterfaces, code: SchedulerMember['code']): SchedulerMember {
     const { address, secondEngine, runtime, isAlive } = interfaces;
     const { founders, config, raft, lifetimeMs } = this.options;
     this.watched.checkDisk(address, `the scheduler's disk of store ${address} at its start`);
     return {
+      code,
       founders,
       wasInitialized: false,
       scheduler: { ...config, clusterId: CLUSTER_ID },

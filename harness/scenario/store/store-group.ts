@@ -19,6 +19,7 @@ import type { RaftInvariant } from '#harness/checkers/raft/raft-invariant';
 import type { SchedulerClients, SimulatedScheduler } from '#harness/scenario/scheduler/scheduler-access';
 import type { ModuleScope } from '#harness/simulation/code-source';
 import type { ScenarioContext } from '#harness/scenario/context';
+import type { NodeCode } from '#harness/scenario/node-code';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { SimulatedNode, NodeInterfaces } from '#harness/simulation/simulated-node';
 import { SimulatedTransport } from '#harness/scenario/store/simulated-transport';
@@ -144,13 +145,12 @@ export class StoreGroup {
     return this.options.config?.profile === 'production';
   }
 
-  private async boot(interfaces: NodeInterfaces, code: ModuleScope): Promise<KvStoreService> {
+  private async boot(interfaces: NodeInterfaces, code: NodeCode): Promise<KvStoreService> {
     const { address: storeId, runtime } = interfaces;
     const observations = this.observations[storeId - 1]!;
     const { simulation } = this.context;
     const incarnation = (this.incarnations[storeId] = (this.incarnations[storeId] ?? 0) + 1);
     this.checkDisk(storeId, `store ${storeId} at its start`);
-    if (this.isProduction) code.load('#cluster/coverage').onCover((point) => this.context.cover(point));
     const transport = new SimulatedTransport(interfaces.messages, runtime, incarnation, {
       receive: (messages) => {
         this.replicated?.hearSender(interfaces, messages);
@@ -166,7 +166,7 @@ export class StoreGroup {
     const scheduler =
       this.replicated?.clientOfStore(interfaces, () => store.schedulerRestarted()) ??
       this.options.scheduler?.clientOf(interfaces);
-    const assembled: AssembledStore = new AssembledStore(code, this.assemblyOptions(storeId, code), {
+    const assembled: AssembledStore = new AssembledStore(this.covered(code), this.assemblyOptions(storeId, code), {
       engine: this.observed(storeId, observations.engine(interfaces)),
       runtime,
       transport: this.replicated?.toKnownStores(interfaces, transport.facade()) ?? transport.facade(),
@@ -176,7 +176,7 @@ export class StoreGroup {
         interfaces.isAlive(),
       ),
       collectBatch: () => runtime.sleep(COLLECT_BATCH_MS),
-      member: this.replicated?.memberOn(interfaces),
+      member: this.replicated?.memberOn(interfaces, this.covered(code.fresh())),
     });
     const { store, schedulerCalls } = assembled;
     const calls = simulatedCalls(await assembled.start());
@@ -184,6 +184,12 @@ export class StoreGroup {
     const admin = (command: RaftCmdRequest) =>
       store.execute(command).then(({ response }) => response, ifUnknown(undefined));
     return { store, assembled, ...calls, ...(schedulerCalls && simulatedSchedulerCalls(schedulerCalls)), admin };
+  }
+
+  /** Reports the coverage points of these modules to the run. */
+  private covered(code: ModuleScope): ModuleScope {
+    if (this.isProduction) code.load('#cluster/coverage').onCover((point) => this.context.cover(point));
+    return code;
   }
 
   private assemblyOptions(storeId: number, code: ModuleScope): AssemblyOptions {
