@@ -64,6 +64,8 @@ export interface PeerDriver {
 export interface PeerPolicy {
   /** Further settings of each Raft node. Default: none. */
   readonly raftConfig: Partial<RaftConfig>;
+  /** The engine that lab2c's `installSnapshot` gets. Default: the store's. */
+  readonly engine?: Engine;
   /** Chooses the driver of a new peer. Default: the peer keeps the one that it passes. */
   drive(peer: Peer, driver: PeerDriver): PeerDriver;
 }
@@ -282,7 +284,8 @@ export class Peer implements RegionPeer, ChangingPeer {
     // The snapshot replaces the data, so the last measurement says nothing about its size.
     this.bytesWritten = Infinity;
     this.#writes.interrupt();
-    return installSnapshot(this.#environment.engine, this, snapshot, batch);
+    const { engine, policies } = this.#environment;
+    return installSnapshot(policies?.peers.engine ?? engine, this, snapshot, batch);
   }
 
   hardStateOf(regionId: number): HardState {

@@ -1,18 +1,23 @@
 import { cover } from '#cluster/coverage';
 import { override } from '#cluster/production/override';
 import type { StorePolicies } from '#cluster/store/policies';
-import type { Engine, WriteBatch, WriteOperation } from '#kit/engine';
+import { copyBytes, equalBytes } from '#kit/bytes';
+import type { Engine, EngineSnapshot, WriteBatch, WriteOperation, WriteOptions } from '#kit/engine';
 import type { RaftState } from '#kit/raft/state';
 import { RAFT_COLUMN_FAMILY, parseRecordKey } from '#kit/store/layout';
 
 /** A round that only advances commit indexes skips the sync. */
-export function withUnsyncedRounds(inner: StorePolicies): StorePolicies {
+export function withUnsyncedRounds(disk: Engine, inner: StorePolicies): StorePolicies {
+  // A solution may keep state per engine, so lab2b and lab2c always get this one object.
+  const engine = new RoundEngine(disk);
   return override(inner, {
+    peers: { engine },
     rounds: {
-      process(engine, busy) {
-        if (busy.some((peer) => mustSync(peer.inspect()))) return inner.rounds.process(engine, busy);
+      process(_, busy) {
+        const needsSync = (): boolean => busy.some((peer) => mustSync(peer.inspect()));
+        if (needsSync()) return inner.rounds.process(engine, busy);
         cover('a round needed no sync');
-        return withoutSyncs(engine, (unsynced) => inner.rounds.process(unsynced, busy));
+        return engine.withoutSyncs(needsSync, () => inner.rounds.process(engine, busy));
       },
     },
   });
@@ -27,19 +32,73 @@ function mustSync({ log, pendingSnapshot, persisted, term, vote }: Readonly<Raft
   return hasEntries || pendingSnapshot !== undefined || persisted.term !== term || persisted.vote !== vote;
 }
 
-/**
- * Calls `process` with an engine that ignores `sync: true`. The engine also delays a batch that has only Raft states,
- * and merges it with the next batch, which applies the committed entries. That saves a round trip to LevelDB's thread.
- */
-async function withoutSyncs(engine: Engine, process: (engine: Engine) => Promise<void>): Promise<void> {
-  let waiting: WriteBatch = [];
-  const write = async (batch: WriteBatch): Promise<void> => {
-    const all = [...waiting, ...batch];
-    waiting = all.every(isRaftState) ? all : [];
-    if (waiting.length === 0) await engine.write(all, { sync: false });
+/** Passes all calls to the disk, except during `withoutSyncs`. */
+class RoundEngine implements Engine {
+  readonly #disk: Engine;
+  /** Defined only during `withoutSyncs`. */
+  #needsSync: (() => boolean) | undefined;
+  #delayed: WriteBatch = [];
+
+  constructor(disk: Engine) {
+    this.#disk = disk;
+  }
+
+  /**
+   * Ignores `sync: true` while `process` runs. Also delays a batch that has only Raft states, and merges it with the
+   * next batch, which applies the committed entries. That saves a round trip to LevelDB's thread.
+   * @param needsSync is asked again at the write. lab2b may await something before it takes a ready, and entries can
+   *   arrive meanwhile
+   */
+  async withoutSyncs(needsSync: () => boolean, process: () => Promise<void>): Promise<void> {
+    this.#needsSync = needsSync;
+    await process();
+    this.#needsSync = undefined;
+    if (this.#delayed.length > 0) await this.#disk.write(this.#delayed, { sync: false });
+    this.#delayed = [];
+  }
+
+  write(batch: WriteBatch, options: WriteOptions): Promise<void> {
+    if (this.#needsSync === undefined) return this.#disk.write(batch, options);
+    const sync = options.sync && this.#needsSync();
+    const all = [...this.#delayed, ...batch];
+    this.#delayed = !sync && all.every(isRaftState) ? all : [];
+    return this.#delayed.length > 0 ? Promise.resolve() : this.#disk.write(all, { sync });
+  }
+
+  snapshot(): EngineSnapshot {
+    const reader = this.#disk.snapshot();
+    return this.#delayed.length === 0 ? reader : withDelayed(reader, this.#delayed);
+  }
+
+  open(): Promise<void> {
+    return this.#disk.open();
+  }
+
+  close(): Promise<void> {
+    return this.#disk.close();
+  }
+}
+
+/** A reader that sees the delayed Raft states. They only change commit indexes, so their keys exist on the disk. */
+function withDelayed(reader: EngineSnapshot, delayed: WriteBatch): EngineSnapshot {
+  const delayedValue = (cf: string, key: Uint8Array): Uint8Array | undefined => {
+    const last = delayed.findLast((operation) => operation.cf === cf && equalBytes(operation.key, key));
+    return last?.type === 'put' ? copyBytes(last.value) : undefined;
   };
-  await process({ open: () => engine.open(), close: () => engine.close(), snapshot: () => engine.snapshot(), write });
-  if (waiting.length > 0) await engine.write(waiting, { sync: false });
+  return {
+    get: async (cf, key) => delayedValue(cf, key) ?? reader.get(cf, key),
+    iterator(cf, range) {
+      const iterator = reader.iterator(cf, range);
+      return {
+        async next() {
+          const entry = await iterator.next();
+          return entry && { key: entry.key, value: delayedValue(cf, entry.key) ?? entry.value };
+        },
+        close: () => iterator.close(),
+      };
+    },
+    close: () => reader.close(),
+  };
 }
 
 function isRaftState({ cf, key }: WriteOperation): boolean {
