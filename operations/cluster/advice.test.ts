@@ -40,7 +40,10 @@ test('a missing leader, a silent store and a crash point to the tests, unless th
     advice(code, 1, { answers: false }),
     advice(code, 1, down('crashed')),
   ];
-  for (const text of troubles(OWN_CODE)) expect(text).toContain(GRADE);
+  for (const text of troubles(OWN_CODE)) {
+    expect(text).toContain(GRADE);
+    expect(text).toContain("npx typekv grade production --solution 'my code'");
+  }
   for (const text of troubles({})) expect(text).not.toContain('grade');
 });
 

@@ -9,11 +9,22 @@ import { ClusterError } from '#server/system/cluster-error';
 
 export const SEE_STATUS = 'To see which stores run, use: npx typekv cluster status';
 
+const PRODUCTION_HINT = 'If labs 1 to 4 pass, run: npx typekv grade production';
+
 /** @param solution the value of `--solution`; `undefined` for the reference, which gets no hint */
 export function codeHint(solution: string | undefined): string[] {
   if (solution === undefined) return [];
-  const option = solution === 'labs' ? '' : ` --solution ${shellCommand([solution])}`;
-  return [`The cause may be a bug in your code (${solution}). To find it, run: npx typekv grade${option}`];
+  return [gradeHint(solution), PRODUCTION_HINT + solutionOption(solution)];
+}
+
+/** The first sentences of `codeHint`. They are enough for a server that runs only lab1. */
+export function gradeHint(solution: string): string {
+  const command = `npx typekv grade${solutionOption(solution)}`;
+  return `The cause may be a bug in your code (${solution}). To find it, run: ${command}`;
+}
+
+function solutionOption(solution: string): string {
+  return solution === 'labs' ? '' : ` --solution ${shellCommand([solution])}`;
 }
 
 export function damageHint(directory: string): string {
@@ -36,7 +47,10 @@ export function unreachableHint(place: ClusterPlace): string[] {
 /** The hint for a client that gets no answer. Only the directory of a cluster says which code it runs. */
 export function clientHint({ directory, address }: ClusterPlace): string[] {
   if (address !== undefined)
-    return ['If the cluster runs your own code, the cause may be a bug in it. To find it, run: npx typekv grade'];
+    return [
+      'If the cluster runs your own code, the cause may be a bug in it. To find it, run: npx typekv grade',
+      PRODUCTION_HINT,
+    ];
   try {
     return codeHint(readClusterFile(directory)?.solution);
   } catch (error) {

@@ -8,7 +8,7 @@ import type { RawNode } from '#cluster/raw-node';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
 import { failureOf } from '#server/store-process/store-messages';
 import { problemKind } from '#server/supervisor/start-failures';
-import { codeHint } from '#operations/cluster/code-hints';
+import { gradeHint } from '#operations/cluster/code-hints';
 import { UsageError } from '#grader/usage-error';
 import { PROJECT_ROOT } from '#grader/root';
 import { findSolution } from '#grader/run/plan/solution';
@@ -57,7 +57,7 @@ async function serve(flags: ServeFlags): Promise<ExitCode> {
     const { code, message, name, stack = message } = failureOf(error);
     if (code === 'DiskError') throw new UsageError(`--dir ${flags.dir}: ${withRemedy(message)}`);
     if (flags.solution === 'reference' || problemKind({ code, message, name, stack }) !== 'crashed') throw error;
-    for (const line of [`The server cannot start: ${stack}`, ...codeHint(flags.solution)]) printError(line);
+    for (const line of [`The server cannot start: ${stack}`, gradeHint(flags.solution)]) printError(line);
     return EXIT.failed;
   }
   const server = await startServer({ listen: flags.listen, handlers: node }).catch((error: Error) => {

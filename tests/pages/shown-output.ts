@@ -19,7 +19,7 @@ const VARYING: readonly RegExp[] = [
 /** What a command says on a busy machine. */
 const WAITING = /^(?:Still w|W)aiting for | \.\.\. \d+ s$/;
 /** A cluster cannot tell a slow election from a bug, so these hints can follow a line of `WAITING`. */
-const HINT = /^The cause may be a bug in your |^Wrong code may have /;
+const HINT = /^The cause may be a bug in your |^If labs 1 to 4 pass|^Wrong code may have /;
 
 export interface Comparison {
   /** More patterns for text that differs from run to run, with the flag `g`. */
