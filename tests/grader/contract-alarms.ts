@@ -12,18 +12,7 @@ import type { PartFolders } from '#grader/worker/task';
 import { runScenario } from '#harness/scenario/run-scenario';
 import { COURSE_PARTS } from '#kit/parts';
 
-import { type Variation, combinations } from './variations';
-
 export const SECOND_SOLUTION = foldersIn(join(__dirname, 'second-solution'));
-
-/** Solutions that together have each variation of labs 1 to 4. */
-export function variedSolutions(): readonly (readonly Variation[])[] {
-  const isRequired = ({ folder }: Variation): boolean => COURSE_PARTS.some((part) => part.folder === folder);
-  const seen = new Set<Variation>();
-  return combinations()
-    .map((variations) => variations.filter(isRequired))
-    .filter((variations) => seen.size < variations.reduce((all, each) => all.add(each), seen).size);
-}
 
 export function foldersIn(solution: string): PartFolders {
   const folders = COURSE_PARTS.map(({ folder }) => [folder, join(solution, folder)] as const);

@@ -12,8 +12,8 @@ import { COURSE_PARTS } from '#kit/parts';
 import { generateMutants } from '#tools/zoo/generated/generate';
 import { readHarmless } from '#tools/zoo/generated/harmless';
 
-import { SECOND_SOLUTION, alarmsOf, variedSolutions } from './contract-alarms';
-import { withVariations } from './variations';
+import { SECOND_SOLUTION, alarmsOf } from './contract-alarms';
+import { variedSolutions, withVariations } from './variations';
 
 jest.setTimeout(900_000);
 

@@ -8,8 +8,8 @@ import { RELEASED_FILES } from '#harness/testing/released-files';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { RELEASES } from '#tools/release/names';
 
-import { SECOND_SOLUTION, alarmsOf, foldersIn, variedSolutions } from './contract-alarms';
-import { withVariations } from './variations';
+import { SECOND_SOLUTION, alarmsOf, foldersIn } from './contract-alarms';
+import { variedSolutions, withVariations } from './variations';
 
 jest.setTimeout(1_200_000);
 

@@ -1,4 +1,7 @@
-/** Goal: the production suite passes with the reference, and works with a solution that has only labs 1 to 4. */
+/**
+ * Goal: the production suite passes with the reference and with each variation of labs 1 to 4, and works with a
+ * solution that has only these labs.
+ */
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,6 +12,8 @@ import { COVERAGE_POINTS } from '#cluster/coverage';
 import { PROJECT_ROOT } from '#grader/root';
 import type { GradeResults } from '#grader/run/results';
 import { PARTS } from '#kit/parts';
+
+import { describeVariedProduction } from './production-oracle';
 
 // The default seeds need over two minutes of processor time, and share the machine with other tests.
 jest.setTimeout(900_000);
@@ -40,3 +45,5 @@ test('a solution with labs 1 to 4 and the stubs of the optional parts passes a s
   expect(stdout).toContain('production: pass');
   expect(status).toBe(EXIT.pass);
 });
+
+describeVariedProduction(1);

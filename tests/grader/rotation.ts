@@ -6,6 +6,11 @@ export const NIGHTS = 7;
 
 const DAY_MS = 86_400_000;
 
+/** The number of whole days since 1970, in UTC. */
+export function dayNumber(now: Date): number {
+  return Math.floor(now.getTime() / DAY_MS);
+}
+
 /** A night of the rotation, from 1 to `NIGHTS`, or all nights together. */
 export type Night = number | 'all';
 
@@ -16,7 +21,7 @@ export type Night = number | 'all';
  * @throws Error if the setting is neither a night nor `all`
  */
 export function chooseNight(setting: string | undefined, now: Date): Night {
-  if (setting === undefined || setting === '') return (Math.floor(now.getTime() / DAY_MS) % NIGHTS) + 1;
+  if (setting === undefined || setting === '') return (dayNumber(now) % NIGHTS) + 1;
   if (setting === 'all') return setting;
   const night = Number(setting);
   if (Number.isInteger(night) && night >= 1 && night <= NIGHTS) return night;

@@ -18,6 +18,7 @@ import { COURSE_PARTS, PARTS, PART_FOLDERS, countedAs } from '#kit/parts';
 import { describeReleasedTraces } from '#tests/releases/released-traces';
 import { generateStubs } from '#tools/stubs/generate-stubs';
 
+import { productionFailure } from './production-oracle';
 import { ReferenceGrade, describeReference } from './reference-checks';
 
 // A grade of the four labs needs several minutes of processor time, and shares the machine with other tests.
@@ -85,4 +86,8 @@ test('the points of a lab, and of each part of an optional lab, add up to 100', 
     );
     expect([total, points]).toEqual([total, 100]);
   }
+});
+
+test('the second solution passes a seed of production/everything', async () => {
+  expect(await productionFailure(pool, join(__dirname, 'second-solution'), { firstSeed: 1, seeds: 1 })).toBeUndefined();
 });

@@ -15,13 +15,11 @@ import { makeMessage } from '#kit/raft/message';
 import { MemoryRaftStorage } from '#kit/raft/storage';
 import { ConfChangeTransition, ConfChangeType, type Message, MessageType } from '#kit/wire/raft';
 
-import { DESIGNS, VARIATIONS, type Variation, combinations, failuresOf, withVariations } from './variations';
+import { DESIGNS, VARIATIONS, combinations, failuresOf, variationsNamed, withVariations } from './variations';
 
 let pool: GradePool;
 beforeAll(() => void (pool = makePool(2)));
 afterAll(() => pool.close());
-
-const named = (...ids: string[]): Variation[] => ids.map((id) => VARIATIONS.find((each) => each.id === id)!);
 
 test('a solution with a variation of each part passes the tests that use all its parts together', async () => {
   const isGraded = (id: string): boolean => id.endsWith('/everything');
@@ -35,7 +33,7 @@ for (const design of DESIGNS) {
 }
 
 describe('a solution with caches and true assertions in the variables of its modules', () => {
-  const variations = named(...PART_FOLDERS.map((folder) => `${folder}/module-state`));
+  const variations = variationsNamed(...PART_FOLDERS.map((folder) => `${folder}/module-state`));
 
   test('passes every scripted test', async () => {
     const isGraded = (id: string): boolean => {
@@ -58,7 +56,7 @@ describe('a solution with caches and true assertions in the variables of its mod
 
 test('a store that commits a change of peers and applies it in one event keeps its points in lab3b', async () => {
   const grade = { parts: ['lab3b'], isGraded: (id: string) => id === 'lab3b/moving-peers' };
-  expect(await failuresOf(pool, named('lab2b/commit-index-with-effects'), grade)).toEqual([]);
+  expect(await failuresOf(pool, variationsNamed('lab2b/commit-index-with-effects'), grade)).toEqual([]);
 });
 
 test.each([
@@ -66,27 +64,27 @@ test.each([
   ['makes its own removal durable before it answers', 'lab3b/moving-peers', 9],
 ])('a store with one write per round keeps its points if it %s', async (_, id, seed) => {
   const grade = { parts: [id.split('/')[0]!], seed, isGraded: (other: string) => other === id };
-  expect(await failuresOf(pool, named('lab2b/one-write-a-round'), grade)).toEqual([]);
+  expect(await failuresOf(pool, variationsNamed('lab2b/one-write-a-round'), grade)).toEqual([]);
 });
 
 test('a follower may acknowledge the entry that removes it after it has written its tombstone', async () => {
   const grade = { parts: ['lab3b'], seed: 1_000_004, isGraded: (id: string) => id === 'lab3b/moving-peers' };
-  expect(await failuresOf(pool, named('lab2a/eager-commit', 'lab2b/one-write-a-round'), grade)).toEqual([]);
+  expect(await failuresOf(pool, variationsNamed('lab2a/eager-commit', 'lab2b/one-write-a-round'), grade)).toEqual([]);
 });
 
 test('a prewrite that changes its request keeps its points in the exploration of transactions', async () => {
   const grade = { parts: ['lab4c'], isGraded: (id: string) => id === 'lab4c/explored' };
-  expect(await failuresOf(pool, named('lab4b/prewrite-consumes-mutations'), grade)).toEqual([]);
+  expect(await failuresOf(pool, variationsNamed('lab4b/prewrite-consumes-mutations'), grade)).toEqual([]);
 });
 
 test('a Raft that applies only stable entries keeps its points in a scripted compaction of the log', async () => {
   const grade = { parts: ['lab2c'], isGraded: (id: string) => id === 'lab2c/snapshot-when-log-is-gone' };
-  expect(await failuresOf(pool, named('lab2a/stable-entries-only'), grade)).toEqual([]);
+  expect(await failuresOf(pool, variationsNamed('lab2a/stable-entries-only'), grade)).toEqual([]);
 });
 
 test('a leader announcing each new commit index at once causes no message storm in a joint configuration', async () => {
   const grade = { parts: ['lab5c'], isGraded: (id: string) => id === 'lab5c/leaving-leader' };
-  expect(await failuresOf(pool, named('lab2a/eager-commit'), grade)).toEqual([]);
+  expect(await failuresOf(pool, variationsNamed('lab2a/eager-commit'), grade)).toEqual([]);
 });
 
 describe.each(VARIATIONS.filter(({ folder }) => folder === 'lab5b'))('with joint consensus and $id', (variation) => {

@@ -17,7 +17,7 @@ import { type Edit, applyEdits, editedPaths } from '#grader/zoo/edits';
 import type { Files } from '#grader/zoo/files';
 import { referenceFiles } from '#grader/zoo/inject-mutant';
 import { readMutantsFolder } from '#grader/zoo/mutants-file';
-import { PART_FOLDERS } from '#kit/parts';
+import { COURSE_PARTS, PART_FOLDERS } from '#kit/parts';
 import { writeFiles } from '#server/system/files';
 
 export interface Variation {
@@ -36,6 +36,10 @@ export const VARIATIONS: readonly Variation[] = PART_FOLDERS.flatMap((folder): V
   ...readMutantsFolder(join(HOME, folder)).map(({ id, edits }) => ({ id, folder, edits })),
 ]);
 
+export function variationsNamed(...ids: readonly string[]): Variation[] {
+  return ids.map((id) => VARIATIONS.find((variation) => variation.id === id)!);
+}
+
 export const DESIGNS: readonly Variation[] = VARIATIONS.filter(({ edits }) => edits === undefined);
 
 /**
@@ -48,6 +52,20 @@ export function combinations(): readonly (readonly Variation[])[] {
   );
   const count = Math.max(...byFolder.map(({ length }) => length));
   return Array.from({ length: count }, (_, i) => byFolder.map((ofFolder) => ofFolder[i % ofFolder.length]!));
+}
+
+/** A few solutions that together have each variation of labs 1 to 4. The variations of one edit different files. */
+export function variedSolutions(): readonly (readonly Variation[])[] {
+  const solutions: Variation[][] = [];
+  for (const variation of VARIATIONS) {
+    if (!COURSE_PARTS.some(({ folder }) => folder === variation.folder)) continue;
+    const paths = editedPaths(variation.edits!);
+    const editsSameFile = ({ edits }: Variation): boolean => edits!.some(({ path }) => paths.includes(path));
+    const fitting = solutions.find((solution) => !solution.some(editsSameFile));
+    if (fitting === undefined) solutions.push([variation]);
+    else fitting.push(variation);
+  }
+  return solutions;
 }
 
 /**
