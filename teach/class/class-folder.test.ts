@@ -87,6 +87,21 @@ test.each([
   expect(folder.hasLostFiles(staged)).toBe(false);
 });
 
+test('a submission has also lost its staged files if they were deleted during their installation', () => {
+  finish(headOf('ada'));
+  stage({ ...headOf('ada'), filesHash: 'new' });
+  const staged = folder.stagedRun().submissions[0]!;
+  const { renameSync } = fs;
+  jest.spyOn(fs, 'renameSync').mockImplementation((source, target) => {
+    if (String(target).endsWith('raw-api.ts')) throw new Error('interrupted');
+    renameSync(source, target);
+  });
+  expect(() => folder.writeClass(sampleClass)).toThrow('interrupted');
+  expect(folder.hasLostFiles(staged)).toBe(false);
+  rmSync(join(folder.path, '.finished/_staged'), { recursive: true });
+  expect(folder.hasLostFiles(staged)).toBe(true);
+});
+
 function add(key: string, ...names: readonly string[]): void {
   for (const name of names) {
     const file = join(folder.path, 'submissions', key, name);

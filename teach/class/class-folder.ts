@@ -100,14 +100,16 @@ export class ClassFolder {
     return existsSync(join(this.path, head.folder)) ? this.cachedGrade(head, inputs) : undefined;
   }
 
-  /** Whether someone has deleted staged files of a submission before `writeClass` began to install them. */
+  /** Whether someone has deleted staged files of a submission before `writeClass` has installed them. */
   hasLostFiles(submission: StagedSubmission): boolean {
     const { key, files, cached } = submission;
     // Before it moves a file, `install` removes the earlier grade and lists the new files.
     const grade = this.readCache<CachedGrade>(key, FINISHED_GRADE);
     const hasEarlierGrade = grade !== undefined && grade.inputs !== cached?.inputs;
     const isListed = asJson(writtenFiles(this.path, key) ?? {}) === asJson(files);
-    return (hasEarlierGrade || !isListed) && !this.isStaged(submission);
+    if (hasEarlierGrade || !isListed) return !this.isStaged(submission);
+    // It removes the staging folder only after it has recorded the new grade.
+    return cached !== undefined && grade === undefined && !existsSync(this.stagingFolder(key));
   }
 
   private isStaged({ key, files }: StagedSubmission): boolean {

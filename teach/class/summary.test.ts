@@ -97,4 +97,5 @@ Not checked: 1 submission in a repository that was not cloned.`);
 test('the summary of a regrade does not count the rows that it has only kept', () => {
   const regraded = sampleClass.submissions.slice(0, 1);
   expect(gradeSummary(sampleClass, 'index.html', regraded).lines.at(-1)).toBe('Graded 1 submission. Open index.html.');
+  expect(gradeSummary(sampleClass, 'index.html', []).lines.at(-1)).toBe('Open index.html.');
 });

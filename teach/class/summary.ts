@@ -33,7 +33,8 @@ export function gradeSummary(
   const groups = problemGroups(withDistinctNames(submissions), account, courseProblems);
   const handedIn = ofThisRun.filter(({ state }) => state !== 'missing');
   const graded = handedIn.filter(({ state }) => state === 'graded');
-  const total = `Graded ${share(graded.length, handedIn.length)}. Open ${page}.`;
+  const count = ofThisRun.length === 0 ? '' : `Graded ${share(graded.length, handedIn.length)}. `;
+  const total = `${count}Open ${page}.`;
   return { lines: [...groups.flatMap(problemLines), '', total], exitCode: exitCodeOf(groups) };
 }
 
