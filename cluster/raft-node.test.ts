@@ -359,3 +359,9 @@ test('messages that are taken early commit only durable entries, and appends are
   const heartbeats = leader.takeMessagesOf(() => leader.tick()).filter(({ to }) => to === 2);
   expect([leader.status().commit, heartbeats]).toMatchObject([3, [{ msgType: MessageType.MsgHeartbeat, commit: 1 }]]);
 });
+
+test('an expedited rejection does not count as a heartbeat response', () => {
+  const leader = makeLeader();
+  leader.stepExpedited(from(3, MessageType.MsgAppendResponse, { reject: true }));
+  expect(leader.inspect().progress.get(3)!.active).toBe(false);
+});

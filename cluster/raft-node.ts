@@ -103,12 +103,13 @@ export class RaftNode {
 
   /**
    * Handles a heartbeat response that bypassed the follower's disk. It proves that the follower is alive. Unlike
-   * `step`, it does not repeat appends, because the follower may still be writing them.
+   * `step`, it does not repeat appends, because the follower may still be writing them. An old heartbeat can get another
+   * type of response, of which only the term counts.
    */
   stepExpedited(message: Message): void {
     this.process(() => {
-      if (hasCurrentTerm(this.#state, message) && this.#state.role === 'leader')
-        countHeartbeatResponse(this.#state, message);
+      if (!hasCurrentTerm(this.#state, message) || this.#state.role !== 'leader') return;
+      if (message.msgType === MessageType.MsgHeartbeatResponse) countHeartbeatResponse(this.#state, message);
     });
   }
 

@@ -28,6 +28,7 @@ import {
   restoreConfState,
   saveConfState,
 } from '#labs/lab5c/joint-consensus';
+import { ascending } from '#kit/raft/conf-state';
 import type { RaftState } from '#kit/raft/state';
 import { type ConfChange, ConfChangeTransition, type Message, MessageType } from '#kit/wire/raft';
 
@@ -58,7 +59,7 @@ export const JOINT_QUORUM = {
  */
 function recordAnswer(state: RaftState, record: () => void): void {
   const { members } = state;
-  state.members = [...members, ...members.map((id) => -id)];
+  state.members = ascending([...members, ...members.map((id) => -id)]);
   record();
   state.members = members;
 }
