@@ -21,7 +21,7 @@ export interface RaftState {
   /** The leader of `term`; 0 if this node does not know it. */
   leader: number;
 
-  /** The ids of the members of the group, ascending. Includes this node, unless it was removed. */
+  /** The ids of the members of the group, ascending. Includes this node, unless it was removed or is new. */
   members: number[];
   /**
    * Which members vote, as of the applied index (lab5c). Without `config.jointConsensus`, all members vote, and nothing

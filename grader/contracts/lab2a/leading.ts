@@ -38,6 +38,10 @@ const COMMITS_AT_ONCE: Clause = {
     question: 'What is the commit index afterwards?',
   },
 };
+const STAYS_COMMITTED: Clause = {
+  broken: 'lowered the commit index of the leader',
+  hint: 'A committed entry may be applied already. Does it matter how many of the current members have it?',
+};
 const SENDS_TO_FOLLOWERS: Clause = {
   broken: "sent an append to a node that is not one of the leader's followers",
   hint: 'Who needs the entries of this leader?',
@@ -133,7 +137,9 @@ export function expectCommit(call: Call, state: RaftState, before: Before, isDue
   );
   const isOnAll = otherMembers(state).every((id) => recorded(id) >= log.committed);
   const clause = log.committed > max ? underCourseRule(COMMITS_SAFELY, 'noCommitByAll', isOnAll) : COMMITS_AT_ONCE;
-  call.expect(clause, { committed: [expected, log.committed, before.log.committed] });
+  call.expect(log.committed < before.log.committed ? STAYS_COMMITTED : clause, {
+    committed: [expected, log.committed, before.log.committed],
+  });
 }
 
 export function expectMatch(call: Call, state: RaftState, before: Before, id: number, match: number): void {

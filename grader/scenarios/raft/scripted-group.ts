@@ -2,6 +2,7 @@ import type { RaftNode } from '#cluster/raft-node';
 import { ELECTION_TIMEOUT, HEARTBEAT_INTERVAL, raftSettings } from '#grader/scenarios/settings';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import type { NodeCode } from '#harness/scenario/node-code';
 import type { RaftDriver } from '#harness/scenario/raft/raft-driver';
 import { fakeMessageCall, raftMessageFacts } from '#harness/trace/describe-ready';
 import { describeState, describeTimer } from '#harness/trace/describe-state';
@@ -19,7 +20,7 @@ import type { EventData, EventKind } from '#harness/trace/vocabulary';
 import { printBytes } from '#kit/bytes';
 import { describeConfState } from '#kit/raft/conf-state';
 import { describeMessage, messageName } from '#kit/raft/message';
-import type { RaftStatus } from '#kit/raft/state';
+import type { RaftState, RaftStatus } from '#kit/raft/state';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 import { ConfState, type Entry, type Message, MessageType, type Snapshot } from '#kit/wire/raft';
 import { type CallNote, type ResultNote, returns } from '#harness/trace/facts';
@@ -30,7 +31,7 @@ import { type MemberConfig, ScriptedMember } from './scripted-member';
 export const ELECTION_TICKS = ELECTION_TIMEOUT.default;
 export const HEARTBEAT_TICKS = HEARTBEAT_INTERVAL.default;
 
-export interface GroupOptions extends Partial<Omit<MemberConfig, 'id' | 'members'>> {
+export interface GroupOptions extends Partial<Omit<MemberConfig, 'id'>> {
   /** The number of members. Their ids are 1, 2, … */
   readonly size: number;
   /** Is added to each id. Default: 0. */
@@ -155,6 +156,23 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
     const notes = { simulation: this.context.simulation, actor: this.actor(id), actorKind: 'node' } as const;
     const call = typeof what === 'string' ? () => what : what;
     return this.act(id, (node) => tracedCall(notes, { call, result: returned }, () => action(node)));
+  }
+
+  /** Works on a node's state directly, as a later part does, and completes the new messages as the host does. */
+  onState<Result>(
+    id: number,
+    what: string,
+    action: (state: RaftState, code: NodeCode) => Result,
+    returned?: (result: Result) => ResultNote,
+  ): Result {
+    const run = (node: RaftNode): Result => {
+      const state = node.inspect();
+      const { length } = state.messages;
+      const result = action(state, this.member(id).code);
+      for (const message of state.messages.slice(length)) Object.assign(message, { from: id, term: state.term });
+      return result;
+    };
+    return this.call(id, what, run, returned);
   }
 
   /** Delivers `message` to a node and returns its responses, without sending them. */

@@ -3,7 +3,6 @@ import { ScriptedGroup, entryResult } from '#grader/scenarios/raft/scripted-grou
 import { type MemberConfig, ScriptedMember } from '#grader/scenarios/raft/scripted-member';
 import { raftSettings } from '#grader/scenarios/settings';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { tracedCall } from '#harness/scenario/traced-calls';
 import { printBytes } from '#kit/bytes';
 import type { RaftState } from '#kit/raft/state';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
@@ -28,21 +27,27 @@ export async function startDrawnGroup(
 
 /**
  * Proposes the data and the type of an entry. The host passes a type only through lab3a, so for such an entry this
- * function calls `propose` itself, and completes the messages as the host does.
+ * function calls `propose` itself.
  */
 export function proposeEntry(group: ScriptedGroup, id: number, { data, entryType }: Entry): Position {
-  const proposeWithType = (state: RaftState): Position => {
-    const { actor, code } = group.member(id);
-    const texts = { call: () => `propose ${printBytes(data)} as ${EntryType[entryType]}`, result: entryResult };
-    const result = tracedCall({ simulation: group.context.simulation, actor, actorKind: 'node' }, texts, () =>
-      code.load('#labs/lab2a/replication').propose(state, data, entryType),
-    );
-    for (const message of state.messages) Object.assign(message, { from: id, term: state.term });
-    return result;
-  };
   const { index, term } =
     entryType === EntryType.EntryNormal
       ? group.propose(id, data)
-      : group.act(id, (node) => proposeWithType(node.inspect() as RaftState));
+      : group.onState(
+          id,
+          `propose ${printBytes(data)} as ${EntryType[entryType]}`,
+          (state, code) => code.load('#labs/lab2a/replication').propose(state, data, entryType),
+          entryResult,
+        );
   return { index, term };
+}
+
+/** Gives a leader other members, as lab3a does. */
+export function changeMembers(state: RaftState, members: readonly number[]): void {
+  const { log, progress } = state;
+  const next = log.snapshotIndex + log.entries.length + 1;
+  for (const id of state.members) if (!members.includes(id)) progress.delete(id);
+  for (const id of members)
+    if (!state.members.includes(id)) progress.set(id, { match: 0, next, probing: true, inflight: [], active: true });
+  state.members = [...members];
 }

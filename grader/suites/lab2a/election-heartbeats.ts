@@ -1,12 +1,12 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { INDEX_OFFSET, TIMEOUTS } from '#grader/scenarios/raft/election-settings';
-import { ID_OFFSET } from '#grader/scenarios/settings';
+import { CLUSTER_INPUTS, ID_OFFSET } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check } from '#harness/scenario/check';
 import { type Message, MessageType } from '#kit/wire/raft';
 
-import { heartbeatsOfLeader, LATER_PARTS } from './election-later-parts';
+import { heartbeatsAfterChanges, heartbeatsOfLeader, LATER_PARTS } from './election-later-parts';
 import { hasRestartedTimer } from './election-ticks';
 import { heartbeat, heartbeatResponse, voteRequest } from '#grader/scenarios/raft/fake-messages';
 import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
@@ -18,7 +18,7 @@ export const heartbeats = gradedTest('lab2aa', 'heartbeats', {
     'A leader sends regular heartbeats, which prevent elections. When the heartbeats stop, a follower ' +
     'starts an election',
   points: 1,
-  settings: [...TIMEOUTS, ID_OFFSET, INDEX_OFFSET, LATER_PARTS],
+  settings: [...TIMEOUTS, ID_OFFSET, INDEX_OFFSET, LATER_PARTS, CLUSTER_INPUTS],
   references: paper('section 5.2'),
   docsAnchor: 'heartbeats',
   async run(context) {
@@ -28,6 +28,7 @@ export const heartbeats = gradedTest('lab2aa', 'heartbeats', {
     await resetsTheTimer(context);
     await missedHeartbeats(context);
     if (context.setting(LATER_PARTS)) await heartbeatsOfLeader(context);
+    await context.partWith(CLUSTER_INPUTS, heartbeatsAfterChanges);
   },
 });
 

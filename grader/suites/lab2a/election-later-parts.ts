@@ -8,10 +8,12 @@ import { ID_OFFSET, raftSettings } from '#grader/scenarios/settings';
 import { check, checkEqual, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Setting } from '#harness/scenario/settings';
+import { ascending } from '#kit/raft/conf-state';
 import type { RaftState } from '#kit/raft/state';
 import { MessageType } from '#kit/wire/raft';
 
-import { storageWithOffsets } from './election-logs';
+import { changeMembers } from './drawn-group';
+import { compactedStorage, storageWithOffsets, withOffsets } from './election-logs';
 
 export const LATER_PARTS: Setting<boolean> = {
   name: 'actsAsLaterParts',
@@ -81,6 +83,51 @@ export async function heartbeatsOfLeader(context: ScenarioContext): Promise<void
       undefined,
       () => ({ unsafe: found.commit > Math.min(match, committed) }),
     );
+  }
+}
+
+/** A node with a wholly compacted log is elected. Then members join and leave, and at last the leader leaves. */
+export async function heartbeatsAfterChanges(context: ScenarioContext): Promise<void> {
+  const end = withOffsets(context, { index: 5, logTerm: 2 });
+  const config = { ...raftSettings(context), id: 2, members: [], replicates: false, checkQuorum: true };
+  const node = await NodeAmongFakes.of(context, config, compactedStorage(end, [1, 2, 3]));
+  const { broadcastHeartbeat, quorum } = node.member(2).code.load('#labs/lab2a/election');
+  win(node);
+  if (node.state.role !== 'leader') return;
+  for (const id of node.state.members) expectNewRecord(node, id, end.index);
+  for (const members of [
+    [1, 2, 3, 4],
+    [1, 2, 4],
+    [1, 2, 4, 5],
+    [1, 4, 5],
+  ]) {
+    change(node, `the test sets the members to ${members.join(', ')}`, (state) => changeMembers(state, members));
+    const lead = `Node 2 leads, and the members are now ${members.join(', ')}. Expected`;
+    checkEqual(
+      node.onState(2, 'quorum', (state) => quorum(state)),
+      Math.floor(members.length / 2) + 1,
+      'elections',
+      `${lead} a quorum of`,
+    );
+    node.onState(2, 'broadcastHeartbeat', (state) => broadcastHeartbeat(state));
+    checkSame(ascending(node.state.messages.map(({ to }) => to)), node.peers, 'heartbeats', {
+      print: (ids) => ids.join(', ') || 'none',
+      message: (expected, found) => `${lead} heartbeats to ${expected}, found ${found}.`,
+    });
+    if (members.includes(2)) passesQuorumChecks(node);
+    node.flush();
+  }
+}
+
+/** The smallest majority responds, with the newest members. Only in the first check is a new member active anyway. */
+function passesQuorumChecks(node: NodeAmongFakes): void {
+  const { id, peers, state } = node;
+  const active = peers.slice(-Math.floor(state.members.length / 2));
+  for (let checks = 0; checks < 2; checks++) {
+    for (const from of active) node.step(id, heartbeatResponse({ from, to: id, term: state.term }));
+    node.tick(id, node.electionTicks);
+    const when = `The members are now ${state.members.join(', ')}, and the leader has heard from ${active.join(', ')}`;
+    node.expect(id, { role: 'leader' }, 'quorum check', when);
   }
 }
 

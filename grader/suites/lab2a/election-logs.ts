@@ -26,3 +26,11 @@ export function storageWithOffsets(context: ScenarioContext, terms: readonly num
   storage.setHardState({ term: moved.at(-1)!, vote: 0, commit: discarded });
   return storage;
 }
+
+/** The storage of a node that has discarded its whole log. Its term is some terms after that of the last entry. */
+export function compactedStorage({ index, logTerm }: LogEnd, members: readonly number[]): MemoryRaftStorage {
+  const storage = new MemoryRaftStorage();
+  storage.reset(index, logTerm, members);
+  storage.setHardState({ term: logTerm + 4, vote: 0, commit: index });
+  return storage;
+}

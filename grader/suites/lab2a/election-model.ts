@@ -15,6 +15,12 @@ export function isFromLeader({ msgType }: Message): boolean {
   );
 }
 
+/** Like `isFromLeader`, but includes the messages of later parts, which a node need not know. */
+export function provesLeader(message: Message): boolean {
+  const { msgType } = message;
+  return isFromLeader(message) || msgType === MessageType.MsgTimeoutNow || msgType === MessageType.MsgReadIndexResp;
+}
+
 export type Standing = Pick<RaftStatus, 'role' | 'term' | 'vote' | 'leader'>;
 
 export function standingOf({ role, term, vote, leader }: Standing): Standing {
@@ -131,7 +137,7 @@ export class ElectionModel {
     if (message.term === this.term) return;
     this.enterTerm(message.term);
     // `checkTerm` may leave it to the message's handler to set the leader.
-    const leader = isFromLeader(message) && found?.leader !== 0 ? message.from : 0;
+    const leader = provesLeader(message) && found?.leader !== 0 ? message.from : 0;
     if (this.role === 'leader') this.become('follower', leader);
     else this.follow(leader);
   }

@@ -7,7 +7,7 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
 import { APPEND_LIMITS, INDEX_OFFSET, TERM_OFFSET, TIMEOUTS } from '#grader/scenarios/raft/election-settings';
 import { answersOldRequest } from '#grader/scenarios/raft/old-requests';
-import { ID_OFFSET } from '#grader/scenarios/settings';
+import { CLUSTER_INPUTS, ID_OFFSET } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import { equalValues, printBoth } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
@@ -15,12 +15,12 @@ import type { Property } from '#harness/verdict/property';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { chooseBetween, purpose } from '#harness/simulation/choices/choices';
 import { forgetsVote } from '#harness/checkers/raft/harm';
-import { describeMessage } from '#kit/raft/message';
+import { describeMessage, makeMessage } from '#kit/raft/message';
 import type { RaftStatus, Role } from '#kit/raft/state';
 import { type Message, MessageType } from '#kit/wire/raft';
 
-import { type LogEnd, storageWithOffsets, withOffsets } from './election-logs';
-import { ElectionModel, type ExpectedResponse, isFromLeader, standingOf } from './election-model';
+import { type LogEnd, compactedStorage, storageWithOffsets, withOffsets } from './election-logs';
+import { ElectionModel, type ExpectedResponse, provesLeader, standingOf } from './election-model';
 import {
   appendMessage,
   appendRejection,
@@ -33,7 +33,7 @@ import {
   voteRequest,
 } from '#grader/scenarios/raft/fake-messages';
 import { groupWith, ROLES } from './roles';
-import type { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
+import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 
 const RULES = purpose('election rules');
 const STEPS = 150;
@@ -44,24 +44,38 @@ const SHOWN = 8;
 
 /** The terms of the node's entries. The last entry has index 4 and term 3. */
 const LOG = [1, 1, 2, 3] as const;
-const LAST_ENTRIES = [
+const LAST_ENTRIES: readonly LogEnd[] = [
   { index: 4, logTerm: 3 },
   { index: 5, logTerm: 3 },
   { index: 1, logTerm: 4 },
   { index: 3, logTerm: 3 },
   { index: 9, logTerm: 2 },
   { index: 0, logTerm: 0 },
-] as const;
+];
+
+/** In a cluster, a member can have any role with a wholly compacted log. A node can also be removed, or new. */
+const SITUATIONS = [...ROLES, 'removed', 'new'] as const;
+type Situation = (typeof SITUATIONS)[number];
+const CLUSTER_STEPS = 40;
+
+/** The messages of later parts that reach `checkTerm`. Of the pre-votes, only a rejection does. */
+const LATER_TYPES = [
+  MessageType.MsgTimeoutNow,
+  MessageType.MsgPreVoteResp,
+  MessageType.MsgReadIndex,
+  MessageType.MsgReadIndexResp,
+];
 
 export const electionRules = gradedTest('lab2aa', 'election-rules', {
   title: 'A node follows the rules of elections in any sequence of messages, ticks and restarts',
   points: 1,
   seeds: 15,
-  settings: [...TIMEOUTS, ID_OFFSET, INDEX_OFFSET, TERM_OFFSET, ...APPEND_LIMITS],
+  settings: [...TIMEOUTS, ID_OFFSET, INDEX_OFFSET, TERM_OFFSET, ...APPEND_LIMITS, CLUSTER_INPUTS],
   references: paper('figure 2, RequestVote and rules for servers'),
   docsAnchor: 'votes',
   async run(context) {
     for (const role of ROLES) await context.part(() => randomInputs(context, role));
+    for (const situation of SITUATIONS) await context.partWith(CLUSTER_INPUTS, () => clusterInputs(context, situation));
   },
 });
 
@@ -78,13 +92,28 @@ async function randomInputs(context: ScenarioContext, role: Role): Promise<void>
   for (const _ of draws.steps('inputs', STEPS, STRIDE)) await run.step();
 }
 
+/** As in a store, the members come from the storage, and the configuration has none. */
+async function clusterInputs(context: ScenarioContext, situation: Situation): Promise<void> {
+  const idOffset = context.setting(ID_OFFSET);
+  const members = (situation === 'removed' ? [2, 3] : [1, 2, 3]).map((id) => idOffset + id);
+  const end = withOffsets(context, LAST_ENTRIES[0]!);
+  const storage = situation === 'new' ? undefined : () => compactedStorage(end, members);
+  const options = { size: 3, idOffset, replicates: false, members: [], storage };
+  const isMember = situation !== 'removed' && situation !== 'new';
+  const group = await (isMember ? groupWith(context, situation, options) : ScriptedGroup.start(context, options));
+  const draws = new Draws(context, RULES, 1 + ROLES.length + SITUATIONS.indexOf(situation));
+  const run = new ElectionRun(draws, group, situation);
+  for (const _ of draws.steps('inputs', CLUSTER_STEPS, STRIDE)) await run.step();
+}
+
 class ElectionRun {
   /** The node under test. */
   private readonly id: number;
   /** A non-member. If the ids are large, it can equal a member in its lower 32 bits. */
   private readonly stranger: number;
-  /** The logs of the candidates. The first is equal to the node's own. */
+  /** The logs of the candidates. The first is equal to the node's own, unless the node is new. */
   private readonly logEnds: readonly LogEnd[];
+  private readonly ownEnd: LogEnd;
   private readonly model: ElectionModel;
   /** The leader of each term. */
   private readonly leaders = new Map<number, number>();
@@ -99,22 +128,28 @@ class ElectionRun {
   constructor(
     private readonly draws: Draws,
     private readonly group: ScriptedGroup,
+    private readonly situation?: Situation,
   ) {
     this.id = group.ids[0]!;
     this.stranger = this.id === 1 ? 9 : 2;
-    this.logEnds = LAST_ENTRIES.map((end) => withOffsets(group.context, end));
+    // A compacted log is committed, so an entry of a later term comes after all of it.
+    const ends = situation === undefined ? LAST_ENTRIES : LAST_ENTRIES.with(2, { index: 5, logTerm: 4 });
+    this.logEnds = ends.map((end) => withOffsets(group.context, end));
+    this.ownEnd = situation === 'new' ? { index: 0, logTerm: 0 } : this.logEnds[0]!;
     const status = group.status(this.id);
     this.before = status;
-    const { index, logTerm: term } = this.logEnds[0]!;
+    const { index, logTerm: term } = this.ownEnd;
     this.model = new ElectionModel(status, { index, term }, group.electionTicks);
     if (status.leader !== 0) this.leaders.set(status.term, status.leader);
   }
 
   async step(): Promise<void> {
     const what = this.draws.below(40);
+    // In a cluster, lab3a handles the ticks of a node that is not a member.
+    const isMember = this.before.members.includes(this.id);
     if (what === 0) await this.restart();
-    else if (what === 1) this.campaign();
-    else if (what < 16) this.tick();
+    else if (what === 1 && isMember) this.campaign();
+    else if (what < 16 && isMember) this.tick();
     else this.receive(this.anyMessage());
   }
 
@@ -181,7 +216,7 @@ class ElectionRun {
     const wanted = this.group.ids
       .slice(1)
       .filter(isAsked)
-      .map((to) => ({ to, ...this.logEnds[0]! }));
+      .map((to) => ({ to, ...this.ownEnd }));
     const [expected, found] = printBoth(
       wanted,
       requests,
@@ -193,12 +228,14 @@ class ElectionRun {
   /** Draws a random message that is possible in Raft: each term has at most one leader. */
   private anyMessage(): Message {
     const from = this.draws.below(12) === 0 ? this.stranger : this.id + 1 + this.draws.below(this.group.ids.length - 1);
-    const term = this.model.term + [-2, -1, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2][this.draws.below(12)]!;
+    // A new node begins in term 0, but its group does not.
+    const termMin = this.situation === 'new' ? this.logEnds[0]!.logTerm + 4 : 0;
+    const term = Math.max(this.model.term, termMin) + [-2, -1, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2][this.draws.below(12)]!;
     // Prefer vote responses for a candidate. Otherwise it would rarely receive enough to win.
     if (this.model.role === 'candidate' && this.draws.below(2) === 0)
       return vote({ from, to: this.id, term }, this.draws.below(2) === 0);
     const message = this.anyOf({ from, to: this.id, term });
-    if (!isFromLeader(message)) return message;
+    if (!provesLeader(message)) return message;
     const leader = this.leaders.get(term) ?? from;
     if (leader === this.id) return heartbeatResponse({ from, to: this.id, term });
     this.leaders.set(term, leader);
@@ -218,13 +255,28 @@ class ElectionRun {
       () => appendRejection(envelope, 0),
       () => snapshot(envelope, 9),
     ];
-    return makers[this.draws.below(makers.length)]!();
+    if (this.situation !== undefined && this.situation !== 'new' && this.draws.oneIn(3)) {
+      const msgType = this.draws.oneOf(LATER_TYPES);
+      return makeMessage(msgType, this.id, { ...envelope, reject: msgType === MessageType.MsgPreVoteResp });
+    }
+    const message = makers[this.draws.below(makers.length)]!();
+    // A new node has sent no request, so it gets no response.
+    return this.situation === 'new' && isResponse(message) ? heartbeat(envelope) : message;
+  }
+
+  private responsesTo(message: Message): readonly Message[] {
+    if (message.msgType !== MessageType.MsgPreVoteResp) return this.group.responsesTo(this.id, message);
+    // Without lab5a, the host drops this type.
+    this.group.onState(this.id, `checkTerm: ${describeMessage(message)}`, (state, code) =>
+      code.load('#labs/lab2a/election').checkTerm(state, { ...message }),
+    );
+    return this.group.takeInFlight();
   }
 
   private receive(message: Message): void {
     this.input(describeMessage(message), message.term < this.model.term ? 'terms' : 'elections');
     const { role } = this.model;
-    const sent = this.group.responsesTo(this.id, message);
+    const sent = this.responsesTo(message);
     this.granted = sent.find(({ msgType, reject }) => msgType === MessageType.MsgRequestVoteResponse && !reject);
     if (this.model.isFreeToRefuse(message)) {
       this.expectResponse(this.model.decide(message, this.granted !== undefined), sent, message);
@@ -297,9 +349,11 @@ class ElectionRun {
       this.property,
       () => {
         const recent = this.inputs.slice(-SHOWN).map((input) => `  ${input}`);
-        const { index, logTerm } = this.logEnds[0]!;
+        const { index, logTerm } = this.ownEnd;
+        const { members } = this.before;
+        const place = members.includes(this.id) ? `of ${members.length}` : `(members: ${members.join(', ') || 'none'})`;
         return (
-          `Node ${this.id} of ${this.group.ids.length}, in term ${this.model.term}, whose log ends with ` +
+          `Node ${this.id} ${place}, in term ${this.model.term}, whose log ends with ` +
           `${index}@${logTerm}. Expected ${expected()}, found ${found}. Its last inputs:\n` +
           `${recent.join('\n')}`
         );

@@ -34,6 +34,23 @@ export async function randomReadies(context: ScenarioContext): Promise<void> {
   for (const _ of draws.steps('inputs', STEPS, STRIDE)) run.step();
 }
 
+/** The node's members lack itself and its leader. A new node has none, and no log until a snapshot arrives. */
+export async function readiesOfNonMembers(context: ScenarioContext): Promise<void> {
+  const draws = new Draws(context, RANDOM_READIES, 2);
+  const code = await loadCode(context);
+  const run = new ReadyRun(context, draws, code, [4, 5]);
+  for (const _ of draws.steps('inputs', STEPS / 5, STRIDE)) run.step();
+
+  const node = new ScriptedNode(code, { members: [] });
+  node.step(MessageType.MsgRequestVote, 2, { term: 6, index: 5, logTerm: 5 });
+  const what = 'A new node, which knows no members, has answered a vote request';
+  const { term, vote, commit } = node.status;
+  const { hardState, messages } = node.finishNext();
+  expectHardState(hardState, { term, vote, commit }, `${what}. To persist`);
+  check(messages.length === 1, READY, () => `${what}. Expected 1 message in the ready, found ${messages.length}.`);
+  node.expectNothing(`${what}, and its ready is done`);
+}
+
 type Code = Awaited<ReturnType<typeof loadCode>>;
 
 class ReadyRun {
@@ -50,10 +67,15 @@ class ReadyRun {
     private readonly context: ScenarioContext,
     private readonly draws: Draws,
     private readonly code: Code,
+    /** The members according to the node, if they differ from the real ones. */
+    private readonly knownMembers?: readonly number[],
   ) {
     this.model = new ReadyModel(logOrigin(context));
     this.members = [1, 2, context.setting(ID_OFFSET) + 3];
-    this.node = new ScriptedNode(code, { members: this.members, storage: storageAfter(this.model.origin) });
+    this.node = new ScriptedNode(code, {
+      members: knownMembers ?? this.members,
+      storage: storageAfter(this.model.origin),
+    });
   }
 
   step(): void {
@@ -221,7 +243,10 @@ class ReadyRun {
     this.inputs.push('a restart');
     this.handedOut = undefined;
     this.model.restart();
-    this.node = new ScriptedNode(this.code, { members: this.members, storage: this.node.disk.storage });
+    this.node = new ScriptedNode(this.code, {
+      members: this.knownMembers ?? this.members,
+      storage: this.node.disk.storage,
+    });
     // After the restart, the node's log may be shorter than the leader's.
     this.leaderTerm = Math.max(this.leaderTerm, 1);
     this.newLeader();

@@ -1,16 +1,17 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { check } from '#harness/scenario/check';
 
 import { ID_OFFSET, LOG_SETTINGS } from './log-settings';
 import { checkLongReady } from './long-log';
 import { READY_TEST, READY, entries, expectEntries } from './ready-expectations';
-import { randomReadies } from './ready-random';
+import { randomReadies, readiesOfNonMembers } from './ready-random';
 import { ScriptedNode } from '#grader/scenarios/raft/scripted-node';
 
 export const changesBeforeAdvance = gradedTest('lab2ac', 'changes-between-ready-and-advance', {
   ...READY_TEST,
   seeds: 20,
-  settings: [...LOG_SETTINGS, ID_OFFSET],
+  settings: [...LOG_SETTINGS, ID_OFFSET, CLUSTER_INPUTS],
   title: 'If the state changes between ready() and advance(), the next ready contains the changes',
   async run(context) {
     await moreEntries(await ScriptedNode.start(context));
@@ -20,6 +21,7 @@ export const changesBeforeAdvance = gradedTest('lab2ac', 'changes-between-ready-
     await committed(await ScriptedNode.start(context));
     checkLongReady(await ScriptedNode.start(context));
     await randomReadies(context);
+    await context.partWith(CLUSTER_INPUTS, readiesOfNonMembers);
   },
 });
 

@@ -2,6 +2,8 @@ import { equalValues, printBoth } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 
+import type { LeaderModel } from './replication-model';
+
 /** How many recent inputs a failure message lists. */
 const SHOWN = 6;
 
@@ -9,10 +11,7 @@ const SHOWN = 6;
 export class ReplicationChecks {
   protected readonly inputs: string[] = [];
 
-  constructor(
-    private readonly leaderId: number,
-    private readonly size: number,
-  ) {}
+  constructor(protected readonly leader: LeaderModel) {}
 
   protected check(isRight: boolean, property: Property, expected: () => string, found: string): void {
     check(
@@ -21,11 +20,11 @@ export class ReplicationChecks {
       () => {
         const recent = this.inputs.slice(-SHOWN).map((input) => `  ${input}`);
         return (
-          `Node ${this.leaderId} leads ${this.size} nodes. Expected ${expected()}, ` +
+          `Node ${this.leader.id} leads ${this.leader.members.length} nodes. Expected ${expected()}, ` +
           `found ${found || 'none'}. The last inputs:\n${recent.join('\n')}`
         );
       },
-      () => ({ actors: [`node ${this.leaderId}`] }),
+      () => ({ actors: [`node ${this.leader.id}`] }),
     );
   }
 

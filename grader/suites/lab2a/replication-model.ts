@@ -1,3 +1,4 @@
+import { ascending } from '#kit/raft/conf-state';
 import { type Entry, type Message, MessageType } from '#kit/wire/raft';
 
 import { LogModel } from './log-model';
@@ -11,14 +12,14 @@ import { printPosition } from './read-log';
 export class LeaderModel {
   readonly term: number;
   commit: number;
-  /** The number of heartbeats to each follower. */
+  /** The number of heartbeats to each follower that has been a member since the election. */
   readonly heartbeats: Map<number, number>;
   /** The highest index that each follower has acknowledged. */
   private readonly matches: Map<number, number>;
 
   constructor(
     readonly id: number,
-    members: readonly number[],
+    public members: readonly number[],
     readonly log: Entry[],
     readonly origin = NO_ENTRY,
   ) {
@@ -38,12 +39,25 @@ export class LeaderModel {
   }
 
   matchOf(follower: number): number {
-    return this.matches.get(follower)!;
+    return this.matches.get(follower) ?? 0;
   }
 
   receive({ msgType, from, reject, index }: Message): void {
-    if (msgType !== MessageType.MsgAppendResponse || reject) return;
+    if (msgType !== MessageType.MsgAppendResponse || reject || !this.matches.has(from)) return;
     this.matches.set(from, Math.max(this.matchOf(from), index));
+    this.maybeCommit();
+  }
+
+  /** Adds a follower, or removes it if it is a member. */
+  toggleMember(follower: number): void {
+    if (this.matches.has(follower)) this.matches.delete(follower);
+    else this.matches.set(follower, 0);
+    this.heartbeats.delete(follower);
+    this.members = ascending([this.id, ...this.matches.keys()]);
+    this.maybeCommit();
+  }
+
+  private maybeCommit(): void {
     for (let candidate = this.commit + 1; candidate <= this.lastIndex; candidate++) {
       if (this.termAt(candidate) === this.term && this.isOnMajority(candidate)) this.commit = candidate;
     }
@@ -61,7 +75,8 @@ export class LeaderModel {
 
   countHeartbeats(sent: readonly Message[]): void {
     for (const { msgType, to } of sent) {
-      if (msgType === MessageType.MsgHeartbeat) this.heartbeats.set(to, this.heartbeats.get(to)! + 1);
+      if (msgType === MessageType.MsgHeartbeat && this.heartbeats.has(to))
+        this.heartbeats.set(to, this.heartbeats.get(to)! + 1);
     }
   }
 
@@ -112,6 +127,10 @@ export class FollowerModel {
 
   get lastIndex(): number {
     return this.log.lastIndex;
+  }
+
+  compact(index: number): void {
+    this.log.snapshotIndex = index;
   }
 
   /** @returns a description of the expected response */

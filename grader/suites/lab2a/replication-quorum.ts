@@ -1,5 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { CONGRUENT_NUMBERS } from '#grader/scenarios/raft/extremes';
+import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import { aboutStatus } from '#harness/scenario/raft/describe-status';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -10,7 +11,7 @@ import { MemoryRaftStorage } from '#kit/raft/storage';
 
 import { commitsWithCongruentMembers } from './congruent-numbers';
 import { replicatesNearDuplicates } from './range-ends';
-import { appendResponse } from '#grader/scenarios/raft/fake-messages';
+import { appendRejection, appendResponse } from '#grader/scenarios/raft/fake-messages';
 import { ELECTION_TICKS, ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 
 const PROPERTY = 'quorum';
@@ -19,7 +20,7 @@ export const commitQuorum = gradedTest('lab2ab', 'commit-quorum', {
   title:
     'An entry is committed when more than half of the current members have it. Nodes that are not members do not count',
   points: 1,
-  settings: [CONGRUENT_NUMBERS],
+  settings: [CONGRUENT_NUMBERS, CLUSTER_INPUTS],
   references: paper('sections 5.3 and 6'),
   docsAnchor: 'commit',
   async run(context) {
@@ -100,6 +101,7 @@ async function onlyMembers(context: ScenarioContext): Promise<void> {
   const index = await proposed(group);
   const { term } = group.status(1);
   for (const from of [5, 98, 99]) group.step(1, appendResponse({ from, to: 1, term }, index));
+  if (context.setting(CLUSTER_INPUTS)) group.step(1, appendRejection({ from: 5, to: 1, term }, 0));
   group.step(1, appendResponse({ from: 2, to: 1, term }, index));
   expectCommit(
     group,

@@ -5,7 +5,7 @@
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
-import { APPEND_BYTES, HEARTBEAT_INTERVAL, INFLIGHT_APPENDS } from '#grader/scenarios/settings';
+import { APPEND_BYTES, CLUSTER_INPUTS, HEARTBEAT_INTERVAL, INFLIGHT_APPENDS } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
@@ -14,11 +14,12 @@ import { chooseBetween, purpose } from '#harness/simulation/choices/choices';
 import { hasWrongEntry, lacksEntry } from '#harness/checkers/raft/harm';
 import { withSubject } from '#harness/verdict/subject';
 import { describeMessage, makeEntry } from '#kit/raft/message';
+import { MemoryRaftStorage } from '#kit/raft/storage';
 import { type Entry, type Message, MessageType } from '#kit/wire/raft';
 import { quantity } from '#kit/quantity';
 
-import { ID_OFFSET, LOG_SETTINGS, drawnEntry, logOrigin } from './log-settings';
-import { proposeEntry, startDrawnGroup } from './drawn-group';
+import { ID_OFFSET, LOG_SETTINGS, NO_ENTRY, drawnEntry, logOrigin } from './log-settings';
+import { changeMembers, proposeEntry, startDrawnGroup } from './drawn-group';
 import { mostUpToDate, randomLogs, storageOf } from './random-logs';
 import { copyEntries, printEntries, printEntry, printPosition } from './read-log';
 import { ReplicationChecks } from './replication-checks';
@@ -27,6 +28,7 @@ import { ELECTION_TICKS, type ScriptedGroup } from '#grader/scenarios/raft/scrip
 
 const RULES = purpose('replication rules');
 const STEPS = 200;
+const CLUSTER_STEPS = 150;
 /** The number of random choices that are reserved for each step. */
 const STRIDE = 16;
 /** A few entries fit into an append, with or without the prefix of their data. */
@@ -36,7 +38,7 @@ export const replicationRules = gradedTest('lab2ab', 'replication-rules', {
   title: 'After each message, all nodes follow the rules for appends, heartbeats, responses and commits',
   points: 1,
   seeds: 20,
-  settings: [HEARTBEAT_INTERVAL, BATCH_BYTES, INFLIGHT_APPENDS, ...LOG_SETTINGS, ID_OFFSET],
+  settings: [HEARTBEAT_INTERVAL, BATCH_BYTES, INFLIGHT_APPENDS, ...LOG_SETTINGS, ID_OFFSET, CLUSTER_INPUTS],
   references: paper('figure 2, AppendEntries and rules for servers'),
   docsAnchor: 'appends',
   async run(context) {
@@ -44,41 +46,77 @@ export const replicationRules = gradedTest('lab2ab', 'replication-rules', {
     const run = await ReplicationRun.start(context, draws);
     for (const _ of draws.steps('inputs', STEPS, STRIDE)) run.step();
     await run.converge();
+    await context.partWith(CLUSTER_INPUTS, clusterInputs);
   },
 });
 
+/** The nodes also compact their logs and change their members. Without snapshots, such a group need not converge. */
+async function clusterInputs(context: ScenarioContext): Promise<void> {
+  const draws = new Draws(context, RULES, 2);
+  const run = await ReplicationRun.startInCluster(context, draws);
+  for (const _ of draws.steps('inputs', CLUSTER_STEPS, STRIDE)) run.stepInCluster();
+}
+
 class ReplicationRun extends ReplicationChecks {
   private readonly followers: ReadonlyMap<number, FollowerModel>;
+  private readonly isInCluster: boolean;
   private ticks = 0;
+  /** The node that has no log, and has not been added yet. */
+  private newNode: number | undefined;
 
   private constructor(
     private readonly draws: Draws,
     private readonly group: ScriptedGroup,
-    private readonly leader: LeaderModel,
+    leader: LeaderModel,
     logs: readonly (readonly Entry[])[],
   ) {
-    super(leader.id, group.ids.length);
-    const all = group.ids.map((id, i) => [id, new FollowerModel(logs[i]!, leader.origin)] as const);
+    super(leader);
+    const all = group.ids.map(
+      (id, i) => [id, new FollowerModel(logs[i] ?? [], i < logs.length ? leader.origin : NO_ENTRY)] as const,
+    );
     this.followers = new Map(all.filter(([id]) => id !== leader.id));
+    this.newNode = group.ids[logs.length];
+    this.isInCluster = this.newNode !== undefined;
   }
 
-  /**
-   * Starts a group and elects a leader. All appends are dropped during the election, so that each follower keeps its
-   * random log.
-   */
   static async start(context: ScenarioContext, draws: Draws): Promise<ReplicationRun> {
     const size = chooseBetween(context.simulation.choices, RULES, 0, 0, 2, 5);
     const logs = randomLogs(context, size);
-    const [best, origin] = [mostUpToDate(logs) - 1, logOrigin(context)];
-    const storages = logs.map((log) => storageOf(copyEntries(log), origin));
+    const storages = logs.map((log) => storageOf(copyEntries(log), logOrigin(context)));
     const group = await startDrawnGroup(context, storages, { maxAppendBytes: context.setting(BATCH_BYTES) });
+    return ReplicationRun.elect(draws, group, logs);
+  }
+
+  /**
+   * The logs may be wholly compacted, and a follower's members may lack the leader or the follower itself. One more node
+   * is new: it has neither a log nor members.
+   */
+  static async startInCluster(context: ScenarioContext, draws: Draws): Promise<ReplicationRun> {
+    const isCompacted = draws.oneIn(2);
+    const logs = randomLogs(context, draws.between(3, 4)).map((log) => (isCompacted ? [] : log));
+    const ids = logs.map((_, i) => context.setting(ID_OFFSET) + i + 1);
+    const leader = ids[mostUpToDate(logs) - 1]!;
+    const storages = ids.map((id, i) => {
+      const storage = storageOf(copyEntries(logs[i]!), logOrigin(context));
+      const missing = id === leader ? 0 : draws.oneOf([0, leader, id]);
+      storage.setMembers(ids.filter((member) => member !== missing));
+      return storage;
+    });
+    const options = { members: [], maxAppendBytes: context.setting(BATCH_BYTES) };
+    const group = await startDrawnGroup(context, [...storages, new MemoryRaftStorage()], options);
+    return ReplicationRun.elect(draws, group, logs);
+  }
+
+  /** All appends are dropped during the election, so that each follower keeps its log. */
+  private static async elect(draws: Draws, group: ScriptedGroup, logs: readonly Entry[][]): Promise<ReplicationRun> {
+    const [best, origin] = [mostUpToDate(logs) - 1, logOrigin(group.context)];
     const id = group.ids[best]!;
     group.isDropped = ({ msgType }) => msgType === MessageType.MsgAppend;
     await group.elect(id);
     group.heal();
     const { term } = group.status(id);
     const log = [...logs[best]!, makeEntry(term, origin.index + logs[best]!.length + 1)];
-    return new ReplicationRun(draws, group, new LeaderModel(id, group.ids, log, origin), logs);
+    return new ReplicationRun(draws, group, new LeaderModel(id, group.ids.slice(0, logs.length), log, origin), logs);
   }
 
   step(): void {
@@ -90,6 +128,62 @@ class ReplicationRun extends ReplicationChecks {
     if (what === 3) inFlight.splice(position, 1);
     else if (what === 4) this.deliver(inFlight[position]!.message);
     else this.deliver(inFlight.splice(position, 1)[0]!.message);
+  }
+
+  /** Logs are compacted and members change when a node applies entries, so right after its commit index has risen. */
+  stepInCluster(): void {
+    const { draws, group, leader } = this;
+    const before = group.statuses();
+    const committed = leader.commit;
+    // Most steps deliver the oldest message, so that a short run commits several times.
+    if (draws.oneIn(3)) this.step();
+    else if (group.inFlight.length > 0) this.deliver(group.inFlight.shift()!.message);
+    else if (leader.commit === leader.lastIndex) this.propose();
+    else this.tick();
+    if (leader.commit > committed && leader.termAt(committed) === leader.term && draws.oneIn(2)) this.changeMember();
+    for (const { id, commit } of before) if (group.status(id).commit > commit && draws.oneIn(2)) this.compact(id);
+  }
+
+  private compact(id: number): void {
+    const { commit, lastIndex } = this.group.status(id);
+    this.inputs.push(`node ${id} compacts its log up to ${commit}`);
+    this.followers.get(id)?.compact(commit);
+    this.group.onState(id, `compact ${commit}`, ({ log }, code) => {
+      Object.assign(log, { stable: lastIndex, applied: commit });
+      code.load('#labs/lab2a/log').compact(log, commit);
+    });
+  }
+
+  /** The leader stays a member: only some solutions of lab3a call `maybeCommit` after its removal. */
+  private changeMember(): void {
+    const { draws, group, leader } = this;
+    const choices = leader.members.length > 2 ? leader.members.filter((id) => id !== leader.id) : [];
+    // A new node learns the members from a snapshot, so it only joins a group whose log is compacted.
+    const adds = this.newNode !== undefined && leader.origin.index > 0 && draws.oneIn(2);
+    if (!adds && choices.length === 0) return;
+    const id = adds ? this.newNode! : draws.oneOf(choices);
+    if (adds) this.newNode = undefined;
+    leader.toggleMember(id);
+    const what = `the test ${adds ? 'adds' : 'removes'} node ${id}, and calls maybeCommit`;
+    this.inputs.push(what);
+    const sent = this.sentBy(() =>
+      group.onState(leader.id, what, (state, code) => {
+        changeMembers(state, leader.members);
+        code.load('#labs/lab2a/replication').maybeCommit(state);
+      }),
+    );
+    this.expectLeader(sent);
+    // A removed node's last acceptance and last rejection arrive again.
+    const responses = group.sent.filter(
+      ({ from, msgType }) => from === id && msgType === MessageType.MsgAppendResponse,
+    );
+    for (const late of new Map(responses.map((response) => [response.reject, response])).values()) this.deliver(late);
+  }
+
+  /** A node's commit index and entries, including those that it has discarded during the run. */
+  private wholeLog(id: number): { committed: number; entries: readonly Entry[] } {
+    const { committed, entries, snapshotIndex } = this.group.driver(id).node.inspect().log;
+    return { committed, entries: [...this.leader.log.filter(({ index }) => index <= snapshotIndex), ...entries] };
   }
 
   private propose(): void {
@@ -146,7 +240,7 @@ class ReplicationRun extends ReplicationChecks {
     const { from, msgType } = response;
     this.leader.receive(response);
     this.expectLeader(sent);
-    if (msgType !== MessageType.MsgHeartbeatResponse) return;
+    if (msgType !== MessageType.MsgHeartbeatResponse || !this.leader.members.includes(from)) return;
     const [last, match] = [this.leader.lastIndex, this.leader.matchOf(from)];
     const appends = sent.filter((message) => message.msgType === MessageType.MsgAppend && message.to === from);
     const found = appends.length === 0 ? 'none' : `${appends.length}`;
@@ -159,8 +253,10 @@ class ReplicationRun extends ReplicationChecks {
           `${quantity(last, 'entry', 'entries')}`,
         found,
       );
+    const { log, progress } = this.group.driver(this.leader.id).node.inspect();
+    const needsSnapshot = this.isInCluster && progress.get(from)!.next <= log.snapshotIndex;
     this.check(
-      appends.length > 0,
+      appends.length > 0 || needsSnapshot,
       'pipelining',
       () =>
         `an append to node ${from} after its heartbeat response, because it has confirmed ${match} of ` +
@@ -179,7 +275,7 @@ class ReplicationRun extends ReplicationChecks {
   /** Whether the leader commits too much, tells a follower to do so, or has changed a proposal. */
   private harmsLeader(sent: readonly Message[]): boolean {
     const { leader } = this;
-    const { entries: own, committed } = this.group.driver(leader.id).node.inspect().log;
+    const { entries: own, committed } = this.wholeLog(leader.id);
     const isHarmful = ({ msgType, to, index, entries, commit }: Message): boolean =>
       leader.mayBeLost(commit) ||
       (msgType === MessageType.MsgHeartbeat && commit > Math.max(leader.matchOf(to), leader.origin.index)) ||
@@ -192,7 +288,7 @@ class ReplicationRun extends ReplicationChecks {
   /** Whether a follower commits too much, or lacks an entry of the leader that it has acknowledged or committed. */
   private harmsFollower(id: number, sent: readonly Message[]): boolean {
     const { leader } = this;
-    const { entries, committed } = this.group.driver(id).node.inspect().log;
+    const { entries, committed } = this.wholeLog(id);
     const acknowledged = sent.map((response) => summarizeResponse(response).index ?? 0);
     const promised = Math.max(committed, leader.matchOf(id), ...acknowledged);
     if (leader.mayBeLost(committed) || promised > leader.lastIndex) return true;
@@ -214,13 +310,15 @@ class ReplicationRun extends ReplicationChecks {
     const state = this.group.driver(id).node.inspect();
     this.checkSame(state.progress.get(id)?.match, last, 'commit', String, (text) => `its own match ${text}`);
     this.checkSame(
-      state.log.entries.slice(-1),
+      this.wholeLog(id).entries.slice(-1),
       log.slice(-1),
       'proposals',
       printEntries,
       (text) => `its last entry ${text}`,
     );
     for (const message of sent) {
+      const isForMember = this.leader.members.includes(message.to);
+      this.check(isForMember, 'appends', () => 'messages only to members', `one to node ${message.to}`);
       if (message.msgType === MessageType.MsgHeartbeat) this.expectHeartbeat(message);
       if (message.msgType === MessageType.MsgAppend) this.expectAppend(message);
     }
@@ -298,7 +396,7 @@ class ReplicationRun extends ReplicationChecks {
       () => `${who} to have last index ${follower.lastIndex} and commit index ${follower.commit}`,
       `last index ${lastIndex} and commit index ${commit}`,
     );
-    const { entries } = this.group.driver(message.to).node.inspect().log;
+    const { entries } = this.wholeLog(message.to);
     const at = follower.entries.findIndex((entry, i) => !equalValues(entry, entries[i]));
     if (at >= 0)
       this.checkSame(

@@ -1,8 +1,8 @@
 import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { gradedTest } from '#grader/catalogue/define-test';
-import { appendMessage, entriesOf, storageWith, voteRequest } from '#grader/scenarios/raft/fake-messages';
+import { appendMessage, compactTo, entriesOf, storageWith, voteRequest } from '#grader/scenarios/raft/fake-messages';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
-import { ALL_FIELDS } from '#grader/scenarios/settings';
+import { ALL_FIELDS, CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { equalValues } from '#harness/checkers/difference';
 import { check, checkBytes, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -23,7 +23,7 @@ export const snapshotRestores = gradedTest('lab2c', 'snapshot-restores', {
     "A snapshot replaces a follower's log and members. All entries up to the snapshot's index count " +
     'as committed and applied',
   points: 2,
-  settings: RECEIVING_SETTINGS,
+  settings: [...RECEIVING_SETTINGS, CLUSTER_INPUTS],
   docsAnchor: 'receiving',
   async run(context) {
     const code = await loadCode(context);
@@ -46,6 +46,7 @@ export const snapshotRestores = gradedTest('lab2c', 'snapshot-restores', {
     votesByLog(await restored(context));
     await resetsElectionTimeout(context);
     if (context.setting(ALL_FIELDS)) receivesDrawnSnapshots(context, code);
+    await context.partWith(CLUSTER_INPUTS, replacesOtherMembers);
   },
 });
 
@@ -89,6 +90,15 @@ async function replacesTheLog(node: SnapshotNode, who: string): Promise<void> {
     .flatMap(({ entries, committedEntries }) => [...entries, ...committedEntries])
     .map(({ index, term }) => `${index}@${term}`);
   check(others.length === 0, PROPERTY, () => `${what}. Expected no entries in the readies, found ${others.join(' ')}.`);
+}
+
+/** A follower's members can lack the sender or the follower itself. A new node has none. */
+async function replacesOtherMembers(context: ScenarioContext): Promise<void> {
+  for (const members of [[], [1, 3], [2, 3]]) {
+    const storage = members.length === 0 ? undefined : compactTo(storageWith([1, 1, 2], { commit: 3 }), 3);
+    const node = await SnapshotNode.start(context, { property: PROPERTY, members, storage });
+    await replacesTheLog(node, `A follower without entries (members: ${members.join(', ') || 'none'})`);
+  }
 }
 
 /** A snapshot replaces entries that arrived just before it and have not appeared in a ready yet. */

@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -16,14 +17,15 @@ export const commitByRemoval = gradedTest('lab3a', 'commit-through-removal', {
     'After a removal, the leader immediately commits the entries that are stored on a majority of the remaining ' +
     'members',
   points: 2,
-  settings: OFFSETS,
+  settings: [...OFFSETS, CLUSTER_INPUTS],
   references: paper('sections 5.3 and 6'),
   docsAnchor: 'applying-a-change',
   recordsName: true,
   async run(context) {
     await context.part(() => removesLagging(context, [1, 2, 3, 4], 4));
     await context.part(() => removesLagging(context, [1, 2, 3, 4, 5, 6], 6));
-    for (const size of [4, 5]) await context.part(() => removesHolder(context, size));
+    for (const size of [4, 5]) await context.part(() => removesHolder(context, size, size));
+    await context.partWith(CLUSTER_INPUTS, () => removesHolder(context, 4, 1));
   },
 });
 
@@ -57,25 +59,25 @@ async function removesLagging(context: ScenarioContext, founders: readonly numbe
   );
 }
 
-/** Removing a member that has the entry must not commit it: the remaining copies are not a majority. */
-async function removesHolder(context: ScenarioContext, size: number): Promise<void> {
+/** The leader and the last member have an entry. Removing one of them must not commit it: one copy is no majority. */
+async function removesHolder(context: ScenarioContext, size: number, removed: number): Promise<void> {
   const node = await MemberNode.lead(
     context,
     Array.from({ length: size }, (_, i) => i + 1),
   );
-  const change = removeNode(size);
+  const change = removeNode(removed);
   const removal = node.node.proposeConfChange(change, ConfChange.encode(change).finish()).index;
   const { index } = node.node.propose(bytesOf('x'));
   node.acknowledge(size, index);
   node.acknowledge(2, removal);
   node.settled();
-  const { commit } = node.status;
+  const { commit, members } = node.status;
   check(
     commit === removal,
     PROPERTY,
     () =>
-      `Only node 1 of the members 1 to ${size - 1} has entry ${index}; ` +
-      `node ${size}, which has it too, was removed. Expected commit index ${removal}, found ${commit}.`,
+      `Only node ${removed === 1 ? size : 1} of the members ${members.join(', ')} has entry ${index}; ` +
+      `node ${removed}, which has it too, was removed. Expected commit index ${removal}, found ${commit}.`,
     () => ({ unsafe: commit > removal }),
   );
 }

@@ -1,6 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { appendRejection } from '#grader/scenarios/raft/fake-messages';
-import { ID_OFFSET, MANY_ITEMS } from '#grader/scenarios/settings';
+import { CLUSTER_INPUTS, ID_OFFSET, MANY_ITEMS } from '#grader/scenarios/settings';
 import { thesis } from '#grader/suites/references';
 import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
@@ -20,7 +20,7 @@ const PROPERTY = 'leader transfer';
 export const transferring = gradedTest('lab3a', 'transfer-leader', {
   title: 'In a transfer, the target first gets all missing entries, and then becomes the leader at once',
   points: 2,
-  settings: [...GROUP_SETTINGS, ID_OFFSET, MANY_ITEMS],
+  settings: [...GROUP_SETTINGS, ID_OFFSET, MANY_ITEMS, CLUSTER_INPUTS],
   references: thesis('section 3.10'),
   docsAnchor: 'transferring-the-leadership',
   async run(context) {
@@ -33,15 +33,17 @@ export const transferring = gradedTest('lab3a', 'transfer-leader', {
     await context.part(askedByTarget);
     await context.partWith(ID_OFFSET, transfersToLargeId);
     await context.partWith(MANY_ITEMS, transfersHugeLog);
+    await context.partWith(CLUSTER_INPUTS, () => upToDate(context, 3, { isCompacted: true }));
   },
 });
 
-async function upToDate(context: ScenarioContext, size: number): Promise<void> {
+async function upToDate(context: ScenarioContext, size: number, { isCompacted = false } = {}): Promise<void> {
   const group = await MemberGroup.led(context, {
     founders: Array.from({ length: size }, (_, i) => i + 1),
     checkQuorum: true,
   });
   const { term } = group.status(1);
+  if (isCompacted) for (const id of group.ids) group.compact(id);
   group.transfer(1, size);
   const toTarget = group.inFlight
     .filter(({ message }) => message.msgType === MessageType.MsgTimeoutNow)
