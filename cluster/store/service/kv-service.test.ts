@@ -1,5 +1,6 @@
 import { bytesOf } from '#kit/bytes';
 import { TypeKVError } from '#kit/errors';
+import type { StorageReader } from '#kit/storage';
 import { refusal, success } from '#kit/store/command';
 import { staleCommand } from '#kit/store/region-errors';
 import { Unavailable } from '#kit/unavailable';
@@ -7,6 +8,7 @@ import type { Region } from '#kit/wire/meta';
 import { CmdType, type RaftCmdRequest, type Response } from '#kit/wire/raft-command';
 
 import { KvService } from './kv-service';
+import type { Caller } from '#cluster/services/caller';
 import type { CommandAnswer } from '#cluster/services/command-answer';
 import type { Store } from '#cluster/store/store';
 import { sampleRegion } from '#cluster/store/testing/sample-region';
@@ -204,4 +206,18 @@ test.each(WRITES)('%s: a command that no peer could apply is an error of the req
     throw new TypeKVError('KeyTooLarge', 'a key has 5000 bytes');
   });
   expect(await call(service, CONTEXT)).toEqual({ error: 'KeyTooLarge: a key has 5000 bytes' });
+});
+
+test('a handler can get a key outside of the region, close its reader, and read with the next one', async () => {
+  let outside: Promise<unknown> | undefined;
+  // The meter gets the handler's reader, so it can act as the first steps of such a handler.
+  const watch = (reader: StorageReader): StorageReader => {
+    outside = reader.get('default', bytesOf('d')).catch(String);
+    reader.close();
+    return reader;
+  };
+  const { service } = await working();
+  const request = { context: CONTEXT, startKey: KEY, limit: 9, cf: '' };
+  const { error, kvs } = await service.rawScan(request, { meter: { watch } } as unknown as Caller);
+  expect([await outside, error, kvs.length]).toEqual([undefined, '', 2]);
 });

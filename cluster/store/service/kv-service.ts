@@ -109,8 +109,8 @@ export class KvService {
   }
 
   /**
-   * @param check throws a `RegionRefusal` if the keys are outside of the region. It runs before lab1's handler, which
-   *   would turn the refusal into a plain error
+   * @param check throws a `RegionRefusal` if the keys are outside of the region. It runs before lab1's handler, for
+   *   which such keys would be missing
    */
   private reading<Response>(
     header: RaftRequestHeader,
@@ -123,7 +123,8 @@ export class KvService {
       const { reader } = await this.regions.snapshot(header);
       try {
         check(reader);
-        const raw = this.end === undefined ? reader : endingAt(this.end, reader);
+        const shared = reader.sharedView();
+        const raw = this.end === undefined ? shared : endingAt(this.end, shared);
         return await read(new RegionStorage(() => refuseToWrite(), caller?.meter?.watch(raw) ?? raw));
       } finally {
         reader.close();

@@ -59,6 +59,21 @@ export class RegionReader implements EngineSnapshot {
   close(): void {
     this.#reader.close();
   }
+
+  /**
+   * A view for a handler of lab1, which knows no regions: a key outside of the region is missing. Closing the view has
+   * no effect, because the handler may open several readers, and they all share this one.
+   */
+  sharedView(): StorageReader {
+    return {
+      get: (cf, key) => {
+        if (!isDataFamily(cf)) return Promise.reject(unknownFamily(cf));
+        return this.has(key) ? this.#reader.get(cf, key) : Promise.resolve(undefined);
+      },
+      iterator: (cf, range) => this.iterator(cf, range),
+      close: () => undefined,
+    };
+  }
 }
 
 /** A reader whose iterators end before a key. Gets still see the keys from there on. */

@@ -67,6 +67,8 @@ export interface Iteration {
   readonly range: IteratorRange;
   readonly entries: KeyValue[];
   hasEnded: boolean;
+  /** The number of gets that had completed when it was opened. */
+  readonly getsBefore: number;
 }
 
 interface Request {
@@ -145,7 +147,7 @@ export class ObservedStorage<Response extends { error: string }> {
       iterator: (effect, cf, { start, end, isDescending } = {}) => {
         this.observeRead(effect, cf);
         const range = { start: start && copyBytes(start), end: end && copyBytes(end), isDescending } as IteratorRange;
-        const iteration = { effect, reader, cf, range, entries: [], hasEnded: false };
+        const iteration = { effect, reader, cf, range, entries: [], hasEnded: false, getsBefore: this.gets.length };
         effect.replaceResult((iterator) => this.observeIterator(iteration, iterator));
       },
       close: (effect) => {
