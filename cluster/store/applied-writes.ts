@@ -117,6 +117,8 @@ export class AppliedWrites {
   private accepted: WriteBatch[] = [];
   /** Raft's applied index when these commands were accepted. */
   private acceptedAt = 0;
+  /** The last of these commands. lab2b may ask `checkApply` about it again. */
+  private lastAccepted: RaftCmdRequest | undefined;
 
   follow(ofStore?: StoreSubscriptions): WriteSubscription {
     const subscription: WriteSubscription = new WriteSubscription(ofStore, () =>
@@ -134,6 +136,8 @@ export class AppliedWrites {
   accept(command: RaftCmdRequest, appliedIndex = 0): void {
     if (appliedIndex !== this.acceptedAt) this.written();
     this.acceptedAt = appliedIndex;
+    if (command === this.lastAccepted) return;
+    this.lastAccepted = command;
     // The command belongs to lab2b, which may change it while it applies it.
     const batch = toBatch(command);
     if (batch.length > 0) this.accepted.push(batch);
@@ -141,6 +145,7 @@ export class AppliedWrites {
 
   /** Publishes the accepted batches. Called when they are written, so that every new reader sees them. */
   written(): void {
+    this.lastAccepted = undefined;
     if (this.accepted.length === 0) return;
     for (const subscription of this.subscriptions) for (const batch of this.accepted) subscription.add(batch);
     this.accepted = [];

@@ -9,7 +9,7 @@ import { type Message, MessageType } from '#kit/wire/raft';
 import type { CompactLogRequest, RaftRequestHeader } from '#kit/wire/raft-command';
 import type { RaftMessage } from '#kit/wire/raft-server';
 
-import { Peer, type PeerEnvironment } from './peer';
+import { DEFAULT_PEER_POLICY, Peer, type PeerEnvironment, type PeerPolicy } from './peer';
 import type { SnapshotSender } from './snapshots/snapshot-sender';
 import { storeConfigWithDefaults } from './store-config';
 import { sampleRegion } from './testing/sample-region';
@@ -28,7 +28,10 @@ const LIMIT = 10;
 const TERM = 2;
 
 /** Creates peer 11 of three, whose log has applied entries of term 1. Also returns the messages that it sends. */
-function makePeer({ applied, truncated = 0, slowest = 0, compacts = true, isLeader = true }: Situation) {
+function makePeer(
+  { applied, truncated = 0, slowest = 0, compacts = true, isLeader = true }: Situation,
+  peers = DEFAULT_PEER_POLICY,
+) {
   const region = sampleRegion();
   const raftState = { hardState: { term: 1, vote: 0, commit: applied }, lastIndex: applied, lastTerm: 1 };
   const applyState = { appliedIndex: applied, truncatedIndex: truncated, truncatedTerm: 1 };
@@ -59,6 +62,7 @@ function makePeer({ applied, truncated = 0, slowest = 0, compacts = true, isLead
     } as unknown as SnapshotSender,
     observer: { changed: () => undefined, acknowledged: (_, proposal) => acknowledged.push(proposal) },
     random: () => 0,
+    policies: { peers },
   };
   const peer = new Peer({ region, raftState, applyState, storage }, environment as PeerEnvironment);
   if (isLeader) lead(peer, slowest);
@@ -169,4 +173,34 @@ test('a store that has a region without a peer of it has lost its mind', () => {
         environment,
       ),
   ).toThrow('has no peer on this store');
+});
+
+describe('a subscriber has a write exactly once when its client is answered', () => {
+  function published(checks: number, policy?: PeerPolicy): number | undefined {
+    const { peer } = makePeer({ applied: 1 }, policy);
+    const subscription = peer.subscribeToWrites();
+    const command = writeCommand({ regionId: 7, peer: undefined, regionEpoch: undefined, term: 0 }, [
+      { type: 'delete', cf: 'lock', key: bytesOf('k') },
+    ]);
+    peer.request(command, { answer: () => undefined, outcomeUnknown: () => undefined });
+    for (let i = 0; i < checks; i++) peer.checkApply(command);
+    peer.proposals[0]!.callback.answer(success(TERM, []));
+    return subscription.take()?.length;
+  }
+
+  test('even if lab2b asks checkApply twice', () => {
+    expect(published(2)).toBe(1);
+  });
+
+  test('even if lab2b wraps the callback', () => {
+    const drive: PeerPolicy['drive'] = (_, driver) => ({
+      ...driver,
+      propose: (command, callback) =>
+        driver.propose(command, {
+          answer: (response) => callback.answer(response),
+          outcomeUnknown: () => callback.outcomeUnknown(),
+        }),
+    });
+    expect(published(1, { raftConfig: {}, drive })).toBe(1);
+  });
 });

@@ -177,8 +177,10 @@ export class Peer implements RegionPeer, ChangingPeer {
       this.#writes.written();
       this.#environment.observer.acknowledged(this, proposal, reader);
     });
+    const { length } = this.proposals;
     this.propose(command, watched);
-    watched.belongsTo(this.proposals.findLast((proposal) => proposal.callback === watched));
+    // lab2b may have wrapped the callback. Then we recognize the new proposal by its position.
+    watched.belongsTo(this.proposals.findLast((proposal) => proposal.callback === watched) ?? this.proposals[length]);
   }
 
   private propose(command: RaftCmdRequest, callback: Callback): void {

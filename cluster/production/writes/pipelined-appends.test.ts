@@ -1,9 +1,13 @@
-import type { WriteBatch, WriteOptions } from '#kit/engine';
+import type { Peer } from '#cluster/store/peer';
+import type { StorePolicies } from '#cluster/store/policies';
+import type { Engine, WriteBatch, WriteOptions } from '#kit/engine';
+import { makeMessage } from '#kit/raft/message';
 import { MessageType } from '#kit/wire/raft';
 import type { RaftMessage } from '#kit/wire/raft-server';
 import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 
 import { ALL, putOf } from '#cluster/store/testing/driven-cluster';
+import { withPipelinedAppends } from './pipelined-appends';
 
 const REGION = 7;
 
@@ -65,4 +69,18 @@ test('proposals that arrive together are written in one round, and leave in one 
   await cluster.settle();
   await Promise.all(answers);
   expect(appends).toEqual([10, 10]);
+});
+
+test('lab2b does not get a leader whose only work was to send appends', async () => {
+  const state = { role: 'leader', term: 1, persisted: { term: 1 }, config: {}, log: { stable: 0 } };
+  const [done, busy] = [false, true].map((hasReady) => {
+    const appends = [makeMessage(MessageType.MsgAppend, 12)];
+    const raft = { inspect: () => state, takeAppends: () => appends, hasReady: () => hasReady };
+    return { raft, outbox: { send: () => undefined } } as unknown as Peer;
+  });
+  const process = jest.fn();
+  const { rounds } = withPipelinedAppends({ rounds: { process } } as unknown as StorePolicies);
+  await rounds.process({} as Engine, [done!]);
+  await rounds.process({} as Engine, [done!, busy!]);
+  expect(process.mock.calls).toEqual([[{}, [busy]]]);
 });
