@@ -8,6 +8,7 @@ import type { Diagnosis } from './cause';
 /** For each rule, the page that gives its reason under "Where we differ from the paper", and what it requires. */
 export const COURSE_RULES = {
   keyLimit: ['lab1', 'a key has at most 4,096 bytes'],
+  readOrWrite: ['lab1', 'a request either reads or writes'],
   quorumPeriods: ['lab2aa', 'the quorum check has fixed periods, which electionElapsed counts'],
   noCommitByAll: ['lab2ab', 'even all members together do not commit an entry of an earlier term'],
   snapshotAlone: ['lab2ac', 'a ready with a snapshot has no committed entries'],

@@ -59,6 +59,18 @@ const HAS_NO_ERROR: Clause = {
   hint: 'Which requests are invalid according to the page? What must `error` be for a valid request?',
 };
 
+const ONLY_WRITES: Clause = {
+  broken: 'opened a reader, although a put or a delete may only write',
+  hint: 'What did you want to learn from the read? Does `write` need it?',
+  courseRule: 'readOrWrite',
+};
+
+const ONLY_READS: Clause = {
+  broken: 'called `write`, although a get or a scan may only read',
+  hint: 'Which writes does a new reader see without your help?',
+  courseRule: 'readOrWrite',
+};
+
 /** One iterator, and what it has returned. */
 export interface Iteration {
   readonly effect: Effect;
@@ -74,6 +86,8 @@ export interface Iteration {
 interface Request {
   given(): string;
   readonly cf: string;
+  /** Whether it is a put or a delete. Default: false. */
+  readonly isWrite?: boolean;
   /** The codes with which the request must fail. Default: only that of an unknown column family. */
   readonly refusals?: readonly ErrorCode[];
   /** The fields that a response with an error must have. */
@@ -101,6 +115,7 @@ export class ObservedStorage<Response extends { error: string }> {
     const standIn = call.standIn(storage, {
       write: (effect, batch) => this.observeWrite(effect, batch),
       reader: (effect) => {
+        if (request.isWrite) this.checkAllowed(effect, ONLY_WRITES);
         this.observeFailure(effect);
         effect.replaceResult((reader) => this.observeReader(effect, reader));
       },
@@ -128,6 +143,7 @@ export class ObservedStorage<Response extends { error: string }> {
   }
 
   private observeWrite(effect: Effect, batch: WriteBatch): void {
+    if (!this.request.isWrite) this.checkAllowed(effect, ONLY_READS);
     const write = { effect, isDone: false };
     if (batch.length > 0) this.writes.push(write);
     effect.onReturn(() => (write.isDone = true));
@@ -172,6 +188,14 @@ export class ObservedStorage<Response extends { error: string }> {
   private observeRead(effect: Effect, cf: string): void {
     this.observeFailure(effect);
     this.call.expect(READS_FAMILY, { 'column family': [`"${this.request.cf}"`, `"${cf}"`] }, effect);
+  }
+
+  /** A standalone storage allows the call. So it explains a failure only if the storage has refused it. */
+  private checkAllowed(effect: Effect, clause: Clause): void {
+    effect.onThrow((error) => {
+      const isRefused = error instanceof TypeKVError && error.code === 'InvalidArgument';
+      this.call.check(!isRefused, clause, () => ({ calls: [0, 1] }), effect);
+    });
   }
 
   private observeFailure(effect: Effect): void {

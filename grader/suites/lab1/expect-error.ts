@@ -5,7 +5,7 @@ import { diagnose } from '#harness/simulation/failure-from';
 import type { Overlooked } from '#harness/verdict/detail';
 import { bytesOf } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
-import { TypeKVError, errorText } from '#kit/errors';
+import { type ErrorCode, TypeKVError, errorText } from '#kit/errors';
 
 export const PROPERTY = 'named errors';
 
@@ -51,7 +51,25 @@ export async function checkDiskError(what: string, write: Promise<void>, engine:
 /** Whether the `error` of a response has this code. A strict test also demands the form `Code: message`. */
 export function namesCode(error: unknown, code: string, overlooked: Overlooked): boolean {
   if (typeof error !== 'string') return false;
-  return overlooked.includes('fields of errors') ? error.split(/\W/).includes(code) : error.startsWith(`${code}: `);
+  return overlooked.includes('fields of errors') ? codeIn(error) === code : error.startsWith(`${code}: `);
+}
+
+const CODES: Readonly<Record<ErrorCode, true>> = {
+  UnknownColumnFamily: true,
+  KeyTooLarge: true,
+  NotStarted: true,
+  Stopped: true,
+  ReaderClosed: true,
+  InvalidArgument: true,
+  NotLeader: true,
+  ConfChangeRefused: true,
+  DiskError: true,
+};
+
+/** The code that a text claims: the name before its colon, unless that is the error's class, or else its first code. */
+function codeIn(text: string): string | undefined {
+  const leading = /^(?!(?:TypeKV)?Error:)[A-Z]\w*(?=:)/.exec(text)?.[0];
+  return leading ?? text.split(/\W/).find((word) => Object.hasOwn(CODES, word));
 }
 
 export function expectError(

@@ -11,6 +11,7 @@ import { bytesOf } from '#kit/bytes';
 import { MemEngine } from '#kit/engines/mem-engine';
 
 import { makeRawNode } from '#grader/scenarios/store/raw-store';
+import { namesCode } from './expect-error';
 
 const PROPERTY = 'gRPC';
 
@@ -45,10 +46,8 @@ async function sendEachRequest(client: GrpcRawClient, overlooked: Overlooked): P
   checkAnswer(entries[0]?.key, key, 'the key of a scan over gRPC');
   checkAnswer(entries[0]?.value, value, 'the value of a scan over gRPC');
   const refusal = await client.get({ key, cf: 'nobody' }).catch((error: Error) => error.message);
-  const expected = overlooked.includes('fields of errors') ? /\bUnknownColumnFamily\b/ : /UnknownColumnFamily: /;
-  const isNamed = typeof refusal === 'string' && expected.test(refusal);
   check(
-    isNamed,
+    namesCode(refusal, 'UnknownColumnFamily', overlooked),
     PROPERTY,
     () => `get from an unknown family over gRPC: expected an UnknownColumnFamily error, found ${String(refusal)}.`,
   );

@@ -1,8 +1,13 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
+import { type RawStore, makeRawNode, rawService, rawStore } from '#grader/scenarios/store/raw-store';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { chooseBetween, purpose } from '#harness/simulation/choices/choices';
 import { compareBytes, concatBytes, toHex } from '#kit/bytes';
+import { TypeKVError } from '#kit/errors';
+import type { Storage } from '#kit/storage';
 
-import { type AnsweredClient, answeredClient } from './answered-client';
+import { AnsweredClient } from './answered-client';
 
 const OPERATION = purpose('ordered map: operation');
 const FAMILY = purpose('ordered map: family');
@@ -27,10 +32,13 @@ export const likeAnOrderedMap = gradedTest('lab1', 'like-an-ordered-map', {
   title: 'For any sequence of requests, the store gives the same answers as an ordered map',
   points: 5,
   seeds: 80,
+  settings: [CLUSTER_INPUTS],
   references: '',
   docsAnchor: 'requests',
   async run(context) {
-    const client = await answeredClient(context, 'ordered map');
+    const store = context.setting(CLUSTER_INPUTS) ? restrictedStore(context) : rawStore(context);
+    await store.start();
+    const client = new AnsweredClient(context, store, 'ordered map');
     const maps = FAMILIES.map(() => new OrderedMapModel());
     const draw = (what: typeof KEY, ordinal: number, bound: number): number =>
       context.simulation.choices.choose(what, 0, ordinal, bound);
@@ -49,6 +57,33 @@ export const likeAnOrderedMap = gradedTest('lab1', 'like-an-ordered-map', {
     }
   },
 });
+
+/** As in a replicated store, each request gets its own storage, which can either read or write. */
+function restrictedStore(context: ScenarioContext): RawStore {
+  return context.store(async ({ engine }, code) => {
+    const { rawGet, rawScan, rawPut, rawDelete } = code.load('#labs/lab1/raw-api');
+    const node = makeRawNode(code, engine);
+    await node.start();
+    node.rawGet = (request) => rawGet(restrict(node.storage, 'read'), request);
+    node.rawScan = (request) => rawScan(restrict(node.storage, 'read'), request);
+    node.rawPut = (request) => rawPut(restrict(node.storage, 'write'), request);
+    node.rawDelete = (request) => rawDelete(restrict(node.storage, 'write'), request);
+    return rawService(node);
+  });
+}
+
+function restrict(storage: Storage, allowed: 'read' | 'write'): Storage {
+  const refusal = (): Error => new TypeKVError('InvalidArgument', `this request may only ${allowed}`);
+  return Object.freeze<Storage>({
+    start: () => Promise.resolve(),
+    stop: () => Promise.resolve(),
+    write: (batch) => (allowed === 'write' ? storage.write(batch) : Promise.reject(refusal())),
+    reader() {
+      if (allowed !== 'read') throw refusal();
+      return storage.reader();
+    },
+  });
+}
 
 interface Step {
   readonly operation: number;
