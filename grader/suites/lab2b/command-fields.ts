@@ -11,11 +11,13 @@ import type { RegionError } from '#kit/wire/error';
 import { ConfChangeType, EntryType } from '#kit/wire/raft';
 import { AdminCmdType, type AdminRequest, type AdminResponse, type RaftCmdRequest } from '#kit/wire/raft-command';
 
-import type { FakeCallback } from '#grader/scenarios/store/fake-callback';
+import { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { readData, readRegion } from '#grader/scenarios/store/read-disk';
+import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 
-import { type FieldCase, fieldCase, largeValue } from './field-case';
+import { FieldCase, fieldCase, largeValue } from './field-case';
 
 /** `NotLeader` on a follower, and `StaleCommand` on a leader. */
 export const refusesWithEveryField = fieldCase('not leader', async (test) => {
@@ -57,6 +59,43 @@ export const answersWithEveryField = fieldCase('complete answers', async (test) 
   refused.expectError('epochNotMatch', 'checkApply returned this error');
   test.expect('In the answer to a command that checkApply refused, error', refused.last!.response.header?.error, error);
 });
+
+/** The commands of later labs: one that Raft has appended without a header, and the removal of this peer. */
+export async function answersClusterCommands(context: ScenarioContext): Promise<void> {
+  const test = new FieldCase(context, await ScriptedStore.start(context), 'complete answers');
+  const { peer } = test;
+  const { raft, self } = peer;
+  await test.handle();
+  raft.lead(test.term(9));
+  let calls = 0;
+  peer.onAdmin = (_, { adminRequest }) => {
+    const { cmdType, changePeer } = adminRequest!;
+    peer.region = { ...peer.region, peers: peer.region.peers.filter(({ id }) => id !== changePeer?.peer?.id) };
+    raft.members = raft.members.filter((id) => id !== changePeer?.peer?.id);
+    if (changePeer !== undefined) raft.follow(0, raft.term);
+    const field = changePeer === undefined ? 'changePeerV2' : 'changePeer';
+    return { response: { cmdType, [field]: { region: peer.region } }, afterWrite: () => void calls++ };
+  };
+  const apply = async (what: string): Promise<void> => {
+    calls = 0;
+    raft.commit();
+    await test.handle();
+    test.expect(`After ${what}, the calls of afterWrite`, calls, 1);
+    expectApplyState(test, what, test.index(5), test.term(1));
+  };
+
+  const leaveJoint = { cmdType: AdminCmdType.ChangePeerV2, changePeerV2: { changes: [] } };
+  raft.append(encodeCommand({ requests: [], adminRequest: leaveJoint }), EntryType.EntryConfChange);
+  await apply('an admin command without a header');
+
+  const changePeer = { changeType: ConfChangeType.RemoveNode, peer: self };
+  const removal = adminCommand(test.header(), { cmdType: AdminCmdType.ChangePeer, changePeer });
+  const { index, term } = raft.append(encodeCommand(removal), EntryType.EntryConfChange);
+  const callback = new FakeCallback('The removal of this peer');
+  peer.proposals.push({ index, term, callback: callback.view() });
+  await apply('the removal of this peer');
+  callback.expectDone('its entry is committed and applied');
+}
 
 /** Proposes, commits and applies one command. @param error the result of `checkApply` */
 async function execute(

@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import { check, checkSame } from '#harness/scenario/check';
 import { printObject } from '#harness/scenario/print-object';
@@ -14,7 +15,7 @@ import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import { printRegion } from '#grader/scenarios/store/read-disk';
 import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
-import { answersWithEveryField } from './command-fields';
+import { answersClusterCommands, answersWithEveryField } from './command-fields';
 import { FIELD_SETTINGS } from './settings';
 
 const PROPERTY = 'complete answers';
@@ -24,7 +25,8 @@ export const completeAnswers = gradedTest('lab2b', 'complete-answers', {
   title:
     'An answer has the term of its entry, and one response per request. Only the answer to a read comes with a reader',
   points: 1,
-  settings: FIELD_SETTINGS,
+  seeds: 3,
+  settings: [...FIELD_SETTINGS, CLUSTER_INPUTS],
   references: paper('section 8'),
   docsAnchor: 'requests',
   async run(context) {
@@ -67,6 +69,7 @@ export const completeAnswers = gradedTest('lab2b', 'complete-answers', {
       () => engine.leak(),
     );
     await answersWithEveryField(context);
+    if (context.setting(CLUSTER_INPUTS)) await answersClusterCommands(context);
   },
 });
 

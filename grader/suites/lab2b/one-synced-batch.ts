@@ -1,11 +1,12 @@
 import { gradedTest } from '#grader/catalogue/define-test';
-import { ALL_FIELDS } from '#grader/scenarios/settings';
+import { ALL_FIELDS, CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check, checkSame } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 import { TypeKVError } from '#kit/errors';
 import { describeMessage, makeMessage } from '#kit/raft/message';
+import { unknownRegion } from '#kit/store/region';
 import { type Message, MessageType } from '#kit/wire/raft';
 import { quantity } from '#kit/quantity';
 
@@ -29,13 +30,15 @@ export const oneSyncedBatch = gradedTest('lab2b', 'one-synced-batch', {
     'All peers use one synced batch. Messages wait until that batch is durable. If the write fails, ' +
     'no message is sent',
   points: 1,
-  settings: FIELD_SETTINGS,
+  seeds: 3,
+  settings: [...FIELD_SETTINGS, CLUSTER_INPUTS],
   references: paper('figure 2'),
   docsAnchor: 'group-commit',
   async run(context) {
     for (const part of [persistThenSend, failToPersist, failToApply]) await context.part(part);
     for (const part of [sendsEveryField, sendsNearDuplicates, failsToPersistLargeEntry])
       await context.partWith(ALL_FIELDS, part);
+    await context.partWith(CLUSTER_INPUTS, sendToUnlisted);
   },
 });
 
@@ -91,6 +94,28 @@ async function persistThenSend(context: ScenarioContext): Promise<void> {
   idle.raft.queue({ ...message(idle, 3), reject: true });
   await store.handle(...peers);
   expectSent(idle);
+}
+
+/** A new peer, whose region lists nobody, and a peer with an outdated region both vote for a peer on store 4. */
+async function sendToUnlisted(context: ScenarioContext): Promise<void> {
+  const store = await ScriptedStore.start(context);
+  const [created, outdated] = [new FakePeer(1), new FakePeer(2)];
+  created.region = unknownRegion(1, { confVer: 2, version: 1 });
+  created.raft.members = [];
+  for (const peer of [created, outdated]) {
+    const { raft, self, regionId } = peer;
+    const [unlisted, term] = [regionId * 10 + 4, 6];
+    peer.onSend = (sent) => expectDurable(store, peer, sent);
+    raft.follow(unlisted, term);
+    raft.vote = unlisted;
+    raft.queue(
+      makeMessage(MessageType.MsgRequestVoteResponse, unlisted, { from: self.id, term }),
+      makeMessage(MessageType.MsgAppendResponse, unlisted, { from: self.id, term, reject: true }),
+      makeMessage(MessageType.MsgHeartbeatResponse, unlisted, { from: self.id, term }),
+    );
+    await store.handle(peer);
+    expectSent(peer);
+  }
 }
 
 function expectNotWritten(writes: readonly RecordedWrite[], { regionId }: FakePeer): void {
