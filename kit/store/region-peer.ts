@@ -47,7 +47,7 @@ export interface RegionRaft extends PeerRaft {
    * @throws TypeKVError `NotLeader`, `ConfChangeRefused`
    */
   proposeConfChange(change: ConfChange, data: Uint8Array): { index: number; term: number };
-  /** Changes the node's members, because the entry of `change` is being applied. */
+  /** Changes the node's members, because the entry of `change` is being applied. A newer snapshot's members stay. */
   applyConfChange(change: ConfChange): void;
   /** Starts a transfer of the leadership to the peer with the id `target`. Has no effect on a follower. */
   transferLeader(target: number): void;

@@ -21,7 +21,7 @@ export interface StorePeer {
   /** The region as of entry `applyState.appliedIndex`. */
   region: Region;
 
-  /** The Raft node. Its members are the ids of the region's peers. */
+  /** The Raft node. Its members are the ids of the region's peers, or those of a snapshot that has just arrived. */
   readonly raft: PeerRaft;
 
   /** The hard state and the last log entry, as they will be on disk once the current write batch is written. */
@@ -38,7 +38,7 @@ export interface StorePeer {
    */
   proposals: Proposal[];
 
-  /** Sends a Raft message to the peer `message.to`. Does not wait; the message can be lost. */
+  /** Sends a Raft message to the peer `message.to`, even if `region` lacks it. Does not wait; messages can be lost. */
   send(message: Message): void;
 
   /**

@@ -21,7 +21,7 @@ import { type SnapshotEntry, encodeSnapshotEntries, encodeSnapshotRegion, rangeO
 import type { Region } from '#kit/wire/meta';
 
 import { snapshotAt } from './compacted-log';
-import { engineWith, loadPeer } from './load-peer';
+import { createPeer, engineWith, loadPeer } from './load-peer';
 import { checkData, checkInstalled, checkRecords, readRecords } from './peer-records';
 import { REGION } from './store-disk';
 
@@ -143,6 +143,16 @@ export async function installsExtremeKeys(code: NodeCode): Promise<void> {
   const [whole, entries] = [{ ...REGION, startKey: EMPTY_BYTES, endKey: EMPTY_BYTES }, inAll(keys, 'new')];
   const what = 'A snapshot of a region with all keys was installed on a peer with an empty range';
   checkData(await install(created, whole, entries, what), entries, what, whole);
+}
+
+/** The first snapshot of a new peer. The store also has a key of the next region. */
+export async function installsOnNewPeer(code: NodeCode): Promise<void> {
+  const neighbour = { cf: 'default', key: REGION.endKey, value: bytesOf('old') };
+  const own = { cf: 'default', key: REGION.startKey, value: bytesOf('new') };
+  const engine = await engineWith([{ type: 'put', ...neighbour }]);
+  const peer = createPeer(code, engine.view(), REGION);
+  const what = 'A snapshot was installed on a new peer, which had no records, and whose region had no peers';
+  checkData(await install({ engine, peer }, REGION, [own], what), [own, neighbour], what, REGION);
 }
 
 /** The old data, the new data, the log and the proposals each have thousands of items. */

@@ -1,7 +1,7 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { Peer } from '#cluster/store/peer';
 import { type ScriptedCode, loadCode } from '#grader/scenarios/raft/scripted-node';
-import { ALL_FIELDS } from '#grader/scenarios/settings';
+import { ALL_FIELDS, CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { check, checkBytes, checkSame } from '#harness/scenario/check';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import { describePeer } from '#harness/scenario/store/describe-peer';
@@ -10,6 +10,7 @@ import type { EngineSnapshot, WriteOperation } from '#kit/engine';
 import { bytesOf, printBytes } from '#kit/bytes';
 
 import { PEER_SETTINGS, installsDrawnSnapshot } from './drawn-peer';
+import { installsOnNewPeer } from './extreme-peers';
 import { checkData, checkInstalled, checkRecords, readRecords } from './peer-records';
 import { engineWith, loadPeer } from './load-peer';
 import {
@@ -33,7 +34,7 @@ export const installReplaces = gradedTest('lab2c', 'install-replaces', {
   ...SNAPSHOT_DEFAULTS,
   title: 'Installing a snapshot replaces the log and all data of its region. Other regions do not change',
   points: 1,
-  settings: PEER_SETTINGS,
+  settings: [...PEER_SETTINGS, CLUSTER_INPUTS],
   docsAnchor: 'installing',
   async run(context) {
     const code = await loadCode(context);
@@ -41,6 +42,7 @@ export const installReplaces = gradedTest('lab2c', 'install-replaces', {
     await replaces(code.fresh(), SNAPSHOTS[0]!, []);
     await replaces(code.fresh(), SNAPSHOT_AFTER_LONG_LOG, NEW_DATA, diskWithLongLog());
     if (context.setting(ALL_FIELDS)) await installsDrawnSnapshot(context, code.fresh());
+    if (context.setting(CLUSTER_INPUTS)) await installsOnNewPeer(code.fresh());
   },
 });
 

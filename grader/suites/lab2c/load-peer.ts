@@ -9,7 +9,9 @@ import { frozen } from '#harness/simulation/own-data';
 import type { Engine, EngineSnapshot, WriteOperation } from '#kit/engine';
 import { MemEngine } from '#kit/engines/mem-engine';
 import { MemTree } from '#kit/engines/mem-tree';
+import { unknownRegion } from '#kit/store/region';
 import type { Transport } from '#kit/transport';
+import type { Region } from '#kit/wire/meta';
 
 /**
  * Loads the peer of region 1 from its disk, as a starting store does. The peer sends its messages to `transport`.
@@ -21,6 +23,18 @@ export async function loadPeer(code: ModuleScope, engine: Engine, transport: Tra
   const [loaded] = await loadPeers(engine);
   frozen(loaded!.region);
   return new PeerClass(loaded!, environment(engine, transport));
+}
+
+/** Creates a peer as a store does at the first message for it: without a range, members, a log or any record. */
+export function createPeer(code: ModuleScope, engine: Engine, { id, regionEpoch, peers }: Region): Peer {
+  const { withStorage } = code.load('#cluster/store/disk/load-peers');
+  const { Peer: PeerClass } = code.load('#cluster/store/peer');
+  const persisted = {
+    region: frozen(unknownRegion(id, regionEpoch!)),
+    raftState: { hardState: { term: 0, vote: 0, commit: 0 }, lastIndex: 0, lastTerm: 0 },
+    applyState: { appliedIndex: 0, truncatedIndex: 0, truncatedTerm: 0 },
+  };
+  return new PeerClass({ ...withStorage(persisted, []), self: peers[0]! }, environment(engine, NO_TRANSPORT));
 }
 
 const NO_TRANSPORT: Transport = { send: () => undefined, sendSnapshot: () => Promise.resolve() };

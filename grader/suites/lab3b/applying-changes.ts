@@ -2,7 +2,7 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { awkwardRanges } from '#grader/scenarios/awkward-data';
 import { plainRegion } from '#grader/scenarios/describe';
 import { extremeTriples } from '#grader/scenarios/regions/extreme-bounds';
-import { EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
+import { CLUSTER_INPUTS, EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
 import { expectIndex } from '#grader/scenarios/store/applied-state';
 import { printRegion, readRegion } from '#grader/scenarios/store/read-disk';
 import { thesis } from '#grader/suites/references';
@@ -27,7 +27,7 @@ const PROPERTY = 'changing peers';
 
 export const applyingChanges = gradedTest('lab3b', 'apply-change-peer', {
   ...VARIED_DEFAULTS,
-  settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, MANY_ITEMS],
+  settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, MANY_ITEMS, CLUSTER_INPUTS],
   title:
     "A change of peers updates the region, its record and Raft's members together. The confVer grows, and the " +
     'version stays the same',
@@ -39,6 +39,7 @@ export const applyingChanges = gradedTest('lab3b', 'apply-change-peer', {
       await context.part(part);
     await context.partWith(EXTREME_KEYS, extremeKeys);
     await context.partWith(MANY_ITEMS, manyPeers);
+    await context.partWith(CLUSTER_INPUTS, behindSnapshot);
   },
 });
 
@@ -46,6 +47,8 @@ interface Case {
   readonly region: Region;
   readonly request: AdminRequest;
   readonly after: Region;
+  /** The members of a snapshot that has arrived during the round. Default: there is none. */
+  readonly laterMembers?: readonly number[];
 }
 
 function cases(region = makeRegion()): readonly Case[] {
@@ -93,6 +96,14 @@ async function manyPeers(context: ScenarioContext): Promise<void> {
     await expectChange(store, { region: withMore(region), request, after: withMore(after) });
 }
 
+/** The snapshot's members include the change, or a later change has replaced all other peers. */
+async function behindSnapshot(context: ScenarioContext): Promise<void> {
+  const store = await RegionStore.start(context);
+  for (const plain of cases().slice(0, 2))
+    for (const peers of [plain.after.peers, [peerOf(7, 1), peerOf(7, 5)]])
+      await expectChange(store, { ...plain, laterMembers: peers.map(({ id }) => store.values.id(id)) });
+}
+
 /** @param range replaces the range of the case, and gets no prefix */
 async function expectChange(
   store: RegionStore,
@@ -106,7 +117,13 @@ async function expectChange(
   ];
   const request = values.request(plain.request);
   const peer = await store.variedPeer(region);
-  const what = `The command to ${describeConfChange(changeOf(request))} was applied`;
+  let what = `The command to ${describeConfChange(changeOf(request))} was applied`;
+  if (plain.laterMembers !== undefined) {
+    peer.raft.follow(plain.laterMembers.at(-1)!, peer.raft.term);
+    peer.raft.members = plain.laterMembers;
+    peer.raft.hasNewerSnapshot = true;
+    what += ", after a newer snapshot had set Raft's members";
+  }
   const old = peer.region;
   const { batch, tree, response, finish } = store.apply(peer, request);
   expectWhole(old, [region, after], what);
