@@ -2,16 +2,32 @@ import { cover } from '#cluster/coverage';
 import { kvScan } from '#labs/lab4c/scan';
 import { compareBytes } from '#kit/bytes';
 import type { EngineIterator, EngineSnapshot, IteratorRange } from '#kit/engine';
+import { MAX_TRANSACTION_KEY_BYTES } from '#kit/limits';
 import { decodeUserKey, lockKey, nextUserKey } from '#kit/mvcc/keys';
 import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
 import type { StorageReader } from '#kit/storage';
 import type { ScanRequest, ScanResponse } from '#kit/wire/kvrpc';
+
+import { withReaders } from './wrap-readers';
 
 /** The number of write records after which a scan stops at the next key. A scan reads one or two for each key. */
 const RECORDS_MAX = 4_096;
 
 /** A value counts as one record for each of this many bytes, so a scan also stops after about 4 MiB. */
 const BYTES_PER_RECORD = 1_024;
+
+/**
+ * Runs `kvScan` with a start key that is not longer than a key can be. The page after a key of the maximum length
+ * starts with one more byte, so this function moves such a start to the next possible key.
+ */
+export function plainScan(store: MvccStore, request: ScanRequest): Promise<ScanResponse> {
+  // The handler may change its request, for example count the limit down.
+  if (request.startKey.length <= MAX_TRANSACTION_KEY_BYTES) return kvScan(store, { ...request });
+  const previous = request.startKey.subarray(0, MAX_TRANSACTION_KEY_BYTES);
+  const last = previous.findLastIndex((byte) => byte < 0xff);
+  if (last < 0) return Promise.resolve({ pairs: [] });
+  return kvScan(store, { ...request, startKey: previous.subarray(0, last + 1).with(last, previous[last]! + 1) });
+}
 
 /**
  * Runs `kvScan` with bounded work. `request.limit` counts only live keys, and any number of deleted keys can lie
@@ -23,13 +39,8 @@ export function boundedScan(
   request: ScanRequest,
   budget = new ScanBudget(request.startKey),
 ): Promise<ScanResponse> {
-  const metered: MvccStore = {
-    read: (version, run) =>
-      store.read(version, (transaction) => run({ ...transaction, reader: budget.meter(transaction.reader) })),
-    update: (version, keys, run) => store.update(version, keys, run),
-  };
-  // The handler may change its request, for example count the limit down.
-  return kvScan(metered, { ...request }).then((response) => {
+  const metered = withReaders(store, (reader) => budget.meter(reader));
+  return plainScan(metered, request).then((response) => {
     const { resumeKey } = budget;
     if (resumeKey === undefined) return response;
     // The handler may have seen later keys before the budget ran out, but not all of their records.

@@ -1,14 +1,13 @@
 import { cover } from '#cluster/coverage';
-import { kvScan } from '#labs/lab4c/scan';
 import { endingAt } from '#cluster/store/service/region-reader';
-import { AssertionError } from '#kit/assert';
 import { compareBytes } from '#kit/bytes';
 import type { EngineIterator, KeyRange, KeyValue } from '#kit/engine';
 import { decodeUserKey, lockKey, nextUserKey } from '#kit/mvcc/keys';
 import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 import type { KvPair } from '#kit/wire/kvrpc';
 
-import { ScanBudget, boundedScan } from './bounded-scan';
+import { ScanBudget, boundedScan, plainScan } from './bounded-scan';
+import { keptOpen } from './wrap-readers';
 
 /**
  * The number of keys in the first batch of a scan, and in the largest. Batches start small and grow, because many
@@ -71,7 +70,7 @@ async function lastPart(
   const record = await nthOf(versions, records).finally(() => versions.close());
   const boundary = record && decodeUserKey(record.key);
   const request = { startKey: boundary ?? start, limit: NO_LIMIT, version: transaction.startTimestamp };
-  const { pairs, resumeKey } = await (records === 1 ? kvScan : boundedScan)(onlyReading(transaction, end), request);
+  const { pairs, resumeKey } = await (records === 1 ? plainScan : boundedScan)(onlyReading(transaction, end), request);
   // The values are too large for one batch. The last keys must come first, so the scan begins again with fewer.
   if (resumeKey !== undefined && compareBytes(resumeKey, end) < 0) {
     cover('a batch of the coprocessor was repeated with fewer keys');
@@ -92,9 +91,8 @@ async function nthOf(entries: EngineIterator, count: number): Promise<KeyValue |
  * lab4 handler several times with the same snapshot.
  */
 function onlyReading(whole: MvccTransaction, end: Uint8Array): MvccStore {
-  const transaction = { ...whole, reader: endingAt(lockKey(end), whole.reader) };
-  const refuse = (): never => {
-    throw new AssertionError('a read writes');
-  };
-  return { read: (_, run) => run(transaction), update: refuse };
+  const reader = keptOpen(endingAt(lockKey(end), whole.reader));
+  const read: MvccStore['read'] = (startTimestamp, run) => run({ ...whole, reader, startTimestamp });
+  // The batch is that of the surrounding read, which fails if the handler adds to it.
+  return { read, update: (startTimestamp, _keys, run) => read(startTimestamp, run) };
 }

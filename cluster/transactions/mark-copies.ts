@@ -40,9 +40,10 @@ function markedWrite<Put extends { readonly value: Uint8Array }>(put: Put, origi
  * Wraps a region so that the `origin` of a lock is carried over to the commit record that replaces it. The handlers of
  * lab4 do not know this field. They read each lock before they commit it, so the wrapper observes these reads and needs
  * none of its own.
+ * @param marks collects the marked locks. All snapshots of a request share it, because a handler may read a lock in
+ *   one, and commit it in a later one
  */
-export function keepMarks(region: OpenRegion): OpenRegion {
-  const marks = new Map<string, Lock>();
+export function keepMarks(region: OpenRegion, marks: Map<string, Lock>): OpenRegion {
   const see = (key: Uint8Array, value: Uint8Array | undefined): void => {
     if (value !== undefined && hasOrigin(value)) marks.set(toHex(key), decodeLock(value));
   };

@@ -5,11 +5,14 @@
  */
 import { cover } from '#cluster/coverage';
 import { MORE_LOCKS } from '#cluster/services/store-methods';
-import type { EngineSnapshot } from '#kit/engine';
+import { keyId } from '#kit/bytes';
+import type { EngineSnapshot, KeyValue } from '#kit/engine';
 import { decodeLock } from '#kit/mvcc/lock';
 import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
 import { KeyError, type ResolveLockRequest, type ResolveLockResponse } from '#kit/wire/kvrpc';
 import { kvResolveLock } from '#labs/lab4c/resolve-lock';
+
+import { withReaders } from './wrap-readers';
 
 /** The size of one batch: about 2,500 keys of 20 bytes. */
 const PART_BYTES_MAX = 512 * 1024;
@@ -19,39 +22,47 @@ const ROLLBACK_BYTES = 128;
 
 /** @returns a `retryable` error if locks of the transaction remain in the region */
 export async function resolveInParts(store: MvccStore, request: ResolveLockRequest): Promise<ResolveLockResponse> {
-  let hasMore = false;
-  const limited = (reader: EngineSnapshot): EngineSnapshot =>
-    withFirstLocks(reader, request.startVersion, () => (hasMore = true));
-  const response = await kvResolveLock(
-    {
-      read: (version, run) =>
-        store.read(version, (transaction) => run({ ...transaction, reader: limited(transaction.reader) })),
-      update: (version, keys, run) => store.update(version, keys, run),
-    },
-    request,
-  );
-  if (!hasMore || response.error !== undefined) return response;
+  const part = new Part(request.startVersion);
+  const limited = withReaders(store, (reader) => withFirstLocks(reader, part));
+  const response = await kvResolveLock(limited, request);
+  if (!part.hasMore || response.error !== undefined) return response;
   cover('the locks of a transaction were resolved in parts');
   return { error: KeyError.create({ retryable: MORE_LOCKS }) };
 }
 
-/** A snapshot whose locks end when those of the transaction would fill a batch. Then it calls `onLimit`. */
-function withFirstLocks(reader: EngineSnapshot, startVersion: bigint, onLimit: () => void): EngineSnapshot {
+/** The locks that one request resolves. All iterators of the handler share it, so they agree on these locks. */
+class Part {
+  private readonly keys = new Set<string>();
+  private bytes = 0;
+
+  constructor(private readonly startVersion: bigint) {}
+
+  get hasMore(): boolean {
+    return this.bytes > PART_BYTES_MAX;
+  }
+
+  /** Adds a lock if it is the transaction's. Returns false if there is no room for it. */
+  admit({ key, value }: KeyValue): boolean {
+    if (decodeLock(value).startTimestamp !== this.startVersion || this.keys.has(keyId(key))) return true;
+    this.bytes += 3 * key.length + ROLLBACK_BYTES;
+    if (this.hasMore) return false;
+    this.keys.add(keyId(key));
+    return true;
+  }
+}
+
+/** A snapshot whose locks end when those of the transaction would fill a batch. */
+function withFirstLocks(reader: EngineSnapshot, part: Part): EngineSnapshot {
   return {
     get: (cf, key) => reader.get(cf, key),
     close: () => reader.close(),
     iterator(cf, range) {
       const entries = reader.iterator(cf, range);
       if (cf !== 'lock') return entries;
-      let bytes = 0;
       return {
         async next() {
           const entry = await entries.next();
-          if (entry !== undefined && decodeLock(entry.value).startTimestamp === startVersion)
-            bytes += 3 * entry.key.length + ROLLBACK_BYTES;
-          if (bytes <= PART_BYTES_MAX) return entry;
-          onLimit();
-          return undefined;
+          return entry !== undefined && part.admit(entry) ? entry : undefined;
         },
         close: () => entries.close(),
       };
