@@ -17,12 +17,12 @@ export function committedPut(key: Data, value: Data, start: bigint, commit: bigi
 }
 
 /** A record of the column family `write`. */
-export function committed(key: Data, kind: WriteKind, start: bigint, commit: bigint): WriteOperation {
+export function committed(key: Data, kind: WriteKind, start: bigint, commit: bigint, origin?: number): WriteOperation {
   return {
     type: 'put',
     cf: 'write',
     key: versionKey(dataBytes(key), commit),
-    value: encodeWrite({ kind, startTimestamp: start }),
+    value: encodeWrite({ kind, startTimestamp: start, origin }),
   };
 }
 

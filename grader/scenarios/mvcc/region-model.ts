@@ -29,8 +29,8 @@ export const EMPTY_REGION: RegionModel = { locks: [], writes: [], values: [] };
 export function recordsOf({ locks, writes, values }: RegionModel): WriteBatch {
   return [
     ...locks.map(({ key, ...lock }) => lockedBy(key, lock.startTimestamp, lock)),
-    ...writes.map(({ key, kind, startTimestamp, commitTimestamp }) =>
-      committed(key, kind, startTimestamp, commitTimestamp),
+    ...writes.map(({ key, kind, startTimestamp, commitTimestamp, origin }) =>
+      committed(key, kind, startTimestamp, commitTimestamp, origin),
     ),
     ...values.map(({ key, value, startTimestamp }) => storedValue(key, value, startTimestamp)),
   ];

@@ -1,5 +1,5 @@
 /** The settings of the tests that call a solution on one region, and the data that follow from them. */
-import { KEY_PREFIX, VALUE_PREFIX, withPrefix } from '#grader/scenarios/settings';
+import { CLUSTER_INPUTS, KEY_PREFIX, VALUE_PREFIX, withPrefix } from '#grader/scenarios/settings';
 import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Setting } from '#harness/scenario/settings';
@@ -48,6 +48,10 @@ const NOT_UTF8 = Uint8Array.of(0xff, 0x00, 0x80);
 /** Turns the short keys and small numbers of a test into those of this run. Their order stays the same. */
 export class RunData {
   constructor(private readonly context: ScenarioContext) {}
+
+  get hasClusterInputs(): boolean {
+    return this.context.setting(CLUSTER_INPUTS);
+  }
 
   key(key: Data): Uint8Array {
     return withPrefix(this.context, KEY_PREFIX, this.bytes(key));

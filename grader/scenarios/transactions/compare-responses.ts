@@ -21,6 +21,8 @@ export function errorFields({ locked, conflict, abort, retryable }: KeyError): o
       lockVersion: locked.lockVersion,
       primaryLock: locked.primaryLock,
       lockTtl: locked.lockTtl,
+      useAsyncCommit: Boolean(locked.useAsyncCommit),
+      ...(locked.useAsyncCommit && { minCommitTs: locked.minCommitTs, secondaries: locked.secondaries }),
     },
     conflict: conflict && { conflictTs: conflict.conflictTs },
     abort: Boolean(abort),

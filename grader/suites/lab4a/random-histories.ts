@@ -5,6 +5,7 @@
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
+import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
@@ -49,7 +50,7 @@ export const randomHistories = gradedTest('lab4a', 'random-histories', {
   title: 'After random transactions, every function returns the same result as a simple model',
   points: 2,
   seeds: 20,
-  settings: [...DATA_SETTINGS_WITH_ZERO_TTL, UNFINISHED_TRANSACTIONS],
+  settings: [...DATA_SETTINGS_WITH_ZERO_TTL, UNFINISHED_TRANSACTIONS, CLUSTER_INPUTS],
   recordsName: true,
   coveragePoints: ['a rollback between two commits', 'a key with five versions', 'timestamps beyond 2^53'],
   references: percolator('section 2.2'),

@@ -17,6 +17,7 @@ import {
 import { DATA_SETTINGS_WITH_ZERO_TTL, RunData, UNFINISHED_TRANSACTIONS } from '#grader/scenarios/mvcc/settings';
 import { LARGE } from '#grader/scenarios/mvcc/timestamps';
 import { unfinishedTransactions } from '#grader/scenarios/mvcc/unfinished-transactions';
+import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
@@ -27,7 +28,7 @@ import type { KeyError } from '#kit/wire/kvrpc';
 
 import { type AnyRequest, type Executed, executeOnModel } from '#grader/scenarios/transactions/any-request';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
-import { getAt } from '#grader/scenarios/transactions/requests';
+import { commitOf, getAt, prewriteOf, put } from '#grader/scenarios/transactions/requests';
 import { RandomTransactions } from './random-transactions';
 
 const REQUESTS = purpose('random requests');
@@ -55,7 +56,7 @@ export const randomRequests = gradedTest('lab4b', 'random-requests', {
   title: 'Random requests have the same results as in a simple model of Percolator. Some requests are repeated or late',
   points: 2,
   seeds: 30,
-  settings: [...DATA_SETTINGS_WITH_ZERO_TTL, UNFINISHED_TRANSACTIONS],
+  settings: [...DATA_SETTINGS_WITH_ZERO_TTL, UNFINISHED_TRANSACTIONS, CLUSTER_INPUTS],
   recordsName: true,
   coveragePoints: ['a read of a locked key', 'a write conflict', 'a prewrite after the rollback', 'a repeated commit'],
   references: percolator('figure 6'),
@@ -71,18 +72,32 @@ export const randomRequests = gradedTest('lab4b', 'random-requests', {
   },
 });
 
-/** Reads every key, because a random read rarely meets a lock whose transaction has ended on the next key. */
+/**
+ * Reads every key, because a random read rarely meets a lock whose transaction has ended on the next key.
+ * Then sends prewrites and a commit to the locks of async commit.
+ */
 async function readUnfinished(context: ScenarioContext): Promise<void> {
   const data = new RunData(context);
   const keys = NEIGHBOURS.map((key) => data.key(key));
-  const { model, timestamps } = unfinishedTransactions(data, new Draws(context, REQUESTS, 2), keys);
+  const { model, timestamps, asyncLocks } = unfinishedTransactions(data, new Draws(context, REQUESTS, 2), keys);
   const region = await CheckedRegion.start(context, recordsOf(model));
-  const disk = MemTree.empty().apply(recordsOf(model));
-  for (const key of context.inputs.some('neighbouring keys', keys)) {
-    const request: AnyRequest = { kind: 'get', request: getAt(timestamps.at(-1)!, key) };
-    const expected = executeOnModel(model, request);
-    await region.expect(request, { response: expected.answer, disk, property: propertyOf(model, request, expected) });
+  const now = timestamps.at(-1)!;
+  for (const key of context.inputs.some('neighbouring keys', keys))
+    await expectAsModel(region, model, { kind: 'get', request: getAt(now, key) });
+  for (const { key, request } of asyncLocks) {
+    await expectAsModel(region, model, { kind: 'prewrite', request: prewriteOf(now, [put(key, 'later')]) });
+    await expectAsModel(region, model, { kind: 'prewrite', request });
   }
+  const committing = asyncLocks.find(({ commitVersion }) => commitVersion > 0n);
+  if (committing === undefined) return;
+  const { key, request, commitVersion } = committing;
+  await expectAsModel(region, model, { kind: 'commit', request: commitOf(request.startVersion, commitVersion, key) });
+}
+
+async function expectAsModel(region: CheckedRegion, model: RegionModel, request: AnyRequest): Promise<void> {
+  const expected = executeOnModel(model, request);
+  const disk = expected.region === model ? region.disk : MemTree.empty().apply(recordsOf(expected.region));
+  await region.expect(request, { response: expected.answer, disk, property: propertyOf(model, request, expected) });
 }
 
 /** Each transaction has all keys, and each of its requests names some of them. */
