@@ -5,7 +5,7 @@
  * gets a snapshot of the region. `RegionAccess` executes these commands; the services for transactions use it too.
  */
 import { rawDelete, rawGet, rawPut, rawScan } from '#labs/lab1/raw-api';
-import { EMPTY_BYTES, compareBytes, printBytes } from '#kit/bytes';
+import { EMPTY_BYTES, compareBytes, copyBytes, printBytes } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
 import { TypeKVError, errorText } from '#kit/errors';
 import type { Storage, StorageReader } from '#kit/storage';
@@ -94,14 +94,18 @@ export class KvService {
   }
 
   private writing<Response extends { error: string }>(
-    { context, key }: RawDeleteRequest,
+    { context, key, value }: RawDeleteRequest & Partial<RawPutRequest>,
     write: (storage: Storage) => Promise<Response>,
     caller?: Caller,
   ): Promise<Response> {
     if (this.end !== undefined && compareBytes(key, this.end) >= 0)
       return Promise.resolve({ error: errorText(notRaw(this.end)) } as Response);
     const header = this.regions.headerOf(context, key);
-    const storage = new RegionStorage((batch) => this.regions.write(header, batch, { caller }), undefined);
+    // The handler may reuse its own buffers while the write waits in a queue. Nobody changes those of the request.
+    const keep = (bytes: Uint8Array): Uint8Array => (bytes === key || bytes === value ? bytes : copyBytes(bytes));
+    const replicate = (batch: WriteBatch): Promise<void> =>
+      this.regions.write(header, mapBytes(batch, keep), { caller });
+    const storage = new RegionStorage(replicate, undefined);
     return orRefused(
       () => write(storage),
       (regionError) => ({ regionError: this.withRegionOfKey(regionError, key), error: '' }) as unknown as Response,
@@ -144,6 +148,13 @@ export class KvService {
     if (region === undefined || named.some(({ id }) => id === region.id)) return error;
     return { ...error, epochNotMatch: { currentRegions: [...named, region] } };
   }
+}
+
+function mapBytes(batch: WriteBatch, map: (bytes: Uint8Array) => Uint8Array): WriteBatch {
+  return batch.map((operation) => {
+    const key = map(operation.key);
+    return operation.type === 'put' ? { ...operation, key, value: map(operation.value) } : { ...operation, key };
+  });
 }
 
 function notRaw(end: Uint8Array): TypeKVError {
