@@ -25,7 +25,6 @@ export const completeAnswers = gradedTest('lab2b', 'complete-answers', {
   title:
     'An answer has the term of its entry, and one response per request. Only the answer to a read comes with a reader',
   points: 1,
-  seeds: 3,
   settings: [...FIELD_SETTINGS, CLUSTER_INPUTS],
   references: paper('section 8'),
   docsAnchor: 'requests',
