@@ -365,3 +365,14 @@ test('an expedited rejection does not count as a heartbeat response', () => {
   leader.stepExpedited(from(3, MessageType.MsgAppendResponse, { reject: true }));
   expect(leader.inspect().progress.get(3)!.active).toBe(false);
 });
+
+test('a follower drops an append that conflicts with a learned commit, even after it has discarded the entry', () => {
+  const config = { id: 1, members: [1, 2, 3], electionTicks: 10, heartbeatTicks: 1, random: () => 0 };
+  const storage = new MemoryRaftStorage();
+  storage.reset(2, 1, config.members);
+  storage.setHardState({ term: 1, vote: 0, commit: 2 });
+  const follower = new RaftNode({ ...config, changesMembers: true }, storage);
+  const entries = [makeEntry(2, 2), makeEntry(2, 3)];
+  follower.step(from(2, MessageType.MsgAppend, { term: 2, index: 1, logTerm: 1, entries }));
+  expect([follower.status().lastIndex, follower.inspect().messages]).toEqual([2, []]);
+});

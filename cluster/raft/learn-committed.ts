@@ -23,5 +23,5 @@ export function conflictsWithCommitted({ log }: RaftState, { msgType, index, log
   if (msgType !== MessageType.MsgAppend || index >= log.committed) return false;
   // By Log Matching, it is enough to compare the last committed entry that the append has.
   const last = entries.findLast((entry) => entry.index <= log.committed) ?? { index, term: logTerm };
-  return last.index > log.snapshotIndex && termAt(log, last.index) !== last.term;
+  return last.index >= log.snapshotIndex && termAt(log, last.index) !== last.term;
 }
