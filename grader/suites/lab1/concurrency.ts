@@ -1,19 +1,17 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { KEY_PREFIX, VALUE_PREFIX, withPrefix } from '#grader/scenarios/settings';
-import {
-  type KeyValueMapInput,
-  type KeyValueMapOutput,
-  keyValueMapModel,
-} from '#harness/checkers/linearizability/models/key-value-map';
+import { keyValueMapModel } from '#harness/checkers/linearizability/models/key-value-map';
 import { chooseBetween, purpose } from '#harness/simulation/choices/choices';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { checkLinearizable } from '#harness/scenario/check-linearizable';
 import { History } from '#harness/scenario/history';
-import type { CallEnd } from '#harness/trace/vocabulary';
 import { bytesOf } from '#kit/bytes';
 
 import { SimulatedRawClient } from '#grader/scenarios/store/simulated-raw-client';
 import { type RawStore, rawStore } from '#grader/scenarios/store/raw-store';
+
+import { HELD_REQUEST, holdRequests } from './held-requests';
+import { type MapHistory, type MapRequest, sendRequest } from './map-requests';
 
 const KEY = purpose('concurrency: key');
 const WHAT = purpose('concurrency: what to do');
@@ -31,10 +29,14 @@ export const concurrentRequests = gradedTest('lab1', 'concurrent-requests', {
   title: 'Concurrent requests (put, delete, get and scan) are linearizable',
   points: 7,
   seeds: 100,
+  settings: [HELD_REQUEST],
   faults: ['slow disk'],
   references: LINEARIZABILITY,
   docsAnchor: 'linearizability',
-  run: (context) => runClients(context),
+  async run(context) {
+    await context.part(runClients);
+    await holdRequests(context);
+  },
 });
 
 export const concurrentRequestsInCrashes = gradedTest('lab1', 'concurrent-requests-in-crashes', {
@@ -48,8 +50,6 @@ export const concurrentRequestsInCrashes = gradedTest('lab1', 'concurrent-reques
   docsAnchor: 'linearizability',
   run: (context) => runClients(context),
 });
-
-type MapHistory = History<KeyValueMapInput, KeyValueMapOutput>;
 
 async function runClients(context: ScenarioContext): Promise<void> {
   const store = rawStore(context);
@@ -68,51 +68,11 @@ async function runClient(context: ScenarioContext, store: RawStore, history: Map
     const key = withPrefix(context, KEY_PREFIX, bytesOf(KEYS[choices.choose(KEY, client.id, i, KEYS.length)]!));
     const value = withPrefix(context, VALUE_PREFIX, bytesOf(`${client.id}.${i}`));
     const limit = chooseBetween(choices, LIMIT, client.id, i, 1, 4);
-    const what = choices.choose(WHAT, client.id, i, 6);
-    const outcome = await request(client, history, what, { key, limit, value });
+    const put: MapRequest = { kind: 'put', key, value };
+    const scan: MapRequest = { kind: 'scan', start: key, limit };
+    const requests: MapRequest[] = [put, put, { kind: 'delete', key }, { kind: 'get', key }, scan, scan];
+    const outcome = await sendRequest(client, history, requests[choices.choose(WHAT, client.id, i, requests.length)]!);
     if (outcome === 'unknown') context.cover('an outcome was unknown');
     await context.simulation.sleep(chooseBetween(choices, PAUSE, client.id, i, 0, 2));
   }
-}
-
-interface Drawn {
-  readonly key: Uint8Array;
-  readonly value: Uint8Array;
-  readonly limit: number;
-}
-
-/** Sends one request and records it in the history. */
-async function request(
-  client: SimulatedRawClient,
-  history: MapHistory,
-  what: number,
-  { key, value, limit }: Drawn,
-): Promise<CallEnd | 'skipped'> {
-  if (what <= 1)
-    return history.record(
-      client.id,
-      { kind: 'put', key, value },
-      () => client.put(key, value),
-      () => ({}),
-    );
-  if (what === 2)
-    return history.record(
-      client.id,
-      { kind: 'delete', key },
-      () => client.delete(key),
-      () => ({}),
-    );
-  if (what === 3)
-    return history.record(
-      client.id,
-      { kind: 'get', key },
-      () => client.get(key),
-      (found) => ({ value: found }),
-    );
-  return history.record(
-    client.id,
-    { kind: 'scan', start: key, limit },
-    () => client.scan(key, limit),
-    (entries) => ({ entries }),
-  );
 }

@@ -1,0 +1,157 @@
+/**
+ * Goal: a request that shares the work of another one is still linearizable. Method: the engine holds one request,
+ * while equal and conflicting requests arrive. Random clients rarely do this, so the test enumerates the cases.
+ */
+import { copyOperation } from '#grader/contracts/lab1/operations';
+import { type RawStore, makeRawNode, rawService } from '#grader/scenarios/store/raw-store';
+import { SimulatedRawClient } from '#grader/scenarios/store/simulated-raw-client';
+import { keyValueMapModel } from '#harness/checkers/linearizability/models/key-value-map';
+import { checkLinearizable } from '#harness/scenario/check-linearizable';
+import type { ScenarioContext } from '#harness/scenario/context';
+import { History } from '#harness/scenario/history';
+import type { Setting } from '#harness/scenario/settings';
+import { bytesOf } from '#kit/bytes';
+import type { Engine, EngineSnapshot } from '#kit/engine';
+
+import { type MapHistory, type MapRequest, sendRequest } from './map-requests';
+
+const KEY = bytesOf('x');
+const GET: MapRequest = { kind: 'get', key: KEY };
+const SCAN: MapRequest = { kind: 'scan', start: KEY, limit: 2 };
+const DELETE: MapRequest = { kind: 'delete', key: KEY };
+const put = (value: string): MapRequest => ({ kind: 'put', key: KEY, value: bytesOf(value) });
+
+/** The engine can hold the result of a read, a batch before it takes effect, or the completion of its write. */
+type Point = 'read' | 'sync' | 'completion';
+
+const DESCRIPTIONS: Readonly<Record<Point, string>> = {
+  read: 'The test holds the result of a read of the engine',
+  sync: 'The test holds a write of the engine before it takes effect',
+  completion: 'The test holds a write of the engine after it has taken effect',
+};
+
+/** Replay files contain positions in these two lists, so add new items only at the end. */
+const HOLDS: readonly (readonly [MapRequest, Point])[] = [
+  [GET, 'read'],
+  [SCAN, 'read'],
+  [put('1'), 'sync'],
+  [put('1'), 'completion'],
+  [DELETE, 'sync'],
+  [DELETE, 'completion'],
+];
+const WRITES = [put('1'), put('2'), DELETE];
+const MEANWHILE = [[], ...WRITES.flatMap((first) => [[first], ...WRITES.map((second) => [first, second])])];
+
+export const HELD_REQUEST: Setting<number> = {
+  name: 'heldRequest',
+  meaning: 'The number of a request that the engine holds while others arrive. 0 means none.',
+  default: 0,
+  // A case has no random choices that matter, so few seeds need to repeat it.
+  values: [...HOLDS.map((_, i) => i + 1), ...Array<number>(24).fill(0)],
+};
+
+/** A request may wait for the held one. The next request is sent after this time, which is longer than any answer. */
+const PATIENCE_MS = 50;
+
+export async function holdRequests(context: ScenarioContext): Promise<void> {
+  for (const before of [[put('2')], []])
+    for (const meanwhile of MEANWHILE) await context.partWith(HELD_REQUEST, () => runCase(context, before, meanwhile));
+}
+
+async function runCase(
+  context: ScenarioContext,
+  before: readonly MapRequest[],
+  meanwhile: readonly MapRequest[],
+): Promise<void> {
+  const { simulation } = context;
+  const [held, point] = HOLDS[context.setting(HELD_REQUEST) - 1]!;
+  let release = (): void => undefined;
+  let holdsAt: Point | undefined;
+  const pass = async (reached: Point): Promise<void> => {
+    if (reached !== holdsAt) return;
+    holdsAt = undefined;
+    simulation.note(store.actor, 'call', () => ({ what: DESCRIPTIONS[point], isSentence: true }));
+    await new Promise<void>((resolve) => (release = resolve));
+  };
+  const store = context.store(async ({ engine }, code) => {
+    const node = makeRawNode(code, withHolds(engine, pass));
+    await node.start();
+    return rawService(node);
+  });
+  await store.start();
+
+  const [clients, ofOtherFamily] = [new Clients(context, store, ''), new Clients(context, store, 'lock')];
+  await clients.send(...before);
+  holdsAt = point;
+  await clients.send(held);
+  holdsAt = undefined;
+  if (meanwhile.length === 0) await ofOtherFamily.send(held, GET);
+  await clients.send(...meanwhile, GET, SCAN);
+  release();
+  await clients.check();
+  await ofOtherFamily.check();
+
+  // What the code has remembered of the overlapping requests can be out of date, so repeat the overwritten one.
+  await clients.send(GET, SCAN, point === 'sync' ? (meanwhile.at(-1) ?? held) : held, GET);
+  await clients.check();
+  if (meanwhile.length === 0) await ofOtherFamily.send(GET);
+  await ofOtherFamily.check();
+}
+
+/** The clients of one column family. While one of them waits, another one sends the next request. */
+class Clients {
+  private readonly history: MapHistory;
+  private readonly answers: Promise<unknown>[] = [];
+  private readonly idle: SimulatedRawClient[] = [];
+
+  constructor(
+    private readonly context: ScenarioContext,
+    private readonly store: RawStore,
+    private readonly cf: string,
+  ) {
+    this.history = new History(context, keyValueMapModel);
+  }
+
+  async send(...requests: readonly MapRequest[]): Promise<void> {
+    const { context, idle } = this;
+    for (const request of requests) {
+      const client = idle.pop() ?? new SimulatedRawClient(context.client(), this.store);
+      const answer = sendRequest(client, this.history, request, this.cf).then(() => idle.push(client));
+      this.answers.push(answer);
+      await Promise.race([answer, context.simulation.sleep(PATIENCE_MS)]);
+    }
+  }
+
+  /** Waits for all answers, and checks them. */
+  async check(): Promise<void> {
+    this.context.describe = () => this.history.print();
+    await Promise.all(this.answers);
+    checkLinearizable(keyValueMapModel, this.history);
+  }
+}
+
+/** An engine that awaits `pass` at each point at which a real one can be slow. */
+function withHolds(engine: Engine, pass: (point: Point) => Promise<void>): Engine {
+  const held = async <Result>(reading: Promise<Result>): Promise<Result> => reading.finally(() => pass('read'));
+  return Object.freeze<Engine>({
+    ...engine,
+    async write(batch, options) {
+      // The caller may reuse its buffers at once.
+      const copy = batch.map(copyOperation);
+      await pass('sync');
+      await engine.write(copy, options);
+      await pass('completion');
+    },
+    snapshot() {
+      const reader = engine.snapshot();
+      return Object.freeze<EngineSnapshot>({
+        get: (cf, key) => held(reader.get(cf, key)),
+        iterator(cf, range) {
+          const entries = reader.iterator(cf, range);
+          return Object.freeze({ next: () => held(entries.next()), close: () => entries.close() });
+        },
+        close: () => reader.close(),
+      });
+    },
+  });
+}
