@@ -1,5 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
+import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { deposed } from '#grader/scenarios/design/deposed';
 import { halfWritten } from '#grader/scenarios/design/half-written';
 import { lateAnswers, lateCopy, noChange } from '#grader/scenarios/design/late-messages';
@@ -219,6 +220,7 @@ export const tests: readonly GradedTest[] = [
     title: 'A value that a read has found on a minority is not lost',
     points: 2,
     seeds: 4,
+    settings: [CLUSTER_INPUTS],
     docsAnchor: 'linearizability',
     run: halfWritten,
   }),
