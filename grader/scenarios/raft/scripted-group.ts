@@ -193,23 +193,21 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
   /** Only messages among `ids` are delivered from now on. */
   connectOnly(...ids: readonly number[]): void {
     this.isDropped = ({ from, to }) => !ids.includes(from) || !ids.includes(to);
-    this.noteNetwork(() =>
-      ids.length > 1 ? `only ${namesOf(ids)} can reach each other` : 'no node can reach another',
-    );
+    this.noteFault(() => (ids.length > 1 ? `only ${namesOf(ids)} can reach each other` : 'no node can reach another'));
   }
 
   /** From now on, messages to and from `ids` are dropped. */
   isolate(...ids: readonly number[]): void {
     this.isDropped = ({ from, to }) => ids.includes(from) || ids.includes(to);
-    this.noteNetwork(() => `${namesOf(ids)} ${ids.length > 1 ? 'are' : 'is'} cut off`);
+    this.noteFault(() => `${namesOf(ids)} ${ids.length > 1 ? 'are' : 'is'} cut off`);
   }
 
   heal(): void {
     this.isDropped = () => false;
-    this.noteNetwork(() => 'all nodes can reach each other');
+    this.noteFault(() => 'all nodes can reach each other');
   }
 
-  private noteNetwork(what: () => string): void {
+  protected noteFault(what: () => string): void {
     this.context.simulation.note(SIMULATION_ACTOR, 'fault', () => ({ what: what() }));
   }
 
@@ -224,14 +222,15 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
     this.act(to, (node) => node.step(copyOf(message)));
   }
 
-  /** Delivers all messages and the responses to them, until no message is in flight. */
-  async settle(): Promise<void> {
+  /** Delivers all messages and the responses to them, until no message is in flight, or until `isDone`. */
+  async settle(isDone?: () => boolean): Promise<void> {
     const before = this.sent.length;
     for (let round = 0; this.inFlight.length > 0; round++) {
       await this.context.simulation.sleep(1);
       for (let left = this.inFlight.length; left > 0; left--) {
         this.deliver();
         this.checkEnds(round, before);
+        if (isDone?.()) return;
       }
     }
   }
@@ -397,7 +396,7 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
   }
 
   /** Records the status of a node if it has changed. */
-  private show(id: number): void {
+  protected show(id: number): void {
     const { role, term, vote, leader, commit, applied, lastIndex } = this.status(id);
     const data = { role, term, vote, leader, commit, applied, lastIndex };
     const text = JSON.stringify(data);

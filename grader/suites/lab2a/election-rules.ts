@@ -7,6 +7,7 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
 import { APPEND_LIMITS, INDEX_OFFSET, TERM_OFFSET, TIMEOUTS } from '#grader/scenarios/raft/election-settings';
 import { answersOldRequest } from '#grader/scenarios/raft/old-requests';
+import { returningLeaders } from '#grader/scenarios/raft/returning-leaders';
 import { CLUSTER_INPUTS, ID_OFFSET } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import { equalValues, printBoth } from '#harness/checkers/difference';
@@ -76,6 +77,7 @@ export const electionRules = gradedTest('lab2aa', 'election-rules', {
   async run(context) {
     for (const role of ROLES) await context.part(() => randomInputs(context, role));
     for (const situation of SITUATIONS) await context.partWith(CLUSTER_INPUTS, () => clusterInputs(context, situation));
+    await returningLeaders(context, 'lab2aa', { sizes: [3, 2], rounds: 6 });
   },
 });
 

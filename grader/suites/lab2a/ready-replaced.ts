@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { returningLeaders } from '#grader/scenarios/raft/returning-leaders';
 import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { check } from '#harness/scenario/check';
 
@@ -22,6 +23,7 @@ export const changesBeforeAdvance = gradedTest('lab2ac', 'changes-between-ready-
     checkLongReady(await ScriptedNode.start(context));
     await randomReadies(context);
     await context.partWith(CLUSTER_INPUTS, readiesOfNonMembers);
+    await returningLeaders(context, 'lab2ac', { sizes: [3], rounds: 6 });
   },
 });
 

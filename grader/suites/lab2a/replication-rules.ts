@@ -5,6 +5,7 @@
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
+import { returningLeaders } from '#grader/scenarios/raft/returning-leaders';
 import { APPEND_BYTES, CLUSTER_INPUTS, HEARTBEAT_INTERVAL, INFLIGHT_APPENDS } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import { equalValues } from '#harness/checkers/difference';
@@ -47,6 +48,7 @@ export const replicationRules = gradedTest('lab2ab', 'replication-rules', {
     for (const _ of draws.steps('inputs', STEPS, STRIDE)) run.step();
     await run.converge();
     await context.partWith(CLUSTER_INPUTS, clusterInputs);
+    await returningLeaders(context, 'lab2ab', { sizes: [5, 2], rounds: 6 });
   },
 });
 

@@ -1,5 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
-import { ID_OFFSET } from '#grader/scenarios/settings';
+import { CLUSTER_INPUTS, ID_OFFSET } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -19,7 +19,7 @@ export const adding = gradedTest('lab3a', 'add-member', {
     'A new member counts for majorities only after the change is applied. It starts as active, with no ' +
     'acknowledged entries',
   points: 2,
-  settings: [...GROUP_SETTINGS, ID_OFFSET],
+  settings: [...GROUP_SETTINGS, ID_OFFSET, CLUSTER_INPUTS],
   references: paper('section 6'),
   docsAnchor: 'applying-a-change',
   async run(context) {
@@ -34,6 +34,8 @@ export const adding = gradedTest('lab3a', 'add-member', {
     ])
       await context.part(part);
     await context.partWith(ID_OFFSET, addsLargeIds);
+    await context.partWith(CLUSTER_INPUTS, memberReturns);
+    await context.partWith(CLUSTER_INPUTS, sameChangeAfterSnapshot);
   },
 });
 
@@ -192,4 +194,37 @@ async function sameChangeTwice(context: ScenarioContext): Promise<void> {
       'The addition of node 3 was applied a second time. ' +
       `Expected that all members match to ${match} as before, found ${found}.`,
   );
+}
+
+/** The leader knows nothing about the log of a member that returns, whatever the member has acknowledged before. */
+async function memberReturns(context: ScenarioContext): Promise<void> {
+  const group = await MemberGroup.led(context, { founders: [1, 2, 3] });
+  group.removeMember(1, 3);
+  await catchUp(group, 1);
+  group.isolate(3);
+  group.addMember(1, 3);
+  await group.settle();
+  const match = group.driver(1).node.inspect().progress.get(3)?.match;
+  check(
+    match === 0,
+    PROPERTY,
+    () => `Node 3 was removed and added again, and has not responded since. Expected match 0 for it, found ${match}.`,
+    () => ({ actors: ['node 1'] }),
+  );
+}
+
+/** Node 2 learns of a removal only from a snapshot, so it applies the same addition twice in a row. */
+async function sameChangeAfterSnapshot(context: ScenarioContext): Promise<void> {
+  const group = await MemberGroup.led(context, { founders: [1, 2, 3], newPeers: [4] });
+  group.addMember(1, 4);
+  await catchUp(group, 1);
+  group.isolate(2);
+  group.removeMember(1, 4);
+  await catchUp(group, 1);
+  group.compact(1);
+  group.heal();
+  await catchUp(group, 1);
+  group.addMember(1, 4);
+  await catchUp(group, 1);
+  group.expectMembers(2, [1, 2, 3, 4], PROPERTY, 'Node 4 was added, removed by a snapshot, and added again');
 }

@@ -1,6 +1,7 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { APPEND_LIMITS } from '#grader/scenarios/raft/election-settings';
-import { MANY_ITEMS } from '#grader/scenarios/settings';
+import { returningLeaders } from '#grader/scenarios/raft/returning-leaders';
+import { CLUSTER_INPUTS, MANY_ITEMS } from '#grader/scenarios/settings';
 import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { thesis } from '#grader/suites/references';
 import { equalValues } from '#harness/checkers/difference';
@@ -15,6 +16,7 @@ import { ConfChange, type Entry, EntryType, MessageType } from '#kit/wire/raft';
 import { findsChangeInHugeLog } from './extremes';
 import { addNode, foundersStorage, logStart } from '#grader/scenarios/raft/changes';
 import { MemberNode } from './member-node';
+import { afterReplacedEntries } from './replaced-entries';
 import { OFFSETS } from './settings';
 
 const PROPERTY = 'campaigns of members';
@@ -24,7 +26,7 @@ export const campaignAfterApplying = gradedTest('lab3a', 'campaign-after-applyin
     'A node applies all committed changes before it starts an election. It then uses the new list of members to ' +
     'ask for votes',
   points: 2,
-  settings: [...OFFSETS, ...APPEND_LIMITS, MANY_ITEMS],
+  settings: [...OFFSETS, ...APPEND_LIMITS, MANY_ITEMS, CLUSTER_INPUTS],
   references: thesis('section 4.1'),
   docsAnchor: 'elections-after-a-change',
   recordsName: true,
@@ -37,6 +39,8 @@ export const campaignAfterApplying = gradedTest('lab3a', 'campaign-after-applyin
     await context.part(timerRestarts);
     await context.part(commitComesWithNextChange);
     await context.partWith(MANY_ITEMS, findsChangeInHugeLog);
+    await afterReplacedEntries(context, waitsForReplacement);
+    await returningLeaders(context, 'lab3a', { sizes: [5, 3, 2], rounds: 15 });
   },
 });
 
@@ -90,6 +94,13 @@ async function waitsForChange(
       `4${trigger === timeoutNow ? ', and received a MsgTimeoutNow' : ''}`,
     ignoring,
   );
+}
+
+function waitsForReplacement(node: MemberNode, index: number): void {
+  const { term } = node.status;
+  node.step(MessageType.MsgHeartbeat, 3, { term, commit: index });
+  campaign(node);
+  expectNoElection(node, term, `A change has replaced entry ${index}. It is committed and not applied`);
 }
 
 function expectNoElection(node: MemberNode, term: number, when: string): void {

@@ -1,5 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
-import { MANY_ITEMS } from '#grader/scenarios/settings';
+import { CLUSTER_INPUTS, MANY_ITEMS } from '#grader/scenarios/settings';
 import { thesis } from '#grader/suites/references';
 import { checkEqual, checkRefused } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -12,6 +12,7 @@ import { addNode, removeNode } from '#grader/scenarios/raft/changes';
 import { catchUp, expectChangeAccepted, expectChangeRefused, expectProposalAccepted } from './expectations';
 import { MemberGroup } from '#grader/scenarios/raft/member-group';
 import { MemberNode } from './member-node';
+import { afterReplacedEntries } from './replaced-entries';
 import { GROUP_SETTINGS } from './settings';
 
 const PROPERTY = 'one change at a time';
@@ -21,7 +22,7 @@ export const oneAtATime = gradedTest('lab3a', 'one-change-at-a-time', {
     'Every leader, even a new leader, refuses a change until the previous change is applied. Ordinary proposals are ' +
     'still accepted',
   points: 3,
-  settings: [...GROUP_SETTINGS, MANY_ITEMS],
+  settings: [...GROUP_SETTINGS, MANY_ITEMS, CLUSTER_INPUTS],
   references: thesis('section 4.1'),
   docsAnchor: 'one-change-at-a-time',
   async run(context) {
@@ -35,6 +36,7 @@ export const oneAtATime = gradedTest('lab3a', 'one-change-at-a-time', {
     ])
       await context.part(part);
     await context.partWith(MANY_ITEMS, inheritsChangeInHugeLog);
+    await afterReplacedEntries(context, inheritsReplacement);
   },
 });
 
@@ -122,6 +124,12 @@ async function oneOfTwoApplied(context: ScenarioContext): Promise<void> {
     node.node.proposeConfChange(removeNode(3), EMPTY_BYTES),
   );
   node.finish(ready);
+}
+
+async function inheritsReplacement(node: MemberNode, index: number): Promise<void> {
+  node.win();
+  const what = `A change has replaced entry ${index}, and the new leader has not applied it: a proposal to add node 7`;
+  await checkRefused('ConfChangeRefused', PROPERTY, what, () => node.node.proposeConfChange(addNode(7), encoded(7)));
 }
 
 /** Another leader overwrites the change that node 1 proposed. */
