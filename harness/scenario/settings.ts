@@ -21,6 +21,8 @@ export interface Setting<Value extends SettingValue = SettingValue> {
   readonly default: Value;
   /** The values that seeds draw. List a value several times to make it more likely; the default may be among them. */
   readonly values: readonly Value[];
+  /** Whether all rounds have the same order. Any `values.length` consecutive draws then have each value. Default: false. */
+  readonly isCyclic?: boolean;
 }
 
 /** The settings of a run that differ from their defaults, by name. */
@@ -45,7 +47,9 @@ export function drawSettings({ id, settings = [] }: WithSettings, seed: number):
   for (const setting of settings) {
     const { name, values } = setting;
     const round = Math.floor(turn / values.length);
-    const first = new SeededChoices(round, id).choose(purpose(`setting: ${name}`), 0, 0, values.length);
+    const first = setting.isCyclic
+      ? 0
+      : new SeededChoices(round, id).choose(purpose(`setting: ${name}`), 0, 0, values.length);
     const value = values[(first + turn - round * values.length) % values.length]!;
     if (value !== setting.default) drawn[name] = value;
   }
