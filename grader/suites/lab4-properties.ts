@@ -16,6 +16,7 @@ export const LAB4 = {
   'visible version': explainedAt('lab4a#the-visible-version', { topic: 'read' }),
   'all or nothing': explainedAt('lab4b#all-or-nothing', { topic: 'written' }),
   'commit of a transaction': explainedAt('lab4b#commit', { topic: 'written' }),
+  'errors of the store': explainedAt('lab4b#errors-of-the-store'),
   latches: explainedAt('lab4b#latches'),
   'needless writes': explainedAt('lab4b#repeated-requests', { topic: 'written', concern: 'speed' }),
   prewrite: explainedAt('lab4b#prewrite', { topic: 'written' }),

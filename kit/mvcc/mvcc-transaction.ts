@@ -16,7 +16,12 @@ export interface MvccTransaction {
   readonly batch: WriteOperation[];
 }
 
-/** The data of the regions on a store, for the requests of transactions. */
+/**
+ * The data of the regions on a store, for the requests of transactions.
+ *
+ * Any call of `read` or `update` can reject, for example because the region has a new leader. The batch may or may not
+ * have been written then. A handler passes the error on unchanged, so that the client sends its request again.
+ */
 export interface MvccStore {
   /** Runs a request that only reads, on a snapshot. `request` must not add to the batch. */
   read<Response>(

@@ -5,7 +5,7 @@
  */
 import { equalBytes } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
-import type { MemTree } from '#kit/engines/mem-tree';
+import { MemTree } from '#kit/engines/mem-tree';
 import { decodeVersionKey, lockKey, versionRange } from '#kit/mvcc/keys';
 import { type Lock, decodeLock } from '#kit/mvcc/lock';
 import { type CommittedWrite, WriteKind, decodeWrite, writeKindOf } from '#kit/mvcc/write';
@@ -34,6 +34,25 @@ export function recordsOf({ locks, writes, values }: RegionModel): WriteBatch {
     ),
     ...values.map(({ key, value, startTimestamp }) => storedValue(key, value, startTimestamp)),
   ];
+}
+
+export function diskOf(region: RegionModel): MemTree {
+  return MemTree.empty().apply(recordsOf(region));
+}
+
+/** A batch that turns the disk of one model into that of another. */
+export function changesBetween(before: RegionModel, after: RegionModel): WriteBatch {
+  const removed = recordsOf(difference(before, after)).map(({ cf, key }) => ({ type: 'delete', cf, key }) as const);
+  return [...removed, ...recordsOf(difference(after, before))];
+}
+
+/** The items of `region` that are not in `other`. Requests keep the objects of the items that they do not change. */
+export function difference(region: RegionModel, other: RegionModel): RegionModel {
+  return {
+    locks: region.locks.filter((lock) => !other.locks.includes(lock)),
+    writes: region.writes.filter((write) => !other.writes.includes(write)),
+    values: region.values.filter((value) => !other.values.includes(value)),
+  };
 }
 
 /** The lock and the records that a disk has of one key, without its values. */

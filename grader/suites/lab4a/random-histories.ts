@@ -11,13 +11,16 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import { WriteKind } from '#kit/mvcc/write';
+import { describeBatch } from '#kit/store/describe-record';
 import { Op, PrewriteRequest } from '#kit/wire/kvrpc';
 
 import { MvccRegion } from '#grader/scenarios/mvcc/mvcc-region';
 import {
   EMPTY_REGION,
   type RegionModel,
+  changesBetween,
   commit,
+  difference,
   lockOf,
   prewrite,
   recordsOf,
@@ -73,8 +76,49 @@ export const randomHistories = gradedTest('lab4a', 'random-histories', {
       await expectReads(region, model, keys, startTimestamp);
     }
     await context.partWith(UNFINISHED_TRANSACTIONS, () => readUnfinished(context, allKeys));
+    await context.partWith(CLUSTER_INPUTS, () => readWhileChanging(context, allKeys.slice(1, 4)));
   },
 });
+
+/**
+ * Repeats the same reads on one store after each step of a history. The solution does not see these steps, as if
+ * another leader had taken them, so whatever it remembers gets out of date.
+ */
+async function readWhileChanging(context: ScenarioContext, allKeys: readonly Uint8Array[]): Promise<void> {
+  const data = new RunData(context);
+  const draws = new Draws(context, HISTORY, 2);
+  const { stages } = randomRegion(data, draws, allKeys, data.timestamp(0), draws.steps('changes', 6));
+  const region = await MvccRegion.start(context);
+  const keys = context.inputs.some('changing keys', allKeys);
+  let before = EMPTY_REGION;
+  for (const { model, now } of stages) {
+    if (model === before) continue;
+    const added = difference(model, before);
+    const timestamps = new Set([...added.writes.map(({ startTimestamp }) => startTimestamp), now]);
+    if (draws.oneIn(2)) loseBatches(region, added);
+    for (const timestamp of timestamps) await expectReads(region, before, keys, timestamp);
+
+    const slow = new ScriptedTransaction(region, now);
+    const changes = changesBetween(before, model);
+    region.subject('another leader').tell(() => `Another leader writes ${describeBatch(changes)}`);
+    await region.write(changes);
+    for (const timestamp of [...timestamps].reverse()) await expectReads(region, model, keys.toReversed(), timestamp);
+    for (const key of keys) await slow.expectLock(key, lockOf(before, key));
+    slow.end();
+    before = model;
+  }
+}
+
+/** Lets the solution add these locks and records to batches that are never written. */
+function loseBatches(region: MvccRegion, { locks, writes }: RegionModel): void {
+  for (const { key, ...item } of [...locks, ...writes]) {
+    const scripted = new ScriptedTransaction(region, item.startTimestamp);
+    const { functions, transaction } = scripted;
+    if ('primary' in item) functions.putLock(transaction, key, item);
+    else functions.putWrite(transaction, key, item.commitTimestamp, item);
+    scripted.end();
+  }
+}
 
 async function readUnfinished(context: ScenarioContext, allKeys: readonly Uint8Array[]): Promise<void> {
   const { model, timestamps } = unfinishedTransactions(new RunData(context), new Draws(context, HISTORY, 1), allKeys);
@@ -100,6 +144,12 @@ async function expectReads(
   transaction.end();
 }
 
+/** The region after one step of a history, and the newest timestamp at that time. */
+interface Stage {
+  readonly model: RegionModel;
+  readonly now: bigint;
+}
+
 /**
  * Builds a region from overlapping transactions. Each commits or rolls back after later ones have begun, or keeps its
  * locks.
@@ -109,7 +159,9 @@ function randomRegion(
   draws: Draws,
   allKeys: readonly Uint8Array[],
   base: bigint,
-): { model: RegionModel; end: bigint } {
+  steps = draws.steps('transactions', TRANSACTIONS),
+): { model: RegionModel; end: bigint; stages: readonly Stage[] } {
+  const stages: Stage[] = [];
   let model = EMPTY_REGION;
   let now = base;
   const open: { keys: Uint8Array[]; startTimestamp: bigint }[] = [];
@@ -118,8 +170,9 @@ function randomRegion(
     const committed = commit(model, { keys, startVersion: startTimestamp, commitVersion: ++now });
     if (committed === undefined || draws.oneIn(4)) for (const key of keys) model = rollback(model, key, startTimestamp);
     else model = committed;
+    stages.push({ model, now });
   };
-  for (const i of draws.steps('transactions', TRANSACTIONS)) {
+  for (const i of steps) {
     const keys = draws.some(allKeys, draws.between(1, 3));
     const startTimestamp = ++now;
     const mutations = keys.map((key) => ({
@@ -134,8 +187,9 @@ function randomRegion(
       lockTtl: data.ttlMs(),
     });
     model = prewrite(model, request).region;
+    stages.push({ model, now });
     open.push({ keys, startTimestamp });
     while (open.length > draws.below(4)) endOne();
   }
-  return { model, end: now + 2n };
+  return { model, end: now + 2n, stages };
 }

@@ -1,4 +1,4 @@
-import { MANY_ITEMS } from '#grader/scenarios/settings';
+import { CLUSTER_INPUTS, MANY_ITEMS } from '#grader/scenarios/settings';
 import { gradedTest } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/scenarios/awkward-data';
 import { EXTREME_SETTINGS, withExtremeData } from '#grader/scenarios/mvcc/extreme-data';
@@ -15,6 +15,7 @@ import { DATA_SETTINGS, RunData } from '#grader/scenarios/mvcc/settings';
 import { LARGE } from '#grader/scenarios/mvcc/timestamps';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { bytesOf } from '#kit/bytes';
 import { WriteKind } from '#kit/mvcc/write';
 import { composeTimestamp } from '#kit/timestamp';
 
@@ -93,6 +94,7 @@ export const commitRefused = gradedTest('lab4b', 'commit-refused', {
     'kvCommit returns the error abort if the transaction has no lock and no commit record. ' +
     'Other transactions keep their locks',
   points: 3,
+  settings: [CLUSTER_INPUTS],
   recordsName: true,
   references: REFERENCES,
   docsAnchor: 'commit',
@@ -118,6 +120,15 @@ export const commitRefused = gradedTest('lab4b', 'commit-refused', {
       ];
       for (const key of keys) await region.expectCommitRefused(commitOf(base + 7n, base + 10n, key));
     }
+    await context.partWith(CLUSTER_INPUTS, async () => {
+      // The lock or the record of a neighbouring key says nothing about a key that has none.
+      const region = await CheckedRegion.start(context, [
+        ...committedPut('b', 'v', 7n, 9n),
+        lockedBy('d', 7n, { primary: bytesOf('b') }),
+        storedValue('d', 'v', 7n),
+      ]);
+      for (const key of ['a', 'c', 'e']) await region.expectCommitRefused(commitOf(7n, 9n, key));
+    });
   },
 });
 

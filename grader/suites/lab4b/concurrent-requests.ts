@@ -9,6 +9,8 @@ import { compareDisks } from '#grader/scenarios/mvcc/compare-records';
 import { MvccRegion, describeRecords } from '#grader/scenarios/mvcc/mvcc-region';
 import { unlocked } from '#grader/scenarios/mvcc/records';
 import { EMPTY_REGION, type RegionModel, recordsOf } from '#grader/scenarios/mvcc/region-model';
+import { LAB4B_REQUESTS } from '#grader/suites/lab4c/race-cases';
+import { races } from '#grader/suites/lab4c/races';
 import { percolator } from '#grader/suites/references';
 import type { IllegalExplanation } from '#harness/checkers/linearizability/explain-illegal';
 import { ILLEGAL, type SequentialModel } from '#harness/checkers/linearizability/model';
@@ -37,6 +39,7 @@ const WORKLOAD = purpose('concurrent requests of transactions');
 const CLIENTS = 3;
 const TRANSACTIONS = 3;
 const KEYS = ['a', 'b'];
+const RACES = races(LAB4B_REQUESTS, 'latches', 40);
 
 /** A request, or the final inspection of the disk. */
 type Input = AnyRequest | { readonly kind: 'disk' };
@@ -92,34 +95,40 @@ function describeOutput({ kind }: Input, { found }: Output): string {
 export const concurrentRequests = gradedTest('lab4b', 'concurrent-requests', {
   title: 'Concurrent requests behave as if they ran one after another',
   points: 1,
-  seeds: 40,
+  seeds: RACES.seeds,
+  settings: [RACES.setting],
   faults: ['slow disk'],
   coveragePoints: ['a transaction committed', 'a prewrite was refused'],
   references: percolator('section 2.2'),
   docsAnchor: 'latches',
   async run(context) {
-    const region = await MvccRegion.start(context);
-    context.injectFaults([region.store], { untilMs: 20 });
-    const model = regionModel(context.overlooked);
-    const history = new History<Input, Output>(context, model);
-    context.describe = () => history.print();
-    let now = 0n;
-    const timestamp = (): bigint => ++now;
-    await Promise.all(Array.from({ length: CLIENTS }, () => runClient(context, region, history, timestamp)));
-    const disk = region.store.disk.tree;
-    await history.record(
-      CLIENTS + 1,
-      { kind: 'disk' },
-      () => Promise.resolve({ kind: 'answered', response: disk }),
-      (found) => ({ found }),
-    );
-    checkLinearizable(model, history, (explanation) => ({
-      ...explanation,
-      message: describeIllegal(explanation),
-      unsafe: hasWrongOutcome(history, disk),
-    }));
+    await context.part(runClients);
+    await RACES.run(context);
   },
 });
+
+async function runClients(context: ScenarioContext): Promise<void> {
+  const region = await MvccRegion.start(context);
+  context.injectFaults([region.store], { untilMs: 20 });
+  const model = regionModel(context.overlooked);
+  const history = new History<Input, Output>(context, model);
+  context.describe = () => history.print();
+  let now = 0n;
+  const timestamp = (): bigint => ++now;
+  await Promise.all(Array.from({ length: CLIENTS }, () => runClient(context, region, history, timestamp)));
+  const disk = region.store.disk.tree;
+  await history.record(
+    CLIENTS + 1,
+    { kind: 'disk' },
+    () => Promise.resolve({ kind: 'answered', response: disk }),
+    (found) => ({ found }),
+  );
+  checkLinearizable(model, history, (explanation) => ({
+    ...explanation,
+    message: describeIllegal(explanation),
+    unsafe: hasWrongOutcome(history, disk),
+  }));
+}
 
 /**
  * Whether the final disk contradicts a response. These clients follow the protocol and never roll back, so each

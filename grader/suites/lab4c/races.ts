@@ -1,0 +1,189 @@
+/**
+ * Goal: a request is atomic, however it divides its work and whatever it remembers. Method: at each of its calls of the
+ * store, pause it and run other requests, or let the call fail. Also let another leader change the data after it.
+ * Random schedules seldom hit these cases, so they are enumerated. `SerialCheck` judges all responses and writes.
+ */
+import { type Handler, describeRequest, describeResponse } from '#grader/scenarios/mvcc/transaction-requests';
+import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
+import type { Setting } from '#harness/scenario/settings';
+import type { Property } from '#harness/verdict/property';
+import { RunFailed } from '#harness/verdict/verdict';
+import { TypeKVError } from '#kit/errors';
+import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
+
+import {
+  HISTORIES,
+  INITIAL,
+  KEYS,
+  type Race,
+  type RaceRequests,
+  type Step,
+  after,
+  followsPrimary,
+  racesOf,
+} from './race-cases';
+import { SerialCheck } from './serial-check';
+
+/** If the other requests take longer, they wait for the paused one, which then continues. */
+const PAUSE_MS_MAX = 100;
+
+export interface Races {
+  readonly seeds: number;
+  readonly setting: Setting<number>;
+  /** Runs all cases of the request that the setting selects, each as a part. */
+  run(context: ScenarioContext): Promise<void>;
+}
+
+/** Divides the cases among the seeds of a test, so that any `seeds` consecutive seeds run all of them. */
+export function races({ disturbed, handled }: RaceRequests, property: Property, seeds: number): Races {
+  const count = disturbed(0n).length;
+  const setting: Setting<number> = {
+    name: 'disturbedRequest',
+    meaning: 'A number: it selects the request that the test pauses or lets fail. With 0, there is none.',
+    default: 0,
+    isCyclic: true,
+    // Two of three seeds draw settings.
+    values: Array.from({ length: Math.floor((2 * seeds) / 3) }, (_, i) => (i < count ? i + 1 : 0)),
+  };
+  const run = async (context: ScenarioContext): Promise<void> => {
+    if (context.setting(setting) === 0) return;
+    const later = context.inputs.some('later requests', handled);
+    for (const { now, steps: history } of HISTORIES) {
+      const step = disturbed(now)[context.setting(setting) - 1]!;
+      const region = history.reduce(after, INITIAL);
+      if (!followsPrimary(after(region, step))) continue;
+      let callsMax: number | undefined;
+      // A skipped case gets its number too, because the numbers must not depend on the solution.
+      for (const race of racesOf(region, step, handled))
+        await context.part(async () => {
+          if (race.call > (callsMax ?? Infinity)) return;
+          const serial = await SerialCheck.create(context, property, INITIAL);
+          const calls = await new RaceRun(context, serial, handled, step, race).run(history, later);
+          // A failure can hide the later calls.
+          if (race.failure === undefined) callsMax = Math.max(callsMax ?? 1, calls);
+        });
+    }
+  };
+  return { seeds, setting, run };
+}
+
+function listNames(steps: readonly Step[]): string {
+  return [...new Set(steps.map(({ name }) => name))].join(', then ');
+}
+
+type Run<Result> = (transaction: MvccTransaction) => Promise<Result>;
+
+/** One case, on a new store. */
+class RaceRun {
+  private readonly calls: Promise<unknown>[] = [];
+  private others: Promise<void> | undefined;
+  private error: Error | undefined;
+
+  constructor(
+    private readonly context: ScenarioContext,
+    private readonly serial: SerialCheck,
+    private readonly handled: readonly Step[],
+    private readonly step: Step,
+    private readonly race: Race,
+  ) {}
+
+  /** @returns how often the disturbed request has called the store */
+  async run(history: readonly Step[], later: readonly Step[]): Promise<number> {
+    const { serial, step, race } = this;
+    await this.send(history);
+    await serial.region.send(step.name, step.request, (...args) => this.handle(...args)).catch(this.ignoreInjected);
+    await Promise.all([this.others, Promise.allSettled(this.calls)]);
+    if (race.call === 0) {
+      serial.preface = `After a ${step.name}, another leader ran ${listNames(race.others)}. `;
+      for (const other of race.others) await this.runElsewhere(other);
+    }
+
+    const isIdle = (other: Step): boolean => after(serial.model, other) === serial.model;
+    if (race.probes) await this.send(later.filter(isIdle));
+    else if (race.call === 0) await this.send(later.filter((other) => other.name === step.name && isIdle(other)));
+    if (race.call === 0 || race.failure !== undefined) await this.send([step]);
+    return this.calls.length;
+  }
+
+  private async send(steps: readonly Step[]): Promise<void> {
+    for (const step of steps) {
+      if (this.handled.some(({ name }) => name === step.name)) await this.serial.region.send(step.name, step.request);
+      else await this.runElsewhere(step);
+    }
+  }
+
+  private async runElsewhere({ name, request }: Step): Promise<void> {
+    await this.serial.runOnModel(name, request, KEYS);
+    this.serial.region
+      .subject('another leader')
+      .tell(() => `Another leader runs \`${describeRequest(name, request)}\``);
+  }
+
+  private async handle(handler: Handler, store: MvccStore, request: never): Promise<unknown> {
+    const { name } = this.step;
+    const checkNoFailure = (found: () => string): void =>
+      check(
+        this.error === undefined,
+        'errors of the store',
+        () => `${this.serial.preface}Expected that ${name} passes on the error of the store. It ${found()}.`,
+      );
+    const disturbing: MvccStore = {
+      read: (start, run) => this.call('read', run, (inner) => store.read(start, inner)),
+      update: (start, [...keys], run) => this.call('update', run, (inner) => store.update(start, keys, inner)),
+    };
+    try {
+      const response = await handler(disturbing, request);
+      checkNoFailure(() => `returned \`${describeResponse(name, response)}\``);
+      return response;
+    } catch (error) {
+      if (error !== this.error && !RunFailed.is(error)) checkNoFailure(() => `threw another error: ${String(error)}`);
+      throw error;
+    }
+  }
+
+  private call<Result>(method: string, run: Run<Result>, call: (run: Run<Result>) => Promise<Result>): Promise<Result> {
+    const number = this.calls.length + 1;
+    const result = number === this.race.call ? this.disturb(`store.${method} (call ${number})`, run, call) : call(run);
+    this.calls.push(result);
+    return result;
+  }
+
+  private async disturb<Result>(
+    where: string,
+    run: Run<Result>,
+    call: (run: Run<Result>) => Promise<Result>,
+  ): Promise<Result> {
+    const { pause, failure } = this.race;
+    if (pause === 'before') await this.pause(`before ${where}`);
+    if (failure === 'at once') this.fail(where, 'at once');
+    const result = await call(async (transaction) => {
+      const response = await run(transaction);
+      if (pause === 'in') await this.pause(`after the reads in ${where}`);
+      if (failure === 'after its reads') this.fail(where, 'and wrote nothing');
+      return response;
+    });
+    if (failure === 'after its write') this.fail(where, 'although it took effect');
+    return result;
+  }
+
+  private async pause(where: string): Promise<void> {
+    this.tell(`The test paused ${this.step.name} ${where}, and sent ${listNames(this.race.others)}`);
+    // An equal request may share the result of the paused one, and so its error.
+    this.others = this.send(this.race.others).catch(this.ignoreInjected);
+    await Promise.race([this.others, this.context.simulation.sleep(PAUSE_MS_MAX)]);
+  }
+
+  private fail(where: string, how: string): never {
+    this.tell(`In a ${this.step.name}, ${where} rejected ${how}`);
+    throw (this.error = new TypeKVError('NotLeader', 'the leader has changed'));
+  }
+
+  private readonly ignoreInjected = (error: unknown): void => {
+    if (this.error === undefined || error !== this.error) throw error;
+  };
+
+  private tell(sentence: string): void {
+    this.serial.preface += `${sentence}. `;
+  }
+}
