@@ -74,6 +74,7 @@ export const LAB2 = {
   terms: explainedAt('lab2aa#terms', { topic: 'election' }),
   votes: explainedAt('lab2aa#votes', { topic: 'vote' }),
   'partitioned leader': explainedAt('lab2b#partitioned-leaders', { topic: 'election' }),
+  'a read needs proof': explainedAt('lab2b#partitioned-leaders', { topic: 'answers' }),
   requests: explainedAt('lab2b#requests'),
   'acknowledged before committed': explainedAt('lab2b#callbacks', { topic: 'answers' }),
   'applied state': explainedAt(

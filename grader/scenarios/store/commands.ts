@@ -1,4 +1,6 @@
+import type { Draws } from '#grader/scenarios/draws';
 import { bytesOf } from '#kit/bytes';
+import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { WriteOperation } from '#kit/engine';
 import { readCommand, writeCommand } from '#kit/store/command';
 import { AdminCmdType, type AdminRequest, type RaftCmdRequest, type RaftRequestHeader } from '#kit/wire/raft-command';
@@ -9,6 +11,12 @@ export function putOperation(key: string, value: string, cf = 'default'): WriteO
 
 export function deleteOperation(key: string, cf = 'default'): WriteOperation {
   return { type: 'delete', cf, key: bytesOf(key) };
+}
+
+/** Draws one of a few writes, so that a key has equal values at several times, and in several column families. */
+export function drawWrite(draws: Draws, keys: readonly string[] = ['x']): WriteOperation {
+  const [key, cf] = [draws.oneOf(keys), draws.oneOf(DATA_COLUMN_FAMILIES)];
+  return draws.oneIn(3) ? deleteOperation(key, cf) : putOperation(key, draws.oneOf(['1', '2', '']), cf);
 }
 
 /** Creates a request header. By default it matches any peer of the region in any term. */

@@ -30,7 +30,7 @@ export class FakePeer implements Omit<StorePeer, 'applyAdmin' | 'checkApply'> {
   /** A stub for `checkApply`, which lab3b implements. It returns an error if a command must not take effect. */
   onCheck: (command: RaftCmdRequest) => RegionError | undefined = () => undefined;
   /** Is called while a snapshot is installed. */
-  onInstall: (snapshot: Snapshot) => void = () => undefined;
+  onInstall: (snapshot: Snapshot, batch: WriteOperation[]) => void = () => undefined;
   /** A stub for `applyAdmin`, which applies admin commands and is implemented in later labs. */
   onAdmin: (entry: Entry, command: RaftCmdRequest, batch: WriteOperation[]) => AppliedAdmin = () => {
     assert(false, 'applyAdmin was called, but no admin command was proposed');
@@ -82,7 +82,7 @@ export class FakePeer implements Omit<StorePeer, 'applyAdmin' | 'checkApply'> {
    */
   installSnapshot(snapshot: Snapshot, batch: WriteOperation[]): Promise<void> {
     const { index: lastIndex, term: lastTerm } = snapshot.metadata!;
-    this.onInstall(snapshot);
+    this.onInstall(snapshot, batch);
     this.raftState = { ...this.raftState, lastIndex, lastTerm };
     this.applyState = { appliedIndex: lastIndex, truncatedIndex: lastIndex, truncatedTerm: lastTerm };
     batch.push(putRaftState(this.regionId, this.raftState), putApplyState(this.regionId, this.applyState));
@@ -90,8 +90,9 @@ export class FakePeer implements Omit<StorePeer, 'applyAdmin' | 'checkApply'> {
   }
 }
 
-function wholeRegion(id: number): Region {
-  const peers = [1, 2, 3].map((storeId) => ({ id: id * 10 + storeId, storeId }));
+/** A region with all keys, and peers on the stores 1 to `size`. */
+export function wholeRegion(id: number, size = 3): Region {
+  const peers = Array.from({ length: size }, (_, i) => ({ id: id * 10 + i + 1, storeId: i + 1 }));
   return { id, startKey: EMPTY_BYTES, endKey: EMPTY_BYTES, regionEpoch: { confVer: 1, version: 1 }, peers };
 }
 

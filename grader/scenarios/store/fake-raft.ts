@@ -1,11 +1,11 @@
 import { returnsReady } from '#harness/trace/describe-ready';
 import { frozen, share } from '#harness/simulation/own-data';
 import { TypeKVError } from '#kit/errors';
-import { makeEntry } from '#kit/raft/message';
+import { makeEntry, makeMessage } from '#kit/raft/message';
 import type { Ready } from '#kit/raft/ready';
 import type { RaftStatus, Role } from '#kit/raft/state';
 import type { PeerRaft } from '#kit/store/store-peer';
-import type { Entry, EntryType, HardState, Message, Snapshot } from '#kit/wire/raft';
+import { type Entry, type EntryType, type HardState, type Message, MessageType, type Snapshot } from '#kit/wire/raft';
 import { type ResultNote, callsFake, returns, throws } from '#harness/trace/facts';
 
 /**
@@ -125,6 +125,17 @@ export class FakeRaft implements PeerRaft {
   queue(...messages: Message[]): void {
     this.queued.push(...messages);
     this.messages.push(...messages);
+  }
+
+  /** Queues the new entries of the next ready for each follower. */
+  queueAppends(): void {
+    const { id: from, term, handedOut: index, committed: commit } = this;
+    const entries = this.log.slice(index - this.start);
+    if (entries.length === 0) return;
+    const logTerm = this.log[index - this.start - 1]?.term ?? 0;
+    for (const to of this.members)
+      if (to !== from)
+        this.queue(makeMessage(MessageType.MsgAppend, to, { from, term, index, logTerm, entries, commit }));
   }
 
   /** The whole log of this node. */

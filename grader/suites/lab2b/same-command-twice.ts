@@ -4,7 +4,7 @@ import { MemTree } from '#kit/engines/mem-tree';
 import type { WriteBatch } from '#kit/engine';
 import { MAX_KEY_BYTES } from '#kit/limits';
 import { nearValues } from '#grader/scenarios/near-duplicates';
-import { ALL_FIELDS } from '#grader/scenarios/settings';
+import { ALL_FIELDS, CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { gradedTest } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
 import { check, checkBytes } from '#harness/scenario/check';
@@ -16,16 +16,23 @@ import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 
+import { answersNoLateRead } from './late-reads';
+import { repeatsCommands } from './repeated-commands';
+
 export const sameCommandTwice = gradedTest('lab2b', 'same-command-twice', {
   ...SCRIPTED_DEFAULTS,
   title: 'Two equal commands get two log entries, take effect twice, and are answered separately',
   points: 1,
-  settings: [ALL_FIELDS],
+  seeds: 3,
+  settings: [ALL_FIELDS, CLUSTER_INPUTS],
   references: paper('section 8'),
   docsAnchor: 'callbacks',
   async run(context) {
     for (const isTogether of [true, false]) await proposeEqualCommands(await ScriptedStore.start(context), isTogether);
     if (context.setting(ALL_FIELDS)) await proposeSimilarCommands(await ScriptedStore.start(context));
+    if (!context.setting(CLUSTER_INPUTS)) return;
+    await answersNoLateRead(context);
+    await repeatsCommands(context);
   },
 });
 

@@ -1,0 +1,63 @@
+/** A read arrives after another leader has acknowledged a put. No entry from before the read may answer it. */
+import { putOperation, readRequest, writeRequest } from '#grader/scenarios/store/commands';
+import type { FakeCallback } from '#grader/scenarios/store/fake-callback';
+import { FakePeer, wholeRegion } from '#grader/scenarios/store/fake-peer';
+import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
+import type { ScenarioContext } from '#harness/scenario/context';
+import { makeEntry } from '#kit/raft/message';
+import { encodeCommand } from '#kit/store/command';
+import type { RaftCmdRequest } from '#kit/wire/raft-command';
+
+export const READ_PROOF = 'a read needs proof';
+
+/** How far the last entry has come when the read arrives. */
+const STAGES = ['sent', 'committed', 'applied'] as const;
+
+export async function answersNoLateRead(context: ScenarioContext): Promise<void> {
+  for (const earlier of [readRequest(), writeRequest(putOperation('moon', 'Io')), undefined])
+    for (const stage of STAGES) await context.part(() => onReplacedLeader(context, earlier, stage));
+  for (const size of [2, 3]) await context.part(() => onNewLeader(context, size));
+}
+
+/** @param earlier the command of the last entry; `undefined` for the no-op */
+async function onReplacedLeader(
+  context: ScenarioContext,
+  earlier: RaftCmdRequest | undefined,
+  stage: (typeof STAGES)[number],
+): Promise<void> {
+  const [store, peer] = [await ScriptedStore.start(context), new FakePeer(1)];
+  peer.raft.lead(1);
+  if (earlier !== undefined) store.propose(peer, earlier, 'The first command');
+  peer.raft.queueAppends();
+  await store.handle(peer);
+  const sent = peer.raft.entries.length;
+  if (stage !== 'sent') peer.raft.commit(sent);
+  if (stage === 'applied') await store.handle(peer);
+  const read = proposeLateRead(store, peer);
+  // The acceptances of the sent entries were delayed. The other stores accept no further entry of this term.
+  peer.raft.commit(sent);
+  await store.handle(peer);
+  read.expectNothingYet(
+    `the last committed entry, ${sent}@1, was sent before the read arrived. ` +
+      'In between, the other stores elected a new leader, which acknowledged a put',
+  );
+}
+
+async function onNewLeader(context: ScenarioContext, size: number): Promise<void> {
+  const [store, peer] = [await ScriptedStore.start(context), new FakePeer(1, wholeRegion(1, size))];
+  const put = encodeCommand(writeRequest(putOperation('moon', 'Io')));
+  peer.raft.follow(peer.on(2), 1, [makeEntry(1, 1), makeEntry(1, 2, put)]);
+  peer.raft.commit(1);
+  await store.handle(peer);
+  peer.raft.lead(2);
+  await store.handle(peer);
+  const read = proposeLateRead(store, peer);
+  await store.handle(peer);
+  read.expectNothingYet(
+    `this new leader of ${size} peers has not applied the put 2@1, which the old leader has acknowledged`,
+  );
+}
+
+function proposeLateRead(store: ScriptedStore, peer: FakePeer): FakeCallback {
+  return store.propose(peer, readRequest(), 'The late read', READ_PROOF);
+}
