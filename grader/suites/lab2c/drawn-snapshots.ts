@@ -6,6 +6,7 @@ import { MODULUS } from '#grader/scenarios/raft/extremes';
 import {
   ALL_FIELDS,
   APPEND_BYTES,
+  CLUSTER_INPUTS,
   INFLIGHT_APPENDS,
   VALUE_PREFIX,
   raftSettings,
@@ -148,10 +149,11 @@ function sendsAsOf(context: ScenarioContext, code: NodeCode, appliedIndex: numbe
     receivers: readonly number[],
     applied: Position,
     what: string,
+    nodes = ids(context, 1, MEMBERS),
   ): void => {
     const lead = `The leader's log is ${describeLog(log)}, applied up to ${applied.index}. ${what}. Expected`;
     expectSame(ascending(sent.map(({ to }) => to)), receivers, SENDING, `${lead} snapshots for the nodes`, printIds);
-    const expected = { data: EMPTY_BYTES, metadata: { ...applied, confState: { nodes: ids(context, 1, MEMBERS) } } };
+    const expected = { data: EMPTY_BYTES, metadata: { ...applied, confState: { nodes } } };
     for (const { msgType, snapshot } of sent) {
       const found = msgType === MessageType.MsgSnapshot ? snapshot && sorted(snapshot) : undefined;
       expectSame(found, expected, SENDING, lead, printSnapshot);
@@ -179,6 +181,14 @@ function sendsAsOf(context: ScenarioContext, code: NodeCode, appliedIndex: numbe
   log.applied++;
   expectSent(send(), lost, position(context, appliedIndex + 1), `The snapshot for node ${lost[0]} was lost`);
   expectSent(first, behind, applied, 'Snapshots were in flight while it sent another one');
+  if (!context.setting(CLUSTER_INPUTS)) return;
+  // That snapshot is lost too, and the next entry removes the first member.
+  progress.get(lost[0]!)!.inflight.shift();
+  log.committed = Math.max(log.committed, ++log.applied);
+  progress.delete(members[0]!);
+  state.members = members.slice(1);
+  const what = `Node ${members[0]} was removed after the last snapshot`;
+  expectSent(send(), lost, position(context, appliedIndex + 2), what, ids(context, 2, MEMBERS));
 }
 
 const RECEIVING = 'receiving snapshots';

@@ -21,6 +21,7 @@ import {
   readyWithSnapshot,
 } from './snapshots-to-install';
 import { PendingProposals } from './pending-proposals';
+import { installsRepeatedly } from './repeated-snapshots';
 import type { RecordedEngine } from '#grader/scenarios/store/recorded-engine';
 import { readEngine } from '#grader/scenarios/store/read-disk';
 import { addsToBatch } from '#harness/trace/record-facts';
@@ -42,7 +43,9 @@ export const installReplaces = gradedTest('lab2c', 'install-replaces', {
     await replaces(code.fresh(), SNAPSHOTS[0]!, []);
     await replaces(code.fresh(), SNAPSHOT_AFTER_LONG_LOG, NEW_DATA, diskWithLongLog());
     if (context.setting(ALL_FIELDS)) await installsDrawnSnapshot(context, code.fresh());
-    if (context.setting(CLUSTER_INPUTS)) await installsOnNewPeer(code.fresh());
+    if (!context.setting(CLUSTER_INPUTS)) return;
+    await installsOnNewPeer(code.fresh());
+    await installsRepeatedly(context, code);
   },
 });
 

@@ -2,7 +2,7 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { storageWith } from '#grader/scenarios/raft/fake-messages';
 import { HEARTBEAT_TICKS, ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
-import { ALL_FIELDS } from '#grader/scenarios/settings';
+import { ALL_FIELDS, CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -27,7 +27,7 @@ export const snapshotWhenLogIsGone = gradedTest('lab2c', 'snapshot-when-log-is-g
   title:
     "If the leader has discarded a follower's next entry, the follower gets one snapshot, and then the later entries",
   points: 1,
-  settings: SENDING_SETTINGS,
+  settings: [...SENDING_SETTINGS, CLUSTER_INPUTS],
   docsAnchor: 'sending',
   async run(context) {
     for (const end of [0, 4, 9])
