@@ -1,4 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { extraPeers } from '#grader/scenarios/regions/settings';
+import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -53,8 +55,12 @@ const CASES: readonly {
   },
 ];
 
+/** A right half of two peers cannot add a peer without this store, so only peer 82 can have asked for a vote. */
+const CASES_OF_TWO = CASES.filter(({ early }) => [0, 82].includes(early.vote));
+
 export const earlyRightHalf = gradedTest('lab3b', 'early-right-half', {
   ...VARIED_DEFAULTS,
+  settings: [...VARIED_DEFAULTS.settings, CLUSTER_INPUTS],
   title:
     "If the right half's peer already has a term and a vote, a split keeps both. That peer still gets the initial log",
   points: 2,
@@ -62,11 +68,12 @@ export const earlyRightHalf = gradedTest('lab3b', 'early-right-half', {
   docsAnchor: 'a-right-half-that-is-there-already',
   async run(context) {
     await context.part(keepsVote);
+    await context.partWith(CLUSTER_INPUTS, () => keepsVote(context, [1, 2], CASES_OF_TWO));
   },
 });
 
 /** The right half keeps its own earlier vote. The hard states of other regions must not affect it. */
-async function keepsVote(context: ScenarioContext): Promise<void> {
+async function keepsVote(context: ScenarioContext, stores = [1, 2, 3], cases = CASES): Promise<void> {
   const store = await RegionStore.start(context);
   const { values } = store;
   // The terms up to the initial one stay, because the cases are about their relation to it.
@@ -75,16 +82,17 @@ async function keepsVote(context: ScenarioContext): Promise<void> {
     vote: values.id(vote),
     commit: 0,
   });
+  const extra = stores.length === 2 ? [] : extraPeers(context);
   const rightId = values.id(8);
-  for (const plain of CASES) {
+  for (const plain of cases) {
     const [early, expected] = [varied(plain.early), varied(plain.expected)];
-    const peer = await store.variedPeer(values.region(makeRegion()));
+    const peer = await store.variedPeer(values.region(makeRegion({ stores }), extra));
     for (const regionId of [7, 9]) peer.hardStates.set(values.id(regionId), { term: 99, vote: 71, commit: 50 });
     peer.hardStates.set(rightId, early);
     const when =
       `A split creates region ${rightId}, for which this store has ${plain.what} ` +
       `(term ${early.term}, vote ${early.vote})`;
-    const { tree, finish } = store.apply(peer, values.request(splitAt('g', 8)));
+    const { tree, finish } = store.apply(peer, values.request(splitAt('g', 8, stores), extra));
     expectInitialLog(tree, rightId, expected, PROPERTY, when);
     const { commit } = decodeRaftState(tree.get(RAFT_COLUMN_FAMILY, raftStateKey(rightId))).hardState;
     check(

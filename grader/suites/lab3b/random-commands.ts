@@ -1,4 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { deleteOperation, putOperation } from '#grader/scenarios/store/commands';
 import type { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { readData, readRegion } from '#grader/scenarios/store/read-disk';
@@ -24,7 +25,7 @@ import { expectRegionsInAnswer } from './answer-fields';
 import { FakeRegionPeer } from './fake-region-peer';
 import { expectData, expectHostCalls, expectHosted, expectHostedInAnyOrder, regionRecord } from './expectations';
 import { type ModelState, type Outcome, initialState, outcomeOf, stateAfter } from './region-model';
-import { addPeer, adminFor, makeRegion, peerOf, removePeer, splitAt, writeFor } from './regions';
+import { addPeer, adminFor, headerFor, makeRegion, peerOf, removePeer, splitAt, writeFor } from './regions';
 import { RegionStore } from './region-store';
 
 const PROPERTY = 'region changes';
@@ -35,6 +36,8 @@ const DETAIL = purpose('regions: detail');
 const HANDLE = purpose('regions: handle');
 const COMMIT = purpose('regions: commit');
 const CRASH = purpose('regions: crash');
+const REPEAT = purpose('regions: repeat');
+const EARLIER = purpose('regions: earlier command');
 
 const STEPS = 80;
 const KEYS = Array.from('abcdefghijklmnopqrstuvwxyz');
@@ -43,6 +46,7 @@ const STORES_MAX = 5;
 export const randomCommands = gradedTest('lab3b', 'random-commands', {
   ...SCRIPTED_DEFAULTS,
   seeds: 20,
+  settings: [{ ...CLUSTER_INPUTS, values: [false, true] }],
   title:
     'A store applies random commands and restarts. Its region, records, data and answers are the same as in a ' +
     'simple model',
@@ -80,6 +84,8 @@ class RandomCommands {
   private readonly proposed: Proposed[] = [];
   /** The disk after each write. */
   private readonly disks: MemTree[] = [];
+  /** All commands, including the refused ones. */
+  private readonly requested: RaftCmdRequest[] = [];
   private nextId = 100;
 
   constructor(
@@ -88,7 +94,8 @@ class RandomCommands {
   ) {}
 
   async start(): Promise<void> {
-    const region = makeRegion({ start: 'c', end: 'y' });
+    const stores = this.context.setting(CLUSTER_INPUTS) ? [1, 2] : [1, 2, 3];
+    const region = makeRegion({ start: 'c', end: 'y', stores });
     this.peer = await this.store.peer(region);
     this.states.push(initialState(region));
     this.store.scripted.engine.onWritten = () => {
@@ -117,6 +124,7 @@ class RandomCommands {
     const draw = (what: Purpose, bound: number): number =>
       this.context.simulation.choices.choose(what, number, 0, bound);
     this.request(this.commandOf(draw));
+    if (this.context.setting(CLUSTER_INPUTS)) this.repeat(draw);
     if (draw(HANDLE, 3) !== 0) return;
     await this.store.handle(this.peer);
     const { raft } = this.peer;
@@ -124,6 +132,17 @@ class RandomCommands {
     raft.commit(commit + draw(COMMIT, raft.entries.length - commit + 1));
     await this.store.handle(this.peer);
     this.expectApplied();
+  }
+
+  /** Sometimes sends a recent command again, as it was or with the current epoch. */
+  private repeat(draw: (what: Purpose, bound: number) => number): void {
+    const recent = this.requested.slice(-10);
+    const command = recent[draw(EARLIER, recent.length)]!;
+    const how = draw(REPEAT, 4);
+    if (how === 0) this.request(command);
+    // With a new epoch, a change of peers could add a removed peer again, and no scheduler does that.
+    if (how === 1 && command.adminRequest?.changePeer === undefined)
+      this.request({ ...command, header: headerFor(this.state.region) });
   }
 
   private commandOf(draw: (what: Purpose, bound: number) => number): RaftCmdRequest {
@@ -160,6 +179,7 @@ class RandomCommands {
   private request(command: RaftCmdRequest): void {
     const { raft } = this.peer;
     const before = raft.entries.length;
+    this.requested.push(command);
     const what = `${describeCommand(encodeCommand(command))} (${epochText(command.header?.regionEpoch)})`;
     const outcome = outcomeOf(this.state, command);
     const refusal = outcome === 'done' ? this.adminRefusal(command) : undefined;

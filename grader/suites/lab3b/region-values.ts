@@ -58,14 +58,12 @@ export class RegionValues {
     };
   }
 
-  request(request: AdminRequest): AdminRequest {
+  request(request: AdminRequest, extra = extraPeers(this.context)): AdminRequest {
     const { cmdType, changePeer, transferLeader, split } = request;
     if (changePeer !== undefined) return { cmdType, changePeer: { ...changePeer, peer: this.peer(changePeer.peer!) } };
     if (transferLeader !== undefined) return { cmdType, transferLeader: { peer: this.peer(transferLeader.peer!) } };
     if (split === undefined) return request;
-    const newPeerIds = [...extraPeers(this.context).map(({ id }) => 800 + id), ...split.newPeerIds].map((id) =>
-      this.id(id),
-    );
+    const newPeerIds = [...extra.map(({ id }) => 800 + id), ...split.newPeerIds].map((id) => this.id(id));
     return {
       cmdType,
       split: { splitKey: this.key(split.splitKey), newRegionId: this.id(split.newRegionId), newPeerIds },

@@ -13,13 +13,14 @@ import { ClusterModel } from './cluster-model';
 import { describeInfo, describeInfos, indented } from '#grader/scenarios/describe';
 import { Draws } from '#grader/scenarios/draws';
 import { EPOCH_OFFSET, EXTRA_PEERS, ID_FACTOR, SIZE_FACTOR } from '#grader/scenarios/regions/settings';
-import { KEY_PREFIX, TERM_OFFSET } from '#grader/scenarios/settings';
+import { CLUSTER_INPUTS, KEY_PREFIX, TERM_OFFSET } from '#grader/scenarios/settings';
 import { RandomRegions } from './random-regions';
 import { ReportedCluster } from './reported-cluster';
 import { REPORTS_SNAPSHOTS, variedInfo } from './varied-info';
 
 const HEARTBEATS = purpose('random heartbeats');
 const STEPS = 120;
+const REPEATS = 8;
 
 export const randomHeartbeats = gradedTest('lab3c', 'random-heartbeats', {
   title: 'After late and repeated heartbeats, the scheduler has the newest regions and the right counters',
@@ -34,6 +35,7 @@ export const randomHeartbeats = gradedTest('lab3c', 'random-heartbeats', {
     SIZE_FACTOR,
     { ...EXTRA_PEERS, values: [0, 0, 0, 10] },
     REPORTS_SNAPSHOTS,
+    CLUSTER_INPUTS,
   ],
   coveragePoints: ['a delayed heartbeat of a region that was split', 'a heartbeat of a deposed leader'],
   references: tidb('section 4.1.3'),
@@ -66,6 +68,12 @@ export const randomHeartbeats = gradedTest('lab3c', 'random-heartbeats', {
       'region heartbeats',
       'At the end, after all others, the newest heartbeat of each region arrived',
     );
+    if (!context.setting(CLUSTER_INPUTS)) return;
+    for (const _ of draws.steps('repeats', REPEATS)) {
+      const before = draws.oneOf(regions.all);
+      const after = regions.changeSlightly(before);
+      for (const info of [before, ...after, before, ...after]) deliver(info);
+    }
   },
 });
 

@@ -39,6 +39,20 @@ export class RandomRegions {
     });
   }
 
+  /** Changes one property of a region. The sizes are few, so a region often returns to an earlier heartbeat. */
+  changeSlightly(info: RegionInfo): readonly RegionInfo[] {
+    const { region, term } = info;
+    // A peer was added and removed between two heartbeats.
+    const regionEpoch = { ...region.regionEpoch!, confVer: region.regionEpoch!.confVer + 2 };
+    const change = this.draws.oneOf<Partial<RegionInfo>>([
+      { approximateSize: this.draws.between(1, 2) },
+      { pendingPeers: this.drawPending(info) },
+      { term: term + 1 },
+      { region: { ...region, regionEpoch } },
+    ]);
+    return this.replace(info, { ...info, ...change });
+  }
+
   private replace(info: RegionInfo, ...next: readonly RegionInfo[]): readonly RegionInfo[] {
     this.infos = this.infos.flatMap((other) => (other === info ? next : [other]));
     return next;
