@@ -30,7 +30,7 @@ const DESCRIPTIONS: Readonly<Record<Point, string>> = {
   completion: 'The test holds a write of the engine after it has taken effect',
 };
 
-/** Replay files contain positions in these two lists, so add new items only at the end. */
+/** Replay files contain positions in this list and in `CASES`, so their order must stay. */
 const HOLDS: readonly (readonly [MapRequest, Point])[] = [
   [GET, 'read'],
   [SCAN, 'read'],
@@ -53,25 +53,33 @@ export const HELD_REQUEST: Setting<number> = {
 /** A request may wait for the held one. The next request is sent after this time, which is longer than any answer. */
 const PATIENCE_MS = 50;
 
-export async function holdRequests(context: ScenarioContext): Promise<void> {
-  for (const before of [[put('2')], []])
-    for (const meanwhile of MEANWHILE) await context.partWith(HELD_REQUEST, () => runCase(context, before, meanwhile));
+interface Case {
+  /** These requests are answered before the held one arrives. */
+  readonly before: readonly MapRequest[];
+  /** This write begins before the held request, and takes effect while that is held. Default: none. */
+  readonly overlapping?: MapRequest;
+  readonly meanwhile: readonly MapRequest[];
 }
 
-async function runCase(
-  context: ScenarioContext,
-  before: readonly MapRequest[],
-  meanwhile: readonly MapRequest[],
-): Promise<void> {
+const CASES = [[put('2')], []].flatMap((before): Case[] => [
+  ...MEANWHILE.map((meanwhile) => ({ before, meanwhile })),
+  ...WRITES.map((overlapping) => ({ before, overlapping, meanwhile: [] })),
+]);
+
+export async function holdRequests(context: ScenarioContext): Promise<void> {
+  for (const one of CASES) await context.partWith(HELD_REQUEST, () => runCase(context, one));
+}
+
+async function runCase(context: ScenarioContext, { before, overlapping, meanwhile }: Case): Promise<void> {
   const { simulation } = context;
   const [held, point] = HOLDS[context.setting(HELD_REQUEST) - 1]!;
-  let release = (): void => undefined;
-  let holdsAt: Point | undefined;
+  let next: { readonly point: Point; readonly released: Promise<void> } | undefined;
   const pass = async (reached: Point): Promise<void> => {
-    if (reached !== holdsAt) return;
-    holdsAt = undefined;
-    simulation.note(store.actor, 'call', () => ({ what: DESCRIPTIONS[point], isSentence: true }));
-    await new Promise<void>((resolve) => (release = resolve));
+    if (reached !== next?.point) return;
+    const { released } = next;
+    next = undefined;
+    simulation.note(store.actor, 'call', () => ({ what: DESCRIPTIONS[reached], isSentence: true }));
+    await released;
   };
   const store = context.store(async ({ engine }, code) => {
     const node = makeRawNode(code, withHolds(engine, pass));
@@ -81,10 +89,19 @@ async function runCase(
   await store.start();
 
   const [clients, ofOtherFamily] = [new Clients(context, store, ''), new Clients(context, store, 'lock')];
+  const sendAndHold = async (request: MapRequest, at: Point): Promise<() => void> => {
+    let end = (): void => undefined;
+    next = { point: at, released: new Promise((resolve) => (end = resolve)) };
+    await clients.send(request);
+    next = undefined;
+    return end;
+  };
+
   await clients.send(...before);
-  holdsAt = point;
-  await clients.send(held);
-  holdsAt = undefined;
+  const releaseOverlapping = overlapping && (await sendAndHold(overlapping, 'sync'));
+  const release = await sendAndHold(held, point);
+  releaseOverlapping?.();
+  await simulation.sleep(PATIENCE_MS);
   if (meanwhile.length === 0) await ofOtherFamily.send(held, GET);
   await clients.send(...meanwhile, GET, SCAN);
   release();

@@ -24,6 +24,8 @@ export const changesBeforeAdvance = gradedTest('lab2ac', 'changes-between-ready-
     await randomReadies(context);
     await context.partWith(CLUSTER_INPUTS, readiesOfNonMembers);
     await returningLeaders(context, 'lab2ac', { sizes: [3], rounds: 6 });
+    for (const last of [2, 3, 5])
+      await context.partWith(CLUSTER_INPUTS, async () => replaced(await ScriptedNode.start(context), last, true));
   },
 });
 
@@ -46,9 +48,13 @@ async function moreEntries(node: ScriptedNode): Promise<void> {
   node.expectNothing('After advance without changes');
 }
 
-/** Before `advance` is called, entries 2 and 3 of a ready are replaced by new entries that end at index `last`. */
-async function replaced(node: ScriptedNode, last: number): Promise<void> {
+/**
+ * Before `advance` is called, entries 2 and 3 of a ready are replaced by new entries that end at index `last`.
+ * @param knowsLeader whether the node has heard from the new leader before the ready, so that its term stays the same
+ */
+async function replaced(node: ScriptedNode, last: number, knowsLeader = false): Promise<void> {
   node.append(1, [0, 0], entries(1, 1, 3));
+  if (knowsLeader) node.append(2, [1, 1], []);
   const first = node.ready();
   node.append(2, [1, 1], entries(2, 2, last));
   node.finish(first);

@@ -77,6 +77,7 @@ export const randomHistories = gradedTest('lab4a', 'random-histories', {
     }
     await context.partWith(UNFINISHED_TRANSACTIONS, () => readUnfinished(context, allKeys));
     await context.partWith(CLUSTER_INPUTS, () => readWhileChanging(context, allKeys.slice(1, 4)));
+    await context.partWith(CLUSTER_INPUTS, () => readInAnyOrder(context, allKeys));
   },
 });
 
@@ -118,6 +119,17 @@ function loseBatches(region: MvccRegion, { locks, writes }: RegionModel): void {
     else functions.putWrite(transaction, key, item.commitTimestamp, item);
     scripted.end();
   }
+}
+
+/** One transaction reads many keys, most of which have no records. The keys of a request can have any order. */
+async function readInAnyOrder(context: ScenarioContext, allKeys: readonly Uint8Array[]): Promise<void> {
+  const data = new RunData(context);
+  const draws = new Draws(context, HISTORY, 3);
+  const { model, timestamps } = unfinishedTransactions(data, draws, allKeys);
+  const region = await MvccRegion.start(context, recordsOf(model));
+  const missing = Array.from({ length: 20 }, (_, i) => data.key(`missing ${i}`));
+  const keys = context.inputs.some('keys in any order', draws.shuffled([...allKeys, ...missing]));
+  await expectReads(region, model, keys, timestamps.at(-1)!);
 }
 
 async function readUnfinished(context: ScenarioContext, allKeys: readonly Uint8Array[]): Promise<void> {

@@ -20,6 +20,8 @@ export interface Step {
 const LATE = composeTimestamp({ physicalMs: 5000, logical: 0 });
 const [A, B] = [bytesOf('a'), bytesOf('b')];
 export const KEYS = [A, B];
+/** A solution may take a shortcut only for a large request. */
+const MANY_KEYS = Array.from('abcdefghijkl', (key) => bytesOf(key));
 
 const step = (name: RequestName, request: object): Step => ({ name, request: request as never });
 const get = (version: bigint, key: Uint8Array): Step => step('kvGet', getAt(version, key));
@@ -68,12 +70,12 @@ export interface RaceRequests {
 }
 
 export const LAB4B_REQUESTS: RaceRequests = {
-  disturbed: (now) => [...TWO_PHASES, get(now, A), get(now, B)],
+  disturbed: (now) => [...TWO_PHASES, get(now, A), get(now, B), prewrite(20n, MANY_KEYS)],
   handled: ALL.filter(({ name }) => ['kvGet', 'kvPrewrite', 'kvCommit'].includes(name)),
 };
 
 export const LAB4C_REQUESTS: RaceRequests = {
-  disturbed: (now) => [...RECOVERY, status(20n, now), scan(now)],
+  disturbed: (now) => [...RECOVERY, status(20n, now), scan(now), rollback(MANY_KEYS)],
   handled: ALL,
 };
 

@@ -40,7 +40,7 @@ export function races({ disturbed, handled }: RaceRequests, property: Property, 
   const count = disturbed(0n).length;
   const setting: Setting<number> = {
     name: 'disturbedRequest',
-    meaning: 'A number: it selects the request that the test pauses or lets fail. With 0, there is none.',
+    meaning: 'Which request is disturbed: the test pauses it or lets it fail. With 0, there is none.',
     default: 0,
     isCyclic: true,
     // Two of three seeds draw settings.
