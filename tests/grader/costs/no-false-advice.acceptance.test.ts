@@ -40,6 +40,15 @@ const TRUE_ADVICE: Readonly<Record<string, readonly [part: string, name: string,
   // These two write a batch, and so sync, for each lock that they resolve.
   'lab4c/one-write-per-resolved-lock': ['lab4c', 'kvResolveLock', 'syncs'],
   'lab4c/resolve-key-by-key': ['lab4c', 'kvResolveLock', 'syncs'],
+  // These four first look at the data with a reader of their own, and then open a second one.
+  'lab1/two-readers': ['lab1', 'rawScan', 'readers opened'],
+  'lab4b/commit-latches-only-open-keys': ['lab4b', 'kvCommit', 'readers opened'],
+  'lab4b/prewrite-fails-fast': ['lab4b', 'kvPrewrite', 'readers opened'],
+  'lab4b/prewrite-reads-first': ['lab4b', 'kvPrewrite', 'readers opened'],
+  // It opens an iterator for each lock.
+  'lab4c/locks-found-in-an-update': ['lab4c', 'kvResolveLock', 'iterators opened'],
+  // All status checks wait in one queue.
+  'lab4c/status-checks-take-turns': ['lab4c', 'kvCheckTxnStatus', 'requests at once'],
   // It reads the whole region for each scan.
   'lab4c/scan-in-one-pass': ['lab4c', 'kvScan', 'records read'],
 };
