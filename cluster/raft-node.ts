@@ -103,8 +103,8 @@ export class RaftNode {
 
   /**
    * Handles a heartbeat response that bypassed the follower's disk. It proves that the follower is alive. Unlike
-   * `step`, it does not repeat appends, because the follower may still be writing them. An old heartbeat can get another
-   * type of response, of which only the term counts.
+   * `step`, it does not repeat appends, because the follower may still be writing them. An old heartbeat can get
+   * another type of response, of which only the term counts.
    */
   stepExpedited(message: Message): void {
     this.process(() => {

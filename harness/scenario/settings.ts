@@ -21,7 +21,7 @@ export interface Setting<Value extends SettingValue = SettingValue> {
   readonly default: Value;
   /** The values that seeds draw. List a value several times to make it more likely; the default may be among them. */
   readonly values: readonly Value[];
-  /** Whether all rounds have the same order. Any `values.length` consecutive draws then have each value. Default: false. */
+  /** Whether all rounds begin alike, so that any `values.length` draws in a row have each value. Default: false. */
   readonly isCyclic?: boolean;
 }
 

@@ -54,7 +54,7 @@ async function commitAll(prefix: string): Promise<string[]> {
   return committed;
 }
 
-test('a solution with state in its modules commits transactions, and keeps them when the leader is killed', async () => {
+test('a solution with state in its modules commits transactions, and keeps them if the leader is killed', async () => {
   const leaders = new Map<number, number>();
   const leader = (): number => leaders.get(Math.max(...leaders.keys()))!;
   const ended: unknown[] = [];

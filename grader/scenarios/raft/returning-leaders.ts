@@ -51,12 +51,12 @@ export async function returningLeaders(
       const draws = new Draws(context, HISTORIES, i + 1);
       const group = await WatchedGroup.of(context, part, size);
       const count = size === 5 ? rounds : Math.ceil(rounds / 3);
-      for (const _ of draws.steps('rounds', count, STRIDE)) await new Round(draws, group).run();
+      for (const _ of draws.steps('rounds', count, STRIDE)) await new ThreeTerms(draws, group).run();
     });
   }
 }
 
-class Round {
+class ThreeTerms {
   private readonly leader: number;
   private readonly rival: number;
   /** In a group of two, this is the rival. */

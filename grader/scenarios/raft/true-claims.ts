@@ -22,7 +22,7 @@ export class TrueClaims {
   /** A solution's own pre-vote uses the messages of votes, so its grants claim nothing. */
   private hasPreVote = false;
 
-  /** Call this after each event of a node. It checks all queued messages again, because the node can still edit them. */
+  /** Call this after each event of a node. It checks all queued messages again, because the node can edit them. */
   check(state: Readonly<RaftState>): void {
     const { config, role, term, vote, log } = state;
     const history = this.history(term);

@@ -88,7 +88,8 @@ async function runCase(context: ScenarioContext, { before, overlapping, meanwhil
   });
   await store.start();
 
-  const [clients, ofOtherFamily] = [new Clients(context, store, ''), new Clients(context, store, 'lock')];
+  const clients = new FamilyClients(context, store, '');
+  const ofOtherFamily = new FamilyClients(context, store, 'lock');
   const sendAndHold = async (request: MapRequest, at: Point): Promise<() => void> => {
     let end = (): void => undefined;
     next = { point: at, released: new Promise((resolve) => (end = resolve)) };
@@ -116,7 +117,7 @@ async function runCase(context: ScenarioContext, { before, overlapping, meanwhil
 }
 
 /** The clients of one column family. While one of them waits, another one sends the next request. */
-class Clients {
+class FamilyClients {
   private readonly history: MapHistory;
   private readonly answers: Promise<unknown>[] = [];
   private readonly idle: SimulatedRawClient[] = [];

@@ -90,8 +90,8 @@ class ReplicationRun extends ReplicationChecks {
   }
 
   /**
-   * The logs may be wholly compacted, and a follower's members may lack the leader or the follower itself. One more node
-   * is new: it has neither a log nor members.
+   * The logs may be wholly compacted, and a follower's members may lack the leader or the follower itself. One more
+   * node is new: it has neither a log nor members.
    */
   static async startInCluster(context: ScenarioContext, draws: Draws): Promise<ReplicationRun> {
     const isCompacted = draws.oneIn(2);

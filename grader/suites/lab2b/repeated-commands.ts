@@ -43,7 +43,7 @@ export async function repeatsCommands(context: ScenarioContext): Promise<void> {
   for (const [i, { size, lengths }] of KINDS.entries())
     await context.part(async () => {
       const draws = new Draws(context, HISTORIES, i + 1);
-      const history = new History(
+      const history = new CommandHistory(
         await ScriptedStore.start(context),
         new FakePeer(1, wholeRegion(1, size)),
         draws,
@@ -61,7 +61,7 @@ interface Waiting {
   readonly firstUnsent: number | undefined;
 }
 
-class History {
+class CommandHistory {
   private readonly writes: readonly WriteBatch[];
   private readonly effects = new Map<Entry, { readonly batch: WriteBatch; readonly version: number }>();
   private waiting: Waiting[] = [];

@@ -41,12 +41,12 @@ export function installsRepeatedly(context: ScenarioContext, code: ScriptedCode)
   return drawnRuns(context, HISTORIES, RUNS, async (draws) => {
     const [fresh, data] = [code.fresh(), Array.from({ length: 8 }, () => drawWrite(draws, KEYS))];
     const engine = await engineWith([...putInitialPeer({ region: REGION, ...initialLog() }), ...data]);
-    const history = new History(fresh, engine, await loadPeer(fresh, engine.view()), draws, data);
+    const history = new SnapshotHistory(fresh, engine, await loadPeer(fresh, engine.view()), draws, data);
     for (const _ of draws.steps('steps', STEPS)) await (draws.oneIn(3) ? history.append() : history.install());
   });
 }
 
-class History {
+class SnapshotHistory {
   private readonly notes: SubjectNotes;
   private readonly keys = [...KEYS];
   private region = REGION;

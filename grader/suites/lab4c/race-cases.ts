@@ -80,7 +80,7 @@ export const LAB4C_REQUESTS: RaceRequests = {
 };
 
 export interface Race {
-  /** The disturbed call of `store.read` or `store.update`, from 1. With 0, `others` run afterwards on another leader. */
+  /** The disturbed call of `store.read` or `store.update`, from 1. With 0, `others` run later on another leader. */
   readonly call: number;
   /** Where the request waits for `others`. In a call, it has read, but not yet written. */
   readonly pause?: 'before' | 'in';
