@@ -38,7 +38,8 @@ beforeAll(async () => {
     throw error;
   };
   const options = { storeId: 1, addresses: [[1, address]] as const, directory, wasInitialized: false };
-  store = await runStore(options, { load: requireModule }, { initialized: async () => undefined, leads, failed });
+  const code = { load: requireModule, schedulerCode: { load: requireModule } };
+  store = await runStore(options, code, { initialized: async () => undefined, leads, failed });
   connection = new GrpcConnection(new Map([[1, address]]));
   await elected;
   // Connect in advance, because on a busy machine connecting can exceed a call's connect timeout.

@@ -24,7 +24,7 @@ function withoutCollector(load: ProcessCode['load']): ProcessCode['load'] {
 }
 
 /** Runs a cluster of one production store with its scheduler in this process, on LevelDB and gRPC. For tests. */
-export async function startLoopbackStore(code: ProcessCode): Promise<LoopbackStore> {
+export async function startLoopbackStore(code: Omit<ProcessCode, 'schedulerCode'>): Promise<LoopbackStore> {
   const folder = mkdtempSync(join(tmpdir(), 'typekv-'));
   const address = `127.0.0.1:${await freePorts(1)}`;
   const failures: unknown[] = [];
@@ -33,7 +33,8 @@ export async function startLoopbackStore(code: ProcessCode): Promise<LoopbackSto
   const addresses = [[1, address]] as const;
   const store = await runStore(
     { storeId: 1, identity, addresses, directory: join(folder, 'store'), wasInitialized: false, scheduler },
-    { ...code, load: withoutCollector(code.load) },
+    // The reference keeps no state in its modules, so the scheduler's group can share them.
+    { ...code, load: withoutCollector(code.load), schedulerCode: code },
     { initialized: async () => undefined, leads: () => undefined, failed: (error) => void failures.push(error) },
   );
   const client = new ClusterClient({ addresses: new Map(addresses), scheduler, identity });
