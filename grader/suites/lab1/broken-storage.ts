@@ -1,14 +1,14 @@
 import { check } from '#harness/scenario/check';
 import { leak, openedAt } from '#harness/simulation/disk/simulated-engine';
-import { bytesOf } from '#kit/bytes';
+import { bytesOf, equalBytes } from '#kit/bytes';
 import type { Storage, StorageIterator, StorageReader } from '#kit/storage';
+import { contains } from '#kit/store/key-range';
 
 /** The operation at which the storage fails: a write, opening a reader, a read, or advancing an iterator. */
 export type Place = 'write' | 'reader' | 'read' | 'second entry';
 
 /**
- * A storage that throws a given error at one kind of operation, and tracks its open readers. It has the entry "k"="v",
- * so that even a delete that looks for its key first has something to write.
+ * A storage that throws a given error at one kind of operation, and tracks its open readers. Its one entry is "k"="v".
  */
 export class BrokenStorage {
   /** Whether a request has reached the operation that fails. */
@@ -47,20 +47,20 @@ export class BrokenStorage {
   private reader(): StorageReader {
     this.throw('reader');
     const reader = Object.freeze<StorageReader>({
-      get: () => this.fail('read') ?? Promise.resolve(bytesOf('v')),
-      iterator: () => this.iterator(),
+      get: (_, key) => this.fail('read') ?? Promise.resolve(equalBytes(key, bytesOf('k')) ? bytesOf('v') : undefined),
+      iterator: (_, range = {}) => this.iterator(contains(range, bytesOf('k'))),
       close: () => void this.open.delete(reader),
     });
     this.open.set(reader, new Error());
     return reader;
   }
 
-  private iterator(): StorageIterator {
+  private iterator(hasEntry: boolean): StorageIterator {
     this.throw('read');
     let entries = 0;
     return Object.freeze<StorageIterator>({
       next: () => {
-        if (++entries === 1) return Promise.resolve({ key: bytesOf('k'), value: bytesOf('v') });
+        if (hasEntry && ++entries === 1) return Promise.resolve({ key: bytesOf('k'), value: bytesOf('v') });
         return this.fail('second entry') ?? Promise.resolve(undefined);
       },
       close: () => undefined,
