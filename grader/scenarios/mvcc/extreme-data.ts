@@ -105,6 +105,7 @@ export function commitsOf(changes: readonly KeyChange[]): WriteBatch {
 
 /** Versions of one key whose large values are equal or similar. They have the least and the greatest timestamps. */
 export function nearVersions(): { value: Uint8Array; start: bigint; commit: bigint }[] {
-  const starts = [1n, 3n, MAX_TIMESTAMP - 3n, MAX_TIMESTAMP - 1n];
+  // A store refuses a commit at `MAX_TIMESTAMP` itself.
+  const starts = [1n, 3n, MAX_TIMESTAMP - 4n, MAX_TIMESTAMP - 2n];
   return nearValues(66_000).map((value, i) => ({ value, start: starts[i]!, commit: starts[i]! + 1n }));
 }

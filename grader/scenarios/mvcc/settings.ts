@@ -38,11 +38,6 @@ export const UNFINISHED_TRANSACTIONS: Setting<boolean> = {
 /** The settings that `RunData` reads. */
 export const DATA_SETTINGS: readonly Setting[] = [KEY_PREFIX, VALUE_PREFIX, BINARY_DATA, TIMESTAMP_OFFSET, TTL_UNIT];
 
-/** For tests that never ask for the status of a lock, because the status is not defined for a TTL of 0. */
-export const DATA_SETTINGS_WITH_ZERO_TTL: readonly Setting[] = DATA_SETTINGS.map((setting) =>
-  setting === TTL_UNIT ? { ...TTL_UNIT, values: [0, ...TTL_UNIT.values] } : setting,
-);
-
 const NOT_UTF8 = Uint8Array.of(0xff, 0x00, 0x80);
 
 /** Turns the short keys and small numbers of a test into those of this run. Their order stays the same. */

@@ -126,6 +126,7 @@ export const bytesOnDisk = gradedTest('lab4a', 'bytes-on-disk', {
     }
     writesAnyBytes(context, region);
     await withExtremeData(context, writesEveryKey);
+    if (context.setting(VARIED_FIELDS)) writesForAnother(region);
   },
 });
 
@@ -174,19 +175,32 @@ function fieldsToWrite(
   const data = new RunData(context);
   const lock = { primary: key, startTimestamp: start, ttlMs: data.ttlMs(), kind: Put };
   if (!context.setting(VARIED_FIELDS)) return { lock, write: { kind: Rollback, startTimestamp: start }, commit: start };
-  const primary = data.key(awkwardUserKeys().at(-1 - position)!);
+  const primary = position % 16 < 8 ? key : data.key(awkwardUserKeys().at(-1 - position)!);
   const kind = [Put, Delete, LockOnly, Rollback][position % 4]!;
-  return {
-    lock: {
-      primary,
-      startTimestamp: start + 1n,
-      ttlMs: data.ttlMs(position % 5),
-      kind: [Put, Delete, LockOnly][position % 3]!,
-      ...optionalFields(position),
-    },
-    write: { kind, startTimestamp: start + 2n },
-    commit: start + (kind === Rollback ? 2n : 3n),
+  const varied = {
+    ...lock,
+    primary,
+    ttlMs: data.ttlMs(1 + (position % 5)),
+    kind: [Put, Delete, LockOnly][position % 3]!,
   };
+  return {
+    lock: { ...varied, ...optionalFields(key, varied, position) },
+    write: { kind, startTimestamp: start },
+    commit: kind === Rollback ? start : start + 3n,
+  };
+}
+
+/** In a cluster, a transaction writes only its own locks and records. So a mistake here does no harm. */
+function writesForAnother(region: MvccRegion): void {
+  const scripted = new ScriptedTransaction(region, 7n);
+  const { functions, transaction } = scripted;
+  const [key, kind] = [bytesOf('k'), WriteKind.Delete];
+  functions.putWrite(transaction, key, 9n, { kind, startTimestamp: 8n });
+  functions.putLock(transaction, key, { primary: key, startTimestamp: 10n, ttlMs: 3000, kind });
+  const expected = [committed(key, kind, 8n, 9n), lockedBy(key, 10n, { kind })];
+  const when = 'putWrite and putLock in transaction 7, with a record and a lock of other transactions';
+  expectBatch(transaction.batch, expected, 'records on disk', when, () => false);
+  scripted.end();
 }
 
 export const onlyTheBatch = gradedTest('lab4a', 'only-the-batch', {
@@ -203,7 +217,6 @@ export const onlyTheBatch = gradedTest('lab4a', 'only-the-batch', {
     const [k, other] = [bytesOf('k'), bytesOf('other')];
     const lock = { primary: k, startTimestamp: 7n, ttlMs: 3000, kind: WriteKind.Put };
     functions.deleteLock(transaction, k);
-    functions.putWrite(transaction, k, 6n, { kind: WriteKind.Delete, startTimestamp: 6n });
     functions.putWrite(transaction, k, 8n, { kind: WriteKind.Put, startTimestamp: 7n });
     functions.putValue(transaction, k, bytesOf('new'));
     functions.putLock(transaction, other, lock);

@@ -8,7 +8,7 @@ import { describeBatch } from '#kit/store/describe-record';
 
 import { losesPut } from './harm';
 
-/** @param isHarmful for a caller that passes only a part of the batch */
+/** @param isHarmful for a caller that passes only a part of the batch, or a case that cannot do harm */
 export function expectBatch(
   found: WriteBatch,
   expected: WriteBatch,

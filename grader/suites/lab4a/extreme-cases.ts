@@ -25,6 +25,7 @@ import {
 import { isSameWrite } from '#harness/checkers/store/compare-data';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { WriteOperation } from '#kit/engine';
+import { MAX_TIMESTAMP } from '#kit/mvcc/keys';
 import { WriteKind } from '#kit/mvcc/write';
 
 import { expectBatch } from './expect-batch';
@@ -106,12 +107,14 @@ export async function readsNearVersions(context: ScenarioContext): Promise<void>
     versions.flatMap(({ value, start, commit }) => committedPut('k', value, start, commit)),
   );
   for (const [i, { value, start, commit }] of versions.entries()) {
-    const [writer, reader] = [new ScriptedTransaction(region, start), new ScriptedTransaction(region, commit)];
+    const isNewest = i === versions.length - 1;
+    const writer = new ScriptedTransaction(region, start);
+    const reader = new ScriptedTransaction(region, isNewest ? MAX_TIMESTAMP : commit);
     const write = { kind: WriteKind.Put, startTimestamp: start, commitTimestamp: commit };
     await writer.expectValue('k', versions[i - 1]?.value);
     await writer.expectCurrentWrite('k', write);
     await reader.expectValue('k', value);
-    if (i === versions.length - 1) await writer.expectMostRecentWrite('k', write);
+    if (isNewest) await writer.expectMostRecentWrite('k', write);
     for (const transaction of [writer, reader]) transaction.end();
   }
 }

@@ -4,7 +4,7 @@ import type { Data } from '#grader/scenarios/store/simulated-raw-client';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Setting } from '#harness/scenario/settings';
-import { bytesOf } from '#kit/bytes';
+import { bytesOf, equalBytes } from '#kit/bytes';
 import type { Lock } from '#kit/mvcc/lock';
 import { WriteKind } from '#kit/mvcc/write';
 
@@ -21,10 +21,11 @@ export const VARIED_FIELDS: Setting<boolean> = {
 };
 
 /** The fields that only given code sets in a lock. Consecutive positions have each combination of them. */
-export function optionalFields(position: number): Pick<Lock, 'asyncCommit' | 'origin'> {
-  const secondaries = position % 8 < 4 ? awkwardUserKeys() : [];
+export function optionalFields(key: Uint8Array, { primary, startTimestamp }: Lock, position: number): Partial<Lock> {
+  const hasSecondaries = equalBytes(key, primary) && position % 8 < 4;
+  const secondaries = hasSecondaries ? awkwardUserKeys().filter((other) => !equalBytes(other, key)) : [];
   return {
-    ...(position % 2 === 1 && { asyncCommit: { minCommitTimestamp: LARGE + BigInt(position), secondaries } }),
+    ...(position % 2 === 1 && { asyncCommit: { minCommitTimestamp: startTimestamp + LARGE, secondaries } }),
     ...(position % 4 >= 2 && { origin: 255 - (position % 255) }),
   };
 }
@@ -54,6 +55,7 @@ export const locks = gradedTest('lab4a', 'locks', {
 /** Locks of earlier and later transactions, on keys that are prefixes of each other. */
 const LOCKS: readonly (readonly [Data, Lock])[] = [
   ['', { primary: bytesOf(''), startTimestamp: 7n, ttlMs: 3000, kind: WriteKind.Put }],
+  // Data of an earlier release can have a TTL of 0.
   ['a', { primary: bytesOf('a'), startTimestamp: 5n, ttlMs: 0, kind: WriteKind.Delete }],
   ['ab', { primary: bytesOf('a'), startTimestamp: 9n, ttlMs: 10_000, kind: WriteKind.Lock }],
   ['abcdefgh', { primary: bytesOf('a'), startTimestamp: LARGE + 1n, ttlMs: 3000, kind: WriteKind.Put }],
@@ -65,13 +67,10 @@ const LOCKS: readonly (readonly [Data, Lock])[] = [
 
 /** Checks locks on binary keys. Each key is locked by a different transaction. */
 async function anyBytes(context: ScenarioContext): Promise<void> {
-  const all = context.inputs.some('similar keys', awkwardUserKeys()).map((key, i): Lock => ({
-    primary: key,
-    startTimestamp: BigInt(i + 1),
-    ttlMs: 3000,
-    kind: WriteKind.Put,
-    ...(context.setting(VARIED_FIELDS) && optionalFields(i)),
-  }));
+  const all = context.inputs.some('similar keys', awkwardUserKeys()).map((key, i): Lock => {
+    const lock = { primary: key, startTimestamp: BigInt(i + 1), ttlMs: 3000, kind: WriteKind.Put };
+    return { ...lock, ...(context.setting(VARIED_FIELDS) && optionalFields(key, lock, i)) };
+  });
   const region = await MvccRegion.start(
     context,
     all.map((lock) => lockedBy(lock.primary, lock.startTimestamp, lock)),

@@ -29,7 +29,7 @@ import {
   writeOf,
   writesOf,
 } from '#grader/scenarios/mvcc/region-model';
-import { DATA_SETTINGS_WITH_ZERO_TTL, RunData, UNFINISHED_TRANSACTIONS } from '#grader/scenarios/mvcc/settings';
+import { DATA_SETTINGS, RunData, UNFINISHED_TRANSACTIONS } from '#grader/scenarios/mvcc/settings';
 import { unfinishedTransactions } from '#grader/scenarios/mvcc/unfinished-transactions';
 import { ScriptedTransaction } from './scripted-transaction';
 import { LARGE } from '#grader/scenarios/mvcc/timestamps';
@@ -53,7 +53,7 @@ export const randomHistories = gradedTest('lab4a', 'random-histories', {
   title: 'After random transactions, every function returns the same result as a simple model',
   points: 2,
   seeds: 20,
-  settings: [...DATA_SETTINGS_WITH_ZERO_TTL, UNFINISHED_TRANSACTIONS, CLUSTER_INPUTS],
+  settings: [...DATA_SETTINGS, UNFINISHED_TRANSACTIONS, CLUSTER_INPUTS],
   recordsName: true,
   coveragePoints: ['a rollback between two commits', 'a key with five versions', 'timestamps beyond 2^53'],
   references: percolator('section 2.2'),

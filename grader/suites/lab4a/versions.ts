@@ -119,7 +119,7 @@ export const rollbacksAndLocks = gradedTest('lab4a', 'rollbacks-and-locks', {
       rolledBack('k', 11n),
       rolledBack('k', 12n),
     ];
-    // The value of a transaction that was rolled back may still be there.
+    // A value outlasts its rollback if one prewrite has both put and deleted the key.
     const leftOver = storedValue('k', 'never committed', 12n);
     await context.part(() =>
       expectValues(

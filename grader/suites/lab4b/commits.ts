@@ -39,11 +39,11 @@ export const commitWrites = gradedTest('lab4b', 'commit-writes', {
         ...committedPut('b', 'old', base + 2n, base + 4n),
         lockedBy('a', start),
         storedValue('a', 'new', start),
-        lockedBy('b', start, { kind: WriteKind.Delete }),
-        lockedBy('c', start, { kind: WriteKind.Lock }),
-        lockedBy('d', start),
+        lockedBy('b', start, { primary: 'a', kind: WriteKind.Delete }),
+        lockedBy('c', start, { primary: 'a', kind: WriteKind.Lock }),
+        lockedBy('d', start, { primary: 'a' }),
         storedValue('d', 'new', start),
-        lockedBy('slow', start, { ttlMs: 10 }),
+        lockedBy('slow', start + 1n, { ttlMs: 10 }),
       ]);
       await region.expectCommit(commitOf(start, commit, 'a'), [
         unlocked('a'),
@@ -56,9 +56,9 @@ export const commitWrites = gradedTest('lab4b', 'commit-writes', {
         committed('c', WriteKind.Lock, start, commit),
       ]);
       const late = start + composeTimestamp({ physicalMs: 1000, logical: 0 });
-      await region.expectCommit(commitOf(start, late, 'slow'), [
+      await region.expectCommit(commitOf(start + 1n, late, 'slow'), [
         unlocked('slow'),
-        committed('slow', WriteKind.Put, start, late),
+        committed('slow', WriteKind.Put, start + 1n, late),
       ]);
       await region.expectGet(commit - 1n, 'a', undefined, 'commit of a transaction');
       await region.expectGet(commit, 'a', 'new', 'commit of a transaction');
@@ -68,7 +68,7 @@ export const commitWrites = gradedTest('lab4b', 'commit-writes', {
     const names = context.inputs.first('keys', MANY_KEYS);
     const many = await CheckedRegion.start(
       context,
-      names.map((key) => lockedBy(key, 7n)),
+      names.map((key) => lockedBy(key, 7n, { primary: 'p' })),
     );
     const writes = names.flatMap((key) => [unlocked(key), committed(key, WriteKind.Put, 7n, 9n)]);
     await many.expectCommit(commitOf(7n, 9n, ...names), writes);
@@ -82,7 +82,7 @@ async function anyBytes(context: ScenarioContext): Promise<void> {
   const entries = context.inputs.some('similar keys', awkwardEntries());
   const region = await CheckedRegion.start(
     context,
-    entries.flatMap(({ key, value }) => [lockedBy(key, 7n), storedValue(key, value, 7n)]),
+    entries.flatMap(({ key, value }) => [lockedBy(key, 7n, { primary: 'p' }), storedValue(key, value, 7n)]),
   );
   const keys = entries.map(({ key }) => key);
   const writes = keys.flatMap((key) => [unlocked(key), committed(key, WriteKind.Put, 7n, 9n)]);
@@ -103,9 +103,9 @@ export const commitRefused = gradedTest('lab4b', 'commit-refused', {
       const region = await CheckedRegion.start(context, [
         rolledBack('rolled back', base + 7n),
         rolledBack('locked after the rollback', base + 7n),
-        lockedBy('locked after the rollback', base + 8n),
+        lockedBy('locked after the rollback', base + 8n, { primary: 'written by others' }),
         lockedBy('earlier lock', base + 6n),
-        lockedBy('later lock', base + 8n),
+        lockedBy('later lock', base + 8n, { primary: 'written by others' }),
         ...committedPut('written by others', 'v', base + 8n, base + 9n),
         ...committedPut('committed at 7', 'v', base + 5n, base + 7n),
       ]);
@@ -147,11 +147,11 @@ export const commitRepeated = gradedTest('lab4b', 'commit-repeated', {
     const region = await CheckedRegion.start(context, [
       ...committedPut(a, 'v', start, commit),
       ...committedPut(b, 'v', start, commit),
-      lockedBy(b, commit + 1n),
+      lockedBy(b, commit + 1n, { primary: c }),
       committed(c, WriteKind.Delete, start, commit),
       ...committedPut(c, 'v', commit + 1n, commit + 2n),
       rolledBack(c, commit + 3n),
-      lockedBy(d, start),
+      lockedBy(d, start, { primary: a }),
     ]);
     for (const key of [a, b, c]) await region.expectCommit(commitOf(start, commit, key), [], 'repeated requests');
     // A repeated commit must finish key "d", although the first attempt has already committed the other keys.
@@ -171,7 +171,7 @@ export const commitAllOrNothing = gradedTest('lab4b', 'commit-all-or-nothing', {
       lockedBy('a', 7n),
       storedValue('a', 'v', 7n),
       lockedBy('b', 8n),
-      lockedBy('c', 7n),
+      lockedBy('c', 7n, { primary: 'a' }),
       storedValue('c', 'v', 7n),
       rolledBack('d', 7n),
     ]);

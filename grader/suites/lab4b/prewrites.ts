@@ -110,15 +110,15 @@ async function conflicts(context: ScenarioContext, base: bigint): Promise<void> 
   for (const [key, commit] of Object.entries({ ...refused, 'rolled back': 7n, 'written after the rollback': 12n })) {
     for (const mutation of [put(key, 'new'), remove(key), lockOnly(key)])
       await region.expectPrewriteRefused(
-        prewriteOf(start, [mutation]),
+        prewriteOf(start, [mutation], { primary: 'older' }),
         [conflict(key, start, base + commit)],
         'write conflicts',
       );
   }
   for (const key of ['older', 'older rollback', 'new'])
     await region.expectPrewrite(
-      prewriteOf(start, [put(key, 'new')]),
-      [lockedBy(key, start), storedValue(key, 'new', start)],
+      prewriteOf(start, [put(key, 'new')], { primary: 'older' }),
+      [lockedBy(key, start, { primary: 'older' }), storedValue(key, 'new', start)],
       'write conflicts',
     );
 }
@@ -165,9 +165,17 @@ export const prewriteAllOrNothing = gradedTest('lab4b', 'prewrite-all-or-nothing
     const errors = [locked(bytesOf('b'), lock), conflict('d', 7n, 9n)];
     const all = ['a', 'b', 'c', 'd', 'e', 'f'].map((key) => put(key, 'new'));
     await region.expectPrewriteRefused(prewriteOf(7n, all), errors, 'all or nothing');
-    await region.expectPrewriteRefused(prewriteOf(7n, [...all].reverse()), [...errors].reverse(), 'all or nothing');
+    await region.expectPrewriteRefused(
+      prewriteOf(7n, [...all].reverse(), { primary: 'a' }),
+      [...errors].reverse(),
+      'all or nothing',
+    );
     await region.expectPrewriteRefused(prewriteOf(7n, all.slice(0, 2)), errors.slice(0, 1), 'all or nothing');
-    await region.expectPrewriteRefused(prewriteOf(7n, all.slice(3)), errors.slice(1), 'all or nothing');
+    await region.expectPrewriteRefused(
+      prewriteOf(7n, all.slice(3), { primary: 'a' }),
+      errors.slice(1),
+      'all or nothing',
+    );
     const names = context.inputs.first('keys', MANY_KEYS);
     const many = await CheckedRegion.start(
       context,

@@ -9,12 +9,13 @@ import { removedValue, rolledBack, unlocked } from '#grader/scenarios/mvcc/recor
 import {
   EMPTY_REGION,
   type RegionModel,
+  diskOf,
   lockOf,
   recordsOf,
   rollback,
   writeOf,
 } from '#grader/scenarios/mvcc/region-model';
-import { DATA_SETTINGS_WITH_ZERO_TTL, RunData, UNFINISHED_TRANSACTIONS } from '#grader/scenarios/mvcc/settings';
+import { DATA_SETTINGS, RunData, UNFINISHED_TRANSACTIONS } from '#grader/scenarios/mvcc/settings';
 import { LARGE } from '#grader/scenarios/mvcc/timestamps';
 import { unfinishedTransactions } from '#grader/scenarios/mvcc/unfinished-transactions';
 import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
@@ -23,7 +24,6 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { WriteBatch } from '#kit/engine';
-import { MemTree } from '#kit/engines/mem-tree';
 import type { KeyError } from '#kit/wire/kvrpc';
 
 import { type AnyRequest, type Executed, executeOnModel } from '#grader/scenarios/transactions/any-request';
@@ -56,7 +56,7 @@ export const randomRequests = gradedTest('lab4b', 'random-requests', {
   title: 'Random requests have the same results as in a simple model of Percolator. Some requests are repeated or late',
   points: 2,
   seeds: 30,
-  settings: [...DATA_SETTINGS_WITH_ZERO_TTL, UNFINISHED_TRANSACTIONS, CLUSTER_INPUTS],
+  settings: [...DATA_SETTINGS, UNFINISHED_TRANSACTIONS, CLUSTER_INPUTS],
   recordsName: true,
   coveragePoints: ['a read of a locked key', 'a write conflict', 'a prewrite after the rollback', 'a repeated commit'],
   references: percolator('figure 6'),
@@ -96,7 +96,7 @@ async function readUnfinished(context: ScenarioContext): Promise<void> {
 
 async function expectAsModel(region: CheckedRegion, model: RegionModel, request: AnyRequest): Promise<void> {
   const expected = executeOnModel(model, request);
-  const disk = expected.region === model ? region.disk : MemTree.empty().apply(recordsOf(expected.region));
+  const disk = expected.region === model ? region.disk : diskOf(expected.region);
   await region.expect(request, { response: expected.answer, disk, property: propertyOf(model, request, expected) });
 }
 
@@ -126,7 +126,7 @@ async function sendRequests(
     const request = transactions.request(model);
     const expected = executeOnModel(model, request);
     for (const point of coveredBy(model, request, expected)) context.cover(point);
-    const disk = MemTree.empty().apply(recordsOf(expected.region));
+    const disk = diskOf(expected.region);
     const found = await region.expect(request, {
       response: expected.answer,
       disk,

@@ -92,7 +92,7 @@ export async function statusOfEveryKey(context: ScenarioContext, changes: readon
     const cases: readonly (readonly [WriteBatch, bigint, Partial<CheckTxnStatusResponse>, string, WriteBatch?])[] = [
       [locks, START + 1n, { lockTtl: TTL_MS }, 'Its lock is not expired.'],
       [[...locks, ...values], LATER, { action: Action.TTLExpireRollback }, 'Its lock is expired.', [rollback]],
-      [commits, LATER, { commitVersion: COMMIT }, 'It has committed.'],
+      [[...values, ...commits], LATER, { commitVersion: COMMIT }, 'It has committed.'],
       [other, LATER, { action: Action.LockNotExistRollback }, 'The lock is not its own.', [...other, rollback]],
     ];
     for (const [before, currentTs, status, state, after = before] of cases)
@@ -117,7 +117,7 @@ export async function resolvesNearVersions(context: ScenarioContext): Promise<vo
   const expected = {
     property: 'committed transactions',
     after,
-    why: 'Every timestamp up to 2^64 - 1 is valid.',
+    why: 'A transaction can commit at any timestamp below 2^64 - 1.',
   } as const;
   for (const { value, start, commit } of nearVersions()) {
     await region.write([lockedBy('k', start), storedValue('k', value, start)]);
@@ -141,7 +141,7 @@ export async function resolvesNearVersions(context: ScenarioContext): Promise<vo
       { startVersion: start, keys: [bytesOf('l')] },
       { ...expected, property: 'rollback', response: SUCCESS },
     );
-    const scan = { startKey: EMPTY_BYTES, limit: 2 ** 32 - 1, version: commit };
+    const scan = { startKey: EMPTY_BYTES, limit: 2 ** 32 - 1, version: commit + 1n };
     await expectRequest(region, 'kvScan', scan, {
       ...expected,
       property: 'keys of a scan',

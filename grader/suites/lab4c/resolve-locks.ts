@@ -32,9 +32,10 @@ const OTHERS: WriteBatch = [
   lockedBy('c', 30n, { primary: 'f' }),
   storedValue('c', 'c3', 30n),
   lockedBy('e', 10n, { primary: 'f' }),
-  ...committedPut('f', 'f2', 20n, 25n),
   rolledBack('h', 12n),
 ];
+
+const PRIMARY_COMMITTED = committedPut('f', 'f2', 20n, 25n);
 
 const VALUES: WriteBatch = [storedValue('', 'first', 20n), storedValue('a', 'a2', 20n), storedValue('g', 'g2', 20n)];
 
@@ -98,11 +99,12 @@ async function expectResolved(
 
 function commits(context: ScenarioContext): Promise<void> {
   const why = 'All keys that transaction 20 has locked must be committed at 25, and nothing else may change.';
-  return expectResolved(context, [...OTHERS, ...VALUES, ...LOCKS], 25n, [...OTHERS, ...VALUES, ...COMMITS], why);
+  const stay = [...OTHERS, ...PRIMARY_COMMITTED, ...VALUES];
+  return expectResolved(context, [...stay, ...LOCKS], 25n, [...stay, ...COMMITS], why);
 }
 
 async function rollsBack(context: ScenarioContext): Promise<void> {
-  const others = OTHERS.filter(({ cf }) => cf !== 'write');
+  const others = [...OTHERS, rolledBack('f', 20n)];
   const rollbacks = ['', 'a', 'b', 'g', 'z'].map((key) => rolledBack(key, 20n));
   const why = 'All keys that transaction 20 has locked must be rolled back, with records, and nothing else may change.';
   await expectResolved(context, [...others, ...VALUES, ...LOCKS], 0n, [...others, ...rollbacks], why);
@@ -112,7 +114,7 @@ async function rollsBack(context: ScenarioContext): Promise<void> {
 async function manyLocks(context: ScenarioContext): Promise<void> {
   const kind = WriteKind.Delete;
   const names = context.inputs.first('keys', MANY_KEYS);
-  const others = names.map((key) => lockedBy(`${key}, another`, 30n));
+  const others = names.map((key) => lockedBy(`${key}, another`, 30n, { primary: 'p' }));
   const locks = names.map((key) => lockedBy(key, 20n, { primary: 'f', kind }));
   const why = `All ${names.length} locks of transaction 20 must be resolved, however many there are.`;
   const commits = names.map((key) => committed(key, kind, 20n, 25n));
@@ -146,5 +148,6 @@ async function resolvesEveryKey(context: ScenarioContext, changes: readonly KeyC
 async function nothingLocked(context: ScenarioContext): Promise<void> {
   const why = 'Transaction 20 has no lock in the region.';
   for (const commitVersion of [0n, 25n])
-    for (const records of [[], OTHERS]) await expectResolved(context, records, commitVersion, records, why);
+    for (const records of [[], [...OTHERS, ...PRIMARY_COMMITTED]])
+      await expectResolved(context, records, commitVersion, records, why);
 }

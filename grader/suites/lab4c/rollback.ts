@@ -99,7 +99,7 @@ async function severalKeys(context: ScenarioContext): Promise<void> {
 
 async function manyKeys(context: ScenarioContext): Promise<void> {
   const names = context.inputs.first('keys', MANY_KEYS);
-  const before = names.map((key) => lockedBy(key, 20n, { kind: WriteKind.Delete }));
+  const before = names.map((key) => lockedBy(key, 20n, { primary: 'p', kind: WriteKind.Delete }));
   const after = names.map((key) => rolledBack(key, 20n));
   await expectRollback(context, {
     before,
@@ -112,7 +112,10 @@ async function manyKeys(context: ScenarioContext): Promise<void> {
 async function anyBytes(context: ScenarioContext): Promise<void> {
   const entries = context.inputs.some('similar keys', awkwardEntries());
   const keys = entries.map(({ key }) => key);
-  const before = entries.flatMap(({ key, value }) => [lockedBy(key, 20n), storedValue(key, value, 20n)]);
+  const before = entries.flatMap(({ key, value }) => [
+    lockedBy(key, 20n, { primary: 'p' }),
+    storedValue(key, value, 20n),
+  ]);
   const why =
     'The keys of the request are similar, but all are different. Each must be rolled back, whatever its value is.';
   await expectRollback(context, { before, keys, after: keys.map((key) => rolledBack(key, 20n)), why });
