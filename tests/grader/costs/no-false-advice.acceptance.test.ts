@@ -35,6 +35,8 @@ const TRUE_ADVICE: Readonly<Record<string, readonly [part: string, name: string,
   // These two read all versions of a key to find one.
   'lab4a/all-records-first': ['lab4a', 'getValue', 'records read'],
   'lab4a/own-record-among-all': ['lab4a', 'currentWrite', 'records read'],
+  // Its assertions read the records of each locked key.
+  'lab4b/true-assertions': ['lab4b', 'kvPrewrite', 'iterators opened'],
   // The prewrites of one transaction wait for each other, because each takes the latch of the primary key.
   'lab4b/more-latches': ['lab4b', 'kvPrewrite', 'requests at once'],
   // These two write a batch, and so sync, for each lock that they resolve.
