@@ -150,7 +150,7 @@ export async function ignoresStrangerWithExtremeTimeouts(context: ScenarioContex
     node.tick(electionTicks - 2);
     for (const ticks of [electionTicks - 1, electionTicks]) {
       node.tick(1);
-      node.step(MessageType.MsgRequestVote, max, { term: max });
+      node.step(MessageType.MsgRequestVote, max, { term: max, ...node.node.lastEntry() });
       node.expectStatus(
         { term: ticks < electionTicks ? term + 1 : max },
         `With electionTicks ${electionTicks} and heartbeatTicks ${heartbeatTicks}, a non-member asks for a vote in ` +

@@ -3,7 +3,7 @@ import { CLUSTER_INPUTS, MANY_ITEMS } from '#grader/scenarios/settings';
 import { thesis } from '#grader/suites/references';
 import { checkEqual, checkRefused } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { EMPTY_BYTES } from '#kit/bytes';
+import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import { makeEntry } from '#kit/raft/message';
 import { ConfChange, EntryType, MessageType } from '#kit/wire/raft';
 
@@ -31,7 +31,7 @@ export const oneAtATime = gradedTest('lab3a', 'one-change-at-a-time', {
       committedNotApplied,
       newLeader,
       newLeaderAppliesFirst,
-      oneOfTwoApplied,
+      partlyApplied,
       overwritten,
     ])
       await context.part(part);
@@ -107,23 +107,26 @@ async function newLeaderAppliesFirst(context: ScenarioContext): Promise<void> {
   expectChangeAccepted(group, 3, addNode(4), PROPERTY, 'The new leader has applied its whole log');
 }
 
-/** A new leader's log has two changes of the previous leader. Applying only the first must not unblock new changes. */
-async function oneOfTwoApplied(context: ScenarioContext): Promise<void> {
+/** A new leader's log has a change, and another entry after it. Applying only the change must not end the wait. */
+async function partlyApplied(context: ScenarioContext): Promise<void> {
   const node = await MemberNode.found(context, [1, 2, 3]);
   const { lastIndex, term } = node.status;
-  const entries = [4, 5].map((id, i) => makeEntry(term + 1, lastIndex + 1 + i, encoded(id), EntryType.EntryConfChange));
-  node.receive(term + 1, entries, lastIndex);
+  const entries = [
+    makeEntry(term + 1, lastIndex + 1),
+    makeEntry(term + 1, lastIndex + 2, encoded(4), EntryType.EntryConfChange),
+    makeEntry(term + 1, lastIndex + 3, bytesOf('x')),
+  ];
+  node.receive(term + 1, entries, lastIndex + 1);
   node.settle();
   node.win();
   node.acknowledge(2, node.status.lastIndex);
-  const ready = node.ready();
+  node.ready();
   node.node.applyConfChange(addNode(4));
   const when =
-    'A new leader has applied the first of two changes in its log, the addition of node 4: a proposal to remove node 3';
+    'A new leader has applied the addition of node 4, but not the old entry after it: a proposal to remove node 3';
   await checkRefused('ConfChangeRefused', PROPERTY, when, () =>
     node.node.proposeConfChange(removeNode(3), EMPTY_BYTES),
   );
-  node.finish(ready);
 }
 
 async function inheritsReplacement(node: MemberNode, index: number): Promise<void> {

@@ -1,6 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
-import { heartbeat, voteRequest } from '#grader/scenarios/raft/fake-messages';
-import { INDEX_OFFSET, TERM_OFFSET } from '#grader/scenarios/raft/election-settings';
+import { type Envelope, heartbeat, voteRequest } from '#grader/scenarios/raft/fake-messages';
+import { logStart } from '#grader/scenarios/raft/changes';
 import { ALL_FIELDS, ID_OFFSET } from '#grader/scenarios/settings';
 import { thesis } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
@@ -16,12 +16,12 @@ import { ignoresStrangerWithExtremeTimeouts } from './extremes';
 const PROPERTY = 'removed members';
 const CAMPAIGNS = 10;
 
-/**
- * The last log entry that the vote requests claim. It is so high that no node can refuse its vote because of the
- * candidate's log.
- */
-function longLog({ context }: MemberGroup): { index: number; logTerm: number } {
-  return { index: 1000 + context.setting(INDEX_OFFSET), logTerm: 1000 + context.setting(TERM_OFFSET) };
+/** A vote request with the receiver's own last entry, if a candidate of that term can have it. */
+function requestIn(group: MemberGroup, envelope: Envelope): Message {
+  const last = group.driver(envelope.to).node.lastEntry();
+  if (last.index > 0 && last.logTerm < envelope.term) return voteRequest(envelope, last);
+  const start = logStart(group.context);
+  return voteRequest(envelope, { index: start.index, logTerm: start.term });
 }
 
 export const removedMembers = gradedTest('lab3a', 'removed-member-campaigns', {
@@ -70,23 +70,19 @@ async function requestsOfNonMember(context: ScenarioContext): Promise<void> {
   const { term } = group.status(1);
   for (const from of [4, 9])
     for (const later of [0, 1, 7]) {
-      const request = (to: number): Message => voteRequest({ from, to, term: term + later }, longLog(group));
+      const request = (to: number): Message => requestIn(group, { from, to, term: term + later });
       expectIgnored(group, request(1), 'Node 1 leads');
       expectIgnored(group, request(2), 'Node 2 has heard from the leader');
     }
   group.tick(2, group.electionTicks - 1);
   expectIgnored(
     group,
-    voteRequest({ from: 4, to: 2, term: term + 1 }, longLog(group)),
+    requestIn(group, { from: 4, to: 2, term: term + 1 }),
     `Node 2 has heard from the leader ${group.electionTicks - 1} ticks ago`,
   );
   group.tick(1, 3 * group.electionTicks);
   group.takeInFlight();
-  expectIgnored(
-    group,
-    voteRequest({ from: 4, to: 1, term: term + 1 }, longLog(group)),
-    'Node 1 leads, without a quorum check',
-  );
+  expectIgnored(group, requestIn(group, { from: 4, to: 1, term: term + 1 }), 'Node 1 leads, without a quorum check');
 }
 
 function expectIgnored(group: MemberGroup, request: Message, who: string): void {
@@ -108,7 +104,7 @@ async function requestsOfMember(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3] });
   for (const to of [2, 1]) {
     const term = group.status(to).term + 1;
-    expectGranted(group, voteRequest({ from: 3, to, term }, longLog(group)), 'Node 3 is a member');
+    expectGranted(group, requestIn(group, { from: 3, to, term }), 'Node 3 is a member');
   }
 }
 
@@ -117,7 +113,7 @@ async function withoutLeader(context: ScenarioContext): Promise<void> {
   const fresh = await MemberGroup.found(context, { founders: [1, 2, 3] });
   expectGranted(
     fresh,
-    voteRequest({ from: 4, to: 1, term: fresh.status(1).term + 2 }, longLog(fresh)),
+    requestIn(fresh, { from: 4, to: 1, term: fresh.status(1).term + 2 }),
     'Node 1 has started and knows no leader',
   );
   const group = await MemberGroup.led(context, { founders: [1, 2, 3] });
@@ -126,7 +122,7 @@ async function withoutLeader(context: ScenarioContext): Promise<void> {
   const term = group.status(2).term + 1;
   expectGranted(
     group,
-    voteRequest({ from: 4, to: 2, term }, longLog(group)),
+    requestIn(group, { from: 4, to: 2, term }),
     `Node 2 has not heard from the leader for ${group.electionTicks} ticks`,
   );
 }
@@ -137,11 +133,11 @@ async function withoutLeader(context: ScenarioContext): Promise<void> {
  */
 async function newPeerForgetsLeader(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.found(context, { founders: [1], newPeers: [2] });
-  const term = 3;
+  const term = logStart(context).term + 2;
   group.step(2, heartbeat({ from: 1, to: 2, term }));
   expectIgnored(
     group,
-    voteRequest({ from: 9, to: 2, term: term + 1 }, longLog(group)),
+    requestIn(group, { from: 9, to: 2, term: term + 1 }),
     'Node 2, a new peer, has heard from a leader',
   );
   const { electionTimeout } = group.driver(2).node.inspect();
@@ -155,15 +151,15 @@ async function newPeerForgetsLeader(context: ScenarioContext): Promise<void> {
   }
   group.takeInFlight();
   const why = `Node 2, a new peer, has not heard from the leader for ${2 * group.electionTicks} ticks`;
-  expectGranted(group, voteRequest({ from: 1, to: 2, term: term + 1 }, longLog(group)), why);
+  expectGranted(group, requestIn(group, { from: 1, to: 2, term: term + 1 }), why);
 }
 
 /** The id of a non-member can equal that of a member in its lower 32 bits. */
 async function ignoresSimilarId(context: ScenarioContext): Promise<void> {
   const { group, ids } = await groupWithLargeIds(context);
   const [to, term] = [ids[1], group.status(ids[1]).term + 1];
-  expectIgnored(group, voteRequest({ from: 3, to, term }, longLog(group)), `Node ${to} has heard from the leader`);
-  expectGranted(group, voteRequest({ from: ids[2], to, term }, longLog(group)), `Node ${ids[2]} is a member`);
+  expectIgnored(group, requestIn(group, { from: 3, to, term }), `Node ${to} has heard from the leader`);
+  expectGranted(group, requestIn(group, { from: ids[2], to, term }), `Node ${ids[2]} is a member`);
 }
 
 function expectGranted(group: MemberGroup, request: Message, why: string): void {

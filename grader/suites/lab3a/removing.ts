@@ -5,7 +5,6 @@ import { ID_OFFSET } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import { check, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { withSubject } from '#harness/verdict/subject';
 import { bytesOf } from '#kit/bytes';
 
 import { appliesCongruentIds } from './extremes';
@@ -142,10 +141,7 @@ async function sameChangeTwice(context: ScenarioContext): Promise<void> {
   const { term, commit: before } = group.status(1);
   for (const id of [1, 2, 3]) for (const removed of [4, 9]) group.apply(id, removeNode(removed));
   for (const id of [1, 2, 3])
-    withSubject(
-      () => ({ unsafe: group.status(id).members.length < 3 }),
-      () => group.expectMembers(id, [1, 2, 3], PROPERTY, 'The removal of node 4 was applied twice, and that of node 9'),
-    );
+    group.expectMembers(id, [1, 2, 3], PROPERTY, 'The removal of node 4 was applied twice, and that of node 9');
   group.expectLeader(1, PROPERTY, 'The removal of node 4 was applied twice, and that of node 9', term);
   group.expectCommit(1, before, PROPERTY, 'The removal of node 4 was applied twice, and that of node 9');
 }

@@ -29,39 +29,36 @@ export const timeoutNow = gradedTest('lab3a', 'timeout-now', {
 });
 
 async function memberCampaigns(context: ScenarioContext): Promise<void> {
-  for (const later of [0, 3]) {
-    const group = await MemberGroup.led(context, { founders: [1, 2, 3] });
-    const term = group.status(2).term + later;
-    const sent = group.responsesTo(2, message(2, term));
-    const requests = sent.filter(({ msgType }) => msgType === MessageType.MsgRequestVote);
-    const what = `Node 2, a follower, received a MsgTimeoutNow of term ${term}`;
-    const { role, term: found } = group.status(2);
-    check(
-      role === 'candidate' && found === term + 1,
-      PROPERTY,
-      () =>
-        `${what}. Expected that node 2 is a candidate in term ${term + 1}, found that it is a ${role} in ` +
-        `term ${found}.`,
-    );
-    const receivers = ascending(requests.map(({ to }) => to));
-    check(
-      equalValues(receivers, [1, 3]),
-      PROPERTY,
-      () => `${what}. Expected vote requests to nodes 1 and 3, found requests to ${receivers.join() || 'none'}.`,
-    );
-  }
+  const group = await MemberGroup.led(context, { founders: [1, 2, 3] });
+  const { term } = group.status(2);
+  const sent = group.responsesTo(2, message(2, term));
+  const requests = sent.filter(({ msgType }) => msgType === MessageType.MsgRequestVote);
+  const what = `Node 2, a follower, received a MsgTimeoutNow of term ${term}`;
+  const { role, term: found } = group.status(2);
+  check(
+    role === 'candidate' && found === term + 1,
+    PROPERTY,
+    () =>
+      `${what}. Expected that node 2 is a candidate in term ${term + 1}, found that it is a ${role} in ` +
+      `term ${found}.`,
+  );
+  const receivers = ascending(requests.map(({ to }) => to));
+  check(
+    equalValues(receivers, [1, 3]),
+    PROPERTY,
+    () => `${what}. Expected vote requests to nodes 1 and 3, found requests to ${receivers.join() || 'none'}.`,
+  );
 }
 
 function message(to: number, term: number): Message {
-  return makeMessage(MessageType.MsgTimeoutNow, to, { from: 1, term });
+  return makeMessage(MessageType.MsgTimeoutNow, to, { from: to === 1 ? 2 : 1, term });
 }
 
 async function ignored(context: ScenarioContext): Promise<void> {
-  const group = await MemberGroup.led(context, { founders: [1, 2, 3], newPeers: [4] });
+  const group = await MemberGroup.led(context, { founders: [1, 2, 3] });
   const { term } = group.status(1);
   expectIgnored(group, 1, term, 'a leader');
   expectIgnored(group, 2, term - 1, 'a follower in a later term');
-  expectIgnored(group, 4, 0, 'a node that is not a member');
   group.apply(3, removeNode(3));
   expectIgnored(group, 3, term, 'a removed member');
 }

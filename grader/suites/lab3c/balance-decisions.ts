@@ -75,8 +75,16 @@ export function storesOf(sizes: readonly number[], notUp: readonly number[] = []
   return sizes.map((size, i) => ({ id: i + 1, size, isUp: !notUp.includes(i + 1) }));
 }
 
+/** Regions without a range get consecutive ranges. */
 export function inputOf(stores: readonly BalanceStore[], ...regions: readonly SampleOptions[]): BalanceInput {
-  return { stores, regions: regions.map((options) => sampleInfo(options)), maxReplicas: 3 };
+  const infos = regions.map((options, i) => sampleInfo({ range: rangeAt(i, regions.length), ...options }));
+  return { stores, regions: infos, maxReplicas: 3 };
+}
+
+/** One of `count` ranges that together cover all keys. */
+export function rangeAt(position: number, count: number): readonly [string, string] {
+  const bound = (i: number): string => (i === 0 || i === count ? '' : String(i).padStart(5, '0'));
+  return [bound(position), bound(position + 1)];
 }
 
 export function moveOf(regionId: number, fromStore: number, toStore: number): RegionMove {

@@ -9,7 +9,7 @@ import type { BalanceInput, RegionMove } from '#kit/scheduler/balance';
 import type { RegionInfo } from '#kit/scheduler/region-info';
 import { sampleInfo } from '#kit/scheduler/testing/sample-info';
 
-import { BalanceDecisions, inputOf, moveOf, storesOf } from './balance-decisions';
+import { BalanceDecisions, inputOf, moveOf, rangeAt, storesOf } from './balance-decisions';
 import { describeMove } from '#grader/scenarios/describe';
 import { ReportedCluster } from './reported-cluster';
 
@@ -78,10 +78,8 @@ export async function lastOfThousands(context: ScenarioContext): Promise<void> {
  */
 export async function manyReplaced(context: ScenarioContext, countMax = MANY): Promise<void> {
   const count = context.inputs.size('regions', countMax);
-  const bound = (position: number): string =>
-    position === 0 || position === count ? '' : String(position).padStart(5, '0');
   const known = Array.from({ length: count }, (_, i) =>
-    sampleInfo({ id: i + 1, range: [bound(i), bound(i + 1)], version: i === count - 1 ? 3 : 1 }),
+    sampleInfo({ id: i + 1, range: rangeAt(i, count), version: i === count - 1 ? 3 : 1 }),
   );
   const cluster = await ReportedCluster.start(context);
   cluster.preload(known);

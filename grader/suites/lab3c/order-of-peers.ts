@@ -93,7 +93,7 @@ async function nextStore(context: ScenarioContext): Promise<void> {
   const without = { ...input, regions: input.regions.slice(0, 2) };
   decisions.expectMove(without, undefined, PROPERTY, 'Of region 6 and 7, each store without a peer is too full');
   const later = inputOf(
-    storesOf([100, 90, 80, 10]),
+    storesOf([100, 90, 80, 10, 20]),
     { id: 7, range: ['', 'c'], stores: [2, 3, 4] },
     { id: 8, range: ['c', ''], stores: [3, 2, 5] },
   );
@@ -103,7 +103,7 @@ async function nextStore(context: ScenarioContext): Promise<void> {
     PROPERTY,
     'No region can move from store 1, the fullest, so store 2 is the source',
   );
-  const third = inputOf(storesOf([100, 90, 80, 10]), { id: 8, range: ['c', ''], stores: [5, 3, 6] });
+  const third = inputOf(storesOf([100, 90, 80, 10, 20, 20]), { id: 8, range: ['c', ''], stores: [5, 3, 6] });
   decisions.expectMove(
     third,
     moveOf(8, 3, 4),

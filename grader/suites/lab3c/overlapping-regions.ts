@@ -59,7 +59,7 @@ async function split(context: ScenarioContext): Promise<void> {
 async function wider(context: ScenarioContext): Promise<void> {
   const all = { id: 4, version: 3, stores: [4, 5, 6] };
   await after(context, [G, P, Z], all, [all]);
-  const same = { id: 2, version: 3, stores: [4, 5, 6] };
+  const same = { id: 2, version: 3, term: 2, stores: [4, 5, 6] };
   await after(context, [G, P, Z], same, [same]);
 }
 

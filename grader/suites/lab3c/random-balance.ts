@@ -153,12 +153,13 @@ function expectBalanced(context: ScenarioContext, input: BalanceInput): void {
   );
 }
 
-/** The region after the move: the new peer has the role of the old one. */
+/** The region after the move: the new peer has a new id, and the role of the old one. */
 function moved(info: RegionInfo, { fromStore, toStore }: RegionMove): RegionInfo {
   const replace = <P extends { readonly id: number; readonly storeId: number }>(peer: P): P =>
-    peer.storeId === fromStore ? { ...peer, storeId: toStore } : peer;
+    peer.storeId === fromStore ? { ...peer, id: peer.id + 10_000, storeId: toStore } : peer;
   // A move is two changes of peers.
   const regionEpoch = { ...info.region.regionEpoch!, confVer: info.region.regionEpoch!.confVer + 2 };
   const region = { ...info.region, regionEpoch, peers: info.region.peers.map(replace) };
-  return { ...info, region, leader: replace(info.leader), pendingPeers: info.pendingPeers.map(replace) };
+  const term = info.leader.storeId === fromStore ? info.term + 1 : info.term;
+  return { ...info, region, term, leader: replace(info.leader), pendingPeers: info.pendingPeers.map(replace) };
 }

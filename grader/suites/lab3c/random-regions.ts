@@ -14,6 +14,8 @@ const SPLIT_KEYS: readonly Uint8Array[] = Array.from('bcdefghijklmnopqrstuvwxy')
 export class RandomRegions {
   private infos: readonly RegionInfo[] = [sampleInfo({ size: 50 })];
   private nextId = 2;
+  /** An added peer gets an id that no peer had before. */
+  private nextPeerId = 100 * (REGIONS_MAX + 1);
 
   constructor(private readonly draws: Draws) {}
 
@@ -91,7 +93,7 @@ export class RandomRegions {
     const storeId = removes ? 0 : this.draws.oneOf(absent);
     const peers = removed
       ? region.peers.filter(({ id }) => id !== removed.id)
-      : [...region.peers, { id: region.id * 100 + storeId, storeId }];
+      : [...region.peers, { id: this.nextPeerId++, storeId }];
     const regionEpoch = { ...region.regionEpoch!, confVer: region.regionEpoch!.confVer + 1 };
     const next = { ...info, region: { ...region, peers, regionEpoch } };
     return this.replace(info, { ...next, pendingPeers: this.drawPending(next) });

@@ -151,8 +151,8 @@ export class ReportedCluster {
   }
 
   /**
-   * Sends a stale heartbeat that no cluster can produce. The solution may accept it or refuse it, but a refusal must
-   * change nothing.
+   * Sends a stale heartbeat that the page's shortcuts overlook. The solution may accept it or refuse it, but a refusal
+   * must change nothing.
    */
   expectEither(options: HeartbeatOptions, property: Property): void {
     const [info, known, before] = [heartbeatOf(options), this.regions, this.state];

@@ -37,7 +37,7 @@ const CHANGES: readonly (readonly [string, SampleOptions])[] = [
 ];
 
 async function eachField(context: ScenarioContext): Promise<void> {
-  let heartbeat: SampleOptions = { pending: [2] };
+  let heartbeat: SampleOptions = { pending: [3] };
   const cluster = await ReportedCluster.knowing(context, heartbeat);
   for (const [what, change] of CHANGES) {
     heartbeat = { ...heartbeat, ...change };
@@ -60,9 +60,9 @@ async function singleFields(context: ScenarioContext): Promise<void> {
     }
   const max = Number.MAX_SAFE_INTEGER;
   for (const change of [
-    { size: 0 },
+    { size: 1 },
     { size: 2 ** 52 },
-    { size: 0 },
+    { size: 1 },
     { term: max },
     { version: max },
     { confVer: max },

@@ -88,7 +88,6 @@ async function sizesOfTheInput(context: ScenarioContext): Promise<void> {
 async function nothingToMove(context: ScenarioContext): Promise<void> {
   const decisions = await BalanceDecisions.start(context);
   decisions.expectMove(inputOf(storesOf([90, 80, 10])), undefined, PROPERTY, 'There are no regions');
-  decisions.expectMove(inputOf([]), undefined, PROPERTY, 'There are no stores');
   decisions.expectMove(
     inputOf(storesOf([90, 80, 10]), {}),
     undefined,

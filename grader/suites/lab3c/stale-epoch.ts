@@ -25,16 +25,16 @@ async function lowerVersion(context: ScenarioContext): Promise<void> {
   // solution wrongly relied on.
   cluster.expectRefused({ version: 2, confVer: 3, term: 9 }, PROPERTY, why);
   cluster.expectRefused({ version: 2, confVer: 4, stores: [1, 2, 4] }, PROPERTY, why);
-  cluster.expectRefused({ range: ['', 'm'], version: 1, confVer: 9, stores: [4, 5, 6], pending: [5] }, PROPERTY, why);
+  cluster.expectRefused({ range: ['', 'm'], version: 1, confVer: 9, stores: [1, 5, 6], pending: [5] }, PROPERTY, why);
 }
 
 async function lowerConfVer(context: ScenarioContext): Promise<void> {
-  const cluster = await ReportedCluster.knowing(context, { version: 3, confVer: 3, stores: [2, 3, 4] });
+  const cluster = await ReportedCluster.knowing(context, { version: 3, confVer: 3, stores: [1, 3, 4] });
   const why = 'its confVer is lower';
   cluster.expectRefused({ version: 3, confVer: 2, size: 99 }, PROPERTY, why);
   cluster.expectRefused({ version: 3, confVer: 2, term: 9 }, PROPERTY, why);
   cluster.expectEither({ range: ['m', ''], version: 4, confVer: 2 }, PROPERTY);
-  cluster.expectEither({ version: 9, confVer: 1, stores: [4, 5, 6], pending: [5] }, PROPERTY);
+  cluster.expectEither({ version: 9, confVer: 1, stores: [1, 5, 6], pending: [5] }, PROPERTY);
 }
 
 /** Epochs of the same region are compared even if its old and new key ranges do not overlap. */

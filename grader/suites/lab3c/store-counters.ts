@@ -47,7 +47,7 @@ async function lostPeers(context: ScenarioContext): Promise<void> {
   );
   cluster.expectCounters(PROPERTY, 'Region 1 has lost its peer on store 3');
   cluster.expectAccepted(
-    { id: 2, range: ['m', ''], stores: [2, 4, 5], confVer: 3, size: 7 },
+    { id: 2, range: ['m', ''], stores: [2, 4, 5], confVer: 3, term: 2, size: 7 },
     PROPERTY,
     'its confVer is higher',
   );

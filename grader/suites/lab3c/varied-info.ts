@@ -18,8 +18,10 @@ export function variedInfo(context: ScenarioContext, info: RegionInfo): RegionIn
   const [factor, offset] = [context.setting(ID_FACTOR), context.setting(EPOCH_OFFSET)];
   const variedPeer = ({ id, storeId }: Peer): Peer => ({ id: id * factor, storeId: storeId * factor });
   // The extra peers are pending, so that both lists get long.
-  const extra = extraPeers(context);
+  const extra = extraPeers(context).map((peer) => ({ ...peer, id: 100 * info.region.id + peer.id }));
   const { id, startKey, endKey, regionEpoch, peers } = info.region;
+  const pendingPeers = [...extra, ...info.pendingPeers].map(variedPeer);
+  const reportsSnapshots = context.setting(REPORTS_SNAPSHOTS) && pendingPeers.length > 0;
   return {
     region: {
       id: id * factor,
@@ -30,9 +32,9 @@ export function variedInfo(context: ScenarioContext, info: RegionInfo): RegionIn
     },
     leader: variedPeer(info.leader),
     term: info.term + context.setting(TERM_OFFSET),
-    pendingPeers: [...extra, ...info.pendingPeers].map(variedPeer),
+    pendingPeers,
     approximateSize: info.approximateSize * context.setting(SIZE_FACTOR),
-    ...(context.setting(REPORTS_SNAPSHOTS) && { snapshotKilobytes: 500 * (info.approximateSize % 3) }),
+    ...(reportsSnapshots && { snapshotKilobytes: 500 * (info.approximateSize % 3) }),
   };
 }
 
