@@ -2,6 +2,7 @@ import type { CallResult } from '#cluster/client/store-connection';
 import type { Draws } from '#grader/scenarios/draws';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { covered } from '#harness/scenario/store/store-group';
 import {
   type ScriptResult,
   type SqlServerService,
@@ -14,7 +15,7 @@ import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import type { SchemaTimes } from '#sql/catalogue/schema-times';
 import { outcomeUnknown } from '#sql/session/error-for-client';
 
-import { type ProductionCluster, covered } from './production-cluster';
+import type { ProductionCluster } from './production-cluster';
 
 export type SqlServerNode = SimulatedNode<SqlServerService>;
 

@@ -166,7 +166,9 @@ export class StoreGroup {
     const scheduler =
       this.replicated?.clientOfStore(interfaces, () => store.schedulerRestarted()) ??
       this.options.scheduler?.clientOf(interfaces);
-    const assembled: AssembledStore = new AssembledStore(this.covered(code), this.assemblyOptions(storeId, code), {
+    const prepare = (modules: ModuleScope): ModuleScope =>
+      this.isProduction ? covered(this.context, modules) : modules;
+    const assembled: AssembledStore = new AssembledStore(prepare(code), this.assemblyOptions(storeId, code), {
       engine: this.observed(storeId, observations.engine(interfaces)),
       runtime,
       transport: this.replicated?.toKnownStores(interfaces, transport.facade()) ?? transport.facade(),
@@ -176,7 +178,7 @@ export class StoreGroup {
         interfaces.isAlive(),
       ),
       collectBatch: () => runtime.sleep(COLLECT_BATCH_MS),
-      member: this.replicated?.memberOn(interfaces, this.covered(code.fresh())),
+      member: this.replicated?.memberOn(interfaces, prepare(code.fresh())),
     });
     const { store, schedulerCalls } = assembled;
     const calls = simulatedCalls(await assembled.start());
@@ -184,12 +186,6 @@ export class StoreGroup {
     const admin = (command: RaftCmdRequest) =>
       store.execute(command).then(({ response }) => response, ifUnknown(undefined));
     return { store, assembled, ...calls, ...(schedulerCalls && simulatedSchedulerCalls(schedulerCalls)), admin };
-  }
-
-  /** Reports the coverage points of these modules to the run. */
-  private covered(code: ModuleScope): ModuleScope {
-    if (this.isProduction) code.load('#cluster/coverage').onCover((point) => this.context.cover(point));
-    return code;
   }
 
   private assemblyOptions(storeId: number, code: ModuleScope): AssemblyOptions {
@@ -352,4 +348,10 @@ export class StoreGroup {
     });
     return lines.join('\n');
   }
+}
+
+/** Reports the coverage points of these modules to the run. */
+export function covered(context: ScenarioContext, code: ModuleScope): ModuleScope {
+  code.load('#cluster/coverage').onCover((point) => context.cover(point));
+  return code;
 }
