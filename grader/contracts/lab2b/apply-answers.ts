@@ -41,7 +41,6 @@ export class AppliedProposals {
   private decide({ index, term }: Proposal): { readonly outcome: string; readonly step?: Step } {
     const step = this.applied.steps.find(({ entry }) => entry.index >= index || entry.term > term);
     if (step === undefined) return { outcome: NO_ANSWER };
-    if (step.entry.index > index) return { outcome: UNKNOWN, step };
     if (step.entry.index < index || step.entry.term !== term) return { outcome: STALE, step };
     return { outcome: step.refusal ? errorName(step.refusal) : SUCCESS, step };
   }
@@ -62,7 +61,7 @@ export class AppliedProposals {
     check(outcome === answer.outcome || mayDiffer, clauses.ANSWERS_TRULY, outcomes);
     const { write } = this.shared.progress;
     check(write === 'done', clauses.ANSWERS_AFTER_WRITE, () => ({ 'state of the write': ['done', write] }));
-    if (outcome !== UNKNOWN) this.checkOrder(proposal, step, check);
+    this.checkOrder(proposal, step, check);
     if (isOwn) this.applied.checkAfterWrite(step);
     if (answer.outcome === SUCCESS) this.checkSuccess(proposal, step, answer, check);
     else check(!answer.reader, clauses.ANSWERS_COMPLETELY, () => ({ reader: ['none', 'a reader'] }));

@@ -109,7 +109,7 @@ export const ANSWERS_TRULY: Clause = {
   exam: {
     rule:
       'A proposal gets the result of the entry with its index and term, which can be a refusal. It is stale if ' +
-      'another term took its place, and unknown if a snapshot skipped it.',
+      'another term took its place.',
     question: 'Which answer does the proposal get now, if any?',
   },
 };

@@ -1,7 +1,13 @@
 import { MeteredStore, giveLog, otherData } from '#grader/costs/metered-store';
 import type { Counts } from '#grader/costs/units';
 import { VALUE, type Workload, defineWorkloads, numberedKeys, times } from '#grader/costs/workload';
-import { deleteOperation, putOperation, readRequest, writeRequest } from '#grader/scenarios/store/commands';
+import {
+  addressedTo,
+  deleteOperation,
+  putOperation,
+  readRequest,
+  writeRequest,
+} from '#grader/scenarios/store/commands';
 import { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -27,7 +33,8 @@ function withPeers(regions: number, use: (store: MeteredStore, peers: readonly F
 
 function propose({ code }: MeteredStore, peer: FakePeer, commands: readonly RaftCmdRequest[]): void {
   const { proposeCommand } = code.load('#labs/lab2b/propose');
-  for (const command of commands) proposeCommand(peer.view, command, new FakeCallback('a command').view());
+  for (const command of commands)
+    proposeCommand(peer.view, addressedTo(peer.regionId, command), new FakeCallback('a command').view());
 }
 
 function persist(store: MeteredStore, { view, raft }: FakePeer): Promise<Counts> {
@@ -52,7 +59,11 @@ function applying(commands: readonly RaftCmdRequest[]) {
 }
 
 function queueHeartbeats(peer: FakePeer): void {
-  peer.raft.queue(...[2, 3].map((storeId) => makeMessage(MessageType.MsgHeartbeat, peer.on(storeId))));
+  peer.raft.queue(
+    ...[2, 3].map((storeId) =>
+      makeMessage(MessageType.MsgHeartbeat, peer.on(storeId), { from: peer.self.id, term: 1 }),
+    ),
+  );
 }
 
 const unrelated = 'earlier entries, other keys and other logs';

@@ -2,7 +2,7 @@ import type { Draws } from '#grader/scenarios/draws';
 import { bytesOf } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { WriteOperation } from '#kit/engine';
-import { readCommand, writeCommand } from '#kit/store/command';
+import { encodeCommand, readCommand, writeCommand } from '#kit/store/command';
 import { AdminCmdType, type AdminRequest, type RaftCmdRequest, type RaftRequestHeader } from '#kit/wire/raft-command';
 
 export function putOperation(key: string, value: string, cf = 'default'): WriteOperation {
@@ -30,6 +30,16 @@ export function writeRequest(...batch: WriteOperation[]): RaftCmdRequest {
 
 export function readRequest(): RaftCmdRequest {
   return readCommand(header());
+}
+
+/** The same command for another region. */
+export function addressedTo(regionId: number, command: RaftCmdRequest): RaftCmdRequest {
+  return { ...command, header: { ...command.header!, regionId } };
+}
+
+/** The data of an entry that writes to a region. */
+export function encodeWrite(regionId: number, ...batch: WriteOperation[]): Uint8Array {
+  return encodeCommand(writeCommand(header(regionId), batch));
 }
 
 export const COMPACT: AdminRequest = {

@@ -50,6 +50,14 @@ export class FakePeer implements Omit<StorePeer, 'applyAdmin' | 'checkApply'> {
     this.view = viewOf(this);
   }
 
+  /** Lets the empty log begin after this index, as if entries of term 1 had been applied and discarded. */
+  startAfter(index: number): void {
+    if (index === 0) return;
+    this.raft.startAfter(index);
+    this.raftState = { hardState: { term: 1, vote: 0, commit: index }, lastIndex: index, lastTerm: 1 };
+    this.applyState = { appliedIndex: index, truncatedIndex: index, truncatedTerm: 1 };
+  }
+
   /** The id of the region's peer on a store. */
   on(storeId: number): number {
     return this.region.peers.find((peer) => peer.storeId === storeId)!.id;
@@ -76,16 +84,16 @@ export class FakePeer implements Omit<StorePeer, 'applyAdmin' | 'checkApply'> {
     return this.onAdmin(entry, command, batch);
   }
 
-  /**
-   * A fake installation: it only moves the peer's state to the snapshot's last entry. Pending proposals are not
-   * answered.
-   */
+  /** A fake installation: it moves the peer's state to the snapshot's last entry, and ends the proposals up to it. */
   installSnapshot(snapshot: Snapshot, batch: WriteOperation[]): Promise<void> {
     const { index: lastIndex, term: lastTerm } = snapshot.metadata!;
     this.onInstall(snapshot, batch);
     this.raftState = { ...this.raftState, lastIndex, lastTerm };
     this.applyState = { appliedIndex: lastIndex, truncatedIndex: lastIndex, truncatedTerm: lastTerm };
     batch.push(putRaftState(this.regionId, this.raftState), putApplyState(this.regionId, this.applyState));
+    const covered = this.proposals.filter(({ index }) => index <= lastIndex);
+    this.proposals = this.proposals.filter(({ index }) => index > lastIndex);
+    for (const { callback } of covered) callback.outcomeUnknown();
     return Promise.resolve();
   }
 }

@@ -15,7 +15,7 @@ import { type ResultNote, callsFake, returns, throws } from '#harness/trace/fact
 export class FakeRaft implements PeerRaft {
   role: Role = 'leader';
   term = 1;
-  vote = 0;
+  vote: number;
   leader: number;
   /** If true, proposals fail, as on a leader that is transferring its leadership. */
   isTransferring = false;
@@ -41,7 +41,7 @@ export class FakeRaft implements PeerRaft {
     readonly id: number,
     public members: readonly number[],
   ) {
-    this.leader = id;
+    this.leader = this.vote = id;
   }
 
   /** Lets the empty log begin after this index instead of 0. */

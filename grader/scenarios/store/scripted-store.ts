@@ -10,6 +10,7 @@ import type { WriteOperation } from '#kit/engine';
 import type { Region } from '#kit/wire/meta';
 import { CmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 
+import { addressedTo } from './commands';
 import { FakeCallback } from './fake-callback';
 import type { FakePeer } from './fake-peer';
 import { RecordedEngine } from './recorded-engine';
@@ -79,7 +80,9 @@ export class ScriptedStore {
     return callback;
   }
 
-  proposeFor(peer: FakePeer, command: RaftCmdRequest, callback: FakeCallback): void {
+  /** A store finds the peer by the header, so the command gets the id of the peer's region. */
+  proposeFor(peer: FakePeer, request: RaftCmdRequest, callback: FakeCallback): void {
+    const command = addressedTo(peer.regionId, request);
     this.notes.proposes(peer, command, callback);
     const checkBytes = share({ 'peer.region': peer.region, command });
     const before = peer.raft.entries.length;
@@ -111,6 +114,7 @@ export class ScriptedStore {
   async handle(...peers: readonly FakePeer[]): Promise<void> {
     const code = peers.map((peer) => this.codeFor(peer)).at(-1) ?? this.code;
     const busy = peers.filter(({ raft }) => raft.hasReady());
+    if (busy.length === 0) return;
     this.notes.handles(busy);
     for (const { region } of busy) frozen(region);
     const ended = this.simulation.earlyAnswers?.handle(this.actor, { name: 'handleReadies', method: 'handleReadies' });

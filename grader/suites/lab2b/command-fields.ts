@@ -90,11 +90,17 @@ export async function answersClusterCommands(context: ScenarioContext): Promise<
 
   const changePeer = { changeType: ConfChangeType.RemoveNode, peer: self };
   const removal = adminCommand(test.header(), { cmdType: AdminCmdType.ChangePeer, changePeer });
-  const { index, term } = raft.append(encodeCommand(removal), EntryType.EntryConfChange);
-  const callback = new FakeCallback('The removal of this peer');
-  peer.proposals.push({ index, term, callback: callback.view() });
+  const callback = proposeChange(test, removal, 'The removal of this peer');
   await apply('the removal of this peer');
   callback.expectDone('its entry is committed and applied');
+}
+
+/** Does the work of lab3b: a change of peers does not pass `proposeCommand`, and its entry has a type of its own. */
+function proposeChange({ peer }: FieldCase, command: RaftCmdRequest, what: string): FakeCallback {
+  const { index, term } = peer.raft.append(encodeCommand(command), EntryType.EntryConfChange);
+  const callback = new FakeCallback(what);
+  peer.proposals.push({ index, term, callback: callback.view() });
+  return callback;
 }
 
 /** Proposes, commits and applies one command. @param error the result of `checkApply` */
@@ -107,7 +113,8 @@ async function execute(
   const { store, peer } = test;
   const { raft } = peer;
   const whole = decodeCommand(encodeCommand(command));
-  const callback = store.propose(peer, command, what);
+  const isChange = command.adminRequest?.changePeer !== undefined;
+  const callback = isChange ? proposeChange(test, command, what) : store.propose(peer, command, what);
   callback.expectNothingYet('its entry is not committed');
   test.expect(`${what} was proposed. In its entry, command`, decodeCommand(raft.entries.at(-1)!.data), whole);
   peer.onCheck = (given) => {
@@ -180,11 +187,7 @@ async function applyAdminCommands(test: FieldCase): Promise<void> {
     test.expect('In the answer to an admin command, adminResponse', last!.response.adminResponse, response);
     expectApplyState(test, 'an admin command', index(7), term(9));
   }
-  // In lab3, the entry of this command has a type of its own.
-  raft.append(encodeCommand(adminCommand(test.header(), change)), EntryType.EntryConfChange);
-  raft.commit();
-  await test.handle();
-  test.expect('Four admin commands were applied, the last in an EntryConfChange. The calls of applyAdmin', calls, 4);
+  test.expect('Three admin commands were applied, the last in an EntryConfChange. The calls of applyAdmin', calls, 3);
 }
 
 /** Enough proposals to exceed any limit that a solution is likely to have for those that keep waiting. */

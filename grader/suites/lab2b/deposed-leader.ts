@@ -1,10 +1,9 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
 import { makeEntry } from '#kit/raft/message';
-import { encodeCommand } from '#kit/store/command';
 import type { Entry } from '#kit/wire/raft';
 
-import { putOperation, readRequest, writeRequest } from '#grader/scenarios/store/commands';
+import { encodeWrite, putOperation, readRequest, writeRequest } from '#grader/scenarios/store/commands';
 import type { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import { answerLikeTheModel } from './random-proposals';
@@ -25,7 +24,7 @@ export const deposedLeader = gradedTest('lab2b', 'deposed-leader-waits', {
     await committedAfterOverwriting(store);
     await lostBeforeItsIndex(store);
     await lostBehindOthersThatWait(store);
-    await skippedBySnapshot(store);
+    await followsSnapshot(store);
     await answerLikeTheModel(context);
   },
 });
@@ -39,8 +38,8 @@ function propose(store: ScriptedStore, peer: FakePeer): FakeCallback {
   );
 }
 
-function entryOfOther(term: number, index: number): Entry {
-  return makeEntry(term, index, encodeCommand(writeRequest(putOperation('other', `of term ${term}`))));
+function entryOfOther({ regionId }: FakePeer, term: number, index: number): Entry {
+  return makeEntry(term, index, encodeWrite(regionId, putOperation('other', `of term ${term}`)));
 }
 
 /** The leader steps down. Later leaders have its entries and commit them, so its commands succeed. */
@@ -55,11 +54,11 @@ async function committedByNextLeader(store: ScriptedStore): Promise<void> {
   peer.raft.follow(peer.on(2), 2);
   await expectNothing('this peer follows the leader of term 2, which may commit the entry');
   peer.raft.follow(0, 3);
-  peer.raft.role = 'candidate';
+  Object.assign(peer.raft, { role: 'candidate', vote: peer.self.id });
   await expectNothing('this peer is a candidate, and any leader may commit the entry');
   store.propose(peer, readRequest(), 'A read on a candidate').expectNotLeader('only a leader may propose');
   await expectNothing('this peer refused another command, which decides nothing about this one');
-  peer.raft.follow(peer.on(3), 4, [entryOfOther(4, 4)]);
+  peer.raft.follow(peer.on(3), 4, [entryOfOther(peer, 4, 4)]);
   peer.raft.commit(2);
   await store.handle(peer);
   for (const callback of waiting.slice(0, 2)) callback.expectDone('the leader of term 4 has committed its entry');
@@ -79,7 +78,7 @@ async function committedAfterOverwriting(store: ScriptedStore): Promise<void> {
   await store.handle(peer);
   const mine = [...peer.raft.entries];
   const why = 'its entry was overwritten here, but another store may have it';
-  peer.raft.follow(peer.on(2), 2, [entryOfOther(2, 1)]);
+  peer.raft.follow(peer.on(2), 2, [entryOfOther(peer, 2, 1)]);
   await store.handle(peer);
   for (const callback of waiting) callback.expectNothingYet(why);
   peer.raft.lead(3);
@@ -89,7 +88,7 @@ async function committedAfterOverwriting(store: ScriptedStore): Promise<void> {
   await store.handle(peer);
   for (const callback of waiting)
     callback.expectNothingYet(`${why}, and the new entries of this leader are not committed`);
-  peer.raft.follow(peer.on(3), 4, [...mine, entryOfOther(4, 4)]);
+  peer.raft.follow(peer.on(3), 4, [...mine, entryOfOther(peer, 4, 4)]);
   await store.handle(peer);
   for (const callback of [...waiting, later]) callback.expectNothingYet('no entry is committed');
   peer.raft.commit();
@@ -136,23 +135,19 @@ async function lostBehindOthersThatWait(store: ScriptedStore): Promise<void> {
   for (const callback of waiting) callback.expectNothingYet('its entry is not committed');
 }
 
-/**
- * A snapshot replaces entries 1 to 3, so the store cannot know whether its proposals at these indexes were committed.
- */
-async function skippedBySnapshot(store: ScriptedStore): Promise<void> {
+/** A snapshot replaces entries 1 to 3, and ends their proposals. The later proposals continue to wait. */
+async function followsSnapshot(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(4);
-  const [first, second, third, fourth, fifth] = [1, 2, 3, 4, 5].map(() => propose(store, peer));
+  const [fourth, fifth] = [1, 2, 3, 4, 5].map(() => propose(store, peer)).slice(3);
   await store.handle(peer);
   const own = peer.raft.entries[3]!;
   peer.raft.restore(peer.on(2), 2, { index: 3, term: 1 });
   await store.handle(peer);
   for (const callback of [fourth!, fifth!])
     callback.expectNothingYet('its index is after the snapshot, and no entry is applied there');
-  peer.raft.follow(peer.on(2), 2, [own, entryOfOther(2, 5)]);
+  peer.raft.follow(peer.on(2), 2, [own, entryOfOther(peer, 2, 5)]);
   peer.raft.commit(4);
   await store.handle(peer);
-  for (const callback of [first!, second!, third!])
-    callback.expectUnknown('a snapshot up to entry 3 was installed, and entry 4 is the next one that is applied');
   fourth!.expectDone('its entry follows the snapshot');
   fifth!.expectNothingYet('only entries up to 4 are committed');
   peer.raft.commit();

@@ -4,7 +4,6 @@ import { APPLIED_STATE, expectIndex } from '#grader/scenarios/store/applied-stat
 import { checkScan } from '#grader/scenarios/store/check-scan';
 import { deleteOperation, readRequest, writeRequest } from '#grader/scenarios/store/commands';
 import { extremeKeys, putsOf } from '#grader/scenarios/store/extreme-data';
-import { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import { readData, readRegion } from '#grader/scenarios/store/read-disk';
 import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
@@ -85,16 +84,13 @@ export async function decidesDistantNumbers(context: ScenarioContext): Promise<v
       checkEqual(entries.at(-1)?.term, lastTerm, 'log on disk', `${lead} a last entry of term`);
     }
   };
-  const cases = peers.map((peer) => {
-    const name = (what: string): string => `The ${what} command of region ${peer.regionId}`;
-    const skipped = new FakeCallback(name('skipped'));
-    peer.proposals.push({ index: 2, term: 1, callback: skipped.view() });
+  for (const peer of peers) {
     peer.raft.startAfter(MODULUS);
     peer.raft.restore(peer.on(2), 1, { index: MODULUS + 1, term: 1 });
-    return { peer, skipped, name };
-  });
+  }
   await store.handle(...peers);
-  const waiting = cases.map(({ peer, name }) => {
+  const waiting = peers.map((peer) => {
+    const name = (which: string): string => `The ${which} command of region ${peer.regionId}`;
     peer.raft.lead(2);
     return ['first', 'second'].map((which) => store.propose(peer, writeRequest(deleteOperation('k')), name(which)));
   });
@@ -107,10 +103,8 @@ export async function decidesDistantNumbers(context: ScenarioContext): Promise<v
   }
   for (const { raft } of peers) raft.commit();
   await expectStored('all entries were committed');
-  for (const { peer, skipped } of cases) {
+  for (const peer of peers)
     expectIndex(store, peer, MODULUS + 3, `The entries of region ${peer.regionId} were committed and applied`);
-    skipped.expectUnknown('a snapshot skipped its index 2');
-  }
   for (const callback of waiting.flat())
     callback.expectStale(`an entry of term ${MODULUS + 2} replaced the first command`);
 }

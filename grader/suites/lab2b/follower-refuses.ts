@@ -79,7 +79,7 @@ function refuse(store: ScriptedStore, role: 'follower' | 'candidate', leaderOn: 
   const leader = leaderOn === undefined ? undefined : peer.on(leaderOn);
   if (leader === undefined) forgetLeader(store, peer);
   else peer.raft.follow(leader, 3);
-  Object.assign(peer.raft, { role, vote: peer.on(3) });
+  Object.assign(peer.raft, { role, vote: peer.on(role === 'candidate' ? 1 : 3) });
   const who =
     `a ${role} that ` +
     `${leader === undefined ? 'knows no leader' : `knows peer ${leader} on store ${leaderOn} as the leader`}`;

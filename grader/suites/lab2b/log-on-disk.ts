@@ -8,14 +8,13 @@ import { equalValues, printBoth } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import { quantity } from '#kit/quantity';
 import { makeEntry } from '#kit/raft/message';
-import { encodeCommand } from '#kit/store/command';
 import type { DurableRaftState } from '#kit/store/records';
 import { type Entry, EntryType } from '#kit/wire/raft';
 
 import { expectOnlyChanged } from './changed-records';
 import { persistsEveryField } from './ready-fields';
 import { FIELD_SETTINGS } from './settings';
-import { putOperation, writeRequest } from '#grader/scenarios/store/commands';
+import { encodeWrite, putOperation } from '#grader/scenarios/store/commands';
 import { compareItems } from '#grader/scenarios/store/compare-items';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
@@ -58,7 +57,7 @@ export const logOnDisk = gradedTest('lab2b', 'log-on-disk', {
     const store = await ScriptedStore.start(context);
     // The log of another region must stay unchanged.
     const [peer, other] = [new FakePeer(7), new FakePeer(8)];
-    other.raft.follow(other.on(3), 9, entriesOf(9, 1, 6));
+    other.raft.follow(other.on(3), 9, entriesOf(9, 1, 6, other.regionId));
     await store.handle(other);
     for (const { what, change } of [...STEPS, ...longLogSteps(6 + context.inputs.size('entries', MANY))]) {
       change(peer);
@@ -81,7 +80,13 @@ interface Step {
 }
 
 const STEPS: readonly Step[] = [
-  { what: 'entries 1 to 3 of term 1 arrived', change: (peer) => peer.raft.follow(peer.on(2), 1, entriesOf(1, 1, 3)) },
+  {
+    what: 'entries 1 to 3 of term 1 arrived',
+    change: (peer) => {
+      peer.raft.vote = 0;
+      peer.raft.follow(peer.on(2), 1, entriesOf(1, 1, 3));
+    },
+  },
   { what: 'only the vote changed', change: ({ raft }) => Object.assign(raft, { vote: 72 }) },
   { what: 'only the commit index changed', change: ({ raft }) => raft.commit(2) },
   { what: 'only entries 4 to 6 arrived', change: (peer) => peer.raft.follow(peer.on(2), 1, entriesOf(1, 4, 6)) },
@@ -142,9 +147,9 @@ const longLogSteps = (last: number): readonly Step[] => [
   },
 ];
 
-function entriesOf(term: number, from: number, to: number): Entry[] {
+function entriesOf(term: number, from: number, to: number, regionId = 7): Entry[] {
   return Array.from({ length: to - from + 1 }, (_, i) =>
-    makeEntry(term, from + i, encodeCommand(writeRequest(putOperation(`${from + i}`, `of term ${term}`)))),
+    makeEntry(term, from + i, encodeWrite(regionId, putOperation(`${from + i}`, `of term ${term}`))),
   );
 }
 
@@ -155,7 +160,7 @@ function entriesOf(term: number, from: number, to: number): Entry[] {
 async function snapshotWithEntries(store: ScriptedStore): Promise<void> {
   const [installing, other] = [new FakePeer(9), new FakePeer(10)];
   installing.raft.restore(installing.on(2), 2, { index: 3, term: 1 });
-  installing.raft.follow(installing.on(2), 2, entriesOf(2, 4, 5));
+  installing.raft.follow(installing.on(2), 2, entriesOf(2, 4, 5, installing.regionId));
   other.raft.append();
   installing.onInstall = () => void other.raft.append();
   await store.handle(installing, other);

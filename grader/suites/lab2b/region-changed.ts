@@ -91,6 +91,7 @@ export async function checkedInOrder(store: ScriptedStore): Promise<void> {
     isChanged = true;
     return { response: { cmdType: AdminCmdType.CompactLog, compactLog: {} } };
   };
+  peer.raft.append();
   const admin = store.propose(
     peer,
     adminCommand(header(), COMPACT),
@@ -115,7 +116,7 @@ export async function refusedOnFollower(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(1);
   const write = encodeCommand(writeRequest(putOperation('moon', 'Europa')));
   peer.raft.follow(peer.on(2), 2, [
-    makeEntry(2, 1, write),
+    makeEntry(1, 1, write),
     makeEntry(2, 2, encodeCommand(adminCommand(header(), COMPACT))),
   ]);
   peer.raft.commit();
@@ -138,7 +139,7 @@ export async function refusedOnFollower(store: ScriptedStore): Promise<void> {
 /** `afterWrite` must also run on a follower that did not propose the command. */
 export async function afterWriteOnFollower(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(1);
-  peer.raft.follow(peer.on(2), 2, [makeEntry(2, 1, encodeCommand(adminCommand(header(), COMPACT)))]);
+  peer.raft.follow(peer.on(2), 2, [makeEntry(1, 1), makeEntry(2, 2, encodeCommand(adminCommand(header(), COMPACT)))]);
   peer.raft.commit();
   let calls = 0;
   peer.onAdmin = () => ({

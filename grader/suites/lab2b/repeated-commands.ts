@@ -83,7 +83,7 @@ class CommandHistory {
     this.writes = lengths.map((length) => Array.from({ length }, () => drawWrite(draws)));
     peer.raft.lead(1);
     peer.onSend = ({ entries }) => (this.sent = entries.at(-1)?.index ?? this.sent);
-    peer.onInstall = ({ metadata }, batch) => this.install(metadata!.index, batch);
+    peer.onInstall = (_, batch) => this.install(batch);
     peer.onCheck = (command) =>
       command.header?.regionEpoch !== undefined && versionOf(command.header) < versionOf(peer.region)
         ? epochNotMatch([peer.region])
@@ -188,7 +188,7 @@ class CommandHistory {
   }
 
   /** Does the work of lab2c. */
-  private install(index: number, batch: WriteOperation[]): void {
+  private install(batch: WriteOperation[]): void {
     const { peer, version } = this;
     const { tree } = this.store.disk;
     for (const entry of readRegion(tree, 1).entries) batch.push(deleteEntry(1, entry.index));
@@ -196,8 +196,6 @@ class CommandHistory {
     for (const datum of readData(this.data)) batch.push({ type: 'put', ...datum });
     if (version > versionOf(peer.region))
       peer.region = { ...peer.region, endKey: Uint8Array.of(0xff - version), regionEpoch: { confVer: 1, version } };
-    for (const proposal of peer.proposals) if (proposal.index <= index) proposal.callback.outcomeUnknown();
-    peer.proposals = peer.proposals.filter((proposal) => proposal.index > index);
   }
 
   /** @param left the number of entries that could be committed, but are not */
