@@ -53,8 +53,9 @@ export const workloads: readonly Workload[] = defineWorkloads('lab2c', {
       const old = KEYS.map((key) => putOperation(key, VALUE));
       const store = await MeteredStore.start(context, [...giveLog(peer, size, 5), ...old, ...otherData(size)]);
       const entries = KEYS.map((key) => ({ cf: 'default', key: bytesOf(key), value: bytesOf(VALUE.toUpperCase()) }));
-      const metadata = { index: 2 * size + 10, term: 2, confState: { nodes: [...peer.raft.members] } };
-      const snapshot = { data: concatBytes(encodeSnapshotRegion(region), encodeSnapshotEntries(entries)), metadata };
+      const data = concatBytes(encodeSnapshotRegion(region), encodeSnapshotEntries(entries));
+      peer.raft.restore(peer.on(2), 2, { index: 2 * size + 10, term: 2 }, data);
+      const snapshot = peer.raft.ready().snapshot!;
       const { installSnapshot } = store.code.load('#labs/lab2c/install-snapshot');
       return store.countBatch((batch) => installSnapshot(store.engine, peer.view, snapshot, batch));
     },

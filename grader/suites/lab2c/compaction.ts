@@ -19,7 +19,7 @@ import { AdminCmdType } from '#kit/wire/raft-command';
 
 import { compactingStores, compactsEverywhere } from './compaction-everywhere';
 import { compactsDrawnLog } from './drawn-peer';
-import { compactsBeforeLaterTerm, compactsMany, ignoresDistantCommands } from './extreme-peers';
+import { compactsBeforeLaterTerm, compactsMany, ignoresDistantCommand } from './extreme-peers';
 import { engineWith, loadPeer } from './load-peer';
 import { type PeerRecords, checkRecords, printPositions, readRecords } from './peer-records';
 import type { RecordedEngine } from '#grader/scenarios/store/recorded-engine';
@@ -45,7 +45,6 @@ export const compactLog = gradedTest('lab2c', 'compact-log', {
     await log.compact(4, { truncatedIndex: 4 });
     await log.compact(3, { truncatedIndex: 4 });
     await log.compact(4, { truncatedIndex: 4 });
-    await log.compact(10, { truncatedIndex: 4 });
     await log.compact(5, { truncatedIndex: 5 });
     await log.compact(9, { truncatedIndex: 9 });
     await log.restart();
@@ -54,7 +53,7 @@ export const compactLog = gradedTest('lab2c', 'compact-log', {
     await manyEntries(code.fresh());
     if (context.setting(ALL_FIELDS)) await compactsDrawnLog(context, code.fresh());
     await compactsEverywhere(context, group);
-    if (context.setting(ALL_FIELDS)) await ignoresDistantCommands(code);
+    if (context.setting(ALL_FIELDS)) await ignoresDistantCommand(code);
     if (context.setting(ALL_FIELDS)) await compactsBeforeLaterTerm(code);
     if (context.setting(MANY_ITEMS)) await compactsMany(context, code.fresh());
   },

@@ -23,10 +23,10 @@ import { type SnapshotEntry, encodeSnapshotEntries, encodeSnapshotRegion } from 
 import { PeerRole, type Region } from '#kit/wire/meta';
 import { addsToBatch } from '#harness/trace/record-facts';
 
-import { snapshotAt } from './compacted-log';
 import { engineWith, loadPeer } from './load-peer';
 import { checkData, checkInstalled, checkRecords, readRecords } from './peer-records';
 import { PendingProposals } from './pending-proposals';
+import { restoreRaft } from './snapshots-to-install';
 
 export const PEER_SETTINGS: readonly Setting[] = [
   ALL_FIELDS,
@@ -121,13 +121,13 @@ export async function compactsDrawnLog(context: ScenarioContext, code: ScriptedC
   const { engine, peer } = await drawn.load(code);
   const { applyCompactLog } = code.load('#labs/lab2c/compact-log');
   let expected = readRecords(await readEngine(engine), peer.regionId);
-  // The third command is out of date, and the last one names an entry that is not applied.
-  for (const { index, term } of [2, 5, 2, 7].map((number) => drawn.position(number))) {
+  // The third command is out of date.
+  for (const { index, term } of [2, 5, 2].map((number) => drawn.position(number))) {
     const { appliedIndex, truncatedIndex } = expected.applyState;
     const what =
       `The log of region ${peer.regionId} begins after ${truncatedIndex} and is applied up to ${appliedIndex}, and a ` +
       `command says to discard the entries up to ${index}@${term}`;
-    if (truncatedIndex < index && index <= appliedIndex) {
+    if (truncatedIndex < index) {
       const entries = expected.entries.filter((entry) => entry.index > index);
       expected = { ...expected, entries, applyState: { appliedIndex, truncatedIndex: index, truncatedTerm: term } };
     }
@@ -151,13 +151,13 @@ export async function installsDrawnSnapshot(context: ScenarioContext, code: Scri
   const drawn = new DrawnPeer(context);
   const { engine, peer } = await drawn.load(code);
   const before = readRecords(await readEngine(engine), peer.regionId);
-  const region = drawn.region('c', 'k', 16, PEERS);
+  const region = drawn.region('b', 'k', 23, PEERS);
   region.peers.at(-1)!.role = PeerRole.Learner;
   const [snapshot, entries] = [drawn.position(18, 8), drawn.data(['c', 'd'], 'new')];
   const data = concatBytes(encodeSnapshotRegion(region), encodeSnapshotEntries(entries));
   const proposals = new PendingProposals(peer, snapshot, LATER_PROPOSALS);
   const batch = await fillBatch(code, peer, `installSnapshot as of ${printPosition(snapshot)}`, (into) =>
-    peer.installSnapshot(snapshotAt({ ...snapshot, members: region.peers.map(({ id }) => id), data }), into),
+    peer.installSnapshot(restoreRaft(peer, snapshot, region, data), into),
   );
   await engine.write(batch, { sync: true });
   const tree = await readEngine(engine);

@@ -131,7 +131,7 @@ function sendsAsOf(context: ScenarioContext, code: NodeCode, appliedIndex: numbe
   const state = newState(context, appliedIndex);
   const { sendSnapshots } = load(context, code, state);
   const { config, members, log, progress } = state;
-  Object.assign(state, { role: 'leader', leader: config.id, vote: config.id });
+  Object.assign(state, { role: 'leader', leader: config.id, vote: config.id, term: log.entries.at(-1)!.term });
   const behind = members.filter((id, i) => id !== config.id && i % 6 !== 1);
   // Some of the followers that are behind have acknowledged the first entry.
   const matchOf = (id: number): number => (id % 4 === 0 ? position(context, 1).index : 0);

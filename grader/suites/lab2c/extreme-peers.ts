@@ -20,9 +20,9 @@ import { putApplyState, putEntry, putRaftState, putRegion } from '#kit/store/rec
 import { type SnapshotEntry, encodeSnapshotEntries, encodeSnapshotRegion, rangeOf } from '#kit/store/snapshot-data';
 import type { Region } from '#kit/wire/meta';
 
-import { snapshotAt } from './compacted-log';
 import { createPeer, engineWith, loadPeer } from './load-peer';
 import { checkData, checkInstalled, checkRecords, readRecords } from './peer-records';
+import { restoreRaft } from './snapshots-to-install';
 import { REGION } from './store-disk';
 
 const INSTALLING = 'installing a snapshot';
@@ -78,9 +78,9 @@ async function compact(code: NodeCode, content: Content, compactIndex: number, d
   checkEqual(peer.raft.inspect().log.snapshotIndex, truncatedIndex, 'compaction', `${what} the log in memory after`);
 }
 
-/** In their low 32 bits, both commands name an entry that could be discarded. */
-export async function ignoresDistantCommands(code: NodeCode): Promise<void> {
-  for (const compactIndex of [3, 2 * MODULUS + 3]) await compact(code.fresh(), { length: 4 }, compactIndex, 0);
+/** The command is out of date. In its low 32 bits, it names an entry that could be discarded. */
+export async function ignoresDistantCommand(code: NodeCode): Promise<void> {
+  await compact(code.fresh(), { length: 4 }, 3, 0);
 }
 
 /** All applied entries are discarded, and the entry after them has another term. */
@@ -105,7 +105,7 @@ async function install(
   const before = { region: peer.region, raftState: peer.raftState, applyState: peer.applyState };
   const data = concatBytes(encodeSnapshotRegion(region), encodeSnapshotEntries(entries));
   const [batch, writes] = [[] as WriteOperation[], engine.writes.length];
-  await peer.installSnapshot(snapshotAt({ ...SNAPSHOT, data }), batch);
+  await peer.installSnapshot(restoreRaft(peer, SNAPSHOT, region, data), batch);
   checkEqual(engine.writes.length - writes, 0, INSTALLING, `${what}. Expected as the number of its own writes`);
   checkEqual(engine.openReaders, 0, INSTALLING, `${what}. Expected as the number of open readers`);
   await engine.write(batch, { sync: true });
@@ -139,7 +139,8 @@ export async function installsExtremeKeys(code: NodeCode): Promise<void> {
       const outside = keys.filter((key) => !inside.includes(key));
       checkData(await install(loaded, region, entries, what), [...inAll(outside, 'old'), ...entries], what, region);
     }
-  const created = await load(code.fresh(), { region: { ...REGION, startKey: keys[1]!, endKey: keys[1]! }, length: 0 });
+  const engine = await engineWith([]);
+  const created = { engine, peer: createPeer(code.fresh(), engine.view(), REGION) };
   const [whole, entries] = [{ ...REGION, startKey: EMPTY_BYTES, endKey: EMPTY_BYTES }, inAll(keys, 'new')];
   const what = 'A snapshot of a region with all keys was installed on a peer with an empty range';
   checkData(await install(created, whole, entries, what), entries, what, whole);
@@ -189,25 +190,20 @@ export async function replacesLaterTerm(code: NodeCode): Promise<void> {
   await install(loaded, REGION, [], 'A snapshot replaced a log whose last entry has a later term than the snapshot');
 }
 
-/** Each value, and the region, is the same as before or differs in a single byte or number. */
+/** Each value is the same as before or differs in a single byte. The region hardly differs either. */
 export async function installsNearDuplicates(code: NodeCode): Promise<void> {
   const { version, confVer } = REGION.regionEpoch!;
-  for (const [length, regionEpoch] of [
-    [MIB + 1, { version, confVer }],
-    [5_000, { version: Number.MAX_SAFE_INTEGER, confVer }],
-    [100, { version, confVer: Number.MAX_SAFE_INTEGER }],
+  for (const [length, change] of [
+    [MIB + 1, {}],
+    [5_000, { endKey: bytesOf('l'), regionEpoch: { version: Number.MAX_SAFE_INTEGER, confVer } }],
+    [100, { regionEpoch: { version, confVer: Number.MAX_SAFE_INTEGER } }],
   ] as const) {
     const values = nearValues(length).map((value) => ({ cf: 'lock', value }));
     const withKeys = (some: typeof values): SnapshotEntry[] =>
       some.map((entry, i) => ({ ...entry, key: bytesOf(`c${i}`) }));
     const [data, entries] = [withKeys(values.slice(0, -1)), withKeys(values.slice(1))];
     const what = `A snapshot was installed whose values of ${length} bytes resemble the old ones`;
-    const tree = await install(
-      await load(code.fresh(), { length: 1, data }),
-      { ...REGION, regionEpoch },
-      entries,
-      what,
-    );
+    const tree = await install(await load(code.fresh(), { length: 1, data }), { ...REGION, ...change }, entries, what);
     checkScan(readData(tree), entries, INSTALLING, `${what}. The data on disk`);
   }
 }

@@ -14,7 +14,7 @@ import { compareDisk } from './compare-disk';
 import { loadPeer } from './load-peer';
 import { SNAPSHOTS, diskBefore } from './snapshots-to-install';
 import { type SnapshotFields, snapshotMessage } from './compacted-log';
-import { REGION, snapshotBytes } from './store-disk';
+import { NEW_REGION, snapshotBytes } from './store-disk';
 import { SNAPSHOT_DEFAULTS } from './snapshot-defaults';
 
 const PROPERTY = 'atomicity';
@@ -177,7 +177,9 @@ class Installation {
 }
 
 async function install(peer: Peer, fields: SnapshotFields, handle: () => Promise<void>): Promise<void> {
-  peer.raft.step(snapshotMessage(4, { members: REGION.peers.map(({ id }) => id), ...fields, data: snapshotBytes() }));
+  peer.raft.step(
+    snapshotMessage(4, { members: NEW_REGION.peers.map(({ id }) => id), ...fields, data: snapshotBytes() }),
+  );
   while (peer.raft.hasReady()) await handle();
 }
 

@@ -22,13 +22,12 @@ import { TypeKVError } from '#kit/errors';
 import { type SnapshotEntry, encodeSnapshotEntries, encodeSnapshotRegion, rangeOf } from '#kit/store/snapshot-data';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 
-import { snapshotAt } from './compacted-log';
 import { installsExtremeKeys, installsMany, installsNearDuplicates, replacesLaterTerm } from './extreme-peers';
 import { engineWith, loadPeer } from './load-peer';
 import { checkData } from './peer-records';
 import { SNAPSHOT_DEFAULTS } from './snapshot-defaults';
-import { diskBefore } from './snapshots-to-install';
-import { NEIGHBOUR, NEW_REGION, REGION, installedData } from './store-disk';
+import { diskBefore, restoreRaft } from './snapshots-to-install';
+import { NEIGHBOUR, NEW_REGION, installedData } from './store-disk';
 
 const PROPERTY = 'installing a snapshot';
 
@@ -128,7 +127,7 @@ async function staysInRange(code: NodeCode, [startKey, endKey]: Bounds, neighbou
   const old = awkwardKeys().flatMap((key) => inAll(key, bytesOf('old')));
   const engine = await engineWith([
     ...diskBefore(),
-    putRegion({ ...REGION, startKey, endKey }),
+    putRegion(region),
     putRegion({ ...NEIGHBOUR, startKey: neighbour[0], endKey: neighbour[1] }),
     ...old.map((entry) => ({ type: 'put' as const, ...entry })),
   ]);
@@ -164,7 +163,7 @@ async function install(
   const fresh = code.fresh();
   const peer = await loadPeer(fresh, engine.view());
   const part = fresh.load('#labs/lab2c/install-snapshot');
-  const snapshot = snapshotAt({ index: 20, term: 4, data });
+  const snapshot = restoreRaft(peer, { index: 20, term: 4 }, NEW_REGION, data);
   const checkBytes = share({ 'peer.region': peer.region, snapshot });
   await part.installSnapshot(installOn, peer, snapshot, batch);
   checkBytes('installSnapshot');

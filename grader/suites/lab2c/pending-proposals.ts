@@ -31,18 +31,14 @@ export class PendingProposals {
     };
     const first = peer.applyState.appliedIndex + 1;
     const earlier = Array.from({ length: Math.max(0, index - 2 - first) }, (_, i) => first + i);
-    // The first proposal is certainly lost: this peer's log was truncated after it was made, which is why later
-    // proposals have lower indexes. The outcome of the next three is unknown, because the snapshot may include them.
-    // That holds even for the one from an earlier term, since only the snapshot's last entry is known to have `term`.
+    // The proposal at `index + 2` is certainly lost: this peer's log was truncated after it was made, which is why
+    // later proposals have lower indexes. The snapshot may include the other ones of its term, since only the
+    // snapshot's last entry is known to have `term`.
     this.pending = [
-      pending(index + 2, term - 1),
-      pending(index - 2, term - 1),
-      pending(index - 1, term),
-      pending(index, term),
+      ...[...earlier, index - 2, index + 2].map((at) => pending(at, term - 1)),
+      ...[index - 1, index, ...this.laterIndexes()].map((at) => pending(at, term)),
       pending(index, term + 1),
-      ...this.laterIndexes().map((at) => pending(at, term)),
-      ...earlier.map((at) => pending(at, term - 1)),
-    ];
+    ].filter((proposal) => proposal.index >= first);
     for (const { callback, ...proposal } of this.pending) {
       callback.mayTakeEffect = true;
       callback.onRecorded = () => this.answered.add(callback);
@@ -65,6 +61,12 @@ export class PendingProposals {
         proposal.callback.expectNothingYet(`after ${snapshot}, the entry may still be applied`);
       else proposal.callback.expectNotDone(`${snapshot} has a later term, so the entry is lost`);
     }
+    const kept = this.peer.proposals.find((proposal) => proposal.index <= index);
+    check(
+      kept === undefined,
+      ONE_ANSWER,
+      () => `${what}. Expected no proposal up to index ${index} in peer.proposals, found ${kept!.index}@${kept!.term}.`,
+    );
     const waiting = this.peer.proposals.filter((proposal) => proposal.term === term).map((proposal) => proposal.index);
     checkSame(waiting, this.laterIndexes(), ONE_ANSWER, {
       print: (indexes) => indexes.join(', ') || 'none',

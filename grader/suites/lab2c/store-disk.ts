@@ -96,11 +96,10 @@ export const NEW_DATA: readonly SnapshotEntry[] = [
 
 /**
  * The region in the snapshot, with a new epoch and a peer on another store. The region was split, so it no longer
- * contains the first and the last of the old keys.
+ * contains the last of the old keys.
  */
 export const NEW_REGION: Region = {
   ...REGION,
-  startKey: bytesOf('c'),
   endKey: LAST_KEY,
   regionEpoch: { confVer: 3, version: 3 },
   peers: [...REGION.peers.slice(0, 2), { id: 4, storeId: 4 }],
