@@ -43,7 +43,7 @@ const ANSWERS_REFUSAL: Clause = {
 };
 const FILLS_ANSWER: Clause = {
   broken: 'answered with the wrong term or region id',
-  hint: "The sender relies on these numbers. Where do you get the peer's current term and its region's id?",
+  hint: "Where do you get the peer's current term and its region's id?",
 };
 const STARTS_NO_TRANSFER: Clause = {
   broken: 'started a leader transfer, although this command needs no transfer',

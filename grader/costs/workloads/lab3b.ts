@@ -10,6 +10,7 @@ import type { NodeCode } from '#harness/scenario/node-code';
 import { makeEntry } from '#kit/raft/message';
 import type { Callback } from '#kit/store/callback';
 import type { RegionPeer } from '#kit/store/region-peer';
+import { EntryType } from '#kit/wire/raft';
 import type { AdminRequest, RaftCmdRequest } from '#kit/wire/raft-command';
 
 const REGION = new FakePeer(1).region;
@@ -38,7 +39,7 @@ function proposing(request: AdminRequest, load: (code: NodeCode) => Propose): Wo
 function changing({ changePeer }: AdminRequest): WorkloadDefinition['run'] {
   return withPeer((store, { view, applyState }) => {
     const { applyChangePeer } = store.code.load('#labs/lab3b/change-peer');
-    const entry = makeEntry(1, applyState.appliedIndex + 1);
+    const entry = makeEntry(1, applyState.appliedIndex + 1, undefined, EntryType.EntryConfChange);
     return store.countBatch((batch) => applyChangePeer(view, entry, changePeer!, batch));
   });
 }

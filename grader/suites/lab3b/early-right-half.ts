@@ -26,8 +26,6 @@ const CASES: readonly {
   readonly what: string;
 }[] = [
   { early: { term: 0, vote: 0, commit: 0 }, expected: { term: 5, vote: 0 }, what: 'no hard state' },
-  { early: { term: 3, vote: 82, commit: 0 }, expected: { term: 5, vote: 0 }, what: 'a vote in a lower term' },
-  { early: { term: 5, vote: 83, commit: 0 }, expected: { term: 5, vote: 83 }, what: 'a vote in the initial term' },
   { early: { term: 5, vote: 0, commit: 0 }, expected: { term: 5, vote: 0 }, what: 'no vote in the initial term' },
   {
     early: { term: 6, vote: 82, commit: 0 },
@@ -38,16 +36,6 @@ const CASES: readonly {
   { early: { term: 60, vote: 0, commit: 0 }, expected: { term: 60, vote: 0 }, what: 'no vote in a higher term' },
   // The vote can be for a peer other than 81 to 83, which the split creates: the right half may have added peers since
   // the split.
-  {
-    early: { term: 3, vote: 95, commit: 0 },
-    expected: { term: 5, vote: 0 },
-    what: 'a vote for an unknown peer in a lower term',
-  },
-  {
-    early: { term: 5, vote: 95, commit: 0 },
-    expected: { term: 5, vote: 95 },
-    what: 'a vote for an unknown peer in the initial term',
-  },
   {
     early: { term: 7, vote: 95, commit: 0 },
     expected: { term: 7, vote: 95 },

@@ -180,7 +180,7 @@ export function expectNothingProposed(
 /** Checks that the only proposal is that of the first entry. @param what ends with "was proposed" */
 export function expectProposal({ proposals, raft }: FakeRegionPeer, property: Property, what: string): void {
   const places = proposals.map(({ index, term }) => ({ index, term }));
-  checkSame(places, [{ index: 1 + raft.indexOffset, term: raft.term }], property, {
+  checkSame(places, [{ index: raft.status().applied + 1, term: raft.term }], property, {
     print: (list) => list.map(({ index, term }) => `${index}@${term}`).join(', ') || 'none',
     message: (wanted, found) =>
       `${what} as entry ${wanted}. Expected one proposal ${wanted} in \`proposals\`, found ${found}.`,

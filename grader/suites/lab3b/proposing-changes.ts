@@ -46,7 +46,7 @@ async function entryOfChange(context: ScenarioContext): Promise<void> {
     const store = await RegionStore.start(context);
     const region = store.values.region(makeRegion());
     const peer = await store.variedPeer(region);
-    peer.raft.indexOffset = context.setting(INDEX_OFFSET);
+    peer.startAfter(context.setting(INDEX_OFFSET));
     const command = store.variedCommand(peer, request);
     const asked = command.adminRequest!.changePeer!;
     const change = { changeType: asked.changeType, nodeId: asked.peer!.id };
@@ -62,7 +62,7 @@ async function entryOfChange(context: ScenarioContext): Promise<void> {
         `${what}. Expected one entry, of type EntryConfChange; ` +
         `found ${entries.length}, of type ${entries[0]?.entryType}.`,
     );
-    const found = proposedChanges.get(1)!;
+    const found = proposedChanges.get(entries[0]!.index)!;
     check(
       found.changeType === change.changeType && found.nodeId === change.nodeId,
       PROPERTY,

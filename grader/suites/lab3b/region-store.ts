@@ -16,7 +16,7 @@ import type { RegionPeer } from '#kit/store/region-peer';
 import type { AppliedAdmin } from '#kit/store/store-peer';
 import type { RegionError } from '#kit/wire/error';
 import type { Region } from '#kit/wire/meta';
-import type { Entry } from '#kit/wire/raft';
+import { type Entry, EntryType } from '#kit/wire/raft';
 import { AdminCmdType, type AdminRequest, type AdminResponse, type RaftCmdRequest } from '#kit/wire/raft-command';
 import { addsToBatch, commandFacts } from '#harness/trace/record-facts';
 
@@ -165,7 +165,8 @@ export class RegionStore {
       () => `applyAdmin ${describeCommand(encodeCommand(command))}`,
       () => ({ method: 'applyAdmin', request: commandFacts(command) }),
     );
-    const entry = makeEntry(peer.raft.term, peer.applyState.appliedIndex + 1, encodeCommand(command));
+    const type = request.changePeer === undefined ? EntryType.EntryNormal : EntryType.EntryConfChange;
+    const entry = makeEntry(peer.raft.term, peer.applyState.appliedIndex + 1, encodeCommand(command), type);
     const { response, afterWrite } = this.applyAdmin(peer, entry, command, batch);
     notes.returned([peer], () => addsToBatch(batch));
     const finish = async (): Promise<void> => {
