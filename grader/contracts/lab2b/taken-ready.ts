@@ -42,7 +42,7 @@ export class TakenReady {
   readonly ready: Ready;
   /** `peer.raftState` when the ready was taken. */
   readonly before: DurableRaftState;
-  /** The state of the entries, term, vote and snapshot. A new commit index needs no sync. */
+  /** The state of the entries, term, vote and snapshot. A new commit index alone needs no sync. */
   stored: 'not written' | 'being written' | 'durable';
   installing: Stage = 'not started';
   applying: Stage = 'not started';
@@ -102,10 +102,13 @@ export class TakenReady {
     const [expected, yours] = [raftStateAfter(this.before, this.ready), storedRaftState(disk, this.peer.regionId)];
     const last = ({ lastIndex: index, lastTerm: term }: DurableRaftState): string => showPosition({ index, term });
     const leftOut = [...this.added].filter((operation) => !keys.has(keyName(operation)));
+    const hasEntries = this.ready.entries.length > 0 && last(expected) === last(yours);
+    const lacksCommit = hasEntries && yours.hardState.commit < expected.hardState.commit;
     const values: Values = {
       term: [expected.hardState.term, yours.hardState.term],
       vote: [expected.hardState.vote, yours.hardState.vote],
       'last entry': [last(expected), last(yours)],
+      ...(lacksCommit && { commit: [expected.hardState.commit, yours.hardState.commit] }),
       ...(leftOut.length > 0 && { 'missing operations': ['none', showOperations(leftOut)] }),
     };
     const hasAll = this.isReplacedBySplit(disk) || Object.values(values).every(([left, right]) => left === right);

@@ -2,16 +2,16 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { ALL_FIELDS, CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { check, checkSame } from '#harness/scenario/check';
+import { check, checkEqual, checkSame } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 import { TypeKVError } from '#kit/errors';
-import { describeMessage, makeMessage } from '#kit/raft/message';
+import { describeMessage, makeEntry, makeMessage } from '#kit/raft/message';
 import { unknownRegion } from '#kit/store/region';
 import { type Message, MessageType } from '#kit/wire/raft';
 import { quantity } from '#kit/quantity';
 
 import { APPLIED_STATE } from '#grader/scenarios/store/applied-state';
-import { putOperation, writeRequest } from '#grader/scenarios/store/commands';
+import { encodeWrite, putOperation, writeRequest } from '#grader/scenarios/store/commands';
 import type { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
@@ -37,7 +37,7 @@ export const oneSyncedBatch = gradedTest('lab2b', 'one-synced-batch', {
     for (const part of [persistThenSend, failToPersist, failToApply]) await context.part(part);
     for (const part of [sendsEveryField, sendsNearDuplicates, failsToPersistLargeEntry])
       await context.partWith(ALL_FIELDS, part);
-    await context.partWith(CLUSTER_INPUTS, sendToUnlisted);
+    for (const part of [sendToUnlisted, commitsWithEntries]) await context.partWith(CLUSTER_INPUTS, part);
   },
 });
 
@@ -115,6 +115,23 @@ async function sendToUnlisted(context: ScenarioContext): Promise<void> {
     await store.handle(peer);
     expectSent(peer);
   }
+}
+
+/** An append brings an entry, and commits the one before. lab3a relies on a crash keeping both or neither. */
+async function commitsWithEntries(context: ScenarioContext): Promise<void> {
+  const store = await ScriptedStore.start(context);
+  const peer = new FakePeer(1);
+  peer.raft.follow(peer.on(2), 2, [makeEntry(2, 1)]);
+  await store.handle(peer);
+  peer.raft.follow(peer.on(2), 2, [makeEntry(2, 2, encodeWrite(1, putOperation('k', 'v')))]);
+  peer.raft.commit(1);
+  peer.raft.queue(message(peer, 2));
+  peer.onSend = (sent) => {
+    expectDurable(store, peer, sent);
+    const { commit } = readRegion(store.disk.durableTree, 1).raftState.hardState;
+    checkEqual(commit, 1, PROPERTY, 'A ready had entry 2 and the commit index 1. Expected as the durable commit index');
+  };
+  await store.handle(peer);
 }
 
 function expectNotWritten(writes: readonly RecordedWrite[], { regionId }: FakePeer): void {
