@@ -2,6 +2,7 @@
  * A message or a `match` makes a claim about one term. A false claim breaks a property of Raft only in rare schedules,
  * so these checks compare each claim with the history of its term. They demand no message, and no progress.
  */
+import { knownTerm, lastPosition } from '#grader/contracts/lab2a/log-facts';
 import { hasWrongEntry } from '#harness/checkers/raft/harm';
 import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
@@ -71,7 +72,7 @@ export class TrueClaims {
     const log = this.history(term).leaderLog;
     if (log === undefined || index < log.snapshotIndex) return;
     const own = log.entries.slice(index - log.snapshotIndex);
-    const isOwn = logTerm === termAt(log, index) && entries.length <= own.length && !hasWrongEntry(entries, own);
+    const isOwn = logTerm === knownTerm(log, index) && entries.length <= own.length && !hasWrongEntry(entries, own);
     checkNode(from, isOwn, 'appends', () => {
       const found = entries.map((entry) => `${entry.index}@${entry.term}`).join(' ') || 'no entries';
       return (
@@ -83,10 +84,10 @@ export class TrueClaims {
 
   private checkTimeoutNow({ from, to, term }: Message, log: LogState): void {
     const last = this.history(term).acknowledged.get(to) ?? 0;
-    checkNode(from, last >= lastIndex(log), 'leader transfer', () => {
+    checkNode(from, last >= lastPosition(log).index, 'leader transfer', () => {
       return (
         `sends MsgTimeoutNow to node ${to}. Expected that node ${to} has acknowledged the log up to ` +
-        `${lastIndex(log)} in term ${term}, found ${last}.`
+        `${lastPosition(log).index} in term ${term}, found ${last}.`
       );
     });
   }
@@ -121,15 +122,7 @@ function raise(indexes: Map<number, number>, id: number, index: number): void {
 /** Discarded entries cannot be compared, so they count as matching. */
 function lastMatching(log: LogState, leaderLog: LogState): number {
   const discarded = Math.max(log.snapshotIndex, leaderLog.snapshotIndex);
-  let index = lastIndex(log);
-  while (index > discarded && termAt(log, index) !== termAt(leaderLog, index)) index--;
+  let index = lastPosition(log).index;
+  while (index > discarded && knownTerm(log, index) !== knownTerm(leaderLog, index)) index--;
   return index;
-}
-
-function lastIndex({ snapshotIndex, entries }: LogState): number {
-  return snapshotIndex + entries.length;
-}
-
-function termAt({ snapshotIndex, snapshotTerm, entries }: LogState, index: number): number | undefined {
-  return index === snapshotIndex ? snapshotTerm : entries[index - snapshotIndex - 1]?.term;
 }
