@@ -10,6 +10,17 @@ export interface Envelope {
   readonly term: number;
 }
 
+type LogEnd = Pick<Message, 'index' | 'logTerm'>;
+
+/**
+ * Turns two drawn numbers into a possible end of a log. Only an empty log ends at index 0 or in term 0, and all entries
+ * of a candidate are older than its election.
+ */
+export function possibleEnd({ index, logTerm }: LogEnd, electionTerm = Infinity): LogEnd {
+  const end = { index, logTerm: Math.min(logTerm, electionTerm - 1) };
+  return end.index > 0 && end.logTerm > 0 ? end : { index: 0, logTerm: 0 };
+}
+
 export function voteRequest({ from, to, term }: Envelope, log = { index: 0, logTerm: 0 }): Message {
   return makeMessage(MessageType.MsgRequestVote, to, { from, term, ...log });
 }

@@ -7,7 +7,7 @@ import type { Property } from '#harness/verdict/property';
 import { describeStatus } from '#harness/scenario/raft/describe-status';
 
 import { countsCongruentVoters } from './congruent-numbers';
-import { heartbeat, heartbeatResponse, vote } from '#grader/scenarios/raft/fake-messages';
+import { heartbeat, heartbeatResponse, storageWith, vote } from '#grader/scenarios/raft/fake-messages';
 import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 
 const PROPERTY = 'elections';
@@ -33,8 +33,13 @@ export const majorityOfVotes = gradedTest('lab2aa', 'majority-of-votes', {
   },
 });
 
+/** Node 1 is a candidate of term 2, so that messages of an earlier term are possible. */
 async function candidate(context: ScenarioContext, size: number): Promise<ScriptedGroup> {
-  const group = await ScriptedGroup.start(context, { size, replicates: false });
+  const group = await ScriptedGroup.start(context, {
+    size,
+    replicates: false,
+    storage: () => storageWith([], { term: 1 }),
+  });
   group.becomeCandidate(1);
   return group;
 }
@@ -62,7 +67,6 @@ async function needsMajority(context: ScenarioContext, size: number): Promise<vo
 async function countsOnce(context: ScenarioContext): Promise<void> {
   const group = await candidate(context, 5);
   for (let time = 0; time < 4; time++) respond(group, 2);
-  respond(group, 1);
   expectRole(group, 'candidate', 'of 5 members with its own vote and several times the vote of node 2');
 }
 

@@ -9,7 +9,7 @@ import { purpose } from '#harness/simulation/choices/choices';
 import type { RaftStatus } from '#kit/raft/state';
 
 import { standingOf } from './election-model';
-import { heartbeatResponse, vote } from '#grader/scenarios/raft/fake-messages';
+import { heartbeatResponse, storageWith, vote } from '#grader/scenarios/raft/fake-messages';
 import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 
 const PROPERTY = 'quorum check';
@@ -30,7 +30,9 @@ export async function randomResponses(context: ScenarioContext, number: number):
   let draws = 0;
   const draw = (bound: number): number => context.simulation.choices.choose(RESPONSES, number, draws++, bound);
   const size = 2 + draw(5);
-  const group = await ScriptedGroup.start(context, { size, checkQuorum: true, replicates: false });
+  // The late responses need an earlier term that node 1 can have led.
+  const storage = () => storageWith([], { term: 1, vote: 1 });
+  const group = await ScriptedGroup.start(context, { size, checkQuorum: true, replicates: false, storage });
   for (let time = 0; time < TERMS; time++) {
     winElection(group, draw(group.electionTicks));
     expectLeads(group, group.status(1), 'when a majority had voted for it');

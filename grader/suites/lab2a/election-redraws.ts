@@ -115,7 +115,7 @@ export const RESTARTS_BY_APPENDS: readonly Restart[] = [
 
 /** @param index the index of the entry that precedes the append. The log of node 1 is empty */
 function receivesAppend(group: ScriptedGroup, index = 0): void {
-  group.step(1, appendMessage({ from: 2, to: 1, term: termOf(group) }, { index, logTerm: index }));
+  group.step(1, appendMessage({ from: 2, to: 1, term: termOf(group) }, { index, logTerm: index === 0 ? 0 : 1 }));
 }
 
 function stepsDown(group: ScriptedGroup): void {

@@ -234,9 +234,13 @@ class ElectionRun {
     const termMin = this.situation === 'new' ? this.logEnds[0]!.logTerm + 4 : 0;
     const term = Math.max(this.model.term, termMin) + [-2, -1, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2][this.draws.below(12)]!;
     // Prefer vote responses for a candidate. Otherwise it would rarely receive enough to win.
-    if (this.model.role === 'candidate' && this.draws.below(2) === 0)
-      return vote({ from, to: this.id, term }, this.draws.below(2) === 0);
-    const message = this.anyOf({ from, to: this.id, term });
+    const isCandidate = this.model.role === 'candidate';
+    const envelope = { from, to: this.id, term };
+    const prefersVote = isCandidate && this.draws.below(2) === 0;
+    const message = prefersVote ? vote(envelope, this.draws.below(2) === 0) : this.anyOf(envelope);
+    // In this part, a candidate stays one after an append. It must not win the sender's term.
+    if (isCandidate && message.msgType === MessageType.MsgRequestVoteResponse && term === this.model.term)
+      return vote(envelope, message.reject || this.leaders.has(term));
     if (!provesLeader(message)) return message;
     const leader = this.leaders.get(term) ?? from;
     if (leader === this.id) return heartbeatResponse({ from, to: this.id, term });

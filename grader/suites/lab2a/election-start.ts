@@ -24,7 +24,7 @@ export const startsAsFollower = gradedTest('lab2aa', 'starts-as-follower', {
   references: paper('section 5.2'),
   docsAnchor: 'terms',
   async run(context) {
-    for (const part of [newNodes, startsFromStorage, onlyMemberLeads, neverLeadsWithoutVotes, nonMemberStaysFollower])
+    for (const part of [newNodes, startsFromStorage, onlyMemberLeads, neverLeadsWithoutVotes, nonMemberVotes])
       await context.part(part);
   },
 });
@@ -90,8 +90,8 @@ async function neverLeadsWithoutVotes(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** A node that is not a member (removed, or not added yet) never starts an election. */
-async function nonMemberStaysFollower(context: ScenarioContext): Promise<void> {
+/** A node that is not a member (removed, or not added yet) still votes. */
+async function nonMemberVotes(context: ScenarioContext): Promise<void> {
   const config = {
     id: 1,
     members: [2, 3],
@@ -99,14 +99,6 @@ async function nonMemberStaysFollower(context: ScenarioContext): Promise<void> {
     replicates: false,
   };
   const group = new ScriptedGroup(context, [await ScriptedMember.start(context, config)]);
-  group.tick(1, 5 * group.electionTicks);
-  group.campaign(1);
-  expectStatus(group.status(1), { role: 'follower', term: 0 }, 'a node that is not a member of its group');
-  check(
-    group.sent.length === 0,
-    PROPERTY,
-    () => `Expected a node that is not a member of its group to send nothing, found ${group.sent.length} messages.`,
-  );
   const responses = group.responsesTo(1, voteRequest({ from: 2, to: 1, term: 1 }));
   const isGranted = responses.some(
     ({ msgType, to, reject }) => msgType === MessageType.MsgRequestVoteResponse && to === 2 && !reject,

@@ -34,15 +34,15 @@ async function rejectedRequests(context: ScenarioContext): Promise<void> {
       voteRequest({ from: 3, to: 1, term: 3 }, { index: 9, logTerm: 2 }),
     ],
     ['of its term by node 3, whose log is behind', voteRequest({ from: 3, to: 1, term: 3 }, { index: 1, logTerm: 1 })],
-    ['of an earlier term', voteRequest({ from: 3, to: 1, term: 2 }, { index: 9, logTerm: 2 })],
+    ['of an earlier term', voteRequest({ from: 3, to: 1, term: 2 }, { index: 9, logTerm: 1 })],
   ];
   for (const [what, request] of requests) {
     const group = await ScriptedGroup.start(context, {
       size: 3,
       replicates: false,
-      storage: () => storageWith([1, 2]),
+      storage: () => storageWith([1, 1]),
     });
-    group.step(1, voteRequest({ from: 2, to: 1, term: 3 }, { index: 2, logTerm: 2 }));
+    group.step(1, voteRequest({ from: 2, to: 1, term: 3 }, { index: 2, logTerm: 1 }));
     group.takeInFlight();
     expectElection(group, `A follower rejected one vote request per tick ${what}`, request);
   }

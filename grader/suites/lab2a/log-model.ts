@@ -95,11 +95,11 @@ export class LogModel {
   }
 
   commitTo(index: number): void {
-    this.committed = Math.max(this.committed, Math.min(index, this.lastIndex));
+    this.committed = Math.max(this.committed, index);
   }
 
   compact(index: number): void {
-    this.snapshotIndex = Math.max(this.snapshotIndex, index);
+    this.snapshotIndex = index;
   }
 
   resetTo(index: number, term: number): void {

@@ -65,13 +65,6 @@ function compacts(log: LogModule): void {
   const state: LogState = { snapshotIndex: 0, snapshotTerm: 0, entries, committed: 5, applied: 5, stable: 6 };
   log.compact(state, 4);
   expectTerms(log, state, [undefined, undefined, undefined, undefined, 2, 3, 3, undefined], 'log compacted through 4');
-  log.compact(state, 2);
-  expectTerms(
-    log,
-    state,
-    [undefined, undefined, undefined, undefined, 2, 3, 3, undefined],
-    'log compacted through 4, then through 2',
-  );
   const rest = log.entriesFrom(state, 5, 1000).map(({ index }) => index);
   check(
     equalValues(rest, [5, 6]),

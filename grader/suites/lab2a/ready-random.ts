@@ -19,6 +19,7 @@ import { ID_OFFSET, drawnEntry, logOrigin, storageAfter } from './log-settings';
 import { copyEntries } from './read-log';
 import { READY, expectEntries, expectHardState } from './ready-expectations';
 import { ReadyModel } from './ready-model';
+import { possibleEnd } from '#grader/scenarios/raft/fake-messages';
 import { ScriptedNode, loadCode } from '#grader/scenarios/raft/scripted-node';
 
 const RANDOM_READIES = purpose('random readies');
@@ -138,10 +139,11 @@ class ReadyRun {
 
   private requestVote(): void {
     const { model, node } = this;
-    const [from, term] = [this.members[1 + this.draws.below(2)]!, node.status.term + this.draws.below(3)];
-    const index = model.lastIndex - this.draws.below(2);
-    this.inputs.push(`a vote request of node ${from} in term ${term}, whose log ends with ${index}@${model.lastTerm}`);
-    node.step(MessageType.MsgRequestVote, from, { term, index, logTerm: model.lastTerm });
+    const from = this.members[1 + this.draws.below(2)]!;
+    const term = Math.max(1, node.status.term + this.draws.below(3));
+    const end = possibleEnd({ index: model.lastIndex - this.draws.below(2), logTerm: model.lastTerm }, term);
+    this.inputs.push(`a vote request of node ${from} in term ${term}, whose log ends with ${end.index}@${end.logTerm}`);
+    node.step(MessageType.MsgRequestVote, from, { term, ...end });
     model.unanswered++;
   }
 

@@ -190,6 +190,7 @@ function replacedByLater({ hasReady, ready, advance }: ReadyFunctions, state: Ra
 
 /** A ready has entries to persist and apply. Before advance, a snapshot arrives that includes them. */
 function includesEntriesOfReady({ hasReady, ready, advance }: ReadyFunctions, state: RaftState): void {
+  state.term = TERM;
   // Make the committed entries stable. Some solutions hand out only committed entries that are stable.
   Object.assign(state.log, { entries: entries(TERM, 1, 5), committed: 4, stable: 4 });
   const first = ready(state);
