@@ -1,6 +1,7 @@
 /** Random initial states for the tests that give one node random inputs. */
 import type { Draws } from '#grader/scenarios/draws';
 import { makeEntry } from '#kit/raft/message';
+import type { LogState } from '#kit/raft/state';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 import { ConfChange, type Entry, EntryType } from '#kit/wire/raft';
 
@@ -21,4 +22,9 @@ export function drawStorage(draws: Draws, candidates: readonly number[]): Memory
 /** The entry of a membership change, in the encoding that `RaftDriver` applies. */
 export function changeEntry(term: number, index: number, change: ConfChange): Entry {
   return makeEntry(term, index, ConfChange.encode(change).finish(), EntryType.EntryConfChange);
+}
+
+/** The lowest commit index of an append that adds a change to this log: its leader has applied the previous change. */
+export function commitBeforeChange({ entries }: LogState): number {
+  return entries.findLast(({ entryType }) => entryType === EntryType.EntryConfChange)?.index ?? 0;
 }

@@ -7,12 +7,13 @@
 import { awkwardKeys } from '#grader/scenarios/awkward-data';
 import { type Draws, drawnRuns } from '#grader/scenarios/draws';
 import { addNode, removeNode } from '#grader/scenarios/raft/changes';
-import { changeEntry, drawStorage } from '#grader/scenarios/raft/drawn-storage';
+import { changeEntry, commitBeforeChange, drawStorage } from '#grader/scenarios/raft/drawn-storage';
 import {
   type Envelope,
   appendMessage,
   entriesOf,
   heartbeat,
+  possibleEnd,
   vote,
   voteRequest,
 } from '#grader/scenarios/raft/fake-messages';
@@ -87,6 +88,8 @@ class DrawnInputs {
   private readonly asked: Message[] = [];
   /** The nodes that have never been members. */
   private readonly unused: number[];
+  /** The leader of each term, which the node itself can forget. */
+  private readonly leaders = new Map<number, number>();
 
   constructor(
     private readonly node: NodeAmongFakes,
@@ -119,6 +122,7 @@ class DrawnInputs {
     ];
     const { term } = node.state;
     draws.oneOf([...common, ...ofSubject])();
+    if (node.state.leader !== 0) this.leaders.set(node.state.term, node.state.leader);
     if (node.state.term !== term && this.round?.requests[0]?.term !== node.state.term + 1) this.round = undefined;
     if (draws.oneIn(2)) node.flush();
   }
@@ -192,8 +196,9 @@ class DrawnInputs {
   /** Delivers a snapshot, a heartbeat or an append. Each may commit entries, and the append may have a change. */
   private hearLeader(): void {
     const { node, draws } = this;
-    const { role, term, leader } = node.state;
-    const isNew = role === 'leader' || draws.oneIn(3);
+    const { term } = node.state;
+    const leader = this.leaders.get(term) ?? 0;
+    const isNew = leader === node.id || draws.oneIn(3);
     const envelope = {
       from: isNew || leader === 0 ? this.anySender() : leader,
       to: node.id,
@@ -209,7 +214,8 @@ class DrawnInputs {
         added === undefined
           ? entriesOf(draws.oneOf([[], [envelope.term]]), last.index + 1)
           : [changeEntry(envelope.term, last.index + 1, addNode(added))];
-      node.receive(appendMessage(envelope, { ...last, entries, commit }), this.property);
+      const commitMin = added === undefined ? 0 : commitBeforeChange(node.state.log);
+      node.receive(appendMessage(envelope, { ...last, entries, commit: Math.max(commit, commitMin) }), this.property);
     }
     this.round = undefined;
   }
@@ -341,10 +347,8 @@ class DrawnInputs {
   private expectAnswer(envelope: Envelope, context: Uint8Array): void {
     const { draws, node } = this;
     const [own, { term }] = [this.lastEntry(), node.state];
-    const log = {
-      index: Math.max(0, own.index + draws.oneOf([-1, 0, 0, 9])),
-      logTerm: Math.max(0, own.logTerm + draws.oneOf([-1, 0, 0, 1])),
-    };
+    const index = own.index + draws.oneOf([-1, 0, 0, 9]);
+    const log = possibleEnd({ index, logTerm: own.logTerm + draws.oneOf([-1, 0, 0, 1]) }, envelope.term);
     const agrees =
       envelope.term > term && (log.logTerm > own.logTerm || (log.logTerm === own.logTerm && log.index >= own.index));
     const request = preVote(envelope, log, context);
@@ -395,14 +399,20 @@ class DrawnInputs {
 
   private timeoutNow(): void {
     const { node } = this;
-    const { role, term, leader } = node.state;
-    if (role === 'leader') return;
-    const order = makeMessage(MessageType.MsgTimeoutNow, node.id, { from: leader || this.anySender(), term });
+    const { term } = node.state;
+    const from = this.leaders.get(term) ?? this.anySender();
+    if (from === node.id) return;
+    const envelope = { from, to: node.id, term };
+    const last = this.lastEntry();
+    // The target of a transfer has the leader's whole log, and so an entry of its term.
+    if (last.logTerm < term) {
+      node.receive(appendMessage(envelope, { ...last, entries: entriesOf([term], last.index + 1) }), this.property);
+      this.round = undefined;
+    }
+    const order = makeMessage(MessageType.MsgTimeoutNow, node.id, envelope);
     const what = this.describeArrival(order);
     const expected = this.mayCampaign() ? node.peers.join(', ') : 'none';
     const sent = ofType(node.receive(order, this.property), MessageType.MsgRequestVote);
-    // lab3a allows a candidate to ignore the message.
-    if (role === 'candidate' && sent.length === 0) return;
     const found = receivers(sent.filter((message) => hasContext(message, TRANSFER_CONTEXT)));
     check(
       found === expected,

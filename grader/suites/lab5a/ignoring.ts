@@ -1,5 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
-import { heartbeatResponse, voteRequest } from '#grader/scenarios/raft/fake-messages';
+import { heartbeatResponse, possibleEnd, voteRequest } from '#grader/scenarios/raft/fake-messages';
 import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { thesis } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
@@ -11,11 +11,6 @@ import { checkDrawnInputs } from './drawn-inputs';
 import { PreVoteGroup, type PreVoteOptions, preVote, withoutRefusals } from './pre-vote-group';
 
 const PROPERTY = 'ignored vote requests';
-/**
- * The index and term of a fake candidate's last log entry. They are so high that no node can reject its log as
- * outdated.
- */
-const LOG = { index: 1000, logTerm: 1000 };
 
 export const ignoring = gradedTest('lab5a', 'ignore-requests', {
   title:
@@ -33,13 +28,14 @@ export const ignoring = gradedTest('lab5a', 'ignore-requests', {
 /** All nodes campaign without a pre-vote, so that this test depends on no other task of the part. */
 const GROUP: PreVoteOptions = { size: 3, onlyAnswering: [1, 2, 3] };
 
-/** Builds requests whose terms are later than the receiver's. */
+/** Builds requests whose terms are later than the receiver's, and whose logs are up to date. */
 function requests(group: PreVoteGroup, from: number, to: number): readonly Message[] {
   const { term } = group.status(to);
-  return [1, 7].flatMap((later) => [
-    preVote({ from, to, term: term + later }, LOG),
-    voteRequest({ from, to, term: term + later }, LOG),
-  ]);
+  return [1, 7].flatMap((later) => {
+    const envelope = { from, to, term: term + later };
+    const end = possibleEnd({ index: 1000, logTerm: term });
+    return [preVote(envelope, end), voteRequest(envelope, end)];
+  });
 }
 
 async function whileThereIsALeader(context: ScenarioContext): Promise<void> {

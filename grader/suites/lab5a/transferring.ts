@@ -1,5 +1,5 @@
 import { gradedTest } from '#grader/catalogue/define-test';
-import { heartbeat } from '#grader/scenarios/raft/fake-messages';
+import { appendMessage, entriesOf, heartbeat } from '#grader/scenarios/raft/fake-messages';
 import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { thesis } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
@@ -86,13 +86,14 @@ async function marksNoOther(context: ScenarioContext): Promise<void> {
 
 /**
  * A leadership transfer marks its vote requests with `TRANSFER_CONTEXT`. It must not mark older messages that are still
- * in the node's outbox: here a pre-vote response, an earlier vote request and a heartbeat response.
+ * in the node's outbox: here a pre-vote response, an earlier vote request and two responses to the leader.
  */
 async function marksNoWaiting(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, { size: 3, onlyAnswering: [2] });
   group.together(2, () => {
     group.step(2, preVote({ from: 3, to: 2, term: 1 }));
     group.campaign(2);
+    group.step(2, appendMessage({ from: 1, to: 2, term: 1 }, { index: 0, logTerm: 0, entries: entriesOf([1]) }));
     group.step(2, heartbeat({ from: 1, to: 2, term: 1 }));
     group.step(2, makeMessage(MessageType.MsgTimeoutNow, 2, { from: 1, term: 1 }));
   });

@@ -1,7 +1,7 @@
 /** A follower of a random group, and the random inputs that the tests of its reads and of its promises share. */
 import type { Draws } from '#grader/scenarios/draws';
 import { addNode, removeNode } from '#grader/scenarios/raft/changes';
-import { changeEntry, drawStorage } from '#grader/scenarios/raft/drawn-storage';
+import { changeEntry, commitBeforeChange, drawStorage } from '#grader/scenarios/raft/drawn-storage';
 import {
   type Envelope,
   appendMessage,
@@ -96,7 +96,8 @@ export class DrawnFollower {
     const entries = entriesOf(repeated(envelope.term, draws.between(1, 5)), last.index + 1);
     const added = draws.oneIn(3) ? this.unused.pop() : undefined;
     if (added !== undefined) entries.push(changeEntry(envelope.term, last.index + entries.length + 1, addNode(added)));
-    node.receive(appendMessage(envelope, { ...last, entries }), this.property);
+    const commit = added === undefined ? 0 : commitBeforeChange(node.state.log);
+    node.receive(appendMessage(envelope, { ...last, entries, commit }), this.property);
   }
 
   /** Delivers a snapshot, which stays pending until the next ready. */
