@@ -409,6 +409,9 @@ class DrawnInputs {
       node.receive(appendMessage(envelope, { ...last, entries: entriesOf([term], last.index + 1) }), this.property);
       this.round = undefined;
     }
+    this.leaders.set(term, from);
+    // The message can be so late that the node has forgotten its leader, and asks for pre-votes.
+    if (node.state.config.preVote === 'asks' && this.draws.oneIn(3)) this.ticks(node.state.electionTimeout);
     const order = makeMessage(MessageType.MsgTimeoutNow, node.id, envelope);
     const what = this.describeArrival(order);
     const expected = this.mayCampaign() ? node.peers.join(', ') : 'none';
