@@ -182,10 +182,8 @@ export const HEARTBEATS: Contracts<typeof Election> = {
       ensure(before, sent) {
         expectRecognition(before);
         const { committed, lastIndex } = before.log;
-        const expected = Math.max(committed, message.commit);
-        // A commit index beyond the log is the sender's mistake.
-        if (expected <= lastIndex)
-          call.expect(FOLLOWS_COMMIT, { committed: [expected, state.log.committed, committed] });
+        const expected = Math.max(committed, Math.min(message.commit, lastIndex));
+        call.expect(FOLLOWS_COMMIT, { committed: [expected, state.log.committed, committed] });
         expectSent(call, ANSWERS_HEARTBEAT, sent, MessageType.MsgHeartbeatResponse, [message.from]);
       },
     });

@@ -95,7 +95,7 @@ export class LogModel {
   }
 
   commitTo(index: number): void {
-    this.committed = Math.max(this.committed, index);
+    this.committed = Math.max(this.committed, Math.min(index, this.lastIndex));
   }
 
   compact(index: number): void {
