@@ -4,8 +4,6 @@
  * Raft host with each variation of lab5b.
  */
 import type { RaftNode } from '#cluster/raft-node';
-import { EDITION } from '#grader/catalogue/course';
-import { testById } from '#grader/catalogue/suites';
 import { PROJECT_ROOT } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
@@ -15,7 +13,16 @@ import { makeMessage } from '#kit/raft/message';
 import { MemoryRaftStorage } from '#kit/raft/storage';
 import { ConfChangeTransition, ConfChangeType, type Message, MessageType } from '#kit/wire/raft';
 
-import { DESIGNS, VARIATIONS, combinations, failuresOf, variationsNamed, withVariations } from './variations';
+import {
+  DESIGNS,
+  TRUE_ASSERTIONS,
+  VARIATIONS,
+  combinations,
+  failuresOf,
+  isScripted,
+  variationsNamed,
+  withVariations,
+} from './variations';
 
 let pool: GradePool;
 beforeAll(() => void (pool = makePool(2)));
@@ -32,15 +39,16 @@ for (const design of DESIGNS) {
   });
 }
 
+test('a solution that asserts the invariants of its inputs passes all seeds of the scripted tests', async () => {
+  const grade = { parts: ['lab2', 'lab3', 'lab4', 'lab5', 'lab6'], isGraded: isScripted };
+  expect(await failuresOf(pool, TRUE_ASSERTIONS, grade)).toEqual([]);
+});
+
 describe('a solution with caches and true assertions in the variables of its modules', () => {
   const variations = variationsNamed(...PART_FOLDERS.map((folder) => `${folder}/module-state`));
 
   test('passes every scripted test', async () => {
-    const isGraded = (id: string): boolean => {
-      const graded = testById(id, EDITION);
-      return graded.kind !== 'real' && graded.method === 'scripted';
-    };
-    expect(await failuresOf(pool, variations, { parts: LABS, isGraded, seedsMax: 1 })).toEqual([]);
+    expect(await failuresOf(pool, variations, { parts: LABS, isGraded: isScripted, seedsMax: 1 })).toEqual([]);
   });
 
   test('sees a new epoch of a region after each move', async () => {

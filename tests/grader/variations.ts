@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
+import { testById } from '#grader/catalogue/suites';
 import type { GradePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
@@ -39,6 +40,9 @@ export const VARIATIONS: readonly Variation[] = PART_FOLDERS.flatMap((folder): V
 export function variationsNamed(...ids: readonly string[]): Variation[] {
   return ids.map((id) => VARIATIONS.find((variation) => variation.id === id)!);
 }
+
+/** Together, these assert the invariants of the inputs of labs 2 to 4. */
+export const TRUE_ASSERTIONS: readonly Variation[] = VARIATIONS.filter(({ id }) => id.endsWith('/true-assertions'));
 
 export const DESIGNS: readonly Variation[] = VARIATIONS.filter(({ edits }) => edits === undefined);
 
@@ -104,6 +108,11 @@ export interface VariationGrade {
   readonly seedsMax?: number;
   /** If set, each test runs with only this seed and the default settings, so that new settings do not change it. */
   readonly seed?: number;
+}
+
+export function isScripted(id: string): boolean {
+  const graded = testById(id, EDITION);
+  return graded.kind !== 'real' && graded.method === 'scripted';
 }
 
 /** The tests that a solution with these variations fails, each with its failure. */

@@ -18,13 +18,50 @@ import { combineHashes } from '#harness/trace/hash';
 import { COURSE_PARTS } from '#kit/parts';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import type { ReferenceGrade } from '#tests/grader/reference-checks';
+import { isScripted } from '#tests/grader/variations';
 import { RELEASES, readJson } from '#tools/release/names';
 import { TRACES_FILE, TRACES_SEED, type Traces } from '#tools/release/sample-runs';
 
 import { compiledCode } from './released-code';
 
-/** The tests whose runs a later release has corrected. docs/upgrading.md names them. */
-const CORRECTED: Readonly<Record<string, readonly string[]>> = { '0.4.0': ['lab2ab/figure-8'] };
+/** The scripted tests whose runs were corrected, by the last release with the old run. See docs/upgrading.md. */
+const CORRECTED: Readonly<Record<string, readonly string[]>> = {
+  '0.4.0': ['lab2ab/figure-8'],
+  '0.8.0': [
+    'lab2aa/election-timer',
+    'lab2aa/majority-of-votes',
+    'lab2aa/quorum-check',
+    'lab2b/overwritten-proposal',
+    'lab2b/deposed-leader-waits',
+    'lab2b/impossible-commands',
+    'lab2b/log-on-disk',
+    'lab2b/one-synced-batch',
+    'lab2b/no-needless-write',
+    'lab2b/applied-with-index',
+    'lab2b/same-command-twice',
+    'lab2b/many-regions',
+    'lab2c/install-crash',
+    'lab3a/timeout-now',
+    'lab3a/transfer-targets',
+    'lab3b/epoch-numbers',
+    'lab3b/propose-change-peer',
+    'lab3b/apply-change-peer',
+    'lab3b/own-removal',
+    'lab3b/propose-split',
+    'lab3b/apply-split',
+    'lab3b/early-right-half',
+    'lab3b/removed-right-half',
+    'lab3b/stale-when-applied',
+    'lab3b/random-commands',
+    'lab4b/prewrite-conflicts',
+    'lab4b/commit-writes',
+    'lab4b/commit-refused',
+    'lab4b/commit-all-or-nothing',
+    'lab4b/commit-repeated',
+    'lab4c/rollback',
+    'lab4c/resolve-locks',
+  ],
+};
 
 const REFERENCE = join(PROJECT_ROOT, 'reference');
 
@@ -49,7 +86,10 @@ export function describeReleasedTraces(grade: ReferenceGrade): void {
     const released = readJson<Traces>(RELEASED_FILES.locate(release, TRACES_FILE));
     const folder = makeTemporaryFolder('typekv-traces-');
     const today = await findTraces(RELEASED_FILES.restore(release, folder)).finally(() => discardFiles(folder));
-    expect(Object.keys(released).filter((id) => today[id] !== released[id])).toEqual(CORRECTED[release] ?? []);
+    const changed = Object.keys(released).filter((id) => today[id] !== released[id]);
+    const corrected = recorded.slice(recorded.indexOf(release)).flatMap((later) => CORRECTED[later] ?? []);
+    expect(new Set(changed)).toEqual(new Set(corrected));
+    expect(changed.filter((id) => !isScripted(id))).toEqual([]);
   });
 }
 
