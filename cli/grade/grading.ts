@@ -361,7 +361,7 @@ function hasFailure({ earned, possible, parts }: GradeResults): boolean {
 function printReloaded(runs: readonly TestRun[], columns: number): string {
   const [first] = runs.flatMap(({ reloaded }) => reloaded ?? []).sort((a, b) => (a.place < b.place ? -1 : 1));
   if (first === undefined) return '';
-  const line = `Slow: explorations reload ${first.place} because of ${first.what}.`;
+  const line = `Slow: ${first.place} makes explorations reload your code, because of ${first.what}.`;
   return `${wrap(visibleText(line), columns).join('\n')}\n`;
 }
 

@@ -91,6 +91,19 @@ const MODULES = HOLDERS.flatMap(([declaration, object, changes], seed) => {
   });
 });
 
+/** Names and patterns by which a value could escape the guard. Each `probe` counts its calls. */
+const ESCAPES = [
+  ['function _own() {}', '_own'],
+  ["import { X } from './holder'; function _holder() { X(); }", '_holder'],
+  ["import * as holder from './holder'; const { X } = holder;", 'X'],
+  ['class A { static f() {} } const { f } = A;', 'f'],
+  ['class Tally extends Map { sum() {} }', 'new Tally().sum'],
+  ['const process = () => 1;', 'process'],
+].map(([head, object]) => {
+  const body = HANDLERS[1]!(ROUTES[1]!(object!, OF_OBJECT[0]!));
+  return ['function X() {}', `${head} export function probe() { ${body} }`] as const;
+});
+
 const pool = makePool(1);
 const root = mkdtempSync(join(tmpdir(), 'typekv-sharing-'));
 const base = inDelete('for (let n = await probes.probe(); n > 0; n--) await rawGet(storage, request);');
@@ -105,7 +118,8 @@ async function resultOf(task: GradeTask) {
   return end?.kind === 'done' ? end.result : end;
 }
 
-test.each(MODULES)('sharing does not change the runs of %s with %s', async (declaration, probe) => {
+/** The trace hashes of one run, with and without sharing. */
+async function runBothWays(declaration: string, probe: string) {
   const lab1 = join(mkdtempSync(join(root, 'solution-')), 'lab1');
   cpSync(base.file(''), lab1, { recursive: true });
   // A namespace would keep all exported tables from being shared.
@@ -121,5 +135,16 @@ test.each(MODULES)('sharing does not change the runs of %s with %s', async (decl
   const shared = (await resultOf({ kind: 'seeds', ...run, firstSeed: 1, seeds: 2 })) as SeedsResult;
   const fresh = (await resultOf({ kind: 'explain', ...run, seed: 2, maxEvents: 0 })) as ExplainResult;
   expect([shared.failure, fresh.explained]).toEqual([undefined, undefined]);
-  expect(shared.runs[1]!.traceHash).toBe(fresh.traceHash);
+  return { shared: shared.runs[1]!.traceHash, fresh: fresh.traceHash };
+}
+
+test.each([...MODULES, ...ESCAPES])('sharing does not change the runs of %s with %s', async (declaration, probe) => {
+  const { shared, fresh } = await runBothWays(declaration, probe);
+  expect(shared).toBe(fresh);
+});
+
+test('a worker shares a subclass of Map, which only a computed name of reflection can notice', async () => {
+  const probe = "import { X } from './holder'; export const probe = () => +Object['is' + 'Frozen'](X);";
+  const { shared, fresh } = await runBothWays('class X extends Map {}', probe);
+  expect(shared).not.toBe(fresh);
 });

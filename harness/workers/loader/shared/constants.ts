@@ -1,9 +1,9 @@
 /** The top-level values that a shared module of a solution may have. Computing them runs none of its functions. */
-import type { AnyNode, CallExpression, Class, NewExpression } from 'acorn';
+import type { AnyNode, CallExpression, Class, ClassBody, NewExpression } from 'acorn';
 
 import { childrenOf } from '#harness/workers/loader/syntax-tree';
 
-import { type ModuleSyntax, nameOf } from './module-syntax';
+import { type ModuleSyntax, nameOf, pickedNames } from './module-syntax';
 import type { Table } from './tables';
 
 const CONVERSIONS = /^(?:BigInt|Boolean|Math\.\w+|Number|parseInt|String)$/;
@@ -34,6 +34,17 @@ export class Constants {
     return this.syntax.globalName(node.callee).startsWith('console.') && this.areSimple(node.arguments);
   }
 
+  /** `const { a } = b` is as safe as `const a = b.a`. A default or a rest could create an object. */
+  onlyPicks(pattern: AnyNode, value: AnyNode): boolean {
+    return pickedNames(pattern) !== undefined && this.isSimple(value);
+  }
+
+  /** The base class or the member that a shared class may not have. */
+  findStaticState({ superClass, body }: Class): AnyNode | undefined {
+    if (superClass && superClass.type !== 'Identifier') return superClass;
+    return body.body.find((member) => !this.hasNoStaticState(member, superClass));
+  }
+
   /** Whether an expression creates no object except for functions and classes. */
   private isSimple(node: AnyNode): boolean {
     switch (node.type) {
@@ -47,7 +58,7 @@ export class Constants {
         return true;
       case 'ClassDeclaration':
       case 'ClassExpression':
-        return this.hasNoStaticState(node);
+        return this.findStaticState(node) === undefined;
       case 'CallExpression':
         return CONVERSIONS.test(this.syntax.globalName(node.callee)) && this.areSimple(node.arguments);
       case 'BinaryExpression':
@@ -67,21 +78,18 @@ export class Constants {
     return nodes.every((node) => this.isSimple(node));
   }
 
-  private hasNoStaticState({ superClass, body }: Class): boolean {
-    if (superClass && superClass.type !== 'Identifier') return false;
-    return body.body.every((member) => {
-      if (member.type === 'StaticBlock') return false;
-      // A base class can return any object from its constructor. Even a frozen one then gets the private members.
-      if (member.key.type === 'PrivateIdentifier') return !member.static && !superClass;
-      if (!member.static) return this.isSimple(member.key);
+  private hasNoStaticState(member: ClassBody['body'][number], superClass: Class['superClass']): boolean {
+    if (member.type === 'StaticBlock') return false;
+    // A base class can return any object from its constructor. Even a frozen one then gets the private members.
+    if (member.key.type === 'PrivateIdentifier') return !member.static && !superClass;
+    if (!member.static) return this.isSimple(member.key);
 
-      // No guard can notice that a member is deleted.
-      if (this.hasDelete) return false;
-      // A getter or a conversion could run while a constant is computed.
-      if (member.computed || ['toString', 'valueOf'].includes(nameOf(member.key)!)) return false;
-      if (member.type === 'MethodDefinition') return member.kind === 'method';
-      return Boolean(member.value) && this.isSimple(member.value!);
-    });
+    // No guard can notice that a member is deleted.
+    if (this.hasDelete) return false;
+    // A getter or a conversion could run while a constant is computed.
+    if (member.computed || ['toString', 'valueOf'].includes(nameOf(member.key)!)) return false;
+    if (member.type === 'MethodDefinition') return member.kind === 'method';
+    return Boolean(member.value) && this.isSimple(member.value!);
   }
 
   private tableOf(node: AnyNode): Table | undefined {

@@ -54,16 +54,18 @@ function instantiate(
   listener: InstanceListener,
 ): object {
   const capabilities = { ...commonCapabilities(), console: sharedConsole(file, listener) };
+  // A module that declares its own `process`, for example, cannot reach the global one.
+  const globals = Object.entries(capabilities).filter(([name]) => !names.includes(name));
   const { run: topLevel } = wrapModule({
     file,
     code: `_report(() => [${names.join()}]);${toJavaScript(file, source)}`,
-    parameters: ['exports', 'require', '_report', ...Object.keys(capabilities)],
+    parameters: ['exports', 'require', '_report', ...globals.map(([name]) => name)],
   });
   const exports = {};
   const require = (name: string): unknown => imported[imports.indexOf(name)];
   let values!: () => readonly unknown[];
   const report = (reported: typeof values) => (values = reported);
-  topLevel(exports, require, report, ...Object.values(capabilities));
+  topLevel(exports, require, report, ...globals.map(([, value]) => value));
   if (givenName === undefined) values().forEach((value, i) => guard(value, () => listener.assigned(file, names[i]!)));
   freezeShared(values());
   return freezeShared(plainExports(exports, source) as object);

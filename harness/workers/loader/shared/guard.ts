@@ -1,3 +1,5 @@
+import { types } from 'node:util';
+
 import { deepFreeze, isLockedDown } from '#harness/workers/deep-freeze';
 
 /**
@@ -15,12 +17,14 @@ export function guard(value: unknown, report: () => void): void {
   const prototypes = new Set<unknown>();
   for (const each of found) {
     if (!isObject(each)) continue;
-    if (each instanceof Map || each instanceof Set) for (const entry of each.entries()) found.add(entry);
+    // `instanceof` would also hold for the prototype of a subclass, which cannot have entries.
+    const isCollection = types.isMap(each) || types.isSet(each);
+    if (isCollection) for (const entry of each.entries()) found.add(entry);
     // A frozen function is imported, but the module may have frozen a table itself.
     if (typeof each === 'function' && Object.isFrozen(each)) continue;
     if (typeof each === 'function') prototypes.add(each.prototype);
     for (const key of Reflect.ownKeys(each)) found.add(Object.getOwnPropertyDescriptor(each, key)!.value);
-    if (Object.isFrozen(each) || Array.isArray(each) || each instanceof Map || each instanceof Set) continue;
+    if (Object.isFrozen(each) || Array.isArray(each) || isCollection) continue;
 
     guardOwnProperties(each, refuse);
     // Each new field of an instance would pass through the guard of its prototype.

@@ -8,6 +8,17 @@ import type { Use } from './tables';
 /** These read the members of their only argument, and do not keep it. */
 const COPYING_FUNCTIONS = ['Array.from', 'JSON.stringify', 'Map', 'Object.entries', 'Object.values', 'Set'];
 
+const NAME_LENGTH_MAX = 60;
+
+const KEYWORDS: Readonly<Record<string, string>> = {
+  ExportAllDeclaration: 'export *',
+  ExportDefaultDeclaration: 'export default',
+  ImportExpression: 'import()',
+};
+
+/** A node that keeps a module from being shared, with the words for `Obstacle.what`. */
+export type Cause = readonly [node: AnyNode, what: string];
+
 /** The syntax tree of an ECMAScript module, with the meaning of its names. */
 export class ModuleSyntax {
   readonly program: Program;
@@ -98,4 +109,19 @@ function takesTwoAtMost(callback: AnyNode | undefined): boolean {
 export function nameOf(node: AnyNode): string | null {
   if (node.type === 'Literal') return String(node.value);
   return node.type === 'Identifier' ? node.name : null;
+}
+
+/** The name or the keywords of a node, for a message. */
+export function quote(node: AnyNode): string {
+  const text = node.type === 'MetaProperty' ? `${node.meta.name}.${node.property.name}` : nameOf(node);
+  return `\`${text?.slice(0, NAME_LENGTH_MAX) ?? KEYWORDS[node.type]}\``;
+}
+
+/** The keys `a` and `b` of the pattern `{ a, b: c }`; `undefined` if a pattern does more than read members by name. */
+export function pickedNames(pattern: AnyNode): readonly AnyNode[] | undefined {
+  if (pattern.type !== 'ObjectPattern') return undefined;
+  const keys = pattern.properties.flatMap((each) =>
+    each.type === 'Property' && !each.computed && each.value.type === 'Identifier' ? [each.key] : [],
+  );
+  return keys.length === pattern.properties.length ? keys : undefined;
 }

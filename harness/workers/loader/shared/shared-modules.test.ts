@@ -10,7 +10,11 @@ const folder = mkdtempSync(join(tmpdir(), 'typekv-shared-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const WATCHER = { forbidden: () => undefined, output: () => undefined };
-const KIT = { limit: 3 };
+const KIT = {
+  get limit() {
+    return 3;
+  },
+};
 
 function write(files: Record<string, string>): string {
   const root = mkdtempSync(join(folder, 'root-'));
@@ -46,6 +50,11 @@ test.each([
   "const NEXT = Object.freeze({ a: ['b'], max: 3 }); export const may = (s) => NEXT[s].includes(NEXT.max);",
   "const NAMES = new Map([[1, 'a']]); export function all() { for (const [id] of NAMES) NAMES.get(id); }",
   'const HANDLERS = { a: () => 1 }; export const handle = (type) => type in HANDLERS && HANDLERS[type]();',
+  "import * as all from './other'; export enum Tag { A } export function run() { const { other } = all; other(); }",
+  "import * as all from './other'; export const { other: run } = all;",
+  "'use strict'; enum Role { Leader } export const { Leader } = Role;",
+  'const __DEV__ = false, _step2 = () => __DEV__; export function _step() { return _step2(); }',
+  'export const process = () => 1;',
 ])('stores share a module of a solution without state: %s', (text) => {
   expect(isShared({ 'lab1/main.ts': text, 'lab1/other.ts': 'export function other() {}' })).toBe(true);
 });
@@ -56,6 +65,12 @@ test.each([
   'const state = { count: 0 }; export const get = () => state;',
   'export const next = (() => { let count = 0; return () => ++count; })();',
   'export const { next } = { next: [] };',
+  'const A = { seen: [0] }; export const { seen } = A;',
+  'const A = { n: 0 }; export const { seen = new Map() } = A;',
+  'const A = { n: 0 }; export const { ...copy } = A;',
+  'const A = { n: 0 }; let { n } = A; export const next = () => ++n;',
+  'export const { random } = Math;',
+  'export function _report() {}',
   'export const WORD = /a/g;',
   'export class Counter { static seen = []; }',
   'export function next() { return ((next as any).count = 1); }',
@@ -141,5 +156,45 @@ test('a file that is loaded again and again is named with its declaration, and i
   loader.instance(WATCHER).load('#labs/lab1/main');
   expect(loader.shared!.reloaded).toBeUndefined();
   for (let i = 0; i < 1_000; i++) loader.instance(WATCHER).load('#labs/lab1/main');
-  expect(loader.shared!.reloaded).toEqual({ place: expect.stringMatching(/counter\.ts:2$/), what: '`count`' });
+  expect(loader.shared!.reloaded).toEqual({
+    place: expect.stringMatching(/counter\.ts:2$/),
+    what: '`count`, which your code changes',
+  });
 });
+
+test.each([
+  ['export enum Tag { A }\nexport const log = { on: false, say() { return this.on; } };', '`this`'],
+  ["import { SEEN } from './other';\nexport const get = () => SEEN;", 'a use of `SEEN`'],
+  ["import * as all from './other';\nexport const { SEEN: seen } = all;", 'a use of `SEEN`'],
+  ["import * as all from './other';\nexport function get(key) { const { [key]: one } = all; }", 'namespace `all`'],
+  ["import * as all from './other';\nexport const get = () => ({ ...all });", 'namespace `all`'],
+  ["import { SEEN } from './other';\nexport function _other(_other1) { return SEEN.size; }", 'the name `_other`'],
+  ['const LIST = [1];\nexport const get = () => LIST;', 'a use of `LIST`'],
+  ['export function read(open) {\nusing reader = open();\n}', '`using`'],
+  ['export class Peer {\n@traced step() {}\n}\nfunction traced() {}', 'a decorator'],
+  ['export class Peer {\nstatic all = [];\n}', 'the class `Peer`'],
+  ['namespace Types { export type Id = 1; }\nexport const process = 1;', '`namespace`'],
+  ['const A = 1;\nnamespace Limits { export const B = A; }', 'a statement'],
+  ['\nexport default {};', '`export default`'],
+  ["\nexport * from './other';", '`export *`'],
+  ['\nexport const [A, B] = [1, 2];', 'destructuring'],
+])('the reason for reloading is in the second line of %j: %s', (text, what) => {
+  expect(findReason(text)).toEqual({
+    place: expect.stringMatching(/main\.ts:2$/),
+    what: expect.stringContaining(what),
+  });
+});
+
+test('an error that only the shared instance has is the reason for reloading', () => {
+  const read = jest.spyOn(KIT, 'limit', 'get').mockImplementationOnce(() => {
+    throw new TypeError('only once');
+  });
+  expect(findReason("import { limit } from '#kit/limits'; export const MAX = limit;")?.what).toContain('only once');
+  read.mockRestore();
+});
+
+function findReason(main: string): SharedModules['reloaded'] {
+  const loader = loaderOf(write({ 'lab1/main.ts': main, 'lab1/other.ts': 'export const SEEN = new Set([0]);' }));
+  for (let i = 0; i < 1_000; i++) loader.instance(WATCHER).load('#labs/lab1/main');
+  return loader.shared!.reloaded;
+}

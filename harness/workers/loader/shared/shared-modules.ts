@@ -1,6 +1,8 @@
+import { types } from 'node:util';
+
 import type { CodeWatcher } from '#harness/simulation/code-source';
 import type { Capabilities } from '#harness/workers/loader/capabilities';
-import { withoutTypes } from '#harness/workers/loader/javascript';
+import { toJavaScript, withoutTypes } from '#harness/workers/loader/javascript';
 import { loadTool } from '#harness/workers/loader/load-tool';
 import type { ModuleText } from '#harness/workers/loader/module-resolver';
 import { showPath } from '#harness/workers/loader/show-path';
@@ -112,7 +114,9 @@ export class SharedModules {
     this.loading.add(file);
     try {
       return this.share(this.source.read(file));
-    } catch {
+    } catch (error) {
+      const message = types.isNativeError(error) ? ` (${error.message})` : '';
+      this.exclude(file, { what: `an error when TypeKV loaded it once for all nodes${message}` });
       // Each store then loads the module itself, and gets the error with the names of the importing files.
       return undefined;
     } finally {
@@ -156,12 +160,13 @@ export class SharedModules {
   private checkUses(importer: string, exporter: string): void {
     const { reflection, importUses } = this.states.get(importer)!;
     if (reflection !== undefined) return this.exclude(exporter, reflection, importer);
-    const changed = this.states
-      .get(exporter)!
-      .exportedTables.find(({ name, table }) =>
-        importUses.some(([used, use]) => (used === null || used === name) && !onlyReads(use, table)),
+    const { exportedTables } = this.states.get(exporter)!;
+    for (const [used, use, place] of importUses) {
+      const mayChange = exportedTables.some(
+        ({ name, table }) => (used === null || used === name) && !onlyReads(use, table),
       );
-    if (changed !== undefined) this.exclude(exporter, changed);
+      if (mayChange) return this.exclude(exporter, place, importer);
+    }
   }
 
   /** @param place the file that has the obstacle */
@@ -180,10 +185,11 @@ function analyze({ file, source, givenName }: ModuleText): ModuleState {
   const isGiven = givenName !== undefined;
   return cached(isGiven ? 'sharing-given' : 'sharing', file, source, () => {
     try {
-      return loadAnalysis().moduleState(withoutTypes(file, source), isGiven);
+      return loadAnalysis().moduleState(withoutTypes(file, source), toJavaScript(file, source), isGiven);
     } catch {
       // The file runs as CommonJS, which has syntax such as `import x = require(…)`.
-      return { ...WITHOUT_STATE, obstacle: { what: 'its syntax' }, reflection: { what: 'its syntax' } };
+      const obstacle = { what: 'syntax that a standard module cannot have, such as `import x = require(…)`' };
+      return { ...WITHOUT_STATE, obstacle, reflection: obstacle };
     }
   });
 }
