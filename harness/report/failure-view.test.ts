@@ -2,7 +2,9 @@ import type { BrokenClause, LineClue } from '#harness/story/clue';
 import type { Step, Story } from '#harness/story/story';
 import { breaksCourseRule } from '#harness/verdict/course-rules';
 
+import { countLines } from './abridge';
 import { type FailureFacts, failureView, readReplay } from './failure-view';
+import { storyTable } from './text/story-table';
 
 const place = (name: string, line = 1) => ({ file: 'a.ts', line, function: name });
 
@@ -228,4 +230,39 @@ test.each<[string, Partial<FailureFacts>]>([
 
 test('a cause that names no known rule gets no notice', () => {
   expect(view({ cause: { kind: 'course rule', name: 'toString' } }).notices).toEqual([]);
+});
+
+describe.each<[string, Partial<FailureFacts>]>([
+  ['alone', {}],
+  ['below a story', { story: story({}) }],
+  ['beside a clause', { clues: [CLAUSE] }],
+])('%s, a long message is short, and keeps', (_, facts) => {
+  const [rows, large, stack] = ['\n  a row'.repeat(20), '1, '.repeat(500), '\n    at f (a.ts:1:1)'.repeat(5)];
+  const rejected = 'A promise was rejected.\nError: two leaders';
+  test.each([
+    ['the items that differ', `It knew${rows}\nExpected${rows}\n  A${rows}\nFound:${rows}\n  B${rows}`, /; A;.*; B;/s],
+    ['a surplus item', `A call.\nExpected${rows}\nFound:${rows}\n  B`, /nothing more\nFound:\n.*B/],
+    ['the difference of two items', `Expected\n  ${large}A${large}\nFound:\n  ${large}B${large}`, /A1.*B1/s],
+    ['the difference of two values', `Expected the log ${large}A${large}0, found ${large}B${large}0.`, /log.*A1.*B1/],
+    ['a found item', `It is wrong.\n  expected ${large}A\n  found    ${large}B`, /A\n.*B/],
+    ['the sentence after a list', `Expected a refusal. It knew${rows}\nFound that it is accepted.`, /accepted/],
+    ['the sentence after many others', `${'It did more. '.repeat(200)}Expected A, found B.`, /found\sB/],
+    ['the text of an error', `${rejected} ${large}${stack}`, /two leaders/],
+    ['an error of many lines', `${rejected} {${rows}\n}${stack}`, /two leaders/],
+    ['a reason after a value', `It sends ${large}which is not plain data.`, /It sends.*not plain data/],
+  ])('%s', (_name, message, point) => {
+    const shown = view({ ...facts, message }).symptom.message;
+    expect(shown).toMatch(point);
+    expect(countLines(shown)).toBeLessThanOrEqual(14);
+  });
+});
+
+test('a long step keeps both of its ends', () => {
+  const { steps } = storyTable(story({ say: `It writes ${'a key, '.repeat(200)}without sync.` }), 80);
+  expect(steps[0]!.length).toBeLessThanOrEqual(5);
+  expect(steps[0]!.join('')).toMatch(/It writes.*sync/);
+});
+
+test.each(['full', 'symptom-first'] as const)('with the help %s, a forbidden call has no story', (help) => {
+  expect(view({ property: 'forbidden call', story: story(CRASH), help }).symptom.steps).toEqual([]);
 });

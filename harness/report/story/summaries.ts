@@ -8,7 +8,7 @@ import type { Reaction } from './reactions';
 import type { Telling } from './telling';
 import { listed, ordinal, quoted } from './wording';
 
-/** The number of entries or records that are named one by one. */
+/** The number of entries, records or regions that are named one by one. */
 const NAMES_MAX = 3;
 
 interface NamedEntry {
@@ -57,9 +57,10 @@ export function nameRecords(operations: readonly OperationFacts[], { brevity }: 
   return listed([...new Set(names)]) || 'nothing';
 }
 
-/** `entries 1 to 3, 5`. If the entries belong to several regions, each region has its own text. */
+/** `entries 1 to 3, 5`. Each of a few regions has its own text. Many regions are counted. */
 function nameEntries(operations: readonly OperationFacts[]): string[] {
   const regions = [...new Set(operations.map(({ region }) => region))];
+  if (regions.length > NAMES_MAX) return [`entries of ${regions.length} regions`];
   return regions.map((region) => {
     const indexes = operations
       .filter((each) => each.region === region)

@@ -1,13 +1,13 @@
 /** Words the last step of a story. */
 import { printValue } from '#harness/checkers/compare';
-import { abridge, abridgeAfterFinding } from '#harness/report/abridge';
+import { abridge, abridgeAfterFinding, withoutMiddle } from '#harness/report/abridge';
 import { type Comparison, aroundDifference, differs } from '#harness/story/comparison';
 import { SENTENCE_MAX } from '#harness/story/story';
 
 import { type Reaction, namesKey, requestIn } from './reactions';
 import { quotedRequest } from './sentences';
 import type { Telling } from './telling';
-import { capitalized, clipped, quoted } from './wording';
+import { capitalized, quoted } from './wording';
 
 /** The number of lines that a message may take in a step. */
 const MESSAGE_LINES = 4;
@@ -15,14 +15,14 @@ const MESSAGE_LINES = 4;
 /** The first whole sentences of a message. The first difference of the comparison stands for the others. */
 export function withoutDetails(message: string, comparison: Comparison = []): string {
   const start = (comparison.some(differs) ? abridge : abridgeAfterFinding)(message, MESSAGE_LINES);
-  const row = start === message.trimEnd() ? undefined : comparison.find(differs);
+  const row = start === message.trimEnd() ? undefined : comparison.map(aroundDifference).find(differs);
   const difference =
     row && `${row.label === '' ? 'Expected' : `At ${row.label}: expected`} ${row.expected}, found ${row.yours}.`;
   // The items of a list are indented.
   const lines = start
     .split('\n')
     .map((line, i, all) => line.trim() + (line.startsWith(' ') ? (all[i + 1]?.startsWith(' ') ? ';' : '.') : ''));
-  return capitalized(clipped((difference ? [...lines, difference] : lines).join(' '), 3 * SENTENCE_MAX));
+  return capitalized(withoutMiddle((difference ? [...lines, difference] : lines).join(' '), 3 * SENTENCE_MAX));
 }
 
 export interface WrongAnswer {

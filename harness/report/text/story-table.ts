@@ -1,3 +1,4 @@
+import { withoutMiddle } from '#harness/report/abridge';
 import { wrapCell } from '#harness/report/text/wrap';
 import { type ActorState, type Story, statesAfterSteps } from '#harness/story/story';
 
@@ -25,7 +26,7 @@ export function storyTable(
   width: number,
   numbers: readonly number[] = story.steps.map((_, i) => i + 1),
 ): StoryTable {
-  const sentences = story.steps.map(({ say }) => say);
+  const sentences = story.steps.map(({ say, isBroken }) => (isBroken === true ? say : withoutMiddle(say)));
   const told = numbers.flatMap((number) => (story.steps[number - 1]!.isBroken === true ? [] : sentences[number - 1]!));
   const linesAt = (room: number): number => told.flatMap((text) => wrapCell(text, room, Infinity)).length;
   const whole = width - NUMBER_WIDTH;

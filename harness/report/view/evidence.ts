@@ -33,10 +33,15 @@ export type Layout =
 export function chooseLayout(facts: FailureFacts): Layout {
   if (isSymptomFirst(facts)) return { kind: 'symptom first' };
   const clause = brokenClause(facts);
-  const story = isStub(facts) ? undefined : facts.story;
+  const story = shownStory(facts);
   if (clause === undefined) return story === undefined ? { kind: 'message' } : { kind: 'story', story };
   if (story !== undefined && needsStory(clause, story, facts)) return { kind: 'call in story', clause, story };
   return { kind: 'call', clause };
+}
+
+/** A stub or a forbidden call fails whenever it runs, so the steps before it explain nothing. */
+function shownStory(facts: FailureFacts): Story | undefined {
+  return isStub(facts) || facts.property === 'forbidden call' ? undefined : facts.story;
 }
 
 /** One wrong call needs no story, unless a fault or several machines take part in its harm. */
@@ -89,7 +94,7 @@ function symptomFirst(facts: FailureFacts, { line, suspect, candidates }: Mark, 
   const stack = facts.verdict === 'crash' ? (facts.stack ?? []) : [];
   const isThrown = line?.kind === 'fact' && line.place.file === stack[0]?.file && line.place.line === stack[0].line;
   return {
-    symptom: describeSymptom(facts, { ...options, story: facts.story }),
+    symptom: describeSymptom(facts, { ...options, story: shownStory(facts) }),
     line: isThrown ? line : undefined,
     stack,
     withheld: [

@@ -1,6 +1,6 @@
 /** Shortens what the test has observed, so that it fits a screen. */
 import { abridge, abridgeAfterFinding, abridgeLists, countLines } from '#harness/report/abridge';
-import { type Comparison, aroundDifference } from '#harness/story/comparison';
+import { type Comparison, aroundDifference, differs } from '#harness/story/comparison';
 import { STEPS_MAX, type Step, type Story } from '#harness/story/story';
 
 import { type FailureFacts, brokenClause } from './facts';
@@ -58,7 +58,7 @@ function abridgeMessage(message: string, steps: readonly number[], { story, isBe
   // A clause cannot stand for the finding, because it may be about another mistake. A comparison can.
   if (isBesideClause === true) return abridgeLists(message, MESSAGE_LINES.besideClause);
   const room = steps.length > 0 ? MESSAGE_LINES.afterSteps : MESSAGE_LINES.alone;
-  return story?.comparison === undefined ? abridgeAfterFinding(message, room) : abridge(message, room);
+  return story?.comparison?.some(differs) ? abridge(message, room) : abridgeAfterFinding(message, room);
 }
 
 /** Whether the message needs more lines than a screen has for it below the steps of a story. */
