@@ -1,11 +1,14 @@
 /** A failure for a terminal that has no room for all of it, such as the panel of an editor. */
+import { nameBrokenFunctions } from '#grader/output/other-failures';
 import { type FailureStyle, SHORT_PRINTED, failureFacts, printPrinted } from '#grader/output/print-failure';
 import type { TestResult } from '#grader/run/results';
+import { abridgeAfterFinding, findingIn } from '#harness/report/abridge';
 import { type FailureView, failureView } from '#harness/report/failure-view';
 import { comparisonLines } from '#harness/report/text/comparison-table';
 import { pointerLines, viewParagraphs } from '#harness/report/text/view-lines';
 import { wrap, wrapCell, wrapText } from '#harness/report/text/wrap';
 import { showPath } from '#harness/workers/loader/show-path';
+import { clauseSentence } from '#harness/story/clue';
 import { type Comparison, aroundDifference, differs, firstDifference } from '#harness/story/comparison';
 import { visibleText, visibleTexts } from '#kit/visible-text';
 
@@ -22,13 +25,15 @@ export const RANK = {
   sentence: 2,
   /** The answer to a key, or to a correction. */
   asked: 3,
+  /** One of them may be the cause, and the marked call only its consequence. */
+  otherFunctions: 4,
   /** What the test has found, beside a clause. */
-  finding: 4,
-  moreValues: 5,
-  done: 6,
-  cause: 7,
-  details: 8,
-  context: 9,
+  finding: 5,
+  moreValues: 6,
+  done: 7,
+  cause: 8,
+  details: 9,
+  context: 10,
 } as const;
 
 export function shortFailure(failing: Failing, style: FailureStyle): readonly Block[] {
@@ -46,6 +51,7 @@ export function shortFailure(failing: Failing, style: FailureStyle): readonly Bl
     wholeBlock(RANK.details, givenLines(view, columns)),
     valuesBlock(comparison ?? [], style),
     markBlock(pointerLines({ line }, style), pointerLines({ suspect, candidates }, style)),
+    wholeBlock(RANK.otherFunctions, otherFunctions(failing, style)),
     ...findingBlocks(failing, style),
     printedBlock(test, style),
     wholeBlock(RANK.context, hintLines(view, columns)),
@@ -64,6 +70,11 @@ export function verdictLines({ test: given, explanation }: Failing, style: Failu
   return fits ? [`${label}  ${test.id}  ${colors.cyan(place)}`] : [`${label}  ${test.id}`, colors.cyan(place)];
 }
 
+/** One line with the other functions that have broken a clause in the shown test, or no line. */
+export function otherFunctions({ test, clauses }: Failing, { course, columns }: FailureStyle): string[] {
+  return course.help === 'full' ? nameBrokenFunctions(visibleTexts(test), clauses, columns) : [];
+}
+
 /** A block that is shown completely or not at all. */
 function wholeBlock(rank: number, lines: readonly string[]): Block {
   return [{ rank, lines }];
@@ -74,9 +85,11 @@ function noticesBlock({ notices }: FailureView, { colors, columns }: FailureStyl
   return growing(lines.map(colors.yellow), () => RANK.cause);
 }
 
-function claimBlock({ clause }: FailureView, { colors, columns }: FailureStyle): Block {
+function claimBlock({ clause, symptom: { story } }: FailureView, { colors, columns }: FailureStyle): Block {
   if (clause === undefined) return [];
-  const lines = wrapCell(clause.claim.replaceAll('`', ''), columns, Infinity);
+  // The steps may have no room, so a number alone would not say that other calls have followed.
+  const isEarlier = clause.isEarlier ?? (clause.step !== undefined && clause.step < story!.steps.length - 1);
+  const lines = wrapCell(clauseSentence({ ...clause, isEarlier }).replaceAll('`', ''), columns, Infinity);
   return growing(lines.map(colors.bold), (count) => (count <= 2 ? RANK.sentence : RANK.details));
 }
 
@@ -99,7 +112,6 @@ function symptomBlock({ symptom, clause }: FailureView, style: FailureStyle): Bl
   const { message, story } = symptom;
   // A story with a summary tells the violation in its own words, which are shorter.
   const text = story?.summary === undefined ? message : story.steps.at(-1)!.say;
-  const lines = wrapText(text.replaceAll('\t', ' '), style.columns - 2).split('\n');
   const [whole = []] = viewParagraphs(
     { symptom: { ...symptom, comparison: undefined }, notices: [], isStub: false },
     { ...style, rest: 'in the report' },
@@ -108,7 +120,38 @@ function symptomBlock({ symptom, clause }: FailureView, style: FailureStyle): Bl
     if (clause !== undefined) return count <= MESSAGE_LINES ? RANK.finding : RANK.context;
     return count <= MESSAGE_LINES && symptom.comparison === undefined ? RANK.message : RANK.moreValues;
   };
-  return [...growing(lines.map(style.colors.red), rankOf), { lines: whole, rank: RANK.context }];
+  const forms = messageForms(text.replaceAll('\t', ' '), style.columns - 2).map((lines) => ({
+    lines: lines.map(style.colors.red),
+    rank: rankOf(lines.length),
+  }));
+  return [...forms, { lines: whole, rank: RANK.context }];
+}
+
+/**
+ * A message in one line, in two lines, and so on. It loses its background first, then the sentences that say what the
+ * test did, and last the middle of the values or of the error.
+ */
+function messageForms(message: string, columns: number): string[][] {
+  const linesOf = (text: string): string[] => wrapText(text, columns).split('\n');
+  const all = linesOf(message);
+  const finding = findingIn(abridgeAfterFinding(message, 1)).replace(/\n +at .*$/, '');
+  const start = Math.max(0, finding.search(/\b[Ee]xpected |^\w*Error\b/m));
+  const [own, point] = [linesOf(finding), linesOf(`${start > 0 ? '… ' : ''}${finding.slice(start)}`)];
+  const cut = (lines: string[], count: number): string[] =>
+    count < lines.length ? [...lines.slice(0, count - 1), `${lines[count - 1]} …`] : lines;
+  const needed = linesOf(findingIn(message)).length;
+  return all.map((_, i) => {
+    const count = i + 1;
+    if (count >= needed) return cut(all, count);
+    if (count >= own.length) return own;
+    if (count >= point.length) return point;
+    // Half of the lines go to the found value, or else to the end.
+    const head = Math.ceil(count / 2);
+    const found = point.findIndex((line) => /\bfound\b/i.test(line));
+    const tail = Math.min(found < 0 ? Infinity : found, point.length - (count - head));
+    if (tail <= head || count === 1) return cut(point, count);
+    return [...cut(point, head), ...cut(point.slice(tail), count - head)];
+  });
 }
 
 function valuesBlock(comparison: Comparison, { colors, columns }: FailureStyle): Block {

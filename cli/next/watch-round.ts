@@ -28,7 +28,7 @@ import type { TestRun } from '#grader/run/test-run';
 import { tryTypeCheck } from '#grader/run/type-check';
 import { Witness, hasWitness } from '#grader/run/witness';
 import { SlipCheck } from '#grader/slips/slip-check';
-import type { PartFolders } from '#grader/worker/task';
+import type { PartFolders, SeenClauses } from '#grader/worker/task';
 import type { ShownFailure } from '#cli/grade/correction';
 import { LastFailure } from '#cli/grade/last-failure';
 import { guidedStubs, stubTexts } from '#cli/pack/stub-texts';
@@ -54,6 +54,8 @@ export interface Failing extends Pick<PrintOptions, 'typeErrors' | 'encodings' |
   readonly task: Task;
   readonly test: TestResult;
   readonly explanation: Explanation | undefined;
+  /** All clauses that the test's seed has broken. */
+  readonly clauses?: SeenClauses | undefined;
   /** The results of the task's tests that have finished. */
   readonly results: readonly TestResult[];
   /** Why the report or the type check is missing. */
@@ -174,6 +176,7 @@ export class WatchRound {
     const { markedTest } = this.listener;
     const marked = markedTest === undefined ? undefined : this.search.runOf(markedTest);
     const now = await check(shown);
+    if (now.clauses !== this.failing!.clauses) this.add({ clauses: now.clauses });
     const lastMarked = marked?.run.smallestFailure && (await check(marked));
     if (!this.signal.aborted) this.listener.checked(now, lastMarked);
   }
@@ -219,7 +222,7 @@ export class WatchRound {
   }
 
   /** Writes the report of the failure, and leaves the failure for the editor's debugger. */
-  private report({ run }: PlannedRun): Pick<Failing, 'test' | 'explanation' | 'problems'> {
+  private report({ run }: PlannedRun): Pick<Failing, 'test' | 'explanation' | 'clauses' | 'problems'> {
     const { course, solution, assumed, courseFile } = this.watched;
     const reports = new Reports(REPORTS, this.watched);
     reports.write(run);
@@ -228,7 +231,7 @@ export class WatchRound {
     const files = this.search.remembered.partHashes;
     new LastFailure(solution, course).save([test], { assumed, course: courseFile, files });
     const problems = reports.problems.concat(this.typeCheckWarning ?? []);
-    return { test, explanation: reports.explanations.get(test.id), problems };
+    return { test, explanation: reports.explanations.get(test.id), clauses: run.seenClauses, problems };
   }
 
   private add(known: Partial<Failing>): void {

@@ -1,6 +1,7 @@
-import { EDITION } from '#grader/catalogue/course';
+import { Course, EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
 import type { TestFailure, TestResult } from '#grader/run/results';
+import type { SeenClauses } from '#grader/worker/task';
 import { WATCH_ENDED } from '#cli/watch-solution';
 
 import { rowsOf } from './fit-lines';
@@ -155,4 +156,35 @@ test.each([10, 40])('in %d rows, a completed task says what only later tasks tes
 test('a test that may be in an endless loop is named, even below an old result', () => {
   const { text } = print({ ...failing(), activity: 'Grading', spinning: 'lab1/scan' });
   expect(text).toContain('Old result. Still running: lab1/scan. An endless loop?');
+});
+
+test.each([10, 40])('in %d rows, one line names the other broken functions, but only with full help', (rows) => {
+  const screen = failing({ clause: CLAUSE });
+  const names = ['rawPut', 'echo', 'rawGet', 'rawScan', 'long'.repeat(12)];
+  const broken = names.map((name) => ({ place: { ...CLAUSE, function: name }, text: name, isEcho: name === 'echo' }));
+  const known = { ...screen, failing: { ...screen.failing!, clauses: { broken } as unknown as SeenClauses } };
+  expect(print(known, { rows }).body).toContain('Other broken contracts: rawGet, rawScan and 1 more');
+  const style = { rows, course: new Course({ help: 'symptom-first' }) };
+  expect(print(known, style).text).toBe(print(screen, style).text);
+});
+
+test('a terminal without room for the steps says that the marked call is an earlier one', () => {
+  const screen = failing({ clause: CLAUSE });
+  const steps = Array.from({ length: 6 }, () => ({ say: 'It crashes.', fault: 'power fails' }));
+  const story = { actors: [{ name: 'store 1', kind: 'machine', state: {} }], steps } as const;
+  const clause = { kind: 'clause', claim: 'rawPut erred', place: CLAUSE, given: '', comparison: [], hint: '' } as const;
+  const textFor = (step: number): string => {
+    const explanation = { story, clues: [{ ...clause, step }] };
+    return print({ ...screen, failing: { ...screen.failing!, explanation } }, { rows: 10 }).text;
+  };
+  expect(textFor(2)).toContain('In an earlier call (step 2), rawPut erred');
+  expect(textFor(6)).not.toContain('earlier');
+});
+
+test.each([
+  ['both values', `${'The test did more. '.repeat(40)}Expected A, found B.`, /Expected A, found B/],
+  ['both lists', `Expected${'\n  same'.repeat(5)}\n  A\nFound:${'\n  same'.repeat(5)}\n  B`, / A\nFound:\n.* B/],
+  ['the error', `${'The test did more. '.repeat(40)}\nError: two leaders\n    at f (a.ts:1:1)`, /two leaders/],
+])('a message that a small terminal cuts keeps %s', (_, message, point) => {
+  expect(print(failing({ message }), { rows: 10 }).text).toMatch(point);
 });

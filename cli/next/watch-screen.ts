@@ -20,7 +20,7 @@ import { describeSpin } from '#grader/output/progress';
 import { type Block, fitBlocks, growing, pagesOf, rowsOf, withoutTabs } from './fit-lines';
 import { hintLines } from './print-hint';
 import { type NextTest, printAssignment } from './print-next';
-import { RANK, shortFailure, verdictLines } from './short-failure';
+import { RANK, otherFunctions, shortFailure, verdictLines } from './short-failure';
 import type { Task } from './tasks';
 import type { Failing } from './watch-round';
 
@@ -173,7 +173,9 @@ function printDetails({ failing, next, text }: Screen, room: number, style: Styl
   const hasSummary = others.length > 0 && !(style.isLog === true && mayChange);
   const below = [...(hasSummary ? wrap(describeOthers(others, course.help), columns) : []), ...problems];
   const left = room - findings.length - below.length - 1;
-  return [...findings, ...printFailure(visibleTexts(failing.test), failing.explanation, left, style), '', ...below];
+  // The names take the place of the empty line, so that they need no room.
+  const [names = ''] = otherFunctions(failing, style);
+  return [...findings, ...printFailure(visibleTexts(failing.test), failing.explanation, left, style), names, ...below];
 }
 
 function printDone({ completed, correction }: Screen, { colors, columns }: Style): string[] {

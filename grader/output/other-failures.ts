@@ -84,6 +84,16 @@ export function printBrokenFunctions(
   ];
 }
 
+/** Names the `brokenFunctions` of one test in one line, and counts those that have no room. Empty if there are none. */
+export function nameBrokenFunctions(test: TestResult, seen: SeenClauses | undefined, columns: number): string[] {
+  const names = brokenFunctions([test], new Map([[test.id, seen]])).map(({ place }) => place.function);
+  const lines = names.map((_, i) => {
+    const more = i + 1 < names.length ? ` and ${names.length - i - 1} more` : '';
+    return `Other broken contracts: ${names.slice(0, i + 1).join(', ')}${more}`;
+  });
+  return lines.filter(({ length }, i) => i === 0 || length <= columns).slice(-1);
+}
+
 /** Aligns the columns if there is room for that. */
 function printRows(rows: readonly (readonly string[])[], columns: number): string[] {
   const width = (column: number): number => Math.max(...rows.map((row) => row[column]!.length));

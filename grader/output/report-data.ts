@@ -37,7 +37,7 @@ export function reportData(
   const { test, smallestFailure } = run;
   const { course } = code;
   const { seed: shownSeed, verdict, property, message, faults, description, operations, anomaly } = explained;
-  const { events: part, isScripted, leftOut, names } = explained.part;
+  const { events: part, isScripted, leftOut, names, followsClause } = explained.part;
   const events = isScripted ? withoutIdle(reportEvents(part)) : reportEvents(part);
   const { topic, headline } = recordOf(property);
   const replay = replayed === undefined ? '' : replayCommand(replayed, code);
@@ -76,6 +76,7 @@ export function reportData(
   const { story, clues, clauseStep } =
     optional('story', () => explainRun({ ...report, topic, subject: explained.subject, events })) ??
     withoutStory(message);
+  const when = { ...(clauseStep !== undefined && { step: clauseStep }), ...(followsClause && { isEarlier: true }) };
   const failure = {
     ...explained,
     docs: docsOf(test, property, course, explained.cause),
@@ -93,7 +94,7 @@ export function reportData(
       : undefined,
     hint: optional('hints', () => firstHint({ id: test.id, verdict, failure }, course)),
     clues: allClues(run, explained.clue === undefined ? clues : [explained.clue], code.solution.folder).map((clue) =>
-      clue.kind === 'clause' && clauseStep !== undefined ? { ...clue, step: clauseStep } : clue,
+      clue.kind === 'clause' ? { ...clue, ...when } : clue,
     ),
   };
 }

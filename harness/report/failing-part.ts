@@ -16,6 +16,8 @@ export interface FailingPart {
    * passed.
    */
   readonly leftOut: number;
+  /** Whether the marked clause was broken in one of the parts that passed. Default: false. */
+  readonly followsClause?: boolean;
   /** The names that the test gave its nodes, stores or peers, keyed by their actor names in the trace. */
   readonly names: ReadonlyMap<string, string>;
 }
@@ -61,6 +63,7 @@ export function failingPart(whole: readonly TraceEvent[], { writeNumber }: Check
     events: told.map((event) => renamed(labNodes.size === 0 ? event : ofLab(event, labNodes), names)),
     isScripted: shown.some(({ kind }) => kind === ''),
     leftOut,
+    ...(leftOut > 0 && trace.slice(0, start).some(({ kind }) => kind === 'clause') && { followsClause: true }),
     names,
   };
 }

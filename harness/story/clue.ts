@@ -16,6 +16,8 @@ export interface BrokenClause extends Omit<LineClue, 'kind' | 'claim' | 'isOfFun
   /** A question about the clause. */
   readonly hint: string;
   readonly courseRule?: CourseRule | undefined;
+  /** Whether the call is known to precede the one that the finding describes. Default: false. */
+  readonly isEarlier?: boolean;
   /** The line of the write, the message or the other call that has broken the clause. */
   readonly effect?: LineClue | undefined;
 }
@@ -67,7 +69,8 @@ export function clauseText({ claim }: Pick<Clue, 'claim'>): string {
   return claim.replaceAll('`', '');
 }
 
-export function clauseSentence({ claim, step }: ShownClause): string {
+export function clauseSentence({ claim, step, isEarlier }: ShownClause): string {
+  if (isEarlier === true) return `In an earlier call${step === undefined ? '' : ` (step ${step})`}, ${claim}`;
   return step === undefined ? claim : `In step ${step}, ${claim}`;
 }
 
