@@ -1,4 +1,5 @@
 import type { TestRun } from '#grader/run/test-run';
+import { quantity } from '#kit/quantity';
 import { visibleText } from '#kit/visible-text';
 
 /**
@@ -14,7 +15,7 @@ export function printRun(run: TestRun): string {
     ({ at, actor, line }) => `  ${at / 1000} ms  ${visibleText(`${actor}: ${line}`).replaceAll('\n', '\n    ')}`,
   );
   return [
-    `${run.test.id}: ${events} events, ${virtualSeconds} virtual seconds, trace ${traceHash}`,
+    `${run.test.id}: ${quantity(events, 'event')}, ${virtualSeconds} virtual seconds, trace ${traceHash}`,
     ...more,
     ...printed,
     '',

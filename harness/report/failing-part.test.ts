@@ -68,6 +68,8 @@ test('an earlier peer is shown if its call has broken a clause on the store of t
   expect(actorsOf(failingPart([...broken, ...last]).events)).toEqual(['region 2', 'store 1', 'region 3']);
   const otherStore = subject('store 5', 'store 1', 'shared');
   expect(actorsOf(failingPart([...broken, otherStore, ...last]).events)).toEqual(['region 3']);
+  expect(failingPart([...broken, ...last]).followsClause).toBeUndefined();
+  expect(failingPart([...broken, otherStore, ...last]).followsClause).toBe(true);
 });
 
 test('all stores of a cluster are shown, also those that did nothing after the last one was made', () => {

@@ -87,6 +87,10 @@ test('a step names the entries that a batch writes or deletes in each region', (
   fc.assert(property, OPTIONS);
 });
 
+test('a step counts the regions of a batch if they are many', () => {
+  expect(tellBatch(range(1, 50).map((id) => putEntry(id, makeEntry(1, 1))))).toContain('entries of 50 regions');
+});
+
 test('a step counts a key once, however often a batch writes it', () => {
   const property = fc.property(fc.array(fc.constantFrom(...'abcdef'.split('')), { minLength: 1 }), (keys) => {
     const text = tellBatch(keys.map((key) => ({ type: 'put', cf: 'default', key: bytesOf(key), value: bytesOf('') })));

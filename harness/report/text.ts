@@ -16,6 +16,7 @@ import { powerFailuresOf } from '#harness/report/model/files';
 import { printPowerFailures } from '#harness/report/text/files-table';
 import { wrap, wrapText } from '#harness/report/text/wrap';
 import { entryNotation } from '#harness/report/entry-notation';
+import { quantity } from '#kit/quantity';
 import { visibleText } from '#kit/visible-text';
 
 /** The default width of the report, in characters: that of a standard terminal. */
@@ -108,7 +109,8 @@ function leftOut(report: FailureReport): string {
   const part =
     count === 0
       ? ''
-      : ` only the part of the test that failed. Earlier parts with ${count} other nodes or peers passed.`;
+      : ` only the part of the test that failed. ` +
+        `Earlier parts with ${quantity(count, 'other node or peer', 'other nodes or peers')} passed.`;
   return [part, ...omission(report)].join(' ').trimEnd();
 }
 

@@ -1,5 +1,6 @@
 import type { TraceEvent } from '#harness/trace/trace';
 import { DISK_KINDS } from '#harness/trace/vocabulary';
+import { quantity } from '#kit/quantity';
 
 /** The sender and the type of a message. */
 export interface Sent {
@@ -20,7 +21,7 @@ export function describeTraffic(messages: readonly Sent[]): string {
     counts.set(what, (counts.get(what) ?? 0) + 1);
   }
   const sorted = [...counts].sort(([, left], [, right]) => right - left);
-  const more = sorted.length > NAMED_MAX ? `, and ${sorted.length - NAMED_MAX} other kinds` : '';
+  const more = sorted.length > NAMED_MAX ? `, and ${quantity(sorted.length - NAMED_MAX, 'other kind')}` : '';
   return `${sorted
     .slice(0, NAMED_MAX)
     .map(([what, count]) => `${count} ${what}`)

@@ -9,6 +9,7 @@ import { SubjectNotes } from '#harness/scenario/subject-notes';
 import { bytesOf } from '#kit/bytes';
 import type { Change, ChangedTransaction, ResolvedChanges } from '#kit/changes/change';
 import type { KeyRange } from '#kit/engine';
+import { quantity } from '#kit/quantity';
 import { printTimestamp } from '#kit/timestamp';
 
 import { describeTransaction, isSameTransaction } from './committed-changes';
@@ -77,7 +78,7 @@ export class CheckedMerger {
         const skipped = expected.length > LINES_MAX ? Math.max(0, different - 1) : 0;
         const print = (lines: readonly string[]): string =>
           [
-            ...(skipped > 0 ? [`  … ${skipped} transactions`] : []),
+            ...(skipped > 0 ? [`  … ${quantity(skipped, 'transaction')}`] : []),
             ...lines.slice(skipped, skipped + LINES_MAX).map(shortened),
           ].join('\n');
         return `${why}\nExpected from take():\n${print(expected)}\nFound:\n${print(found)}`;

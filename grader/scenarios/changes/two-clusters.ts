@@ -6,6 +6,7 @@ import { printBytes } from '#kit/bytes';
 import type { CopyTarget } from '#kit/changes/copy-target';
 import type { WriteOperation } from '#kit/engine';
 import { WriteKind, decodeWrite, encodeWrite } from '#kit/mvcc/write';
+import { quantity } from '#kit/quantity';
 
 import { changesOn, transactionsOf } from './committed-changes';
 import { type CheckedFeed, FeedRegion } from './feed-region';
@@ -68,7 +69,7 @@ export class TwoClusters {
         [...data].map((entry) => entry.join('=')),
       ];
       const what =
-        `Programs have written ${transactions} transactions, and the two clusters have copied each ` +
+        `Programs have written ${quantity(transactions, 'transaction')}, and the two clusters have copied each ` +
         'other five times.';
       check(
         wanted.join(', ') === found.sort().join(', '),
@@ -80,7 +81,9 @@ export class TwoClusters {
       check(
         history.length === transactions,
         'copies',
-        () => `${what} Expected each of them once in the ${name} cluster, found ${history.length} transactions.`,
+        () =>
+          `${what} Expected each of them once in the ${name} cluster, ` +
+          `found ${quantity(history.length, 'transaction')}.`,
       );
     }
   }

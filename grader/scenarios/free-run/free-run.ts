@@ -3,6 +3,7 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { ALL_FAULTS } from '#grader/scenarios/store/faults';
 import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { PARTS } from '#kit/parts';
+import { quantity } from '#kit/quantity';
 
 import { type FreeRun, type FreeRunSize, freeRunId } from './free-run-size';
 import { runRaftNodes } from './raft-nodes';
@@ -28,7 +29,7 @@ function freeRun(part: string, size: FreeRunSize, run: FreeRun): SimulatedTest {
   return gradedTest(part, name, {
     ...STORE_DEFAULTS,
     title:
-      `${size.stores} stores and ${size.clients} ${size.clients === 1 ? 'client' : 'clients'}: ` +
+      `${quantity(size.stores, 'store')} and ${size.clients} ${size.clients === 1 ? 'client' : 'clients'}: ` +
       'you decide what happens',
     points: 0,
     seeds: 1,

@@ -5,6 +5,7 @@ import type { Setting } from '#harness/scenario/settings';
 import type { Property } from '#harness/verdict/property';
 import type { DescribeSubject } from '#harness/verdict/subject';
 import { MAX_BATCH_BYTES } from '#kit/limits';
+import { quantity } from '#kit/quantity';
 import { makeEntry } from '#kit/raft/message';
 import { MemoryRaftStorage } from '#kit/raft/storage';
 import type { Entry } from '#kit/wire/raft';
@@ -85,7 +86,7 @@ export function checkManyEntries(
   checkSame(found[at], expected[at], property, {
     print: (entry) => (entry === undefined ? 'none' : `${entry.index}@${entry.term}`),
     message: (wanted, yours) =>
-      `${what}: expected ${expected.length} entries, with ${wanted} at position ${at}; ` +
+      `${what}: expected ${quantity(expected.length, 'entry', 'entries')}, with ${wanted} at position ${at}; ` +
       `found ${found.length}, with ${yours} there.`,
     about,
   });

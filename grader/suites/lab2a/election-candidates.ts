@@ -9,6 +9,7 @@ import { describeStatus } from '#harness/scenario/raft/describe-status';
 import { countsCongruentVoters } from './congruent-numbers';
 import { heartbeat, heartbeatResponse, storageWith, vote } from '#grader/scenarios/raft/fake-messages';
 import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
+import { quantity } from '#kit/quantity';
 
 const PROPERTY = 'elections';
 
@@ -57,7 +58,7 @@ async function needsMajority(context: ScenarioContext, size: number): Promise<vo
     expectRole(
       group,
       votes === majority ? 'leader' : 'candidate',
-      `of ${size} members with ${votes} votes, including its own,`,
+      `of ${quantity(size, 'member')} with ${quantity(votes, 'vote')}, including its own,`,
     );
   }
   const { leader } = group.status(1);

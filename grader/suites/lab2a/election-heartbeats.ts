@@ -10,6 +10,7 @@ import { heartbeatsAfterChanges, heartbeatsOfLeader, LATER_PARTS } from './elect
 import { hasRestartedTimer } from './election-ticks';
 import { heartbeat, heartbeatResponse, voteRequest } from '#grader/scenarios/raft/fake-messages';
 import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
+import { quantity } from '#kit/quantity';
 
 const PROPERTY = 'heartbeats';
 
@@ -62,8 +63,9 @@ async function everyInterval(
         inTime,
         PROPERTY,
         () =>
-          `Expected ${interval} or ${interval + 1} heartbeats to node ${id} in ${interval} intervals of ` +
-          `${heartbeatTicks} ticks${checkQuorum ? ', with checkQuorum' : ''}, found ${count}.`,
+          `Expected ${interval} or ${quantity(interval + 1, 'heartbeat')} to node ${id} in ` +
+          `${quantity(interval, 'interval')} of ` +
+          `${quantity(heartbeatTicks, 'tick')}${checkQuorum ? ', with checkQuorum' : ''}, found ${count}.`,
       );
     }
   }

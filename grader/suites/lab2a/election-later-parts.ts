@@ -8,6 +8,7 @@ import { ID_OFFSET, raftSettings } from '#grader/scenarios/settings';
 import { check, checkEqual, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Setting } from '#harness/scenario/settings';
+import { quantity } from '#kit/quantity';
 import { ascending } from '#kit/raft/conf-state';
 import type { RaftState } from '#kit/raft/state';
 import { MessageType } from '#kit/wire/raft';
@@ -163,7 +164,7 @@ export async function forgetsLeadership(context: ScenarioContext): Promise<void>
     // The tests of terms and of the quorum check report a leader that has not stepped down.
     if (node.status(id).role === 'leader') return;
     checkSame([state.transferTarget, state.progress.size], [0, 0], 'terms', {
-      print: ([target, records]) => `transferTarget ${target} and ${records} records in progress`,
+      print: ([target, records]) => `transferTarget ${target} and ${quantity(records!, 'record')} in progress`,
       message: (expected, found) => `A leader has stepped down. Expected ${expected}, found ${found}.`,
     });
   }

@@ -11,6 +11,7 @@ import type { RaftStatus } from '#kit/raft/state';
 import { standingOf } from './election-model';
 import { heartbeatResponse, storageWith, vote } from '#grader/scenarios/raft/fake-messages';
 import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
+import { quantity } from '#kit/quantity';
 
 const PROPERTY = 'quorum check';
 const RESPONSES = purpose('responses to a leader that checks its quorum');
@@ -73,7 +74,7 @@ function period(group: ScriptedGroup, when: string, responses: readonly Response
   const before = group.status(1);
   const heard = new Set([1]);
   for (let tick = 0; tick < group.electionTicks; tick++) {
-    expectLeads(group, before, `${tick} ticks after ${when}`);
+    expectLeads(group, before, `${quantity(tick, 'tick')} after ${when}`);
     for (const response of responses) {
       if (response.tick !== tick) continue;
       const { from, isOld } = response;

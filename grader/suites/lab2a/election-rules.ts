@@ -35,6 +35,7 @@ import {
 } from '#grader/scenarios/raft/fake-messages';
 import { groupWith, ROLES } from './roles';
 import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
+import { quantity } from '#kit/quantity';
 
 const RULES = purpose('election rules');
 const STEPS = 150;
@@ -177,7 +178,7 @@ class ElectionRun {
     this.model.tick();
     if (sent.length === 0 || this.areRepeated(sent)) {
       this.expectRequests(sent, (id) => sent.some(({ to }) => to === id));
-      const found = `none after ${this.model.ticksMax} ticks without a reason to restart the timer`;
+      const found = `none after ${quantity(this.model.ticksMax, 'tick')} without a reason to restart the timer`;
       this.check(!this.model.isOverdue(), () => `an election within ${2 * this.group.electionTicks - 1} ticks`, found);
       return this.expectStatus();
     }

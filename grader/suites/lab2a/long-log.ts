@@ -16,6 +16,7 @@ import type { LogModule } from './log-model';
 import { COMMITTED_PER_READY_MIN, READY, entries } from './ready-expectations';
 import { printPosition } from './read-log';
 import type { ScriptedNode } from '#grader/scenarios/raft/scripted-node';
+import { quantity } from '#kit/quantity';
 
 const MANY = 1_200;
 /** The length of the common prefix of two logs. Another leader replaces the entries after it. */
@@ -120,5 +121,5 @@ function summary(list: readonly Entry[]): string {
     const own = list.filter((entry) => entry.term === term);
     return `${own.length} of term ${term} (${own[0]!.index} to ${own.at(-1)!.index})`;
   });
-  return `${list.length} entries${terms.length === 0 ? '' : `: ${terms.join(', ')}`}`;
+  return `${quantity(list.length, 'entry', 'entries')}${terms.length === 0 ? '' : `: ${terms.join(', ')}`}`;
 }

@@ -6,6 +6,7 @@ import { EXTREME_TIMEOUTS, checkManyEntries } from '#grader/scenarios/raft/extre
 import { ScriptedNode } from '#grader/scenarios/raft/scripted-node';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { quantity } from '#kit/quantity';
 import { makeEntry } from '#kit/raft/message';
 import { type Entry, MessageType } from '#kit/wire/raft';
 
@@ -43,13 +44,15 @@ export async function leadsWithExtremeTimeouts(context: ScenarioContext): Promis
     const ticks = 2 * electionTicks - 1;
     node.tick(ticks);
     const what = `With electionTicks ${electionTicks} and heartbeatTicks ${heartbeatTicks}, node 2 responded once`;
-    node.expectStatus({ role: 'leader' }, `${what}, and ${ticks} ticks passed`);
+    node.expectStatus({ role: 'leader' }, `${what}, and ${quantity(ticks, 'tick')} passed`);
     const sent = node.node.takeMessages().filter(({ msgType, to }) => msgType === MessageType.MsgHeartbeat && to === 2);
     const intervals = Math.floor(ticks / heartbeatTicks);
     check(
       sent.length === intervals || sent.length === intervals + 1,
       'heartbeats',
-      () => `${what}. Expected ${intervals} or ${intervals + 1} heartbeats in ${ticks} ticks, found ${sent.length}.`,
+      () =>
+        `${what}. Expected ${intervals} or ${quantity(intervals + 1, 'heartbeat')} in ` +
+        `${quantity(ticks, 'tick')}, found ${sent.length}.`,
     );
     node.tick(1);
     node.expectStatus({ role: 'follower' }, `${what}, and ${ticks + 1} ticks passed`);

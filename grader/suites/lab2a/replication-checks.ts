@@ -1,6 +1,7 @@
 import { equalValues, printBoth } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
+import { quantity } from '#kit/quantity';
 
 import type { LeaderModel } from './replication-model';
 
@@ -20,7 +21,7 @@ export class ReplicationChecks {
       () => {
         const recent = this.inputs.slice(-SHOWN).map((input) => `  ${input}`);
         return (
-          `Node ${this.leader.id} leads ${this.leader.members.length} nodes. Expected ${expected()}, ` +
+          `Node ${this.leader.id} leads ${quantity(this.leader.members.length, 'node')}. Expected ${expected()}, ` +
           `found ${found || 'none'}. The last inputs:\n${recent.join('\n')}`
         );
       },

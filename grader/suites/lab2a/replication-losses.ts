@@ -13,6 +13,7 @@ import { type Message, MessageType } from '#kit/wire/raft';
 
 import { appendRejection, repeated, storageWith } from '#grader/scenarios/raft/fake-messages';
 import { HEARTBEAT_TICKS, ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
+import { quantity } from '#kit/quantity';
 
 const PROPERTY = 'pipelining';
 const WINDOW = 4;
@@ -141,7 +142,8 @@ async function lostAppends(context: ScenarioContext): Promise<void> {
     await group.settle();
     expectSameLog(
       group,
-      `The leader sent ${sent} appends to node 2 for ${WINDOW} proposals. The first ${lost} of them were lost`,
+      `The leader sent ${quantity(sent, 'append')} to node 2 for ${WINDOW} proposals. ` +
+        `The first ${lost} of them got lost`,
     );
   }
 }
@@ -185,11 +187,11 @@ async function windowOpens(context: ScenarioContext): Promise<void> {
       () =>
         `${WINDOW} appends to node 2 were in flight, and ${2 * WINDOW} entries waited. ` +
         'The first response that arrived was to append ' +
-        `${opened}: it confirms all before it. Expected ${opened} appends at once, found ${found}.`,
+        `${opened}: it confirms all before it. Expected ${quantity(opened, 'append')} at once, found ${found}.`,
     );
     for (const response of responses.slice(lost + 1)) group.step(1, response);
     await group.settle();
-    expectSameLog(group, `The first ${lost} responses of node 2 to ${WINDOW} appends were lost`);
+    expectSameLog(group, `The first ${lost} of node 2's responses to ${WINDOW} appends got lost`);
   }
 }
 
@@ -206,7 +208,8 @@ async function rejectionEmptiesWindow(context: ScenarioContext): Promise<void> {
   await group.settle();
   propose(group, PROPOSALS);
   await group.settle();
-  const what = `Node 2 rejected ${rejected.length} appends and then received none of ${PROPOSALS} proposals`;
+  const what =
+    `Node 2 rejected ${quantity(rejected.length, 'append')} and then received none ` + `of ${PROPOSALS} proposals`;
   expectAtMost(appendsTo(group, 2, before), rejected.length, what);
   group.heal();
   const heartbeats = 2;
@@ -216,9 +219,9 @@ async function rejectionEmptiesWindow(context: ScenarioContext): Promise<void> {
     found === expected,
     PROPERTY,
     () =>
-      `Node 2 rejected ${rejected.length} appends, and the append after that was lost. ` +
+      `Node 2 rejected ${quantity(rejected.length, 'append')}, and the append after that was lost. ` +
       `Expected all ${expected} entries after ` +
-      `${heartbeats} heartbeats, found ${found}.`,
+      `${quantity(heartbeats, 'heartbeat')}, found ${found}.`,
   );
 }
 
@@ -245,7 +248,7 @@ async function oldRefusalIsIgnored(context: ScenarioContext): Promise<void> {
     'backtracking',
     () =>
       `${what}. Expected the next ${WINDOW - 1} proposals to be sent without waiting for a response, found ` +
-      `${found} appends.`,
+      `${quantity(found, 'append')}.`,
   );
 }
 

@@ -80,7 +80,7 @@ function expectNoGap(sent: readonly Message[]): void {
     PROPERTY,
     () =>
       'A follower missed many entries. Then no message was lost. ' +
-      `Expected it to accept all appends after the first that it accepted, found ${refusals} refusals.`,
+      `Expected it to accept all appends after the first that it accepted, found ${quantity(refusals, 'refusal')}.`,
   );
 }
 
@@ -134,7 +134,8 @@ function expectInFlightLimit(group: ScriptedGroup, limit: number): void {
       appends.length <= limit,
       PROPERTY,
       () =>
-        `maxInflightAppends is ${limit}. Expected at most ${limit} appends in flight to node ${follower}, found ` +
+        `maxInflightAppends is ${limit}. ` +
+        `Expected at most ${quantity(limit, 'append')} in flight to node ${follower}, found ` +
         `${appends.length}, with the entries ${indexes()}.`,
     );
   }

@@ -10,6 +10,7 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
 import { bytesOf } from '#kit/bytes';
+import { quantity } from '#kit/quantity';
 import { describeMessage } from '#kit/raft/message';
 import type { Progress } from '#kit/raft/state';
 import { type Message, MessageType } from '#kit/wire/raft';
@@ -95,7 +96,9 @@ class CheckedLeader {
 
   private expectState(input: string): void {
     const { group, id } = this;
-    const when = `With checkQuorum, node ${id} was elected by a group of ${group.ids.length} nodes. After ${input}`;
+    const when =
+      `With checkQuorum, node ${id} was elected by a group of ` +
+      `${quantity(group.ids.length, 'node')}. After ${input}`;
     group.expect(id, { role: this.leads ? 'leader' : 'follower' }, 'quorum check', when);
     if (!this.leads) return;
     const { progress } = group.driver(id).node.inspect();

@@ -38,7 +38,8 @@ async function commitsEarlierEntries(context: ScenarioContext): Promise<void> {
       good,
       'commit',
       () =>
-        `All ${size} members had 3 entries. Expected last index and commit index 4 of the new leader, with entry ` +
+        `In a group of ${size}, each member had 3 entries. ` +
+        `Expected last index and commit index 4 of the new leader, with entry ` +
         '4 of its own ' +
         `term, found ${lastIndex} and ${commit}.`,
     );

@@ -213,7 +213,7 @@ class ReplicationRun extends ReplicationChecks {
       this.check(
         count === due || count === due + 1,
         'heartbeats',
-        () => `${due} or ${due + 1} heartbeats to node ${id} in ${this.ticks} ticks`,
+        () => `${due} or ${quantity(due + 1, 'heartbeat')} to node ${id} in ${quantity(this.ticks, 'tick')}`,
         found,
       );
     }
@@ -368,7 +368,7 @@ class ReplicationRun extends ReplicationChecks {
     this.check(
       fits,
       'log',
-      () => `at most ${bytesMax} bytes, the maxAppendBytes of this group, or one entry in an append`,
+      () => `at most ${quantity(bytesMax, 'byte')}, the maxAppendBytes of this group, or one entry in an append`,
       `${quantity(entries.length, 'entry', 'entries')} with ${quantity(bytes, 'byte')}`,
     );
     this.check(

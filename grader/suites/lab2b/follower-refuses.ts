@@ -17,6 +17,7 @@ import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
 import { startCluster } from '#grader/scenarios/store/simulate-cluster';
 import { STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
+import { withArticle } from '#harness/verdict/with-article';
 import { refusesWithEveryField } from './command-fields';
 import { namesDistantLeaders } from './extreme-values';
 import { FIELD_SETTINGS } from './settings';
@@ -146,7 +147,7 @@ function passOtherErrors(store: ScriptedStore): void {
 function passError(store: ScriptedStore, error: Error): void {
   const peer = new FakePeer(7);
   const kind = error instanceof TypeKVError ? `TypeKVError ${error.code}` : 'Error';
-  const who = `raft.propose throws a ${kind} ("injected by the test")`;
+  const who = `raft.propose throws ${withArticle(kind)} ("injected by the test")`;
   peer.raft.propose = () => {
     store.notes.injects(`the call of ${who}`);
     throw error;

@@ -4,6 +4,7 @@ import type { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { FakePeer, wholeRegion } from '#grader/scenarios/store/fake-peer';
 import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { quantity } from '#kit/quantity';
 import { makeEntry } from '#kit/raft/message';
 import { encodeCommand } from '#kit/store/command';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
@@ -54,7 +55,7 @@ async function onNewLeader(context: ScenarioContext, size: number): Promise<void
   const read = proposeLateRead(store, peer);
   await store.handle(peer);
   read.expectNothingYet(
-    `this new leader of ${size} peers has not applied the put 2@1, which the old leader has acknowledged`,
+    `this new leader of ${quantity(size, 'peer')} has not applied the put 2@1, which the old leader has acknowledged`,
   );
 }
 

@@ -85,7 +85,8 @@ function expectWrites({ engine }: ScriptedStore, before: number): void {
     PROPERTY,
     () =>
       `${REGIONS} regions had entries to persist and entries to apply. Expected at most two writes, of which one ` +
-      `is synced and one applies; found ${writes.length}, of which ${synced} are synced and ${applying} apply.`,
+      `is synced and one applies; found ${writes.length}, of which ${quantity(synced, 'is', 'are')} synced ` +
+      `and ${quantity(applying, 'applies', 'apply')}.`,
   );
 }
 
@@ -105,7 +106,7 @@ function expectAnswers(store: ScriptedStore, { peer, first, second, isOverwritte
     value,
     isUncommitted ? undefined : bytesOf(`${regionId}`),
     PROPERTY,
-    `Region ${regionId}, in which ${expected} entries are committed: the value of the put`,
+    `Region ${regionId}, in which ${quantity(expected, 'entry is', 'entries are')} committed: the value of the put`,
     alwaysUnsafe,
   );
   if (isUncommitted)

@@ -175,7 +175,8 @@ async function expectOneBatch(store: ScriptedStore, peers: readonly FakePeer[]):
     persisting.length === 1 && persisting[0]!.sync,
     'group commit',
     () =>
-      `${peers.length} peers were handled together. Expected one synced write that persists the state of all; ` +
+      `${quantity(peers.length, 'peer was', 'peers were')} handled together. ` +
+      `Expected one synced write that persists the state of all; ` +
       `found ${quantity(persisting.length, 'write')}, ${synced} of them synced.`,
   );
 }

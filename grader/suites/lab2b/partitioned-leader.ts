@@ -13,6 +13,7 @@ import { type OperationKind, ClientWorkload } from '#grader/scenarios/store/clie
 import { CLUSTER_SETTINGS, scaledMs } from '#grader/scenarios/store/settings';
 import { STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { alwaysUnsafe } from '#harness/verdict/cause';
+import { withArticle } from '#harness/verdict/with-article';
 
 const HOW_MANY = purpose('cut off: how many stores');
 const HOW_LONG = purpose('cut off: how long');
@@ -128,7 +129,8 @@ class LeaderPartition {
     const minority = this.minority.map(({ actor }) => actor).join(' and ');
     const afterMs = Math.round(toMilliseconds(begunAt - this.from));
     return (
-      `Client ${client} got an answer to a ${what} that it sent ${afterMs} ms after ${minority} lost contact with ` +
+      `Client ${client} got an answer to ${withArticle(what)} that it sent ${afterMs} ms ` +
+      `after ${minority} lost contact with ` +
       'the majority. Expected no answer.'
     );
   }

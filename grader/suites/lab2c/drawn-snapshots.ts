@@ -33,6 +33,7 @@ import { MemoryRaftStorage } from '#kit/raft/storage';
 import { type Message, MessageType, type Snapshot } from '#kit/wire/raft';
 import type { Diagnosis } from '#harness/verdict/cause';
 import type { DescribeSubject } from '#harness/verdict/subject';
+import { quantity } from '#kit/quantity';
 import { isHarmfulReceipt } from './snapshot-harm';
 
 /** The limits of appends must not affect snapshots. */
@@ -161,7 +162,12 @@ function sendsAsOf(context: ScenarioContext, code: NodeCode, appliedIndex: numbe
   };
   const first = send();
   const applied = position(context, appliedIndex);
-  expectSent(first, behind, applied, `${behind.length} followers need discarded entries`);
+  expectSent(
+    first,
+    behind,
+    applied,
+    `${quantity(behind.length, 'follower needs', 'followers need')} discarded entries`,
+  );
   for (const id of behind) {
     const { match, next, probing, inflight } = progress.get(id)!;
     const what = `A snapshot as of ${applied.index} was sent to node ${id}. Expected`;

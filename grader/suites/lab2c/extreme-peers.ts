@@ -14,6 +14,7 @@ import type { NodeCode } from '#harness/scenario/node-code';
 import { EMPTY_BYTES, bytesOf, concatBytes, printBytes } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { WriteOperation } from '#kit/engine';
+import { quantity } from '#kit/quantity';
 import { makeEntry } from '#kit/raft/message';
 import { contains } from '#kit/store/key-range';
 import { putApplyState, putEntry, putRaftState, putRegion } from '#kit/store/records';
@@ -202,7 +203,7 @@ export async function installsNearDuplicates(code: NodeCode): Promise<void> {
     const withKeys = (some: typeof values): SnapshotEntry[] =>
       some.map((entry, i) => ({ ...entry, key: bytesOf(`c${i}`) }));
     const [data, entries] = [withKeys(values.slice(0, -1)), withKeys(values.slice(1))];
-    const what = `A snapshot was installed whose values of ${length} bytes resemble the old ones`;
+    const what = `A snapshot was installed whose values of ${quantity(length, 'byte')} resemble the old ones`;
     const tree = await install(await load(code.fresh(), { length: 1, data }), { ...REGION, ...change }, entries, what);
     checkScan(readData(tree), entries, INSTALLING, `${what}. The data on disk`);
   }

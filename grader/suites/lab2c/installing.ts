@@ -25,6 +25,7 @@ import { installsRepeatedly } from './repeated-snapshots';
 import type { RecordedEngine } from '#grader/scenarios/store/recorded-engine';
 import { readEngine } from '#grader/scenarios/store/read-disk';
 import { addsToBatch } from '#harness/trace/record-facts';
+import { quantity } from '#kit/quantity';
 import type { SnapshotFields } from './compacted-log';
 import { NEW_DATA, NEW_REGION, installedData } from './store-disk';
 import { SNAPSHOT_DEFAULTS } from './snapshot-defaults';
@@ -106,8 +107,8 @@ function expectNoOldHistory(batch: readonly WriteOperation[], onDisk: number): v
     deleted <= onDisk + DELETIONS_MORE,
     PROPERTY,
     () =>
-      `A snapshot was installed on a store with ${onDisk} entries on disk. ` +
-      `Expected no deletions of the entries that were discarded before, found ${deleted} deletions.`,
+      `A snapshot was installed on a store with ${quantity(onDisk, 'entry', 'entries')} on disk. ` +
+      `Expected no deletions of the entries that were discarded before, found ${quantity(deleted, 'deletion')}.`,
   );
 }
 

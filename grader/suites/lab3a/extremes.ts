@@ -17,6 +17,7 @@ import {
 import { checkEqual, checkRefused, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
+import { quantity } from '#kit/quantity';
 import { describeConfChange } from '#kit/raft/message';
 import { type ConfChange, MessageType } from '#kit/wire/raft';
 
@@ -129,7 +130,7 @@ export async function endsTransferWithExtremeTimeouts(context: ScenarioContext):
     node.node.transferLeader(2);
     const what = (ticks: number): string =>
       `With electionTicks ${config.electionTicks} and heartbeatTicks ${config.heartbeatTicks}, ` +
-      `a transfer began ${ticks} ticks ago: a proposal`;
+      `a transfer began ${quantity(ticks, 'tick')} ago: a proposal`;
     node.tick(config.electionTicks - 1);
     await checkRefused('NotLeader', property, what(config.electionTicks - 1), () => node.propose('early'));
     let ticks = config.electionTicks - 1;
@@ -154,7 +155,7 @@ export async function ignoresStrangerWithExtremeTimeouts(context: ScenarioContex
       node.expectStatus(
         { term: ticks < electionTicks ? term + 1 : max },
         `With electionTicks ${electionTicks} and heartbeatTicks ${heartbeatTicks}, a non-member asks for a vote in ` +
-          `term ${max}, ${ticks} ticks after the last heartbeat`,
+          `term ${max}, ${quantity(ticks, 'tick')} after the last heartbeat`,
       );
     }
   }

@@ -7,6 +7,7 @@ import { MessageType } from '#kit/wire/raft';
 
 import { expectSilent, sentTo } from './expectations';
 import { MemberGroup } from '#grader/scenarios/raft/member-group';
+import { quantity } from '#kit/quantity';
 import { GROUP_SETTINGS } from './settings';
 
 const PROPERTY = 'new members';
@@ -52,12 +53,12 @@ async function catchesUp(context: ScenarioContext, lost: number): Promise<void> 
   group.isDropped = ({ msgType }) => msgType === MessageType.MsgSnapshot && left-- > 0;
   group.addMember(1, 4);
   await group.run((lost + 3) * group.heartbeatTicks, [1]);
-  const when = `Node 4 was added, and ${lost} snapshots for it were lost`;
+  const when = `Node 4 was added, and ${quantity(lost, 'snapshot for it was', 'snapshots for it were')} lost`;
   const snapshots = sentTo(group, 4, MessageType.MsgSnapshot);
   check(
     snapshots.length > lost,
     PROPERTY,
-    () => `${when}. Expected ${lost + 1} snapshots for it, found ${snapshots.length}.`,
+    () => `${when}. Expected ${quantity(lost + 1, 'snapshot')} for it, found ${snapshots.length}.`,
     () => ({ unsafe: (group.driver(1).node.inspect().progress.get(4)?.match ?? 0) > group.status(4).lastIndex }),
   );
   const { commit } = group.status(1);

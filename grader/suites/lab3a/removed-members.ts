@@ -9,6 +9,7 @@ import { compareStatus } from '#harness/scenario/raft/describe-status';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 import { MemberGroup } from '#grader/scenarios/raft/member-group';
+import { quantity } from '#kit/quantity';
 import { groupWithLargeIds } from './large-ids';
 import { GROUP_SETTINGS } from './settings';
 import { ignoresStrangerWithExtremeTimeouts } from './extremes';
@@ -48,7 +49,7 @@ async function keepsLeader(context: ScenarioContext): Promise<void> {
   for (let campaign = 1; campaign <= CAMPAIGNS; campaign++) {
     group.campaign(4);
     await group.settle();
-    group.expectLeader(1, PROPERTY, `Node 4, which was removed, has campaigned ${campaign} times`, term);
+    group.expectLeader(1, PROPERTY, `Node 4, which was removed, has campaigned ${quantity(campaign, 'time')}`, term);
     await group.run(group.heartbeatTicks, [1]);
   }
   for (const id of [1, 2, 3])
@@ -145,7 +146,7 @@ async function newPeerForgetsLeader(context: ScenarioContext): Promise<void> {
     group.tick(2);
     if (ticks > electionTimeout) continue;
     const when =
-      `Node 2, a new peer, has not heard from the leader for ${ticks} ticks, ` +
+      `Node 2, a new peer, has not heard from the leader for ${quantity(ticks, 'tick')}, ` +
       `and its election timeout is ${electionTimeout}`;
     group.expect(2, { leader: ticks < electionTimeout ? 1 : 0 }, 'campaigns of members', when);
   }

@@ -17,6 +17,7 @@ import {
   sentTo,
 } from './expectations';
 import { MemberGroup } from '#grader/scenarios/raft/member-group';
+import { quantity } from '#kit/quantity';
 import { GROUP_SETTINGS } from './settings';
 import { endsTransferWithExtremeTimeouts } from './extremes';
 
@@ -57,7 +58,7 @@ async function timeLimit(
   await group.settle();
   group.transfer(1, 3);
   for (let tick = 0; tick < group.electionTicks; tick++) {
-    const when = `A transfer to node 3, which is partitioned, began ${tick} ticks ago`;
+    const when = `A transfer to node 3, which is partitioned, began ${quantity(tick, 'tick')} ago`;
     await expectProposalRefused(group, 1, PROPERTY, when);
     for (const id of [2, 4])
       await expectChangeRefused(group, { id: 1, change: addNode(id), code: 'NotLeader' }, 'proposing a change', when);
@@ -75,7 +76,7 @@ async function timeLimit(
     for (const target of asksItself ? [1, 9, 3] : [9, 3]) group.transfer(1, target);
   });
   const when =
-    `A transfer to node 3, which is partitioned, began ${ticks} ticks ago. ` +
+    `A transfer to node 3, which is partitioned, began ${quantity(ticks, 'tick')} ago. ` +
     'Ignored requests for transfers came in between';
   expectProposalAccepted(group, 1, PROPERTY, when);
   const sent = group.sent.length;
@@ -202,5 +203,5 @@ async function nextTerm(context: ScenarioContext): Promise<void> {
   );
   await group.run(1, [1]);
   const ticks = await awaitTimeLimit(group);
-  expectProposalAccepted(group, 1, PROPERTY, `${when}. Its next transfer began ${ticks} ticks ago`);
+  expectProposalAccepted(group, 1, PROPERTY, `${when}. Its next transfer began ${quantity(ticks, 'tick')} ago`);
 }

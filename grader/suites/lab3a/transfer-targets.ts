@@ -15,6 +15,7 @@ import {
   sentTo,
 } from './expectations';
 import { MemberGroup } from '#grader/scenarios/raft/member-group';
+import { quantity } from '#kit/quantity';
 import { GROUP_SETTINGS } from './settings';
 
 const PROPERTY = 'leader transfer';
@@ -83,7 +84,7 @@ async function sameTarget(context: ScenarioContext): Promise<void> {
     group,
     1,
     'end of a transfer',
-    `A transfer to node 2 began ${ticks} ticks ago, and was asked for again in between`,
+    `A transfer to node 2 began ${quantity(ticks, 'tick')} ago, and was asked for again in between`,
   );
 }
 
@@ -111,7 +112,7 @@ async function otherTarget(context: ScenarioContext): Promise<void> {
     group,
     1,
     'end of a transfer',
-    `A transfer to node 3 replaced one to node 2 ${ticks} ticks ago`,
+    `A transfer to node 3 replaced one to node 2 ${quantity(ticks, 'tick')} ago`,
   );
 }
 

@@ -4,6 +4,7 @@
  */
 import type { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { check } from '#harness/scenario/check';
+import { withArticle } from '#harness/verdict/with-article';
 import { AdminCmdType, type AdminRequest, type AdminResponse, type RaftCmdRequest } from '#kit/wire/raft-command';
 
 import { expectRegionInAnyOrder } from './expectations';
@@ -37,7 +38,9 @@ export function expectResponseTo({ cmdType }: AdminRequest, response: AdminRespo
   check(
     response.cmdType === cmdType,
     cmdType === AdminCmdType.Split ? 'splitting' : 'changing peers',
-    () => `A ${expected} command was applied. Expected a response with the cmdType ${expected}, found ${found}.`,
+    () =>
+      `${withArticle(expected!, 'A')} command was applied. Expected a response with the cmdType ${expected}, ` +
+      `found ${found}.`,
   );
 }
 

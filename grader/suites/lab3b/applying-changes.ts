@@ -16,6 +16,7 @@ import type { Region } from '#kit/wire/meta';
 import { type ConfChangeSingle, EntryType } from '#kit/wire/raft';
 import type { AdminRequest } from '#kit/wire/raft-command';
 import { alwaysUnsafe } from '#harness/verdict/cause';
+import { quantity } from '#kit/quantity';
 
 import type { FakeRegionPeer } from './fake-region-peer';
 import { expectHostCalls, expectHosted, expectRecord, expectRecords, expectRegion, regionRecord } from './expectations';
@@ -230,7 +231,7 @@ function expectConsistent({ disk }: RegionStore, before: Region): void {
     PROPERTY,
     () =>
       `Entry 1 adds a peer, and the applied index on disk is ${isApplied ? 'at least' : 'below'} 1. ` +
-      `Expected ${expected} peers in the record of the region on disk, found ${peers}.`,
+      `Expected ${quantity(expected, 'peer')} in the record of the region on disk, found ${peers}.`,
   );
 }
 

@@ -8,6 +8,7 @@ import { check, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf, concatBytes, printBytes } from '#kit/bytes';
 import type { MemTree } from '#kit/engines/mem-tree';
+import { quantity } from '#kit/quantity';
 import { encodeCommand } from '#kit/store/command';
 import { decodeRaftState } from '#kit/store/records';
 import { RAFT_COLUMN_FAMILY, raftStateKey } from '#kit/store/layout';
@@ -120,7 +121,7 @@ async function expectSplit(store: RegionStore, region: Region, request: AdminReq
     PROPERTY,
     () =>
       `${what}. Expected that the members and the leader of the left half stay, found ${appliedChanges.length} ` +
-      `changes and ${transfers.length} transfers.`,
+      `changes and ${quantity(transfers.length, 'transfer')}.`,
   );
 }
 
@@ -137,7 +138,7 @@ function expectResponse(
   check(
     found?.length === 2,
     PROPERTY,
-    () => `${what}. Expected both halves in the response, found ${found?.length ?? 0} regions.`,
+    () => `${what}. Expected both halves in the response, found ${quantity(found?.length ?? 0, 'region')}.`,
   );
   expectRegionInAnyOrder(found[0], left, PROPERTY, `${what}. The first region in the response, the left half`);
   expectRegionInAnyOrder(found[1], right, PROPERTY, `${what}. The second region in the response, the right half`);

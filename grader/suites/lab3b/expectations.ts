@@ -13,6 +13,7 @@ import { decodeRegionState } from '#kit/store/records';
 import type { Peer, Region } from '#kit/wire/meta';
 import { withSubject } from '#harness/verdict/subject';
 import { isHarmfulRegion } from '#harness/checkers/store/harm';
+import { quantity } from '#kit/quantity';
 
 import type { FakeRegionPeer } from './fake-region-peer';
 
@@ -171,7 +172,9 @@ export function expectNothingProposed(
   check(
     entries === 0 && proposals === 0,
     property,
-    () => `${what}. Expected no new entry and no proposal, found ${entries} new entries and ${proposals} proposals.`,
+    () =>
+      `${what}. Expected no new entry and no proposal, ` +
+      `found ${quantity(entries, 'new entry', 'new entries')} and ${quantity(proposals, 'proposal')}.`,
     // The command has been refused, and its entry takes effect all the same.
     () => ({ unsafe: entries > 0 }),
   );

@@ -9,6 +9,7 @@ import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-clie
 import { compareValues } from '#harness/checkers/compare';
 import { check, checkBytes, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { withArticle } from '#harness/verdict/with-article';
 import { bytesOf, compareBytes, printBytes } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
 import { quantity } from '#kit/quantity';
@@ -168,7 +169,7 @@ async function epochFirst(context: ScenarioContext): Promise<void> {
       refused?.epochNotMatch !== undefined && refused.keyNotInRegion === undefined,
       PROPERTY,
       () =>
-        `A ${what} with an outdated version and key "x", which is not in the region from "d" to "m". ` +
+        `${withArticle(what, 'A')} with an outdated version and key "x", which is not in the region from "d" to "m". ` +
         `Expected EpochNotMatch, found ${refused === undefined ? 'that it is valid' : `"${refused.message}"`}.`,
       () => ({ unsafe: refused === undefined }),
     );
@@ -189,7 +190,7 @@ function describe(region: Region, key: string | Uint8Array | undefined, what: st
   const end = region.endKey.length === 0 ? 'without an end' : `to ${printDistinctly(region.endKey)}`;
   return (
     `The region has the keys from ${printDistinctly(region.startKey)} ${end}. ` +
-    `A ${what}${text === undefined ? '' : `, key ${text}`}`
+    `${withArticle(what, 'A')}${text === undefined ? '' : `, key ${text}`}`
   );
 }
 

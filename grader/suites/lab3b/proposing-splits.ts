@@ -6,6 +6,7 @@ import { printBoth } from '#harness/checkers/difference';
 import { check, checkBytes } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { printBytes } from '#kit/bytes';
+import { quantity } from '#kit/quantity';
 import { decodeCommand, encodeCommand } from '#kit/store/command';
 import { EntryType } from '#kit/wire/raft';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
@@ -119,7 +120,9 @@ async function numberOfIds(context: ScenarioContext): Promise<void> {
     const peer = await store.variedPeer(store.values.region(region));
     const command = store.variedCommand(peer, splitAt('e', 8, stores));
     const { length } = command.adminRequest!.split!.newPeerIds;
-    const what = `A split of a region with ${peer.region.peers.length} peers, with ids for ${length} new peers`;
+    const what =
+      `A split of a region with ${quantity(peer.region.peers.length, 'peer')}, ` +
+      `with ids for ${quantity(length, 'new peer')}`;
     const callback = store.proposeSplit(peer, command, what, PROPERTY);
     callback.expectAdminRefused('it needs exactly one id per peer');
     expectNothingProposed(peer, 0, PROPERTY, what);

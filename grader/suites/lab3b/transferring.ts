@@ -2,6 +2,7 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { thesis } from '#grader/suites/references';
 import { check, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { quantity } from '#kit/quantity';
 import { AdminCmdType } from '#kit/wire/raft-command';
 
 import type { FakeRegionPeer } from './fake-region-peer';
@@ -55,7 +56,8 @@ async function starts(context: ScenarioContext): Promise<void> {
       entries === 1 && peer.proposals.length === 1,
       PROPERTY,
       () =>
-        `${what}, after a put. Expected one entry, the put; found ${entries}, and ${peer.proposals.length} proposals.`,
+        `${what}, after a put. Expected one entry, the put; found ${entries}, ` +
+        `and ${quantity(peer.proposals.length, 'proposal')}.`,
     );
     before.expectNothingYet('a transfer decides nothing about it');
   }

@@ -1,5 +1,6 @@
 import type { Overlooked } from '#harness/verdict/detail';
 import type { Property } from '#harness/verdict/property';
+import { quantity } from '#kit/quantity';
 import type { BalanceInput, BalanceStore, RegionMove } from '#kit/scheduler/balance';
 import { type RegionInfo, isPending } from '#kit/scheduler/region-info';
 import { peerOnStore } from '#kit/store/region';
@@ -77,7 +78,7 @@ export function whyForbidden({ stores, regions, maxReplicas }: BalanceInput, mov
   if (down !== undefined) return { property: 'source and target', why: `store ${down.id} is not up` };
   const { length } = info.region.peers;
   if (length !== maxReplicas)
-    return { property: 'replicas', why: `it has ${length} peers, and maxReplicas is ${maxReplicas}` };
+    return { property: 'replicas', why: `it has ${quantity(length, 'peer')}, and maxReplicas is ${maxReplicas}` };
   const [difference, twice] = [source.size - target.size, 2 * info.approximateSize];
   if (difference < twice)
     return {

@@ -1,6 +1,7 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { tidb } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { quantity } from '#kit/quantity';
 
 import { BalanceDecisions, inputOf, moveOf, storesOf } from './balance-decisions';
 
@@ -118,7 +119,7 @@ async function replicas(context: ScenarioContext): Promise<void> {
   const complete = { id: 9, range: ['p', ''], stores: [1, 2, 3] } as const;
   for (const stores of [[2, 1], [2], [2, 1, 3, 5]]) {
     const incomplete = { id: 7, range: ['', 'p'], stores } as const;
-    const why = `Region 7 has ${stores.length} peers instead of 3, so it is not moved`;
+    const why = `Region 7 has ${quantity(stores.length, 'peer')} instead of 3, so it is not moved`;
     decisions.expectMove(inputOf(storesOf([100, 90, 80, 10, 70]), incomplete), undefined, 'replicas', why);
     decisions.expectMove(
       inputOf(storesOf([100, 90, 80, 10, 70]), incomplete, complete),

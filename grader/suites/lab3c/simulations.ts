@@ -14,6 +14,7 @@ import type { Region } from '#kit/wire/meta';
 import { startScheduled } from '#grader/scenarios/regions/scheduled-cluster';
 import { BALANCE_OPERATOR_LIMIT, FIRST_ID, MAX_REPLICAS, REGIONS_SETTINGS } from '#grader/scenarios/regions/settings';
 import { KEY_PREFIX } from '#grader/scenarios/settings';
+import { quantity } from '#kit/quantity';
 
 const STORES = purpose('scheduled: how many stores');
 const LEAVING = purpose('scheduled: which store is down');
@@ -93,8 +94,8 @@ export const newStore = gradedTest('lab3c', 'new-store', {
         movesOf(group) === moves,
         'back and forth',
         () =>
-          `After ${moves} moves the stores had about the same number of regions. Expected no further move in ` +
-          `${STILL_MS} ms, found ${movesOf(group) - moves}; ` +
+          `After ${quantity(moves, 'move')} the stores had about the same number of regions. ` +
+          `Expected no further move in ${STILL_MS} ms, found ${movesOf(group) - moves}; ` +
           `the stores have ${[...countsOf(group)].join(', ')} regions.`,
       );
     };

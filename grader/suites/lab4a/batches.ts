@@ -13,6 +13,7 @@ import { type Write, WriteKind } from '#kit/mvcc/write';
 import { MvccRegion } from '#grader/scenarios/mvcc/mvcc-region';
 import { committed, committedPut, lockedBy, removedValue, storedValue, unlocked } from '#grader/scenarios/mvcc/records';
 import { DATA_SETTINGS, RunData } from '#grader/scenarios/mvcc/settings';
+import { quantity } from '#kit/quantity';
 import { expectBatch } from './expect-batch';
 import { writesEveryKey } from './extreme-cases';
 import { VARIED_FIELDS, optionalFields } from './locks';
@@ -233,7 +234,7 @@ export const onlyTheBatch = gradedTest('lab4a', 'only-the-batch', {
       transaction.batch,
       all,
       'batch of a request',
-      `The batch had ${batch.length} operations, and deleteValue "k" was called`,
+      `The batch had ${quantity(batch.length, 'operation')}, and deleteValue "k" was called`,
     );
     // The delete must be in the batch, because the disk may have an older lock of the key.
     functions.deleteLock(transaction, other);

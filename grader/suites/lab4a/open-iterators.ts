@@ -10,6 +10,7 @@ import { printTimestamp } from '#kit/timestamp';
 
 import { MvccRegion } from '#grader/scenarios/mvcc/mvcc-region';
 import { committed, committedPut, rolledBack } from '#grader/scenarios/mvcc/records';
+import { quantity } from '#kit/quantity';
 import { ScriptedTransaction } from './scripted-transaction';
 
 export const openIterators = gradedTest('lab4a', 'open-iterators', {
@@ -42,7 +43,9 @@ export const openIterators = gradedTest('lab4a', 'open-iterators', {
           check(
             snapshots === 2,
             'open iterators',
-            () => `${call}: expected that it leaves the readers of 2 requests open, found ${snapshots} open readers.`,
+            () =>
+              `${call}: expected that it leaves the readers of 2 requests open, ` +
+              `found ${quantity(snapshots, 'open reader')}.`,
           );
         }
       }

@@ -8,6 +8,7 @@ import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { EMPTY_BYTES, compareBytes } from '#kit/bytes';
 import { WriteKind } from '#kit/mvcc/write';
+import { quantity } from '#kit/quantity';
 
 import { expectRequest } from './expect-request';
 import { scansEveryKey } from './extreme-cases';
@@ -84,7 +85,7 @@ async function scan(region: CheckedRegion, from: string | Uint8Array, limit: num
     {
       property: 'keys of a scan',
       response: { pairs },
-      why: `The region has ${inRange.length} keys from the start key on, and the limit is ${limit}.`,
+      why: `The region has ${quantity(inRange.length, 'key')} from the start key on, and the limit is ${limit}.`,
     },
   );
 }

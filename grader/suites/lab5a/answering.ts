@@ -6,6 +6,7 @@ import { forgetsVote } from '#harness/checkers/raft/harm';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { equalBytes, printBytes } from '#kit/bytes';
+import { quantity } from '#kit/quantity';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 import { checkDrawnInputs } from './drawn-inputs';
@@ -71,7 +72,7 @@ function expectAnswer(group: PreVoteGroup, from: number, { term, log: [index, lo
   check(
     answer !== undefined && more.length === 0,
     PROPERTY,
-    () => `${what}. Expected one MsgPreVoteResp, found ${responses.length} messages.`,
+    () => `${what}. Expected one MsgPreVoteResp, found ${quantity(responses.length, 'message')}.`,
   );
   const yesOrNo = (yes: boolean): string => (yes ? 'yes' : 'no (reject)');
   check(

@@ -5,6 +5,7 @@ import { thesis } from '#grader/suites/references';
 import { forgetsVote } from '#harness/checkers/raft/harm';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { quantity } from '#kit/quantity';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 import { PreVoteGroup, ofType, receivers, yesTo } from './pre-vote-group';
@@ -150,7 +151,7 @@ async function asksAgain(context: ScenarioContext): Promise<void> {
   check(
     size === TIMEOUTS,
     PROPERTY,
-    () => `Node 1 asked ${TIMEOUTS} times. Expected a new context each time, found ${size} contexts.`,
+    () => `Node 1 asked ${TIMEOUTS} times. Expected a new context each time, found ${quantity(size, 'context')}.`,
   );
 }
 
@@ -189,7 +190,7 @@ async function onTime(context: ScenarioContext): Promise<void> {
         const sent = ofType(group.takeInFlight(), MessageType.MsgPreVote);
         const hasAsked = sent.length > 0;
         const isOver = ticks === electionTimeout;
-        const elapsed = `${ticks} have passed since ${since}`;
+        const elapsed = `${quantity(ticks, 'has', 'have')} passed since ${since}`;
         const what = `The election timeout of node 1 has ${electionTimeout} ticks, and ${elapsed}`;
         check(
           hasAsked === isOver,

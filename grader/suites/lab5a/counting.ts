@@ -5,6 +5,7 @@ import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { thesis } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { quantity } from '#kit/quantity';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 import { checkDrawnInputs } from './drawn-inputs';
@@ -131,7 +132,8 @@ async function silentLeader(context: ScenarioContext): Promise<void> {
   for (let ticks = 1; ticks < electionTimeout; ticks++) {
     group.tick(1);
     const what =
-      `Node 1 asked, then heard from node 3, the leader of its term, and then from nobody for ${ticks} ticks. ` +
+      `Node 1 asked, then heard from node 3, the leader of its term, ` +
+      `and then from nobody for ${quantity(ticks, 'tick')}. ` +
       `Its election timeout has ${electionTimeout}, and electionTicks is ${ELECTION_TICKS}`;
     expectStillAsking(group, [yesTo(two)], `${what}. The answer of node 2 to the old question arrives`);
   }

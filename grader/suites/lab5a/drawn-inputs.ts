@@ -30,6 +30,8 @@ import { describeConfChange, makeMessage, messageName } from '#kit/raft/message'
 import { type ConfChange, EntryType, type Message, MessageType } from '#kit/wire/raft';
 import { tickCall } from '#grader/scenarios/raft/scripted-group';
 import type { DescribeSubject } from '#harness/verdict/subject';
+import { withArticle } from '#harness/verdict/with-article';
+import { quantity } from '#kit/quantity';
 
 import { PRE_VOTE_CONFIG, noTo, ofType, preVote, receivers, withoutRefusals, yesTo } from './pre-vote-group';
 
@@ -541,7 +543,9 @@ class DrawnInputs {
   private describe(): string {
     const { role, term, vote: voted, leader, members, electionElapsed, transferTarget, config } = this.node.state;
     const heard =
-      leader === 0 ? 'knows no leader' : `heard from its leader, node ${leader}, ${electionElapsed} ticks ago`;
+      leader === 0
+        ? 'knows no leader'
+        : `heard from its leader, node ${leader}, ${quantity(electionElapsed, 'tick')} ago`;
     const doing =
       role !== 'leader' ? heard : transferTarget === 0 ? 'transfers nothing' : `transfers to node ${transferTarget}`;
     return (
@@ -555,7 +559,7 @@ class DrawnInputs {
   private describeArrival(message: Message): string {
     const { from, msgType, term } = message;
     return (
-      `${this.describe()}. Node ${from} sends it a ${messageName(msgType)} message of term ${term} with ` +
+      `${this.describe()}. Node ${from} sends it ${withArticle(messageName(msgType))} message of term ${term} with ` +
       `${describeContext(message)}`
     );
   }

@@ -4,6 +4,7 @@ import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { thesis } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { quantity } from '#kit/quantity';
 import { messageName } from '#kit/raft/message';
 import type { Message } from '#kit/wire/raft';
 
@@ -42,7 +43,7 @@ async function whileThereIsALeader(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.led(context, { ...GROUP, random: () => 0 });
   expectIgnored(group, 3, 1, 'Node 1 leads');
   for (let ticks = 0; ticks < ELECTION_TICKS; ticks++) {
-    expectIgnored(group, 3, 2, `Node 2 heard from its leader ${ticks} ticks ago`);
+    expectIgnored(group, 3, 2, `Node 2 heard from its leader ${quantity(ticks, 'tick')} ago`);
     if (ticks < ELECTION_TICKS - 1) group.tick(2);
   }
 }
@@ -65,7 +66,7 @@ async function leaderForALongTime(context: ScenarioContext): Promise<void> {
     group.tick(1);
     for (const from of [2, 3]) group.step(1, heartbeatResponse({ from, to: 1, term }));
     group.takeInFlight();
-    expectIgnored(group, 3, 1, `Node 1 has led for ${ticks + 1} more ticks`);
+    expectIgnored(group, 3, 1, `Node 1 has led for ${quantity(ticks + 1, 'more tick')}`);
   }
 }
 

@@ -10,6 +10,7 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
 import { purpose } from '#harness/simulation/choices/choices';
+import { withArticle } from '#harness/verdict/with-article';
 import { TRANSFER_CONTEXT, contextOf } from '#kit/raft/context';
 import { makeMessage, messageName } from '#kit/raft/message';
 import { type Message, MessageType } from '#kit/wire/raft';
@@ -77,8 +78,8 @@ export function checkDrawnPromises(context: ScenarioContext, property: Property)
         const elapsedMs = clock.ms - promisedAt;
         const promise = `Node ${node.id} started or answered a heartbeat ${elapsedMs} ms ago. ${clock.describe()}`;
         const arrival =
-          `Node ${message.from} sends it a ${messageName(message.msgType)} message of term ${message.term} with ` +
-          `${describeContext(message)}`;
+          `Node ${message.from} sends it ${withArticle(messageName(message.msgType))} message ` +
+          `of term ${message.term} with ${describeContext(message)}`;
         return (
           `${promise}. It is a ${role} in term ${term}, has voted for ${voted === 0 ? 'no node' : `node ${voted}`}, ` +
           `and the members are ${members.join(', ') || 'unknown'}. ${arrival}. ` +

@@ -4,6 +4,7 @@ import { thesis } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
+import { quantity } from '#kit/quantity';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 import { checkDrawnReads } from './drawn-follower-reads';
@@ -153,7 +154,11 @@ async function ofFollowers(context: ScenarioContext): Promise<void> {
   const what = 'Node 1 has a lease, and node 2 has asked it for the index of a read';
   group.expectAnswered(['a'], PROPERTY, what);
   const { length } = group.sent.slice(since);
-  check(length <= 1, PROPERTY, () => `${what}. Expected only a MsgReadIndexResp, found ${length} messages.`);
+  check(
+    length <= 1,
+    PROPERTY,
+    () => `${what}. Expected only a MsgReadIndexResp, found ${quantity(length, 'message')}.`,
+  );
   group.wait(OVER_MS);
   group.isDropped = ({ msgType }) => msgType === MessageType.MsgHeartbeat;
   group.read(2, 'b');

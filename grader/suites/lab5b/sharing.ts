@@ -5,6 +5,7 @@ import { thesis } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
+import { quantity } from '#kit/quantity';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 import { checkDrawnLeader } from './drawn-leader';
@@ -58,7 +59,7 @@ async function nextRound(context: ScenarioContext): Promise<void> {
   check(
     length <= 4,
     PROPERTY,
-    () => `${what}. Expected 2 rounds of 2 heartbeats for all of them, found ${length} heartbeats.`,
+    () => `${what}. Expected 2 rounds of 2 heartbeats for all of them, found ${quantity(length, 'heartbeat')}.`,
   );
 }
 

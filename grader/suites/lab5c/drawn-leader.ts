@@ -14,6 +14,7 @@ import type { Property } from '#harness/verdict/property';
 import { purpose } from '#harness/simulation/choices/choices';
 import { type DescribeSubject, withSubject } from '#harness/verdict/subject';
 import { bytesOf } from '#kit/bytes';
+import { quantity } from '#kit/quantity';
 import { describeConfState } from '#kit/raft/conf-state';
 import { describeConfChangeV2 } from '#kit/raft/message';
 import type { Progress } from '#kit/raft/state';
@@ -293,7 +294,7 @@ class JointLeader {
         each === undefined
           ? 'none'
           : describeProgress(each) +
-            (each.window ? `, next ${each.window.next}, ${each.window.appends} appends in flight` : '');
+            (each.window ? `, next ${each.window.next}, ${quantity(each.window.appends, 'append')} in flight` : '');
       const fresh = { match: 0, next: 0, probing: true, inflight: [], active: true };
       const expected = isMember ? fields(kept ?? fresh) : undefined;
       const progress = node.state.progress.get(id);

@@ -4,6 +4,7 @@ import { paper } from '#grader/suites/references';
 import { check, checkData, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
+import { quantity } from '#kit/quantity';
 import { describeConfChangeV2 } from '#kit/raft/message';
 import { ConfChangeTransition, ConfChangeV2, EntryType, MessageType } from '#kit/wire/raft';
 
@@ -63,7 +64,7 @@ async function entry(context: ScenarioContext): Promise<void> {
     PROPERTY,
     () =>
       `Entry ${index} is a change of 2 nodes. Expected the encoded change as its data, found one of ` +
-      `${decoded.changes.length} nodes.`,
+      `${quantity(decoded.changes.length, 'node')}.`,
   );
   group.expectConfiguration([1], BEFORE, PROPERTY, `Entry ${index}, which replaces node 3 by node 4, is not committed`);
 }

@@ -11,6 +11,7 @@ import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
+import { quantity } from '#kit/quantity';
 import { describeConfState } from '#kit/raft/conf-state';
 import { makeEntry } from '#kit/raft/message';
 import { ConfChange, ConfChangeV2, EntryType } from '#kit/wire/raft';
@@ -48,7 +49,7 @@ async function loseLeaderAfter(context: ScenarioContext, messages: number): Prom
   group.isolate(1);
   group.takeInFlight();
   const others = [2, 3, 4];
-  const what = `Node 1 proposed to replace itself by node 4, and was lost after ${messages} messages`;
+  const what = `Node 1 proposed to replace itself by node 4, and was lost after ${quantity(messages, 'message')}`;
   const leader = await group.expectElection([2, 3, 4], PROPERTY, what);
   await group.run(2 * ELECTION_TICKS, others);
   const found = confFields(group.confState(leader));

@@ -20,6 +20,7 @@ import { purpose } from '#harness/simulation/choices/choices';
 import { frozen } from '#harness/simulation/own-data';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf } from '#kit/bytes';
+import { quantity } from '#kit/quantity';
 import { describeMessage } from '#kit/raft/message';
 import type { Ready } from '#kit/raft/ready';
 import { MemoryRaftStorage } from '#kit/raft/storage';
@@ -110,7 +111,7 @@ class DrawnStore {
       return (
         `No more events arrive. Expected that store 1 persists its log up to entry ${lastIndex}, and applies it up ` +
         `to entry ${commit}. Its disk ends with entry ${disk.lastIndex} of term ${disk.termAt(disk.lastIndex)}, and ` +
-        `it has applied ${this.applied} entries.`
+        `it has applied ${quantity(this.applied, 'entry', 'entries')}.`
       );
     });
   }
@@ -170,7 +171,7 @@ class DrawnStore {
   private persist(changes: Unpersisted): Promise<void> {
     const [entries, hardState] = [[...changes.entries], changes.hardState && { ...changes.hardState }];
     const what = (): string =>
-      `${entries.length} entries and ` +
+      `${quantity(entries.length, 'entry', 'entries')} and ` +
       `${hardState === undefined ? 'no hard state' : `term ${hardState.term}, vote ${hardState.vote}`}`;
     this.note(() => `persist: ${what()}`);
     return new Promise((resolve) =>

@@ -15,6 +15,7 @@ import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { compareBytes, concatBytes, toHex } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
+import { quantity } from '#kit/quantity';
 import { indexPrefix, rowKey, rowPrefix } from '#kit/sql/keys';
 import type { Schema } from '#kit/sql/schema';
 import type { BackfillBatch, SchemaHost } from '#kit/sql/schema-host';
@@ -126,7 +127,9 @@ export class BackfilledTable {
       check(
         found === v,
         'backfill',
-        () => `After the backfill of ${this.rows.size} rows, row ${id} has v = ${v}. The index has ${shown} of it.`,
+        () =>
+          `After the backfill of ${quantity(this.rows.size, 'row')}, row ${id} has v = ${v}. ` +
+          `The index has ${shown} of it.`,
         () => ({ unsafe: true, comparison: compareValues(`an entry with v = ${v}`, shown, `row ${id}`) }),
       );
     }
@@ -161,7 +164,7 @@ export class BackfilledTable {
         );
         this.lastRead = inRange.slice(0, limit);
         const found = this.lastRead.map(({ key, value }) => ({ key: key.slice(), value }));
-        this.notes.tell(() => `a batch asks for at most ${limit} rows, and gets ${found.length}`);
+        this.notes.tell(() => `a batch asks for at most ${quantity(limit, 'row')}, and gets ${found.length}`);
         return found;
       },
       addEntries: async (index, rows) => {
@@ -210,12 +213,14 @@ export class BackfilledTable {
     check(
       added.length <= BATCH_ROWS_MAX,
       'backfill',
-      () => `A batch writes the entries of ${added.length} rows. Expected at most ${BATCH_ROWS_MAX}.`,
+      () => `A batch writes the entries of ${quantity(added.length, 'row')}. Expected at most ${BATCH_ROWS_MAX}.`,
     );
     const ids = added.map(({ id }) => id);
     this.meanwhile(ids);
     const isCommitted = ids.every((id) => (this.writtenAt.get(id) ?? 0) <= beganAt);
-    this.notes.tell(() => `the batch of ${ids.length} rows from ${ids[0]} on is ${isCommitted ? '' : 'not '}committed`);
+    this.notes.tell(
+      () => `the batch of ${quantity(ids.length, 'row')} from ${ids[0]} on is ${isCommitted ? '' : 'not '}committed`,
+    );
     if (isCommitted) for (const { id, v } of added) this.entries.set(id, v);
     this.failed = isCommitted ? 0 : this.failed + 1;
     check(
@@ -223,7 +228,7 @@ export class BackfilledTable {
       'backfill',
       () =>
         `${FAILED_MAX} batches in a row were not committed, because other transactions write one row all the ` +
-        `time. The last batch has ${ids.length} rows.`,
+        `time. The last batch has ${quantity(ids.length, 'row')}.`,
     );
     if (isCommitted) this.checkProgress(ids);
     return isCommitted;

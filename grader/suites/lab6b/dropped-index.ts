@@ -3,6 +3,7 @@ import { type SqlRun, startSql } from '#grader/scenarios/sql/sql-run';
 import { f1 } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { quantity } from '#kit/quantity';
 
 import { writeByTurns } from './slow-node';
 
@@ -32,7 +33,8 @@ export const droppedIndex = gradedTest('lab6b', 'dropped-index', {
       tables[0]!.indexes.length === 0 && jobs.length === 0,
       'dropped indexes',
       () =>
-        `After DROP INDEX, the schema has ${tables[0]!.indexes.length} indexes and ${jobs.length} jobs. Expected none.`,
+        `After DROP INDEX, the schema has ${quantity(tables[0]!.indexes.length, 'index', 'indexes')} ` +
+        `and ${quantity(jobs.length, 'job')}. Expected none.`,
     );
     await dropTable(run);
   },

@@ -10,6 +10,7 @@ import { handleOfId, numbersTable, valueIndex } from '#harness/scenario/sql/numb
 import type { DescribeSubject } from '#harness/verdict/subject';
 import { compareBytes, toHex } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
+import { quantity } from '#kit/quantity';
 import { SqlError } from '#kit/sql/errors';
 import { rowKey } from '#kit/sql/keys';
 import { type IndexJob, type Schema, findJob, indexOf } from '#kit/sql/schema';
@@ -103,8 +104,9 @@ class SeveralJobs {
     const found = { state: stateOf(this.schema, job), count: this.entries.get(nameOf(job))!.size };
     this.expect(
       found.state === state && found.count === count,
-      `After the job ${job.kind}, expected that ${nameOf(job)} is ${state}, with ${count} entries. ` +
-        `It is ${found.state}, with ${found.count} entries.`,
+      `After the job ${job.kind}, expected that ${nameOf(job)} is ${state}, ` +
+        `with ${quantity(count, 'entry', 'entries')}. ` +
+        `It is ${found.state}, with ${quantity(found.count, 'entry', 'entries')}.`,
       () => ({ unsafe: found.state === 'public' && found.count < rowCountOf(job.tableId) }),
     );
     this.expect(findJob(this.schema, job) === undefined, `The schema still has the job for ${nameOf(job)}.`);
@@ -173,7 +175,7 @@ class SeveralJobs {
       commit: async () => {
         if (failure !== undefined) throw failure;
         for (const [entries, key] of added) entries.add(key);
-        this.history.push(`commit: a batch of table ${tableId}, with ${added.length} rows`);
+        this.history.push(`commit: a batch of table ${tableId}, with ${quantity(added.length, 'row')}`);
         return true;
       },
     };

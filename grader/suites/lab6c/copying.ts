@@ -18,6 +18,7 @@ import { tracedCall } from '#harness/scenario/traced-calls';
 import { printTimestamp } from '#kit/timestamp';
 import type { WriteOperation } from '#kit/engine';
 import { WriteKind, encodeWrite } from '#kit/mvcc/write';
+import { quantity } from '#kit/quantity';
 
 import { severalTargets } from './several-feeds';
 
@@ -83,7 +84,7 @@ async function longFeed(context: ScenarioContext): Promise<void> {
       target.position === found.resolved,
       'copied once',
       () =>
-        `copyChanges got ${found.transactions.length} transactions, and the resolved timestamp ` +
+        `copyChanges got ${quantity(found.transactions.length, 'transaction')}, and the resolved timestamp ` +
         `${printTimestamp(found.resolved)}. Expected this position, found ${printTimestamp(target.position)}.`,
       () => ({ unsafe: target.position > found.resolved, comparison: comparePosition(found.resolved, target) }),
     );
@@ -107,7 +108,7 @@ async function copyAll(context: ScenarioContext, faultOf: (transaction: number) 
     const resolved = to > end ? end : to;
     const transactions = history.filter(({ commitTimestamp }) => commitTimestamp > from && commitTimestamp <= resolved);
     const what =
-      `copyChanges: ${transactions.length} transactions after ${printTimestamp(from < 0n ? 0n : from)}; ` +
+      `copyChanges: ${quantity(transactions.length, 'transaction')} after ${printTimestamp(from < 0n ? 0n : from)}; ` +
       `resolved ${printTimestamp(resolved)}`;
     const { copyChanges: copy } = code.load('#labs/lab6c/copy-changes');
     const isDone = await tracedCall({ simulation, actor: 'copier' }, { call: () => what }, () =>

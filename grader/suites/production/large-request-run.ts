@@ -21,6 +21,7 @@ import type { Property } from '#harness/verdict/property';
 import { bytesOf, concatBytes } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { MAX_BATCH_BYTES } from '#kit/limits';
+import { quantity } from '#kit/quantity';
 import { LOGICAL_LIMIT } from '#kit/timestamp';
 import { Op, PrewriteRequest } from '#kit/wire/kvrpc';
 
@@ -303,7 +304,7 @@ function checkEntries(
   what: string,
 ): void {
   checkSame(found, expected, property, {
-    print: ({ length }) => `${length} entries`,
+    print: ({ length }) => `${quantity(length, 'entry', 'entries')}`,
     message: (wanted, actual) => `${what}: expected ${wanted}, found ${actual}.`,
     about: alwaysUnsafe,
   });

@@ -14,6 +14,7 @@ import type { TextRows } from '#harness/scenario/sql/sql-server';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import type { ClientOperation } from '#harness/verdict/verdict';
 import { bytesOf } from '#kit/bytes';
+import { quantity } from '#kit/quantity';
 
 import type { SimulatedSqlClient } from './sql-client';
 
@@ -190,7 +191,7 @@ export class Accounts implements SqlTable {
       Number.isInteger(transfers) && transfers >= before && transfers <= this.possible,
       'lost updates',
       () =>
-        `The table accounts has counted ${transfers} transfers. ` +
+        `The table accounts has counted ${quantity(transfers, 'transfer')}. ` +
         `Expected at least the ${before} that were acknowledged ` +
         `before the query, and at most the ${this.possible} that were not refused.`,
       alwaysUnsafe,

@@ -1,3 +1,5 @@
+import { quantity } from '#kit/quantity';
+
 import type { Operation } from './history';
 import type { SequentialModel } from './model';
 import type { CompiledHistory } from './search/compiled-history';
@@ -29,7 +31,8 @@ export function whyStuck<State, Input, Output>(
   };
   const reason =
     whyNotHeld(history, returned, name) ??
-    `no order of the ${returned} operations that returned before it and the ${others.length} operations ` +
+    `no order of the ${quantity(returned, 'operation')} that returned before it and the ` +
+      `${quantity(others.length, 'operation')} ` +
       'concurrent with it explains its result';
   return { message: `${describe(first!)} is illegal: ${reason}.`, named };
 }

@@ -1,3 +1,5 @@
+import { quantity } from '#kit/quantity';
+
 import { firstWhere } from '../linearizability/search/first-where';
 import type { TransactionScan } from './transaction';
 
@@ -7,7 +9,7 @@ import type { TransactionScan } from './transaction';
  */
 export function malformation({ start, end, limit, entries }: TransactionScan): string | undefined {
   if (limit !== undefined && entries.length > limit)
-    return `returned ${entries.length} entries: expected at most ${limit}, its limit`;
+    return `returned ${quantity(entries.length, 'entry', 'entries')}: expected at most ${limit}, its limit`;
   const outside = entries.find(({ key }) => key < start || (end !== undefined && key >= end));
   if (outside !== undefined) return `returned ${outside.key}, which is outside its range`;
   const late = entries.findIndex(({ key }, index) => index > 0 && key <= entries[index - 1]!.key);

@@ -49,6 +49,12 @@ export function deedsOf(reaction: Reaction, telling: Telling): Deed[] {
     .map((deed, i) => ({ ...deed, isNeeded: deed.isNeeded === true || i === 0 }));
 }
 
+/** The fields of a node whose labels would be unclear in a sentence. */
+const FIELD_NAMES = new Map([
+  ['change', 'the pending membership change'],
+  ['transfer', 'the transfer'],
+]);
+
 function tellChange(reaction: Reaction, telling: Telling): Deed | undefined {
   if (reaction.group !== undefined) return tellReplicatedChange(reaction, telling);
   if (reaction === telling.ignored) return { text: 'changes nothing visible', index: reaction.index };
@@ -92,7 +98,7 @@ function tellChange(reaction: Reaction, telling: Telling): Deed | undefined {
   const isCommit = field === 'commit' && Number(changes.get(field)) > Number(reaction.before.get(field));
   const text = isCommit ? `commits entry ${changes.get(field)}` : field === 'log' ? tellLog(reaction) : undefined;
   return {
-    text: text ?? sets(field, isProgress ? `the progress of ${field}` : field),
+    text: text ?? sets(field, isProgress ? `the progress of ${field}` : FIELD_NAMES.get(field)),
     index,
     impliesCause: Boolean(text),
   };

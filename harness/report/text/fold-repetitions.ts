@@ -1,3 +1,5 @@
+import { quantity } from '#kit/quantity';
+
 import type { Row } from './row';
 
 /** The maximum length, in rows, of a repeated sequence that is detected. */
@@ -48,7 +50,11 @@ function repeated(rows: readonly Row[], period: number): Row {
   const what = `${isEqual ? 'the same' : 'similar'}${period === 1 ? '' : ` ${period} rows`}`;
   const next = rows[period]!;
   const actors = [...new Set(next.cells.map(({ actor }) => actor))];
-  return { ...next, folded: true, cells: actors.map((actor) => ({ actor, text: `… ${what}, ${times} more times` })) };
+  return {
+    ...next,
+    folded: true,
+    cells: actors.map((actor) => ({ actor, text: `… ${what}, ${quantity(times, 'more time')}` })),
+  };
 }
 
 /** The key by which rows are compared. Similar rows may differ in the results of iterators and in counts of events. */

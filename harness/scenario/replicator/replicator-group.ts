@@ -12,6 +12,7 @@ import { ReplicatorChecks } from '#harness/scenario/replicator/replicator-checks
 import { type ReplicatorHome, ReplicatorStore, type StoreSpeed } from '#harness/scenario/replicator/replicator-store';
 import { actorName } from '#harness/simulation/address';
 import type { NodeInterfaces, SimulatedNode } from '#harness/simulation/simulated-node';
+import { quantity } from '#kit/quantity';
 import type { RaftConfig } from '#kit/raft/config';
 
 export interface ReplicatorOptions {
@@ -119,7 +120,10 @@ export class ReplicatorGroup {
     return this.stores
       .map(({ actor, service }) => {
         if (service === undefined) return `  ${actor} is down`;
-        return `  store ${describeStatus(service.node.status())}, ${service.unanswered} commands without an answer`;
+        return (
+          `  store ${describeStatus(service.node.status())}, ` +
+          `${quantity(service.unanswered, 'command')} without an answer`
+        );
       })
       .join('\n');
   }

@@ -21,6 +21,7 @@ import type { ReplicatorHost } from '#kit/store/replicator-host';
 import type { Entry, Message } from '#kit/wire/raft';
 import type { Request } from '#kit/wire/raft-command';
 import { raftMessageNote } from '#harness/trace/describe-ready';
+import { quantity } from '#kit/quantity';
 
 /** The interval at which a write polls whether its disk is still stalled. */
 const STALL_POLL_MS = 20;
@@ -212,7 +213,7 @@ export class ReplicatorStore {
       pending <= maxPending,
       'memory for commands',
       () =>
-        `${this.actor} proposes ${commands.length} commands. ` +
+        `${this.actor} proposes ${quantity(commands.length, 'command')}. ` +
         `Expected at most ${maxPending} without an answer, its memory, found ${pending}.`,
     );
     const place = this.node.propose(

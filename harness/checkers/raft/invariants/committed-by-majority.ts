@@ -3,6 +3,7 @@ import { printNodes } from '#harness/checkers/raft/invariants/print-nodes';
 import { type NodeChange, type NodeView, groupsOf, termOf } from '#harness/checkers/raft/node-view';
 import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invariant';
 import { breaksCourseRule } from '#harness/verdict/course-rules';
+import { quantity } from '#kit/quantity';
 
 const SECTION = 'figure 2, leaders; sections 5.3 and 5.4.2';
 
@@ -51,8 +52,8 @@ export class CommittedByMajority implements RaftInvariant {
       if (holders.length * 2 > members.length) continue;
       const message =
         `${done} Expected a majority of the ${leader.groups === undefined ? 'members' : 'voters'}, ` +
-        `${printNodes(members)}, to have this entry, found it in ${holders.length} of ${members.length} logs: ` +
-        `${printNodes(holders)}.`;
+        `${printNodes(members)}, to have this entry, ` +
+        `found it in ${holders.length} of ${quantity(members.length, 'log')}: ${printNodes(holders)}.`;
       throw violated('commit', SECTION, message, () => ({ index: commit }));
     }
   }

@@ -2,6 +2,7 @@ import type { DurableLogs } from '#harness/checkers/raft/durable-log';
 import { printNodes } from '#harness/checkers/raft/invariants/print-nodes';
 import { type NodeChange, type NodeView, groupsOf, isElected } from '#harness/checkers/raft/node-view';
 import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invariant';
+import { quantity } from '#kit/quantity';
 
 /** A node becomes the leader of a term only when a majority of its members have voted for it in this term. */
 export class ElectedByMajority implements RaftInvariant {
@@ -47,7 +48,7 @@ export class ElectedByMajority implements RaftInvariant {
     const message =
       `Node ${node} became the leader of term ${term}. Expected that a majority of the ` +
       `${groups === undefined ? 'members' : 'voters'}, ${printNodes(members)}, have voted for it in this term, ` +
-      `found ${voters.length} of ${members.length} votes: ` +
+      `found ${voters.length} of ${quantity(members.length, 'vote')}: ` +
       `${members.map((member) => this.printVote(member, term)).join(', ')}.`;
     throw violated('elected by a majority', 'figure 2, candidates; section 5.2', message);
   }

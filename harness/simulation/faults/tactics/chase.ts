@@ -1,4 +1,5 @@
 import { actorName, isClient } from '#harness/simulation/address';
+import { quantity } from '#kit/quantity';
 
 import type { Observation, TacticPlayer } from './player';
 import { SETTLE_MS, type TacticData, tactic } from './tactic';
@@ -36,7 +37,8 @@ export const chase = tactic<ChaseFault>({
       restarts: draw.parameter(2 * ROUNDS_MAX + round, 0, 2) === 2,
     })),
   }),
-  describe: ({ rounds }) => `the store that serves is isolated until another one serves, ${rounds.length} times`,
+  describe: ({ rounds }) =>
+    `the store that serves is isolated until another one serves, ${quantity(rounds.length, 'time')}`,
   async play({ rounds }, player) {
     let side: readonly number[] = [];
     let rejoin: (() => void) | undefined;

@@ -1,4 +1,5 @@
 import { type Address, actorName } from '#harness/simulation/address';
+import { quantity } from '#kit/quantity';
 
 import type { TacticPlayer } from './player';
 import { SETTLE_MS, type TacticData, tactic } from './tactic';
@@ -25,7 +26,7 @@ export const duel = tactic<DuelFault>({
     turns: draw.amount(2, 10),
     hasSlowDisk: draw.parameter(0, 0, 2) === 0,
   }),
-  describe: ({ turns }) => `a store hears two rivals in ${turns} turns, and restarts before each turn`,
+  describe: ({ turns }) => `a store hears two rivals in ${quantity(turns, 'turn')}, and restarts before each turn`,
   async play({ turns, hasSlowDisk }, player) {
     const arbiter = await player.answers(8);
     if (arbiter === undefined) return;

@@ -1,4 +1,5 @@
 import { actorName } from '#harness/simulation/address';
+import { quantity } from '#kit/quantity';
 
 import { type TacticData, tactic } from './tactic';
 
@@ -22,7 +23,7 @@ export const echo = tactic<EchoFault>({
     answers: draw.amount(10, 70),
     restarts: draw.parameter(0, 0, 1) === 0,
   }),
-  describe: ({ answers }) => `copies of messages arrive up to ${answers} operations later`,
+  describe: ({ answers }) => `copies of messages arrive up to ${quantity(answers, 'operation')} later`,
   async play({ answers, restarts }, player) {
     const deliver = player.start(
       { kind: 'duplication', from: 'any', to: 'any', perMille: COPIED_PER_MILLE, isLate: true },

@@ -1,3 +1,5 @@
+import { quantity } from '#kit/quantity';
+
 import { type TacticData, tactic } from './tactic';
 
 /**
@@ -21,7 +23,7 @@ export const lateRetry = tactic<LateRetryFault>({
     restartsAll: draw.parameter(0, 0, 1) === 0,
   }),
   describe: ({ answers, restartsAll }) =>
-    `a client misses its answer, and retries after ${answers} operations and ` +
+    `a client misses its answer, and retries after ${quantity(answers, 'operation')} and ` +
     (restartsAll ? 'a restart of all stores' : 'the return of a store that has missed them'),
   async play({ answers, restartsAll }, player) {
     const serving = await player.answers(5);

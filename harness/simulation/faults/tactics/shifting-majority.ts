@@ -1,6 +1,7 @@
 import { type Address, actorName } from '#harness/simulation/address';
 import type { Direction } from '#harness/simulation/faults/conditions';
 import { WAIT_KINDS, type WaitKind } from '#harness/simulation/held-waits';
+import { quantity } from '#kit/quantity';
 
 import { type MajorityStep, type StoreSet, drawSteps } from './majority-steps';
 import type { Observation, TacticPlayer } from './player';
@@ -34,7 +35,7 @@ export const shiftingMajority = tactic<ShiftingMajorityFault>({
   countMax: 12,
   usesGhosts: true,
   draw: (draw) => ({ kind: 'shifting majority', atMs: draw.atMs(), steps: drawSteps(draw) }),
-  describe: ({ steps }) => `only a bare majority is connected, and it changes ${steps.length} times`,
+  describe: ({ steps }) => `only a bare majority is connected, and it changes ${quantity(steps.length, 'time')}`,
   async play({ steps }, player) {
     if ((await player.answers(3)) === undefined) return;
     const serving = player.busiest(player.storesExcept());
