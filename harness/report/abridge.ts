@@ -42,6 +42,8 @@ export function abridgeAfterFinding(whole: string, linesMax: number): string {
   if (room > FINDING_LINES_MAX) return withoutMiddleLines(finding);
   const abridged = abridge(message, room);
   if (abridged.length >= finding.length) return abridged;
+  // The marked line stands for a stack that does not fit.
+  if (STACK_FRAME.test(message.slice(finding.length + 1))) return finding;
   const fits = (end: number): boolean => countLines(message.slice(0, end)) <= room;
   return message.slice(0, Math.max(findEnds(message, room).items.findLast(fits) ?? 0, finding.length));
 }
@@ -116,8 +118,9 @@ function differentItems(expected: readonly string[], found: readonly string[]): 
   const lists = [expected, found];
   const [one, other] = lists.map((items) => items[at]?.trim() ?? 'nothing more');
   return shortenBoth(one!, other!).map((item, i) => {
-    const before = at > 0 && !item.startsWith('…') ? '…; ' : '';
-    return `  ${before}${item}${at + 1 < lists[i]!.length ? '; …' : ''}`;
+    if (item.startsWith('…')) return `  ${item}`;
+    if (at > 0) return `  …; ${item}`;
+    return lists[i]!.length > 1 ? `  ${item}; …` : `  ${item}`;
   });
 }
 

@@ -240,7 +240,7 @@ describe.each<[string, Partial<FailureFacts>]>([
   const [rows, large, stack] = ['\n  a row'.repeat(20), '1, '.repeat(500), '\n    at f (a.ts:1:1)'.repeat(5)];
   const rejected = 'A promise was rejected.\nError: two leaders';
   test.each([
-    ['the items that differ', `It knew${rows}\nExpected${rows}\n  A${rows}\nFound:${rows}\n  B${rows}`, /; A;.*; B;/s],
+    ['the items that differ', `It knew${rows}\nExpected${rows}\n  A${rows}\nFound:${rows}\n  B${rows}`, /; A\n.*; B/s],
     ['a surplus item', `A call.\nExpected${rows}\nFound:${rows}\n  B`, /nothing more\nFound:\n.*B/],
     ['the difference of two items', `Expected\n  ${large}A${large}\nFound:\n  ${large}B${large}`, /A1.*B1/s],
     ['the difference of two values', `Expected the log ${large}A${large}0, found ${large}B${large}0.`, /log.*A1.*B1/],
