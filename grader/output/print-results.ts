@@ -128,7 +128,7 @@ function points(results: GradeResults): Summary {
   const { earned, possible, interrupted } = results;
   const scores = gradedParts(results).map((part) => `${part.part} ${part.earned}/${part.possible}`);
   return {
-    total: `${earned} of ${quantity(possible, 'point')}`,
+    total: `${earned} of ${possible} points`,
     breakdown: scores.join(', '),
     isSuccess: earned === possible && !interrupted,
   };
