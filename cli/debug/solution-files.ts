@@ -18,7 +18,7 @@ const SQL_NODE_SOURCES = [
 /** The entries of `sql/` that need Node's APIs, and so never run in a simulation. */
 const NEVER_SIMULATED = ['protocol', 'server.ts', 'testing'];
 
-const TEST = /\.(?:test|bench)\.ts$/;
+const TEST = /\.(?:test|spec|bench)\.ts$/;
 
 /**
  * Reads the TypeScript files of a folder, except tests. Returns their texts by path; the paths are relative to `folder`

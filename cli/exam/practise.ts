@@ -22,7 +22,7 @@ import type { PartFolders } from '#grader/worker/task';
 import { findHelpers } from '#harness/workers/loader/helper-files';
 import { makeFolder } from '#kit/engines/make-folder';
 import { removeFolder } from '#server/system/files';
-import { treeFiles } from '#server/system/list-files';
+import { treeFiles, isOwnTest } from '#server/system/list-files';
 
 import type { ExamFlags } from './exam-flags';
 
@@ -59,8 +59,8 @@ function readFiles(folders: PartFolders): ExaminedCode['files'] {
   const inParts = Object.entries(folders).flatMap(([part, folder]) =>
     treeFiles(folder, '.').map((name) => [`${part}/${name}`, join(folder, name)] as const),
   );
-  const sources = [...inParts, ...findHelpers(Object.values(folders))].filter(([path]) =>
-    /(?<!\.test)\.ts$/.test(path),
+  const sources = [...inParts, ...findHelpers(Object.values(folders))].filter(
+    ([path]) => path.endsWith('.ts') && !isOwnTest(path),
   );
   return new Map(sources.map(([path, file]) => [path, readFileSync(file)]));
 }

@@ -37,7 +37,7 @@ export function sourcesOf(part: Part, folders: PartFolders): readonly Source[] {
     other.folder === part.folder && other.name !== part.name ? (other.files ?? []) : [],
   );
   const own = filesBelow(folder).filter(
-    (path) => /(?<!\.test|\.d)\.ts$/i.test(path) && !ofOthers.includes(basename(path).toLowerCase()),
+    (path) => /(?<!\.test|\.spec|\.d)\.ts$/i.test(path) && !ofOthers.includes(basename(path).toLowerCase()),
   );
   return [...own.toSorted(), ...[...findHelpers([folder]).values()].sort()].map((path) => ({
     path,

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import type { Course } from '#grader/catalogue/course';
 import type { Cause } from '#harness/verdict/cause';
 import { sourceText } from '#harness/workers/loader/helper-files';
-import { isForeign, listNames } from '#server/system/list-files';
+import { isForeign, listNames, isOwnTest } from '#server/system/list-files';
 
 /** A stub in a file of a solution. */
 export interface StubPlace {
@@ -36,7 +36,7 @@ export function hasStubs(folder: string): boolean {
 /** Whether no function in a part's folder is written yet. @param names only these files. Default: all */
 export function areUntouched(folder: string, course: Course, names?: readonly string[]): boolean {
   const files = existsSync(folder) ? filesIn(folder).filter((file) => names?.includes(basename(file)) ?? true) : [];
-  const sources = files.filter((file) => !file.endsWith('.test.ts'));
+  const sources = files.filter((file) => !isOwnTest(file));
   return sources.length > 0 && sources.every((file) => isStub(sourceText(file), course));
 }
 

@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 
 import type { CoursePart } from '#grader/catalogue/course-part';
 import { PARTS } from '#kit/parts';
+import { isOwnTest } from '#server/system/list-files';
 
 import { type CommentHint, hintsIn } from './hint-tag';
 
@@ -12,6 +13,6 @@ export function hintsOfPart(part: CoursePart): readonly CommentHint[] {
   );
   return part
     .hintedSources()
-    .filter(([path]) => !path.endsWith('.test.ts') && !later.some(({ files }) => files?.includes(basename(path))))
+    .filter(([path]) => !isOwnTest(path) && !later.some(({ files }) => files?.includes(basename(path))))
     .flatMap(([path, text]) => hintsIn(basename(path), text));
 }

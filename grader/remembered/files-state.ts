@@ -5,7 +5,7 @@ import { dirname, join, relative, sep } from 'node:path';
 import { folded } from '#harness/workers/loader/find-file';
 import { findHelpers } from '#harness/workers/loader/helper-files';
 import { decodeText } from '#kit/decode-text';
-import { importableFiles, isForeign, listEntries } from '#server/system/list-files';
+import { importableFiles, isForeign, listEntries, isOwnTest } from '#server/system/list-files';
 
 /** A fingerprint of a set of files at one moment. */
 export interface FilesState {
@@ -30,19 +30,15 @@ export function partState(folder: string): FilesState | undefined {
   return unlessUnreadable(() => {
     if (lstatSync(folder, { throwIfNoEntry: false })?.isSymbolicLink() === true) return undefined;
     const entries = entriesBelow(folder).filter(({ name, isLink }) => isLink || folded(name).endsWith('.ts'));
-    const own = findEntries(folder, entries).filter(({ name }) => !isTest(name));
+    const own = findEntries(folder, entries).filter(({ name }) => !isOwnTest(name));
     // A file outside of the part is read as a link, so that the state changes if it becomes one.
     const inSolution = (name: string) => findEntry(dirname(folder), { name, isLink: true });
     const helpers = [...findHelpers([folder]).keys()].flatMap(inSolution);
     const sources = [...own, ...helpers].map(read);
-    if (!sources.some(({ text }) => /\.test\b|\brequire\b/i.test(text))) return stateOf(sources);
-    const tests = importableFiles(dirname(folder)).filter(isTest).flatMap(inSolution);
+    if (!sources.some(({ text }) => /\.(?:test|spec)\b|\brequire\b/i.test(text))) return stateOf(sources);
+    const tests = importableFiles(dirname(folder)).filter(isOwnTest).flatMap(inSolution);
     return stateOf([...sources, ...tests.map(read)]);
   });
-}
-
-function isTest(name: string): boolean {
-  return /\.test\.ts$/i.test(name);
 }
 
 /** The top folders that are not TypeKV's code. A solution has its own fingerprints: see `partState`. */

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { decodeText } from '#kit/decode-text';
-import { isForeign, listNames } from '#server/system/list-files';
+import { isForeign, listNames, isOwnTest } from '#server/system/list-files';
 
 /** Matches declared names: `export async function rawGet(`, `export const x =`, and the methods of classes. */
 const DECLARED =
@@ -33,7 +33,7 @@ function filesOf(folder: string): readonly string[] {
   try {
     const names = listNames(folder);
     return names
-      .filter((name) => name.endsWith('.ts') && !name.endsWith('.test.ts') && !isForeign(name))
+      .filter((name) => name.endsWith('.ts') && !isOwnTest(name) && !isForeign(name))
       .map((name) => join(folder, name));
   } catch {
     return [];

@@ -25,7 +25,7 @@ module.exports = {
   testEnvironment: 'node',
   // The second glob is for a `<rootDir>` such as `[CS 451] kv`, which jest misreads in the first. `roots` would hide
   // `graded.test.js` from `npm run test:graded`. macOS writes the binary files `._*`.
-  testMatch: ['<rootDir>/labs/**/*.test.ts', `${projectGlob()}/labs/**/*.test.ts`, '!**/._*'],
+  testMatch: ['<rootDir>/labs/**/*.{test,spec}.ts', `${projectGlob()}/labs/**/*.{test,spec}.ts`, '!**/._*'],
   setupFiles: [join(ROOT, 'harness', 'language', 'polyfills.js')],
   transform: {
     '^.+\\.ts$': [

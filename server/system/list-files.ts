@@ -23,6 +23,11 @@ export function isForeign(name: string): boolean {
   return name.startsWith('.') || name === 'node_modules' || isLitter(name);
 }
 
+/** Whether a file is a student's own test, which jest runs and the grader ignores. */
+export function isOwnTest(name: string): boolean {
+  return /\.(?:test|spec)\.ts$/i.test(name);
+}
+
 /**
  * The entries of a folder, sorted by name, without litter.
  * @throws Error of the file system

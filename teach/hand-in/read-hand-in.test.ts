@@ -158,6 +158,16 @@ test('loose files of several parts go to their parts, with the files that they i
   expect(handIn.notes).toEqual(expect.arrayContaining(['There is no lab2a/ready.ts.', 'There is no lab2b/.']));
 });
 
+test('JavaScript and *.spec.ts are handed in only if an import means them', async () => {
+  const wanted = ['lab1/a.js', 'lab1/b/index.js', 'lab1/c.spec.ts', 'd.js', 'lab1/e.ts', `lab1/${STORAGE}`];
+  const others = ['lab1/e.js', 'lab1/e.spec.ts', 'lab1/f.js'];
+  const { files } = await folder.handIn({
+    ...Object.fromEntries([...wanted, ...others].map((path) => [`labs/${path}`, ''])),
+    [`labs/lab1/${API}`]: "import './a.js'; import './b'; import './c.spec'; import '../d'; import './e.js';",
+  });
+  expect([...files.keys()].sort()).toEqual([...wanted, `lab1/${API}`].sort());
+});
+
 test('stubs are graded with a note, and the reference never replaces them', async () => {
   const handIn = await folder.handIn({ ...project('kv', 'stubs'), ...lab1('kv/reference/lab1', 'reference') });
   expect([outcome(handIn), handIn.notes]).toEqual(['stubs,stubs', ['The files of lab1 are untouched stubs.']]);

@@ -4,13 +4,15 @@
  */
 import type { Course } from '#grader/catalogue/course';
 import { findName, folded } from '#harness/workers/loader/find-file';
-import { isForeign } from '#server/system/list-files';
+import { isForeign, isOwnTest } from '#server/system/list-files';
+import { SCRIPT_ENDING } from '#harness/workers/loader/solution-files';
+import { isHelperPath } from '#harness/workers/loader/helper-files';
 
 import { type Origin, addCandidate, renamingNote } from './add-candidate';
 import { type TreeFile, type TreeFolder, below, filesOf, foldersOf } from './file-tree';
 import type { HandInFindings } from './findings';
 import { isSource, standardFiles, standsFor } from './part-files';
-import { isImported, readHelperImports, readText } from './read-source';
+import { isImported, readImports, readText } from './read-source';
 
 export function hasStandardFile(folder: TreeFolder, part: string, course: Course): boolean {
   const standardNames = standardFiles(part, course);
@@ -41,6 +43,8 @@ interface OtherVersion {
 class PartFolderReader {
   /** The files of the folder's candidate, each with its name in the part. */
   private readonly sources = new Map<TreeFile, string>();
+  /** Files that count only if a source imports them, by the folded paths that `readImports` returns for them. */
+  private readonly optional = new Map<string, FoundFile>();
   private readonly otherVersions: OtherVersion[] = [];
   private readonly notes: string[] = [];
   private readonly standardNames: readonly string[];
@@ -60,7 +64,7 @@ class PartFolderReader {
     this.collectSources(folder, '');
     this.leaveOutTests();
     for (const wanted of this.standardNames) await this.chooseStandardFile(wanted);
-    await this.collectHelpers(home);
+    await this.collectImported(home);
     this.setAsideRepeatedNames();
     await this.addCandidates();
   }
@@ -68,18 +72,26 @@ class PartFolderReader {
   /** @param path the path of `folder` from the part's folder */
   private collectSources(folder: TreeFolder, path: string): void {
     const nodes = folder.children();
+    const names = new Set(nodes.map((node) => folded(node.name)));
     this.findings.searched.add(folder);
     for (const node of nodes) {
       if (isForeign(node.name)) continue;
       const name = below(path, node.name);
       if (node.kind === 'folder') this.collectSources(node, name);
       else if (isSource(node.name) || node.kind === 'submodule') this.sources.set(node, name);
+      else if (SCRIPT_ENDING.test(name) && node.kind === 'file') {
+        // The loader refuses JavaScript, but it needs the file to say so. Compiled output beside its source is left out.
+        const source = (path: string): string => folded(`${path.replace(/\.js$/, '')}.ts`);
+        if (!names.has(source(node.name))) this.optional.set(source(name), { file: node, path: name });
+      }
     }
   }
 
   private leaveOutTests(): void {
     for (const [file, name] of this.sources) {
-      if (!/\.test\.ts$/i.test(name)) continue;
+      if (!isOwnTest(name)) continue;
+      // `protocol.spec.ts` can also be a specification that the solution imports.
+      if (/\.spec\.ts$/i.test(name)) this.optional.set(folded(name), { file, path: name });
       this.sources.delete(file);
       this.findings.mark(file, 'ignored', 'No grade runs this test.');
     }
@@ -130,13 +142,18 @@ class PartFolderReader {
     return copies;
   }
 
-  private async collectHelpers(home: TreeFolder): Promise<void> {
+  private async collectImported(home: TreeFolder): Promise<void> {
     // The loop also visits the helpers that it adds, so it finds the helpers of helpers.
     for (const [importer, name] of this.sources) {
-      for (const imported of await readHelperImports(importer, name, this.findings)) {
+      for (const imported of await readImports(importer, name, this.findings)) {
+        const optional = this.optional.get(folded(imported).replace(`../${this.origin.part}/`, ''));
+        if (optional !== undefined) this.sources.set(optional.file, optional.path);
+        if (!isHelperPath(imported, this.findings.course.folders)) continue;
         // The path of a helper begins with `..`, which is `home`.
-        const pathFromHome = imported.split('/').slice(1);
-        for (const { file, path } of findFiles(home, pathFromHome, this.findings)) this.sources.set(file, `../${path}`);
+        const find = (path: string): FoundFile[] => findFiles(home, path.split('/').slice(1), this.findings);
+        const typescript = find(imported);
+        const helpers = typescript.length > 0 ? typescript : find(imported.replace(/\.ts$/, '.js'));
+        for (const { file, path } of helpers) this.sources.set(file, `../${path}`);
       }
     }
   }

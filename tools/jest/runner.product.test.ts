@@ -200,10 +200,11 @@ test("the preset finds exactly the tests in a student's labs, whatever the name 
   const { output } = await runJestWith(['--listTests', '--cacheDirectory=../cache'], {
     'jest.config.js': `module.exports = { ...require(${preset}), transform: {} };`,
     'labs/lab1/a.test.ts': PASSING,
+    'labs/lab1/b.spec.ts': PASSING,
     'labs/lab1/._a.test.ts': '\0',
     'notes/c.test.ts': PASSING,
     'backup/labs/lab1/d.test.ts': PASSING,
     'package.json': '{}',
   });
-  expect(output.match(/[\w.]+\.test\.ts/g)).toEqual(['a.test.ts']);
+  expect(output.match(/[\w.]+\.(?:test|spec)\.ts/g)?.sort()).toEqual(['a.test.ts', 'b.spec.ts']);
 });

@@ -244,6 +244,16 @@ test('a file that is no TypeScript file is refused', () => {
   );
 });
 
+test.each([
+  ['./keys.js', 'keys.js', 'keys.ts'],
+  ['./keys', 'keys.js', 'keys.ts'],
+  ['./keys.mjs', 'keys.mjs', 'keys.ts'],
+  ['./keys', 'keys/index.js', 'index.ts'],
+])('an import of %s that means %s gets the advice to rename it', (name, file, renamed) => {
+  const { instance } = tree({ 'parts/lab1/main.ts': `import '${name}';`, [`parts/lab1/${file}`]: '' });
+  expect(() => instance().load('#labs/lab1/main')).toThrow(`rename it to ${renamed}.`);
+});
+
 test('a syntax error is shown with file, line and place', () => {
   const { instance } = tree({ 'parts/lab1/main.ts': 'export const fine = 1;\nexport const = 3;\n' });
   const message = /parts\/lab1\/main\.ts does not compile:[^]*Unexpected token `=`[^]*main\.ts:2:1/;
