@@ -1,5 +1,5 @@
 /** Copies, prints and compares the data of a protocol that the harness does not know. */
-import { ownBytes } from '#harness/simulation/own-data';
+import { builtInClass, ownBytes } from '#harness/simulation/own-data';
 import { shorten } from '#harness/verdict/verdict';
 
 import { NO_ANSWER } from './api';
@@ -23,7 +23,7 @@ export function copyData<Value>(whole: Value, refuse: (what: string) => never, k
     if (Array.isArray(value)) return Array.from(value, inner);
     if (keepsCollections && value instanceof Set) return new Set(Array.from(value, inner));
     if (keepsCollections && value instanceof Map) return new Map(Array.from(value, inner) as [unknown, unknown][]);
-    const kind = Object.prototype.toString.call(value).slice('[object '.length, -1);
+    const kind = builtInClass(value);
     if (kind !== 'Object') refuse(`an object of the class ${kind}`);
     return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, inner(field)]));
   };

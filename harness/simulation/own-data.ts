@@ -6,6 +6,7 @@
  * - If the solution and the given code share a value, a test freezes it. A change then fails the run at once, at the
  *   line that makes it. Otherwise the damage would show much later, and only in rare schedules.
  */
+import { assert } from '#kit/assert';
 import { copyBytes, equalBytes } from '#kit/bytes';
 import type { IteratorRange, WriteBatch, WriteOperation } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
@@ -27,6 +28,8 @@ export function ownBytes(bytes: unknown): Uint8Array {
     // Use the built-in `length` getter: it rejects a proxy, and a subclass cannot override it.
     const copy = new Uint8Array(typedArrayLength.call(bytes) as number);
     copy.set(bytes as Uint8Array);
+    // The elements of another typed array may not fit into bytes.
+    assert(bytes instanceof Uint8Array || copy.every((byte, i) => byte === (bytes as number[])[i]), 'bytes are lost');
     countArray(copy);
     return copy;
   } catch {
@@ -78,7 +81,13 @@ function ownOperation(operation: WriteOperation): WriteOperation {
 }
 
 function kindOf(value: unknown): string {
-  return value === null ? 'null' : typeof value;
+  if (value === null) return 'null';
+  return typeof value === 'object' && builtInClass(value) !== 'Object' ? builtInClass(value) : typeof value;
+}
+
+/** `Map`, `Date` and so on. It is `Object` for a record, and for an instance of a solution's own class. */
+export function builtInClass(value: object): string {
+  return Object.prototype.toString.call(value).slice('[object '.length, -1);
 }
 
 /** Deeply freezes plain data that the solution shares with the given code. Bytes cannot be frozen: see `share`. */

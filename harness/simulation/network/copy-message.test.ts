@@ -2,6 +2,7 @@ import { RunningHash } from '#harness/trace/hash';
 
 import { copyMessage } from './copy-message';
 import { runStores } from '#harness/simulation/testing/run-stores';
+import { ownBytes } from '#harness/simulation/own-data';
 
 const message = () => ({
   term: 1,
@@ -80,4 +81,28 @@ test('a field that messages got later adds nothing to the hash as long as it is 
   };
   expect(hashOf({ id: 1, role: undefined })).toBe(hashOf({ id: 1 }));
   expect(hashOf({ id: 1, role: 1 })).not.toBe(hashOf({ id: 1 }));
+});
+
+test.each([
+  ['Map', new Map()],
+  ['Set', new (class extends Set {})()],
+  ['Date', new Date(0)],
+  ['Uint32Array', Uint32Array.of(1)],
+  ['Array Iterator', [1].values()],
+])('a message that carries an object of the class %s is refused', async (name, value) => {
+  const { failure } = await runStores((context) =>
+    context.store(async ({ messages }) => messages.send(1, 'message', { values: [value] })).start(),
+  );
+  expect(failure?.message).toContain(`a message carries an object of the class ${name},`);
+});
+
+test('a record keeps the keys that other objects inherit', () => {
+  const fields = Object.getOwnPropertyNames(Object.prototype).map((name) => [name, { name }] as const);
+  const copy = copyMessage(Object.fromEntries(fields), new RunningHash());
+  expect(Object.entries(copy)).toEqual(fields);
+  expect(Object.getPrototypeOf(copy)).toBe(Object.prototype);
+});
+
+test('a typed array is not cut down to bytes in silence', () => {
+  expect(() => ownBytes(Uint32Array.of(256))).toThrow('expected a Uint8Array, found Uint32Array');
 });

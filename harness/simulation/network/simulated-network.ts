@@ -166,7 +166,8 @@ export class SimulatedNetwork {
    */
   send(from: Address, to: Address, message: Message, sending?: (body: unknown) => void): void {
     const hash = new RunningHash();
-    const body = copyMessage(message.body, hash);
+    // The test checks an answer itself, and can name the wrong field.
+    const body = copyMessage(message.body, hash, message.isAnswer !== true);
     try {
       sending?.(body);
     } catch (error) {
