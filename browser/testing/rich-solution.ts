@@ -56,7 +56,11 @@ key.writeBigUInt64BE(7n, 1);
 assert.deepEqual(new Set([1]).union(new Set([2])), new Set([2, 1]));
 assert(key.equals(Uint8Array.from(key)) && key.subarray(0, 1).toString() === 'k' && key.copy(new Uint8Array(2)) === 2);
 assert(!isDeepStrictEqual([1], ['1']) && Buffer.compare(key, Uint8Array.of(1)) === 1);
-new EventEmitter().on('key', console.log).emit('key', key.toString('base64'), key.toHex(), inspect({ key }));
+const record = Object.assign({}, { constructor: 1, hasOwnProperty: 2 });
+console.log('%s', { record: 1 }, record, new Map([[1, {}]]));
+const events = new EventEmitter();
+events.emit = events.emit.bind(events);
+events.on('key', console.log).emit('key', key.toString('base64'), key.toHex(), inspect({ key }));
 `;
 
 /** A correct solution whose `rawDelete` runs `statement`, amid TypeScript that our own code does not use. */

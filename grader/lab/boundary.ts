@@ -6,6 +6,7 @@
  * boundary unchanged, because a test may read them later. `Sharing` notices if they reach a second incarnation.
  */
 import { TypeKVError } from '#kit/errors';
+import { withCauses } from '#harness/simulation/error-causes';
 
 type Callable = (this: unknown, ...values: unknown[]) => unknown;
 type Side = 'node' | 'test';
@@ -26,7 +27,11 @@ export interface BoundaryHost {
 }
 
 /** Thrown at code that calls the test after its node has crashed, to end that code. */
-export const errorsOfCrashes = new WeakSet<object>();
+const errorsOfCrashes = new WeakSet<object>();
+
+export function isErrorOfCrash(thrown: unknown): boolean {
+  return withCauses(thrown).some((each) => errorsOfCrashes.has(each as object));
+}
 
 export class Boundary {
   /** Objects of the incarnation itself, such as its `Node` and its service. They need no wrapper. */

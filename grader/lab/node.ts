@@ -7,7 +7,7 @@ import { RunFailed, crash, violation } from '#harness/verdict/verdict';
 
 import { NO_ANSWER } from './api';
 import { DEFAULT_TIMEOUT_MS, checkedRequest, requireDuration, requireThat } from './arguments';
-import { errorsOfCrashes } from './boundary';
+import { isErrorOfCrash } from './boundary';
 import { copyData, printData } from './data';
 import { noteInspection } from './expectation';
 import { connection, isNode } from './incarnation';
@@ -123,7 +123,7 @@ export class LabNode {
       return this.copyResult(method, service[method]!(request), true);
     } catch (error) {
       // The node has crashed during the method, such as when it sent a message.
-      if (errorsOfCrashes.has(error as object)) return NO_ANSWER;
+      if (isErrorOfCrash(error)) return NO_ANSWER;
       // An invariant inspects after every event, so a report has only the call that fails.
       const what = `${method}(${values.map(printData).join(', ')})`;
       this.context.simulation.note(this.simulated.actor, 'call', () => ({ what, actorKind: 'node' }));

@@ -16,7 +16,7 @@ import {
   requireThat,
   requireWait,
 } from './arguments';
-import { errorsOfCrashes } from './boundary';
+import { isErrorOfCrash } from './boundary';
 import { LabClient } from './client';
 import { checkExpectation, isAsExpected, noteInspection, requireExpectation, setClockOfRun } from './expectation';
 import type { Decide } from './interceptors';
@@ -78,8 +78,7 @@ export class LabWorld {
       await test(this as unknown as World);
     } catch (error) {
       // The simulation ignores this error, so the test would end here, and pass.
-      if (errorsOfCrashes.has(error as object))
-        throw misuse('it calls code of a node that has crashed', error as Error);
+      if (isErrorOfCrash(error)) throw misuse('it calls code of a node that has crashed', error as Error);
       throw error;
     }
     this.unfinished.requireNone();

@@ -1,3 +1,4 @@
+import { withCauses } from '#harness/simulation/error-causes';
 import { attempt } from '#harness/trace/attempt';
 import { type PrintedFrame, stackFramesIn, standardStack } from '#harness/trace/stack-frame';
 import type { Cause, Diagnosis } from '#harness/verdict/cause';
@@ -19,6 +20,9 @@ const FROZEN_IN_FIREFOX = [
   /^(?:property )?(?:"([a-z]\w*)"|\S+) is (?:read-only|non-configurable)/,
   /^can't define (?:array index property|property (?:"([a-z]\w*)"|\S+): \w+ is not extensible)/,
 ];
+
+/** How V8 refuses to hide a method of a frozen built-in. The groups are the names of the method and of the class. */
+const BUILT_IN = /^Cannot assign to read only property '(?!\d|length')(.+)' of object '\[object (?!Object)([\w ]+)\]'/;
 
 /** How V8 refuses to call an import that does not exist. Compiled code calls it as `(0, _rawapi.rawScan)`. */
 const NOT_EXPORTED = /\(0 , (?:_\w+|\w+_\d+)\.(\w+)\) is not a function/g;
@@ -61,6 +65,12 @@ export function failureFrom(error: unknown): RunFailed {
     // An error with a code is a normal part of an interface, so the mistake is that the solution did not catch it.
     const uncaught = `The error "${cause.error}" was thrown, and nothing caught it.`;
     return crashWith('exception', [uncaught, ...framesOf(stack)].join('\n'));
+  }
+  const [, method, builtIn] = BUILT_IN.exec(message) ?? [];
+  if (name === 'TypeError' && builtIn !== undefined) {
+    const reason = `Your code assigns to \`${method!}\`, but the simulation freezes the methods of every ${builtIn}.`;
+    const advice = 'Use another name, or declare the method in a subclass.';
+    return crashWith('forbidden call', [`${reason} ${advice}`, ...framesOf(stack)].join('\n'));
   }
   const refused = [FROZEN, ...FROZEN_IN_FIREFOX].map((words) => words.exec(message)).find((found) => found !== null);
   if (name === 'TypeError' && refused !== undefined) {
@@ -151,7 +161,10 @@ function isError(value: unknown): value is Error {
 function fieldsOf(error: Error): { name: string; message: string; stack: string } {
   const [name, message] = [fieldOf(error, 'name') ?? 'Error', fieldOf(error, 'message') ?? ''];
   const heading = `${name}: ${message}`;
-  return { name, message, stack: fieldOf(error, 'stack', (stack) => standardStack(stack, heading)) ?? heading };
+  const stack = fieldOf(error, 'stack', (text) => standardStack(text, heading)) ?? heading;
+  const innermost = withCauses(error).slice(1).findLast(isError);
+  if (innermost === undefined) return { name, message, stack };
+  return { name, message, stack: stack.replace(/.*/, (line) => `${line} (caused by ${headingOf(innermost)})`) };
 }
 
 /** Reads a field of an error defensively: a solution may have replaced the field, even with a getter that throws. */

@@ -198,10 +198,44 @@ test.each<[string, string, string?]>([
      assert.deepEqual([await ended, done.listenerCount('end'), process.env.NODE_ENV !== 'test'], [[2], 0, true]);`,
     "import Events, { EventEmitter, once } from 'events';",
   ],
+  [
+    'a record takes each inherited name as a key, and an instance binds its methods',
+    `const names = Object.getOwnPropertyNames(Object.prototype).filter((name) => name !== '__proto__');
+     const record: Record<string, number> = {};
+     for (const name of names) record[name] = 1;
+     assert.deepEqual(Object.keys(record), names);
+     const [events, controller, tree] = [new Events(), new AbortController(), new RegionTree()];
+     for (const each of [events, controller, tree, {}]) {
+       const prototype = Object.getPrototypeOf(each);
+       for (const name of Object.getOwnPropertyNames(prototype)) {
+         const method = Reflect.get(each, name);
+         if (name === 'constructor' || typeof method !== 'function') continue;
+         Object.assign(each, { [name]: method.bind(each) });
+         try { prototype[name] = 1; } catch {}
+         assert(Object.hasOwn(each, name) && prototype[name] === method && Object.isFrozen(method), name);
+       }
+     }`,
+    "import Events from 'events'; import { RegionTree } from '#kit/scheduler/region-tree';",
+  ],
+  [
+    'objects are printed as in Node',
+    `const vote = new (class Vote { term = 1; })();
+     const text = format('%% %d %s %o', 1, { a: {} }, vote, new Set([2]));
+     assert.equal(text, '% 1 { a: {} } Vote { term: 1 } Set(1) { 2 }');`,
+    "import { format } from 'util';",
+  ],
   ['globalThis takes a property', '(globalThis as { isVerbose?: boolean }).isVerbose = false;'],
 ])('the type check and the grader accept that %s', async (_, statements, top = '') => {
   const solution = running(statements, top);
   expect([await typeErrors(solution), await grade(solution)]).toEqual([[], undefined]);
+});
+
+test.each([
+  ['new (class extends Map {})()', 'get', 'Map'],
+  ['[1]', 'sort', 'Array'],
+])('an assignment to a method of %s is refused at its line', async (object, method, name) => {
+  const message = await grade(running(`\n(${object}).${method} = run;`));
+  expect(message).toMatch(new RegExp(`${method}., but .* freezes the methods of every ${name}.*\n.*own.ts:3:`));
 });
 
 test('a module that looks stateless may keep a counter on a function', async () => {

@@ -1,6 +1,8 @@
 /** `node:events` and `AbortController` for a solution. */
 import type HostEmitter from 'node:events';
 
+import { allowOverrides } from '#harness/workers/deep-freeze';
+
 // The package has the API of Node's module, and also runs in a browser.
 // eslint-disable-next-line @typescript-eslint/no-require-imports
 const library = require('events/events.js') as typeof HostEmitter;
@@ -20,7 +22,8 @@ export function makeEvents(): object {
   }
   for (const [name, value] of Object.entries(library.prototype))
     if (typeof value === 'function' && !(name in EventEmitter.prototype))
-      Object.defineProperty(EventEmitter.prototype, name, { value });
+      Object.defineProperty(EventEmitter.prototype, name, { value, configurable: true });
+  allowOverrides(EventEmitter.prototype);
   return Object.assign(EventEmitter, { EventEmitter, once: library.once });
 }
 
@@ -48,3 +51,4 @@ export class AbortController {
       listener?.({ type: 'abort', target: this.signal });
   }
 }
+allowOverrides(AbortController.prototype);

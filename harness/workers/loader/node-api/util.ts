@@ -9,13 +9,42 @@ import { depthOfBytes } from './depth-of-bytes';
 const PRINTED_BY_NODE = { customInspect: false };
 
 export function format(...values: unknown[]): string {
-  return formatWithOptions(PRINTED_BY_NODE, ...values.map(unwatched));
+  return formatWithOptions(PRINTED_BY_NODE, ...withPrintedObjects(values.map(unwatched)));
 }
 
 /** Like `format`, but it opens nested objects down to their bytes. */
 export function formatWithBytes(...values: unknown[]): string {
   const plain = values.map(unwatched);
-  return formatWithOptions({ ...PRINTED_BY_NODE, depth: depthOfBytes(plain) }, ...plain);
+  return formatWithOptions({ ...PRINTED_BY_NODE, depth: depthOfBytes(plain) }, ...withPrintedObjects(plain));
+}
+
+/**
+ * After `lockDown`, Node takes `Object.prototype` for that of a user's class. Then `%s` would print `[object Object]`,
+ * and `%o` would list its methods in each instance of a class. So we print the values of these two placeholders.
+ */
+function withPrintedObjects(values: readonly unknown[]): readonly unknown[] {
+  const [template, ...rest] = values;
+  if (typeof template !== 'string') return values;
+  let next = 0;
+  const changed = template.replace(/%[%sdifjoOc]/g, (placeholder) => {
+    if (placeholder === '%%') return placeholder;
+    const index = next++;
+    const text = printFor(placeholder, rest[index]);
+    if (text === undefined) return placeholder;
+    rest[index] = text;
+    return '%s';
+  });
+  return [changed, ...rest];
+}
+
+function printFor(placeholder: string, value: unknown): string | undefined {
+  if (typeof value !== 'object' || value === null) return undefined;
+  if (placeholder === '%s' && value.toString === Object.prototype.toString && !(Symbol.toPrimitive in value))
+    return inspect(value, { depth: 0 });
+  if (placeholder !== '%o') return undefined;
+  const text = formatWithOptions(PRINTED_BY_NODE, '%o', value);
+  // An older Node shows the text of an error only among its hidden fields.
+  return text.includes('[isPrototypeOf]') && !text.includes('[stack]') ? inspect(value, { depth: 4 }) : text;
 }
 
 /** Like `inspect`, but it opens nested objects down to their bytes, unless the options have a depth. */
