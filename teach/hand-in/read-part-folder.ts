@@ -80,7 +80,7 @@ class PartFolderReader {
       if (node.kind === 'folder') this.collectSources(node, name);
       else if (isSource(node.name) || node.kind === 'submodule') this.sources.set(node, name);
       else if (SCRIPT_ENDING.test(name) && node.kind === 'file') {
-        // The loader refuses JavaScript, but it needs the file to say so. Compiled output beside its source is left out.
+        // The loader refuses JavaScript, but it needs the file to say so. Compiled output is left out.
         const source = (path: string): string => folded(`${path.replace(/\.js$/, '')}.ts`);
         if (!names.has(source(node.name))) this.optional.set(source(name), { file: node, path: name });
       }
