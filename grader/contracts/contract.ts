@@ -15,6 +15,8 @@ export interface Clause {
   readonly courseRule?: CourseRule;
   /** Set it if each way to break the clause is this detail. A test that overlooks the detail ignores the clause. */
   readonly detail?: Detail;
+  /** Set it if correct calls break their clauses in the state that this mistake leaves. The checks end at it. */
+  readonly corrupts?: boolean;
 }
 
 /** The clause for one call. It names the rule only if the call `isAboutRule`, and not about another mistake. */
@@ -72,6 +74,8 @@ export interface Ending<Result> {
 export interface Call<Result = unknown> extends Ending<Result> {
   /** The value of `this`. */
   readonly self: unknown;
+  /** The innermost checked call that was on the stack when this one began. */
+  readonly caller: Call | undefined;
   /** The details that the running test overlooks. No clause may blame them. */
   readonly overlooked: Overlooked;
   /**

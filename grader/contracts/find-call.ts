@@ -6,7 +6,7 @@ import { assert } from '#kit/assert';
 
 import { CheckedSolution } from './checked-solution';
 
-/** Repeats a run with contracts, and finds the first call that breaks a clause. It runs in a worker. */
+/** Repeats a run with contracts, and finds the call that a failure shows for a clause. It runs in a worker. */
 export async function findCall(task: CallTask, beats: Record<number, number>): Promise<CallResult> {
   const { testId, folders, firstSeed: seed, variation, onlyPath, keepsOutput: keepEvents = false } = task;
   const course = courseOfTask(task);
@@ -18,7 +18,10 @@ export async function findCall(task: CallTask, beats: Record<number, number>): P
   // These are the options of the run that the debugger sees, because describing an event can call the solution.
   const options = { seed, variation, onlyPath, keepEvents, keptMax: FEW_EVENTS, onStart, beats };
   const endsAt = (text: string): boolean => text === task.clause;
-  const { brokenCall: call, clues } = await solution.run(test, { ...options, endsAt });
+  // Only the whole run shows in which case the clause breaks last.
+  const whole = await solution.run(test, options);
+  const isMarked = whole.clues.some((clue) => endsAt(clauseText(clue)));
+  const { brokenCall: call, clues } = isMarked ? whole : await solution.run(test, { ...options, endsAt });
   const [clause] = clues;
   const isFound = call !== undefined && clause?.kind === 'clause' && endsAt(clauseText(clause));
   return { kind: 'call', found: isFound ? { call, clause } : undefined };

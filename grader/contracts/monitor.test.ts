@@ -1,6 +1,8 @@
 /**
  * Goal: a contract sees calls and effects in any style of code, and changes nothing. Method: instrument small modules.
  */
+import { milestones } from '#harness/simulation/milestones';
+
 import type { Call, Effect } from './contract';
 import { type Hooks, HOOKS, instrument } from './instrument';
 import { CALLS_AFTER_MARK_MAX, Monitor } from './monitor';
@@ -106,6 +108,15 @@ describe('with several mistakes', () => {
     const { f, monitor } = load(TWO_MISTAKES, { g: alwaysBroken, h: alwaysBroken });
     f();
     expect([monitor.clues[0]!.place.function, blamed(monitor)]).toEqual(['h', ['g', 'h']]);
+  });
+
+  test('the mark shows the first break in the latest case', () => {
+    const { f, monitor } = load('function f() {}', { f: (call, n) => call.expect(CLAUSE, { n: [0, n] }) });
+    f(1);
+    milestones.subjects++;
+    f(2);
+    f(3);
+    expect(monitor.clues).toMatchObject([{ comparison: [{ yours: '2' }] }]);
   });
 
   test('the checks can end at a clause, which stays marked', () => {
