@@ -7,6 +7,11 @@ export function showPosition({ index, term }: { readonly index: number; readonly
   return `${index}@${term}`;
 }
 
+/** `no entries`, `the entry 3@2`, or `the entries 3@2, 4@2`. */
+export function nameEntries<Item>(entries: readonly Item[], show: (entries: readonly Item[]) => string): string {
+  return entries.length === 0 ? 'no entries' : `the ${entries.length === 1 ? 'entry' : 'entries'} ${show(entries)}`;
+}
+
 /** The name of an error: `EpochNotMatch`. An error of `adminRefused` has only a message. */
 export function errorName(error: RegionError): string {
   const [field] = Object.entries(error).find(([, value]) => typeof value === 'object') ?? [];

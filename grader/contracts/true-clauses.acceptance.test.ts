@@ -210,3 +210,56 @@ test('a wrong timeout of a leader that steps down is blamed on the function that
   const fixed: Replacement = ['lab2a/election.ts', 'state.electionTimeout =', "$& state.role === 'leader' ? 1 :"];
   expect(await clauseIn('lab2aa/lower-term', [fixed])).toMatch(/^`resetElectionTimer`/);
 });
+
+const RAISE =
+  'for (const e of ready.committedEntries) peer.applyState = { ...peer.applyState, appliedIndex: e.index };';
+
+test.each([
+  ['persistReady', 'lab2b/applied-with-index', 'lab2b/peer-storage.ts', 'hardState } = ready;', RAISE],
+  ['handleReadies', 'lab2b/applied-with-index', 'lab2b/handle-readies.ts', 'persistReady(peer, ready, batch);', RAISE],
+  [
+    'applySplit',
+    'lab3b/apply-split',
+    'lab3b/split.ts',
+    'peer.region = left;',
+    'peer.applyState = initialLog().applyState;',
+  ],
+  [
+    'advance',
+    'lab2ac',
+    'lab2a/ready.ts',
+    'Ready): void {',
+    'if (done.entries.length === 0) state.log.entries = state.log.entries.slice(-1);',
+  ],
+])('%s is named if it leaves a state in which later calls are not checked', async (name, id, file, after, added) => {
+  const clause = new RegExp(`^.${name}. (changed .peer.applyState|left too few or too many entries)`);
+  expect(await clauseIn(id, [[file, after, `$& ${added}`]])).toMatch(clause);
+});
+
+test.each([
+  ['becomeLeader', 'lab2ab/proposals', 'lab2a/election.ts', 'inflight: []', 'inflight: SHARED'],
+  ['handleAppendResponse', 'lab2ab/replication-rules', 'lab2a/replication.ts', 'inflight = []', 'inflight = SHARED'],
+  ['getLock', 'lab4a/locks', 'lab4a/mvcc.ts', 'decodeLock(lock)', 'Object.assign(SHARED, $&)'],
+])('%s is blamed for the object that it has shared', async (name, id, file, from, to) => {
+  const text = await clauseIn(id, [
+    [file, from, to],
+    [file, '\nexport ', '\nconst SHARED = [];$&'],
+  ]);
+  expect(text).toMatch(new RegExp(`^.${name}. [^|]* the same `));
+});
+
+test.each([
+  ['match, findConflictByTerm(state.log, index, logTerm).index', 'match, index', /next of 2: 1 to 4 . 5/],
+  [
+    'progress.inflight.push(',
+    'if (progress.probing && index < 4) progress.next += entries.length; $&',
+    /next of 2: \d /,
+  ],
+])('after a rejection, the rejected probe is never expected (`%s`)', async (from, to, expected) => {
+  expect(await clauseIn('lab2ab/commit-bounds', [['lab2a/replication.ts', from, to]])).toMatch(expected);
+});
+
+test('a resolve with several updates is blamed for a lock that it leaves', async () => {
+  const twice = 'await store.update(startVersion, [], async () => undefined); keys.pop(); $&';
+  expect(await clauseText(['lab4c/resolve-lock.ts', 'return store.update(', twice])).toMatch(/keys still locked/);
+});

@@ -2,6 +2,7 @@
 import type { Call, Clause, Contracts } from '#grader/contracts/contract';
 import * as notes from '#grader/contracts/exam-notes';
 import { showList } from '#grader/contracts/values';
+import { quantity } from '#kit/quantity';
 import type { RaftState } from '#kit/raft/state';
 import { type Message, MessageType } from '#kit/wire/raft';
 import type * as Election from '#labs/lab2a/election';
@@ -137,7 +138,7 @@ export const HEARTBEATS: Contracts<typeof Election> = {
         `This was tick ${sinceHeartbeat} of a heartbeat interval of ${heartbeatTicks}` +
         (checkQuorum
           ? `, and tick ${sinceCheck} of the ${electionTicks} between two quorum checks. ` +
-            `Of the ${members.length} members, these followers were active: ${showList(heard)}.`
+            `Of ${quantity(members.length, 'member')}, these followers were active: ${showList(heard)}.`
           : '. `checkQuorum` is off.'),
       changes: [
         ...(stepsDown ? ROLE_CHANGE : (['timer', 'heartbeat'] as const)),

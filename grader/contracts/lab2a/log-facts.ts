@@ -49,6 +49,18 @@ export function isConsistent(log: LogState): boolean {
   return lastPosition(log).index === log.snapshotIndex + log.entries.length;
 }
 
+const KEEPS_WINDOW: Clause = {
+  broken: 'left too few or too many entries in `log.entries`',
+  hint: 'Which index must the first of these entries have, and which functions may remove entries?',
+};
+
+/** Later calls with an inconsistent log are not checked, so the call that leaves one must be blamed. */
+export function expectConsistent(call: Call, log: LogState): void {
+  call.check(isConsistent(log), KEEPS_WINDOW, () => ({
+    'entries.length': [lastPosition(log).index - log.snapshotIndex, log.entries.length],
+  }));
+}
+
 /** Whether the indexes of `entries` are `previousIndex + 1`, `previousIndex + 2`, and so on. */
 export function continues(entries: readonly Entry[], previousIndex: number): boolean {
   return entries.every(({ index }, i) => index === previousIndex + 1 + i);

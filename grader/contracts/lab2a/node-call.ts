@@ -6,7 +6,8 @@ import { describeMessage, messageName } from '#kit/raft/message';
 import type { Progress, RaftState } from '#kit/raft/state';
 import { type Message, MessageType } from '#kit/wire/raft';
 
-import { type LogMarks, isConsistent, logMarks } from './log-facts';
+import { type LogMarks, expectConsistent, isConsistent, logMarks } from './log-facts';
+import { watchSharing } from './shared-progress';
 
 /** A copy of a node's state, without its entries and messages. */
 export type Before = ReturnType<typeof copyNode>;
@@ -109,6 +110,7 @@ export function onNode<Result>(call: Call<Result>, state: RaftState, rules: Rule
   const { got, changes, ensure, ensureError } = rules;
   const before = copyNode(state);
   call.given(() => `${describeNode(state.config.id, before)} ${got?.(before) ?? ''}`.trim());
+  watchSharing(call, state);
   call.onReturn((result) => {
     const sent = state.messages.slice(before.messageCount);
     ensure?.(before, sent, result);
@@ -139,6 +141,7 @@ function expectKept(call: Call, state: RaftState, before: Before, changes: reado
   if (before.role === 'candidate') keep('role', 'votes', before.votes, [...state.votes]);
   keep('members', 'members', before.members, state.members);
   keepLog(keep, before.log, logMarks(state.log));
+  expectConsistent(call, state.log);
   keep('persisted', 'persisted', before.persisted, state.persisted);
   keep('applied', 'pendingSnapshot', before.pendingSnapshot?.metadata?.index, state.pendingSnapshot?.metadata?.index);
   if (state.role !== 'leader') keep('timer', 'electionTimeout', before.electionTimeout, state.electionTimeout);
@@ -184,10 +187,10 @@ export function isLeading({ role, members, progress, config }: RaftState): boole
   return role === 'leader' && members.every((member) => member === config.id || progress.has(member));
 }
 
-/** Whether the members are in ascending order, and only they have records. An earlier mistake can break both. */
-export function hasValidMembers({ members, progress }: RaftState): boolean {
+/** Whether the members are in ascending order, and a leader has no other records. A mistake can break both. */
+export function hasValidMembers({ role, members, progress }: RaftState): boolean {
   const isAscending = members.every((member, i) => i === 0 || member > members[i - 1]!);
-  return isAscending && [...progress.keys()].every((id) => members.includes(id));
+  return isAscending && (role !== 'leader' || [...progress.keys()].every((id) => members.includes(id)));
 }
 
 export function isMajority(members: readonly number[], counts: (member: number) => boolean): boolean {

@@ -5,6 +5,7 @@ import type { RaftState, Role } from '#kit/raft/state';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 import { type Before, type Part, expectSent, isMajority, otherMembers } from './node-call';
+import { expectNothingShared } from './shared-progress';
 
 const RESTARTS_TIMER: Clause = {
   broken: 'did not restart the election timer',
@@ -39,7 +40,7 @@ const COUNTS_FROM_ZERO: Clause = {
   hint: 'When is the first quorum check of a new leader due?',
 };
 const HAS_RECORDS: Clause = {
-  broken: 'did not create exactly one separate `Progress` for each member',
+  broken: 'did not create exactly one `Progress` for each member',
   hint: 'Whose copies of an entry count toward a majority?',
 };
 const STARTS_PROGRESS: Clause = {
@@ -147,6 +148,7 @@ export function expectLeader(call: Call, state: RaftState, before: Before, term:
   expectForgotten(call, state);
   if (checkQuorum) call.expect(COUNTS_FROM_ZERO, { electionElapsed: [0, state.electionElapsed] });
   call.expect(HAS_RECORDS, { 'ids in progress': [ascending(state.members), ascending([...state.progress.keys()])] });
+  expectNothingShared(call, state);
   const last = before.log.lastIndex;
   for (const [member, { match, next, probing, inflight, active }] of state.progress)
     call.expect(STARTS_PROGRESS, {
@@ -155,8 +157,6 @@ export function expectLeader(call: Call, state: RaftState, before: Before, term:
       ...(member !== id && { probing: [true, probing], inflight: [[], inflight] }),
       ...(member !== id && checkQuorum && { active: [false, active] }),
     });
-  const arrays = new Set(otherMembers(state).map((member) => state.progress.get(member)?.inflight));
-  call.expect(HAS_RECORDS, { 'separate `inflight` arrays of followers': [otherMembers(state).length, arrays.size] });
 }
 
 /** Call it before the function runs. The result checks that the node has started an election since. */

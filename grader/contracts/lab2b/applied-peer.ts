@@ -1,6 +1,6 @@
 /** Follows the entries of one peer through a call of `applyCommitted`. */
 import type { Call, Clause, Effect, Values } from '#grader/contracts/contract';
-import { showPosition } from '#grader/contracts/show';
+import { nameEntries, showPosition } from '#grader/contracts/show';
 import { equalValues } from '#harness/checkers/difference';
 import { keyId } from '#kit/bytes';
 import type { WriteBatch, WriteOperation } from '#kit/engine';
@@ -252,8 +252,7 @@ export class AppliedPeer {
   /** The sentences about this peer, and about the entry that matters. */
   describe(step?: Step): string {
     const entries = this.steps.map(({ entry }) => entry);
-    const list = entries.length > 0 ? `the entries ${showPositions(entries)}` : 'no entries';
-    const got = `${showPeer(this.peer)}: it got ${list}.`;
+    const got = `${showPeer(this.peer)}: it got ${nameEntries(entries, showPositions)}.`;
     return step === undefined ? got : `${got} The entry in question is ${step.show()}.`;
   }
 

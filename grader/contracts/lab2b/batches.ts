@@ -48,6 +48,21 @@ export function watchBatch(call: Call, batch: readonly WriteOperation[]): () => 
   };
 }
 
+export const KEEPS_APPLY_STATE: Clause = {
+  broken: 'changed `peer.applyState`, which is the job of another function',
+  hint: 'The apply state says which entries have taken effect. Which function writes their effects, and when?',
+};
+
+/** Call it before the function runs. After such a change, `applyCommitted` promises nothing, and is not checked. */
+export function keepsApplyState(call: Call, peer: StorePeer): void {
+  const before = { ...peer.applyState };
+  call.onReturn(() =>
+    call.check(equalValues(before, peer.applyState), KEEPS_APPLY_STATE, () =>
+      stateValues(before, peer.applyState, before),
+    ),
+  );
+}
+
 /** The record that an operation changes; `undefined` if it changes the data. */
 export function recordIn({ cf, key }: WriteOperation): RecordKey | undefined {
   return cf === RAFT_COLUMN_FAMILY ? parseRecordKey(key) : undefined;

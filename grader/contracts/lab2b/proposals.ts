@@ -35,10 +35,33 @@ const REMOVES_DECIDED: Clause = {
   broken: 'kept a proposal in `peer.proposals`, although the proposal was already answered',
   hint: 'Which proposals does this call decide? Do you remove each of them, even from the middle of `peer.proposals`?',
 };
-const KEEPS_WAITING: Clause = {
+export const KEEPS_WAITING: Clause = {
   broken: 'dropped a proposal that is still waiting for its answer',
   hint: 'Which proposals can still take effect? Remember that new ones can arrive while you wait for the disk.',
 };
+
+const HAS_OWN_LIST: Clause = {
+  broken: 'gave two peers the same array as `peer.proposals`',
+  hint: 'If one peer adds a proposal to this array, what does the other peer find in it?',
+  corrupts: true,
+};
+
+/** For each list of proposals, the first call that has given it to a peer, and all peers that have got it. */
+const lists = new WeakMap<readonly Proposal[], { readonly creator: Call; readonly peers: Set<StorePeer> }>();
+
+/** Call it before the function runs. Peers may share a list as long as it stays empty. */
+export function watchOwnList(call: Call, peer: StorePeer): void {
+  const old = peer.proposals;
+  call.onReturn(() => {
+    const list = peer.proposals;
+    if (list !== old && !lists.has(list)) lists.set(list, { creator: call, peers: new Set() });
+    const known = lists.get(list);
+    known?.peers.add(peer);
+    if (known === undefined || list.length === 0) return;
+    const owners = [...known.peers].filter(({ proposals }) => proposals === list);
+    known.creator.expect(HAS_OWN_LIST, { 'peers with this array': [1, owners.length] });
+  });
+}
 
 /** @param earlier the outcome of an earlier answer to the same proposal */
 type AnswerListener = (proposal: Proposal, answer: Answer, earlier: string | undefined) => void;
@@ -56,6 +79,7 @@ export class WatchedProposals {
     private readonly peer: StorePeer,
   ) {
     this.watchNew();
+    watchOwnList(call, peer);
   }
 
   onAnswer(listen: AnswerListener): void {

@@ -56,7 +56,11 @@ export const SENDS_IN_TIME: Clause = {
 };
 export const APPLIES_COMMITTED: Clause = {
   broken: 'applied a list of entries that differs from the committed entries of the ready',
-  hint: 'Which field of a ready has the entries to apply? Does every round apply them for all peers, in one call?',
+  hint: 'Which field of a ready has the entries to apply? Does every round apply each of them exactly once?',
+};
+export const APPLIES_TOGETHER: Clause = {
+  broken: 'did not pass the committed entries of all peers to one call of `applyCommitted`',
+  hint: 'Each call makes its own disk write. How many writes may a round use to apply the entries of all its peers?',
 };
 export const APPLIES_WHEN_STORED: Clause = {
   broken: 'applied an entry before that entry was in the log on disk',

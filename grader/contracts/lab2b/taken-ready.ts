@@ -1,6 +1,6 @@
 /** Follows the work of one ready through a call of `handleReadies`. */
 import { type Call, type Clause, type Effect, type Values, underCourseRule } from '#grader/contracts/contract';
-import { showPosition } from '#grader/contracts/show';
+import { nameEntries, showPosition } from '#grader/contracts/show';
 import { equalValues, printBoth } from '#harness/checkers/difference';
 import { describeHardState, describeInput } from '#harness/trace/describe-ready';
 import { keyId } from '#kit/bytes';
@@ -14,6 +14,7 @@ import type { Proposal, StorePeer } from '#kit/store/store-peer';
 import type { Entry, Message } from '#kit/wire/raft';
 
 import {
+  KEEPS_APPLY_STATE,
   type Key,
   recordIn,
   showOperations,
@@ -50,6 +51,8 @@ export class TakenReady {
   readonly atAdvance: (() => void)[] = [];
   /** The operations that `installSnapshot` and `persistReady` have added to a batch. */
   private readonly added = new Set<WriteOperation>();
+  /** The applied index when the ready was taken, or when a function that may change it last returned. */
+  private appliedIndex: number;
   private sent = 0;
   private advanced = 0;
 
@@ -62,6 +65,7 @@ export class TakenReady {
     const { hardState, messages } = original;
     const ready = (this.ready = { ...original, hardState: hardState && { ...hardState }, messages: [...messages] });
     this.before = peer.raftState;
+    this.appliedIndex = peer.applyState.appliedIndex;
     const { term, vote } = ready.hardState ?? this.before.hardState;
     const isSame = term === this.before.hardState.term && vote === this.before.hardState.vote;
     this.stored = isSame && ready.entries.length === 0 && !ready.snapshot ? 'durable' : 'not written';
@@ -83,6 +87,7 @@ export class TakenReady {
     this.installing = 'still running';
     effect.onReturn(() => {
       this.installing = 'done';
+      this.appliedIndex = this.peer.applyState.appliedIndex;
       this.onAdded(batch.slice(length));
     });
   }
@@ -157,17 +162,28 @@ export class TakenReady {
     this.check(equalValues(expected, message), clauses.SENDS_ALL, values, effect);
   }
 
-  /** A function of `apply.ts` begins to apply `entries`. */
-  onApply(applying: Call, entries: readonly Entry[]): void {
+  /** A function of `apply.ts` begins to apply `entries`. If they are the wrong ones, `clause` is broken. */
+  onApply(applying: Call, entries: readonly Entry[], clause: Clause): void {
     if (entries.length > 0) this.checkInstalled();
     const { committedEntries } = this.ready;
     const expected = this.applying === 'done' && this.hasApplied ? [] : committedEntries;
     const isRight = entries.length === expected.length && entries.every(({ index }, i) => index === expected[i]!.index);
-    const values = (): Values => ({ 'entries to apply': [showPositions(expected), showPositions(entries)] });
-    this.check(isRight, clauses.APPLIES_COMMITTED, values);
+    const values = (): Values => ({ 'entries in this call': [showPositions(expected), showPositions(entries)] });
+    this.check(isRight, clause, values);
     if (entries.length === 0) return;
+    this.checkAppliedIndex(entries[0]!.index - 1);
     this.applying = 'still running';
-    applying.onReturn(() => (this.applying = 'done'));
+    applying.onReturn(() => {
+      this.applying = 'done';
+      this.appliedIndex = this.peer.applyState.appliedIndex;
+    });
+  }
+
+  /** A wrong index is the mistake of `handleReadies`, unless another function has left it. */
+  private checkAppliedIndex(expected: number): void {
+    const yours = this.peer.applyState.appliedIndex;
+    const values = (): Values => ({ appliedIndex: [expected, yours] });
+    this.check(yours === expected || yours === this.appliedIndex, KEEPS_APPLY_STATE, values);
   }
 
   private get hasApplied(): boolean {
@@ -209,6 +225,8 @@ export class TakenReady {
       'messages sent so far': [messages.length, sent],
     }));
     this.check(advanced > 0, clauses.ADVANCES_IN_TIME, () => ({ 'calls so far': [1, advanced] }));
+    const last = this.ready.committedEntries.at(-1);
+    if (last === undefined || this.applying === 'done') this.checkAppliedIndex(last?.index ?? this.appliedIndex);
     if (hardState === undefined || equalValues(hardState, this.before.hardState) || this.isReplacedBySplit(disk))
       return;
     const stored = storedRaftState(disk, this.peer.regionId).hardState;
@@ -235,10 +253,11 @@ export class TakenReady {
 function showReady({ snapshot, entries, hardState, messages, committedEntries }: Ready): string {
   const parts = [
     snapshot?.metadata && `the snapshot ${showPosition(snapshot.metadata)}`,
-    entries.length > 0 && `the entries ${showPositions(entries)}`,
+    entries.length > 0 && nameEntries(entries, showPositions),
     hardState && `a hard state (${describeHardState(hardState)})`,
     messages.length > 0 && quantity(messages.length, 'message'),
-    committedEntries.length > 0 && `the committed entries ${showPositions(committedEntries)}`,
+    committedEntries.length > 0 &&
+      `the committed ${committedEntries.length === 1 ? 'entry' : 'entries'} ${showPositions(committedEntries)}`,
   ];
   return parts.filter(Boolean).join('; ') || 'nothing';
 }

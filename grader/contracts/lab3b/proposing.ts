@@ -1,5 +1,7 @@
 /** The clauses that are common to the three functions that get an admin command on a leader. */
 import type { Call, Clause, Effect } from '#grader/contracts/contract';
+import { keepsApplyState } from '#grader/contracts/lab2b/batches';
+import { KEEPS_WAITING } from '#grader/contracts/lab2b/proposals';
 import { roleOf } from '#grader/contracts/lab2b/propose';
 import { errorName, showNotLeader, showPosition } from '#grader/contracts/show';
 import { showList } from '#grader/contracts/values';
@@ -20,6 +22,10 @@ import { regionFields, showPeer, sideBySide } from './fields';
 const PROPOSES_NOTHING: Clause = {
   broken: 'proposed a command that must not enter the log',
   hint: 'Which commands does this function answer itself, at once? Can your code still reach a proposal for them?',
+};
+const LEAVES_NO_PROPOSAL: Clause = {
+  broken: 'left a command in `peer.proposals`, although it had already answered that command',
+  hint: 'This command has no entry. What will lab2b do with its callback when another entry gets that index?',
 };
 const PROPOSES_COMMAND: Clause = {
   broken: "did not give Raft the encoded command as the entry's data",
@@ -95,6 +101,7 @@ export class Proposing {
     });
     const fieldsBefore = regionFields(peer.region);
     call.onReturn(() => call.expect(CHANGES_NOTHING, sideBySide(fieldsBefore, regionFields(peer.region))));
+    keepsApplyState(call, peer);
   }
 
   /** Says what the call got. The text is built only if a clause is broken. */
@@ -150,7 +157,10 @@ export class Proposing {
     } as const;
     call.check(answers[0] === answer, clause, () => values);
     call.check(answers.length === 1, ANSWERS_ONCE, () => values);
-    call.expect(PROPOSES_NOTHING, { ...values, proposals: [this.waiting, peer.proposals.map(showPosition)] });
+    call.expect(PROPOSES_NOTHING, values);
+    call.expect(peer.proposals.length > this.waiting.length ? LEAVES_NO_PROPOSAL : KEEPS_WAITING, {
+      proposals: [this.waiting, peer.proposals.map(showPosition)],
+    });
     const notLeader = response?.header?.error?.notLeader;
     call.expect(FILLS_ANSWER, {
       currentTerm: [this.term, response?.header?.currentTerm],

@@ -73,8 +73,8 @@ export interface RequestContract<Response> {
   readonly maySkipStore: boolean;
   /** Only the page of lab4c requires this. */
   readonly closesIterators: boolean;
-  /** Whether the request may write several batches. If it does, it has no single moment, so it is not judged. */
-  readonly mayWriteInParts?: boolean;
+  /** Set it if the request may write several batches. It then has no single moment, so this replaces `judge`. */
+  readonly judgeParts?: (written: WriteBatch, snapshots: readonly PeekedReader[]) => Breach | undefined;
   /** Finds a clause that is broken if the request took effect at the moment of `outcome.data`. */
   judge(outcome: Outcome<Response>): Breach | undefined;
 }
@@ -173,7 +173,7 @@ function findUnlatched(
 }
 
 function findMisuse(
-  { given, maySkipStore, mayWriteInParts }: RequestContract<never>,
+  { given, maySkipStore, judgeParts }: RequestContract<never>,
   accesses: readonly Access[],
 ): Breach | undefined {
   const breach = (clause: Clause, values: Breach['values'], access?: Access): Breach => ({
@@ -188,20 +188,24 @@ function findMisuse(
   if (last === undefined) return maySkipStore ? undefined : breach(USES_STORE, { snapshots: ['at least 1', 0] });
   if (pending !== undefined) return breach(AWAITS_STORE, { update: ['done', 'in flight'] }, pending);
   if (last.ending === 'failed') return breach(PASSES_ERRORS, { ending: ['throws', 'returns'] }, last);
-  return written.length > 1 && !mayWriteInParts
+  return written.length > 1 && !judgeParts
     ? breach(ONE_BATCH, { batches: [1, written.length] }, written[1])
     : undefined;
 }
 
 /** A request that writes must be right for the snapshot of that update. Another one may choose among its snapshots. */
 function findWrongOutcome<Response>(
-  { judge, mayWriteInParts }: RequestContract<Response>,
+  { judge, judgeParts }: RequestContract<Response>,
   accesses: readonly Access[],
   response: Response,
 ): Breach | undefined {
   const snapshots = accesses.flatMap(({ reads, ending }) => (ending === 'passed on' && reads?.data) || []);
   if (snapshots.length < accesses.length) return undefined;
-  if (mayWriteInParts && accesses.filter(({ effect }) => effect.method === 'update').length > 1) return undefined;
+  if (judgeParts && accesses.filter(({ effect }) => effect.method === 'update').length > 1)
+    return judgeParts(
+      accesses.flatMap(({ batch }) => batch),
+      snapshots,
+    );
   const writer = accesses.findIndex(({ batch }) => batch.length > 0);
   const batch = accesses[writer]?.batch ?? [];
   const breaches = snapshots.map((data) => judge({ response, batch, data, snapshots }));
