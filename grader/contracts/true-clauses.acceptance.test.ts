@@ -249,11 +249,15 @@ test.each([
 });
 
 test.each([
-  ['match, findConflictByTerm(state.log, index, logTerm).index', 'match, index', /next of 2: 1 to 4 . 5/],
   [
-    'progress.inflight.push(',
-    'if (progress.probing && index < 4) progress.next += entries.length; $&',
-    /next of 2: \d /,
+    'progress.match, findConflictByTerm(state.log, index, logTerm).index',
+    'progress.match, index',
+    /next of 2: 1 to 4 . 5/,
+  ],
+  [
+    'if (!progress.probing) progress.next +=',
+    'if (!progress.probing || index < lastIndex(state.log) - 1) progress.next +=',
+    /follower's `next`.*rejected/,
   ],
 ])('after a rejection, the rejected probe is never expected (`%s`)', async (from, to, expected) => {
   expect(await clauseIn('lab2ab/commit-bounds', [['lab2a/replication.ts', from, to]])).toMatch(expected);
