@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { type Course, EDITION } from '#grader/catalogue/course';
@@ -231,7 +231,9 @@ function write(file: string, content: string | Uint8Array): void {
 }
 
 /** Packs a folder with npm. Returns the archive, which is written into that folder. */
-function packFolder(folder: string): string {
+export function packFolder(folder: string): string {
+  // The archive records the modes, so its hash would depend on the user's umask.
+  for (const path of treeFiles(folder, '.', { isSkipped: () => false })) chmodSync(join(folder, path), 0o644);
   runNpm(folder, ['pack', '--ignore-scripts']);
   return join(
     folder,

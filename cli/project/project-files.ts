@@ -16,6 +16,7 @@ import { isOfUnusedPart } from './saved-base';
 export const COPIED: Readonly<Record<string, string>> = {
   'README.md': 'cli/project/template/README.md',
   '.gitignore': 'cli/project/template/gitignore',
+  '.typekv/.gitignore': 'cli/project/template/gitignore-own-folder',
   '.ignore': 'cli/project/template/ignore',
   // Prettier looks for this name last, so a configuration of the student's own takes precedence.
   '.prettierrc.toml': 'cli/project/template/prettierrc.toml',

@@ -1,0 +1,39 @@
+/** Goal: the settings of a student's machine do not change what is committed. Method: ask the real git and npm. */
+import { execFileSync } from 'node:child_process';
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+
+import { packFolder } from '#cli/pack/pack-edition';
+
+import { projectFiles } from './project-files';
+
+const home = mkdtempSync(join(tmpdir(), 'typekv-clones-'));
+afterAll(() => rmSync(home, { recursive: true }));
+
+function write(path: string, text: string, mode = 0o644): void {
+  mkdirSync(dirname(join(home, path)), { recursive: true });
+  writeFileSync(join(home, path), text);
+  chmodSync(join(home, path), mode);
+}
+
+test("an outer .gitignore drops no file of a project, and still hides the student's private files", async () => {
+  const secrets = ['.env', '.vscode/sftp.json', 'key.json'];
+  const made = ['.typekv/typekv-1.tgz', '.typekv/given-files.json', 'package-lock.json'];
+  for (const [path, text] of await projectFiles('kv', 'file:.typekv/typekv-1.tgz')) write(`outer/kv/${path}`, text);
+  for (const path of [...made, ...secrets]) write(`outer/kv/${path}`, '');
+  write('outer/.gitignore', '.* .typekv/ *.tgz *.json *.js *.yml *.yaml *.md log*'.replaceAll(' ', '\n'));
+  const git = (...words: string[]): string =>
+    execFileSync('git', words, { cwd: join(home, 'outer/kv'), encoding: 'utf8' });
+  git('init', '--quiet', '..');
+  expect(git('ls-files', '--others', '--ignored', '--exclude-standard').trim().split('\n')).toEqual(secrets);
+});
+
+test('the archive does not depend on the modes of its files', () => {
+  const [usual, strict] = [0o644, 0o600].map((mode) => {
+    write(`${mode}/package.json`, '{ "name": "typekv", "version": "1.0.0" }', mode);
+    write(`${mode}/.vscode/tasks.json`, '{}', mode);
+    return readFileSync(packFolder(join(home, String(mode))), 'hex');
+  });
+  expect(strict).toBe(usual);
+});
