@@ -17,18 +17,45 @@ export function packageManagerOf(project: string, environment = process.env): Pa
   return environment['npm_config_user_agent']?.startsWith('pnpm/') === true ? 'pnpm' : 'npm';
 }
 
-/** The install commands. They prefer the cache, which already has most packages because TypeKV needs them, too. */
+/**
+ * The install commands. They overrule settings such as `NODE_ENV=production` and `omit=optional`, because Jest is a
+ * development package, and the compiler's binary is an optional one.
+ */
 const INSTALL: Readonly<Record<PackageManager, readonly string[]>> = {
-  npm: ['install', '--prefer-offline', '--no-audit', '--no-fund'],
+  npm: ['install', '--include=dev', '--include=optional', '--no-audit', '--no-fund'],
   // Without `--no-frozen-lockfile`, pnpm would refuse to update its lock file in CI.
-  pnpm: ['install', '--prefer-offline', '--no-frozen-lockfile'],
+  pnpm: ['install', '--prod=false', '--optional', '--no-frozen-lockfile'],
 };
+
+/** The options that refresh the cache. A user's setting `prefer-offline` would win over `--prefer-online`. */
+const REFRESH: Readonly<Record<PackageManager, readonly string[]>> = {
+  npm: ['--prefer-offline=false', '--prefer-online'],
+  pnpm: ['--prefer-offline=false'],
+};
+
+const NO_NETWORK = /\b(?:ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ENETUNREACH|ETIMEDOUT|ENOTCACHED)\b/;
 
 /** @throws UsageError if the installation fails */
 export function installPackages(project: string, manager = packageManagerOf(project)): void {
   printError(`Installing packages with ${manager} …`);
   showInTerminal(`Waiting for ${manager}`);
-  run(manager, project, INSTALL[manager]);
+  runInstall(manager, project);
+}
+
+/**
+ * The first attempt prefers the cache, which is fast and needs no network. But it never refreshes a cached list of
+ * versions. An old list causes several different errors, so any failure gets a second attempt if there is a network.
+ *
+ * @throws UsageError if the installation fails
+ */
+export function runInstall(manager: PackageManager, folder: string, options: readonly string[] = []): void {
+  const words = [...INSTALL[manager], ...options];
+  try {
+    run(manager, folder, [...words, '--prefer-offline']);
+  } catch (error) {
+    if (!(error instanceof UsageError) || NO_NETWORK.test(error.message)) throw error;
+    run(manager, folder, [...words, ...REFRESH[manager]]);
+  }
 }
 
 /**
