@@ -6,6 +6,7 @@
 const path = require('path');
 
 const ROOT = path.dirname(__dirname);
+const IS_INSTALLED = ROOT.split(path.sep).includes('node_modules');
 
 /** An uncaught error would give the exit code 1, which means that points were lost. */
 const INTERNAL_ERROR = 3;
@@ -26,8 +27,11 @@ function checkNode() {
 
 /** @param {string[]} words */
 function start(words) {
-  const { checkPackages, describeInstallationError } = require('#harness/typescript/installation');
+  const { checkBuild, checkPackages, describeInstallationError } = require('#harness/typescript/installation');
   try {
+    if (IS_INSTALLED) checkBuild(ROOT);
+    // `update` installs the right TypeKV itself.
+    if (words[0] !== 'update') require('#harness/typescript/pending-install').warnAboutPendingInstall(ROOT);
     // People wait for `kv`, so it runs as one compiled file.
     const kv = words[0] === 'kv' ? compiledKv() : undefined;
     if (kv !== undefined) {
@@ -48,8 +52,7 @@ function start(words) {
 
 /** The npm package has this file. A checkout makes it at first use, if its development tools work. */
 function compiledKv() {
-  if (ROOT.split(path.sep).includes('node_modules'))
-    return require('node:fs').readFileSync(`${ROOT}/dist/kv.js`, 'utf8');
+  if (IS_INSTALLED) return require('node:fs').readFileSync(`${ROOT}/dist/kv.js`, 'utf8');
   try {
     return require('#harness/typescript/bundled-program').bundleProgram(ROOT, 'operations/kv/main.ts').code;
   } catch {

@@ -6,6 +6,26 @@ const path = require('node:path');
 
 const SYSTEM = `${process.platform}-${process.arch}`;
 
+/** The file in `dist/` that names the version from which that folder was built. */
+const BUILT_VERSION = 'version.txt';
+
+/**
+ * With `ignore-scripts`, `npm pack` builds nothing. The package then has no `dist/`, or that of an earlier version.
+ *
+ * @param {string} root the folder of an installed TypeKV
+ * @throws an error with the name `NotBuilt`
+ */
+function checkBuild(root) {
+  /** @type {{ version: string }} */
+  const { version } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
+  const file = path.join(root, 'dist', BUILT_VERSION);
+  if (existsSync(file) && readFileSync(file, 'utf8') === version) return;
+  const message =
+    "This TypeKV package is incomplete: its folder dist/ is missing or outdated, probably because of npm's setting " +
+    'ignore-scripts. In a checkout of TypeKV, run npm pack --ignore-scripts=false, and install the new file.';
+  throw Object.assign(new Error(message), { name: 'NotBuilt' });
+}
+
 /**
  * Checks that a package has its dependencies, and that they have theirs. Many are loaded only by workers and stores,
  * where a missing one would look like a crash.
@@ -72,17 +92,37 @@ const BINARY_ERRORS = {
  */
 function describeInstallationError(error) {
   if (!(error instanceof Error)) return undefined;
-  if (error.name === 'NoCompilerFolder') return error.message;
+  if (error.name === 'NoCompilerFolder' || error.name === 'NotBuilt') return error.message;
   if (error.message.startsWith('No native build was found for platform=win32 arch=arm64'))
     return 'This command needs LevelDB, which has no binary for Windows on Arm: use WSL, or the x64 build of Node.';
   const [name] = Object.entries(BINARY_ERRORS).find(([, pattern]) => pattern.test(error.message)) ?? [];
   /** @type {NodeJS.ErrnoException} */
   const { code, message } = name === undefined ? error : missingBinary(name);
   if (code !== 'MODULE_NOT_FOUND') return undefined;
-  return (
-    `The installed packages are incomplete or for another system (${message.split('\n', 1)[0]}): ` +
-    'delete the folder node_modules, and run npm install.'
-  );
+  const [cause] = message.split('\n', 1);
+  return `The installed packages are incomplete or for another system (${cause}): ${howToReinstall(__dirname)}.`;
 }
 
-module.exports = { checkPackages, describeInstallationError, findPackage, missingBinary };
+/**
+ * The options overrule settings such as `omit=optional`, which would leave out the same packages again.
+ * @param {string} folder a folder of the running TypeKV
+ */
+function howToReinstall(folder) {
+  // `npx ./typekv.tgz` installs TypeKV in npm's cache.
+  const [cached] = /^.*[\\/]_npx[\\/][\da-f]+(?=[\\/]node_modules)/.exec(folder) ?? [];
+  if (cached !== undefined)
+    return `delete the folder ${cached}, and run your command again, with npx --include=optional instead of npx`;
+  const isPnpm = folder.split(path.sep).includes('.pnpm');
+  const install = isPnpm ? 'pnpm install --optional' : 'npm install --include=dev --include=optional';
+  return `delete the folder node_modules, and run ${install}`;
+}
+
+module.exports = {
+  BUILT_VERSION,
+  checkBuild,
+  checkPackages,
+  describeInstallationError,
+  findPackage,
+  howToReinstall,
+  missingBinary,
+};

@@ -7,7 +7,11 @@
 const { existsSync, realpathSync } = require('node:fs');
 const { dirname, join, sep } = require('node:path');
 
+const { warnAboutPendingInstall } = require('./pending-install.js');
+
 const ROOT = join(__dirname, '..', '..');
+
+warnAboutPendingInstall(ROOT);
 
 /**
  * A glob for jest's default `rootDir`, the nearest folder with a `package.json`. Each name of the path becomes `*`,

@@ -13,6 +13,8 @@ import { GUIDED_STUBS } from '#grader/catalogue/course-part';
 import { thisEdition } from '#grader/edition';
 import { htmlBundle } from '#grader/output/html-bundle';
 import { PROJECT_ROOT } from '#grader/root';
+import { VERSION } from '#grader/version';
+import { BUILT_VERSION } from '#harness/typescript/installation';
 import { CLASS_PAGE_SCRIPT } from '#teach/class/overview/client-script';
 import { buildSite } from '#tools/site/build-site';
 import { withCachedGenerators } from '#tools/site/cache/generators';
@@ -29,8 +31,9 @@ import { cachedBuild } from './cached-build';
  *
  * @param dist the folder, as an absolute path. Its files are replaced.
  */
-export function buildDist(dist: string): Promise<void> {
-  return cachedBuild({ name: 'dist', root: PROJECT_ROOT, output: dist }, () => buildForStudents(dist));
+export async function buildDist(dist: string): Promise<void> {
+  await cachedBuild({ name: 'dist', root: PROJECT_ROOT, output: dist }, () => buildForStudents(dist));
+  writeFileSync(join(dist, BUILT_VERSION), VERSION);
 }
 
 async function buildForStudents(dist: string): Promise<void> {

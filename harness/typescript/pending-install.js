@@ -1,0 +1,48 @@
+'use strict';
+/** Notices that a project names another TypeKV than the installed one, as after a pull of a teammate's update. */
+const { readFileSync, realpathSync } = require('node:fs');
+const { join } = require('node:path');
+
+/** The archive in a project. Its name has a hash of its content, so it also tells the editions of a version apart. */
+const ARCHIVE = /(?<=file:(?:\.\/)?\.typekv[\\/]+)typekv-[\w.-]+\.tgz/;
+
+/** The end of the folder in which npm or pnpm installs TypeKV. */
+const PLACE = /[\\/]node_modules[\\/](\.pnpm[\\/][^\\/]+[\\/]node_modules[\\/])?typekv$/;
+
+/** The files in `node_modules` in which the package managers record what they have installed. */
+const RECORDS = { npm: '.package-lock.json', pnpm: '.pnpm/lock.yaml' };
+
+/**
+ * Every command calls this function, so it reads only two files.
+ *
+ * @param {string} root the folder of a TypeKV
+ * @returns {{ project: string, archive: string, manager: string } | undefined} the project in which this TypeKV is
+ *   installed, and the archive that it names instead. `undefined` if they agree, or if that is unknown.
+ */
+function pendingInstall(root) {
+  const place = PLACE.exec(root);
+  if (place === null) return undefined;
+  const manager = place[1] === undefined ? 'npm' : 'pnpm';
+  try {
+    const project = realpathSync.native(root.slice(0, place.index + 1));
+    // The decoder drops a byte-order mark.
+    /** @type {{ dependencies?: { typekv?: string } }} */
+    const { dependencies } = JSON.parse(new TextDecoder().decode(readFileSync(join(project, 'package.json'))));
+    const [archive] = ARCHIVE.exec(dependencies?.typekv ?? '') ?? [];
+    if (archive === undefined) return undefined;
+    const record = readFileSync(join(project, 'node_modules', RECORDS[manager]), 'utf8');
+    return ARCHIVE.test(record) && !record.includes(archive) ? { project, archive, manager } : undefined;
+  } catch {
+    // A command that needs a missing or damaged file reports it.
+    return undefined;
+  }
+}
+
+/** @param {string} root the folder of the running TypeKV */
+function warnAboutPendingInstall(root) {
+  const pending = pendingInstall(root);
+  if (pending === undefined) return;
+  console.error(`Warning: package.json names another TypeKV than the installed one. Run ${pending.manager} install.`);
+}
+
+module.exports = { pendingInstall, warnAboutPendingInstall };
