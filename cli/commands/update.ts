@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, realpathSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 
@@ -9,7 +9,7 @@ import { structuredPatch } from 'diff';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
-import { installPackages, packageManagerOf, runNpm } from '#cli/package-manager';
+import { installPackages, packageManagerOf, runInstall } from '#cli/package-manager';
 import { printOwnLabs } from '#cli/parts/print-own-labs';
 import { print, printError, printUnwrapped } from '#cli/print';
 import { contentsOf, contentsOfProject, describeLosses, saveContents } from '#cli/project/edition-contents';
@@ -19,12 +19,27 @@ import type { Conflict } from '#cli/project/merge/merge-result';
 import { addOwnPackage, withOwnPackage } from '#cli/project/own-package';
 import { bytesToSave, readOwnText } from '#cli/project/own-text';
 import { projectFiles, withoutSecondContainer } from '#cli/project/project-files';
-import { OWN_FOLDER, readBase, saveBase, stubsOfLostLabs, withoutDeclined } from '#cli/project/saved-base';
-import { type UnmergedFile, noSuchFile, placesIn, summary } from '#cli/project/update-messages';
+import {
+  OWN_FOLDER,
+  readBase,
+  readJsonOfProject,
+  saveBase,
+  stubsOfLostLabs,
+  withoutDeclined,
+} from '#cli/project/saved-base';
+import {
+  RESTART_WATCH,
+  type UnmergedFile,
+  noSuchFile,
+  placesIn,
+  stepsAfterUpdate,
+  summary,
+} from '#cli/project/update-messages';
 import { hideProgress, showInTerminal } from '#cli/progress/progress';
 import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
+import { pendingInstall } from '#harness/typescript/pending-install';
 import { makeFolder } from '#kit/engines/make-folder';
 import { copyFiles, discardFiles, makeTemporaryFolder, overwriteFile, rewriteFile } from '#server/system/files';
 import { listNames } from '#server/system/list-files';
@@ -43,18 +58,50 @@ export function define(command: Command): Action {
       'write only the contract into the comments of the stubs (default, unless your instructor chose otherwise)',
     )
     .option('--no-install', 'do not install the packages; run npm install later');
-  return (file: string | undefined, flags: UpdateFlags) => (file === undefined ? update(flags) : updateTo(file, flags));
+  return chooseUpdate;
 }
 
 export const optionRules: OptionRules<UpdateFlags> = always('guided', 'install');
+
+async function chooseUpdate(file: string | undefined, flags: UpdateFlags): Promise<ExitCode> {
+  // Refuse a damaged project before anything is installed.
+  readBase('.');
+  readJsonOfProject('.', 'package.json');
+  if (file !== undefined) return updateTo(file, flags);
+  const pending = pendingInstall(PROJECT_ROOT);
+  return pending?.project === realpathSync.native('.') ? catchUp(pending.archive, flags) : update(flags);
+}
+
+/** Installs the TypeKV that the project names, and lets it continue. The running one would undo a teammate's update. */
+function catchUp(archive: string, flags: UpdateFlags): ExitCode {
+  const project = resolve('.');
+  const install = `${packageManagerOf(project)} install`;
+  const problem = `package.json names ${OWN_FOLDER}/${archive}`;
+  if (!existsSync(join(OWN_FOLDER, archive)))
+    throw new UsageError(
+      `${problem}, which is missing. Nothing was changed. ` +
+        'Ask the teammate who updated the project to commit that file, or run update with the file of the new edition.',
+    );
+  if (!flags.install)
+    throw new UsageError(`${problem}, which is not installed. Nothing was changed. Run ${install} first.`);
+  installPackages(project);
+  if (isInstallPending(project))
+    throw new UsageError(`${problem}, which is still not installed. Delete node_modules, and run ${install}.`);
+  print(RESTART_WATCH);
+  return runUpdateOf(project, flags);
+}
+
+function isInstallPending(project: string): boolean {
+  const installed = join(project, 'node_modules', 'typekv');
+  return existsSync(installed) && pendingInstall(realpathSync(installed)) !== undefined;
+}
 
 /**
  * Runs the `update` command of a newer TypeKV, because only that version knows its own files. The newer version is
  * installed in a temporary folder first. So a damaged archive changes nothing, and only the project's own package
  * manager touches the project's packages.
  */
-function updateTo(file: string, { guided, install }: UpdateFlags): ExitCode {
-  readBase(resolve('.'));
+function updateTo(file: string, flags: UpdateFlags): ExitCode {
   if (!existsSync(file)) throw new UsageError(noSuchFile(file, existsSync(join('..', basename(file)))));
   const folder = makeTemporaryFolder('typekv-update-');
   try {
@@ -64,16 +111,21 @@ function updateTo(file: string, { guided, install }: UpdateFlags): ExitCode {
       JSON.stringify({ private: true, dependencies: { typekv: 'file:typekv.tgz' } }),
     );
     printError(`Unpacking ${file} …`);
-    runNpm(folder, ['install', '--prefer-offline', '--no-audit', '--no-fund', '--ignore-scripts']);
-    const words = [join(folder, 'node_modules', 'typekv', 'typekv'), 'update'];
-    if (guided !== undefined) words.push(guided ? '--guided' : '--no-guided');
-    if (!install) words.push('--no-install');
-    hideProgress();
-    return (spawnSync(process.execPath, words, { stdio: 'inherit' }).status ?? EXIT.internalError) as ExitCode;
+    runInstall('npm', folder, ['--ignore-scripts']);
+    return runUpdateOf(folder, flags);
   } finally {
     showInTerminal('Removing the unpacked files');
     discardFiles(folder);
   }
+}
+
+/** Runs the `update` command of the TypeKV that is installed in `folder`. */
+function runUpdateOf(folder: string, { guided, install }: UpdateFlags): ExitCode {
+  const words = [join(folder, 'node_modules', 'typekv', 'typekv'), 'update'];
+  if (guided !== undefined) words.push(guided ? '--guided' : '--no-guided');
+  if (!install) words.push('--no-install');
+  hideProgress();
+  return (spawnSync(process.execPath, words, { stdio: 'inherit' }).status ?? EXIT.internalError) as ExitCode;
 }
 
 /** Updates the student's project in the current folder with the files of the running version of TypeKV. */
@@ -108,8 +160,11 @@ async function update({ guided: flag, install }: UpdateFlags): Promise<ExitCode>
   saveBase(project, new Map([...stubsOfLostLabs(base, EDITION), ...withoutDeclined(files, base, declined)]));
   saveGuidance(project, guided);
   removeOtherPackages(project, dependency);
-  if (install && changes.length > 0) installUpdate(project);
+  const wasPending = isInstallPending(project);
+  if (install) installUpdate(project);
   print(changes.length === 0 ? 'Your project is up to date.' : summary(unmerged));
+  if (wasPending || !archives.includes(basename(dependency)))
+    print(`\n${stepsAfterUpdate(packageManagerOf(project), install)}`);
   const added = EDITION.ownParts.filter(({ name: lab }) => earlier.labs?.includes(lab) !== true);
   process.stdout.write(printOwnLabs('next', undefined, added));
   if (losses.length > 0) print(`\n${losses.join('\n')}`);
@@ -117,14 +172,14 @@ async function update({ guided: flag, install }: UpdateFlags): Promise<ExitCode>
   return EXIT.pass;
 }
 
-/** A second `update` would find no change and install nothing, so a failure names the step that is left. */
+/** A failure names the steps that are left. */
 function installUpdate(project: string): void {
   try {
     installPackages(project);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    const cure = `Your files were updated: correct this problem, and run ${packageManagerOf(project)} install.`;
-    throw new UsageError(`${error.message}\n${cure}`);
+    const steps = stepsAfterUpdate(packageManagerOf(project), false);
+    throw new UsageError(`${error.message}\nYour files were updated: correct this problem first.\n${steps}`);
   }
 }
 

@@ -1,15 +1,14 @@
 /** What an instructor has put into the edition of a project, so that `update` can say what a new edition lacks. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { type HelpSettings, readEdition } from '#grader/catalogue/course';
 import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
 import { EXTRA_TESTS_FOLDER, type ExtraTestFiles } from '#grader/catalogue/tests-of-edition';
 import { UsageError } from '#grader/usage-error';
-import { decodeText } from '#kit/decode-text';
 import { overwriteFile } from '#server/system/files';
 
-import { OWN_FOLDER } from './saved-base';
+import { OWN_FOLDER, readJsonOfProject } from './saved-base';
 
 const RECORD = `${OWN_FOLDER}/edition.json`;
 
@@ -59,13 +58,10 @@ export function saveContents(project: string, contents: EditionContents): void {
 
 /** The edition that a project has. Released versions did not record it, so their installed package is read. */
 export function contentsOfProject(project: string): EditionContents | undefined {
-  if (existsSync(join(project, RECORD))) return readJson(join(project, RECORD)) as EditionContents;
+  const recorded = readJsonOfProject(project, RECORD, ['tests', 'reference']);
+  if (recorded !== undefined) return recorded as EditionContents;
   const installed = join(project, 'node_modules', 'typekv');
   return existsSync(join(installed, 'package.json')) ? contentsOf(installed) : undefined;
-}
-
-function readJson(file: string): unknown {
-  return JSON.parse(decodeText(readFileSync(file)));
 }
 
 /** The lines that tell a student what an update has taken away. Empty if it has taken nothing. */

@@ -52,10 +52,39 @@ export function isOfUnusedPart(path: string, course: Course): boolean {
 
 /** @throws UsageError if the folder is not a project that `init` made */
 export function readBase(project: string): ReadonlyMap<string, string> {
-  const file = join(project, OWN_FOLDER, NAME);
-  if (!existsSync(file))
+  const base = readJsonOfProject(project, `${OWN_FOLDER}/${NAME}`, ['package.json']);
+  if (base === undefined)
     throw new UsageError(
       `This folder has no ${OWN_FOLDER}/${NAME}. Run update in the folder of a project that npx typekv init made.`,
     );
-  return new Map(Object.entries(JSON.parse(decodeText(readFileSync(file))) as Record<string, string>));
+  return new Map(Object.entries(base as Record<string, string>));
+}
+
+/**
+ * Reads a JSON file that `update` needs. Returns `undefined` if there is no such file.
+ *
+ * @param fields the fields that the file must have
+ * @throws UsageError if the file is damaged, for example by a merge
+ */
+export function readJsonOfProject(project: string, path: string, fields: readonly string[] = []): object | undefined {
+  if (!existsSync(join(project, path))) return undefined;
+  const text = decodeText(readFileSync(join(project, path)));
+  if (/^(?:<{7}|={7}|>{7})/m.test(text))
+    throw new UsageError(
+      `${path} has conflict markers from git. Nothing was changed. Resolve its conflicts, and run the same command ` +
+        'again. If the two sides are from different editions of TypeKV, keep the lines of the newer one.',
+    );
+  const damaged = (reason: string): UsageError =>
+    new UsageError(
+      `${path} is damaged (${reason}). Nothing was changed. Correct it, or restore it from git or a copy.`,
+    );
+  let content: object;
+  try {
+    content = { ...(JSON.parse(text) as object) };
+  } catch (error) {
+    throw damaged((error as SyntaxError).message);
+  }
+  const missing = fields.find((field) => !(field in content));
+  if (missing !== undefined) throw damaged(`it lacks the field "${missing}"`);
+  return content;
 }

@@ -30,6 +30,18 @@ export function summary(files: readonly UnmergedFile[]): string {
   );
 }
 
+/** The steps after a change of the edition. Versions up to 0.8.0 do not notice such a change themselves. */
+export function stepsAfterUpdate(manager: string, isInstalled: boolean): string {
+  return [
+    ...(isInstalled ? [] : [`Run ${manager} install to install this TypeKV.`]),
+    RESTART_WATCH,
+    'If you work in a team, commit and push all changes, including the folder .typekv/.',
+    `Tell your teammates to pull, run ${manager} install (not update), and restart their watches.`,
+  ].join('\n');
+}
+
+export const RESTART_WATCH = 'If a watch is running, such as npx typekv next --watch, restart it.';
+
 /** @param isAbove whether a file with this name exists in the parent folder of the project */
 export function noSuchFile(file: string, isAbove: boolean): string {
   const above = `npx typekv update ../${basename(file)}`;
