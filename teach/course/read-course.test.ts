@@ -119,3 +119,30 @@ test.each([
   parseCourse(text, 'course.yml', (warning) => warnings.push(warning));
   expect(warnings).toEqual(texts.map((kept) => expect.stringContaining(`the text is only '${kept}'`)));
 });
+
+test.each(['True', 'TRUE', 'False', 'FALSE'])('%s is a boolean in every setting', (spelling) => {
+  const read = (word: string): unknown => {
+    const lines = [
+      'timezone: UTC',
+      ...['guesses', 'algorithm-hints', 'agents-file'].map((key) => `${key}: ${word}`),
+      `students: { ben: { withdrawn: ${word} } }`,
+      'assignments:',
+      `  store: { parts: lab1, tests: { file: setting.ts, hidden: ${word} } }`,
+      `  exam: { out-of: 9, reason: x, students: { ada: { excused: ${word}, ${/f/i.test(word) ? 'score: 1' : ''} } } }`,
+    ];
+    return parseCourse(lines.join('\n'), join(__dirname, 'course.yml'));
+  };
+  expect(read(spelling)).toEqual(read(spelling.toLowerCase()));
+});
+
+test.each(['null', 'Null', 'NULL', '~'])('%s is refused as a boolean, and gives a warning as a text', (word) => {
+  const warnings: string[] = [];
+  const read = (fields: string): unknown => {
+    const text = `timezone: UTC\nassignments: { a: { parts: lab1, students: { ${word}: { ${fields} } } } }`;
+    return parseCourse(text, 'course.yml', (warning) => warnings.push(warning));
+  };
+  expect(() => read(`excused: ${word}`)).toThrow('Available: true, false.');
+  read(`excused: true, reason: "${word}"`);
+  read(`excused: true, reason: ${word}`);
+  expect(warnings).toEqual([expect.stringContaining(`reason: this is read as the text '${word}'`)]);
+});

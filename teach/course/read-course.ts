@@ -75,10 +75,10 @@ function assignmentsOf(root: Setting, file: string): readonly Assignment[] {
   const entries = assignments?.entries() ?? [];
   if (entries.length === 0) root.refuse('it has no assignments. Add one below the key assignments.');
   const helpSettings = {
-    guesses: isOn(fields.guesses),
+    guesses: fields.guesses?.boolean(),
     help: fields.help?.oneOf(HELP_LEVELS),
-    algorithmHints: isOn(fields['algorithm-hints']),
-    agentsFile: isOn(fields['agents-file']),
+    algorithmHints: fields['algorithm-hints']?.boolean(),
+    agentsFile: fields['agents-file']?.boolean(),
   };
   const students = fields.students?.entries().map(termStudentOf) ?? [];
   const budgets = students.flatMap(({ id, place, budget }) => (budget === undefined ? [] : [{ id, place, budget }]));
@@ -93,16 +93,11 @@ function assignmentsOf(root: Setting, file: string): readonly Assignment[] {
   return all;
 }
 
-/** `undefined` if the file lacks the key, so that its default applies. */
-function isOn(setting: Setting | undefined): boolean | undefined {
-  return setting && setting.oneOf(['true', 'false']) === 'true';
-}
-
 /** An entry of `students` at the top level. */
 function termStudentOf(entry: Setting): NamedStudent & { budget?: Setting; isWithdrawn: boolean } {
   const { 'late-budget': budget, withdrawn } = entry.fields(['late-budget', 'withdrawn']);
   if ((budget ?? withdrawn) === undefined) entry.refuse('late-budget or withdrawn is missing.');
-  return { id: entry.key, place: entry.place, budget, isWithdrawn: withdrawn?.oneOf(['true', 'false']) === 'true' };
+  return { id: entry.key, place: entry.place, budget, isWithdrawn: withdrawn?.boolean() === true };
 }
 
 const KEYS = [
@@ -216,7 +211,7 @@ function testsOf(setting: Setting, { folder, labs }: CourseFile): readonly OwnTe
     if (mistake !== undefined && !labs.some((lab) => isBelow(lab.folder, file))) throw new UsageError(mistake);
     if (seen.has(file)) fields.file!.refuse(`${file} is in the list twice.`);
     seen.add(file);
-    return { file, mistake, hidden: fields.hidden?.oneOf(['true', 'false']) === 'true', place: item.place };
+    return { file, mistake, hidden: fields.hidden?.boolean() === true, place: item.place };
   });
 }
 

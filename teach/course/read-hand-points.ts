@@ -9,7 +9,7 @@ type HandFields = Partial<Record<(typeof HAND_KEYS)[number], Setting>>;
 
 /** @param commonReason the reason of the assignment, for points without their own */
 export function handSettingsOf(fields: HandFields, commonReason?: Setting): PersonalSettings {
-  if (fields.excused?.oneOf(['true', 'false']) !== 'true') return { byHand: handPointsOf(fields, commonReason) };
+  if (fields.excused?.boolean() !== true) return { byHand: handPointsOf(fields, commonReason) };
   (fields.score ?? fields.add)?.refuse('excused work has no score. Keep one of the two keys.');
   return { excuse: { reason: fields.reason?.freeText() } };
 }
@@ -30,7 +30,7 @@ export function examOf(setting: Setting): Omit<Assignment, 'name' | 'place' | 'z
   const outOf = scoreIn(fields['out-of']!);
   const students = (fields.students?.entries() ?? []).map((entry): StudentSettings => {
     const own: HandFields = entry.isMap ? entry.fields(HAND_KEYS) : { score: entry };
-    if (own.score === undefined && own.excused?.text() !== 'true') entry.refuse('score is missing.');
+    if (own.score === undefined && own.excused?.boolean() !== true) entry.refuse('score is missing.');
     return { id: entry.key, place: entry.place, ...handSettingsOf(own, fields.reason) };
   });
   return {

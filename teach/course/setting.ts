@@ -81,7 +81,10 @@ export class Setting {
   freeText(): string {
     const { node, source } = this;
     const text = this.text();
-    const rest = isScalar(node) && node.type === 'PLAIN' ? REST_OF_TEXT.exec(source.text.slice(node.range[1])) : null;
+    if (!isScalar(node) || node.type !== 'PLAIN') return text;
+    if (/^(?:null|Null|NULL|~)$/.test(text))
+      source.warn?.(this.describe(`this is read as the text '${text}'. If you mean no value, remove the key.`));
+    const rest = REST_OF_TEXT.exec(source.text.slice(node.range[1]));
     if (rest === null) return text;
     const advice = 'If it belongs to the text, put the whole text in quotes.';
     source.warn?.(
@@ -99,6 +102,13 @@ export class Setting {
   oneOf<const Word extends string>(words: readonly Word[]): Word {
     const text = this.text();
     return words.find((word) => word === text) ?? this.refuse(`unknown value '${text}'. ${suggest(text, words)}`);
+  }
+
+  /** Accepts the spellings of YAML 1.2. */
+  boolean(): boolean {
+    if (['True', 'TRUE'].includes(this.text())) return true;
+    if (['False', 'FALSE'].includes(this.text())) return false;
+    return this.oneOf(['true', 'false']) === 'true';
   }
 
   /** The items of a list. A single value is a list of one. */

@@ -56,3 +56,9 @@ test('metadata of more than 1 MB in an archive name the students', async () => {
   const archive = zip({ ...files, 'export/submission_metadata.yml': entry(1) + entry(2) });
   expect((await read({ 'all.zip': archive }, 'all.zip')).students).toMatchObject([{ name: 'S1' }, { name: 'S2' }]);
 });
+
+test.each(['null', 'Null', 'NULL', '~'])('%s is no value, unless it is in quotes', async (word) => {
+  const metadata = `submission_1:\n  :submitters:\n  - :name: '${word}'\n    :sid: ${word}\n`;
+  const { students } = await read({ ...named(`submission_1/${API}`), 'submission_metadata.yml': metadata });
+  expect(students.map(({ name, id }) => [name, id])).toEqual([[word, undefined]]);
+});

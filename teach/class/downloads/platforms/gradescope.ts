@@ -97,8 +97,8 @@ function attemptOf(
 const BINARY = { tag: '!binary', resolve: (text: string): string => Buffer.from(text, 'base64').toString() };
 
 function submittersOf(lines: readonly string[]): readonly Identity[] {
-  // In the failsafe schema, every value is a string. So an id keeps its leading zeros.
-  const document = parseDocument(lines.join('\n'), { schema: 'failsafe', customTags: [BINARY] });
+  // In this schema, every value is a string or null. So an id keeps its leading zeros.
+  const document = parseDocument(lines.join('\n'), { schema: 'failsafe', customTags: [BINARY, 'null'] });
   if (document.errors.length > 0) return [];
   let submitters: unknown;
   try {
@@ -110,7 +110,7 @@ function submittersOf(lines: readonly string[]): readonly Identity[] {
   return (Array.isArray(submitters) ? (submitters as (Record<string, unknown> | null)[]) : []).flatMap((submitter) => {
     const [name, id, email] = ['name', 'sid', 'email'].map((field) => {
       const value = submitter?.[`:${field}`] ?? submitter?.[field];
-      return typeof value === 'string' && !/^(?:|~|null)$/.test(value.trim()) ? value.trim() : undefined;
+      return typeof value === 'string' && value.trim() !== '' ? value.trim() : undefined;
     });
     const shown = name ?? email ?? id;
     return shown === undefined ? [] : [{ name: shown, id, email }];
