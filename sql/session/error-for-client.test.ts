@@ -1,12 +1,18 @@
-import { RequestRefused } from '#cluster/client/request-refused';
+import { BELOW_SAFE_POINT, RequestRefused } from '#cluster/client/request-refused';
 import { TypeKVError } from '#kit/errors';
 
 import { errorForClient } from './error-for-client';
 
 test.each([
-  ['InvalidArgument', 1197],
-  ['KeyTooLarge', 1071],
-] as const)('%s gives error %d, whether a store in memory or a real cluster refuses the request', (name, code) => {
-  const errors = [new TypeKVError(name, 'too many bytes'), new RequestRefused(`${name}: too many bytes`)];
+  ['InvalidArgument', 'a request writes 9 bytes; the maximum is 8: send its keys in several requests', 1197],
+  ['InvalidArgument', 'the key and the value have 9 bytes together; the maximum is 8', 1197],
+  ['InvalidArgument', 'the response is larger than 8 bytes: request less at once', 1197],
+  ['InvalidArgument', 'the transaction writes 9 keys, which are too many: use several transactions', 1197],
+  ['InvalidArgument', 'a request writes lock/a without the latch of this key', 1105],
+  ['InvalidArgument', '3 bytes are not a lock', 1105],
+  ['InvalidArgument', `the timestamp 1 ${BELOW_SAFE_POINT}, 2`, 1205],
+  ['KeyTooLarge', 'too many bytes', 1071],
+] as const)('%s: %s gives error %d, from a store in memory and from a real cluster', (name, message, code) => {
+  const errors = [new TypeKVError(name, message), new RequestRefused(`${name}: ${message}`)];
   expect(errors.map((error) => errorForClient(error).code)).toEqual([code, code]);
 });

@@ -1,9 +1,13 @@
+import { isBelowSafePoint } from '#cluster/client/request-refused';
 import { NotCommitted, OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
 import { TypeKVError } from '#kit/errors';
 import { Unavailable } from '#kit/unavailable';
 import { SqlError, conflict, sqlError } from '#kit/sql/errors';
 import { isStringOverflow, valueTooLarge } from '#sql/limits/value-size';
 import { tooDeep } from '#sql/parser/expression-depth';
+
+/** Stores, also those of earlier releases, have no code for a limit of size. So only the message shows it. */
+const SIZE_LIMIT = /; the maximum is \d|is larger than \d+ bytes|keys, which are too many/;
 
 /**
  * Translates an error of the cluster into a MySQL error. Clients decide by the error code whether they may retry the
@@ -12,14 +16,15 @@ import { tooDeep } from '#sql/parser/expression-depth';
 export function errorForClient(error: unknown): SqlError {
   if (error instanceof SqlError) return error;
   if (error instanceof NotCommitted) return conflict(error.message);
-  if (error instanceof Unavailable)
+  if (error instanceof Unavailable || isBelowSafePoint(error))
     return sqlError(
       'ER_LOCK_WAIT_TIMEOUT',
       `Lock wait timeout exceeded; try restarting transaction (${error.message})`,
     );
   if (error instanceof OutcomeUnknown) return outcomeUnknown();
   if (hasCode(error, 'KeyTooLarge')) return sqlError('ER_TOO_LONG_KEY', `Specified key was too long: ${error.message}`);
-  if (hasCode(error, 'InvalidArgument')) return sqlError('ER_TRANS_CACHE_FULL', `Too large: ${error.message}`);
+  if (hasCode(error, 'InvalidArgument') && SIZE_LIMIT.test(error.message))
+    return sqlError('ER_TRANS_CACHE_FULL', `Too large: ${error.message}`);
   if (isStackOverflow(error)) return tooDeep('the statement and its views are nested too deeply. Simplify them');
   if (isStringOverflow(error)) return valueTooLarge();
   return sqlError('ER_UNKNOWN_ERROR', `Internal error: ${error instanceof Error ? error.message : String(error)}`);
