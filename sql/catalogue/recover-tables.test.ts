@@ -76,11 +76,11 @@ async function storedSchema(): Promise<Schema> {
 }
 
 /** Gives a range its earlier content, and recovers. @returns the names of the tables to rebuild */
-async function setBack(range: KeyRange, content = earlier): Promise<string[]> {
+async function setBack(range: KeyRange, content = earlier, listed = [range]): Promise<string[]> {
   const deletions = (await contentOf(store.engine)).map(({ cf, key }): WriteOperation => ({ type: 'delete', cf, key }));
   const batch = [...deletions, ...content].filter(({ key }) => contains(range, key));
   if (batch.length > 0) await store.engine.write(batch, { sync: true });
-  return (await recoverTables(store.engine, [range])).tables.map(({ name }) => name);
+  return (await recoverTables(store.engine, listed)).tables.map(({ name }) => name);
 }
 
 /** Leaves the prewrite of a transaction whose client has died. */
@@ -159,17 +159,21 @@ test('an import gets unused ids, even if it had begun before the recovery', asyn
   expect(await run('SELECT COUNT(*) FROM imported')).toBe('0');
 });
 
-test('a schema that is set back to the middle of a copy does not delete the only rows that are left', async () => {
+test.each<[string, KeyRange, KeyRange[], number]>([
+  ['stays if the schema is in doubt', CATALOGUE, [CATALOGUE], 1],
+  ['stays if it has the only rows, because the schema is from a backup', CATALOGUE, [], 1],
+  ['is deleted if its table has all rows', { end: under(tablePrefix({ id: 3 })).start }, [], 0],
+])('a copy that the schema calls unfinished %s', async (_, range, listed, rows) => {
   let copying: Promise<WriteOperation[]> | undefined;
   store.before = ({ requests }) => {
     const writesCopy = requests.some(({ put }) => put && contains(under(rowPrefix({ id: 3 })), put.key));
     if (writesCopy) copying ??= contentOf(store.engine);
   };
   await run('ALTER TABLE notes MODIFY text VARCHAR(9) NOT NULL');
-  await setBack(CATALOGUE, await copying!);
+  await setBack(range, await copying!, listed);
   await run();
   const snapshot = await client.begin();
-  expect(await snapshot.scan({ ...rangeOfPrefix(rowPrefix({ id: 3 })), limit: 9 })).toHaveLength(1);
+  expect(await snapshot.scan({ ...rangeOfPrefix(rowPrefix({ id: 3 })), limit: 9 })).toHaveLength(rows);
 });
 
 test('data that wrong code has damaged do not stop a recovery', async () => {

@@ -9,7 +9,7 @@ import type { Engine, EngineSnapshot, KeyRange, KeyValue, WriteOperation } from 
 import { decodeUserKey, lockKey, versionKey } from '#kit/mvcc/keys';
 import { decodeLock } from '#kit/mvcc/lock';
 import { WriteKind, decodeWrite, encodeWrite } from '#kit/mvcc/write';
-import { indexPrefix, tablePrefix } from '#kit/sql/keys';
+import { indexPrefix, rowPrefix, tablePrefix } from '#kit/sql/keys';
 import type { Schema } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
 import { contains, overlaps, rangeOfPrefix } from '#kit/store/key-range';
@@ -46,12 +46,14 @@ export async function recoverTables(engine: Engine, listed: readonly KeyRange[])
   try {
     const used = await usedIds(reader);
     const schemas = await possibleSchemas(reader);
-    const batch = [...schemaWrites(schemas, used), ...(await importDeletions(reader))];
-    if (batch.length > 0) await engine.write(batch, { sync: true });
-
     const doubted = [...listed, ...(await rangesOfDependentLocks(reader, listed))];
     const hasKey = (key: Uint8Array): boolean => isListed(doubted, concatBytes(SQL_PREFIX, key));
     const isSchemaInDoubt = hasKey(SCHEMA_KEY) && (schemas.committed !== undefined || used.size > 0);
+
+    const surplus = isSchemaInDoubt ? [] : await surplusCopies(reader, schemas);
+    const batch = [...schemaWrites(schemas, used, surplus), ...(await importDeletions(reader))];
+    if (batch.length > 0) await engine.write(batch, { sync: true });
+
     const isInDoubt = (table: Table): boolean => {
       const keys = storedRange(tablePrefix(table));
       return isSchemaInDoubt || hasKey(counterKey(table.id)) || doubted.some((range) => overlaps(range, keys));
@@ -100,8 +102,38 @@ async function possibleSchemas(reader: EngineSnapshot): Promise<PossibleSchemas>
   return { committed: await newestIn('write'), locked: await newestIn('lock') };
 }
 
+/**
+ * The ids of the unfinished copies that may be deleted. A schema from a backup is old without being in doubt, so a copy
+ * may have replaced its table since. Therefore a copy stays if it has more rows than its table.
+ */
+async function surplusCopies(reader: EngineSnapshot, { committed, locked }: PossibleSchemas): Promise<number[]> {
+  const surplus: number[] = [];
+  for (const job of [committed, locked].flatMap((stored) => stored?.schema.jobs ?? [])) {
+    if (job.kind !== 'undo' || job.copyId === undefined) continue;
+    if ((await countRows(reader, job.copyId)) <= (await countRows(reader, job.tableId))) surplus.push(job.copyId);
+  }
+  return surplus;
+}
+
+async function countRows(reader: EngineSnapshot, id: number): Promise<number> {
+  let rows = 0;
+  let lastKey: Uint8Array = EMPTY_BYTES;
+  // The newest version of a key comes first.
+  for await (const { sqlKey, value } of entriesUnder(reader, 'write', rowPrefix({ id }))) {
+    const kind = unlessDamaged(() => decodeWrite(value))?.kind;
+    if (equalBytes(sqlKey, lastKey) || (kind !== WriteKind.Put && kind !== WriteKind.Delete)) continue;
+    lastKey = sqlKey;
+    if (kind === WriteKind.Put) rows++;
+  }
+  return rows;
+}
+
 /** Changes the schemas in place. No server has read them, because the new cluster refuses the old clients. */
-function schemaWrites({ committed, locked }: PossibleSchemas, used: UsedIds): WriteOperation[] {
+function schemaWrites(
+  { committed, locked }: PossibleSchemas,
+  used: UsedIds,
+  surplus: readonly number[],
+): WriteOperation[] {
   const batch: WriteOperation[] = [];
   const schemas = [committed, locked].filter((stored) => stored !== undefined);
   if (committed === undefined && used.size > 0) {
@@ -111,20 +143,22 @@ function schemaWrites({ committed, locked }: PossibleSchemas, used: UsedIds): Wr
     schemas.push({ key: versionKey(STORED_SCHEMA_KEY, 1n), schema: FIRST_SCHEMA });
   }
   for (const { key, schema } of schemas) {
-    const value = encodeSchema(recoveredSchema(schema, used));
+    const value = encodeSchema(recoveredSchema(schema, used, surplus));
     batch.push({ type: 'put', cf: 'default', key, value });
   }
   return batch;
 }
 
-function recoveredSchema(schema: Schema, used: UsedIds): Schema {
+function recoveredSchema(schema: Schema, used: UsedIds, surplus: readonly number[]): Schema {
   const nextTableId = [...used.keys()].reduce((next, id) => Math.max(next, id + 1), schema.nextTableId);
   const tables = schema.tables.map((table): Table => {
     const nextIndexId = Math.max(table.nextIndexId, (used.get(table.id) ?? 0) + 1);
     return { ...table, nextIndexId };
   });
-  // A copy that seems unfinished may have replaced its table since. Then it has the only rows, so it is not deleted.
-  const jobs = schema.jobs.map((job) => (job.kind === 'undo' ? { ...job, copyId: undefined } : job));
+  // A job without `copyId` leaves its copy on the disk.
+  const jobs = schema.jobs.map((job) =>
+    job.kind === 'undo' ? { ...job, copyId: surplus.find((id) => id === job.copyId) } : job,
+  );
   return { ...schema, nextTableId, tables, jobs };
 }
 
