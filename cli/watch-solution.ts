@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 
 import { describeFileError, isFileError } from '#grader/file-error';
 import { canRedraw } from '#grader/output/terminal';
+import { runningCode } from '#grader/remembered/running-code';
 import { UsageError } from '#grader/usage-error';
 import { watchFiles } from '#server/system/watch-files';
 
@@ -19,12 +20,16 @@ export class SolutionWatch {
   constructor(
     private readonly folder: string,
     private readonly showProblem: (message: string) => void,
-  ) {}
+    private readonly code = runningCode(),
+  ) {
+    code.signal.addEventListener('abort', () => this.stop());
+  }
 
   /**
    * Returns after `stop`, or when the output is closed and the work of the round is done.
    * @param work gets a signal that is aborted at the end of its round. After that, the watch does not wait for the
    *   work, and ignores its rejection
+   * @throws UsageError if TypeKV was replaced. The work calls `isReplaced` before it shows or saves a result
    */
   async run(work: (signal: AbortSignal) => Promise<void>): Promise<void> {
     const unread = once(process.stdout, 'error');
@@ -42,6 +47,7 @@ export class SolutionWatch {
         this.round.abort();
       }
     }
+    this.code.signal.throwIfAborted();
   }
 
   private async attempt(work: (signal: AbortSignal) => Promise<void>, signal: AbortSignal): Promise<void> {
@@ -50,6 +56,8 @@ export class SolutionWatch {
     try {
       await work(signal);
     } catch (error) {
+      // A replacement of TypeKV can cause any error.
+      if (!signal.aborted) this.code.compare();
       if (signal.aborted) return;
       // The folder may vanish at any step of the work.
       if (existsSync(this.folder)) this.showProblem(explain(error));

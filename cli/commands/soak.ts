@@ -5,6 +5,7 @@ import type { Command } from 'commander';
 
 import { type MadeFolders, courseFor, fromCheckout, fromTeach, requireCheckout, requireTeach } from '#cli/checkout';
 import { UsageError } from '#grader/usage-error';
+import { runningCode } from '#grader/remembered/running-code';
 import { applyGates } from '#grader/run/gates';
 import { type Selection, select } from '#grader/run/plan/plan';
 import type { Coverage, GradeResults, TestResult } from '#grader/run/results';
@@ -92,6 +93,7 @@ async function soak(named: readonly string[], flags: SoakFlags): Promise<ExitCod
   if (parts.length === 0) throw new UsageError('Name the part to soak, for example: npx typekv soak lab1');
   if (!(flags.minutes > 0)) throw new UsageError(`--minutes ${flags.minutes}: expected a number above 0.`);
   checkWritable(flags);
+  const { whenReplaced } = runningCode();
   const course = courseFor(flags.course);
   const selection = select({ parts, assume: flags.assume }, course, course.suites);
   const suite = parts.find((name) => course.isWithoutPoints(name));
@@ -104,6 +106,7 @@ async function soak(named: readonly string[], flags: SoakFlags): Promise<ExitCod
   const session = new SoakSession(selection, await roundsFor(solution, folders, selection, flags), flags);
   const stopped = new Promise<ExitCode>((resolve) => {
     setTimeout(() => resolve(EXIT.pass), Math.min(flags.minutes * 60_000, TIMER_MS_MAX));
+    void whenReplaced.then(() => resolve(EXIT.usage));
     const interrupt = (): void => resolve(EXIT.interrupted);
     process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
   });
@@ -155,6 +158,7 @@ class SoakSession {
       }
       showProgress(`Running round ${round + 1}`);
       await this.rounds.run(plans);
+      if (runningCode().isReplaced()) return EXIT.usage;
       this.addRound();
       process.stdout.write(
         `round ${round + 1}: ${this.sum((test) => test.seedsRun)} seeds, ${this.sum((test) => test.events)} ` +
@@ -168,8 +172,9 @@ class SoakSession {
   /** Shows and writes the results. @param end the exit code if no test failed */
   async finish(end: ExitCode, solution: Solution): Promise<ExitCode> {
     // Collect the results first: closing the pool aborts the running tests.
-    this.addRound();
+    if (!runningCode().isReplaced()) this.addRound();
     await this.rounds.close();
+    runningCode().throwIfReplaced();
     const results = this.results(end === EXIT.interrupted);
     const { course, assumed } = this.selection;
     for (const test of this.totals.values()) process.stdout.write(visibleText(printCoverage(test)));

@@ -22,6 +22,7 @@ import { reportSource } from '#grader/output/report-source';
 import { type TextStyle, styleFor } from '#grader/output/terminal';
 import { Reports, explanationOf } from '#grader/output/write-report';
 import { writeResults } from '#grader/output/write-results';
+import { runningCode } from '#grader/remembered/running-code';
 import { gradeBudget } from '#grader/run/budgets';
 import { collect, testResult } from '#grader/run/collect';
 import { type GradeDifference, compareGrades } from '#grader/run/compare-grades';
@@ -132,6 +133,7 @@ export class Grading {
   /** @param signal abandons the grade: its processes end, it saves nothing more, and the promise rejects */
   async run(signal?: AbortSignal): Promise<Graded> {
     signal?.addEventListener('abort', () => this.abandon());
+    signal?.throwIfAborted();
     // Forget the omissions of a watch's last round.
     takeOmissions();
     const tests = runTests(this.pool, this.folders, this.known.plans, {
@@ -156,9 +158,18 @@ export class Grading {
     // Start the type check after the first tests are queued, so that it does not delay them.
     this.startTypeCheck();
     await Promise.race([measured, new Promise<void>((resolve) => (this.stopWaiting = resolve))]);
-    signal?.throwIfAborted();
+    this.throwIfEnded(signal);
     if (this.state === 'running') this.state = 'complete';
     return this.finish(signal);
+  }
+
+  private throwIfEnded(signal: AbortSignal | undefined): void {
+    if (signal?.aborted === true || this.isOutdated()) throw signal?.reason;
+  }
+
+  /** If TypeKV was replaced, this check stops the watch, which abandons the grade. */
+  private isOutdated(): boolean {
+    return this.flags.watch === true && runningCode().isReplaced();
   }
 
   /** Measures the parts that have passed. A watch skips this, because its reader waits for the next failure. */
@@ -188,6 +199,7 @@ export class Grading {
   }
 
   private preview(run: TestRun): void {
+    if (this.isOutdated()) return;
     const { code } = this;
     const source = reportSource(this.flags.report, run, code);
     if (source === undefined) return;
@@ -202,6 +214,7 @@ export class Grading {
   }
 
   private testFinished(run: TestRun): void {
+    if (run.smallestFailure !== undefined && this.isOutdated()) return;
     this.finished.push(run);
     this.slips?.testFinished(run);
     this.progress.finished(run);
@@ -244,8 +257,10 @@ export class Grading {
     const results = this.results();
     const typeErrors = results.interrupted ? [] : ((await this.types?.errors()) ?? []);
     const slips = results.interrupted ? {} : await this.slips?.findings();
-    signal?.throwIfAborted();
+    this.throwIfEnded(signal);
     this.remember(results);
+    // The cache has looked at all files again, and may have found that TypeKV was replaced.
+    signal?.throwIfAborted();
     const omitsReasons = this.isWhole && !results.interrupted && hasOnlyStubFailures(results);
     return {
       results,

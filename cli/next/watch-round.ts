@@ -12,6 +12,7 @@ import { OldReports } from '#grader/output/old-reports';
 import type { PrintOptions } from '#grader/output/print-results';
 import { reportSource } from '#grader/output/report-source';
 import { Reports, explanationOf } from '#grader/output/write-report';
+import { runningCode } from '#grader/remembered/running-code';
 import { PROJECT_ROOT } from '#grader/root';
 import { failedClause, testResult } from '#grader/run/collect';
 import { encodingWarnings } from '#grader/run/encoding-warnings';
@@ -123,12 +124,16 @@ export class WatchRound {
   async run(walk: CourseWalk): Promise<void> {
     // Forget the omissions of the last round.
     takeOmissions();
+    this.signal.throwIfAborted();
     const grader: TaskGrader = { fails: (each) => this.fails(each), fingerprint: (part) => this.fingerprint(part) };
     const { task, completed: left } = await walk.advance(grader);
     // The walk also leaves a task whose early checks fail. See `Task.prepares`.
     const completed =
       left && this.search.resultsOf(left.tests).every(({ verdict }) => verdict === 'pass') ? left : undefined;
-    if (task === undefined) return this.listener.show(undefined, completed);
+    if (task === undefined) {
+      this.throwIfEnded();
+      return this.listener.show(undefined, completed);
+    }
     await this.showFailure(task, completed);
     if (hasSyntaxError(this.failing)) return;
     const earlier = await walk.goBack(grader);
@@ -142,7 +147,7 @@ export class WatchRound {
     // If an earlier part fails, a marked line may be correct code. So the earlier parts are tested before the
     // failure is shown, unless a broken clause proves a mistake.
     if (failedClause(failed.run) === undefined) await earlierParts.blame([failed.run]);
-    this.signal.throwIfAborted();
+    this.throwIfEnded();
     const results = this.search.resultsOf(task.tests);
     this.failing = {
       task,
@@ -154,6 +159,7 @@ export class WatchRound {
     this.listener.show(this.failing, completed);
     if (hasSyntaxError(this.failing)) return;
     this.search.remember();
+    this.signal.throwIfAborted();
     await Promise.all([
       this.checkProgress(failed),
       this.addGuess(failed, earlierParts),
@@ -162,7 +168,7 @@ export class WatchRound {
       this.addTypeErrors(task, folders),
       this.search.complete(task),
     ]);
-    this.signal.throwIfAborted();
+    this.throwIfEnded();
     this.remember(task);
   }
 
@@ -188,6 +194,15 @@ export class WatchRound {
     return fails;
   }
 
+  /** If TypeKV was replaced, this check stops the watch, which aborts the signal. */
+  private hasEnded(): boolean {
+    return this.signal.aborted || runningCode().isReplaced();
+  }
+
+  private throwIfEnded(): void {
+    if (this.hasEnded()) throw this.signal.reason;
+  }
+
   private noteSpin(testId: string, isSpinning: boolean): void {
     if (isSpinning) this.spins.push(testId);
     else this.spins.splice(this.spins.indexOf(testId), 1);
@@ -195,7 +210,7 @@ export class WatchRound {
   }
 
   private preview(task: Task, run: TestRun): void {
-    if (this.failing !== undefined) return;
+    if (this.failing !== undefined || this.hasEnded()) return;
     const test = testResult(run, { code: this.watched, reportOf: () => null });
     const source = reportSource(REPORTS, run, this.watched);
     const explanation = source && explanationOf(source);
@@ -216,6 +231,7 @@ export class WatchRound {
     const { course, solution, assumed } = this.watched;
     const results = this.search.resultsOf(task.tests);
     this.search.remember();
+    this.signal.throwIfAborted();
     if (task.tests.every(({ test }) => this.search.runOf(test.id) === undefined)) return;
     new OldReports(solution, assumed).update(results);
     new LastFailure(solution, course).forgetIfPassed(results);
@@ -245,7 +261,7 @@ export class WatchRound {
     await Promise.all([blamed, guesser(this.pool, this.watched.course)?.([failed], blamed)]);
     const { guess, earlierTest } = failed.run;
     const hasNews = guess !== undefined || earlierTest !== this.failing!.test.failure!.earlierTest;
-    if (hasNews && !this.signal.aborted) this.add(this.report(failed));
+    if (hasNews && !this.hasEnded()) this.add(this.report(failed));
   }
 
   private async addSlips({ run }: PlannedRun, folders: PartFolders): Promise<void> {

@@ -17,6 +17,13 @@ export interface FilesState {
   readonly changedMs: number;
 }
 
+export interface TypekvState extends FilesState {
+  /** The reference is a solution, so its author may edit it during a watch. */
+  readonly hashWithoutReference: string;
+  /** The folders below the root that have files of that hash. */
+  readonly folders: readonly string[];
+}
+
 /** The maximum number of bytes to read from a file. The loader rejects larger solution files anyway. */
 const MAX_BYTES = 1_000_000;
 
@@ -53,12 +60,17 @@ const TOP_FILES = ['typekv', 'package.json', 'package-lock.json', 'tsconfig.json
  * @param root the folder of TypeKV
  * @param before an earlier state; if no file was written since, no file is read
  */
-export function typekvState(root: string, before?: FilesState): FilesState | undefined {
+export function typekvState(root: string, before?: TypekvState): TypekvState | undefined {
   return unlessUnreadable(() => {
     const entries = sourceFolders(root).flatMap((folder) => entriesBelow(root, `${folder}/`, isForeign));
     const code = entries.filter(({ name, isLink }) => isLink || /(?<!\.test)\.(?:ts|js|json)$/.test(name));
     const files = findEntries(root, [...code, ...TOP_FILES.map((name) => ({ name, isLink: false }))]);
-    return stampOf(files) === before?.stamp ? before : stateOf(files.map(read));
+    if (stampOf(files) === before?.stamp) return before;
+    const all = files.map(read);
+    const own = all.filter(({ name }) => !name.startsWith('reference/'));
+    const folders = [...new Set(own.map(({ name }) => dirname(name)))].filter((folder) => folder !== '.');
+    const hashWithoutReference = stateOf(own).hash;
+    return { ...stateOf(all), hashWithoutReference, folders };
   });
 }
 
@@ -95,7 +107,7 @@ interface ReadFile extends FoundFile {
   readonly text: string;
 }
 
-function unlessUnreadable(state: () => FilesState | undefined): FilesState | undefined {
+function unlessUnreadable<State>(state: () => State | undefined): State | undefined {
   try {
     return state();
   } catch {

@@ -1,7 +1,7 @@
 import { readCache, writeCache } from '#grader/cache-folder';
 import { PROJECT_ROOT } from '#grader/root';
 
-import { type FilesState, typekvState } from './files-state';
+import { type TypekvState, typekvState } from './files-state';
 
 const NAME = 'typekv-files.json';
 
@@ -14,8 +14,8 @@ const SETTLED_MS = 2_000;
  * The fingerprint of this TypeKV, which tells whether two grades come from the same code. `undefined` if a file cannot
  * be read. The last fingerprint is cached, so the files are read only after one of them was written.
  */
-export function typekvFingerprint(): FilesState | undefined {
-  const last = readCache('results', NAME) as FilesState | undefined;
+export function typekvFingerprint(): TypekvState | undefined {
+  const last = readCache('results', NAME) as TypekvState | undefined;
   const now = typekvState(PROJECT_ROOT, last);
   if (now !== undefined && now !== last && Date.now() - now.changedMs >= SETTLED_MS) writeCache('results', NAME, now);
   return now;

@@ -10,8 +10,9 @@ import { readCacheFile } from '#harness/typescript/cache-file';
 import type { Part } from '#kit/parts';
 import { isOfFirstRelease } from '#releases/first-release';
 
-import { type FilesState, partState, typekvState } from './files-state';
+import { type FilesState, type TypekvState, partState, typekvState } from './files-state';
 import { typekvFingerprint } from './fingerprint';
+import { detectReplacement } from './running-code';
 
 /** Everything that the result of a test depends on. */
 export interface TestInputs {
@@ -25,7 +26,7 @@ export interface TestInputs {
 export type PartHashes = Readonly<Record<string, string>>;
 
 /** The fingerprint of TypeKV's files when this process first read it. */
-let loaded: FilesState | undefined;
+let loaded: TypekvState | undefined;
 
 /**
  * The fingerprint of the TypeKV code that this process runs. `undefined` after an edit, because some workers may then
@@ -34,6 +35,7 @@ let loaded: FilesState | undefined;
 function loadedState(): FilesState | undefined {
   const now = loaded === undefined ? typekvFingerprint() : typekvState(PROJECT_ROOT, loaded);
   loaded ??= now;
+  if (detectReplacement(now)) return undefined;
   if (now === undefined || now.changedMs > performance.timeOrigin) return undefined;
   return now.stamp === loaded?.stamp ? now : undefined;
 }
