@@ -10,6 +10,8 @@ import { addGradeOptions, courseOption, listOption, positiveInteger, repeatable,
 import { stubTexts } from '#cli/pack/stub-texts';
 import { print } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
+import { whileSameCode } from '#teach/class/jobs/same-code-queue';
+import { runningCode } from '#grader/remembered/running-code';
 import { typekvFingerprint } from '#grader/remembered/fingerprint';
 import { GRADE_OPTION_NAMES, type GradeOptions, gradeOptionsIn } from '#grader/run/plan/grade-options';
 import { type Selection, select } from '#grader/run/plan/plan';
@@ -186,6 +188,7 @@ async function runSteps(run: ClassRun, flags: ClassFlags, folder: ClassFolder | 
     printChanges(finishInterruptedCommit(folder));
   }
   const earlierChanges = folder && lastChanges(folder);
+  const code = runningCode();
   const typekv = typekvFingerprint()?.hash;
   const regrade = new Regrade({
     out: flags.out,
@@ -221,6 +224,7 @@ async function runSteps(run: ClassRun, flags: ClassFlags, folder: ClassFolder | 
   if (folder === undefined)
     return conclude(withGradebookPlan(withRemarks(dryRunSummary(toGrade), remarks), found, selection, assignment));
 
+  code.signal.throwIfAborted();
   const grading = {
     selection: { ...selection, course: witness?.marking(course) ?? course },
     folder,
@@ -265,13 +269,15 @@ async function grade(
     void queue.close().then(() => endCommand(EXIT.interrupted));
   };
   process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
-  const results = await gradeClass(found, {
+  const graded = gradeClass(found, {
     ...grading,
-    queue,
+    queue: whileSameCode(queue, runningCode()),
     requiresSandbox: flags.requireSandbox,
     checkTypes: (files) => typeErrorsOf(files, { selection: grading.selection, sandbox }),
     finished: (submission, isKnown) => progress.finished(submission, isKnown),
   });
+  await Promise.race([graded, runningCode().whenReplaced]);
   await queue.close();
-  return results;
+  runningCode().throwIfReplaced();
+  return graded;
 }

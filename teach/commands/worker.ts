@@ -6,6 +6,8 @@ import { DEFAULT_LIMITS, missingLimits } from '#teach/class/jobs/grade-process';
 import { LocalQueue } from '#teach/class/jobs/local-queue';
 import { loadQueueWorker } from '#teach/class/jobs/load-redis-queue';
 import { chooseSandbox } from '#teach/class/jobs/sandbox';
+import { whileSameCode } from '#teach/class/jobs/same-code-queue';
+import { runningCode } from '#grader/remembered/running-code';
 import { quantity } from '#kit/quantity';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
@@ -35,6 +37,7 @@ export const optionRules: OptionRules<WorkerFlags> = always('queue', 'minutes', 
 /** Takes jobs of `class` and `soak` from a queue, until it is interrupted or the server fails for too long. */
 async function work(flags: WorkerFlags): Promise<ExitCode> {
   const { queue, minutes, workers = availableParallelism(), requireSandbox = false } = flags;
+  const code = runningCode();
   const { QueueWorker } = loadQueueWorker();
   const sandbox = chooseSandbox(requireSandbox, print);
   const missing = missingLimits();
@@ -42,7 +45,7 @@ async function work(flags: WorkerFlags): Promise<ExitCode> {
   const local = new LocalQueue(workers, { ...DEFAULT_LIMITS, minutes }, sandbox);
   let done = 0;
   const worker = await QueueWorker.start(queue, {
-    local,
+    local: whileSameCode(local, code),
     size: workers,
     hasSandbox: sandbox !== undefined,
     report: print,
@@ -52,9 +55,10 @@ async function work(flags: WorkerFlags): Promise<ExitCode> {
   const interrupted = new Promise<undefined>((resolve) => {
     for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => resolve(undefined));
   });
-  const failure = await Promise.race([interrupted, worker.failure]);
+  const failure = await Promise.race([interrupted, worker.failure, code.whenReplaced]);
   showInTerminal('Giving the jobs back');
   await worker.close();
+  code.signal.throwIfAborted();
   if (failure === undefined) return EXIT.pass;
   printError(`${failure} Start the worker again when the server works.`);
   return EXIT.internalError;
