@@ -1,6 +1,12 @@
 /** A failure for a terminal that has no room for all of it, such as the panel of an editor. */
 import { nameBrokenFunctions } from '#grader/output/other-failures';
-import { type FailureStyle, SHORT_PRINTED, failureFacts, printPrinted } from '#grader/output/print-failure';
+import {
+  type FailureStyle,
+  SHORT_PRINTED,
+  failureFacts,
+  printPrinted,
+  failureLabel,
+} from '#grader/output/print-failure';
 import type { TestResult } from '#grader/run/results';
 import { abridgeAfterFinding, findingIn } from '#harness/report/abridge';
 import { type FailureView, failureView } from '#harness/report/failure-view';
@@ -63,7 +69,7 @@ export function verdictLines({ test: given, explanation }: Failing, style: Failu
   const { colors, columns } = style;
   const test = visibleTexts(given);
   const { underlined, isStub } = failureView(failureFacts(test, explanation, style));
-  const label = isStub ? colors.yellow(colors.bold('TO DO ')) : colors.red(colors.bold('FAILED'));
+  const label = isStub ? colors.yellow(colors.bold('TO DO ')) : colors.red(colors.bold(failureLabel(test.verdict)));
   if (underlined === undefined) return [`${label}  ${test.id}`];
   const place = `${underlined.isGuess ? 'a guess: ' : ''}${underlined.file}:${underlined.line}`;
   const fits = `FAILED  ${test.id}  ${place}`.length <= columns;

@@ -170,16 +170,22 @@ export function printPrinted({ failure }: TestResult, style: Omit<PreviewStyle, 
   return labelled(colors.bold('Printed'.padEnd(LABEL_WIDTH)), lines);
 }
 
-function printHeading({ id, points, failure }: TestResult, view: FailureView, style: PreviewStyle): string[] {
+/** The first word of a failure. A test without a verdict has not failed. */
+export function failureLabel(verdict: TestResult['verdict']): string {
+  return verdict === 'unknown' ? 'ERROR ' : 'FAILED';
+}
+
+function printHeading({ id, points, verdict, failure }: TestResult, view: FailureView, style: PreviewStyle): string[] {
   const { course, colors, columns } = style;
   const run = failure!.seed === null || view.isStub ? '' : `, seed ${failure!.seed}${view.isShrunk ? ' (shrunk)' : ''}`;
-  const score = course.isWithoutPoints(partOf(id)) ? '' : `0 of ${quantity(points, 'point')}`;
+  const earned = verdict === 'unknown' ? 'no verdict' : `0 of ${quantity(points, 'point')}`;
+  const score = course.isWithoutPoints(partOf(id)) ? '' : earned;
   const gap = columns - LABEL_WIDTH - `${id}${run}${score}`.length;
   const about =
     gap >= 2
       ? [`${id}${run}${' '.repeat(gap)}${score}`.trimEnd()]
       : wrap(`${id}${run}  ${score}`.trimEnd(), columns - LABEL_WIDTH);
-  const [label, paint] = view.isStub ? ['TO DO', colors.yellow] : ['FAILED', colors.red];
+  const [label, paint] = view.isStub ? ['TO DO', colors.yellow] : [failureLabel(verdict), colors.red];
   return [
     ...labelled(paint(colors.bold(label.padEnd(LABEL_WIDTH))), about),
     ...(view.title === '' ? [] : wrap(view.title, columns).map(colors.bold)),

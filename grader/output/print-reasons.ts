@@ -6,7 +6,7 @@ import { visibleText } from '#kit/visible-text';
 import type { Explanation } from './failure-facts';
 import { reasonsOf } from './failure-reasons';
 import { type ClausesByTest, describeOthers, printBrokenFunctions } from './other-failures';
-import { type FailureStyle, printFailure } from './print-failure';
+import { type FailureStyle, failureLabel, printFailure } from './print-failure';
 
 /** What a grade knows about its failures in addition to their results. */
 export interface FailureDetails {
@@ -39,7 +39,12 @@ export function printReasons(
 }
 
 /** Replaces a failure whose details cannot be printed. It needs only the test's result. */
-export function printPlainFailure({ id, failure }: TestResult, columns: number): string[] {
+export function printPlainFailure({ id, verdict, failure }: TestResult, columns: number): string[] {
   const message = failure!.message.split('\n').flatMap((line) => wrap(visibleText(line), columns));
-  return [`FAILED  ${id}`, ...message, ...(failure!.replay === '' ? [] : [`Repeat  ${failure!.replay}`]), ''];
+  return [
+    `${failureLabel(verdict)}  ${id}`,
+    ...message,
+    ...(failure!.replay === '' ? [] : [`Repeat  ${failure!.replay}`]),
+    '',
+  ];
 }

@@ -139,6 +139,7 @@ test('results of tests that did not run are marked and counted', () => {
 test('a test without a verdict makes the sum no result', () => {
   expect(print([failed('lab1/delete')])).not.toContain('without a verdict');
   const unknown = { ...failed('lab1/delete'), verdict: 'unknown' } as const;
+  expect(print([unknown])).toMatch(/^ERROR +lab1\/delete.* no verdict$/m);
   expect(print([unknown])).toContain('1 test without a verdict, and not because of the solution: this is no');
 });
 
