@@ -72,6 +72,11 @@ export function describeFileError(error: FileError): string {
   return `Cannot ${dest === undefined ? `use ${path}` : `write ${path} to ${dest}`}: ${reasonOf(error)}.`;
 }
 
+/** Whether the system has refused to start a process. */
+export function isSpawnError(error: unknown): boolean {
+  return (error as NodeJS.ErrnoException | undefined)?.syscall?.startsWith('spawn') === true;
+}
+
 export function reasonOf(error: FileError): string {
   return REASONS[error.code]!;
 }

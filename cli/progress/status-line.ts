@@ -52,8 +52,15 @@ export class StatusLine {
 
   constructor(private readonly terminal: { readonly columns?: number }) {
     const workerData = { state: this.state, bytes: this.bytes, originMs: this.originMs, AT };
-    // If the thread cannot start, the command works without the line.
-    new Worker(DRAW, { eval: true, execArgv: [], env: {}, workerData }).on('error', () => undefined).unref();
+    // By default, a thread reserves up to 512 MB of address space for its code, and Node aborts if that fails.
+    const resourceLimits = { codeRangeSizeMb: 16 };
+    try {
+      new Worker(DRAW, { eval: true, execArgv: [], env: {}, workerData, resourceLimits })
+        .on('error', () => undefined)
+        .unref();
+    } catch {
+      // If the thread cannot start, the command works without the line.
+    }
     // At the exit, the thread may already have been stopped while it held the lock.
     process.on('exit', () => {
       this.state[AT.textBytes] = 0;

@@ -5,7 +5,7 @@ import { constants, setPriority } from 'node:os';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 
 import { cacheFolder, unfinishedName } from '#grader/cache-folder';
-import { isFileError, reasonOf } from '#grader/file-error';
+import { isFileError, isSpawnError, reasonOf } from '#grader/file-error';
 import { PROJECT_ROOT } from '#grader/root';
 import type { PartFolders } from '#grader/worker/task';
 import { forbiddenMessage, forbiddenNameIn } from '#harness/workers/loader/globals';
@@ -17,6 +17,9 @@ import { FIRST_RELEASE_TYPES, isOfFirstRelease } from '#releases/first-release';
 import { discardFiles } from '#server/system/files';
 
 import { compilerCommand, discardUntrustedBuildInfo, trustBuildInfo } from './compiler';
+
+/** The compiler needs seconds, but it has a low priority. At a limit of threads, it may never start. */
+const TIMEOUT_MS = 5 * 60_000;
 
 export interface TypeCheck {
   /** The compiler's errors in the graded parts, one per line. Empty if the compiler could not run. */
@@ -37,6 +40,8 @@ export function startTypeCheck(folders: PartFolders, graded: readonly Part[]): T
     cwd: PROJECT_ROOT,
     env: workerEnvironment(),
     stdio: ['ignore', 'pipe', 'ignore'],
+    timeout: TIMEOUT_MS,
+    killSignal: 'SIGKILL',
   });
   beNice(child);
   const errors = readErrors(child, withHelpers(gradedFolders)).finally(() => project.end(child.exitCode !== null));
@@ -44,7 +49,7 @@ export function startTypeCheck(folders: PartFolders, graded: readonly Part[]): T
 }
 
 /**
- * Like `startTypeCheck`, but only warns if the compiler's files cannot be written, because type errors cost no points.
+ * Like `startTypeCheck`, but only warns if the compiler cannot be started, because type errors cost no points.
  * @returns `undefined` after a warning
  */
 export function tryTypeCheck(
@@ -55,8 +60,9 @@ export function tryTypeCheck(
   try {
     return startTypeCheck(folders, graded);
   } catch (error) {
-    if (!isFileError(error)) throw error;
-    warn(`The types are not checked, because ${error.path ?? 'a file'} cannot be written: ${reasonOf(error)}.`);
+    if (isSpawnError(error)) warn(`The types are not checked, because the compiler cannot start (${String(error)}).`);
+    else if (!isFileError(error)) throw error;
+    else warn(`The types are not checked, because ${error.path ?? 'a file'} cannot be written: ${reasonOf(error)}.`);
     return undefined;
   }
 }
@@ -157,7 +163,7 @@ function beNice(child: ChildProcess): void {
 async function readErrors(child: ChildProcess, folders: readonly string[]): Promise<readonly string[]> {
   let output = '';
   // Decode as a stream, because a multi-byte character may be split across two chunks.
-  child.stdout!.setEncoding('utf8').on('data', (chunk: string) => (output += chunk));
+  child.stdout?.setEncoding('utf8').on('data', (chunk: string) => (output += chunk));
   await new Promise((resolve) => child.on('close', resolve).on('error', resolve));
   return errorsIn(output, PROJECT_ROOT).flatMap(({ path, text }) =>
     folders.some((folder) => (path + sep).startsWith(folder + sep)) ? [`${showPath(path)}${text}`] : [],

@@ -47,4 +47,27 @@ function folderProblem(error) {
   return [causes].flat().find((cause) => cause?.code === 'ERR_SWC_NATIVE_CACHE');
 }
 
-module.exports = { loadCompiler };
+/** @type {(isRunning: boolean) => void} */
+let watcher = () => undefined;
+
+/** @param {typeof watcher} listener is called before and after each `runCompiler` */
+function watchCompiler(listener) {
+  watcher = listener;
+}
+
+/**
+ * Compiles a text. At some texts, swc starts one thread per core, and aborts the process if the machine refuses one.
+ * @param {ReturnType<typeof loadCompiler>} compiler
+ * @param {string} source
+ * @param {import('@swc/core').Options} options
+ */
+function runCompiler(compiler, source, options) {
+  watcher(true);
+  try {
+    return compiler.transformSync(source, options);
+  } finally {
+    watcher(false);
+  }
+}
+
+module.exports = { loadCompiler, runCompiler, watchCompiler };

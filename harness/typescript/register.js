@@ -10,7 +10,7 @@ const path = require('node:path');
 const { install } = require('@cspotcode/source-map-support');
 
 const { readKeyedText, writeKeyedText } = require('./cache-file.js');
-const { loadCompiler } = require('./load-compiler.js');
+const { loadCompiler, runCompiler } = require('./load-compiler.js');
 const { plainExports } = require('./plain-exports.js');
 
 /** @typedef {{ enableCompileCache?: (folder: string) => void, flushCompileCache?: () => void }} CompileCache */
@@ -69,7 +69,7 @@ function compile(file, source) {
   const entry = path.join(FOLDER, `${encodeURIComponent(path.relative(ROOT, file))}.js`);
   const known = readKeyedText(entry, key);
   if (known !== undefined) return known;
-  const output = loadCompiler().transformSync(source, { ...OPTIONS, filename: file }).code;
+  const output = runCompiler(loadCompiler(), source, { ...OPTIONS, filename: file }).code;
   writeKeyedText(entry, key, output);
   return output;
 }

@@ -4,7 +4,13 @@ import { fileURLToPath } from 'node:url';
 import { decodeText } from '#kit/decode-text';
 import { showPath } from '#harness/workers/loader/show-path';
 import { originalLine, toJavaScript } from '#harness/workers/loader/javascript';
-import { type Death, SPIN_CPU_SECONDS, type Spin, type StackFrame } from '#harness/workers/pool/protocol';
+import {
+  type Death,
+  LIKELY_LIMITS,
+  SPIN_CPU_SECONDS,
+  type Spin,
+  type StackFrame,
+} from '#harness/workers/pool/protocol';
 import type { PrintedFrame } from '#harness/trace/stack-frame';
 import type { Failure } from '#harness/verdict/verdict';
 
@@ -27,9 +33,11 @@ const BLOCKED =
   'A store reaches its environment only through its interfaces.';
 
 const KILLED =
-  'The process of the test was ended from outside, or could not start, several times. So this test has no ' +
+  'The process of the test was ended from outside several times. So this test has no ' +
   'verdict. The operating system ends processes when the machine or the container has no memory left. ' +
   'Free some memory, or add --workers 1, and grade again.';
+
+const NOT_STARTED = `The process of the test could not start, so this test has no verdict. ${LIKELY_LIMITS}`;
 
 const OVER_BUDGET = {
   task: (seconds: number) => `Some seeds of the test used more CPU time than their budget of ${seconds} s.`,
@@ -79,8 +87,10 @@ export function describeDeath(death: Death, options: DescribeDeathOptions): Fail
         property: 'protocol',
         message: `The process of the test sent an invalid message: ${death.message}`,
       };
-    case 'killed':
-      return { verdict: 'unknown', property: 'internal error', message: `${KILLED}\nThe last time: ${death.how}` };
+    case 'killed': {
+      const what = death.isFailedStart === true ? NOT_STARTED : KILLED;
+      return { verdict: 'unknown', property: 'internal error', message: `${what}\nThe last time: ${death.how}` };
+    }
     case 'exit': {
       const how =
         death.signal === null

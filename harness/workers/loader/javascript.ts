@@ -6,7 +6,7 @@ import { install, wrapCallSite } from '@cspotcode/source-map-support';
 
 import type { CodePlace } from '#harness/workers/loader/code-place';
 import { CompiledFiles } from '#harness/workers/loader/compiled-files';
-import { loadCompiler } from '#harness/typescript/load-compiler';
+import { loadCompiler, runCompiler } from '#harness/typescript/load-compiler';
 import { loadTool } from '#harness/workers/loader/load-tool';
 import { doesNotCompile } from '#harness/workers/loader/solution-error';
 import { cached, keepValuesIn } from '#harness/workers/loader/source-cache';
@@ -113,7 +113,7 @@ function transform(file: string, source: string, type: 'commonjs' | 'es6'): Comp
   // The compiler is loaded only if a file has changed, because loading takes a tenth of a worker's startup time.
   const compiler = loadTool(loadCompiler);
   try {
-    const { code, map } = compiler.transformSync(withoutShebang(source), {
+    const { code, map } = runCompiler(compiler, withoutShebang(source), {
       jsc: {
         parser: { syntax: 'typescript', decorators: true },
         transform: { decoratorVersion: '2023-11' },

@@ -1,13 +1,18 @@
+import { once } from 'node:events';
+import { writeSync } from 'node:fs';
 import { url as debuggerUrl } from 'node:inspector';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 
+import { watchCompiler } from '#harness/typescript/load-compiler';
+import { checkMemoryLimits, checkOpenFiles } from '#harness/workers/pool/machine-limits';
 import {
   BLOCKED_SECONDS,
   type FromChild,
   MAX_RESIDENT_BYTES,
   type ToChild,
   WATCHDOG_DESCRIPTOR,
+  type WatchdogReport,
   type WatchdogSettings,
 } from '#harness/workers/pool/protocol';
 
@@ -30,7 +35,7 @@ export function serveTasks<Task, Progress, Result>(
   run: (task: Task, control: TaskControl<Progress>) => Promise<Result>,
   onAbandon: () => void = () => undefined,
 ): void {
-  const beats = startWatchdog();
+  const beats = new Int32Array(new SharedArrayBuffer(8));
   writeAtOnce(process.stdout);
   writeAtOnce(process.stderr);
   let abandoned = false;
@@ -65,7 +70,25 @@ export function serveTasks<Task, Progress, Result>(
   process.on('disconnect', () => process.exit(0));
   // The parent handles interrupts from the terminal.
   process.on('SIGINT', () => undefined);
-  send({ kind: 'ready', cpuMicroseconds: cpuMicroseconds() });
+  prepare(beats.buffer).then(
+    () => send({ kind: 'ready', cpuMicroseconds: cpuMicroseconds() }),
+    (error: unknown) => {
+      process.stderr.write(String(error));
+      process.exit(1);
+    },
+  );
+}
+
+/** Does everything that a limit of the machine can prevent, so that no task is blamed for it. */
+async function prepare(beats: SharedArrayBuffer): Promise<void> {
+  await startWatchdog(beats);
+  checkMemoryLimits(heapLimitMegabytes() ?? 0);
+  checkOpenFiles();
+  // The compiler starts its threads only when a file needs them, so the parent must know when it runs.
+  watchCompiler((isRunning) => {
+    const report: WatchdogReport = { kind: isRunning ? 'compiling' : 'compiled' };
+    writeSync(WATCHDOG_DESCRIPTOR, `${JSON.stringify(report)}\n`);
+  });
 }
 
 function cpuMicroseconds(): number {
@@ -80,8 +103,7 @@ function writeAtOnce(stream: NodeJS.WriteStream): void {
   (stream as { _handle?: { setBlocking?(on: boolean): void } })._handle?.setBlocking?.(true);
 }
 
-function startWatchdog(): Int32Array {
-  const beats = new SharedArrayBuffer(8);
+async function startWatchdog(beats: SharedArrayBuffer): Promise<void> {
   const workerData: WatchdogSettings = {
     beats,
     blockedSeconds: BLOCKED_SECONDS,
@@ -90,9 +112,12 @@ function startWatchdog(): Int32Array {
     descriptor: WATCHDOG_DESCRIPTOR,
     parent: parentId(),
   };
+  // By default, each thread reserves up to 512 MB of address space for its code.
+  const resourceLimits = { codeRangeSizeMb: 16 };
   // Start the thread without this process's flags, so that it does not load the compiler.
-  new Worker(join(__dirname, 'watchdog.js'), { workerData, execArgv: [] }).unref();
-  return new Int32Array(beats);
+  const watchdog = new Worker(join(__dirname, 'watchdog.js'), { workerData, execArgv: [], resourceLimits });
+  await once(watchdog, 'message');
+  watchdog.unref();
 }
 
 /**

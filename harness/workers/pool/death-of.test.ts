@@ -6,15 +6,25 @@ const KILLED: ProcessExit = {
   signal: 'SIGKILL',
   stderr: '',
   ranTask: true,
+  wasCompiling: false,
   residentBytes: 300,
   maxBytes: 500,
 };
+
+const NO_THREAD = { signal: 'SIGABRT', stderr: 'panicked at a.rs:\nfailed to spawn thread' } as const;
 
 test.each<[string, Partial<ProcessExit>, string]>([
   ['killed by another process, or by the system', {}, 'killed'],
   ['asked to end', { signal: 'SIGTERM' }, 'killed'],
   ['killed while it held more than it may', { residentBytes: 501 }, 'memory'],
   ['ended before it had a task', { code: 1, signal: null, ranTask: false }, 'killed'],
+  ['aborted by a compiler without threads', { ...NO_THREAD, wasCompiling: true }, 'killed'],
+  ['aborted after its task printed the same words', NO_THREAD, 'exit'],
+  [
+    'aborted by the compiler for another reason',
+    { ...NO_THREAD, stderr: `${NO_THREAD.stderr}\npanicked at b.rs`, wasCompiling: true },
+    'exit',
+  ],
   ['ended by itself', { code: 0, signal: null }, 'exit'],
   ['aborted by itself', { signal: 'SIGABRT' }, 'exit'],
   ['ended by a fault in memory', { signal: 'SIGSEGV' }, 'exit'],

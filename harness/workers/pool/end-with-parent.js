@@ -11,7 +11,9 @@ const { parentIsGone } = require('../../../server/system/parent-is-gone.js');
 const CHECK_MS = 250;
 
 if (isMainThread) {
-  new Worker(__filename, { workerData: { parent: Number(process.env.TYPEKV_PARENT) }, execArgv: [] }).unref();
+  const workerData = { parent: Number(process.env.TYPEKV_PARENT) };
+  // By default, each thread reserves up to 512 MB of address space for its code.
+  new Worker(__filename, { workerData, execArgv: [], resourceLimits: { codeRangeSizeMb: 16 } }).unref();
 } else {
   setInterval(() => {
     if (parentIsGone(workerData.parent)) process.kill(process.pid, 'SIGKILL');

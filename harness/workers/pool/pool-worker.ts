@@ -32,6 +32,10 @@ export interface PoolWorker<Task, Progress, Result> {
   kill(): void;
 }
 
+export function failedStart(how: string): Death {
+  return { kind: 'killed', how, isFailedStart: true };
+}
+
 export function overBudget({ seconds, owner }: CpuBudget): Death {
   return { kind: 'cpu', budgetSeconds: seconds, owner };
 }

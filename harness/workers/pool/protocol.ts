@@ -54,7 +54,10 @@ export type WatchdogReport =
   | Spin
   /** The main thread waits for something outside of the process. */
   | { readonly kind: 'blocked' }
-  | { readonly kind: 'memory' };
+  | { readonly kind: 'memory' }
+  /** The main thread itself writes these two, before and after each call of the compiler. */
+  | { readonly kind: 'compiling' }
+  | { readonly kind: 'compiled' };
 
 /** A position in the compiled code of a file. Lines and columns count from 1. */
 export interface StackFrame {
@@ -96,9 +99,14 @@ export type Death =
   | { readonly kind: 'exit'; readonly code: number | null; readonly signal: string | null; readonly stderr: string }
   /**
    * The process was ended from outside, or never started. The task did not cause it. `how`: `SIGKILL`, or another
-   * reason.
+   * reason. `isFailedStart`: the process or one of its threads could not start.
    */
-  | { readonly kind: 'killed'; readonly how: string };
+  | { readonly kind: 'killed'; readonly how: string; readonly isFailedStart?: true };
+
+/** What to say about a process that could not start. */
+export const LIKELY_LIMITS =
+  'The likely cause is a limit of this machine: processes and threads (ulimit -u), address space (ulimit -v), ' +
+  'open files (ulimit -n), memory or disk space. Close other programs, or ask the administrator to raise the limit.';
 
 /** The limit of a child's total memory, including code and buffers. A child that exceeds it is stopped. */
 export const MAX_RESIDENT_BYTES = 1_200_000_000;
@@ -147,6 +155,7 @@ function readReport(line: string): WatchdogReport | undefined {
       : undefined;
   if (value.kind === 'spinning')
     return isStack(value.stack) && isStack(value.endless ?? []) ? (value as unknown as WatchdogReport) : undefined;
+  if (value.kind === 'compiling' || value.kind === 'compiled') return { kind: value.kind };
   return value.kind === 'memory' || value.kind === 'blocked' ? { kind: value.kind } : undefined;
 }
 

@@ -11,7 +11,7 @@
  */
 const { writeSync } = require('node:fs');
 const inspector = require('node:inspector');
-const { workerData } = require('node:worker_threads');
+const { parentPort, workerData } = require('node:worker_threads');
 
 const { parentIsGone } = require('../../../server/system/parent-is-gone.js');
 const { wantsProcessor } = require('../../../server/system/wants-processor.js');
@@ -109,6 +109,8 @@ setInterval(() => {
   if (residentBytes > GROWTH * residentBefore) writeSign(residentBytes);
   if (residentBytes > maxBytes) report({ kind: 'memory' });
 }, MEMORY_SAMPLE_MS);
+
+parentPort?.postMessage('watching');
 
 /** @param {number} residentBytes */
 function writeSign(residentBytes) {

@@ -100,8 +100,30 @@ test('a child that cannot start is no mistake of its task, and its last words ar
     1,
   );
   const how = expect.stringMatching(/^exit code 1, before the test began\n[^]*no-such-module/) as string;
-  expect(await broken.submit({ kind: 'process id' }).end).toEqual({ kind: 'died', death: { kind: 'killed', how } });
+  expect(await broken.submit({ kind: 'process id' }).end).toEqual({
+    kind: 'died',
+    death: { kind: 'killed', how, isFailedStart: true },
+  });
   broken.close();
+});
+
+test.each([
+  ['hangs at its start', 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)', 0, 'unresponsive'],
+  [
+    'gets no thread for its watchdog',
+    `const threads = require('node:worker_threads');
+     threads.Worker = class extends threads.Worker {
+       constructor() { super('throw "EAGAIN"', { eval: true, execArgv: [] }); }
+     };
+     require(process.argv[1]);`,
+    120,
+    'EAGAIN',
+  ],
+])('a child that %s gets no task', async (_, program, silentChecksMax, how) => {
+  const worker = new WorkerProcess({ ...options, execArgv: [...options.execArgv, '-e', program], silentChecksMax });
+  const ended = await worker.run({ kind: 'process id' }, () => undefined);
+  worker.kill();
+  expect(ended).toMatchObject({ death: { kind: 'killed', how: expect.stringContaining(how) } });
 });
 
 test('a flood of output ends the child', async () => {

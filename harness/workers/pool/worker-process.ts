@@ -4,7 +4,8 @@ import type { Readable } from 'node:stream';
 import { NO_WINDOW } from '#server/system/system';
 import type { CpuBudget } from '#harness/workers/pool/cpu-budget';
 import { deathOf } from '#harness/workers/pool/death-of';
-import { type PoolWorker, type TaskEnd, overBudget } from '#harness/workers/pool/pool-worker';
+import { StartWatch } from '#harness/workers/pool/machine-limits';
+import { type PoolWorker, type TaskEnd, failedStart, overBudget } from '#harness/workers/pool/pool-worker';
 import {
   type CpuUse,
   type Death,
@@ -66,6 +67,8 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
   private progressCount = 0;
   private readonly watchdog = new WatchdogLines();
   private silentChecks = 0;
+  private readonly start = new StartWatch();
+  private isCompiling = false;
   private residentBytes = 0;
   private cpuSeconds = 0;
   private cpuSecondsBefore = 0;
@@ -149,7 +152,7 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
   }
 
   kill(): void {
-    this.child.kill('SIGKILL');
+    if (this.child.pid !== undefined) this.child.kill('SIGKILL');
   }
 
   private send(message: ToChild<Task>): void {
@@ -206,6 +209,10 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
 
   private heed(report: WatchdogReport | undefined): void {
     if (report === undefined) return this.killFor({ kind: 'protocol', message: 'an invalid line from the watchdog' });
+    if (report.kind === 'compiling' || report.kind === 'compiled') {
+      this.isCompiling = report.kind === 'compiling';
+      return;
+    }
     if (report.kind !== 'alive') return this.killFor(report);
     this.silentChecks = 0;
     this.residentBytes = report.residentBytes;
@@ -234,19 +241,20 @@ export class WorkerProcess<Task, Progress, Result> implements PoolWorker<Task, P
    */
   private checkAlive(): void {
     const max = this.options.silentChecksMax ?? DEFAULT_SILENT_CHECKS_MAX;
-    if (++this.silentChecks > max) this.killFor({ kind: 'unresponsive' });
+    const hangsAtStart = this.state === 'starting' && this.start.hangs([this.child.pid!]);
+    if (++this.silentChecks > max || hangsAtStart) this.killFor({ kind: 'unresponsive' });
   }
 
   private killFor(death: Death): void {
-    this.death ??= death;
+    this.death ??= this.state === 'starting' ? failedStart(`${death.kind}, before the test began`) : death;
     this.kill();
   }
 
   private exited(): void {
     const { exitCode: code, signalCode: signal } = this.child;
-    const { stderr, residentBytes } = this;
+    const { stderr, residentBytes, isCompiling: wasCompiling } = this;
     const maxBytes = this.options.maxMemoryMegabytes * 1024 * 1024;
-    const exit = { code, signal, stderr, ranTask: this.state === 'busy', residentBytes, maxBytes };
+    const exit = { code, signal, stderr, ranTask: this.state === 'busy', wasCompiling, residentBytes, maxBytes };
     this.end ??= { kind: 'died', death: this.death ?? deathOf(exit) };
     this.finish?.(this.end);
   }
