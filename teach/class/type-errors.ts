@@ -4,9 +4,11 @@ import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from
 import { dirname, isAbsolute, join, relative, sep } from 'node:path';
 
 import { copyFiles, discardFiles, makeTemporaryFolder } from '#server/system/files';
+import { isSpawnError } from '#grader/file-error';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import type { Selection } from '#grader/run/plan/plan';
 import { errorsIn, solutionProject } from '#grader/run/type-check';
+import { diskRemedy } from '#kit/engines/level-error';
 import { makeFolder } from '#kit/engines/make-folder';
 import { PARTS, type Part } from '#kit/parts';
 import { compilerCommand } from '#grader/run/compiler';
@@ -91,7 +93,11 @@ async function check(
   group: Group,
   options: TypeCheckOptions,
 ): Promise<readonly (readonly [string, readonly string[]])[]> {
-  const errors = await checkTogether(group, options);
+  const errors = await checkTogether(group, options).catch((error: unknown) => {
+    // Type errors cost no points, so a limit of the machine must not end the grades.
+    if (isSpawnError(error) || diskRemedy(String(error)) !== undefined) return undefined;
+    throw error;
+  });
   if (errors !== undefined) {
     // After a syntax error in any file, the compiler checks no types at all. So check the others again.
     const withErrors = errors.filter(([, lines]) => lines.length > 0);
@@ -172,7 +178,8 @@ async function compile(home: string, sandbox: Sandbox | undefined): Promise<stri
     killSignal: 'SIGKILL',
   });
   let output = '';
-  child.stdout.setEncoding('utf8').on('data', (piece: string) => {
+  // A process that could not be started may have no streams.
+  child.stdout?.setEncoding('utf8').on('data', (piece: string) => {
     if (output.length > OUTPUT_LENGTH_MAX) child.kill('SIGKILL');
     else output += piece;
   });

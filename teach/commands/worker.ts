@@ -34,7 +34,7 @@ export function define(command: Command): Action {
 
 export const optionRules: OptionRules<WorkerFlags> = always('queue', 'minutes', 'workers', 'requireSandbox');
 
-/** Takes jobs of `class` and `soak` from a queue, until it is interrupted or the server fails for too long. */
+/** Takes jobs of `class` and `soak` from a queue, until it is interrupted or the server or this machine fails. */
 async function work(flags: WorkerFlags): Promise<ExitCode> {
   const { queue, minutes, workers = availableParallelism(), requireSandbox = false } = flags;
   const code = runningCode();
@@ -60,6 +60,6 @@ async function work(flags: WorkerFlags): Promise<ExitCode> {
   await worker.close();
   code.signal.throwIfAborted();
   if (failure === undefined) return EXIT.pass;
-  printError(`${failure} Start the worker again when the server works.`);
+  printError(failure);
   return EXIT.internalError;
 }

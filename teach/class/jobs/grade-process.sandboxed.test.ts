@@ -25,14 +25,15 @@ function killChild(): void {
   child.kill = () => false;
 }
 
-function startOn(system: System): GradeProcess {
+function startOn(system: System, limits = LIMITS): GradeProcess {
   child = Object.assign(new EventEmitter(), {
     pid: 7,
+    stdout: new EventEmitter(),
     stderr: new EventEmitter(),
     kill: killChild,
   }) as unknown as ChildProcess;
   jest.mocked(spawn).mockReturnValue(child);
-  return new GradeProcess('folder', 'results.json', SETTINGS, LIMITS, undefined, system);
+  return new GradeProcess('folder', 'results.json', SETTINGS, limits, undefined, system);
 }
 
 /** Runs the periodic check of the last grade now. */
@@ -72,6 +73,18 @@ test.each([
   child.stderr!.emit('data', Buffer.from(stderr));
   child.emit('exit', 1, null);
   expect((await grade.end).kind).toBe(kind);
+});
+
+test.each([
+  ['', { reason: expect.stringContaining('ulimit -u') as string, isOfMachine: true }],
+  ['started', { reason: 'The grade ended with exit code 2.' }],
+])('a grade that prints %j and then sleeps is stopped only if it has not started', async (line, end) => {
+  const grade = startOn(WINDOWS, { ...LIMITS, minutes: 60 });
+  if (line !== '') child.stdout!.emit('data', line);
+  for (let i = 0; i < 200; i++) check();
+  await Promise.resolve();
+  child.emit('exit', 2, null);
+  expect(await grade.end).toEqual({ kind: 'failed', ...end });
 });
 
 test('the limits and the sandbox that a system lacks are named', () => {

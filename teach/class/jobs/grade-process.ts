@@ -1,11 +1,13 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { PROJECT_ROOT, TYPESCRIPT_HOOK } from '#grader/root';
+import { withoutStacks } from '#harness/workers/pool/death-of';
+import { StartWatch } from '#harness/workers/pool/machine-limits';
 import { PARTS } from '#kit/parts';
 import { quantity } from '#kit/quantity';
 import type { ProcessEntry } from '#server/system/process-table';
 import { type Exit, type System, THIS_SYSTEM } from '#server/system/system';
-import type { JobSettings } from './job';
+import { type FailedEnd, type JobSettings, MACHINE_EXIT_CODE, describeFailedStart, machineFailure } from './job';
 import { type Sandbox, programEnvironment } from './sandbox';
 
 /** The resource limits for grading one submission, summed over all its processes. */
@@ -32,7 +34,7 @@ export type ProcessEnd =
   | { readonly kind: 'done' }
   /** Another program or the operating system killed the process. */
   | { readonly kind: 'killed' }
-  | { readonly kind: 'failed'; readonly reason: string };
+  | FailedEnd;
 
 const CHECK_MS = 1_000;
 const KEPT_CHARACTERS = 2_000;
@@ -48,6 +50,8 @@ export class GradeProcess {
   private readonly work: string;
   private limit: string | undefined;
   private stderr = '';
+  private state: 'starting' | 'hung' | 'started' = 'starting';
+  private readonly start = new StartWatch();
 
   /**
    * @param folder the working directory of the process
@@ -79,14 +83,16 @@ export class GradeProcess {
     ];
     const [name, ...rest] = sandbox?.wrap(folder, command, foldersOf(settings.options.assumed)) ?? command;
     const env = { ...programEnvironment(), HOME: folder, TYPEKV_PARENT: String(process.pid) };
-    this.child = spawn(name!, rest, { cwd: folder, env, stdio: ['ignore', 'ignore', 'pipe'], ...system.treeOptions });
-    this.child.stderr!.on(
+    this.child = spawn(name!, rest, { cwd: folder, env, stdio: ['ignore', 'pipe', 'pipe'], ...system.treeOptions });
+    // A process that could not be started may have no streams.
+    this.child.stdout?.on('data', () => (this.state = 'started'));
+    this.child.stderr?.on(
       'data',
       (piece: Buffer) => (this.stderr = (this.stderr + piece.toString()).slice(-KEPT_CHARACTERS)),
     );
     const checks = setInterval(() => this.checkLimits(), CHECK_MS);
     this.end = new Promise<ProcessEnd>((resolve) => {
-      this.child.on('error', (error) => resolve({ kind: 'failed', reason: `It cannot be started: ${error.message}.` }));
+      this.child.on('error', (error) => resolve(machineFailure(describeFailedStart(error.message))));
       this.child.on('exit', (code, signal) => resolve(this.describe({ code, signal })));
     }).finally(() => clearInterval(checks));
   }
@@ -100,8 +106,11 @@ export class GradeProcess {
     const { bytes, processes, minutes } = this.limits;
     // If the system has no process table, only the time limit applies. See `missingLimits`.
     const use = treeUse(this.child.pid!, this.system.processes() ?? []);
-    if (use.bytes > bytes) this.stop(`used more than ${Math.round(bytes / 1024 ** 2)} MB of memory`);
-    else if (use.processes > processes) this.stop(`had more than ${quantity(processes, 'process', 'processes')}`);
+    if (this.state === 'starting' && this.start.hangs(use.ids)) {
+      this.state = 'hung';
+      this.kill();
+    } else if (use.bytes > bytes) this.stop(`used more than ${Math.round(bytes / 1024 ** 2)} MB of memory`);
+    else if (use.ids.length > processes) this.stop(`had more than ${quantity(processes, 'process', 'processes')}`);
     else if (performance.now() - this.startedMs > minutes * 60_000)
       this.stop(`took more than ${quantity(minutes, 'minute')}`);
   }
@@ -118,11 +127,12 @@ export class GradeProcess {
     this.kill();
     if (this.limit !== undefined) return { kind: 'failed', reason: `The ${this.work} ${this.limit}.` };
     if (code === 0) return { kind: 'done' };
+    if (code === MACHINE_EXIT_CODE) return machineFailure(this.stderr.trim());
+    if (this.state === 'hung') return machineFailure(describeFailedStart('unresponsive'));
     if (signal === 'SIGKILL' || signal === 'SIGTERM' || code === KILLED_CODE) return { kind: 'killed' };
-    return {
-      kind: 'failed',
-      reason: `The ${this.work} ended with ${signal ?? `exit code ${code}`}. ${this.stderr.trim()}`.trim(),
-    };
+    const how = signal ?? `exit code ${code}`;
+    if (this.state === 'starting') return machineFailure(describeFailedStart(`${how} ${withoutStacks(this.stderr)}`));
+    return { kind: 'failed', reason: `The ${this.work} ended with ${how}. ${this.stderr.trim()}`.trim() };
   }
 }
 
@@ -131,7 +141,7 @@ function foldersOf(parts: readonly string[]): readonly string[] {
 }
 
 interface TreeUse {
-  readonly processes: number;
+  readonly ids: readonly number[];
   readonly bytes: number;
 }
 
@@ -140,7 +150,7 @@ function treeUse(root: number, table: readonly ProcessEntry[]): TreeUse {
   const tree = new Set([root]);
   for (const member of tree) for (const { id, parent } of table) if (parent === member) tree.add(id);
   return {
-    processes: tree.size,
+    ids: [...tree],
     bytes: table.reduce((sum, { id, residentBytes }) => sum + (tree.has(id) ? residentBytes : 0), 0),
   };
 }

@@ -3,7 +3,7 @@
  * `labs/`, so the results name no path of the machine, and the commands in them work in the student's project. The
  * results go into the file RESULTS_FILE.
  */
-import { writeFileSync } from 'node:fs';
+import { writeFileSync, writeSync } from 'node:fs';
 import { resolve } from 'node:path';
 
 import { EXTRA_TESTS_FILE, readExtraTests } from '#grader/catalogue/tests-of-edition';
@@ -20,17 +20,18 @@ import { makePool } from '#grader/run/make-pool';
 import type { Selection } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
 import { foldersFor } from '#grader/run/plan/solution';
+import { loadCompiler } from '#harness/typescript/load-compiler';
 
-import type { JobResults, JobSettings } from './job';
+import { type JobResults, type JobSettings, MACHINE_EXIT_CODE, describeDiskFailure, describeFailedStart } from './job';
 import { selectTests } from './select-tests';
 
 const [, , resultsFile, settings] = process.argv;
+// Use one worker: the other cores grade other submissions.
+const pool = makePool(1);
 
 async function grade(job: JobSettings): Promise<JobResults> {
   const { only, solution: name = 'labs', loadsLaterParts } = job;
   const begun = process.hrtime.bigint();
-  // Use one worker: the other cores grade other submissions.
-  const pool = makePool(1);
   const selection = selectionOf(job);
   const { course } = selection;
   const folder = resolve('labs');
@@ -47,6 +48,7 @@ async function grade(job: JobSettings): Promise<JobResults> {
   const guess = only === undefined ? guesser(pool, course) : undefined;
   const earlierParts = only === undefined ? new EarlierParts(pool, folders, code) : undefined;
   const runs = await runTests(pool, folders, selection.tests, { course, budget, loadsLaterParts, guess, earlierParts });
+  if (runs.some((run) => run.verdict() === 'unknown')) checkMachine();
   const isWhole = only === undefined && job.options.test === undefined;
   const costs = await measureCosts(isWhole ? findPassedParts(selection, runs) : [], { pool, folders, code });
   pool.close();
@@ -73,10 +75,9 @@ async function examine(job: JobSettings, examOptions: ExamOptions): Promise<Exam
   // Loaded only here, so that a grade starts fast.
   // eslint-disable-next-line @typescript-eslint/no-require-imports
   const { prepareExam } = require('#grader/exam/prepare-exam') as typeof PrepareExamFile;
-  const pool = makePool(1);
   const selection = selectionOf(job);
   const folders = foldersFor({ name: 'labs', folder: resolve('labs') }, selection.parts, selection.assumed);
-  const exam = await prepareExam(pool, folders, selection, examOptions);
+  const exam = await prepareExam(pool, folders, selection, examOptions).finally(checkStarts);
   pool.close();
   return exam;
 }
@@ -85,8 +86,36 @@ function selectionOf(job: JobSettings): Selection {
   return selectTests(job, { files: readExtraTests(EXTRA_TESTS_FILE), references: resolve('reference') });
 }
 
+function checkStarts(): void {
+  if (pool.startFailure !== undefined) blameMachine(describeFailedStart(pool.startFailure));
+}
+
+/** Ends the program if this machine cannot run tests. It reads no failure's text, which a solution could imitate. */
+function checkMachine(): void {
+  checkStarts();
+  try {
+    // The compiler unpacks itself, which fails on a full disk.
+    loadCompiler();
+  } catch (error) {
+    blameMachine((error as Error).message.split('\n', 1)[0]!);
+  }
+}
+
+function blameMachine(reason: string): never {
+  writeSync(2, reason);
+  process.exit(MACHINE_EXIT_CODE);
+}
+
+// `GradeProcess` waits for this line. No code of the submission has run yet.
+writeSync(1, 'started\n');
 const job = JSON.parse(settings!) as JobSettings;
 void (job.exam === undefined ? grade(job) : examine(job, job.exam)).then((results) => {
-  writeFileSync(resultsFile!, JSON.stringify(results));
+  try {
+    writeFileSync(resultsFile!, JSON.stringify(results));
+  } catch (error) {
+    const reason = describeDiskFailure(error);
+    if (reason === undefined) throw error;
+    blameMachine(reason);
+  }
   process.exit(0);
 });

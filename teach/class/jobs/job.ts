@@ -4,6 +4,8 @@ import type { Omission } from '#grader/run/explain/omissions';
 import type { ClassOptions } from '#teach/class/results';
 import type { ReportSource } from '#grader/output/report-source';
 import type { GradeResults } from '#grader/run/results';
+import { LIKELY_LIMITS } from '#harness/workers/pool/protocol';
+import { diskRemedy } from '#kit/engines/level-error';
 
 /** Which tests a job runs, and how. */
 export interface JobSettings {
@@ -72,6 +74,27 @@ export interface FailedEnd {
   readonly kind: 'failed';
   /** Why the job failed, as a sentence. */
   readonly reason: string;
+  /** Whether the machine is the cause, so that the job may succeed on another one, or beside fewer jobs. */
+  readonly isOfMachine?: true;
+}
+
+/** The exit code of the grading program if the machine is the cause. Its error output is then the reason. */
+export const MACHINE_EXIT_CODE = 75;
+
+export function machineFailure(reason: string): FailedEnd {
+  return { kind: 'failed', reason, isOfMachine: true };
+}
+
+/** @param how what the system or the process has reported */
+export function describeFailedStart(how: string): string {
+  return `A process could not start (${how.trim().replaceAll(/\s+/g, ' ').slice(0, 300)}). ${LIKELY_LIMITS}`;
+}
+
+/** The reason for an error with the files of a job; `undefined` if the machine is not its cause. */
+export function describeDiskFailure(error: unknown): string | undefined {
+  const remedy = diskRemedy(String(error));
+  if (remedy === undefined) return undefined;
+  return `The temporary folder cannot take the files of a job (${(error as NodeJS.ErrnoException).code}): ${remedy}.`;
 }
 
 /** A queue that runs jobs, either in processes on this machine or on other machines. */

@@ -36,8 +36,9 @@ const STORE_WAIT_MS = 60_000;
 
 /** Takes jobs from a shared queue and runs them on this machine. */
 export class QueueWorker {
-  /** Resolves with the reason if the server has failed for too long. */
+  /** Resolves with the reason and advice if the server has failed for too long, or this machine cannot run jobs. */
   readonly failure: Promise<string>;
+  private giveUp!: (reason: string) => void;
   private readonly running = new Map<QueuedJob, string | undefined>();
   private readonly connection: Redis;
   private readonly workers: readonly Worker<string>[];
@@ -52,7 +53,8 @@ export class QueueWorker {
     this.connection = server.waitingConnection();
     const queues = options.hasSandbox ? [queueName(), queueName(true)] : [queueName()];
     this.workers = queues.map((queue) => this.listen(queue));
-    this.failure = new Promise((resolve) => void this.watchServer(resolve));
+    this.failure = new Promise((resolve) => (this.giveUp = resolve));
+    void this.watchServer();
   }
 
   /** @throws UsageError if there is no usable server at this address */
@@ -96,7 +98,7 @@ export class QueueWorker {
     });
   }
 
-  private async watchServer(giveUp: (reason: string) => void): Promise<void> {
+  private async watchServer(): Promise<void> {
     const { report } = this.options;
     const wait = new ObstacleWait({ limitMs: SERVER_WAIT_MS, ended: "The queue's server works again.", report });
     for (;;) {
@@ -108,7 +110,7 @@ export class QueueWorker {
       if (probeError === undefined) for (const worker of this.workers) if (worker.isPaused()) void worker.resume();
       if (error === undefined) wait.clear();
       const reason = error === undefined ? undefined : wait.blocked(this.server.describe(error));
-      if (reason !== undefined) return giveUp(reason);
+      if (reason !== undefined) return this.giveUp(`${reason} Start the worker again when the server works.`);
     }
   }
 
@@ -117,6 +119,12 @@ export class QueueWorker {
     this.running.set(job, token);
     try {
       const end = await this.options.local.run(unpackValue(Buffer.from(job.data, 'base64')) as Job);
+      // If several machines fail the same job, the job may be the cause, and must not stop all workers.
+      if (end.kind === 'failed' && end.isOfMachine === true && job.attemptsStarted <= KILLS_MAX) {
+        this.giveUp(`${end.reason} This worker stops, and gives its jobs back. Start it again after the repair.`);
+        // The job stays in `running`, so that `close` gives it back.
+        await new Promise(() => undefined);
+      }
       await this.store(resultsKey(job.queueName, job.id!), pack(end));
       this.options.finished?.();
     } finally {

@@ -2,6 +2,7 @@ import { lstatSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 
 import { EXTRA_TESTS_FILE } from '#grader/catalogue/tests-of-edition';
+import { isFileError, isSpawnError, reasonOf } from '#grader/file-error';
 import { areOmissions } from '#grader/run/explain/omissions';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { PROJECT_ROOT } from '#grader/root';
@@ -11,8 +12,15 @@ import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#kit/engines/make-folder';
 import { GRADE_RESULTS } from '#teach/stored/class-shapes';
 
-import { type GradeLimits, GradeProcess } from './grade-process';
-import type { Job, JobEnd, JobResults } from './job';
+import { type GradeLimits, GradeProcess, type ProcessEnd } from './grade-process';
+import {
+  type Job,
+  type JobEnd,
+  type JobResults,
+  describeDiskFailure,
+  describeFailedStart,
+  machineFailure,
+} from './job';
 import { withoutMachinePaths } from './machine-paths';
 import type { Sandbox } from './sandbox';
 
@@ -28,32 +36,39 @@ const RESULTS_BYTES_MAX = 500_000_000;
 /** A job that runs on this machine. */
 export class RunningJob {
   readonly end: Promise<JobEnd<Job> | typeof KILLED>;
-  private readonly folder = makeTemporaryFolder('typekv-grade-');
-  private readonly process: GradeProcess;
+  private process: GradeProcess | undefined;
 
   constructor(
-    { files, assumedFiles = {}, extraTests, ...settings }: Job,
-    limits: GradeLimits,
-    sandbox: Sandbox | undefined,
+    job: Job,
+    private readonly limits: GradeLimits,
+    private readonly sandbox: Sandbox | undefined,
   ) {
-    mkdirSync(join(this.folder, 'labs'));
-    writeFiles(join(this.folder, 'labs'), files);
-    writeFiles(join(this.folder, 'reference'), assumedFiles);
-    // The tests are passed in a file, because the length of an argument is limited, and other users can see it.
-    if (extraTests !== undefined) writeFileSync(join(this.folder, EXTRA_TESTS_FILE), JSON.stringify(extraTests));
-    this.process = new GradeProcess(this.folder, RESULTS_FILE, settings, limits, sandbox);
-    this.end = this.finish(settings.exam !== undefined).finally(() => discardFiles(this.folder));
+    this.end = this.run(job).catch(describeError);
   }
 
   kill(): void {
-    this.process.kill();
+    this.process?.kill();
   }
 
-  private async finish(isExam: boolean): Promise<JobEnd<Job> | typeof KILLED> {
-    const end = await this.process.end;
+  private async run({ files, assumedFiles = {}, extraTests, ...settings }: Job): Promise<JobEnd<Job> | typeof KILLED> {
+    const folder = makeTemporaryFolder('typekv-grade-');
+    try {
+      mkdirSync(join(folder, 'labs'));
+      writeFiles(join(folder, 'labs'), files);
+      writeFiles(join(folder, 'reference'), assumedFiles);
+      // The tests are passed in a file, because the length of an argument is limited, and other users can see it.
+      if (extraTests !== undefined) writeFileSync(join(folder, EXTRA_TESTS_FILE), JSON.stringify(extraTests));
+      this.process = new GradeProcess(folder, RESULTS_FILE, settings, this.limits, this.sandbox);
+      return this.finish(await this.process.end, folder, settings.exam !== undefined);
+    } finally {
+      discardFiles(folder);
+    }
+  }
+
+  private finish(end: ProcessEnd, folder: string, isExam: boolean): JobEnd<Job> | typeof KILLED {
     if (end.kind === 'killed') return KILLED;
     if (end.kind === 'failed') return end;
-    const written = this.readResults();
+    const written = this.readResults(folder);
     if (isExam && isRecord(written)) return { kind: 'examined', exam: written };
     if (!isGrade(written)) return { kind: 'failed', reason: `The ${isExam ? 'job' : 'grade'} wrote no results.` };
     const { results, reports, omissions } = written;
@@ -61,16 +76,27 @@ export class RunningJob {
   }
 
   /** Reads the results, but only from a regular file: a link could lead to a file of the instructor. */
-  private readResults(): unknown {
-    const file = join(this.folder, RESULTS_FILE);
+  private readResults(folder: string): unknown {
+    const file = join(folder, RESULTS_FILE);
     const status = lstatSync(file, { throwIfNoEntry: false });
     if (status?.isFile() !== true || status.size > RESULTS_BYTES_MAX) return undefined;
     try {
-      return JSON.parse(withoutMachinePaths(decodeText(readFileSync(file)), this.folder, PROJECT_ROOT));
+      return JSON.parse(withoutMachinePaths(decodeText(readFileSync(file)), folder, PROJECT_ROOT));
     } catch {
       return undefined;
     }
   }
+}
+
+function describeError(error: unknown): JobEnd<Job> {
+  const reason = isSpawnError(error) ? describeFailedStart(String(error)) : describeDiskFailure(error);
+  if (reason !== undefined) return machineFailure(reason);
+  if (!isFileError(error)) throw error;
+  const failure = `The temporary folder cannot take the files of a job: ${reasonOf(error)}.`;
+  // Once the job has a folder, the name of one of its files may be the cause.
+  return (error as NodeJS.ErrnoException).syscall === 'mkdtemp'
+    ? machineFailure(failure)
+    : { kind: 'failed', reason: failure };
 }
 
 function writeFiles(folder: string, files: Job['files']): void {

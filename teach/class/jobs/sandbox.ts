@@ -52,6 +52,9 @@ const OWN = [
   ...['remembered', 'run', 'scenarios', 'suites', 'worker'].map((name) => `grader/${name}`),
 ];
 
+/** Node waits forever at its start if it gets only some of its threads. */
+const TIMEOUT = { timeout: 30_000, killSignal: 'SIGKILL' } as const;
+
 /**
  * The program of Node and the shared libraries that it loads. Their folders may contain anything else: the program may
  * be `~/bin/node`.
@@ -59,7 +62,11 @@ const OWN = [
 function filesOfNode(): readonly string[] {
   // Ask a new process: this one has also loaded the libraries of packages, and its report would look up its sockets.
   const script = 'process.report.getReport().sharedObjects.join("\\n")';
-  const { stdout } = spawnSync(process.execPath, ['-p', script], { encoding: 'utf8', env: programEnvironment() });
+  const { stdout } = spawnSync(process.execPath, ['-p', script], {
+    encoding: 'utf8',
+    env: programEnvironment(),
+    ...TIMEOUT,
+  });
   const libraries = (stdout ?? '').split('\n').filter((path) => isAbsolute(path));
   return [process.execPath, ...libraries.map((path) => normalize(path))];
 }
@@ -165,9 +172,10 @@ export function findSandbox(system: System = THIS_SYSTEM): FoundSandbox {
   mkdirSync(join(folder, 'labs'));
   const sandbox = bubblewrap();
   const [program, ...words] = sandbox.wrap(folder, [process.execPath, '--version']);
-  const { error, status, stderr } = spawnSync(program!, words, { encoding: 'utf8' });
+  const { error, status, stderr } = spawnSync(program!, words, { encoding: 'utf8', ...TIMEOUT });
   discardFiles(folder);
-  if (error !== undefined) return { problem: 'bubblewrap is not installed.' };
+  if (error?.message.endsWith('ENOENT') === true) return { problem: 'bubblewrap is not installed.' };
+  if (error !== undefined) return { problem: `bubblewrap cannot start: ${error.message}.` };
   return status === 0
     ? { sandbox }
     : { problem: `bubblewrap does not work here: ${stderr.trim().split('\n').at(-1)}.` };

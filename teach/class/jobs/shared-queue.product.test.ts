@@ -75,6 +75,27 @@ withRedis().describe('a shared queue', () => {
     await worker.close();
   });
 
+  test('a worker whose machine fails a job stops, and another one runs the job', async () => {
+    const end = queue.run(job('a'));
+    const full = running(() => Promise.resolve({ kind: 'failed', reason: 'The disk is full.', isOfMachine: true }));
+    const first = await startWorker({ local: full, lockMs: 600_000 });
+    const failure = await Promise.race([first.failure, end]);
+    await first.close();
+    expect(failure).toMatch(/^The disk is full/);
+    const second = await startWorker();
+    expect(await end).toEqual(endOf(job('a')));
+    await second.close();
+  });
+
+  test('a worker in another database of the server does not count', async () => {
+    const worker = await startWorker();
+    await queue.run(job('a'));
+    const other = await SharedQueue.connect(`${server.url}/1`, { report, workerWaitMs: 0 });
+    const end = await Promise.race([other.run(job('a')), sleep(15_000, 'still waiting', { ref: false })]);
+    await Promise.all([other.close(), worker.close()]);
+    expect(end).toEqual({ kind: 'failed', reason: expect.stringContaining('No worker') });
+  });
+
   test('a job that ends its workers again and again gets a reason', async () => {
     const end = queue.run(job('a'));
     for (let i = 0; i < 4; i++) await workAndDie();

@@ -184,12 +184,18 @@ export class SharedQueue implements JobQueue {
   }
 
   private async checkWorkers(): Promise<void> {
-    // Some servers do not let users list the clients. Then a worker may be there.
-    if (this.open.size === 0 || (await this.queue.getWorkersCount().catch(() => 1)) > 0) return this.workerWait.clear();
+    if (this.open.size === 0 || (await this.mayHaveWorker())) return this.workerWait.clear();
     const obstacle =
       `No worker with this version of TypeKV${this.options.requiresSandbox === true ? ' and a sandbox' : ''} is ` +
-      'connected. Start one on each machine: npx typekv worker --queue URL.';
+      'connected. Start one on each machine, with the same URL: npx typekv worker --queue URL.';
     await this.giveUp(this.workerWait.blocked(obstacle));
+  }
+
+  private async mayHaveWorker(): Promise<boolean> {
+    const workers = await this.queue.getWorkers().catch(() => undefined);
+    // The list has the clients of all databases. Some servers refuse to list them, or do not name their database.
+    const own = this.server.redis.options.db ?? 0;
+    return workers?.some(({ db }) => db === undefined || Number(db) === Number(own)) ?? true;
   }
 
   /** Fails all open jobs, if there is a reason. */
