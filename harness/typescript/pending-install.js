@@ -42,7 +42,7 @@ function pendingInstall(root) {
 function warnAboutPendingInstall(root) {
   const pending = pendingInstall(root);
   if (pending === undefined) return;
-  console.error(`Warning: package.json names another TypeKV than the installed one. Run ${pending.manager} install.`);
+  console.error(`Warning: package.json names a TypeKV that is not installed. Run ${pending.manager} install.`);
 }
 
 module.exports = { pendingInstall, warnAboutPendingInstall };
