@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
@@ -232,11 +233,29 @@ function write(file: string, content: string | Uint8Array): void {
 
 /** Packs a folder with npm. Returns the archive, which is written into that folder. */
 export function packFolder(folder: string): string {
+  const files = treeFiles(folder, '.', { isSkipped: () => false });
+  addCommandOfEdition(folder, files);
   // The archive records the modes, so its hash would depend on the user's umask.
-  for (const path of treeFiles(folder, '.', { isSkipped: () => false })) chmodSync(join(folder, path), 0o644);
+  for (const path of files) chmodSync(join(folder, path), 0o644);
   runNpm(folder, ['pack', '--ignore-scripts']);
   return join(
     folder,
     listNames(folder).find((name) => name.endsWith('.tgz'))!,
   );
+}
+
+/**
+ * Gives the command a second name, which no other edition has. After a pull, npm trusts the new lock file, and takes
+ * the installed edition for the new one if their versions are equal. But it does install a package whose command is
+ * missing: see `getAction` in npm's library Arborist.
+ */
+function addCommandOfEdition(folder: string, files: readonly string[]): void {
+  const file = join(folder, 'package.json');
+  const fields = { ...(JSON.parse(decodeText(readFileSync(file))) as object), bin: { typekv: 'typekv' } };
+  const hash = createHash('sha256').update(JSON.stringify(fields));
+  // `dist/` follows from the other files, and a checkout builds more of it than npm packs.
+  for (const path of files.filter((each) => each !== 'package.json' && !each.startsWith('dist/')))
+    hash.update(path).update(readFileSync(join(folder, path)));
+  const bin = { ...fields.bin, [`typekv-${hash.digest('hex').slice(0, 8)}`]: 'typekv' };
+  writeFileSync(file, `${JSON.stringify({ ...fields, bin }, null, 2)}\n`);
 }

@@ -1,10 +1,11 @@
 /** Goal: the settings of a student's machine do not change what is committed. Method: ask the real git and npm. */
 import { execFileSync } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
 import { packFolder } from '#cli/pack/pack-edition';
+import { runInstall } from '#cli/package-manager';
 
 import { projectFiles } from './project-files';
 
@@ -36,4 +37,20 @@ test('the archive does not depend on the modes of its files', () => {
     return readFileSync(packFolder(join(home, String(mode))), 'hex');
   });
   expect(strict).toBe(usual);
+});
+
+test('after a pull, npm installs another edition of the same version', () => {
+  for (const name of ['old', 'new']) {
+    write(`${name}-edition/package.json`, '{ "name": "typekv", "version": "1.0.0" }');
+    write(`${name}-edition/typekv`, name);
+    write(`${name}/package.json`, JSON.stringify({ dependencies: { typekv: `file:${name}.tgz` } }));
+    cpSync(packFolder(join(home, `${name}-edition`)), join(home, name, `${name}.tgz`));
+    runInstall('npm', join(home, name));
+  }
+  for (const file of ['package.json', 'package-lock.json', 'new.tgz'])
+    cpSync(join(home, 'new', file), join(home, 'old', file));
+  // npm's record is older than TypeKV's folder as soon as a command has made its cache there.
+  utimesSync(join(home, 'old/node_modules/.package-lock.json'), 1, 1);
+  runInstall('npm', join(home, 'old'));
+  expect(readFileSync(join(home, 'old/node_modules/typekv/typekv'), 'utf8')).toBe('new');
 });
