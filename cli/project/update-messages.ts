@@ -35,7 +35,7 @@ export function stepsAfterUpdate(manager: string, isInstalled: boolean): string 
   return [
     ...(isInstalled ? [] : [`Run ${manager} install to install this TypeKV.`]),
     RESTART_WATCH,
-    'If you work in a team, commit and push all changes, including the folder .typekv/.',
+    'If you work in a team, run git add -A, because .typekv/ has new files. Then commit and push.',
     `Tell your teammates to pull, run ${manager} install (not update), and restart their watches.`,
   ].join('\n');
 }

@@ -75,3 +75,16 @@ test('solutions, caches, hard links and saves without a change replace nothing',
   linkSync(join(root, 'package.json'), join(project, 'shared.json'));
   expect(() => code.throwIfReplaced()).not.toThrow();
 });
+
+test('a pull that names another edition ends the command, and asks for the installation', () => {
+  const naming = (edition: string): string => JSON.stringify({ dependencies: { typekv: `file:.typekv/${edition}` } });
+  const clone = join(project, 'clone');
+  writeFiles(join(clone, 'node_modules/typekv'), FILES);
+  for (const file of ['package.json', 'node_modules/.package-lock.json'])
+    writeFiles(clone, new Map([[file, naming('typekv-1.tgz')]]));
+  const running = new RunningCode(join(clone, 'node_modules/typekv'));
+  expect(running.isReplaced()).toBe(false);
+  writeFiles(clone, new Map([['package.json', naming('typekv-2.tgz')]]));
+  expect(running.isReplaced()).toBe(true);
+  expect(() => running.throwIfReplaced()).toThrow('npm install');
+});

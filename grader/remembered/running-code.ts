@@ -8,6 +8,7 @@ import { dirname, join } from 'node:path';
 
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
+import { pendingInstall } from '#harness/typescript/pending-install';
 
 import { type TypekvState, typekvState } from './files-state';
 import { typekvFingerprint } from './fingerprint';
@@ -18,7 +19,7 @@ const POLL_MS = 1_000;
 
 export class RunningCode {
   private readonly replaced = new AbortController();
-  /** Is aborted with a `UsageError` when a check finds that TypeKV was replaced, or is missing. */
+  /** Is aborted with a `UsageError` when a check finds that TypeKV was replaced, is missing, or is outdated. */
   readonly signal = this.replaced.signal;
   /** Resolves at the same time. */
   readonly whenReplaced = once(this.signal, 'abort').then(() => undefined);
@@ -51,6 +52,8 @@ export class RunningCode {
     if (times !== this.folderTimes) this.compare();
     this.folderTimes = times;
     if (this.isOtherPackage()) this.replaced.abort(new UsageError(REPLACED));
+    const pending = pendingInstall(this.root);
+    if (pending !== undefined) this.replaced.abort(new UsageError(describePending(pending)));
     return this.signal.aborted;
   }
 
@@ -89,6 +92,14 @@ export class RunningCode {
       return undefined;
     }
   }
+}
+
+/** A watch redraws its screen, so nobody would see a mere warning. */
+function describePending({ archive, manager }: { readonly archive: string; readonly manager: string }): string {
+  return (
+    `package.json names ${archive}, which is not installed. ` +
+    `Run ${manager} install, unless an update is running. Then start the command again.`
+  );
 }
 
 /** The places where Node looks for the package from this folder. */
