@@ -91,9 +91,9 @@ export class FakePeer implements Omit<StorePeer, 'applyAdmin' | 'checkApply'> {
     this.raftState = { ...this.raftState, lastIndex, lastTerm };
     this.applyState = { appliedIndex: lastIndex, truncatedIndex: lastIndex, truncatedTerm: lastTerm };
     batch.push(putRaftState(this.regionId, this.raftState), putApplyState(this.regionId, this.applyState));
-    const covered = this.proposals.filter(({ index }) => index <= lastIndex);
+    const skipped = this.proposals.filter(({ index }) => index <= lastIndex);
     this.proposals = this.proposals.filter(({ index }) => index > lastIndex);
-    for (const { callback } of covered) callback.outcomeUnknown();
+    for (const proposal of skipped) proposal.callback.outcomeUnknown();
     return Promise.resolve();
   }
 }

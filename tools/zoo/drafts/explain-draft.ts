@@ -117,7 +117,7 @@ class DraftGrade {
   }
 
   private async firstClauseOf(run: TestRun): Promise<Place | undefined> {
-    if (run.explanation?.isShrunk !== true) return run.checkedCalls?.seen?.broken[0]?.place;
+    if (run.explanation?.isShrunk !== true) return run.checkedCalls?.seen?.broken.find(({ isEcho }) => !isEcho)?.place;
     const task = { testId: run.test.id, folders: this.foldersWith(this.draft.mutants), ...shownRun(run) };
     const checked = await checkCalls(this.options.pool, { ...task, marksFirstClause: true });
     assert(checked !== undefined, 'a shrunk run could not be repeated');
