@@ -38,6 +38,10 @@ export const CHANGED_MODULES: ReadonlyMap<string, Adapter> = new Map<string, Ada
   ['#grader/scenarios/raft/node-among-fakes', renamed('drawnRuns', 'drawnRuns', '#grader/scenarios/draws')],
   ['#grader/scenarios/sql/frozen', moved('#harness/simulation/own-data')],
   ['#grader/suites/lab2a/random-steps', () => ({ RandomSteps })],
+  [
+    '#grader/suites/production/production-cluster',
+    renamed('covered', 'covered', '#harness/scenario/store/store-group'),
+  ],
   ['#grader/suites/production/sql-client', renamed('SqlClient', 'SimulatedSqlClient')],
   ['#grader/suites/production/sql-tables', renamed('Notes', 'NoteRows')],
   ['#harness/checkers/snapshot-isolation/explain/anomaly', moved('#harness/verdict/anomaly')],
