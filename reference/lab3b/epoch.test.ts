@@ -25,14 +25,21 @@ const ADMIN: Record<string, AdminRequest> = {
     cmdType: AdminCmdType.ChangePeer,
     changePeer: { changeType: ConfChangeType.AddNode, peer: { id: 12, storeId: 2 } },
   },
-  transfer: { cmdType: AdminCmdType.TransferLeader, transferLeader: { peer: { id: 12, storeId: 2 } } },
+  transfer: {
+    cmdType: AdminCmdType.TransferLeader,
+    transferLeader: { peer: { id: 12, storeId: 2 } },
+  },
   compact: { cmdType: AdminCmdType.CompactLog, compactLog: { compactIndex: 9, compactTerm: 1 } },
 };
 
 function command(what: string, regionEpoch: RegionEpoch | undefined): RaftCmdRequest {
   const header = { regionId: 7, peer: undefined, regionEpoch, term: 0 };
   if (what === 'read') return readCommand(header);
-  if (what === 'put') return writeCommand(header, [{ type: 'put', cf: 'default', key: bytesOf('e'), value: bytesOf('1') }]);
+  if (what === 'put') {
+    return writeCommand(header, [
+      { type: 'put', cf: 'default', key: bytesOf('e'), value: bytesOf('1') },
+    ]);
+  }
   return adminCommand(header, ADMIN[what]!);
 }
 
@@ -44,7 +51,8 @@ test.each([
   ['transfer', false, true],
   ['compact', false, false],
 ])('a %s depends on the version: %s, and on the members: %s', (what, version, confVer) => {
-  const isRefused = (epoch: RegionEpoch | undefined): boolean => checkEpoch(REGION, command(what, epoch)) !== undefined;
+  const isRefused = (epoch: RegionEpoch | undefined): boolean =>
+    checkEpoch(REGION, command(what, epoch)) !== undefined;
   expect(isRefused({ version: 4, confVer: 2 })).toBe(false);
   expect(isRefused({ version: 3, confVer: 2 })).toBe(version);
   expect(isRefused({ version: 5, confVer: 2 })).toBe(version);
@@ -65,7 +73,8 @@ describe('the keys of a region start at its start key and end before its end key
       header,
       keys.map((key) => ({ type: 'put', cf: 'lock', key: bytesOf(key), value: bytesOf('1') })),
     );
-  const deleteOf = (key: string): RaftCmdRequest => writeCommand(header, [{ type: 'delete', cf: 'write', key: bytesOf(key) }]);
+  const deleteOf = (key: string): RaftCmdRequest =>
+    writeCommand(header, [{ type: 'delete', cf: 'write', key: bytesOf(key) }]);
 
   test.each([
     ['c', true],
@@ -75,7 +84,12 @@ describe('the keys of a region start at its start key and end before its end key
   ])('%s is outside: %s', (key, isOutside) => {
     for (const made of [putsOf([key]), deleteOf(key), adminCommand(header, split(key))]) {
       const refused = checkEpoch(REGION, made);
-      const expected = { key: bytesOf(key), regionId: 7, startKey: bytesOf('d'), endKey: bytesOf('m') };
+      const expected = {
+        key: bytesOf(key),
+        regionId: 7,
+        startKey: bytesOf('d'),
+        endKey: bytesOf('m'),
+      };
       expect(refused?.keyNotInRegion).toEqual(isOutside ? expected : undefined);
     }
   });
@@ -92,7 +106,10 @@ describe('the keys of a region start at its start key and end before its end key
 
 test('an outdated epoch comes before a wrong key: the key may be right in the new epoch', () => {
   const header = { regionId: 7, peer: undefined, regionEpoch: { version: 3, confVer: 2 }, term: 0 };
-  const refused = checkEpoch(REGION, writeCommand(header, [{ type: 'delete', cf: 'default', key: bytesOf('x') }]));
+  const refused = checkEpoch(
+    REGION,
+    writeCommand(header, [{ type: 'delete', cf: 'default', key: bytesOf('x') }]),
+  );
   expect(refused?.epochNotMatch).toBeDefined();
   expect(refused?.keyNotInRegion).toBeUndefined();
 });

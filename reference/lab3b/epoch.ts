@@ -1,6 +1,7 @@
 /**
- * Part 3b: which commands are still valid for a region. A region changes while commands for it are in flight: a split gives some of its
- * keys to another region, and peers are added and removed. Each change increases one number of the region's epoch.
+ * Part 3b: which commands are still valid for a region. A region changes while commands for it are
+ * in flight: a split gives some of its keys to another region, and peers are added and removed.
+ * Each change increases one number of the region's epoch.
  */
 import { contains } from '#kit/store/key-range';
 import { epochNotMatch, keyNotInRegion } from '#kit/store/region-errors';
@@ -10,8 +11,8 @@ import type { Region } from '#kit/wire/meta';
 import { AdminCmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 
 /**
- * Decides whether `command` is valid for `region`, so that a command that was meant for another state of the region has
- * no effect. All peers must make the same decision about an entry.
+ * Decides whether `command` is valid for `region`, so that a command that was meant for another
+ * state of the region has no effect. All peers must make the same decision about an entry.
  *
  * The rules are in "Epochs", "Keys" and "Checked twice": `npx typekv docs lab3b#epochs`.
  *
@@ -19,7 +20,8 @@ import { AdminCmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
  *   `#kit/store/region-errors`
  *
  * @hint
- * Compare these numbers of the header's epoch with the region's, and return `epochNotMatch` if one differs.
+ * Compare these numbers of the header's epoch with the region's, and return `epochNotMatch` if one
+ * differs.
  *
  * | command | version | confVer |
  * | --- | --- | --- |
@@ -29,14 +31,16 @@ import { AdminCmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
  * | TransferLeader | | equal |
  * | CompactLog | | |
  *
- * Then collect the keys in the order of the requests, and test each with `contains` from `#kit/store/key-range` and
- * `rangeOf` from `#kit/store/snapshot-data`.
+ * Then collect the keys in the order of the requests, and test each with `contains` from
+ * `#kit/store/key-range` and `rangeOf` from `#kit/store/snapshot-data`.
  */
 export function checkEpoch(region: Region, command: RaftCmdRequest): RegionError | undefined {
   const { version, confVer } = checkedNumbers(command);
   const sent = command.header?.regionEpoch ?? { version: 0, confVer: 0 };
   const { regionEpoch } = region;
-  const isOutdated = (version && sent.version !== regionEpoch?.version) || (confVer && sent.confVer !== regionEpoch?.confVer);
+  const isOutdated =
+    (version && sent.version !== regionEpoch?.version) ||
+    (confVer && sent.confVer !== regionEpoch?.confVer);
   if (isOutdated) return epochNotMatch([region]);
   const outside = keysOf(command).find((key) => !contains(rangeOf(region), key));
   return outside && keyNotInRegion(outside, region);
@@ -58,6 +62,8 @@ function checkedNumbers({ adminRequest }: RaftCmdRequest): { version: boolean; c
 }
 
 function keysOf({ requests, adminRequest }: RaftCmdRequest): Uint8Array[] {
-  const written = requests.flatMap(({ put, delete: remove }) => put ?? remove ?? []).map(({ key }) => key);
+  const written = requests
+    .flatMap(({ put, delete: remove }) => put ?? remove ?? [])
+    .map(({ key }) => key);
   return adminRequest?.split === undefined ? written : [...written, adminRequest.split.splitKey];
 }

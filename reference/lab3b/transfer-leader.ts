@@ -7,20 +7,31 @@ import type { RegionPeer } from '#kit/store/region-peer';
 import { AdminCmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 
 /**
- * Starts to transfer the leadership to the peer that the command names, and tells the sender whether the transfer has
- * started. The store calls it on a leader, after `checkEpoch`.
+ * Starts to transfer the leadership to the peer that the command names, and tells the sender
+ * whether the transfer has started. The store calls it on a leader, after `checkEpoch`.
  *
  * The rules are in "The transfer command": `npx typekv docs lab3b#the-transfer-command`.
  *
  * @hint
- * Look for the peer's id with `hasPeer` from `#kit/store/region`, before you call `peer.raft.transferLeader`. Build the
- * answer with `success` or `refusal` from `#kit/store/command`.
+ * Look for the peer's id with `hasPeer` from `#kit/store/region`, before you call
+ * `peer.raft.transferLeader`. Build the answer with `success` or `refusal` from
+ * `#kit/store/command`.
  */
-export function transferLeader(peer: RegionPeer, command: RaftCmdRequest, callback: Callback): void {
+export function transferLeader(
+  peer: RegionPeer,
+  command: RaftCmdRequest,
+  callback: Callback,
+): void {
   const target = command.adminRequest!.transferLeader!.peer!;
   const { term } = peer.raft.status();
-  if (!hasPeer(peer.region, target.id))
-    return callback.answer(refusal(term, adminRefused(`region ${peer.regionId} has no peer ${target.id}: its leadership stays`)));
+  if (!hasPeer(peer.region, target.id)) {
+    return callback.answer(
+      refusal(
+        term,
+        adminRefused(`region ${peer.regionId} has no peer ${target.id}: its leadership stays`),
+      ),
+    );
+  }
   peer.raft.transferLeader(target.id);
   callback.answer(success(term, [], { cmdType: AdminCmdType.TransferLeader, transferLeader: {} }));
 }

@@ -26,7 +26,9 @@ test('a region moves from the fullest store to the emptiest one that has no peer
 
 test('of stores with the same size, the one with the lower id is chosen', () => {
   expect(balanceRegion(inputOf(storesOf([90, 90, 90, 10, 10])))).toBeUndefined();
-  expect(balanceRegion(inputOf(storesOf([90, 90, 90, 10, 10]), { id: 7, stores: [3, 2, 1] }))).toEqual(move(7, 1, 4));
+  expect(
+    balanceRegion(inputOf(storesOf([90, 90, 90, 10, 10]), { id: 7, stores: [3, 2, 1] })),
+  ).toEqual(move(7, 1, 4));
 });
 
 test('of the fullest store, a pending peer moves before a follower, and a follower before a leader', () => {
@@ -49,7 +51,9 @@ test('a region that cannot move from the fullest store does not keep the others 
   const tooLarge = { id: 1, range: ['', 'c'], stores: [2, 1, 3], size: 60 } as const;
   const everywhere = { id: 2, range: ['c', 'f'], stores: [2, 1, 4] } as const;
   const possible = { id: 3, range: ['f', ''], stores: [1, 2, 3] } as const;
-  expect(balanceRegion(inputOf(storesOf([100, 90, 95, 10]), tooLarge, everywhere, possible))).toEqual(move(3, 1, 4));
+  expect(
+    balanceRegion(inputOf(storesOf([100, 90, 95, 10]), tooLarge, everywhere, possible)),
+  ).toEqual(move(3, 1, 4));
 });
 
 test('if no region can move from the fullest store, the next store is the source', () => {
@@ -69,13 +73,18 @@ test('no region moves if the difference of the sizes is below twice the size of 
 
 test('a store that is not up is neither source nor target', () => {
   const region = { id: 7, stores: [1, 2, 3] };
-  expect(balanceRegion(inputOf(storesOf([50, 90, 70, 10, 20], [2, 4]), region))).toEqual(move(7, 3, 5));
+  expect(balanceRegion(inputOf(storesOf([50, 90, 70, 10, 20], [2, 4]), region))).toEqual(
+    move(7, 3, 5),
+  );
   expect(balanceRegion(inputOf(storesOf([50, 90, 70, 10, 20], [4, 5]), region))).toBeUndefined();
 });
 
-test.each([[[1, 2]], [[1, 2, 3, 5]]])('a region with peers on stores %j is not moved: it has to be corrected first', (stores) => {
-  expect(balanceRegion(inputOf(storesOf([90, 90, 90, 10, 90]), { stores }))).toBeUndefined();
-});
+test.each([[[1, 2]], [[1, 2, 3, 5]]])(
+  'a region with peers on stores %j is not moved: it has to be corrected first',
+  (stores) => {
+    expect(balanceRegion(inputOf(storesOf([90, 90, 90, 10, 90]), { stores }))).toBeUndefined();
+  },
+);
 
 test('the input is not modified', () => {
   const input = inputOf(storesOf([50, 90, 10, 30, 20]), { id: 7, stores: [1, 2, 3] });
@@ -85,18 +94,27 @@ test('the input is not modified', () => {
 });
 
 const anyRegions = fc.array(
-  fc.record({ size: fc.integer({ min: 1, max: 20 }), stores: fc.shuffledSubarray([1, 2, 3, 4, 5, 6], { minLength: 3, maxLength: 3 }) }),
+  fc.record({
+    size: fc.integer({ min: 1, max: 20 }),
+    stores: fc.shuffledSubarray([1, 2, 3, 4, 5, 6], { minLength: 3, maxLength: 3 }),
+  }),
   { minLength: 1, maxLength: 40 },
 );
 
 function sizesOf(regions: readonly RegionInfo[]): BalanceStore[] {
-  const sizeOn = (id: number) => regions.reduce((sum, info) => sum + (peerOnStore(info.region, id) ? info.approximateSize : 0), 0);
+  const sizeOn = (id: number) =>
+    regions.reduce(
+      (sum, info) => sum + (peerOnStore(info.region, id) ? info.approximateSize : 0),
+      0,
+    );
   return [1, 2, 3, 4, 5, 6].map((id) => ({ id, isUp: true, size: sizeOn(id) }));
 }
 
 /** The region with its peer moved. */
 function moved(info: RegionInfo, { fromStore, toStore }: RegionMove): RegionInfo {
-  const peers = info.region.peers.map((peer) => (peer.storeId === fromStore ? { id: peer.id, storeId: toStore } : peer));
+  const peers = info.region.peers.map((peer) =>
+    peer.storeId === fromStore ? { id: peer.id, storeId: toStore } : peer,
+  );
   const leader = peers.find(({ id }) => id === info.leader.id)!;
   return { ...info, leader, region: { ...info.region, peers } };
 }
@@ -109,9 +127,13 @@ test('no move makes its target fuller than its source, and there is none after a
         const next = balanceRegion({ stores: sizesOf(regions), regions, maxReplicas: 3 });
         if (next === undefined) return;
         expect(moves).toBeLessThan(3 * samples.length);
-        regions = regions.map((info) => (info.region.id === next.regionId ? moved(info, next) : info));
+        regions = regions.map((info) =>
+          info.region.id === next.regionId ? moved(info, next) : info,
+        );
         const after = sizesOf(regions);
-        expect(after[next.fromStore - 1]!.size).toBeGreaterThanOrEqual(after[next.toStore - 1]!.size);
+        expect(after[next.fromStore - 1]!.size).toBeGreaterThanOrEqual(
+          after[next.toStore - 1]!.size,
+        );
       }
     }),
     { seed: 18 },

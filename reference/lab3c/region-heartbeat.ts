@@ -1,26 +1,29 @@
 /**
- * Part 3c: region heartbeats. Each region's leader sends them, and they are the scheduler's only news of regions.
+ * Part 3c: region heartbeats. Each region's leader sends them, and they are the scheduler's only
+ * news of regions.
  *
- * Heartbeats can be lost, repeated, and delayed. So an old one can arrive after a newer one, and a leader that
- * has been replaced can still send some.
+ * Heartbeats can be lost, repeated, and delayed. So an old one can arrive after a newer one, and a
+ * leader that has been replaced can still send some.
  */
 import { type ClusterInfo, NO_COUNTERS, type StoreCounters } from '#kit/scheduler/cluster-info';
 import { type RegionInfo, isPending } from '#kit/scheduler/region-info';
 
 /**
- * Brings the scheduler's map of regions and its counters per store up to date with a heartbeat. A heartbeat that is
- * older than what the scheduler knows changes nothing.
+ * Brings the scheduler's map of regions and its counters per store up to date with a heartbeat. A
+ * heartbeat that is older than what the scheduler knows changes nothing.
  *
- * The rules are in "Stale heartbeats" and the three sections after it: `npx typekv docs lab3c#stale-heartbeats`.
+ * The rules are in "Stale heartbeats" and the three sections after it:
+ * `npx typekv docs lab3c#stale-heartbeats`.
  *
  * @param info the heartbeat. Do not modify it
  * @returns whether the heartbeat was accepted
  *
  * @hint
- * `cluster.regions.replacedBy` returns the regions to compare with. Compare both numbers of the epoch with each of
- * them, and the term only if the id is the same. `cluster.regions.put` returns the regions that it removed: subtract
- * each from the counters of its own stores, and then add the new region. A store without counters starts with a copy of
- * `NO_COUNTERS` from `#kit/scheduler/cluster-info`.
+ * `cluster.regions.replacedBy` returns the regions to compare with. Compare both numbers of the
+ * epoch with each of them, and the term only if the id is the same. `cluster.regions.put` returns
+ * the regions that it removed: subtract each from the counters of its own stores, and then add the
+ * new region. A store without counters starts with a copy of `NO_COUNTERS` from
+ * `#kit/scheduler/cluster-info`.
  */
 export function handleRegionHeartbeat(cluster: ClusterInfo, info: RegionInfo): boolean {
   const known = cluster.regions.replacedBy(info.region);

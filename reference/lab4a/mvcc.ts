@@ -1,21 +1,34 @@
 /**
- * Part 4a: multi-version concurrency control (MVCC). A transaction does not change values in place: it adds a new version of each key. The
- * functions here read the versions and locks of one key, and add operations to the batch of a request. The requests of lab4b and lab4c are
- * built from them.
+ * Part 4a: multi-version concurrency control (MVCC). A transaction does not change values in place:
+ * it adds a new version of each key. The functions here read the versions and locks of one key, and
+ * add operations to the batch of a request. The requests of lab4b and lab4c are built from them.
  *
- * Each `key` here is a user key. `#kit/mvcc/keys` turns it into a stored key, `#kit/mvcc/lock` encodes locks, and
- * `#kit/mvcc/write` encodes records.
+ * Each `key` here is a user key. `#kit/mvcc/keys` turns it into a stored key, `#kit/mvcc/lock`
+ * encodes locks, and `#kit/mvcc/write` encodes records.
  *
- * The rules for the stored bytes, the batch and iterators are in the contract: `npx typekv docs lab4a#the-contract`.
+ * The rules for the stored bytes, the batch and iterators are in the contract:
+ * `npx typekv docs lab4a#the-contract`.
  */
 import type { KeyRange } from '#kit/engine';
 import { lockKey, decodeVersionKey, versionKey, versionRange } from '#kit/mvcc/keys';
 import { type Lock, decodeLock, encodeLock } from '#kit/mvcc/lock';
 import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
-import { type CommittedWrite, type Write, WriteKind, decodeWrite, encodeWrite } from '#kit/mvcc/write';
+import {
+  type CommittedWrite,
+  type Write,
+  WriteKind,
+  decodeWrite,
+  encodeWrite,
+} from '#kit/mvcc/write';
 
-/** Returns the lock on `key`, whichever transaction holds it, or `undefined` if the key is not locked. */
-export async function getLock({ reader }: MvccTransaction, key: Uint8Array): Promise<Lock | undefined> {
+/**
+ * Returns the lock on `key`, whichever transaction holds it, or `undefined` if the key is not
+ * locked.
+ */
+export async function getLock(
+  { reader }: MvccTransaction,
+  key: Uint8Array,
+): Promise<Lock | undefined> {
   const lock = await reader.get('lock', lockKey(key));
   return lock && decodeLock(lock);
 }
@@ -25,7 +38,9 @@ export function putLock({ batch }: MvccTransaction, key: Uint8Array, lock: Lock)
   batch.push({ type: 'put', cf: 'lock', key: lockKey(key), value: encodeLock(lock) });
 }
 
-/** Removes the lock on `key`, whichever transaction holds it. It is not an error if there is none. */
+/**
+ * Removes the lock on `key`, whichever transaction holds it. It is not an error if there is none.
+ */
 export function deleteLock({ batch }: MvccTransaction, key: Uint8Array): void {
   batch.push({ type: 'delete', cf: 'lock', key: lockKey(key) });
 }
@@ -36,56 +51,101 @@ export function deleteLock({ batch }: MvccTransaction, key: Uint8Array): void {
  * The rules are in "The visible version": `npx typekv docs lab4a#the-visible-version`.
  *
  * @hint
- * Iterate over the records of the key from the start timestamp into the past (`versionRange`), until you find one that
- * is a version. The value of a put is in `default`, under the start timestamp in that record.
+ * Iterate over the records of the key from the start timestamp into the past (`versionRange`),
+ * until you find one that is a version. The value of a put is in `default`, under the start
+ * timestamp in that record.
  */
-export async function getValue(transaction: MvccTransaction, key: Uint8Array): Promise<Uint8Array | undefined> {
+export async function getValue(
+  transaction: MvccTransaction,
+  key: Uint8Array,
+): Promise<Uint8Array | undefined> {
   const { reader, startTimestamp } = transaction;
   const changes = ({ kind }: Write): boolean => kind === WriteKind.Put || kind === WriteKind.Delete;
   const version = await findWrite(transaction, key, { newest: startTimestamp }, changes);
-  return version?.kind === WriteKind.Put ? reader.get('default', versionKey(key, version.startTimestamp)) : undefined;
+  return version?.kind === WriteKind.Put
+    ? reader.get('default', versionKey(key, version.startTimestamp))
+    : undefined;
 }
 
-/** Stores this transaction's `value` for `key`. Nobody sees it until a record of kind `Put` points to it. */
-export function putValue({ batch, startTimestamp }: MvccTransaction, key: Uint8Array, value: Uint8Array): void {
+/**
+ * Stores this transaction's `value` for `key`. Nobody sees it until a record of kind `Put` points
+ * to it.
+ */
+export function putValue(
+  { batch, startTimestamp }: MvccTransaction,
+  key: Uint8Array,
+  value: Uint8Array,
+): void {
   batch.push({ type: 'put', cf: 'default', key: versionKey(key, startTimestamp), value });
 }
 
-/** Deletes the value that this transaction has stored for `key`. Other transactions' values stay. */
+/**
+ * Deletes the value that this transaction has stored for `key`. Other transactions' values stay.
+ */
 export function deleteValue({ batch, startTimestamp }: MvccTransaction, key: Uint8Array): void {
   batch.push({ type: 'delete', cf: 'default', key: versionKey(key, startTimestamp) });
 }
 
 /**
  * Adds a record that says how a transaction ended on `key`.
- * @param commitTimestamp the timestamp in the record's stored key. For a rollback, callers pass the start timestamp
+ * @param commitTimestamp the timestamp in the record's stored key. For a rollback, callers pass the
+ *   start timestamp
  */
-export function putWrite({ batch }: MvccTransaction, key: Uint8Array, commitTimestamp: bigint, write: Write): void {
-  batch.push({ type: 'put', cf: 'write', key: versionKey(key, commitTimestamp), value: encodeWrite(write) });
+export function putWrite(
+  { batch }: MvccTransaction,
+  key: Uint8Array,
+  commitTimestamp: bigint,
+  write: Write,
+): void {
+  batch.push({
+    type: 'put',
+    cf: 'write',
+    key: versionKey(key, commitTimestamp),
+    value: encodeWrite(write),
+  });
 }
 
 /**
- * Returns the record that says how this transaction ended on `key`, or `undefined` if the transaction has neither
- * committed the key nor been rolled back on it.
+ * Returns the record that says how this transaction ended on `key`, or `undefined` if the
+ * transaction has neither committed the key nor been rolled back on it.
  *
- * The rules are in "The record of the transaction": `npx typekv docs lab4a#the-record-of-the-transaction`.
+ * The rules are in "The record of the transaction":
+ * `npx typekv docs lab4a#the-record-of-the-transaction`.
  *
  * @hint
- * The commit timestamp is unknown, so search from the newest record down to the start timestamp. Records of other
- * transactions can lie on both sides, and they are not in the order of their start timestamps.
+ * The commit timestamp is unknown, so search from the newest record down to the start timestamp.
+ * Records of other transactions can lie on both sides, and they are not in the order of their start
+ * timestamps.
  */
-export function currentWrite(transaction: MvccTransaction, key: Uint8Array): Promise<CommittedWrite | undefined> {
+export function currentWrite(
+  transaction: MvccTransaction,
+  key: Uint8Array,
+): Promise<CommittedWrite | undefined> {
   const { startTimestamp } = transaction;
   // A transaction commits after its start, and its rollback is at the start.
-  return findWrite(transaction, key, { oldest: startTimestamp }, (write) => write.startTimestamp === startTimestamp);
+  return findWrite(
+    transaction,
+    key,
+    { oldest: startTimestamp },
+    (write) => write.startTimestamp === startTimestamp,
+  );
 }
 
-/** Returns the newest record of `key`, of any transaction and any kind, or `undefined` if the key has no record. */
-export function mostRecentWrite(transaction: MvccTransaction, key: Uint8Array): Promise<CommittedWrite | undefined> {
+/**
+ * Returns the newest record of `key`, of any transaction and any kind, or `undefined` if the key
+ * has no record.
+ */
+export function mostRecentWrite(
+  transaction: MvccTransaction,
+  key: Uint8Array,
+): Promise<CommittedWrite | undefined> {
   return findWrite(transaction, key, {}, () => true);
 }
 
-/** The newest record for `key` that fulfills `condition`, of those with commit timestamps from `oldest` to `newest`. */
+/**
+ * The newest record for `key` that fulfills `condition`, of those with commit timestamps from
+ * `oldest` to `newest`.
+ */
 async function findWrite(
   { reader }: MvccTransaction,
   key: Uint8Array,
@@ -97,7 +157,9 @@ async function findWrite(
   try {
     for (let record = await records.next(); record !== undefined; record = await records.next()) {
       const write = decodeWrite(record.value);
-      if (condition(write)) return { ...write, commitTimestamp: decodeVersionKey(record.key).timestamp };
+      if (condition(write)) {
+        return { ...write, commitTimestamp: decodeVersionKey(record.key).timestamp };
+      }
     }
     return undefined;
   } finally {

@@ -3,21 +3,29 @@ import { getLock, mostRecentWrite, putLock, putValue } from '#labs/lab4a/mvcc';
 import { locked, writeConflict } from '#kit/mvcc/key-errors';
 import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 import { WriteKind, writeKindOf } from '#kit/mvcc/write';
-import { type KeyError, type Mutation, type PrewriteRequest, PrewriteResponse } from '#kit/wire/kvrpc';
+import {
+  type KeyError,
+  type Mutation,
+  type PrewriteRequest,
+  PrewriteResponse,
+} from '#kit/wire/kvrpc';
 
 /**
- * Locks the keys of all `request.mutations` for the transaction `request.startVersion`, and stores the values of the
- * puts. The writes become visible later, with the commit. (Percolator, figure 6, `Prewrite`.)
+ * Locks the keys of all `request.mutations` for the transaction `request.startVersion`, and stores
+ * the values of the puts. The writes become visible later, with the commit. (Percolator, figure 6,
+ * `Prewrite`.)
  *
  * The rules are in "Prewrite", "Write conflicts", "All or nothing" and "Repeated requests":
- * `npx typekv docs lab4b#prewrite`. `writeKindOf` comes from `#kit/mvcc/write`, and `locked` and `writeConflict` from
- * `#kit/mvcc/key-errors`. Build the response with `PrewriteResponse.create({ errors })`, which fills in its other
- * fields. For that, import `PrewriteResponse` without `type`.
+ * `npx typekv docs lab4b#prewrite`. `writeKindOf` comes from `#kit/mvcc/write`, and `locked` and
+ * `writeConflict` from `#kit/mvcc/key-errors`. Build the response with
+ * `PrewriteResponse.create({ errors })`, which fills in its other fields. For that, import
+ * `PrewriteResponse` without `type`.
  *
  * @hint
- * Work inside one `store.update` with all keys. For each key, look for your own lock first, then for another lock, and
- * then compare the commit timestamp of `mostRecentWrite` with the start timestamp. Equal is a conflict: that record is the
- * rollback of this transaction. Add locks and values to the batch only after all keys have passed.
+ * Work inside one `store.update` with all keys. For each key, look for your own lock first, then
+ * for another lock, and then compare the commit timestamp of `mostRecentWrite` with the start
+ * timestamp. Equal is a conflict: that record is the rollback of this transaction. Add locks and
+ * values to the batch only after all keys have passed.
  */
 export function kvPrewrite(store: MvccStore, request: PrewriteRequest): Promise<PrewriteResponse> {
   const { mutations, startVersion } = request;
@@ -28,7 +36,10 @@ export function kvPrewrite(store: MvccStore, request: PrewriteRequest): Promise<
     for (const mutation of mutations) {
       const lock = await getLock(transaction, mutation.key);
       if (lock?.startTimestamp === startVersion) continue;
-      const error = lock === undefined ? await conflictOf(transaction, request, mutation) : locked(mutation.key, lock);
+      const error =
+        lock === undefined
+          ? await conflictOf(transaction, request, mutation)
+          : locked(mutation.key, lock);
       if (error === undefined) toLock.push(mutation);
       else errors.push(error);
     }

@@ -12,9 +12,13 @@ import type { BatchRollbackRequest, BatchRollbackResponse, KeyError } from '#kit
  * The rules are in "Rollback" and "Committed transactions": `npx typekv docs lab4c#rollback`.
  *
  * @hint
- * Call `rollbackKey` for each key inside one `store.update`. At the first error, empty `transaction.batch`.
+ * Call `rollbackKey` for each key inside one `store.update`. At the first error, empty
+ * `transaction.batch`.
  */
-export function kvBatchRollback(store: MvccStore, { startVersion, keys }: BatchRollbackRequest): Promise<BatchRollbackResponse> {
+export function kvBatchRollback(
+  store: MvccStore,
+  { startVersion, keys }: BatchRollbackRequest,
+): Promise<BatchRollbackResponse> {
   return store.update(startVersion, keys, async (transaction) => {
     for (const key of keys) {
       const error = await rollbackKey(transaction, key);
@@ -31,17 +35,25 @@ export function kvBatchRollback(store: MvccStore, { startVersion, keys }: BatchR
  *
  * The rules are in "Rollback" and "Committed transactions": `npx typekv docs lab4c#rollback`.
  *
- * @returns `undefined` if the key is rolled back; otherwise an error, built with `aborted` from `#kit/mvcc/key-errors`
+ * @returns `undefined` if the key is rolled back; otherwise an error, built with `aborted` from
+ *   `#kit/mvcc/key-errors`
  * @hint
- * Ask `currentWrite` first: if the transaction has a record, it has ended on this key. Otherwise delete the lock and the
- * value if the lock is that of this transaction. Add the record even without such a lock: the prewrite may still be in
- * flight, and must then fail.
+ * Ask `currentWrite` first: if the transaction has a record, it has ended on this key. Otherwise
+ * delete the lock and the value if the lock is that of this transaction. Add the record even
+ * without such a lock: the prewrite may still be in flight, and must then fail.
  */
-export async function rollbackKey(transaction: MvccTransaction, key: Uint8Array): Promise<KeyError | undefined> {
+export async function rollbackKey(
+  transaction: MvccTransaction,
+  key: Uint8Array,
+): Promise<KeyError | undefined> {
   const { startTimestamp } = transaction;
   const write = await currentWrite(transaction, key);
   if (write?.kind === WriteKind.Rollback) return undefined;
-  if (write !== undefined) return aborted(`transaction ${startTimestamp} has committed key ${printBytes(key)}: it cannot be rolled back`);
+  if (write !== undefined) {
+    return aborted(
+      `transaction ${startTimestamp} has committed key ${printBytes(key)}: it cannot be rolled back`,
+    );
+  }
   const lock = await getLock(transaction, key);
   if (lock?.startTimestamp === startTimestamp) {
     if (lock.kind === WriteKind.Put) deleteValue(transaction, key);

@@ -1,4 +1,6 @@
-/** Part 4c: finds out what became of a transaction, and ends it if its client has probably crashed. */
+/**
+ * Part 4c: finds out what became of a transaction, and ends it if its client has probably crashed.
+ */
 import { currentWrite, getLock } from '#labs/lab4a/mvcc';
 import type { Lock } from '#kit/mvcc/lock';
 import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
@@ -9,35 +11,47 @@ import { Action, type CheckTxnStatusRequest, type CheckTxnStatusResponse } from 
 import { rollbackKey } from './batch-rollback';
 
 /**
- * Reports whether the transaction `request.lockTs` is still running, has committed, or is rolled back, and can roll it
- * back on its primary key. A client sends this request when it meets one of the transaction's locks.
+ * Reports whether the transaction `request.lockTs` is still running, has committed, or is rolled
+ * back, and can roll it back on its primary key. A client sends this request when it meets one of
+ * the transaction's locks.
  *
  * The rules are in "The status of a transaction" and "Expired locks":
- * `npx typekv docs lab4c#the-status-of-a-transaction`. `Action` comes from `#kit/wire/kvrpc`, and `decomposeTimestamp`
- * from `#kit/timestamp`.
+ * `npx typekv docs lab4c#the-status-of-a-transaction`. `Action` comes from `#kit/wire/kvrpc`, and
+ * `decomposeTimestamp` from `#kit/timestamp`.
  *
  * @hint
- * Read and decide inside `store.update`. The lock of another transaction counts as no lock. There are five cases:
+ * Read and decide inside `store.update`. The lock of another transaction counts as no lock. There
+ * are five cases:
  *
  * - A lock of the transaction that is not expired: answer with its TTL.
  * - A lock of the transaction that is expired: roll back the key, and answer `TTLExpireRollback`.
  * - A commit of the transaction: answer with its commit timestamp.
  * - A rollback of the transaction: answer with zeros.
- * - None of these: the prewrite is lost or late. Roll back the key so that it fails, and answer `LockNotExistRollback`.
+ * - None of these: the prewrite is lost or late. Roll back the key so that it fails, and answer
+ *   `LockNotExistRollback`.
  */
-export function kvCheckTxnStatus(store: MvccStore, request: CheckTxnStatusRequest): Promise<CheckTxnStatusResponse> {
+export function kvCheckTxnStatus(
+  store: MvccStore,
+  request: CheckTxnStatusRequest,
+): Promise<CheckTxnStatusResponse> {
   const { primaryKey: key, lockTs, currentTs } = request;
   return store.update(lockTs, [key], async (transaction) => {
     const lock = await getLock(transaction, key);
     const hasLock = lock?.startTimestamp === lockTs;
-    if (hasLock && !isExpired(lock, currentTs)) return { lockTtl: lock.ttlMs, commitVersion: 0n, action: Action.NoAction };
+    if (hasLock && !isExpired(lock, currentTs)) {
+      return { lockTtl: lock.ttlMs, commitVersion: 0n, action: Action.NoAction };
+    }
     const write = await currentWrite(transaction, key);
     if (write !== undefined) {
       const commitVersion = write.kind === WriteKind.Rollback ? 0n : write.commitTimestamp;
       return { lockTtl: 0, commitVersion, action: Action.NoAction };
     }
     await rollbackKey(transaction, key);
-    return { lockTtl: 0, commitVersion: 0n, action: hasLock ? Action.TTLExpireRollback : Action.LockNotExistRollback };
+    return {
+      lockTtl: 0,
+      commitVersion: 0n,
+      action: hasLock ? Action.TTLExpireRollback : Action.LockNotExistRollback,
+    };
   });
 }
 

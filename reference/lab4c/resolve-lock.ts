@@ -8,21 +8,28 @@ import type { ResolveLockRequest, ResolveLockResponse } from '#kit/wire/kvrpc';
 import { rollbackKey } from './batch-rollback';
 
 /**
- * Commits or rolls back the locks that the transaction `request.startVersion` has in this region. The client got the
- * decision, `request.commitVersion`, from `kvCheckTxnStatus`.
+ * Commits or rolls back the locks that the transaction `request.startVersion` has in this region.
+ * The client got the decision, `request.commitVersion`, from `kvCheckTxnStatus`.
  *
- * The rules are in "Resolving locks" and "Between reading and latching": `npx typekv docs lab4c#resolving-locks`.
+ * The rules are in "Resolving locks" and "Between reading and latching":
+ * `npx typekv docs lab4c#resolving-locks`.
  *
  * @hint
- * The keys are not in the request, so find them with `store.read` before you acquire their latches. What you have read can
- * be out of date by then. Inside `store.update`, use `commitKey` and `rollbackKey`, which look at each key again.
+ * The keys are not in the request, so find them with `store.read` before you acquire their latches.
+ * What you have read can be out of date by then. Inside `store.update`, use `commitKey` and
+ * `rollbackKey`, which look at each key again.
  */
-export async function kvResolveLock(store: MvccStore, { startVersion, commitVersion }: ResolveLockRequest): Promise<ResolveLockResponse> {
+export async function kvResolveLock(
+  store: MvccStore,
+  { startVersion, commitVersion }: ResolveLockRequest,
+): Promise<ResolveLockResponse> {
   const keys = await store.read(startVersion, lockedKeys);
   if (keys.length === 0) return {};
   return store.update(startVersion, keys, async (transaction) => {
     for (const key of keys) {
-      const error = await (commitVersion === 0n ? rollbackKey(transaction, key) : commitKey(transaction, key, commitVersion));
+      const error = await (commitVersion === 0n
+        ? rollbackKey(transaction, key)
+        : commitKey(transaction, key, commitVersion));
       if (error === undefined) continue;
       transaction.batch.length = 0;
       return { error };
@@ -36,8 +43,11 @@ async function lockedKeys({ reader, startTimestamp }: MvccTransaction): Promise<
   const keys: Uint8Array[] = [];
   const locks = reader.iterator('lock');
   try {
-    for (let lock = await locks.next(); lock !== undefined; lock = await locks.next())
-      if (decodeLock(lock.value).startTimestamp === startTimestamp) keys.push(decodeUserKey(lock.key));
+    for (let lock = await locks.next(); lock !== undefined; lock = await locks.next()) {
+      if (decodeLock(lock.value).startTimestamp === startTimestamp) {
+        keys.push(decodeUserKey(lock.key));
+      }
+    }
     return keys;
   } finally {
     locks.close();

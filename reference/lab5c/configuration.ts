@@ -1,60 +1,81 @@
 /**
- * Part 5c, configurations: who votes, and how a change leads from one configuration to the next (Raft, section 6). Everything here is a pure
- * function of a `ConfStateV2`. Each list of ids in it is in ascending order, without duplicates (see `ascending` in `#kit/raft/conf-state`).
+ * Part 5c, configurations: who votes, and how a change leads from one configuration to the next
+ * (Raft, section 6). Everything here is a pure function of a `ConfStateV2`. Each list of ids in it
+ * is in ascending order, without duplicates (see `ascending` in `#kit/raft/conf-state`).
  *
- * A configuration is **joint** while `votersOutgoing` is not empty. Then two groups of voters are in force: the new ones in `voters`, and the old ones in
- * `votersOutgoing`. A decision needs a majority of each.
+ * A configuration is **joint** while `votersOutgoing` is not empty. Then two groups of voters are
+ * in force: the new ones in `voters`, and the old ones in `votersOutgoing`. A decision needs a
+ * majority of each.
  */
 import { TypeKVError } from '#kit/errors';
 import { ascending, describeConfState } from '#kit/raft/conf-state';
-import { type ConfChangeSingle, ConfChangeTransition, ConfChangeType, type ConfChangeV2, type ConfStateV2 } from '#kit/wire/raft';
+import {
+  type ConfChangeSingle,
+  ConfChangeTransition,
+  ConfChangeType,
+  type ConfChangeV2,
+  type ConfStateV2,
+} from '#kit/wire/raft';
 
 /** Returns whether `node` votes: in the new configuration, in the old one, or in both. */
 export function isVoter({ voters, votersOutgoing }: ConfStateV2, node: number): boolean {
   return voters.includes(node) || votersOutgoing.includes(node);
 }
 
-/** Returns all nodes that receive the log, in ascending order: the voters of both configurations, and the learners. */
+/**
+ * Returns all nodes that receive the log, in ascending order: the voters of both configurations,
+ * and the learners.
+ */
 export function membersOf({ voters, votersOutgoing, learners }: ConfStateV2): number[] {
   return ascending(new Set([...voters, ...votersOutgoing, ...learners]));
 }
 
 /**
- * Returns whether a majority agrees: more than half of `voters`, and if the configuration is joint, also more than half of `votersOutgoing`. Other
- * nodes do not count.
+ * Returns whether a majority agrees: more than half of `voters`, and if the configuration is joint,
+ * also more than half of `votersOutgoing`. Other nodes do not count.
  *
- * @param agrees tells whether one node agrees: for example, whether it has voted for a candidate, has an entry, or has answered
+ * @param agrees tells whether one node agrees: for example, whether it has voted for a candidate,
+ *   has an entry, or has answered
  */
-export function hasMajority({ voters, votersOutgoing }: ConfStateV2, agrees: (node: number) => boolean): boolean {
-  const isMajority = (group: readonly number[]): boolean => 2 * group.filter(agrees).length > group.length;
+export function hasMajority(
+  { voters, votersOutgoing }: ConfStateV2,
+  agrees: (node: number) => boolean,
+): boolean {
+  const isMajority = (group: readonly number[]): boolean =>
+    2 * group.filter(agrees).length > group.length;
   return isMajority(voters) && (votersOutgoing.length === 0 || isMajority(votersOutgoing));
 }
 
 /**
- * Returns the configuration after `change`. The arguments are not modified. There are three kinds of changes, as in etcd's
- * raft:
+ * Returns the configuration after `change`. The arguments are not modified. There are three kinds
+ * of changes, as in etcd's raft:
  *
- * - **Leave**: no `changes`, and the transition `Auto`. The old voters stop voting, `learnersNext` become learners, and
- *   `autoLeave` is false.
+ * - **Leave**: no `changes`, and the transition `Auto`. The old voters stop voting, `learnersNext`
+ *   become learners, and `autoLeave` is false.
  * - **Simple**: one entry in `changes`, and the transition `Auto`. It takes effect at once.
- * - **Enter**: all other changes. The current `voters` become `votersOutgoing`, and `changes` apply in order. `autoLeave` is
- *   true unless the transition is `Explicit`.
+ * - **Enter**: all other changes. The current `voters` become `votersOutgoing`, and `changes` apply
+ *   in order. `autoLeave` is true unless the transition is `Explicit`.
  *
- * In the new configuration, `AddNode` makes its node a voter, `AddLearnerNode` makes it a learner, and `RemoveNode` makes it neither, whatever
- * it was before. No node is a learner while it votes, so a demoted old voter waits in `learnersNext`. A change without effect is not an error.
+ * In the new configuration, `AddNode` makes its node a voter, `AddLearnerNode` makes it a learner,
+ * and `RemoveNode` makes it neither, whatever it was before. No node is a learner while it votes,
+ * so a demoted old voter waits in `learnersNext`. A change without effect is not an error.
  *
- * @throws TypeKVError `ConfChangeRefused`, with the reason as its message, if there is no joint configuration to leave,
- *   if a joint configuration gets any other change, or if `voters` would be empty
+ * @throws TypeKVError `ConfChangeRefused`, with the reason as its message, if there is no joint
+ *   configuration to leave, if a joint configuration gets any other change, or if `voters` would be
+ *   empty
  *
  * @hint
- * Decide the kind first, and refuse what is impossible. For each entry of `changes`, take the node out of `voters`,
- * `learners` and `learnersNext`, and add it to one of them, or to none. `votersOutgoing` stays. Check `voters` at the
- * end.
+ * Decide the kind first, and refuse what is impossible. For each entry of `changes`, take the node
+ * out of `voters`, `learners` and `learnersNext`, and add it to one of them, or to none.
+ * `votersOutgoing` stays. Check `voters` at the end.
  *
- * A simple change needs no joint configuration: at most one voter differs, so the majorities before and after it have a
- * member in common.
+ * A simple change needs no joint configuration: at most one voter differs, so the majorities before
+ * and after it have a member in common.
  */
-export function changeConfiguration(confState: ConfStateV2, { transition, changes }: ConfChangeV2): ConfStateV2 {
+export function changeConfiguration(
+  confState: ConfStateV2,
+  { transition, changes }: ConfChangeV2,
+): ConfStateV2 {
   const isJoint = confState.votersOutgoing.length > 0;
   const isAuto = transition === ConfChangeTransition.Auto;
   if (changes.length === 0 && isAuto) {
@@ -65,25 +86,46 @@ export function changeConfiguration(confState: ConfStateV2, { transition, change
   const isSimple = changes.length === 1 && isAuto;
   const entered = isSimple
     ? confState
-    : { ...confState, votersOutgoing: confState.voters, autoLeave: transition !== ConfChangeTransition.Explicit };
+    : {
+        ...confState,
+        votersOutgoing: confState.voters,
+        autoLeave: transition !== ConfChangeTransition.Explicit,
+      };
   const changed = changes.reduce(applySingle, entered);
   if (changed.voters.length === 0) throw refused(confState, 'nobody would vote');
   return changed;
 }
 
 function refused(confState: ConfStateV2, why: string): TypeKVError {
-  return new TypeKVError('ConfChangeRefused', `${why}; the configuration is: ${describeConfState(confState)}`);
+  return new TypeKVError(
+    'ConfChangeRefused',
+    `${why}; the configuration is: ${describeConfState(confState)}`,
+  );
 }
 
 function leave({ voters, learners, learnersNext }: ConfStateV2): ConfStateV2 {
-  return { voters, learners: ascending([...learners, ...learnersNext]), votersOutgoing: [], learnersNext: [], autoLeave: false };
+  return {
+    voters,
+    learners: ascending([...learners, ...learnersNext]),
+    votersOutgoing: [],
+    learnersNext: [],
+    autoLeave: false,
+  };
 }
 
-function applySingle(confState: ConfStateV2, { changeType, nodeId }: ConfChangeSingle): ConfStateV2 {
+function applySingle(
+  confState: ConfStateV2,
+  { changeType, nodeId }: ConfChangeSingle,
+): ConfStateV2 {
   const without = (ids: readonly number[]): number[] => ids.filter((id) => id !== nodeId);
   const withNode = (ids: readonly number[]): number[] => ascending([...without(ids), nodeId]);
   const { voters, learners, learnersNext, votersOutgoing } = confState;
-  const removed = { ...confState, voters: without(voters), learners: without(learners), learnersNext: without(learnersNext) };
+  const removed = {
+    ...confState,
+    voters: without(voters),
+    learners: without(learners),
+    learnersNext: without(learnersNext),
+  };
   switch (changeType) {
     case ConfChangeType.AddNode:
       return { ...removed, voters: withNode(voters) };

@@ -1,9 +1,10 @@
 /**
- * Part 6a: values in keys. The store sorts keys by their bytes, and SQL sorts rows by their values. This file makes both orders the same, so that
- * the server can read an index in order, and a condition such as `a > 5` becomes a range of keys.
+ * Part 6a: values in keys. The store sorts keys by their bytes, and SQL sorts rows by their values.
+ * This file makes both orders the same, so that the server can read an index in order, and a
+ * condition such as `a > 5` becomes a range of keys.
  *
- * `kindOf` in `#kit/sql/column-type` tells you the kind of a type. `#kit/codec/uint64` and `#kit/codec/memcomparable` have encodings that
- * preserve order.
+ * `kindOf` in `#kit/sql/column-type` tells you the kind of a type. `#kit/codec/uint64` and
+ * `#kit/codec/memcomparable` have encodings that preserve order.
  */
 import { bytesOf, concatBytes, textOf } from '#kit/bytes';
 import { decodeBytes, encodeBytes } from '#kit/codec/memcomparable';
@@ -21,16 +22,17 @@ const SIGN = 2n ** 63n;
 /**
  * Encodes a column's value, for use in a key.
  *
- * - The bytes of two values compare as SQL compares the values, whatever bytes follow them in the keys. NULL comes before all other values.
+ * - The bytes of two values compare as SQL compares the values, whatever bytes follow them in the
+ *   keys. NULL comes before all other values.
  * - Values that are equal in SQL have the same bytes, and different values have different bytes.
  * - `decodeKeyValue` gets the value back from the bytes.
  *
  * @param value NULL, or a value of the type
  *
  * @hint
- * Begin with a byte that tells NULL from a value. Make integers, times and decimals positive by adding a constant, and
- * write them with a fixed length. Set the first bit of a positive double, and invert all bits of a negative one. Use
- * `encodeBytes` for the other kinds.
+ * Begin with a byte that tells NULL from a value. Make integers, times and decimals positive by
+ * adding a constant, and write them with a fixed length. Set the first bit of a positive double,
+ * and invert all bits of a negative one. Use `encodeBytes` for the other kinds.
  */
 export function encodeKeyValue(value: Value, type: ColumnType): Uint8Array {
   return value === null ? NULL_FLAG : concatBytes(VALUE_FLAG, encodeNotNull(value, type));
@@ -42,10 +44,15 @@ function encodeNotNull(value: Exclude<Value, null>, type: ColumnType): Uint8Arra
   if (value instanceof Decimal) return encodeDecimal(value, type.precision!);
   if (value instanceof Uint8Array) return encodeBytes(value);
   // Times can be negative, and have two or three digits for the hours.
-  return kindOf(type) === 'time' ? encodeUint64(BigInt(parseTime(value)!) + SIGN) : encodeBytes(bytesOf(value));
+  return kindOf(type) === 'time'
+    ? encodeUint64(BigInt(parseTime(value)!) + SIGN)
+    : encodeBytes(bytesOf(value));
 }
 
-/** Encodes the values of some columns, one after the other, so that rows sort by the first column, then by the second one, and so on. */
+/**
+ * Encodes the values of some columns, one after the other, so that rows sort by the first column,
+ * then by the second one, and so on.
+ */
 export function encodeColumns(table: Table, columnIds: readonly number[], row: Row): Uint8Array {
   return concatBytes(...columnIds.map((id) => encodeKeyValue(row[id]!, table.columns[id]!.type)));
 }
@@ -79,7 +86,10 @@ function decodeFixed(bytes: Uint8Array, type: ColumnType): Value {
   return type.isUnsigned ? number : number - SIGN;
 }
 
-/** Positive numbers get the first bit, negative ones are inverted: then the order of the bytes is that of the numbers. */
+/**
+ * Positive numbers get the first bit, negative ones are inverted: then the order of the bytes is
+ * that of the numbers.
+ */
 function encodeDouble(value: number): Uint8Array {
   const bytes = new Uint8Array(UINT64_BYTES);
   // There is one zero.
@@ -102,8 +112,12 @@ function decimalBytes(precision: number): number {
 }
 
 function encodeDecimal(value: Decimal, precision: number): Uint8Array {
-  const hex = (value.unscaled + power(precision)).toString(16).padStart(2 * decimalBytes(precision), '0');
-  return Uint8Array.from({ length: hex.length / 2 }, (_, i) => parseInt(hex.slice(2 * i, 2 * i + 2), 16));
+  const hex = (value.unscaled + power(precision))
+    .toString(16)
+    .padStart(2 * decimalBytes(precision), '0');
+  return Uint8Array.from({ length: hex.length / 2 }, (_, i) =>
+    parseInt(hex.slice(2 * i, 2 * i + 2), 16),
+  );
 }
 
 function decodeDecimal(bytes: Uint8Array, { precision, scale = 0 }: ColumnType): Decimal {

@@ -12,20 +12,20 @@ import { rangeOfPrefix } from '#kit/store/key-range';
 export const BATCH_ROWS_MAX = 256;
 
 /**
- * Writes the entries of all rows of the table in the index, in batches of at most `BATCH_ROWS_MAX` rows. Meanwhile,
- * other transactions insert, update and delete rows, and maintain the index. Each batch ends with `commit`. After a
- * conflict, the next batch is smaller.
+ * Writes the entries of all rows of the table in the index, in batches of at most `BATCH_ROWS_MAX`
+ * rows. Meanwhile, other transactions insert, update and delete rows, and maintain the index. Each
+ * batch ends with `commit`. After a conflict, the next batch is smaller.
  *
- * The keys of the rows are `rangeOfPrefix(rowPrefix(table))`, from `#kit/store/key-range` and `#kit/sql/keys`. `nextUserKey` in
- * `#kit/mvcc/keys` returns the key after a key.
+ * The keys of the rows are `rangeOfPrefix(rowPrefix(table))`, from `#kit/store/key-range` and
+ * `#kit/sql/keys`. `nextUserKey` in `#kit/mvcc/keys` returns the key after a key.
  *
  * @param index has the state `backfill`
  * @throws SqlError from `addEntries` or `commit`, if the index cannot be built
  *
  * @hint
- * Keep the key at which the next batch begins, and its limit. After a commit, continue after the last row, unless the
- * batch had fewer rows than its limit. After a conflict, read again from the same key with a lower limit: a row that is
- * written all the time must not stop the others.
+ * Keep the key at which the next batch begins, and its limit. After a commit, continue after the
+ * last row, unless the batch had fewer rows than its limit. After a conflict, read again from the
+ * same key with a lower limit: a row that is written all the time must not stop the others.
  */
 export async function backfillIndex(host: SchemaHost, table: Table, index: Index): Promise<void> {
   const { start, end } = rangeOfPrefix(rowPrefix(table));
@@ -38,6 +38,8 @@ export async function backfillIndex(host: SchemaHost, table: Table, index: Index
     if (await batch.commit()) {
       next = rows.length < limit ? undefined : nextUserKey(rows.at(-1)!.key);
       limit = Math.min(BATCH_ROWS_MAX, limit * 2);
-    } else limit = Math.ceil(limit / 4);
+    } else {
+      limit = Math.ceil(limit / 4);
+    }
   }
 }

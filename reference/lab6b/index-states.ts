@@ -1,6 +1,7 @@
 /**
- * Part 6b: the states of an index while it is added or dropped. The nodes learn of a change at different times. The states are chosen so that nodes in
- * neighboring states can write the same rows: Rae et al., Online, Asynchronous Schema Change in F1 (2013), section 3.
+ * Part 6b: the states of an index while it is added or dropped. The nodes learn of a change at
+ * different times. The states are chosen so that nodes in neighboring states can write the same
+ * rows: Rae et al., Online, Asynchronous Schema Change in F1 (2013), section 3.
  */
 import { equalBytes } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
@@ -8,7 +9,10 @@ import type { RowChange } from '#kit/sql/row-change';
 import type { Index, IndexState, Table } from '#kit/sql/table';
 import { entryOf } from '#labs/lab6a/index-entries';
 
-/** Returns the next state of an index that is being added; `undefined` after the last one. A missing index is `absent`. */
+/**
+ * Returns the next state of an index that is being added; `undefined` after the last one. A missing
+ * index is `absent`.
+ */
 export function stateAfter(state: IndexState | 'absent'): IndexState | undefined {
   switch (state) {
     case 'absent':
@@ -24,7 +28,10 @@ export function stateAfter(state: IndexState | 'absent'): IndexState | undefined
   }
 }
 
-/** Returns the next state of an index that is being dropped. An index can be dropped before it is public, for example because two rows have the same values in a unique index. */
+/**
+ * Returns the next state of an index that is being dropped. An index can be dropped before it is
+ * public, for example because two rows have the same values in a unique index.
+ */
 export function stateBefore(state: IndexState): IndexState | 'absent' {
   switch (state) {
     case 'public':
@@ -46,13 +53,16 @@ export interface EntryChange {
 }
 
 /**
- * Returns the entries that a node deletes and writes in an index that is not public, when it writes a row. That depends on `index.state`. Keep in
- * mind that other nodes may be one state ahead or behind. Compute entries with your `entryOf` from `#labs/lab6a/index-entries`.
+ * Returns the entries that a node deletes and writes in an index that is not public, when it writes
+ * a row. That depends on `index.state`. Keep in mind that other nodes may be one state ahead or
+ * behind. Compute entries with your `entryOf` from `#labs/lab6a/index-entries`.
  *
- * @param change the row before and after the write. An insert has no `old`, and a delete has no `next`
+ * @param change the row before and after the write. An insert has no `old`, and a delete has no
+ *   `next`
  *
  * @hint
- * Delete the entry of the old row in every state. Write the entry of the new row unless the state is `delete-only`.
+ * Delete the entry of the old row in every state. Write the entry of the new row unless the state
+ * is `delete-only`.
  */
 export function entryChange(table: Table, index: Index, { old, next }: RowChange): EntryChange {
   const deleted = old && entryOf(table, index, old);

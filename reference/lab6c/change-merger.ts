@@ -12,8 +12,9 @@ interface Span {
 }
 
 /**
- * Merges the changes of regions into one feed of whole transactions. It knows key ranges instead of regions, because regions are split while the feed
- * runs, and then both halves continue where the whole region was. `#kit/store/key-range` has helpers for ranges.
+ * Merges the changes of regions into one feed of whole transactions. It knows key ranges instead of
+ * regions, because regions are split while the feed runs, and then both halves continue where the
+ * whole region was. `#kit/store/key-range` has helpers for ranges.
  */
 export class ChangeMerger {
   /** Without gaps and overlaps, in ascending order. */
@@ -30,19 +31,24 @@ export class ChangeMerger {
     this.waiting = [];
   }
 
-  /** Returns the timestamp up to which all changes of the keys in `range` have been added. The next request for this range continues there. */
+  /**
+   * Returns the timestamp up to which all changes of the keys in `range` have been added. The next
+   * request for this range continues there.
+   */
   resolvedIn(range: KeyRange): bigint {
     return minResolved(this.spans.filter((span) => overlaps(span.range, range)));
   }
 
   /**
-   * Adds the answer to a request for `range`. The request began at the timestamp that `resolvedIn(range)` returned when it was sent. The answer has
-   * all changes of the range after that timestamp, up to `found.resolved`, and no later ones. Answers for overlapping ranges may have added some of
-   * these changes meanwhile, and those are dropped.
+   * Adds the answer to a request for `range`. The request began at the timestamp that
+   * `resolvedIn(range)` returned when it was sent. The answer has all changes of the range after
+   * that timestamp, up to `found.resolved`, and no later ones. Answers for overlapping ranges may
+   * have added some of these changes meanwhile, and those are dropped.
    *
    * @hint
-   * Keep a list of ranges without gaps, each with its resolved timestamp. First drop the changes that are not after the
-   * timestamp of their key. Then cut the ranges at the ends of `range`, and advance the parts inside.
+   * Keep a list of ranges without gaps, each with its resolved timestamp. First drop the changes
+   * that are not after the timestamp of their key. Then cut the ranges at the ends of `range`, and
+   * advance the parts inside.
    */
   add(range: KeyRange, found: RegionChanges): void {
     for (const change of found.changes) {
@@ -53,8 +59,9 @@ export class ChangeMerger {
   }
 
   /**
-   * Removes and returns the transactions that are complete: those whose commit timestamps every range has reached. Each transaction is taken once, with all
-   * its changes, and in the order of the commit timestamps.
+   * Removes and returns the transactions that are complete: those whose commit timestamps every
+   * range has reached. Each transaction is taken once, with all its changes, and in the order of
+   * the commit timestamps.
    */
   take(): ResolvedChanges {
     const resolved = minResolved(this.spans);
@@ -65,14 +72,22 @@ export class ChangeMerger {
 }
 
 function minResolved(spans: readonly Span[]): bigint {
-  return spans.map(({ resolved }) => resolved).reduce((min, resolved) => (resolved < min ? resolved : min));
+  return spans
+    .map(({ resolved }) => resolved)
+    .reduce((min, resolved) => (resolved < min ? resolved : min));
 }
 
 /** The parts of the span before, in and after `range`. */
 function advanced(span: Span, range: KeyRange, resolved: bigint): Span[] {
   if (resolved <= span.resolved || !overlaps(span.range, range)) return [span];
-  const before = range.start && { range: intersection(span.range, { end: range.start }), resolved: span.resolved };
-  const after = range.end && { range: intersection(span.range, { start: range.end }), resolved: span.resolved };
+  const before = range.start && {
+    range: intersection(span.range, { end: range.start }),
+    resolved: span.resolved,
+  };
+  const after = range.end && {
+    range: intersection(span.range, { start: range.end }),
+    resolved: span.resolved,
+  };
   const parts = [before, { range: intersection(span.range, range), resolved }, after];
   return parts.filter((part) => part !== undefined).filter((part) => !isEmpty(part.range));
 }
@@ -86,8 +101,14 @@ function joined(spans: readonly Span[]): Span[] {
   const result: Span[] = [];
   for (const span of spans) {
     const last = result.at(-1);
-    if (last?.resolved !== span.resolved) result.push(span);
-    else result[result.length - 1] = { range: { ...span.range, start: last.range.start ?? EMPTY_BYTES }, resolved: span.resolved };
+    if (last?.resolved !== span.resolved) {
+      result.push(span);
+    } else {
+      result[result.length - 1] = {
+        range: { ...span.range, start: last.range.start ?? EMPTY_BYTES },
+        resolved: span.resolved,
+      };
+    }
   }
   return result;
 }
@@ -107,6 +128,7 @@ function transactionsOf(changes: readonly Change[]): ChangedTransaction[] {
 }
 
 function compareChanges(left: Change, right: Change): number {
-  const difference = left.commitTimestamp - right.commitTimestamp || left.startTimestamp - right.startTimestamp;
+  const difference =
+    left.commitTimestamp - right.commitTimestamp || left.startTimestamp - right.startTimestamp;
   return difference === 0n ? compareBytes(left.key, right.key) : difference < 0n ? -1 : 1;
 }

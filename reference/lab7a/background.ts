@@ -1,8 +1,9 @@
 /**
  * The work that no caller waits for, and the first failure of the engine.
  *
- * After a failed write or sync, nobody knows what the file contains, and a second sync proves nothing (Rebello et al., Can Applications
- * Recover from fsync Failures?, 2020). So the engine refuses all later writes. It still reads, and the next `open` recovers.
+ * After a failed write or sync, nobody knows what the file contains, and a second sync proves
+ * nothing (Rebello et al., Can Applications Recover from fsync Failures?, 2020). So the engine
+ * refuses all later writes. It still reads, and the next `open` recovers.
  */
 export class Background {
   private readonly jobs: Set<Promise<void>>;
@@ -29,7 +30,9 @@ export class Background {
 
   /** Tracks `work`, and records its failure. The result completes with it, and never rejects. */
   track(work: Promise<void>): Promise<void> {
-    const job: Promise<void> = work.catch((error: unknown) => this.fail(error)).finally(() => this.jobs.delete(job));
+    const job: Promise<void> = work
+      .catch((error: unknown) => this.fail(error))
+      .finally(() => this.jobs.delete(job));
     this.jobs.add(job);
     return job;
   }

@@ -1,4 +1,7 @@
-/** A Bloom filter says that a key is certainly absent, or perhaps present. With ten bits per key, 1% of the absent keys pass. */
+/**
+ * A Bloom filter says that a key is certainly absent, or perhaps present. With ten bits per key, 1%
+ * of the absent keys pass.
+ */
 import { checksum } from '#kit/design/checksum';
 
 const BITS_PER_KEY = 10;
@@ -21,7 +24,10 @@ export function buildFilter(hashes: readonly number[]): Uint8Array {
   return filter;
 }
 
-/** False if the filter was built without `hash`, most of the time. Never false if it was built with it. */
+/**
+ * False if the filter was built without `hash`, most of the time. Never false if it was built with
+ * it.
+ */
 export function mayContain(filter: Uint8Array, hash: number): boolean {
   for (let probe = 0; probe < PROBES; probe++) {
     const bit = bitOf(filter, hash, probe);

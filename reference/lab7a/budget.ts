@@ -1,6 +1,9 @@
 /** How the engine divides its memory. All sizes are in bytes. */
 export interface Budget {
-  /** The size at which a memtable is flushed. There are two: one takes writes while the other is flushed. */
+  /**
+   * The size at which a memtable is flushed. There are two: one takes writes while the other is
+   * flushed.
+   */
   readonly memtableBytes: number;
   /** The capacity of the block cache. */
   readonly cacheBytes: number;
@@ -12,9 +15,13 @@ export interface Budget {
   readonly writeBufferBytes: number;
 }
 
-/** Gives half of the memory to the memtables, a quarter to the cache, and the rest to the buffers of flushes and compactions. */
+/**
+ * Gives half of the memory to the memtables, a quarter to the cache, and the rest to the buffers of
+ * flushes and compactions.
+ */
 export function divideMemory(memoryBytes: number): Budget {
-  const share = (divisor: number, min: number, max: number): number => Math.min(max, Math.max(min, Math.floor(memoryBytes / divisor)));
+  const share = (divisor: number, min: number, max: number): number =>
+    Math.min(max, Math.max(min, Math.floor(memoryBytes / divisor)));
   return {
     memtableBytes: memoryBytes / 4,
     cacheBytes: memoryBytes / 4,

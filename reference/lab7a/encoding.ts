@@ -1,6 +1,9 @@
 /** The encoding of numbers, byte strings and entries, which logs and tables share. */
 
-/** A key with the prefix of its column family, and its value. An entry without a value is a tombstone: the key was deleted. */
+/**
+ * A key with the prefix of its column family, and its value. An entry without a value is a
+ * tombstone: the key was deleted.
+ */
 export interface Entry {
   readonly key: Uint8Array;
   readonly value: Uint8Array | undefined;
@@ -22,7 +25,10 @@ export class Encoder {
     return this.buffer.subarray(0, this.size);
   }
 
-  /** Appends a varint: seven bits per byte, the lowest first. The high bit says that another byte follows. */
+  /**
+   * Appends a varint: seven bits per byte, the lowest first. The high bit says that another byte
+   * follows.
+   */
   number(value: number): void {
     let rest = value;
     for (; rest >= 128; rest = Math.floor(rest / 128)) this.byte((rest % 128) + 128);
@@ -42,7 +48,10 @@ export class Encoder {
     this.raw(bytes);
   }
 
-  /** Appends the key, the length of the value plus one, and the value. A tombstone has 0 in the place of the length. */
+  /**
+   * Appends the key, the length of the value plus one, and the value. A tombstone has 0 in the
+   * place of the length.
+   */
   entry({ key, value }: Entry): void {
     this.sized(key);
     this.number(value === undefined ? 0 : value.length + 1);
@@ -67,7 +76,10 @@ export class Encoder {
   }
 }
 
-/** Reads what an `Encoder` has written. It trusts its input: verify the checksum first. Results share memory with the input. */
+/**
+ * Reads what an `Encoder` has written. It trusts its input: verify the checksum first. Results
+ * share memory with the input.
+ */
 export class Decoder {
   private position: number;
 
@@ -102,7 +114,9 @@ export class Decoder {
     return decoded;
   }
 
-  /** Searches the remaining entries for `key`. It allocates nothing for the entries that it skips. */
+  /**
+   * Searches the remaining entries for `key`. It allocates nothing for the entries that it skips.
+   */
   find(key: Uint8Array): Entry | undefined {
     while (!this.isDone) {
       if (this.nextKeyEquals(key)) return { key, value: this.value() };

@@ -1,7 +1,9 @@
 /**
- * Everything on disk is in frames: a checksum (4 bytes), the length of the payload (4 bytes), and the payload.
+ * Everything on disk is in frames: a checksum (4 bytes), the length of the payload (4 bytes), and
+ * the payload.
  *
- * After a power failure, a file can contain intact frames of a removed file. So the checksum depends on the name of the file.
+ * After a power failure, a file can contain intact frames of a removed file. So the checksum
+ * depends on the name of the file.
  */
 import { bytesOf } from '#kit/bytes';
 import { checksum } from '#kit/design/checksum';
@@ -43,7 +45,11 @@ export class Framing {
     if (offset + HEADER_BYTES > bytes.length) return undefined;
     const end = offset + HEADER_BYTES + getUint32(bytes, offset + CHECKSUM_BYTES);
     if (end > bytes.length) return undefined;
-    if (checksum(bytes.subarray(offset + CHECKSUM_BYTES, end), this.salt) !== getUint32(bytes, offset)) return undefined;
+    if (
+      checksum(bytes.subarray(offset + CHECKSUM_BYTES, end), this.salt) !== getUint32(bytes, offset)
+    ) {
+      return undefined;
+    }
     return { payload: bytes.subarray(offset + HEADER_BYTES, end), end };
   }
 
@@ -60,11 +66,16 @@ export class Framing {
 
 /** The error for a file whose synced content has changed. */
 export function damaged(fileName: string): TypeKVError {
-  return new TypeKVError('DiskError', `the file ${fileName} is damaged: a checksum is wrong. Restore the data from a replica or a backup.`);
+  return new TypeKVError(
+    'DiskError',
+    `the file ${fileName} is damaged: a checksum is wrong. Restore the data from a replica or a backup.`,
+  );
 }
 
 function getUint32(bytes: Uint8Array, at: number): number {
-  return (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)) >>> 0;
+  return (
+    (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)) >>> 0
+  );
 }
 
 function setUint32(bytes: Uint8Array, at: number, value: number): void {

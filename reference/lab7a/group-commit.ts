@@ -8,7 +8,10 @@ interface Waiter {
   readonly reject: (error: unknown) => void;
 }
 
-/** Group commit: the batches that arrive during one commit share the next one, with one write and at most one sync. */
+/**
+ * Group commit: the batches that arrive during one commit share the next one, with one write and at
+ * most one sync.
+ */
 export class GroupCommit {
   private readonly queue: Waiter[];
   private isCommitting: boolean;
@@ -48,7 +51,9 @@ export class GroupCommit {
 
   private takeGroup(): Waiter[] {
     let bytes = 0;
-    const firstExcess = this.queue.findIndex(({ batch }) => (bytes += batch.length) > this.groupBytesMax);
+    const firstExcess = this.queue.findIndex(
+      ({ batch }) => (bytes += batch.length) > this.groupBytesMax,
+    );
     return this.queue.splice(0, firstExcess < 0 ? this.queue.length : Math.max(1, firstExcess));
   }
 }

@@ -1,12 +1,13 @@
 /**
  * A log-structured merge tree (O'Neil et al., 1996), in the manner of LevelDB.
  *
- * A batch goes to the write-ahead log, and then into the memtable. A full memtable is frozen and flushed to a table, and its logs are
- * removed. Compactions merge tables, and drop old values. The manifest lists the tables. A read asks the memtables, and then the tables
- * from the newest to the oldest.
+ * A batch goes to the write-ahead log, and then into the memtable. A full memtable is frozen and
+ * flushed to a table, and its logs are removed. Compactions merge tables, and drop old values. The
+ * manifest lists the tables. A read asks the memtables, and then the tables from the newest to the
+ * oldest.
  *
- * One rule orders all calls of `Files`: data are durable before anything refers to them, and nothing is removed before its replacement
- * is durable.
+ * One rule orders all calls of `Files`: data are durable before anything refers to them, and
+ * nothing is removed before its replacement is durable.
  */
 import { encodeColumnFamilyKey } from '#kit/codec/column-family-key';
 import type { EngineOptions, Files } from '#kit/design/files';
@@ -46,7 +47,10 @@ export class LsmEngine implements EngineBackend {
   ) {
     this.budget = divideMemory(memoryBytes);
     this.background = new Background();
-    this.groupCommit = new GroupCommit((batches, sync) => this.commit(batches, sync), this.budget.memtableBytes);
+    this.groupCommit = new GroupCommit(
+      (batches, sync) => this.commit(batches, sync),
+      this.budget.memtableBytes,
+    );
     this.memtable = new Memtable();
     this.logNames = [];
     this.isOpen = false;
@@ -74,9 +78,12 @@ export class LsmEngine implements EngineBackend {
   /** Flushes the memtable. Then there is no log, and no damage can be mistaken for a torn write. */
   async close(): Promise<void> {
     if (!this.isOpen) return;
-    if (!this.background.hasFailed && this.logNames.length > 0) await this.background.track(this.freeze());
+    if (!this.background.hasFailed && this.logNames.length > 0) {
+      await this.background.track(this.freeze());
+    }
     await this.background.idle();
-    // A failed flush loses nothing, because the log stays. The caller must know only if the log is not durable.
+    // A failed flush loses nothing, because the log stays. The caller must know only if the log is
+    // not durable.
     if (this.log?.isSynced === false) this.background.throwIfFailed();
   }
 
@@ -84,14 +91,18 @@ export class LsmEngine implements EngineBackend {
     try {
       this.background.throwIfFailed();
       if (this.memtable.bytes >= this.budget.memtableBytes) await this.freeze();
-      if (batches.some((batch) => batch.length > 0)) await (this.log ?? (await this.createLog())).append(batches);
+      if (batches.some((batch) => batch.length > 0)) {
+        await (this.log ?? (await this.createLog())).append(batches);
+      }
       if (sync) await this.log?.sync();
     } catch (error) {
       this.background.fail(error);
       throw error;
     }
     // There is no `await` in this loop, so no snapshot sees a part of a batch.
-    for (const batch of batches) for (const entry of new Decoder(batch).entries()) this.memtable.add(entry);
+    for (const batch of batches) {
+      for (const entry of new Decoder(batch).entries()) this.memtable.add(entry);
+    }
   }
 
   private async createLog(): Promise<WriteAheadLog> {
@@ -117,20 +128,29 @@ export class LsmEngine implements EngineBackend {
     if (full.bytes >= 2 * this.budget.memtableBytes) await this.flushing;
   }
 
-  private async flush(memtable: Memtable, logNames: readonly string[], firstLog: number): Promise<void> {
+  private async flush(
+    memtable: Memtable,
+    logNames: readonly string[],
+    firstLog: number,
+  ): Promise<void> {
     await this.tables.flush(memtable, firstLog);
     this.frozen = undefined;
     for (const name of logNames) await this.files.remove(name);
   }
 }
 
-/** Copies a batch into its form in the log. It throws for an unknown column family, before anything has changed. */
+/**
+ * Copies a batch into its form in the log. It throws for an unknown column family, before anything
+ * has changed.
+ */
 function encodeBatch(batch: WriteBatch): Uint8Array {
   const entries = batch.map((operation) => ({
     key: encodeColumnFamilyKey(operation.cf, operation.key),
     value: operation.type === 'put' ? operation.value : undefined,
   }));
-  const encoder = new Encoder(entries.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0) + 8, 0));
+  const encoder = new Encoder(
+    entries.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0) + 8, 0),
+  );
   for (const entry of entries) encoder.entry(entry);
   return encoder.bytes;
 }

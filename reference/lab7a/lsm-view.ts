@@ -1,5 +1,9 @@
 import { EMPTY_BYTES, copyBytes } from '#kit/bytes';
-import { columnFamilyEnd, decodeColumnFamilyKey, encodeColumnFamilyKey } from '#kit/codec/column-family-key';
+import {
+  columnFamilyEnd,
+  decodeColumnFamilyKey,
+  encodeColumnFamilyKey,
+} from '#kit/codec/column-family-key';
 import type { IteratorRange, KeyValue } from '#kit/engine';
 import type { BackendCursor, BackendView } from '#kit/engines/engine-backend';
 
@@ -10,11 +14,16 @@ import { MergeIterator, type ScanRange } from './merge';
 import type { Table } from './table';
 import type { TableSet } from './table-set';
 
-/** A snapshot: the memtables up to their current sequence numbers, and the current tables. The newest entry of a key counts. */
+/**
+ * A snapshot: the memtables up to their current sequence numbers, and the current tables. The
+ * newest entry of a key counts.
+ */
 export class LsmView implements BackendView {
   private readonly memtables: readonly { readonly memtable: Memtable; readonly sequence: number }[];
   private readonly tables: readonly Table[];
-  /** The open view counts as one user, and so does each read in flight: a read can outlive `close`. */
+  /**
+   * The open view counts as one user, and so does each read in flight: a read can outlive `close`.
+   */
   private users: number;
 
   /** @param memtables the newest first */
@@ -37,7 +46,10 @@ export class LsmView implements BackendView {
     return this.keepTablesDuring(this.getFromTables(encodedKey));
   }
 
-  cursor(cf: string, { start = EMPTY_BYTES, end, isDescending = false }: IteratorRange): BackendCursor {
+  cursor(
+    cf: string,
+    { start = EMPTY_BYTES, end, isDescending = false }: IteratorRange,
+  ): BackendCursor {
     const range: ScanRange = {
       start: encodeColumnFamilyKey(cf, start),
       end: end === undefined ? columnFamilyEnd(cf) : encodeColumnFamilyKey(cf, end),
@@ -70,7 +82,9 @@ export class LsmView implements BackendView {
       const next = entries.next();
       const entry = next instanceof Promise ? await this.keepTablesDuring(next) : next;
       if (entry === undefined) break;
-      if (entry.value !== undefined) return { key: decodeColumnFamilyKey(entry.key), value: copyBytes(entry.value) };
+      if (entry.value !== undefined) {
+        return { key: decodeColumnFamilyKey(entry.key), value: copyBytes(entry.value) };
+      }
     }
     return undefined;
   }

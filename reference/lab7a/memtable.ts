@@ -11,7 +11,10 @@ interface Version extends Entry {
 interface SkipNode {
   readonly key: Uint8Array;
   newest: Version | undefined;
-  /** The next node on each level. Level 0 has all nodes, and each level has about a quarter of the nodes below it. */
+  /**
+   * The next node on each level. Level 0 has all nodes, and each level has about a quarter of the
+   * nodes below it.
+   */
   readonly next: (SkipNode | undefined)[];
 }
 
@@ -21,8 +24,8 @@ const ENTRY_OVERHEAD_BYTES = 32;
 const SCAN_CHUNK_ENTRIES = 8;
 
 /**
- * The latest writes, sorted in memory: a skip list (Pugh, 1990). It keeps every version of a key with a sequence number, so a snapshot
- * is only a number.
+ * The latest writes, sorted in memory: a skip list (Pugh, 1990). It keeps every version of a key
+ * with a sequence number, so a snapshot is only a number.
  */
 export class Memtable {
   /** The sequence number of the last entry. It is 0 if there is none. */
@@ -45,7 +48,10 @@ export class Memtable {
   /** Adds a version of a key. The memtable keeps the bytes of the entry. */
   add({ key, value }: Entry): void {
     const successor = this.lastBefore(key).next[0];
-    const node = successor !== undefined && equalBytes(successor.key, key) ? successor : this.insertAfterPath(key);
+    const node =
+      successor !== undefined && equalBytes(successor.key, key)
+        ? successor
+        : this.insertAfterPath(key);
     node.newest = { key, value, sequence: ++this.sequence, older: node.newest };
     this.bytes += key.length + (value?.length ?? 0) + ENTRY_OVERHEAD_BYTES;
   }
@@ -59,7 +65,9 @@ export class Memtable {
   /** The entries that the range had at `sequence`, in chunks. */
   *scan(range: ScanRange, sequence: number): Generator<Entry[], void> {
     let chunk: Entry[] = [];
-    let node = range.isDescending ? this.lastBefore(range.end) : this.lastBefore(range.start).next[0];
+    let node = range.isDescending
+      ? this.lastBefore(range.end)
+      : this.lastBefore(range.start).next[0];
     while (node !== undefined && node !== this.head && isInRange(node.key, range)) {
       const version = versionAt(node, sequence);
       if (version !== undefined) chunk.push(version);
@@ -76,7 +84,13 @@ export class Memtable {
   private lastBefore(key: Uint8Array): SkipNode {
     let node = this.head;
     for (let level = this.head.next.length - 1; level >= 0; level--) {
-      for (let next = node.next[level]; next !== undefined && compareBytes(next.key, key) < 0; next = node.next[level]) node = next;
+      for (
+        let next = node.next[level];
+        next !== undefined && compareBytes(next.key, key) < 0;
+        next = node.next[level]
+      ) {
+        node = next;
+      }
       this.path[level] = node;
     }
     return node;

@@ -9,7 +9,10 @@ export interface ScanRange {
   readonly isDescending: boolean;
 }
 
-/** Sorted entries with distinct keys. They come in chunks, so that most entries cost no promise. A chunk can be empty. */
+/**
+ * Sorted entries with distinct keys. They come in chunks, so that most entries cost no promise. A
+ * chunk can be empty.
+ */
 export type Source = Iterator<Entry[], void> | AsyncIterator<Entry[], void>;
 
 interface Input {
@@ -29,11 +32,17 @@ export function isInRange(key: Uint8Array, range: ScanRange): boolean {
   return compareBytes(key, range.start) >= 0 && compareBytes(key, range.end) < 0;
 }
 
-/** Merges sources into one sorted sequence. If several have a key, the entry of the first source hides the others. */
+/**
+ * Merges sources into one sorted sequence. If several have a key, the entry of the first source
+ * hides the others.
+ */
 export class MergeIterator {
   private readonly inputs: readonly Input[];
   private readonly direction: number;
-  /** It stays here if it fails. A source that has thrown seems to be at its end, so every later call must fail, too. */
+  /**
+   * It stays here if it fails. A source that has thrown seems to be at its end, so every later call
+   * must fail, too.
+   */
   private refilling: Promise<Entry | undefined> | undefined;
 
   /** @param sources the newest first */
@@ -42,7 +51,10 @@ export class MergeIterator {
     this.direction = isDescending ? -1 : 1;
   }
 
-  /** The next entry, which can be a tombstone; `undefined` at the end. It returns a promise only if it needs a new chunk. */
+  /**
+   * The next entry, which can be a tombstone; `undefined` at the end. It returns a promise only if
+   * it needs a new chunk.
+   */
   next(): Entry | undefined | Promise<Entry | undefined> {
     if (this.refilling !== undefined) return this.refilling;
     if (!this.inputs.some(needsChunk)) return this.takeFirst();

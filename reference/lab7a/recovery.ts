@@ -30,19 +30,25 @@ export interface Recovered {
 }
 
 /**
- * Reads the manifest, replays the logs, and removes what a crash has left over. It needs no free space, and it can be interrupted and
- * repeated at any point.
+ * Reads the manifest, replays the logs, and removes what a crash has left over. It needs no free
+ * space, and it can be interrupted and repeated at any point.
  */
 export async function recover(files: Files): Promise<Recovered> {
   // If only the process has ended, we may see a manifest whose name is not durable yet.
   await files.syncDirectory();
   const found = await files.list();
   const manifest = await recoverManifest(files, found);
-  const numbered = found.filter(({ name }) => /^\d+\.(log|table)$/.test(name)).sort((left, right) => numberOf(left) - numberOf(right));
-  const logs = numbered.filter((file) => file.name.endsWith('.log') && numberOf(file) >= manifest.firstLog);
+  const numbered = found
+    .filter(({ name }) => /^\d+\.(log|table)$/.test(name))
+    .sort((left, right) => numberOf(left) - numberOf(right));
+  const logs = numbered.filter(
+    (file) => file.name.endsWith('.log') && numberOf(file) >= manifest.firstLog,
+  );
 
   const memtable = new Memtable();
-  for (const log of logs) for (const entry of await recoverLog(files, log, log === logs.at(-1))) memtable.add(entry);
+  for (const log of logs) {
+    for (const entry of await recoverLog(files, log, log === logs.at(-1))) memtable.add(entry);
+  }
 
   const needed = new Set([...logs, ...manifest.tables].map(({ name }) => name));
   for (const { name } of numbered) if (!needed.has(name)) await files.remove(name);

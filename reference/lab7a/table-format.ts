@@ -3,8 +3,9 @@
  *
  *     data, data, …, partition,   data, data, …, partition,   …,   top index
  *
- * A partition has the Bloom filter and the handles of the data blocks before it. The top index has the handles of the partitions. Only
- * the top index stays in memory, and a writer needs only one partition at a time.
+ * A partition has the Bloom filter and the handles of the data blocks before it. The top index has
+ * the handles of the partitions. Only the top index stays in memory, and a writer needs only one
+ * partition at a time.
  */
 import { compareBytes } from '#kit/bytes';
 
@@ -51,11 +52,16 @@ export function decodeIndexBlock(payload: Uint8Array): IndexBlock {
   const decoder = new Decoder(payload);
   const filter = decoder.sized();
   const handles: BlockHandle[] = [];
-  while (!decoder.isDone) handles.push({ lastKey: decoder.sized(), offset: decoder.number(), size: decoder.number() });
+  while (!decoder.isDone) {
+    handles.push({ lastKey: decoder.sized(), offset: decoder.number(), size: decoder.number() });
+  }
   return { filter, handles };
 }
 
-/** The position of the only block that can contain `key`; `handles.length` if the key is after all blocks. */
+/**
+ * The position of the only block that can contain `key`; `handles.length` if the key is after all
+ * blocks.
+ */
 export function findBlock(handles: readonly BlockHandle[], key: Uint8Array): number {
   let [low, high] = [0, handles.length];
   while (low < high) {

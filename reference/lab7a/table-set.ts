@@ -11,7 +11,10 @@ import type { FileNames } from './recovery';
 import { Table } from './table';
 import { TableWriter } from './table-writer';
 
-/** With so many tables, a flush waits for the compaction: a write stall. Otherwise reads and space would grow without limit. */
+/**
+ * With so many tables, a flush waits for the compaction: a write stall. Otherwise reads and space
+ * would grow without limit.
+ */
 const TABLES_TO_STALL = 12;
 
 /** The tables of the engine. One flush and one compaction can change them concurrently. */
@@ -38,7 +41,9 @@ export class TableSet {
   /** Opens the tables of a manifest. */
   async open(manifest: Manifest): Promise<void> {
     this.firstLog = manifest.firstLog;
-    for (const info of manifest.tables) this.current = [...this.current, await Table.open(this.files, this.cache, info)];
+    for (const info of manifest.tables) {
+      this.current = [...this.current, await Table.open(this.files, this.cache, info)];
+    }
   }
 
   /** Makes `memtable` the newest table. Afterwards no log before `firstLog` is needed. */
@@ -46,7 +51,9 @@ export class TableSet {
     if (this.current.length >= TABLES_TO_STALL) await this.compaction;
     const table = await this.writeTable([memtable.scan(wholeRange(), memtable.sequence)], true);
     await this.install((tables) => [table, ...tables], firstLog);
-    if (this.compaction === undefined && this.pickInputs().length > 0) this.compaction = this.background.track(this.compact());
+    if (this.compaction === undefined && this.pickInputs().length > 0) {
+      this.compaction = this.background.track(this.compact());
+    }
   }
 
   /** Returns the current tables, and keeps their files until `release`. */
@@ -57,11 +64,15 @@ export class TableSet {
 
   /** Gives up one reference to each table. */
   release(tables: readonly Table[]): void {
-    for (const table of tables) if (--table.references === 0) void this.background.track(this.files.remove(table.info.name));
+    for (const table of tables) {
+      if (--table.references === 0) void this.background.track(this.files.remove(table.info.name));
+    }
   }
 
   private async compact(): Promise<void> {
-    for (let inputs = this.pickInputs(); inputs.length > 0; inputs = this.pickInputs()) await this.merge(inputs);
+    for (let inputs = this.pickInputs(); inputs.length > 0; inputs = this.pickInputs()) {
+      await this.merge(inputs);
+    }
     this.compaction = undefined;
   }
 
@@ -88,12 +99,21 @@ export class TableSet {
     return Table.open(this.files, this.cache, info);
   }
 
-  /** Changes the manifest, after all earlier changes. If one of them has failed, this one fails, too. */
-  private install(change: (tables: readonly Table[]) => readonly Table[], firstLog?: number): Promise<void> {
+  /**
+   * Changes the manifest, after all earlier changes. If one of them has failed, this one fails,
+   * too.
+   */
+  private install(
+    change: (tables: readonly Table[]) => readonly Table[],
+    firstLog?: number,
+  ): Promise<void> {
     this.lastInstall = this.lastInstall.then(async () => {
       const tables = change(this.current);
       this.firstLog = firstLog ?? this.firstLog;
-      await writeManifest(this.files, { firstLog: this.firstLog, tables: tables.map(({ info }) => info) });
+      await writeManifest(this.files, {
+        firstLog: this.firstLog,
+        tables: tables.map(({ info }) => info),
+      });
       this.current = tables;
     });
     return this.lastInstall;

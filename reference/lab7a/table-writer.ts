@@ -10,7 +10,9 @@ import { type BlockHandle, type TableInfo, encodeIndexBlock } from './table-form
 
 const BLOCKS_PER_PARTITION = 32;
 
-/** Writes one table as a stream: it holds one buffer and one partition, however large the table is. */
+/**
+ * Writes one table as a stream: it holds one buffer and one partition, however large the table is.
+ */
 export class TableWriter {
   private readonly framing: Framing;
   /** The entries of the current data block. */
@@ -39,7 +41,10 @@ export class TableWriter {
     this.writtenBytes = 0;
   }
 
-  /** Creates the file with the entries of `input`. Afterwards its content is durable, but its name is not. */
+  /**
+   * Creates the file with the entries of `input`. Afterwards its content is durable, but its name
+   * is not.
+   */
   async write(input: MergeIterator, keepsTombstones: boolean): Promise<TableInfo> {
     await this.files.create(this.name);
     let [entries, tombstones] = [0, 0];
@@ -55,10 +60,18 @@ export class TableWriter {
     }
     this.endDataBlock();
     this.endPartition();
-    const topIndex = this.appendBlock(encodeIndexBlock({ filter: EMPTY_BYTES, handles: this.partitions }));
+    const topIndex = this.appendBlock(
+      encodeIndexBlock({ filter: EMPTY_BYTES, handles: this.partitions }),
+    );
     await this.writeOutput();
     await this.files.sync(this.name);
-    return { name: this.name, size: this.writtenBytes, indexOffset: topIndex.offset, entries, tombstones };
+    return {
+      name: this.name,
+      size: this.writtenBytes,
+      indexOffset: topIndex.offset,
+      entries,
+      tombstones,
+    };
   }
 
   private add(entry: Entry): void {
@@ -77,7 +90,11 @@ export class TableWriter {
 
   private endPartition(): void {
     if (this.handles.length === 0) return;
-    this.partitions.push(this.appendBlock(encodeIndexBlock({ filter: buildFilter(this.hashes), handles: this.handles })));
+    this.partitions.push(
+      this.appendBlock(
+        encodeIndexBlock({ filter: buildFilter(this.hashes), handles: this.handles }),
+      ),
+    );
     this.handles = [];
     this.hashes = [];
   }
@@ -85,8 +102,13 @@ export class TableWriter {
   private appendBlock(payload: Uint8Array): BlockHandle {
     const start = this.output.size;
     this.framing.append(this.output, [payload]);
-    // The key is a view of an input block. Without a copy, the handle would keep that whole block in memory.
-    return { lastKey: copyBytes(this.lastKey), offset: this.writtenBytes + start, size: this.output.size - start };
+    // The key is a view of an input block. Without a copy, the handle would keep that whole block
+    // in memory.
+    return {
+      lastKey: copyBytes(this.lastKey),
+      offset: this.writtenBytes + start,
+      size: this.output.size - start,
+    };
   }
 
   private async writeOutput(): Promise<void> {

@@ -5,11 +5,20 @@ import { mayContain } from './bloom-filter';
 import { Decoder, type Entry } from './encoding';
 import { Framing } from './frame';
 import { type ScanRange, isInRange } from './merge';
-import { type BlockHandle, type IndexBlock, type TableInfo, decodeIndexBlock, findBlock } from './table-format';
+import {
+  type BlockHandle,
+  type IndexBlock,
+  type TableInfo,
+  decodeIndexBlock,
+  findBlock,
+} from './table-format';
 
 /** Reads a table. Every block is verified when it comes from the disk. */
 export class Table {
-  /** The number of users: the current set of tables, and each snapshot. The file is removed when the last one leaves. */
+  /**
+   * The number of users: the current set of tables, and each snapshot. The file is removed when the
+   * last one leaves.
+   */
   references: number;
   private readonly framing: Framing;
   private partitions: readonly BlockHandle[];
@@ -27,7 +36,9 @@ export class Table {
   /** Reads the top index. The caller has the first reference. */
   static async open(files: Files, cache: BlockCache, info: TableInfo): Promise<Table> {
     const table = new Table(files, cache, info);
-    table.partitions = decodeIndexBlock(await table.readBlock(info.indexOffset, info.size - info.indexOffset)).handles;
+    table.partitions = decodeIndexBlock(
+      await table.readBlock(info.indexOffset, info.size - info.indexOffset),
+    ).handles;
     return table;
   }
 
@@ -41,8 +52,9 @@ export class Table {
   }
 
   /**
-   * The entries of a range, in chunks. Most scans are short, so the first block comes through the cache. Later reads double in size up
-   * to `readAheadBytes`, and bypass the cache: a long scan would evict everything else.
+   * The entries of a range, in chunks. Most scans are short, so the first block comes through the
+   * cache. Later reads double in size up to `readAheadBytes`, and bypass the cache: a long scan
+   * would evict everything else.
    */
   async *scan(range: ScanRange, readAheadBytes: number): AsyncGenerator<Entry[], void> {
     let wantedBytes = 0;
@@ -50,7 +62,8 @@ export class Table {
       const remaining = overlapping((await this.loadPartition(partition)).handles, range);
       while (remaining.length > 0) {
         const handles = takeBlocks(remaining, wantedBytes);
-        const payloads = wantedBytes === 0 ? [await this.loadData(handles[0]!)] : await this.readAdjacent(handles);
+        const payloads =
+          wantedBytes === 0 ? [await this.loadData(handles[0]!)] : await this.readAdjacent(handles);
         wantedBytes = Math.max(1, Math.min(readAheadBytes, 2 * (wantedBytes + handles[0]!.size)));
         for (const payload of payloads) {
           const entries = new Decoder(payload).entries().filter(({ key }) => isInRange(key, range));
@@ -61,7 +74,9 @@ export class Table {
   }
 
   private loadPartition(handle: BlockHandle): Promise<IndexBlock> {
-    return this.cache.load(handle, async () => decodeIndexBlock(await this.readBlock(handle.offset, handle.size)));
+    return this.cache.load(handle, async () =>
+      decodeIndexBlock(await this.readBlock(handle.offset, handle.size)),
+    );
   }
 
   private loadData(handle: BlockHandle): Promise<Uint8Array> {
@@ -90,6 +105,8 @@ function overlapping(handles: readonly BlockHandle[], range: ScanRange): BlockHa
 /** Removes the first block from `handles`, and as many more as fit into `bytesMax`. */
 function takeBlocks(handles: BlockHandle[], bytesMax: number): BlockHandle[] {
   let [count, bytes] = [1, handles[0]!.size];
-  while (count < handles.length && bytes + handles[count]!.size <= bytesMax) bytes += handles[count++]!.size;
+  while (count < handles.length && bytes + handles[count]!.size <= bytesMax) {
+    bytes += handles[count++]!.size;
+  }
   return handles.splice(0, count);
 }

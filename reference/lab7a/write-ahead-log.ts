@@ -4,8 +4,9 @@ import { Decoder, Encoder, type Entry } from './encoding';
 import { Framing, damaged } from './frame';
 
 /**
- * A write-ahead log. A record is one frame with whole batches, so a crash cannot leave a part of a batch. Each record begins with the
- * size that the log had at its last sync: recovery uses it to tell damage from a torn write.
+ * A write-ahead log. A record is one frame with whole batches, so a crash cannot leave a part of a
+ * batch. Each record begins with the size that the log had at its last sync: recovery uses it to
+ * tell damage from a torn write.
  */
 export class WriteAheadLog {
   private readonly framing: Framing;
@@ -52,18 +53,28 @@ export class WriteAheadLog {
 }
 
 /**
- * Returns the entries of a log up to its first invalid record, and cuts off the rest. The entries are durable afterwards. Nothing is
- * appended to a recovered log: a new record could end where an old one begins, and revive it.
+ * Returns the entries of a log up to its first invalid record, and cuts off the rest. The entries
+ * are durable afterwards. Nothing is appended to a recovered log: a new record could end where an
+ * old one begins, and revive it.
  *
- * @param isLast only the last log can be torn, because a log is synced before the next one is created
+ * @param isLast only the last log can be torn, because a log is synced before the next one is
+ *   created
  * @throws TypeKVError `DiskError` if a record is invalid although it was synced
  */
-export async function recoverLog(files: Files, { name, size }: FileInfo, isLast: boolean): Promise<Entry[]> {
+export async function recoverLog(
+  files: Files,
+  { name, size }: FileInfo,
+  isLast: boolean,
+): Promise<Entry[]> {
   const framing = new Framing(name);
   const bytes = await files.read(name, 0, size);
   const records: Entry[][] = [];
   let end = 0;
-  for (let frame = framing.tryRead(bytes, 0); frame !== undefined; frame = framing.tryRead(bytes, end)) {
+  for (
+    let frame = framing.tryRead(bytes, 0);
+    frame !== undefined;
+    frame = framing.tryRead(bytes, end)
+  ) {
     const decoder = new Decoder(frame.payload);
     decoder.number();
     records.push(decoder.entries());
@@ -78,7 +89,10 @@ export async function recoverLog(files: Files, { name, size }: FileInfo, isLast:
   return records.flat();
 }
 
-/** Whether a later record proves that the invalid one at `offset` was synced. For the last synced records there is no such proof. */
+/**
+ * Whether a later record proves that the invalid one at `offset` was synced. For the last synced
+ * records there is no such proof.
+ */
 function wasSynced(framing: Framing, bytes: Uint8Array, offset: number): boolean {
   for (let later = offset + 1; later < bytes.length; later++) {
     const frame = framing.tryRead(bytes, later);

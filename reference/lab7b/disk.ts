@@ -1,4 +1,7 @@
-/** What a server keeps in its engine: one record for term and vote, one for the snapshot, and one per entry. */
+/**
+ * What a server keeps in its engine: one record for term and vote, one for the snapshot, and one
+ * per entry.
+ */
 import { bytesOf, textOf } from '#kit/bytes';
 import type { Engine, WriteOperation } from '#kit/engine';
 
@@ -9,7 +12,10 @@ const VOTE_KEY = 'vote';
 const SNAPSHOT_KEY = 'snapshot';
 const INDEX_DIGITS = 16;
 
-/** The current term, and the candidate that has got the vote in it. They are one record, as they change together. */
+/**
+ * The current term, and the candidate that has got the vote in it. They are one record, as they
+ * change together.
+ */
 export interface TermAndVote {
   readonly term: number;
   readonly votedFor: number | null;
@@ -44,8 +50,9 @@ export async function readStoredState(engine: Engine): Promise<StoredState> {
 }
 
 /**
- * Writes changes in their order, with group commit: one batch is in flight, and the next one collects what changes
- * meanwhile. All changes that one event causes are in the same batch, so a crash keeps all of them or none.
+ * Writes changes in their order, with group commit: one batch is in flight, and the next one
+ * collects what changes meanwhile. All changes that one event causes are in the same batch, so a
+ * crash keeps all of them or none.
  */
 export class GroupCommitDisk {
   private readonly engine: Engine;
@@ -74,8 +81,9 @@ export class GroupCommitDisk {
 
   /** Both bounds are inclusive. */
   deleteEntries(firstIndex: number, lastIndex: number): void {
-    for (let index = firstIndex; index <= lastIndex; index++)
+    for (let index = firstIndex; index <= lastIndex; index++) {
       this.changes.push({ type: 'delete', cf: FAMILY, key: bytesOf(entryKey(index)) });
+    }
   }
 
   /** Calls `callback` when all changes so far survive a crash. */
@@ -84,8 +92,8 @@ export class GroupCommitDisk {
   }
 
   /**
-   * Call it at the end of each event. After a failed write, memory and disk may differ. So nothing handles the error:
-   * the server crashes, and starts again from its disk.
+   * Call it at the end of each event. After a failed write, memory and disk may differ. So nothing
+   * handles the error: the server crashes, and starts again from its disk.
    */
   async flush(): Promise<void> {
     if (this.isFlushing) return;
@@ -101,7 +109,12 @@ export class GroupCommitDisk {
   }
 
   private put(name: string, content: unknown): void {
-    this.changes.push({ type: 'put', cf: FAMILY, key: bytesOf(name), value: bytesOf(JSON.stringify(content)) });
+    this.changes.push({
+      type: 'put',
+      cf: FAMILY,
+      key: bytesOf(name),
+      value: bytesOf(JSON.stringify(content)),
+    });
   }
 }
 

@@ -12,12 +12,18 @@ interface Call {
   readonly resolve: (result: Result) => void;
 }
 
-/** Sends a client's request to one server after the other, until the leader answers it (Ongaro 2014, section 6.2). */
+/**
+ * Sends a client's request to one server after the other, until the leader answers it (Ongaro 2014,
+ * section 6.2).
+ */
 export class LeaderSeeker {
   private readonly node: Node<Message>;
   /** The server that is believed to be the leader. */
   private target: number;
-  /** Goes round all servers. Redirects do not move it, as they could lead to the same unreachable leader for ever. */
+  /**
+   * Goes round all servers. Redirects do not move it, as they could lead to the same unreachable
+   * leader for ever.
+   */
   private position: number;
   private sequence: number;
   private call: Call | undefined;
@@ -40,7 +46,9 @@ export class LeaderSeeker {
   receive(from: number, message: Message): void {
     const { call } = this;
     // An answer to an earlier operation can arrive at any time.
-    if (call === undefined || !('sequence' in message) || message.sequence !== this.sequence) return;
+    if (call === undefined || !('sequence' in message) || message.sequence !== this.sequence) {
+      return;
+    }
     if (message.type === 'reply') {
       this.timer?.cancel();
       this.target = from;

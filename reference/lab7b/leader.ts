@@ -13,7 +13,10 @@ interface Follower {
   matchIndex: number;
   /** The latest round that the follower has answered. */
   round: number;
-  /** After a rejection, `nextIndex` is a guess. The leader tests it with one entry before it sends the others. */
+  /**
+   * After a rejection, `nextIndex` is a guess. The leader tests it with one entry before it sends
+   * the others.
+   */
   isProbing: boolean;
 }
 
@@ -44,13 +47,20 @@ export class TermLeader {
     this.term = term;
     this.followers = node.servers
       .filter((id) => id !== node.id)
-      .map((id) => ({ id, nextIndex: log.lastIndex + 1, matchIndex: 0, round: 0, isProbing: false }));
+      .map((id) => ({
+        id,
+        nextIndex: log.lastIndex + 1,
+        matchIndex: 0,
+        round: 0,
+        isProbing: false,
+      }));
     this.writes = new Map();
     this.reads = new Map();
     this.syncedIndex = 0;
     this.round = 0;
     this.hasResigned = false;
-    // Entries of earlier terms are committed only together with one of this term. The empty entry provides it.
+    // Entries of earlier terms are committed only together with one of this term. The empty entry
+    // provides it.
     this.propose(null);
   }
 
@@ -91,7 +101,10 @@ export class TermLeader {
     this.answerReads();
   }
 
-  /** The followers write in parallel with the leader. Its own copy counts once it is synced (Ongaro 2014, 10.2.1). */
+  /**
+   * The followers write in parallel with the leader. Its own copy counts once it is synced (Ongaro
+   * 2014, 10.2.1).
+   */
   private propose(command: Command | null): void {
     this.log.append({ term: this.term, command });
     const index = this.log.lastIndex;
@@ -112,10 +125,22 @@ export class TermLeader {
     }
     const previousIndex = follower.nextIndex - 1;
     const previousTerm = log.termAt(previousIndex)!;
-    const entries = log.entriesFrom(follower.nextIndex, follower.isProbing ? 1 : ENTRIES_PER_MESSAGE_MAX);
+    const entries = log.entriesFrom(
+      follower.nextIndex,
+      follower.isProbing ? 1 : ENTRIES_PER_MESSAGE_MAX,
+    );
     const { commitIndex } = log;
-    this.node.send(follower.id, { type: 'append', term, previousIndex, previousTerm, entries, commitIndex, round });
-    // The leader does not wait for the answer. If the message is lost, the follower rejects the next one.
+    this.node.send(follower.id, {
+      type: 'append',
+      term,
+      previousIndex,
+      previousTerm,
+      entries,
+      commitIndex,
+      round,
+    });
+    // The leader does not wait for the answer. If the message is lost, the follower rejects the
+    // next one.
     if (!follower.isProbing) follower.nextIndex += entries.length;
   }
 
@@ -128,8 +153,11 @@ export class TermLeader {
   }
 
   private handleRejected(follower: Follower, { previousIndex, hintIndex }: Rejected): void {
-    // One lost message causes many rejections. Only the first of them, and the one of the current probe, are news.
-    const isOutdated = follower.isProbing ? previousIndex !== follower.nextIndex - 1 : previousIndex <= follower.matchIndex;
+    // One lost message causes many rejections. Only the first of them, and the one of the current
+    // probe, are news.
+    const isOutdated = follower.isProbing
+      ? previousIndex !== follower.nextIndex - 1
+      : previousIndex <= follower.matchIndex;
     if (isOutdated) return;
     follower.nextIndex = Math.max(hintIndex, follower.matchIndex) + 1;
     follower.isProbing = true;
@@ -137,9 +165,15 @@ export class TermLeader {
   }
 
   private advance(): void {
-    const index = reachedByMajority([this.syncedIndex, ...this.followers.map(({ matchIndex }) => matchIndex)]);
-    // An entry of an earlier term can be overwritten even if a majority has it (section 5.4.2, figure 8).
-    if (this.log.termAt(index) === this.term) this.log.commit(index, (client, session) => this.answerWrite(client, session));
+    const index = reachedByMajority([
+      this.syncedIndex,
+      ...this.followers.map(({ matchIndex }) => matchIndex),
+    ]);
+    // An entry of an earlier term can be overwritten even if a majority has it (section 5.4.2,
+    // figure 8).
+    if (this.log.termAt(index) === this.term) {
+      this.log.commit(index, (client, session) => this.answerWrite(client, session));
+    }
     this.answerReads();
   }
 
@@ -151,10 +185,15 @@ export class TermLeader {
 
   /** Reads need no entry in the log (Ongaro 2014, section 6.4). */
   private answerReads(): void {
-    // Before its first commit, a leader may not have applied all writes that its predecessors acknowledged.
+    // Before its first commit, a leader may not have applied all writes that its predecessors
+    // acknowledged.
     if (this.log.termAt(this.log.commitIndex) !== this.term) return;
-    // If a majority still followed this leader after a read arrived, no later leader had committed anything by then.
-    const confirmedRound = reachedByMajority([this.round, ...this.followers.map(({ round }) => round)]);
+    // If a majority still followed this leader after a read arrived, no later leader had committed
+    // anything by then.
+    const confirmedRound = reachedByMajority([
+      this.round,
+      ...this.followers.map(({ round }) => round),
+    ]);
     for (const [client, { command, round }] of this.reads) {
       if (round > confirmedRound) continue;
       this.reads.delete(client);

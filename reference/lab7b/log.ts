@@ -5,8 +5,9 @@ import { SessionMachine } from './state-machine';
 const ENTRIES_PER_SNAPSHOT_MIN = 40;
 
 /**
- * The log of one server: a snapshot, the entries after it, and the state machine. An entry is applied as soon as it is
- * committed, so there is no separate applied index. Each change is also passed to the disk.
+ * The log of one server: a snapshot, the entries after it, and the state machine. An entry is
+ * applied as soon as it is committed, so there is no separate applied index. Each change is also
+ * passed to the disk.
  */
 export class AppliedLog {
   snapshot: Snapshot;
@@ -19,7 +20,8 @@ export class AppliedLog {
     this.disk = disk;
     this.snapshot = stored.snapshot;
     this.entries = stored.entries;
-    // A snapshot has only committed entries. The next leader says which of the later ones are committed.
+    // A snapshot has only committed entries. The next leader says which of the later ones are
+    // committed.
     this.commitIndex = stored.snapshot.index;
     this.machine = new SessionMachine(stored.snapshot.state);
   }
@@ -34,7 +36,9 @@ export class AppliedLog {
 
   /** `undefined` before the snapshot's index, and after the last index. */
   termAt(index: number): number | undefined {
-    return index === this.snapshot.index ? this.snapshot.term : this.entries[this.positionOf(index)]?.term;
+    return index === this.snapshot.index
+      ? this.snapshot.term
+      : this.entries[this.positionOf(index)]?.term;
   }
 
   /** Up to `count` entries. `firstIndex` is after the snapshot. */
@@ -48,8 +52,8 @@ export class AppliedLog {
   }
 
   /**
-   * Stores a leader's entries after `previousIndex`. The message may be an old one, and later entries may be
-   * acknowledged already. So only a conflict truncates the log (section 5.3).
+   * Stores a leader's entries after `previousIndex`. The message may be an old one, and later
+   * entries may be acknowledged already. So only a conflict truncates the log (section 5.3).
    */
   merge(previousIndex: number, entries: readonly Entry[]): void {
     for (const [offset, entry] of entries.entries()) {
@@ -60,7 +64,10 @@ export class AppliedLog {
     }
   }
 
-  /** Commits and applies the entries up to `index`. `onApplied` gets the client and its session after each command. */
+  /**
+   * Commits and applies the entries up to `index`. `onApplied` gets the client and its session
+   * after each command.
+   */
   commit(index: number, onApplied?: (client: number, session: Session) => void): void {
     while (this.commitIndex < index) {
       const { command } = this.entries[this.positionOf(++this.commitIndex)]!;
@@ -74,7 +81,8 @@ export class AppliedLog {
   /** Continues from a leader's snapshot, unless this server is further already. */
   install(snapshot: Snapshot): void {
     if (snapshot.index <= this.commitIndex) return;
-    // If the log has the snapshot's last entry, the entries after it are valid, and may be acknowledged (section 7).
+    // If the log has the snapshot's last entry, the entries after it are valid, and may be
+    // acknowledged (section 7).
     if (this.termAt(snapshot.index) !== snapshot.term) this.truncateFrom(this.snapshot.index + 1);
     this.replacePrefix(snapshot);
     this.commitIndex = snapshot.index;

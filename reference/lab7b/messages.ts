@@ -1,7 +1,13 @@
-/** The messages of the store, and the data that they carry. Sections are those of Ongaro and Ousterhout (2014). */
+/**
+ * The messages of the store, and the data that they carry. Sections are those of Ongaro and
+ * Ousterhout (2014).
+ */
 import type { Operation, Result } from '#kit/design/replicated-store';
 
-/** An operation with its identity. A client numbers its operations from 1, and a retry keeps the number. */
+/**
+ * An operation with its identity. A client numbers its operations from 1, and a retry keeps the
+ * number.
+ */
 export interface Command {
   readonly client: number;
   readonly sequence: number;
@@ -48,7 +54,10 @@ export interface Reply {
   readonly result: Result;
 }
 
-/** From a server that does not lead to a client. An earlier copy of the request may still take effect. */
+/**
+ * From a server that does not lead to a client. An earlier copy of the request may still take
+ * effect.
+ */
 export interface Redirect {
   readonly type: 'redirect';
   readonly sequence: number;
@@ -78,7 +87,10 @@ export interface Append {
   readonly previousTerm: number;
   readonly entries: readonly Entry[];
   readonly commitIndex: number;
-  /** The answer repeats this number. So the leader knows which reads had arrived before it sent this message. */
+  /**
+   * The answer repeats this number. So the leader knows which reads had arrived before it sent this
+   * message.
+   */
   readonly round: number;
 }
 
@@ -98,7 +110,10 @@ export interface Appended {
   readonly round: number;
 }
 
-/** The follower does not have the leader's entry at `previousIndex`. The leader should continue after `hintIndex`. */
+/**
+ * The follower does not have the leader's entry at `previousIndex`. The leader should continue
+ * after `hintIndex`.
+ */
 export interface Rejected {
   readonly type: 'rejected';
   readonly term: number;
@@ -114,7 +129,14 @@ export interface NewerTerm {
 }
 
 /** A message between servers. Each one carries its sender's term. */
-export type PeerMessage = RequestVote | Vote | Append | InstallSnapshot | Appended | Rejected | NewerTerm;
+export type PeerMessage =
+  | RequestVote
+  | Vote
+  | Append
+  | InstallSnapshot
+  | Appended
+  | Rejected
+  | NewerTerm;
 
 /** Everything that a server or a client sends. */
 export type Message = Request | Reply | Redirect | PeerMessage;

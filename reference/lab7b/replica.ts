@@ -4,7 +4,14 @@ import type { Timer } from '#kit/runtime';
 import type { GroupCommitDisk, StoredState } from './disk';
 import { TermLeader } from './leader';
 import { AppliedLog } from './log';
-import type { Append, InstallSnapshot, Message, PeerMessage, Request, RequestVote } from './messages';
+import type {
+  Append,
+  InstallSnapshot,
+  Message,
+  PeerMessage,
+  Request,
+  RequestVote,
+} from './messages';
 
 const HEARTBEAT_INTERVAL_MS = 50;
 const ELECTION_TIMEOUT_MS_MIN = 150;
@@ -14,7 +21,10 @@ type Role =
   | { readonly name: 'candidate'; readonly voters: Set<number> }
   | { readonly name: 'leader'; readonly leader: TermLeader };
 
-/** One server of Raft (Ongaro and Ousterhout 2014, figure 2): terms, elections, and the work of a follower. */
+/**
+ * One server of Raft (Ongaro and Ousterhout 2014, figure 2): terms, elections, and the work of a
+ * follower.
+ */
 export class RaftReplica {
   private readonly node: Node<Message>;
   private readonly disk: GroupCommitDisk;
@@ -41,18 +51,32 @@ export class RaftReplica {
   }
 
   describe(): Description {
-    return { role: this.role.name, term: this.term, last: this.log.lastIndex, commit: this.log.commitIndex };
+    return {
+      role: this.role.name,
+      term: this.term,
+      last: this.log.lastIndex,
+      commit: this.log.commitIndex,
+    };
   }
 
   private handleRequest(client: number, { sequence, operation }: Request): void {
     const { role } = this;
-    if (role.name === 'leader') role.leader.handleCommand({ client, sequence, operation });
-    else this.node.send(client, { type: 'redirect', sequence, leader: role.name === 'follower' ? role.leaderId : null });
+    if (role.name === 'leader') {
+      role.leader.handleCommand({ client, sequence, operation });
+    } else {
+      this.node.send(client, {
+        type: 'redirect',
+        sequence,
+        leader: role.name === 'follower' ? role.leaderId : null,
+      });
+    }
   }
 
   private handlePeerMessage(from: number, message: PeerMessage): void {
     if (message.term < this.term) {
-      if (message.type === 'append') this.sendAfterSync(from, { type: 'newerTerm', term: this.term });
+      if (message.type === 'append') {
+        this.sendAfterSync(from, { type: 'newerTerm', term: this.term });
+      }
       return;
     }
     if (message.term > this.term) this.stepDown(message.term);
@@ -74,7 +98,10 @@ export class RaftReplica {
     }
   }
 
-  /** A follower's timer keeps running, so that a candidate that cannot win does not delay the others. */
+  /**
+   * A follower's timer keeps running, so that a candidate that cannot win does not delay the
+   * others.
+   */
   private stepDown(term: number): void {
     const before = this.role;
     this.setTermAndVote(term, null);
@@ -90,7 +117,11 @@ export class RaftReplica {
     this.setTermAndVote(term, id);
     this.role = { name: 'candidate', voters: new Set() };
     const { lastIndex, lastTerm } = this.log;
-    for (const server of servers) if (server !== id) this.sendAfterSync(server, { type: 'requestVote', term, lastIndex, lastTerm });
+    for (const server of servers) {
+      if (server !== id) {
+        this.sendAfterSync(server, { type: 'requestVote', term, lastIndex, lastTerm });
+      }
+    }
     this.disk.afterSync(() => {
       if (this.term === term) this.countVote(id);
     });
@@ -98,8 +129,12 @@ export class RaftReplica {
 
   private handleRequestVote(candidate: number, { lastIndex, lastTerm }: RequestVote): void {
     if (this.votedFor !== null && this.votedFor !== candidate) return;
-    // Each committed entry is on a majority. So a candidate that lacks one cannot get a majority of votes (5.4.1).
-    const isUpToDate = lastTerm === this.log.lastTerm ? lastIndex >= this.log.lastIndex : lastTerm > this.log.lastTerm;
+    // Each committed entry is on a majority. So a candidate that lacks one cannot get a majority of
+    // votes (5.4.1).
+    const isUpToDate =
+      lastTerm === this.log.lastTerm
+        ? lastIndex >= this.log.lastIndex
+        : lastTerm > this.log.lastTerm;
     if (!isUpToDate) return;
     this.setTermAndVote(this.term, candidate);
     this.restartTimer();
@@ -110,7 +145,10 @@ export class RaftReplica {
     if (this.role.name !== 'candidate') return;
     this.role.voters.add(voter);
     if (this.role.voters.size <= this.node.servers.length / 2) return;
-    this.role = { name: 'leader', leader: new TermLeader(this.node, this.log, this.disk, this.term) };
+    this.role = {
+      name: 'leader',
+      leader: new TermLeader(this.node, this.log, this.disk, this.term),
+    };
     this.restartTimer();
   }
 
@@ -119,7 +157,8 @@ export class RaftReplica {
     const { previousIndex, entries, round } = message;
     this.follow(leaderId);
     if (previousIndex < log.snapshot.index) {
-      // The previous entry is compacted. All committed entries equal the leader's, so it can continue after them.
+      // The previous entry is compacted. All committed entries equal the leader's, so it can
+      // continue after them.
       this.sendAfterSync(leaderId, { type: 'appended', term, matchIndex: log.commitIndex, round });
     } else if (log.termAt(previousIndex) === message.previousTerm) {
       const matchIndex = previousIndex + entries.length;
@@ -136,7 +175,12 @@ export class RaftReplica {
   private handleSnapshot(leaderId: number, { snapshot, round }: InstallSnapshot): void {
     this.follow(leaderId);
     this.log.install(snapshot);
-    this.sendAfterSync(leaderId, { type: 'appended', term: this.term, matchIndex: snapshot.index, round });
+    this.sendAfterSync(leaderId, {
+      type: 'appended',
+      term: this.term,
+      matchIndex: snapshot.index,
+      round,
+    });
   }
 
   private follow(leaderId: number): void {
@@ -150,7 +194,9 @@ export class RaftReplica {
     this.disk.saveVote({ term, votedFor });
   }
 
-  /** The receiver relies on the state that the message reports, so a crash must not undo that state. */
+  /**
+   * The receiver relies on the state that the message reports, so a crash must not undo that state.
+   */
   private sendAfterSync(to: number, message: PeerMessage): void {
     this.disk.afterSync(() => this.node.send(to, message));
   }
@@ -158,7 +204,10 @@ export class RaftReplica {
   /** Election timeouts are random, so that candidates rarely split the votes (section 5.2). */
   private restartTimer(): void {
     const { runtime } = this.node;
-    const delayMs = this.role.name === 'leader' ? HEARTBEAT_INTERVAL_MS : ELECTION_TIMEOUT_MS_MIN + runtime.random(ELECTION_TIMEOUT_MS_MIN);
+    const delayMs =
+      this.role.name === 'leader'
+        ? HEARTBEAT_INTERVAL_MS
+        : ELECTION_TIMEOUT_MS_MIN + runtime.random(ELECTION_TIMEOUT_MS_MIN);
     this.timer?.cancel();
     this.timer = runtime.setTimer(delayMs, () => this.handleTimeout());
   }

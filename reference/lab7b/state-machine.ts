@@ -3,8 +3,9 @@ import type { Operation, Result } from '#kit/design/replicated-store';
 import type { Command, MachineState, Session } from './messages';
 
 /**
- * The keys and values, and a session per client (Ongaro 2014, section 6.3). A retried write can be in the log several
- * times. The sessions are replicated like the values, so all servers skip the same repetitions.
+ * The keys and values, and a session per client (Ongaro 2014, section 6.3). A retried write can be
+ * in the log several times. The sessions are replicated like the values, so all servers skip the
+ * same repetitions.
  */
 export class SessionMachine {
   private readonly values: Map<string, string>;
@@ -25,8 +26,8 @@ export class SessionMachine {
   }
 
   /**
-   * Executes a command, unless it was executed before. A client has one operation at a time, so it no longer waits for
-   * any result but its latest.
+   * Executes a command, unless it was executed before. A client has one operation at a time, so it
+   * no longer waits for any result but its latest.
    * @returns the client's session afterwards
    */
   apply({ client, sequence, operation }: Command): Session {

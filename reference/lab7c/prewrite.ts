@@ -5,10 +5,16 @@ import type { Mutation } from '#kit/wire/kvrpc';
 import { resolveLocks } from './resolve';
 import type { Retries } from './retries';
 
-/** How long a new lock lives. A shorter time aborts slow clients; a longer time blocks others for longer after a crash. */
+/**
+ * How long a new lock lives. A shorter time aborts slow clients; a longer time blocks others for
+ * longer after a crash.
+ */
 const LOCK_LIFE_MS = 2000;
 
-/** Locks the keys of `some` of the transaction's mutations. Returns false if the transaction has to abort. */
+/**
+ * Locks the keys of `some` of the transaction's mutations. Returns false if the transaction has to
+ * abort.
+ */
 export async function prewrite(
   host: ClientHost,
   retries: Retries,
@@ -20,7 +26,12 @@ export async function prewrite(
   // A TTL counts from the start timestamp, so it includes the age of the transaction.
   const ttlMs = () => Math.ceil(host.runtime.now() - beganAtMs) + LOCK_LIFE_MS;
   do {
-    const sent = await retries.send('kvPrewrite', some, (mutations) => ({ mutations, primaryLock, startVersion, lockTtl: ttlMs() }));
+    const sent = await retries.send('kvPrewrite', some, (mutations) => ({
+      mutations,
+      primaryLock,
+      startVersion,
+      lockTtl: ttlMs(),
+    }));
     if (!sent.isComplete) return false;
     const obstacles = sent.responses.flatMap(({ errors }) => errors);
     if (obstacles.length === 0) return true;

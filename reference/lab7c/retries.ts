@@ -1,4 +1,7 @@
-/** Repeats requests until they are answered. All requests of lab4 are idempotent, so a repetition is safe. */
+/**
+ * Repeats requests until they are answered. All requests of lab4 are idempotent, so a repetition is
+ * safe.
+ */
 import type { ClientHost, Method, Requests, Responses } from '#kit/design/transaction-client';
 
 const PAUSE_MS_MIN = 2;
@@ -9,7 +12,10 @@ export interface Delivery<Response> {
   readonly responses: readonly Response[];
   /** Whether the regions of all keys have answered. */
   readonly isComplete: boolean;
-  /** Whether an attempt ended as `unknown`. Such an attempt can still be executed, whatever later attempts say. */
+  /**
+   * Whether an attempt ended as `unknown`. Such an attempt can still be executed, whatever later
+   * attempts say.
+   */
   readonly isInDoubt: boolean;
 }
 
@@ -25,7 +31,10 @@ export class Retries {
     this.pauseMs = PAUSE_MS_MIN;
   }
 
-  /** Waits before another attempt, with exponential backoff and jitter. Returns false if the deadline has passed. */
+  /**
+   * Waits before another attempt, with exponential backoff and jitter. Returns false if the
+   * deadline has passed.
+   */
   async pause(): Promise<boolean> {
     const { runtime } = this.host;
     if (runtime.now() >= this.deadlineMs) return false;
@@ -43,7 +52,10 @@ export class Retries {
     return undefined;
   }
 
-  /** Sends one request per region, in parallel. `build` creates the request for the items of one region. */
+  /**
+   * Sends one request per region, in parallel. `build` creates the request for the items of one
+   * region.
+   */
   async send<Name extends Method, Item extends { readonly key: Uint8Array }>(
     method: Name,
     items: readonly Item[],
@@ -53,9 +65,12 @@ export class Retries {
     let isInDoubt = false;
     let unanswered = [...items];
     do {
-      // A region may have been split since the last attempt, so each attempt groups the items again.
+      // A region may have been split since the last attempt, so each attempt groups the items
+      // again.
       const groups = groupBy(unanswered, ({ key }) => this.host.regionOf(key));
-      const replies = await Promise.all(groups.map(([region, group]) => this.host.send(region, method, build(group))));
+      const replies = await Promise.all(
+        groups.map(([region, group]) => this.host.send(region, method, build(group))),
+      );
       unanswered = groups.flatMap(([, group], i) => (replies[i]!.kind === 'answered' ? [] : group));
       for (const reply of replies) if (reply.kind === 'answered') responses.push(reply.response);
       isInDoubt ||= replies.some(({ kind }) => kind === 'unknown');
@@ -65,7 +80,10 @@ export class Retries {
 }
 
 /** Groups the items that have the same label, in the order in which the labels first appear. */
-export function groupBy<Item, Label>(items: readonly Item[], labelOf: (item: Item) => Label): [Label, Item[]][] {
+export function groupBy<Item, Label>(
+  items: readonly Item[],
+  labelOf: (item: Item) => Label,
+): [Label, Item[]][] {
   const byLabel = new Map<Label, Item[]>();
   for (const item of items) {
     const label = labelOf(item);
