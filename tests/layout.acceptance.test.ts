@@ -11,7 +11,7 @@ import { PROJECT_ROOT } from '#grader/root';
  * Files whose formatting is not checked: generated files, released files and solutions. The reference and the stubs
  * have their own line width.
  */
-const NOT_OURS_TO_FORMAT = /^(?:reference|labs|releases\/\w+|tests\/(?:grader\/cheats|releases\/fixtures))\/|\/gen\//;
+const NOT_OURS_TO_FORMAT = /^(?:labs|releases\/\w+|tests\/(?:grader\/cheats|releases\/fixtures))\/|\/gen\//;
 
 const read = (file: string): string => readFileSync(join(PROJECT_ROOT, file), 'utf8');
 
@@ -70,11 +70,12 @@ test('only `needing` skips a test for a missing program, so that CI fails instea
   ]);
 });
 
-test('a line of code has at most 120 columns', () => {
+test('a line of code has at most 120 columns, and in the reference at most 100', () => {
+  const widthOf = (file: string): number => (file.startsWith('reference/') ? 100 : 120);
   const longLines = CODE.filter((file) => !NOT_OURS_TO_FORMAT.test(file)).flatMap((file) =>
     read(file)
       .split('\n')
-      .flatMap((line, i) => (line.length > 120 ? [`${file}:${i + 1}`] : [])),
+      .flatMap((line, i) => (line.length > widthOf(file) ? [`${file}:${i + 1}`] : [])),
   );
   expect(longLines).toEqual([]);
 });

@@ -35,15 +35,16 @@ import { AdminCmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
  * `#kit/store/key-range` and `rangeOf` from `#kit/store/snapshot-data`.
  */
 export function checkEpoch(region: Region, command: RaftCmdRequest): RegionError | undefined {
-  const { version, confVer } = checkedNumbers(command);
+  const mustMatch = checkedNumbers(command);
   const sent = command.header?.regionEpoch ?? { version: 0, confVer: 0 };
-  const { regionEpoch } = region;
-  const isOutdated =
-    (version && sent.version !== regionEpoch?.version) ||
-    (confVer && sent.confVer !== regionEpoch?.confVer);
-  if (isOutdated) return epochNotMatch([region]);
-  const outside = keysOf(command).find((key) => !contains(rangeOf(region), key));
-  return outside && keyNotInRegion(outside, region);
+  const current = region.regionEpoch;
+  if (mustMatch.version && sent.version !== current?.version) return epochNotMatch([region]);
+  if (mustMatch.confVer && sent.confVer !== current?.confVer) return epochNotMatch([region]);
+
+  for (const key of keysOf(command)) {
+    if (!contains(rangeOf(region), key)) return keyNotInRegion(key, region);
+  }
+  return undefined;
 }
 
 /** Which numbers of the epoch the command depends on. */
@@ -61,9 +62,13 @@ function checkedNumbers({ adminRequest }: RaftCmdRequest): { version: boolean; c
   }
 }
 
+/** The keys that the command puts or deletes, and its split key. */
 function keysOf({ requests, adminRequest }: RaftCmdRequest): Uint8Array[] {
-  const written = requests
-    .flatMap(({ put, delete: remove }) => put ?? remove ?? [])
-    .map(({ key }) => key);
-  return adminRequest?.split === undefined ? written : [...written, adminRequest.split.splitKey];
+  const keys: Uint8Array[] = [];
+  for (const request of requests) {
+    if (request.put !== undefined) keys.push(request.put.key);
+    else if (request.delete !== undefined) keys.push(request.delete.key);
+  }
+  if (adminRequest?.split !== undefined) keys.push(adminRequest.split.splitKey);
+  return keys;
 }

@@ -29,8 +29,11 @@ import { AdminCmdType, type RaftCmdRequest, type SplitRequest } from '#kit/wire/
  */
 export function proposeSplit(peer: RegionPeer, command: RaftCmdRequest, callback: Callback): void {
   const reason = refusalOf(peer.region, command.adminRequest!.split!);
-  if (reason === undefined) return proposeCommand(peer, command, callback);
-  callback.answer(refusal(peer.raft.status().term, adminRefused(reason)));
+  if (reason !== undefined) {
+    callback.answer(refusal(peer.raft.status().term, adminRefused(reason)));
+    return;
+  }
+  proposeCommand(peer, command, callback);
 }
 
 function refusalOf(
@@ -41,7 +44,10 @@ function refusalOf(
     return `the split key is the start key of region ${id}: the left half would be empty`;
   }
   if (newPeerIds.length === peers.length) return undefined;
-  return `region ${id} has ${peers.length} peers, but the split has ids for ${newPeerIds.length} new peers`;
+  return (
+    `region ${id} has ${peers.length} peers, ` +
+    `but the split has ids for ${newPeerIds.length} new peers`
+  );
 }
 
 /**
@@ -78,33 +84,20 @@ export function applySplit(
   peer.region = left;
   batch.push(putRegion(left));
   const response = { cmdType: AdminCmdType.Split, split: { regions: [left, right] } };
-  const tombstone = peer.tombstoneOf(right);
-  return {
-    response,
-    afterWrite:
-      tombstone === undefined
-        ? createRight(peer, right, batch)
-        : discardRight(peer, right, tombstone, batch),
-  };
-}
 
-function createRight(peer: RegionPeer, right: Region, batch: WriteOperation[]): () => void {
+  const tombstone = peer.tombstoneOf(right);
+  if (tombstone !== undefined) {
+    // Other stores split earlier, and have since removed this store's peer of the right half. The
+    // new tombstone lists only that peer, because the other peers may have changed too.
+    const own = peerOnStore(right, peer.self.storeId)!;
+    const removed = { ...right, regionEpoch: tombstone.regionEpoch, peers: [own] };
+    batch.push(putTombstone(removed, own));
+    return { response, afterWrite: () => peer.discard(removed) };
+  }
+
   const initial = initialPeer(right, peer.hardStateOf(right.id));
   batch.push(...putInitialPeer(initial));
-  return () => peer.startPeer(initial);
-}
-
-function discardRight(
-  peer: RegionPeer,
-  right: Region,
-  { regionEpoch }: Region,
-  batch: WriteOperation[],
-): () => void {
-  const own = peerOnStore(right, peer.self.storeId)!;
-  // The region had other peers by then.
-  const removed = { ...right, regionEpoch, peers: [own] };
-  batch.push(putTombstone(removed, own));
-  return () => peer.discard(removed);
+  return { response, afterWrite: () => peer.startPeer(initial) };
 }
 
 function halves(

@@ -25,12 +25,9 @@ export function transferLeader(
   const target = command.adminRequest!.transferLeader!.peer!;
   const { term } = peer.raft.status();
   if (!hasPeer(peer.region, target.id)) {
-    return callback.answer(
-      refusal(
-        term,
-        adminRefused(`region ${peer.regionId} has no peer ${target.id}: its leadership stays`),
-      ),
-    );
+    const reason = `region ${peer.regionId} has no peer ${target.id}: its leadership stays`;
+    callback.answer(refusal(term, adminRefused(reason)));
+    return;
   }
   peer.raft.transferLeader(target.id);
   callback.answer(success(term, [], { cmdType: AdminCmdType.TransferLeader, transferLeader: {} }));

@@ -31,7 +31,7 @@ test('of stores with the same size, the one with the lower id is chosen', () => 
   ).toEqual(move(7, 1, 4));
 });
 
-test('of the fullest store, a pending peer moves before a follower, and a follower before a leader', () => {
+test('the fullest store loses a pending peer first, then a follower, then a leader', () => {
   const led = { id: 1, range: ['', 'c'], stores: [1, 2, 3] } as const;
   const followed = { id: 2, range: ['c', 'f'], stores: [2, 1, 3] } as const;
   const pending = { id: 3, range: ['f', ''], stores: [2, 1, 3], pending: [1] } as const;
@@ -47,7 +47,7 @@ test('a peer that is pending on another store only counts as what it is on the s
   expect(balanceRegion(inputOf(storesOf([100, 50, 50, 10]), led, followed))).toEqual(move(2, 1, 4));
 });
 
-test('a region that cannot move from the fullest store does not keep the others from moving', () => {
+test('a region that cannot move from the fullest store does not block the others', () => {
   const tooLarge = { id: 1, range: ['', 'c'], stores: [2, 1, 3], size: 60 } as const;
   const everywhere = { id: 2, range: ['c', 'f'], stores: [2, 1, 4] } as const;
   const possible = { id: 3, range: ['f', ''], stores: [1, 2, 3] } as const;
@@ -119,7 +119,7 @@ function moved(info: RegionInfo, { fromStore, toStore }: RegionMove): RegionInfo
   return { ...info, leader, region: { ...info.region, peers } };
 }
 
-test('no move makes its target fuller than its source, and there is none after at most one move per peer', () => {
+test('no move makes its target fuller than its source, and one move per peer is enough', () => {
   fc.assert(
     fc.property(anyRegions, (samples) => {
       let regions = samples.map((sample, i) => sampleInfo({ ...sample, id: i + 1 }));

@@ -109,7 +109,7 @@ test('a store that lost its peer has none of the region in its counters', () => 
   expect([3, 4].map((storeId) => countersOf(cluster, storeId).regionSize)).toEqual([0, 10]);
 });
 
-test('after a split, in whatever order its halves report, the sizes are those of the halves', () => {
+test('after a split, the sizes are those of the halves, whichever reports first', () => {
   const halves: SampleOptions[] = [
     { id: 1, range: ['m', ''], version: 2, size: 4 },
     { id: 2, range: ['', 'm'], version: 2, size: 6 },

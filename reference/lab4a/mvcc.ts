@@ -30,7 +30,8 @@ export async function getLock(
   key: Uint8Array,
 ): Promise<Lock | undefined> {
   const lock = await reader.get('lock', lockKey(key));
-  return lock && decodeLock(lock);
+  if (lock === undefined) return undefined;
+  return decodeLock(lock);
 }
 
 /** Locks `key`. If the key has a lock already, the new one replaces it. */

@@ -35,15 +35,20 @@ export function kvPrewrite(store: MvccStore, request: PrewriteRequest): Promise<
     const toLock: Mutation[] = [];
     for (const mutation of mutations) {
       const lock = await getLock(transaction, mutation.key);
+      // The request is a repetition: this transaction has locked the key already.
       if (lock?.startTimestamp === startVersion) continue;
-      const error =
-        lock === undefined
-          ? await conflictOf(transaction, request, mutation)
-          : locked(mutation.key, lock);
-      if (error === undefined) toLock.push(mutation);
-      else errors.push(error);
+      if (lock !== undefined) {
+        errors.push(locked(mutation.key, lock));
+        continue;
+      }
+      const conflict = await conflictOf(transaction, request, mutation);
+      if (conflict === undefined) toLock.push(mutation);
+      else errors.push(conflict);
     }
-    if (errors.length === 0) for (const mutation of toLock) lockKey(transaction, request, mutation);
+
+    if (errors.length === 0) {
+      for (const mutation of toLock) prewriteKey(transaction, request, mutation);
+    }
     return PrewriteResponse.create({ errors });
   });
 }
@@ -58,7 +63,7 @@ async function conflictOf(
   return writeConflict({ startTs, conflictTs: newest.commitTimestamp, key, primary });
 }
 
-function lockKey(
+function prewriteKey(
   transaction: MvccTransaction,
   { primaryLock: primary, lockTtl: ttlMs }: PrewriteRequest,
   { op, key, value }: Mutation,

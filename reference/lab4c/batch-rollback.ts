@@ -51,7 +51,8 @@ export async function rollbackKey(
   if (write?.kind === WriteKind.Rollback) return undefined;
   if (write !== undefined) {
     return aborted(
-      `transaction ${startTimestamp} has committed key ${printBytes(key)}: it cannot be rolled back`,
+      `transaction ${startTimestamp} has committed key ${printBytes(key)}: ` +
+        'it cannot be rolled back',
     );
   }
   const lock = await getLock(transaction, key);

@@ -3,7 +3,7 @@ import { commitKey } from '#labs/lab4b/commit';
 import { decodeUserKey } from '#kit/mvcc/keys';
 import { decodeLock } from '#kit/mvcc/lock';
 import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
-import type { ResolveLockRequest, ResolveLockResponse } from '#kit/wire/kvrpc';
+import type { KeyError, ResolveLockRequest, ResolveLockResponse } from '#kit/wire/kvrpc';
 
 import { rollbackKey } from './batch-rollback';
 
@@ -27,10 +27,11 @@ export async function kvResolveLock(
   if (keys.length === 0) return {};
   return store.update(startVersion, keys, async (transaction) => {
     for (const key of keys) {
-      const error = await (commitVersion === 0n
-        ? rollbackKey(transaction, key)
-        : commitKey(transaction, key, commitVersion));
+      let error: KeyError | undefined;
+      if (commitVersion === 0n) error = await rollbackKey(transaction, key);
+      else error = await commitKey(transaction, key, commitVersion);
       if (error === undefined) continue;
+      // All or nothing: discard the changes to the earlier keys.
       transaction.batch.length = 0;
       return { error };
     }

@@ -19,6 +19,10 @@ import { nextKey } from './scanner';
  * Inside one `store.read`, find a key with `nextKey` and read it as `kvGet` does. Continue from
  * `nextUserKey` of that key, which skips its older records. A key without a value and without an
  * error does not count, and does not end the scan.
+ *
+ * This loop earns all points, but opens several iterators per key. As an optional optimization, the
+ * reference reads the following keys with one iterator, until a key has a lock or its newest record
+ * is not the visible version.
  */
 export function kvScan(
   store: MvccStore,
@@ -30,8 +34,15 @@ export function kvScan(
     while (key !== undefined && pairs.length < limit) {
       const pair = await readPair(transaction, key);
       if (pair !== undefined) pairs.push(pair);
-      const rest = await readInOnePass(transaction, nextUserKey(key), pairs, limit);
-      key = pairs.length < limit ? await nextKey(transaction, rest) : undefined;
+      let start = nextUserKey(key);
+
+      // Optional: without these three lines, the scan has the same result, but is slower.
+      const pass = await readInOnePass(transaction, start, limit - pairs.length);
+      for (const found of pass.pairs) pairs.push(found);
+      start = pass.nextStart;
+
+      if (pairs.length >= limit) break;
+      key = await nextKey(transaction, start);
     }
     return { pairs };
   });
@@ -47,55 +58,61 @@ async function readPair(
     return { key, value: EMPTY_BYTES, error: locked(key, lock) };
   }
   const value = await getValue(transaction, key);
-  return value && { key, value };
+  if (value === undefined) return undefined;
+  return { key, value };
 }
 
 /** After so many old records of one key, a new iterator is cheaper than reading on. */
 const OLD_RECORDS_MAX = 8;
 
 /**
- * An optimization: `nextKey` and `readPair` open three iterators for each key. This function needs
- * only one for all keys from `start` on, as long as a key has no lock and its newest record is a
- * version that the transaction sees.
+ * An optimization: `nextKey` and `readPair` open three iterators for each key. This function reads
+ * the records of all keys from `start` on with one iterator, as long as a key has no lock and its
+ * newest record is a version that the transaction sees.
  *
- * @returns the first key that it has not read
+ * @returns at most `limit` pairs, and the key from which the scan continues
  */
 async function readInOnePass(
-  transaction: MvccTransaction,
+  { reader, startTimestamp }: MvccTransaction,
   start: Uint8Array,
-  pairs: KvPair[],
   limit: number,
-): Promise<Uint8Array> {
-  if (pairs.length >= limit) return start;
-  const { reader, startTimestamp } = transaction;
+): Promise<{ pairs: KvPair[]; nextStart: Uint8Array }> {
+  if (limit <= 0) return { pairs: [], nextStart: start };
+
+  // The pass ends before the first key that has a lock. `lockKey` encodes a key without a
+  // timestamp, so it also sorts before all records of that key.
   const locks = reader.iterator('lock', { start: lockKey(start) });
   const firstLock = await locks.next().finally(() => locks.close());
-  const records = reader.iterator('write', {
-    start: lockKey(start),
-    ...(firstLock && { end: firstLock.key }),
-  });
-  let last: Uint8Array | undefined;
+  const records = reader.iterator('write', { start: lockKey(start), end: firstLock?.key });
+
+  const pairs: KvPair[] = [];
+  let lastKey: Uint8Array | undefined;
   let oldRecords = 0;
   try {
     while (pairs.length < limit && oldRecords < OLD_RECORDS_MAX) {
       const record = await records.next();
       if (record === undefined) break;
       const { userKey: key, timestamp } = decodeVersionKey(record.key);
-      oldRecords = last !== undefined && equalBytes(key, last) ? oldRecords + 1 : 0;
-      if (oldRecords > 0) continue;
-      const { kind, startTimestamp: writtenAt } = decodeWrite(record.value);
-      if (timestamp > startTimestamp || kind === WriteKind.Rollback || kind === WriteKind.Lock) {
-        break;
+      const isOldRecord = lastKey !== undefined && equalBytes(key, lastKey);
+      if (isOldRecord) {
+        oldRecords++;
+        continue;
       }
-      const value =
-        kind === WriteKind.Put
-          ? await reader.get('default', versionKey(key, writtenAt))
-          : undefined;
-      if (value !== undefined) pairs.push({ key, value });
-      last = key;
+
+      // This is the key's newest record. If it is not a visible version, `readPair` takes over.
+      const write = decodeWrite(record.value);
+      const isVersion = write.kind === WriteKind.Put || write.kind === WriteKind.Delete;
+      if (!isVersion || timestamp > startTimestamp) break;
+      if (write.kind === WriteKind.Put) {
+        const value = await reader.get('default', versionKey(key, write.startTimestamp));
+        if (value !== undefined) pairs.push({ key, value });
+      }
+      lastKey = key;
+      oldRecords = 0;
     }
   } finally {
     records.close();
   }
-  return last === undefined ? start : nextUserKey(last);
+  const nextStart = lastKey === undefined ? start : nextUserKey(lastKey);
+  return { pairs, nextStart };
 }

@@ -31,7 +31,8 @@ async function firstKey(
   const entries = reader.iterator(cf, { start: start.length === 0 ? EMPTY_BYTES : lockKey(start) });
   try {
     const first = await entries.next();
-    return first && decodeUserKey(first.key);
+    if (first === undefined) return undefined;
+    return decodeUserKey(first.key);
   } finally {
     entries.close();
   }

@@ -96,7 +96,9 @@ export function proposeConfChangeV2(
 
 function checkChange({ pendingConfIndex, log, confState }: RaftState, change: ConfChangeV2): void {
   if (pendingConfIndex > log.applied) {
-    const message = `entry ${pendingConfIndex} may be an earlier change, and only entries up to ${log.applied} are applied: try again later`;
+    const message =
+      `entry ${pendingConfIndex} may be an earlier change, ` +
+      `and only entries up to ${log.applied} are applied: try again later`;
     throw new TypeKVError('ConfChangeRefused', message);
   }
   changeConfiguration(confState, change);

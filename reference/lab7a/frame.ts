@@ -68,7 +68,8 @@ export class Framing {
 export function damaged(fileName: string): TypeKVError {
   return new TypeKVError(
     'DiskError',
-    `the file ${fileName} is damaged: a checksum is wrong. Restore the data from a replica or a backup.`,
+    `the file ${fileName} is damaged: a checksum is wrong. ` +
+      'Restore the data from a replica or a backup.',
   );
 }
 
