@@ -8,8 +8,8 @@ import ts from 'typescript';
 import { PROJECT_ROOT } from '#grader/root';
 
 /**
- * Files whose formatting is not checked: generated files, released files and solutions. The reference and the stubs
- * have their own line width.
+ * Files whose formatting is not checked: generated files, released files and solutions. The stubs have their own
+ * line width.
  */
 const NOT_OURS_TO_FORMAT = /^(?:labs|releases\/\w+|tests\/(?:grader\/cheats|releases\/fixtures))\/|\/gen\//;
 

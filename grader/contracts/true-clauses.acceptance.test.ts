@@ -56,14 +56,14 @@ test.each([TELL_RAFT, 'peer.region = region;', 'batch.push(putRegion(region));']
 test.each([
   ['lab2b/handle-readies.ts', 'peer.send(message);', /returned before it had sent/],
   ['lab2b/handle-readies.ts', 'peer.raft.advance(ready);', /returned before it had called `advance`/],
-  ['lab2b/apply.ts', 'step();', /had not yet answered/],
+  ['lab2b/apply.ts', 'answer(engine, applied, proposal);', /had not yet answered/],
   ['lab2b/apply.ts', 'peer.checkApply(command);', /not yet called/],
   ['lab2c/install-snapshot.ts', 'callback.outcomeUnknown();', /returned before it had answered/],
   ['lab2c/compact-log.ts', 'peer.raft.compact(compactIndex);', /returned before it had compacted/],
   ['lab3b/split.ts', 'peer.region = left;', /returned before it had updated/],
-  ['lab3b/split.ts', 'peer.startPeer(initial);', /did not start .* in `afterWrite`/],
+  ['lab3b/split.ts', 'peer.startPeer(initial)', /did not start .* in `afterWrite`/],
 ])('if %s runs `%s` late, the clause names the deadline', async (file, statement, expected) => {
-  const late = `void (async () => { for (let i = 0; i < 20; i++) await null; ${statement} })();`;
+  const late = `void (async () => { for (let i = 0; i < 20; i++) await null; ${statement} })()`;
   expect(await clauseText([file, statement, late])).toMatch(expected);
 });
 
@@ -80,8 +80,8 @@ test('a check that comes before an earlier admin command is called early', async
     'for (const e of entries) if (e.data.length > 0) early.set(e, peer.checkApply(decodeCommand(e.data)));';
   const text = await clauseText(
     [file, 'peer.checkApply(command)', 'early.get(entry)'],
-    [file, 'const steps = entries', `${checkAll} const steps = entries`],
-    [file, 'type Step =', 'const early = new Map(); type Step ='],
+    [file, 'for (const entry of', `${checkAll} for (const entry of`],
+    [file, 'interface Applied', 'const early = new Map(); interface Applied'],
   );
   expect(text).toMatch(/called before an earlier admin command/);
 });

@@ -39,10 +39,8 @@ const MISTAKES: readonly Mistake[] = [
     name: 'a get that does not await its read',
     cause: 'malformed response',
     file: API,
-    code: 'const value = await withReader(storage, (reader) => reader.get(columnFamilyOf(request), request.key));',
-    wrong:
-      'const value = withReader(storage, (reader) => reader.get(columnFamilyOf(request), request.key)) as ' +
-      'unknown as Uint8Array;',
+    code: 'const value = await withReader(',
+    wrong: 'const value: any = withReader(',
     test: 'buffers-are-copies',
     says: new RegExp(
       /^answers: get "key".*: expected a response with bytes in value and a boolean in notFound, /.source +
@@ -53,8 +51,8 @@ const MISTAKES: readonly Mistake[] = [
     name: 'a put that does not await its write',
     cause: 'missing await',
     file: API,
-    code: "await storage.write([{ type: 'put'",
-    wrong: "void storage.write([{ type: 'put'",
+    code: 'await storage.write([\n',
+    wrong: 'void storage.write([\n',
     test: 'buffers-are-copies',
     says: new RegExp(
       /^buffers: get "key".*: expected "value", found nothing\.\n/.source +

@@ -1,9 +1,9 @@
 /**
  * A server of your replicated store. The protocol, the messages and the data on disk are your
  * design. Add files to this folder as you like.
- * @hint One design is Raft: a leader orders all writes in a log, and each server applies the log to
- *   its keys and to a
- * table with the latest write of each client. Snapshots replace the start of the log.
+ * @hint
+ * One design is Raft: a leader orders all writes in a log, and each server applies the log to its
+ * keys and to a table with the latest write of each client. Snapshots replace the start of the log.
  */
 import type { Node, TypedMessage } from '#kit/design/replicated-store';
 import type { Engine } from '#kit/engine';

@@ -19,7 +19,7 @@ test('a breakpoint in the code of a part is hit at its line', async () => {
     { length: LINES_BEFORE },
     (_, i) => `/** A type. */\ninterface Unused${i} {\n  readonly field: string;\n}\n`,
   ).join('');
-  const marked = "    await storage.write([{ type: 'put'";
+  const marked = '    await storage.write([';
   let line = 0;
   const solution = breakReference({
     'raw-api.ts': (text) => {

@@ -95,7 +95,7 @@ test('the first failure of each part is shrunk', async () => {
 function breakPrewrite(): ReturnType<typeof breakReference> {
   const broken = breakReference({});
   const file = join(broken.folder, 'lab4b', 'prewrite.ts');
-  writeFileSync(file, readFileSync(file, 'utf8').replace('if (errors.length === 0) for (', 'for ('));
+  writeFileSync(file, readFileSync(file, 'utf8').replace('if (errors.length === 0) {', '{'));
   return broken;
 }
 

@@ -46,7 +46,8 @@ export interface AppendFields {
 }
 
 export function appendMessage({ from, to, term }: Envelope, fields: AppendFields): Message {
-  return makeMessage(MessageType.MsgAppend, to, { from, term, ...fields });
+  const content = { from, term, ...fields };
+  return makeMessage(MessageType.MsgAppend, to, content);
 }
 
 export function snapshot({ from, to, term }: Envelope, index: number): Message {

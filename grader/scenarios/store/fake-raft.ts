@@ -133,9 +133,10 @@ export class FakeRaft implements PeerRaft {
     const entries = this.log.slice(index - this.start);
     if (entries.length === 0) return;
     const logTerm = this.log[index - this.start - 1]?.term ?? 0;
-    for (const to of this.members)
-      if (to !== from)
-        this.queue(makeMessage(MessageType.MsgAppend, to, { from, term, index, logTerm, entries, commit }));
+    const content = { from, term, index, logTerm, entries, commit };
+    for (const to of this.members) {
+      if (to !== from) this.queue(makeMessage(MessageType.MsgAppend, to, content));
+    }
   }
 
   /** The whole log of this node. */

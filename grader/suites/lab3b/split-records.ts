@@ -16,10 +16,8 @@ import { expectHosted, regionRecord } from './expectations';
 import { copyRegion } from './regions';
 
 /** The halves of a region. New peers are in the order of the old ones. */
-export function halvesOf(
-  region: Region,
-  { splitKey, newRegionId, newPeerIds }: SplitRequest,
-): readonly [Region, Region] {
+export function halvesOf(region: Region, request: SplitRequest): readonly [Region, Region] {
+  const { splitKey, newRegionId, newPeerIds } = request;
   const { confVer, version } = region.regionEpoch!;
   const regionEpoch = { confVer, version: version + 1 };
   const peers = region.peers.map(({ storeId }, i): Peer => ({ id: newPeerIds[i]!, storeId }));

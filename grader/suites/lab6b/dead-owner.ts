@@ -118,9 +118,7 @@ async function dropMeanwhile({ cluster }: SqlRun): Promise<void> {
   let removal: IndexJob;
   await runWithPause(cluster, 'backfill', (job) => {
     removal = { ...job, kind: 'dropIndex' };
-    return host.changeSchema((schema) =>
-      findJob(schema, job) === undefined ? schema : replaceJob(schema, job, removal),
-    );
+    return host.changeSchema((schema) => (findJob(schema, job) ? replaceJob(schema, job, removal) : schema));
   });
   const found = (await host.readSchema()).tables[0]!.indexes[0]?.state ?? 'absent';
   check(

@@ -57,9 +57,9 @@ function placesInSeries(messages: Iterable<SentMessage>): Map<SentMessage, { ser
 function repetitionAt(series: readonly SentMessage[], index: number): keyof typeof JITTER | undefined {
   const [first, second, third] = [index - 2, index - 1, index].map((i) => series[i]);
   if (second?.summary === third!.summary) return 'equal';
-  if (first === undefined) return undefined;
-  const changed = changedNumbers(second!, third!);
-  return changed !== '' && changed === changedNumbers(first, second!) ? 'counted' : undefined;
+  if (first === undefined || second === undefined) return undefined;
+  const changed = changedNumbers(second, third!);
+  return changed !== '' && changed === changedNumbers(first, second) ? 'counted' : undefined;
 }
 
 /** The positions of the numbers in which the values of two messages differ. Empty if they differ in anything else. */

@@ -190,8 +190,10 @@ test.each<[name: string, unit: CostUnit, part: string, change: Change]>([
     'lab4c',
     [
       'lab4c/scan',
-      'limit, version }: ScanRequest): Promise<ScanResponse> {',
-      'limit: wanted, version }: ScanRequest): Promise<ScanResponse> { const limit = Infinity;',
+      'limit, version }: ScanRequest',
+      'limit: wanted, version }: ScanRequest',
+      'return store.read(',
+      'const limit = Infinity; return store.read(',
       'return { pairs };',
       'return { pairs: pairs.slice(0, wanted) };',
     ],
