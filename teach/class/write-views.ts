@@ -17,6 +17,7 @@ import type { ClassResults } from './results';
 import { type ClassCode, type SkippedFile, findSimilar } from './similarity/find-similar';
 import type { CodeFiles } from './similarity/normalize';
 import { readCode, readGivenCode, readTestCode } from './similarity/read-code';
+import { readReleasedPrints } from './similarity/released-references';
 
 export interface ViewOptions {
   readonly course: Course;
@@ -71,6 +72,8 @@ function classCode(
     earlier: earlierTerms,
     given: new Map([...stubs, ...readGivenCode()]),
     reference: new Map([...codeOf(join(PROJECT_ROOT, 'reference')), ...ofOwnLabs]),
+    released: readReleasedPrints(options.parts),
+    ownReference: new Map(ofOwnLabs),
     tests: new Map([...readTestCode(options.parts), ...Object.entries(course.files?.sources ?? {})]),
   };
 }

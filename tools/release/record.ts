@@ -30,6 +30,7 @@ import { ExportedNames } from './exported-names';
 import { LAB_API_FILE, recordLabApi } from './lab-api';
 import { formatNames, projectNames, readJson, releaseCommits } from './names';
 import { publicModules, resultModules } from './public-modules';
+import { recordFingerprints } from './reference-fingerprints';
 import { COURSE_FOLDER, recordCourse } from './sample-course';
 import { TRACES_FILE, sampleCluster, sampleGrades, sampleTraces } from './sample-runs';
 
@@ -79,6 +80,7 @@ async function record(revision: string, folder: string): Promise<string> {
   if (leak !== undefined) throw new Error(`${leak} contains a path of this machine: add it to NOT_RECORDED`);
 
   RELEASED_FILES.add(release, staged);
+  recordFingerprints(new Map([...releaseCommits(), [release, commit]]), folder);
   addComments([...filesBelow(join(root, 'labs')), ...filesBelow(join(root, 'reference'))]);
   await recordAnchors(PROJECT_ROOT, publishedPages(commit, root));
   return join(RELEASED_FILES.root, release);

@@ -60,7 +60,7 @@ export function similarPage(pairs: readonly SimilarPair[], results: ClassResults
   const items = groupsOf(pairs).map((group) => {
     const title = `<h2>${namesOf(group.members, results)}: ${percent(group.pairs)}</h2>`;
     const content = group.pairs.map((pair, i) => {
-      const places = pair.places.map(placeMarkup).join('\n');
+      const places = releaseNote(pair) + pair.places.map(placeMarkup).join('\n');
       if (group.pairs.length === 1) return places;
       const summary = `${namesOf([pair.left, pair.right], results)}: ${percent([pair])}`;
       return `<details${i === 0 ? ' open' : ''}><summary>${summary}</summary>\n${places}\n</details>`;
@@ -74,6 +74,17 @@ export function similarPage(pairs: readonly SimilarPair[], results: ClassResults
       `<header><h1>Similar submissions</h1><nav><a href="index.html">Class</a></nav></header>\n<main>\n${HINT}\n` +
       `${items.join('\n')}\n</main>`,
   });
+}
+
+function releaseNote({ release, places }: SimilarPair): string {
+  if (release === undefined) return '';
+  const name = /^\d/.test(release) ? `version ${release}` : `the ${release} release`;
+  const shown =
+    places.length > 0
+      ? "The passages below match today's reference."
+      : "There is no passage of today's reference to show.";
+  return `<p>The percentage is for the reference solution of ${text(name)} of TypeKV, whose code cannot be shown here. \
+${shown}</p>\n`;
 }
 
 function nameOf(key: string, { submissions }: ClassResults): string {

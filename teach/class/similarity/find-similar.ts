@@ -2,6 +2,7 @@ import { type EqualPlace, equalPlaces } from './equal-places';
 import { fingerprints, fragmentHashes } from './fingerprints';
 import { groupsOf } from './groups';
 import { type CodeFiles, normalize } from './normalize';
+import type { ReleasedPrints } from './released-references';
 import { unlessTooComplex } from './syntax-tree';
 import { type FilePrints, allPrints, weightsOf } from './weights';
 
@@ -14,6 +15,10 @@ export interface ClassCode {
   readonly given: CodeFiles;
   /** The reference solution; `undefined` in an edition without solutions. */
   readonly reference?: CodeFiles;
+  /** The references of earlier releases. A copy of one counts as a copy of the reference. */
+  readonly released?: ReleasedPrints;
+  /** The files of `reference` that solve the instructor's own labs. They complete the reference of each release. */
+  readonly ownReference?: CodeFiles;
   /** The tests, contracts and checkers of the students' edition. Some of their models are nearly solutions. */
   readonly tests?: CodeFiles;
 }
@@ -42,6 +47,11 @@ export interface SimilarPair {
    * weight.
    */
   readonly share: number;
+  /**
+   * The latest release whose reference matches best, if it matches better than today's. Then `share` is about that
+   * release, while `places` still compares with today's reference.
+   */
+  readonly release?: string;
   readonly places: readonly EqualPlace[];
 }
 
@@ -69,7 +79,7 @@ const WEIGHT_MIN = 15;
  */
 export function findSimilar(classCode: ClassCode, onSkip?: (skipped: SkippedFile) => void): readonly SimilarPair[] {
   const { submissions, earlier = new Map(), given } = classCode;
-  const ignored = new Set([...given.values()].flatMap((text) => normalize(text) ?? []).flatMap(fragmentHashes));
+  const ignored = allFragments(given);
   const code = new Map([...submissions, ...earlier]);
   const all = Array.from(code, ([key, files]) => ({
     key,
@@ -77,12 +87,21 @@ export function findSimilar(classCode: ClassCode, onSkip?: (skipped: SkippedFile
   }));
   const filesOf = (owner: string | Source): CodeFiles =>
     typeof owner === 'string' ? code.get(owner)! : (classCode[owner.field] ?? new Map());
-  const sources = SOURCES.map((source) => ({ source, known: allPrints(printsOf(filesOf(source), ignored)) }));
+  const sources: SourcePrints[] = SOURCES.map((source) => ({
+    source,
+    known: allPrints(printsOf(filesOf(source), ignored)),
+  }));
+  const ofOwnLabs = allPrints(printsOf(classCode.ownReference ?? new Map(), ignored));
+  // Of a submission's pairs with the reference, `groupsOf` keeps only the first with the highest share.
+  const latestFirst = [...(classCode.released ?? [])].reverse();
+  for (const [release, prints] of latestFirst) {
+    sources.push({ source: REFERENCE, release, known: new Set([...prints, ...ofOwnLabs]) });
+  }
   const copies = all.slice(0, submissions.size).flatMap(({ key: left, prints }) => {
     const whole = allPrints(prints);
     return sources
       .filter(({ source, known }) => isCopy(whole, known) || (source.countsSingleFiles && hasCopiedFile(prints, known)))
-      .map(({ source, known }) => ({ left, right: source, share: shareOf(whole, known) }));
+      .map(({ source, release, known }) => ({ left, right: source, release, share: shareOf(whole, known) }));
   });
   // Ignore fingerprints that a source has too. Those of the reference are just the usual way to write the code, and two
   // students who have the code of a test need not have it from each other.
@@ -100,6 +119,12 @@ export function findSimilar(classCode: ClassCode, onSkip?: (skipped: SkippedFile
 }
 
 type FoundPair = Omit<SimilarPair, 'places'>;
+
+interface SourcePrints {
+  readonly source: Source;
+  readonly release?: string;
+  readonly known: ReadonlySet<number>;
+}
 
 function isCopy(prints: ReadonlySet<number>, source: ReadonlySet<number>): boolean {
   return countEqual(prints, source) >= WEIGHT_MIN && shareOf(prints, source) >= SHARE_MIN;
@@ -169,7 +194,11 @@ function equalWeights(
 /** Fragments with a smaller weight are skipped to save time. Nearly all submissions have them. */
 const NEGLIGIBLE = 0.05;
 
-function printsOf(files: CodeFiles, ignored: ReadonlySet<number>, onSkip?: (file?: string) => void): FilePrints {
+export function allFragments(files: CodeFiles): ReadonlySet<number> {
+  return new Set([...files.values()].flatMap((text) => normalize(text) ?? []).flatMap(fragmentHashes));
+}
+
+export function printsOf(files: CodeFiles, ignored: ReadonlySet<number>, onSkip?: (file?: string) => void): FilePrints {
   const prints = unlessTooComplex(() =>
     Array.from(files, ([path, text]) => {
       const pieces = normalize(text);

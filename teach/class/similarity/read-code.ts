@@ -69,11 +69,13 @@ function readTextOrEmpty(path: string): string {
   }
 }
 
+export const GIVEN_FOLDERS: readonly string[] = ['kit', 'cluster', 'sql'];
+
 /**
  * Reads the code that students are given (`kit/`, `cluster/` and `sql/`). They read it, and may use it as an example.
  */
 export function readGivenCode(): CodeFiles {
-  return readFolders(['kit', 'cluster', 'sql']);
+  return readFolders(GIVEN_FOLDERS);
 }
 
 /** Reads the tests and contracts of the labs of these parts, and the models and checkers that all tests share. */
@@ -84,7 +86,7 @@ export function readTestCode(parts: readonly string[]): CodeFiles {
   return readFolders([...ofLabs, 'grader/scenarios', 'harness/checkers', 'harness/exploration', 'harness/scenario']);
 }
 
-function readFolders(folders: readonly string[]): CodeFiles {
-  const names = folders.flatMap((folder) => treeFiles(PROJECT_ROOT, folder)).filter(isSource);
-  return new Map(names.map((name) => [name, readTextOrEmpty(join(PROJECT_ROOT, name))]));
+export function readFolders(folders: readonly string[], root = PROJECT_ROOT): CodeFiles {
+  const names = folders.flatMap((folder) => treeFiles(root, folder)).filter(isSource);
+  return new Map(names.map((name) => [name, readTextOrEmpty(join(root, name))]));
 }
