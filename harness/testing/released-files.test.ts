@@ -19,7 +19,7 @@ describe('the recorded releases', () => {
       const content = readFileSync(join(RELEASED_FILES.root, path), 'base64');
       pathsByContent.set(content, [...(pathsByContent.get(content) ?? []), path]);
     }
-    expect(stored).toContain('first/names.json');
+    expect(stored).toContain('first/lab1/raw-api.ts');
     expect([...pathsByContent.values()].filter((paths) => paths.length > 1)).toEqual([]);
   });
 

@@ -1,10 +1,11 @@
-/** The names that a release offers to programs, as its `names.json` stores them. */
-import { readFileSync } from 'node:fs';
+/** The names that a release offers to programs, as `tests/releases/names.json` stores them. */
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { RELEASED_FILES } from '#harness/testing/released-files';
 import { decodeText } from '#kit/decode-text';
+import { formatReleaseLists, parseReleaseLists } from '#releases/release-lists';
 
 /** Lists of names, by their owner. Example: `{ 'typekv proto': ['--check'] }`. */
 export type Names = Readonly<Record<string, readonly string[]>>;
@@ -41,17 +42,38 @@ export function readJson<Value>(...path: string[]): Value {
   return JSON.parse(decodeText(readFileSync(join(...path)))) as Value;
 }
 
-export function readNames(release: string): ReleasedNames {
-  return readJson(RELEASED_FILES.locate(release, 'names.json'));
+/** In this file, each owner begins with its group: `commands typekv proto`. */
+const NAMES_FILE = join(PROJECT_ROOT, 'tests/releases/names.json');
+
+function readAllNames(): Map<string, Names> {
+  return parseReleaseLists(decodeText(readFileSync(NAMES_FILE)));
 }
 
-/** JSON with one line per owner. */
-export function formatNames(released: ReleasedNames): string {
-  const groups = Object.entries({ ...released }).map(([group, names]) => {
-    const lines = Object.entries(names).map(([owner, list]) => `    ${JSON.stringify(owner)}: ${JSON.stringify(list)}`);
-    return `  "${group}": {\n${lines.join(',\n')}\n  }`;
-  });
-  return `{\n${groups.join(',\n')}\n}\n`;
+export function readNames(release: string): ReleasedNames {
+  const entries = Object.entries(readAllNames().get(release)!);
+  const namesIn = (group: keyof ReleasedNames): Names => {
+    const ofGroup = entries.filter(([owner]) => owner.startsWith(`${group} `));
+    return Object.fromEntries(ofGroup.map(([owner, names]) => [owner.slice(group.length + 1), names]));
+  };
+  return {
+    commands: namesIn('commands'),
+    project: namesIn('project'),
+    exports: namesIn('exports'),
+    resultTypes: namesIn('resultTypes'),
+    results: namesIn('results'),
+    testImports: namesIn('testImports'),
+  };
+}
+
+/** Adds the names of a new release. A release that is recorded already keeps its names. */
+export function recordNames(release: string, released: ReleasedNames): void {
+  const all = readAllNames();
+  if (all.has(release)) return;
+  const entries = Object.entries({ ...released }).flatMap(([group, names]) =>
+    Object.entries(names).map(([owner, list]) => [`${group} ${owner}`, list] as const),
+  );
+  all.set(release, Object.fromEntries(entries));
+  writeFileSync(NAMES_FILE, formatReleaseLists(all));
 }
 
 /** The released owners and names that `today` does not have. */

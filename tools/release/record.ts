@@ -28,7 +28,7 @@ import { CheckoutProgram } from './checkout-program';
 import { commandNames } from './command-names';
 import { ExportedNames } from './exported-names';
 import { LAB_API_FILE, recordLabApi } from './lab-api';
-import { formatNames, projectNames, readJson, releaseCommits } from './names';
+import { projectNames, readJson, recordNames, releaseCommits } from './names';
 import { publicModules, resultModules } from './public-modules';
 import { recordFingerprints } from './reference-fingerprints';
 import { COURSE_FOLDER, recordCourse } from './sample-course';
@@ -63,6 +63,8 @@ async function record(revision: string, folder: string): Promise<string> {
   const has = (command: string, name: string): boolean => commands[`typekv ${command}`]?.includes(name) ?? false;
   const grades = await sampleGrades(typekv, has, folder);
   const results = { ...grades, ...(await sampleCluster(typekv, has, folder)) };
+  const names = { commands, project, exports, resultTypes, results };
+  if (JSON.stringify(names).includes(basename(folder))) throw new Error('A name contains a path of this machine');
 
   const staged = join(folder, 'release');
   const stage = (source: string, name: string): void =>
@@ -71,7 +73,6 @@ async function record(revision: string, folder: string): Promise<string> {
   for (const name of ['data', 'export.jsonl']) if (existsSync(join(folder, name))) stage(join(folder, name), name);
   for (const file of filesBelow(join(folder, 'reports')))
     if (file.endsWith('.replay.json')) stage(file, join('replays', basename(file)));
-  writeFileSync(join(staged, 'names.json'), formatNames({ commands, project, exports, resultTypes, results }));
   const traces = await sampleTraces(typekv, 'reference', folder);
   writeFileSync(join(staged, TRACES_FILE), `${JSON.stringify(traces, undefined, 2)}\n`);
   if (has('lab', '--course')) await recordCourse(root, folder, join(staged, COURSE_FOLDER));
@@ -80,6 +81,7 @@ async function record(revision: string, folder: string): Promise<string> {
   if (leak !== undefined) throw new Error(`${leak} contains a path of this machine: add it to NOT_RECORDED`);
 
   RELEASED_FILES.add(release, staged);
+  recordNames(release, names);
   recordFingerprints(new Map([...releaseCommits(), [release, commit]]), folder);
   addComments([...filesBelow(join(root, 'labs')), ...filesBelow(join(root, 'reference'))]);
   await recordAnchors(PROJECT_ROOT, publishedPages(commit, root));
