@@ -29,7 +29,7 @@ export class SolutionWatch {
    * Returns after `stop`, or when the output is closed and the work of the round is done.
    * @param work gets a signal that is aborted at the end of its round. After that, the watch does not wait for the
    *   work, and ignores its rejection
-   * @throws UsageError if TypeKV was replaced. The work calls `isReplaced` before it shows or saves a result
+   * @throws UsageError if TypeKV was replaced. The work calls `abortIfReplaced` before it shows or saves a result
    */
   async run(work: (signal: AbortSignal) => Promise<void>): Promise<void> {
     const unread = once(process.stdout, 'error');

@@ -158,7 +158,8 @@ class SoakSession {
       }
       showProgress(`Running round ${round + 1}`);
       await this.rounds.run(plans);
-      if (runningCode().isReplaced()) return EXIT.usage;
+      runningCode().abortIfReplaced();
+      if (runningCode().signal.aborted) return EXIT.usage;
       this.addRound();
       process.stdout.write(
         `round ${round + 1}: ${this.sum((test) => test.seedsRun)} seeds, ${this.sum((test) => test.events)} ` +
@@ -171,8 +172,9 @@ class SoakSession {
 
   /** Shows and writes the results. @param end the exit code if no test failed */
   async finish(end: ExitCode, solution: Solution): Promise<ExitCode> {
+    runningCode().abortIfReplaced();
     // Collect the results first: closing the pool aborts the running tests.
-    if (!runningCode().isReplaced()) this.addRound();
+    if (!runningCode().signal.aborted) this.addRound();
     await this.rounds.close();
     runningCode().throwIfReplaced();
     const results = this.results(end === EXIT.interrupted);

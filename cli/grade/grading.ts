@@ -164,12 +164,17 @@ export class Grading {
   }
 
   private throwIfEnded(signal: AbortSignal | undefined): void {
+    this.stopWatchIfReplaced();
     if (signal?.aborted === true || this.isOutdated()) throw signal?.reason;
   }
 
   /** If TypeKV was replaced, this check stops the watch, which abandons the grade. */
+  private stopWatchIfReplaced(): void {
+    if (this.flags.watch === true) runningCode().abortIfReplaced();
+  }
+
   private isOutdated(): boolean {
-    return this.flags.watch === true && runningCode().isReplaced();
+    return this.flags.watch === true && runningCode().signal.aborted;
   }
 
   /** Measures the parts that have passed. A watch skips this, because its reader waits for the next failure. */
@@ -199,6 +204,7 @@ export class Grading {
   }
 
   private preview(run: TestRun): void {
+    this.stopWatchIfReplaced();
     if (this.isOutdated()) return;
     const { code } = this;
     const source = reportSource(this.flags.report, run, code);
@@ -214,7 +220,10 @@ export class Grading {
   }
 
   private testFinished(run: TestRun): void {
-    if (run.smallestFailure !== undefined && this.isOutdated()) return;
+    if (run.smallestFailure !== undefined) {
+      this.stopWatchIfReplaced();
+      if (this.isOutdated()) return;
+    }
     this.finished.push(run);
     this.slips?.testFinished(run);
     this.progress.finished(run);

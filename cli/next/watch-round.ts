@@ -194,13 +194,10 @@ export class WatchRound {
     return fails;
   }
 
-  /** If TypeKV was replaced, this check stops the watch, which aborts the signal. */
-  private hasEnded(): boolean {
-    return this.signal.aborted || runningCode().isReplaced();
-  }
-
   private throwIfEnded(): void {
-    if (this.hasEnded()) throw this.signal.reason;
+    // If TypeKV was replaced, the watch stops, which aborts the signal of this round.
+    runningCode().abortIfReplaced();
+    this.signal.throwIfAborted();
   }
 
   private noteSpin(testId: string, isSpinning: boolean): void {
@@ -210,7 +207,9 @@ export class WatchRound {
   }
 
   private preview(task: Task, run: TestRun): void {
-    if (this.failing !== undefined || this.hasEnded()) return;
+    if (this.failing !== undefined) return;
+    runningCode().abortIfReplaced();
+    if (this.signal.aborted) return;
     const test = testResult(run, { code: this.watched, reportOf: () => null });
     const source = reportSource(REPORTS, run, this.watched);
     const explanation = source && explanationOf(source);
@@ -261,7 +260,9 @@ export class WatchRound {
     await Promise.all([blamed, guesser(this.pool, this.watched.course)?.([failed], blamed)]);
     const { guess, earlierTest } = failed.run;
     const hasNews = guess !== undefined || earlierTest !== this.failing!.test.failure!.earlierTest;
-    if (hasNews && !this.hasEnded()) this.add(this.report(failed));
+    if (!hasNews) return;
+    runningCode().abortIfReplaced();
+    if (!this.signal.aborted) this.add(this.report(failed));
   }
 
   private async addSlips({ run }: PlannedRun, folders: PartFolders): Promise<void> {

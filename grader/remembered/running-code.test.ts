@@ -42,25 +42,30 @@ afterEach(() => rmSync(project, { recursive: true }));
 test('a new package with the same code is a replacement', () => {
   renameSync(root, `${root}-away`);
   writeFiles(root, FILES);
-  expect(code.isReplaced()).toBe(true);
+  code.abortIfReplaced();
+  expect(code.signal.aborted).toBe(true);
 });
 
 test('a link to another package is a replacement', () => {
   install(join(project, 'second'));
-  expect(code.isReplaced()).toBe(true);
+  code.abortIfReplaced();
+  expect(code.signal.aborted).toBe(true);
 });
 
 test('a package that was missing counts as replaced when it is back', () => {
   renameSync(root, `${root}-away`);
-  expect(code.isReplaced()).toBe(true);
+  code.abortIfReplaced();
+  expect(code.signal.aborted).toBe(true);
   renameSync(`${root}-away`, root);
-  expect(code.isReplaced()).toBe(true);
+  code.abortIfReplaced();
+  expect(code.signal.aborted).toBe(true);
 });
 
 test('the fast check finds a file that git has replaced', () => {
   rmSync(join(root, 'kit/raft/log.ts'));
   write('kit/raft/log.ts', 'new');
-  expect(code.isReplaced()).toBe(true);
+  code.abortIfReplaced();
+  expect(code.signal.aborted).toBe(true);
 });
 
 test('the complete check finds a file that was overwritten', () => {
@@ -83,8 +88,10 @@ test('a pull that names another edition ends the command, and asks for the insta
   for (const file of ['package.json', 'node_modules/.package-lock.json'])
     writeFiles(clone, new Map([[file, naming('typekv-1.tgz')]]));
   const running = new RunningCode(join(clone, 'node_modules/typekv'));
-  expect(running.isReplaced()).toBe(false);
+  running.poll();
+  expect(running.signal.aborted).toBe(false);
   writeFiles(clone, new Map([['package.json', naming('typekv-2.tgz')]]));
-  expect(running.isReplaced()).toBe(true);
+  running.poll();
+  expect(running.signal.aborted).toBe(true);
   expect(() => running.throwIfReplaced()).toThrow('npm install');
 });

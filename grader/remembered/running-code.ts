@@ -43,18 +43,23 @@ export class RunningCode {
   }
 
   /**
-   * A fast check. Git creates new files, which changes the times of their folders. So it looks at
-   * the files only after such a change.
+   * A fast check, whose result is in `signal`. Git creates new files, which changes the times of their folders. So it
+   * looks at the files only after such a change.
    */
-  isReplaced(): boolean {
-    if (this.signal.aborted) return true;
+  abortIfReplaced(): void {
+    if (this.signal.aborted) return;
     const times = this.readFolderTimes();
     if (times !== this.folderTimes) this.compare();
     this.folderTimes = times;
     if (this.isOtherPackage()) this.replaced.abort(new UsageError(REPLACED));
+  }
+
+  /** The periodic check. Only this one looks for an edition that awaits its installation, which spoils no result. */
+  poll(): void {
+    this.abortIfReplaced();
+    if (this.signal.aborted) return;
     const pending = pendingInstall(this.root);
     if (pending !== undefined) this.replaced.abort(new UsageError(describePending(pending)));
-    return this.signal.aborted;
   }
 
   /** A complete check, which also finds a file that was overwritten in place. Its result is in `signal`. */
@@ -122,7 +127,7 @@ let watched: RunningCode | undefined;
 export function runningCode(): RunningCode {
   if (watched !== undefined) return watched;
   const code = new RunningCode(PROJECT_ROOT, [process.cwd(), PROJECT_ROOT, process.argv[1] ?? PROJECT_ROOT]);
-  setInterval(() => code.isReplaced(), POLL_MS).unref();
+  setInterval(() => code.poll(), POLL_MS).unref();
   return (watched = code);
 }
 
