@@ -38,7 +38,7 @@ export function addressedTo(regionId: number, command: RaftCmdRequest): RaftCmdR
 }
 
 /** The data of an entry that writes to a region. */
-export function encodeWrite(regionId: number, ...batch: WriteOperation[]): Uint8Array {
+export function encodeWriteCommand(regionId: number, ...batch: WriteOperation[]): Uint8Array {
   return encodeCommand(writeCommand(header(regionId), batch));
 }
 

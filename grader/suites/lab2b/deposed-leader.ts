@@ -3,7 +3,7 @@ import { paper } from '#grader/suites/references';
 import { makeEntry } from '#kit/raft/message';
 import type { Entry } from '#kit/wire/raft';
 
-import { encodeWrite, putOperation, readRequest, writeRequest } from '#grader/scenarios/store/commands';
+import { encodeWriteCommand, putOperation, readRequest, writeRequest } from '#grader/scenarios/store/commands';
 import type { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import { answerLikeTheModel } from './random-proposals';
@@ -39,7 +39,7 @@ function propose(store: ScriptedStore, peer: FakePeer): FakeCallback {
 }
 
 function entryOfOther({ regionId }: FakePeer, term: number, index: number): Entry {
-  return makeEntry(term, index, encodeWrite(regionId, putOperation('other', `of term ${term}`)));
+  return makeEntry(term, index, encodeWriteCommand(regionId, putOperation('other', `of term ${term}`)));
 }
 
 /** The leader steps down. Later leaders have its entries and commit them, so its commands succeed. */

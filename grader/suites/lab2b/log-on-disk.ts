@@ -14,7 +14,7 @@ import { type Entry, EntryType } from '#kit/wire/raft';
 import { expectOnlyChanged } from './changed-records';
 import { persistsEveryField } from './ready-fields';
 import { FIELD_SETTINGS } from './settings';
-import { encodeWrite, putOperation } from '#grader/scenarios/store/commands';
+import { encodeWriteCommand, putOperation } from '#grader/scenarios/store/commands';
 import { compareItems } from '#grader/scenarios/store/compare-items';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
@@ -149,7 +149,7 @@ const longLogSteps = (last: number): readonly Step[] => [
 
 function entriesOf(term: number, from: number, to: number, regionId = 7): Entry[] {
   return Array.from({ length: to - from + 1 }, (_, i) =>
-    makeEntry(term, from + i, encodeWrite(regionId, putOperation(`${from + i}`, `of term ${term}`))),
+    makeEntry(term, from + i, encodeWriteCommand(regionId, putOperation(`${from + i}`, `of term ${term}`))),
   );
 }
 

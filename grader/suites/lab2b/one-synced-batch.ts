@@ -11,7 +11,7 @@ import { type Message, MessageType } from '#kit/wire/raft';
 import { quantity } from '#kit/quantity';
 
 import { APPLIED_STATE } from '#grader/scenarios/store/applied-state';
-import { encodeWrite, putOperation, writeRequest } from '#grader/scenarios/store/commands';
+import { encodeWriteCommand, putOperation, writeRequest } from '#grader/scenarios/store/commands';
 import type { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
@@ -123,7 +123,7 @@ async function commitsWithEntries(context: ScenarioContext): Promise<void> {
   const peer = new FakePeer(1);
   peer.raft.follow(peer.on(2), 2, [makeEntry(2, 1)]);
   await store.handle(peer);
-  peer.raft.follow(peer.on(2), 2, [makeEntry(2, 2, encodeWrite(1, putOperation('k', 'v')))]);
+  peer.raft.follow(peer.on(2), 2, [makeEntry(2, 2, encodeWriteCommand(1, putOperation('k', 'v')))]);
   peer.raft.commit(1);
   peer.raft.queue(message(peer, 2));
   peer.onSend = (sent) => {
