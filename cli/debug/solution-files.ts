@@ -2,7 +2,7 @@ import { join } from 'node:path';
 
 import { readUserText } from '#grader/user-text';
 import { decodeText } from '#kit/decode-text';
-import { treeFiles } from '#server/system/list-files';
+import { isOwnTest, treeFiles } from '#server/system/list-files';
 
 /** The entries of `sql/` that a simulated SQL node loads. */
 const SQL_NODE_SOURCES = [
@@ -18,8 +18,6 @@ const SQL_NODE_SOURCES = [
 /** The entries of `sql/` that need Node's APIs, and so never run in a simulation. */
 const NEVER_SIMULATED = ['protocol', 'server.ts', 'testing'];
 
-const TEST = /\.(?:test|spec|bench)\.ts$/;
-
 /**
  * Reads the TypeScript files of a folder, except tests. Returns their texts by path; the paths are relative to `folder`
  * and use `/`.
@@ -27,7 +25,9 @@ const TEST = /\.(?:test|spec|bench)\.ts$/;
  * @throws UsageError if `decode` refuses a file
  */
 export function sourcesIn(folder: string, decode = decodeText): Readonly<Record<string, string>> {
-  const sources = treeFiles(folder).filter((path) => path.endsWith('.ts') && !TEST.test(path));
+  const sources = treeFiles(folder).filter(
+    (path) => path.endsWith('.ts') && !isOwnTest(path) && !path.endsWith('.bench.ts'),
+  );
   const read = (file: string): string => readUserText(file, file, decode);
   return Object.fromEntries(sources.map((path) => [path, read(join(folder, path))]));
 }

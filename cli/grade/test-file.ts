@@ -11,9 +11,7 @@ import { UsageError } from '#grader/usage-error';
 import { readUserText } from '#grader/user-text';
 import { loadCompiler } from '#harness/typescript/load-compiler';
 import { decodeText } from '#kit/decode-text';
-
-/** The files in `labs/` that are no part of a solution, as in `labs/tsconfig.json`. */
-const TEST_CODE = /\.(?:test|spec)\.ts$|\/testing\//;
+import { isOwnTest } from '#server/system/list-files';
 
 /**
  * The same course, but with the tests of the file as its only extra tests.
@@ -63,11 +61,16 @@ function withHelpers(first: string, firstFile: string): Record<string, string> {
       if (path === undefined) throw new UsageError(`${importer} cannot import '${name}': there is no such file.`);
       const file = fileAt(path);
       const imported = readUserText(file, file, decodeText);
-      if (!path.startsWith('labs/') || TEST_CODE.test(path) || importsIn(imported).includes('typekv/lab'))
+      if (!path.startsWith('labs/') || isTestCode(path) || importsIn(imported).includes('typekv/lab'))
         sources.set(path, readUserText(file));
     }
   }
   return Object.fromEntries(sources);
+}
+
+/** Whether a file in `labs/` is no part of a solution, as in `labs/tsconfig.json`. */
+function isTestCode(path: string): boolean {
+  return isOwnTest(path) || path.includes('/testing/');
 }
 
 /** Empty for a file with a syntax error, which is reported when the file is loaded. */

@@ -8,6 +8,7 @@ import { findHelpers, sourceText } from '#harness/workers/loader/helper-files';
 import { showPath } from '#harness/workers/loader/show-path';
 import { filesBelow } from '#harness/workers/loader/similar-names';
 import { PARTS, type Part } from '#kit/parts';
+import { isOwnTest } from '#server/system/list-files';
 import { withSlashes } from '#server/system/paths';
 
 export interface Source {
@@ -37,7 +38,7 @@ export function sourcesOf(part: Part, folders: PartFolders): readonly Source[] {
     other.folder === part.folder && other.name !== part.name ? (other.files ?? []) : [],
   );
   const own = filesBelow(folder).filter(
-    (path) => /(?<!\.test|\.spec|\.d)\.ts$/i.test(path) && !ofOthers.includes(basename(path).toLowerCase()),
+    (path) => /(?<!\.d)\.ts$/i.test(path) && !isOwnTest(path) && !ofOthers.includes(basename(path).toLowerCase()),
   );
   return [...own.toSorted(), ...[...findHelpers([folder]).values()].sort()].map((path) => ({
     path,
