@@ -4,7 +4,7 @@ import type { Readable } from 'node:stream';
 import { NO_WINDOW } from '#server/system/system';
 import type { CpuBudget } from '#harness/workers/pool/cpu-budget';
 import { deathOf } from '#harness/workers/pool/death-of';
-import { StartWatch } from '#harness/workers/pool/machine-limits';
+import { StartWatch } from '#harness/workers/pool/start-watch';
 import { type PoolWorker, type TaskEnd, failedStart, overBudget } from '#harness/workers/pool/pool-worker';
 import {
   type CpuUse,

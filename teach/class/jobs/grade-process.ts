@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { PROJECT_ROOT, TYPESCRIPT_HOOK } from '#grader/root';
 import { withoutStacks } from '#harness/workers/pool/death-of';
-import { StartWatch } from '#harness/workers/pool/machine-limits';
+import { StartWatch } from '#harness/workers/pool/start-watch';
 import { PARTS } from '#kit/parts';
 import { quantity } from '#kit/quantity';
 import type { ProcessEntry } from '#server/system/process-table';
