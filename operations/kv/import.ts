@@ -146,7 +146,7 @@ class ImportWriter {
 
   async finish(): Promise<void> {
     await this.flush();
-    while (this.running.length > 0) await this.first();
+    while (this.running.length > 0) await this.waitForOldestBatch();
     await this.repeat(async () => this.tables?.publish());
   }
 
@@ -157,13 +157,11 @@ class ImportWriter {
   async stop(): Promise<number> {
     await this.flush().catch(() => undefined);
     await Promise.allSettled(this.running.map(({ written }) => written));
-    while (
-      this.running.length > 0 &&
-      (await this.first().then(
-        () => true,
-        () => false,
-      ))
-    );
+    try {
+      while (this.running.length > 0) await this.waitForOldestBatch();
+    } catch {
+      // `writtenLine` stays before the first batch that has failed, even if later batches were written.
+    }
     return this.writtenLine;
   }
 
@@ -175,10 +173,10 @@ class ImportWriter {
     // Avoid an unhandled rejection. The error is reported when this batch is the oldest one in flight.
     written.catch(() => undefined);
     this.running.push({ lastLine, written });
-    if (this.running.length >= BATCHES_MAX) await this.first();
+    if (this.running.length >= BATCHES_MAX) await this.waitForOldestBatch();
   }
 
-  private async first(): Promise<void> {
+  private async waitForOldestBatch(): Promise<void> {
     const { lastLine, written } = this.running[0]!;
     await written;
     this.running.shift();

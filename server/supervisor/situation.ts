@@ -8,26 +8,49 @@ import type { Voters } from './machine-warnings';
 /** @param record the `cluster.json` of the machine whose status it is */
 export function situationOf(status: ClusterStatus, record: Pick<ClusterFile, 'addresses' | 'scheduler'>): Situation {
   const present = status.stores.filter(({ state }) => state !== 'tombstone');
-  // Keys for which no store has shown a region can only be on the stores that have not answered.
-  const unasked = present.filter(({ process, answers = process !== null }) => !answers).map(({ id }) => id);
-  const hasUnseenRegion = unasked.length > 0 && !coversAllKeys(status.regions);
-  const regions = [...status.regions, ...(hasUnseenRegion ? [votersOn(unasked)] : [])];
-  // Stores of earlier releases name the scheduler's members only while they lead. Without that, all stores count.
-  const members = status.schedulerMembers.length > 0 ? status.schedulerMembers : present.map(({ id }) => id);
-  const scheduler = record.scheduler && votersOn(status.schedulerVoters ?? members);
-  const known = status.stores.map((store): StoreFacts => ({
-    id: store.id,
-    isHere: record.addresses.has(store.id),
-    machine: store.machine ?? '',
-    condition: conditionOf(store),
-    ...(store.problem?.kind === 'damaged' && { mayHaveData: true }),
-    ...(store.problem?.kind === 'displaced' && { isDisplaced: true }),
-  }));
-  // A store can have a replica although this machine has never learned its address.
-  const strangers = [...new Set([...regions, ...(scheduler ? [scheduler] : [])].flatMap(({ stores }) => stores))]
-    .filter((id) => !known.some((store) => store.id === id))
-    .map((id): StoreFacts => ({ id, isHere: false, machine: `of store ${id}`, condition: 'down' }));
-  return { stores: [...known, ...strangers], regions, scheduler };
+  const regions = regionVoters(status, present);
+  const scheduler = record.scheduler === undefined ? undefined : schedulerVoters(status, present);
+  const groups = scheduler === undefined ? regions : [...regions, scheduler];
+
+  const known = status.stores.map((store) => storeFacts(store, record.addresses.has(store.id)));
+  const unknown = unknownStores(groups, known);
+  return { stores: [...known, ...unknown], regions, scheduler };
+}
+
+/** The voters of each region. All keys for which no store has shown a region count as one more region. */
+function regionVoters({ regions }: ClusterStatus, present: readonly StoreStatus[]): readonly Voters[] {
+  const silentIds = present.filter((store) => !hasAnswered(store)).map(({ id }) => id);
+  if (silentIds.length === 0 || coversAllKeys(regions)) return regions;
+  // The missing keys can only be on the stores that have not answered.
+  return [...regions, votersOn(silentIds)];
+}
+
+function hasAnswered(store: StoreStatus): boolean {
+  // The status of an earlier release lacks `answers`, so we assume that a running store has answered.
+  const isRunning = store.process !== null;
+  return store.answers ?? isRunning;
+}
+
+function schedulerVoters(status: ClusterStatus, present: readonly StoreStatus[]): Voters {
+  if (status.schedulerVoters) return votersOn(status.schedulerVoters);
+  if (status.schedulerMembers.length > 0) return votersOn(status.schedulerMembers);
+  // Stores of earlier releases name the scheduler's members only while they lead. Without a leader, all stores count.
+  return votersOn(present.map(({ id }) => id));
+}
+
+function storeFacts(store: StoreStatus, isHere: boolean): StoreFacts {
+  const facts = { id: store.id, isHere, machine: store.machine ?? '', condition: conditionOf(store) };
+  if (store.problem?.kind === 'damaged') return { ...facts, mayHaveData: true };
+  if (store.problem?.kind === 'displaced') return { ...facts, isDisplaced: true };
+  return facts;
+}
+
+/** The stores that have a replica of one of the groups, although this machine has never learned their addresses. */
+function unknownStores(groups: readonly Voters[], known: readonly StoreFacts[]): StoreFacts[] {
+  const knownIds = new Set(known.map(({ id }) => id));
+  const memberIds = new Set(groups.flatMap(({ stores }) => stores));
+  const unknownIds = [...memberIds].filter((id) => !knownIds.has(id));
+  return unknownIds.map((id) => ({ id, isHere: false, machine: `of store ${id}`, condition: 'down' }));
 }
 
 function conditionOf({ state, process, problem }: StoreStatus): StoreFacts['condition'] {
