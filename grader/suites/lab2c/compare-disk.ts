@@ -21,8 +21,13 @@ export function compareDisk(disk: MemTree, before: MemTree, after: MemTree): Dis
   const trees = [disk, before, after];
   const comparison = { old: [] as string[], new: [] as string[], neither: [] as string[] };
   const compare = ([found, old, installed]: readonly unknown[], text: string): void => {
-    const [isOld, isNew] = [equalValues(found, old), equalValues(found, installed)];
-    if (!(isOld && isNew)) comparison[isOld ? 'old' : isNew ? 'new' : 'neither'].push(text);
+    const isOld = equalValues(found, old);
+    const isNew = equalValues(found, installed);
+    // An item that is equal on all three disks does not tell them apart.
+    if (isOld && isNew) return;
+    if (isOld) comparison.old.push(text);
+    else if (isNew) comparison.new.push(text);
+    else comparison.neither.push(text);
   };
   const records = trees.map((tree) => readRecords(tree, 1));
   for (const { name, read, print } of RECORD_ITEMS) compare(records.map(read), `${name} = ${print(read(records[0]!))}`);

@@ -8,84 +8,164 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { ABOUT } from './rounds';
 
 const KIB = 1024;
-const range = (from: number, to: number): number[] => Array.from({ length: to - from + 1 }, (_, i) => from + i);
-const around = (...powers: number[]): number[] => powers.flatMap((power) => range(2 ** power - 1, 2 ** power + 1));
-/** A header of unknown size shares the page with the value. */
-const below = (pageBytes: number): number[] => range(pageBytes - 48, pageBytes + 1);
+const MIB = 1024 * KIB;
 
-/** Each value goes to the next of `keys`, in batches of `size` values. */
-function values(lengths: readonly number[], keys: number, size: number): Change[][] {
-  const all = numberedKeys(keys);
-  return inBatches(
-    lengths.map((length, i): Change => [all[i % keys]!, noise(i, length)]),
-    size,
-  );
-}
-
-function inBatches(changes: readonly Change[], size: number): Change[][] {
-  return range(0, Math.ceil(changes.length / size) - 1).map((i) => changes.slice(i * size, (i + 1) * size));
-}
-
-/** Each key is a prefix of the longer ones. The last one has the greatest length of the contract. */
-function keys(lengths: readonly number[]): Change[][] {
-  const all = lengths.map((length): Key => ({ cf: 'default', bytes: noise(1, length) }));
-  const deletions = all.filter((_, i) => i % 2 === 1).map((key): Change => [key, undefined]);
-  return [...all.map((key, i): Change[] => [[key, noise(i, 10)]]), deletions];
-}
-
-/** Many long keys come and go in a scattered order, so that a tree grows and shrinks by several levels. */
-function growAndShrink(count: number, size: number): Change[][] {
-  const all = range(1, count).map((i): Key => ({ cf: 'default', bytes: noise(i, 120) }));
-  const puts = all.map((key, i): Change => [key, noise(-i, 60)]);
-  const deletions = all.map((_, i): Change => [all[(7 * i) % count]!, undefined]).slice(3);
-  return inBatches([...puts, ...deletions], size);
-}
+type Batch = Change[];
 
 interface Case {
   readonly memoryBytes: number;
-  /** The engine restarts after so many batches. */
-  readonly restartAfter: number;
+  readonly batchesPerCrash: number;
   readonly readers?: number;
-  batches(): Change[][];
+  makeBatches(): Batch[];
 }
 
 const CASES: readonly Case[] = [
-  { memoryBytes: 16 * KIB, restartAfter: 4, batches: () => values([...around(14, 15, 16), 70_000, 140_000, 1], 5, 1) },
-  { memoryBytes: 1024 * KIB, restartAfter: 3, batches: () => values([...around(16), 9, 2 ** 21 + 1, 9], 6, 1) },
-  { memoryBytes: 16 * KIB, restartAfter: 7, batches: () => keys([...around(7, 8), 1000, ...around(11, 12), 8 * KIB]) },
-  { memoryBytes: 64 * KIB, restartAfter: 35, batches: () => values(range(0, 1100), 128, 8) },
-  { memoryBytes: 4096 * KIB, restartAfter: 300, batches: () => values(range(0, 599), 300, 1) },
-  { memoryBytes: 64 * KIB, restartAfter: 25, batches: () => values([2048, 4096, 8192].flatMap(below), 10, 1) },
-  { memoryBytes: 16 * KIB, restartAfter: 35, readers: 2, batches: () => growAndShrink(1200, 30) },
-  // The numbers of changes in a batch, and of entries in a page, are lengths too.
-  { memoryBytes: 1024 * KIB, restartAfter: 1, batches: () => values(Array<number>(1200).fill(1), 1200, 600) },
-  { memoryBytes: 16_384 * KIB, restartAfter: 1, batches: () => values(Array<number>(2 ** 16 + 9).fill(2), 4, 2 ** 17) },
+  // Values that fill the engine's memory, with lengths that outgrow two bytes.
+  {
+    memoryBytes: 16 * KIB,
+    batchesPerCrash: 4,
+    makeBatches: () => putValues([...around(16 * KIB, 32 * KIB, 64 * KIB), 70_000, 140_000, 1], { keyCount: 5 }),
+  },
+  // A value whose length needs a varint of four bytes, between two short values.
+  {
+    memoryBytes: MIB,
+    batchesPerCrash: 3,
+    makeBatches: () => putValues([...around(64 * KIB), 9, 2 * MIB + 1, 9], { keyCount: 6 }),
+  },
+  // Keys up to the greatest length that the contract allows.
+  {
+    memoryBytes: 16 * KIB,
+    batchesPerCrash: 7,
+    makeBatches: () => putAndDeleteKeys([...around(128, 256), 1000, ...around(2 * KIB, 4 * KIB), 8 * KIB]),
+  },
+  // Values of every short length, which together exceed the memory.
+  {
+    memoryBytes: 64 * KIB,
+    batchesPerCrash: 35,
+    makeBatches: () => putValues(range(0, 1100), { keyCount: 128, batchSize: 8 }),
+  },
+  // Batches of every short length, which all fit into the memory.
+  {
+    memoryBytes: 4 * MIB,
+    batchesPerCrash: 300,
+    makeBatches: () => putValues(range(0, 599), { keyCount: 300 }),
+  },
+  // Values that just fill a page of a usual size.
+  {
+    memoryBytes: 64 * KIB,
+    batchesPerCrash: 25,
+    makeBatches: () => putValues([2 * KIB, 4 * KIB, 8 * KIB].flatMap(nearlyFullPage), { keyCount: 10 }),
+  },
+  // A tree that grows and shrinks by several levels while it is read.
+  {
+    memoryBytes: 16 * KIB,
+    batchesPerCrash: 35,
+    readers: 2,
+    makeBatches: () => growAndShrink({ keyCount: 1200, batchSize: 30 }),
+  },
+  // More changes in a batch, and more entries in a page, than one byte can count.
+  {
+    memoryBytes: MIB,
+    batchesPerCrash: 1,
+    makeBatches: () => putValues(equalLengths({ count: 1200, bytes: 1 }), { keyCount: 1200, batchSize: 600 }),
+  },
+  // One batch with more changes than two bytes can count.
+  {
+    memoryBytes: 16 * MIB,
+    batchesPerCrash: 1,
+    makeBatches() {
+      const count = 2 ** 16 + 9;
+      return putValues(equalLengths({ count, bytes: 2 }), { keyCount: 4, batchSize: count });
+    },
+  },
 ];
 
-async function runCase(
-  context: ScenarioContext,
-  { memoryBytes, restartAfter, readers = 0, batches }: Case,
-  number: number,
-) {
-  const all = batches();
+function range(first: number, last: number): number[] {
+  return Array.from({ length: last - first + 1 }, (_, i) => first + i);
+}
+
+function around(...boundaries: number[]): number[] {
+  return boundaries.flatMap((boundary) => [boundary - 1, boundary, boundary + 1]);
+}
+
+/** A header of unknown size shares the page with the value, so any of these lengths may fill it exactly. */
+function nearlyFullPage(pageBytes: number): number[] {
+  const headerBytesMax = 48;
+  return range(pageBytes - headerBytesMax, pageBytes + 1);
+}
+
+function equalLengths({ count, bytes }: { count: number; bytes: number }): number[] {
+  return Array<number>(count).fill(bytes);
+}
+
+interface Counts {
+  readonly keyCount: number;
+  /** The number of changes per batch. The default is 1. */
+  readonly batchSize?: number;
+}
+
+/** Puts one value of each length. The keys take turns. */
+function putValues(valueLengths: readonly number[], { keyCount, batchSize }: Counts): Batch[] {
+  const keys = numberedKeys(keyCount);
+  const puts = valueLengths.map((length, i): Change => [keys[i % keyCount]!, noise(i, length)]);
+  return inBatches(puts, batchSize);
+}
+
+/** Puts one key of each length, and then deletes every second key. Each key is a prefix of the longer ones. */
+function putAndDeleteKeys(keyLengths: readonly number[]): Batch[] {
+  const valueBytes = 10;
+  const keys = keyLengths.map((length): Key => ({ cf: 'default', bytes: noise(1, length) }));
+  const puts = keys.map((key, i): Change => [key, noise(i, valueBytes)]);
+  const deletions = keys.filter((_, i) => i % 2 === 1).map(deletion);
+  return [...inBatches(puts), deletions];
+}
+
+/** Puts long keys in a scattered order, and then deletes all but three of them in another order. */
+function growAndShrink({ keyCount, batchSize }: Counts): Batch[] {
+  const keyBytes = 120;
+  const valueBytes = 60;
+  const keys = range(1, keyCount).map((i): Key => ({ cf: 'default', bytes: noise(i, keyBytes) }));
+  const puts = keys.map((key, i): Change => [key, noise(-i, valueBytes)]);
+  // Steps of 7 reach each key once, as long as `keyCount` is no multiple of 7.
+  const reordered = keys.map((_, i) => keys[(7 * i) % keyCount]!);
+  const deletions = reordered.slice(3).map(deletion);
+  return inBatches([...puts, ...deletions], batchSize);
+}
+
+function deletion(key: Key): Change {
+  return [key, undefined];
+}
+
+function inBatches(changes: readonly Change[], batchSize = 1): Batch[] {
+  const batches: Batch[] = [];
+  for (let start = 0; start < changes.length; start += batchSize) batches.push(changes.slice(start, start + batchSize));
+  return batches;
+}
+
+async function runCase(context: ScenarioContext, testCase: Case, number: number): Promise<void> {
+  const { memoryBytes, batchesPerCrash, readers = 0 } = testCase;
+  const batches = testCase.makeBatches();
+  const usedKeys = new Set(batches.flat().map(([key]) => key));
   const shape = {
     memoryBytes,
-    keys: sortKeys([...new Set(all.flat().map(([key]) => key))]),
+    keys: sortKeys([...usedKeys]),
     writers: 1,
     syncOneIn: 1,
     readers,
-    drawBatch: (_: unknown, step: number) => all[step - 1]!,
+    drawBatch: (_: unknown, step: number) => batches[step - 1]!,
   };
   const run = new EngineRun(context, shape, number);
   await run.recover();
-  for (let step = 1; step <= all.length; step++) {
+  for (let step = 1; step <= batches.length; step++) {
     run.beginStep(step);
     await run.work();
-    if (step % restartAfter !== 0 && step < all.length) continue;
-    // After a crash the batches often come from a log, and after a close from files of another format.
-    run.losePower();
-    await run.recover();
+    const isLast = step === batches.length;
+    if (isLast || step % batchesPerCrash === 0) {
+      run.losePower();
+      await run.recover();
+    }
   }
+  // After a crash the batches often come from a log, and after a close from files of another format.
   await run.close();
   await run.recover();
   await run.checkSnapshot();
@@ -100,6 +180,6 @@ export const lengths = gradedTest('lab7a', 'lengths', {
   docsAnchor: 'the-engine',
   maxMilliseconds: 600_000,
   async run(context) {
-    for (const [number, one] of CASES.entries()) await context.part(() => runCase(context, one, number));
+    for (const [number, testCase] of CASES.entries()) await context.part(() => runCase(context, testCase, number));
   },
 });
