@@ -59,6 +59,7 @@ export const NAVIGATION: readonly NavigationGroup[] = [
       'docs/submissions.md',
       'docs/course-file.md',
       'docs/gradebook.md',
+      'docs/rare-cases.md',
       'docs/exam.md',
       'docs/write-a-lab.md',
       'docs/instructor-commands.md',
@@ -94,7 +95,7 @@ export const NAVIGATION: readonly NavigationGroup[] = [
 
 const FOR_CHECKOUTS = /^docs\/(?:architecture|performance|decisions\/.*)\.md$/;
 const FOR_INSTRUCTORS =
-  /^docs\/(?:course-file|exam|gradebook|instructor-commands|instructors|plans|submissions|write-a-lab)\.md$/;
+  /^docs\/(?:course-file|exam|gradebook|instructor-commands|instructors|plans|rare-cases|submissions|write-a-lab)\.md$/;
 
 /** Whether an edition has a file, as far as the pages decide that. */
 export function hasPage(kind: EditionKind, file: string): boolean {
