@@ -183,7 +183,7 @@ function packageFile(course: Course, { guided = false }: PackOptions): string {
 function isIncluded(path: string, { kind, reference }: Edition): boolean {
   const [, part] = /^reference\/([^/]+)\//.exec(path) ?? [];
   if (part !== undefined) return reference.has(part);
-  return !/^(?:dist\/)?teach\/|^tools\/|^labs\/(?!tsconfig\.json$)/.test(path) && hasPage(kind, path);
+  return !/^(?:dist\/)?teach\/|^(?:tools|reference)\/|^labs\/(?!tsconfig\.json$)/.test(path) && hasPage(kind, path);
 }
 
 /** Files are read and written, because a copy would keep the mode of a read-only installation. */

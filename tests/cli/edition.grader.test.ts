@@ -65,6 +65,7 @@ describe('a new project', () => {
     expect(texts).toContain('export async function rawPut');
     expect(secret.filter((line) => texts.includes(line))).toEqual([]);
     expect(readdirSync(join(home, 'dist', 'site', 'source'))).not.toContain('reference');
+    expect(existsSync(join(home, 'reference'))).toBe(false);
   });
 
   test('the package has every file that its package.json names', () => {

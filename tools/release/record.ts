@@ -47,8 +47,8 @@ const TEST_LISTS = [
   ['grader/suites/production/tests.ts', 'tests'],
 ] as const;
 
-/** Tests of the reference, and the lock files and text logs of a cluster. */
-const NOT_RECORDED = /\.test\.ts$|^(?:LOCK|LOG(?:\.old)?|store-\d+\.log)$/;
+/** The tests and the README of the reference, and the lock files and text logs of a cluster. */
+const NOT_RECORDED = /\.test\.ts$|^(?:README\.md|LOCK|LOG(?:\.old)?|store-\d+\.log)$/;
 
 async function record(revision: string, folder: string): Promise<string> {
   const commit = git('rev-parse', '--verify', `${revision}^{commit}`).toString().trim();
