@@ -6,7 +6,7 @@ import type { Engine, EngineSnapshot, WriteBatch, WriteOperation, WriteOptions }
 import type { RaftState } from '#kit/raft/state';
 import { RAFT_COLUMN_FAMILY, parseRecordKey } from '#kit/store/layout';
 
-/** A round that only advances commit indexes skips the sync. */
+/** A round that only advances commit indexes skips the sync. A write that changes a region is always synced. */
 export function withUnsyncedRounds(disk: Engine, inner: StorePolicies): StorePolicies {
   // A solution may keep state per engine, so lab2b and lab2c always get this one object.
   const engine = new RoundEngine(disk);
@@ -32,7 +32,7 @@ function mustSync({ log, pendingSnapshot, persisted, term, vote }: Readonly<Raft
   return hasEntries || pendingSnapshot !== undefined || persisted.term !== term || persisted.vote !== vote;
 }
 
-/** Passes all calls to the disk, except during `withoutSyncs`. */
+/** Passes calls to the disk, and decides which writes are synced. */
 class RoundEngine implements Engine {
   readonly #disk: Engine;
   /** Defined only during `withoutSyncs`. */
@@ -58,8 +58,11 @@ class RoundEngine implements Engine {
   }
 
   write(batch: WriteBatch, options: WriteOptions): Promise<void> {
-    if (this.#needsSync === undefined) return this.#disk.write(batch, options);
-    const sync = options.sync && this.#needsSync();
+    const isSyncDue = options.sync && (this.#needsSync === undefined || this.#needsSync());
+    // A split creates a log, and the new peer can acknowledge its start without another write. If a crash lost that log
+    // and a snapshot then skipped the split, the peer would stay empty, because its leader never lowers `match`.
+    const sync = isSyncDue || batch.some(isRegionState);
+    if (this.#needsSync === undefined) return this.#disk.write(batch, { sync });
     const all = [...this.#delayed, ...batch];
     this.#delayed = !sync && all.every(isRaftState) ? all : [];
     return this.#delayed.length > 0 ? Promise.resolve() : this.#disk.write(all, { sync });
@@ -103,4 +106,8 @@ function withDelayed(reader: EngineSnapshot, delayed: WriteBatch): EngineSnapsho
 
 function isRaftState({ cf, key }: WriteOperation): boolean {
   return cf === RAFT_COLUMN_FAMILY && parseRecordKey(key)?.kind === 'raft state';
+}
+
+function isRegionState({ cf, key }: WriteOperation): boolean {
+  return cf === RAFT_COLUMN_FAMILY && parseRecordKey(key)?.kind === 'region';
 }

@@ -125,6 +125,12 @@ export class SteppedStores extends DrivenCluster {
     return this.settle();
   }
 
+  /** Crashes the store and starts it again. Its disk loses the unsynced batches. */
+  losePower(storeId: number): Promise<void> {
+    this.group.stores[storeId - 1]!.crash('lost');
+    return this.restart(storeId);
+  }
+
   /** Stops the store and starts it again. Its disk keeps all batches. */
   async restart(storeId: number): Promise<void> {
     await this.complete(this.group.stores[storeId - 1]!.start());
