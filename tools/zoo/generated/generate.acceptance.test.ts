@@ -138,8 +138,8 @@ describe('the mutants of the reference', () => {
         'lab3c/count-cut-regionSize',
         'lab4a/putLock-reuse-key',
         'lab4b/kvGet-cut-value',
-        'lab4b/lockKey-cut-primary',
-        'lab4b/lockKey-cut-putValue.value',
+        'lab4b/prewriteKey-cut-primary',
+        'lab4b/prewriteKey-cut-putValue.value',
       ]),
     );
   });
