@@ -1,0 +1,119 @@
+/**
+ * Goal: an instructor can upgrade in the middle of a term. Method: continue the course that each release has recorded.
+ * One student is graded again and one hands in late, and then `term` and `exam` run on the same folders.
+ */
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { parse } from 'csv-parse/sync';
+
+import { EXIT } from '#cli/exit-codes';
+import { pagesIn } from '#grader/exam/sheets/paper';
+import { PROJECT_ROOT } from '#grader/root';
+import { VERSION } from '#grader/version';
+import { RELEASED_FILES } from '#harness/testing/released-files';
+import { decodeText } from '#kit/decode-text';
+import { treeFiles } from '#server/system/list-files';
+import type { ClassResults } from '#teach/class/results';
+import { CheckoutProgram } from '#tools/release/checkout-program';
+import { readJson, releaseCommits } from '#tools/release/names';
+import { COURSE_COMMANDS, COURSE_FOLDER } from '#tools/release/sample-course';
+
+/** The releases that have recorded a course, the oldest first. */
+export const RECORDED: readonly string[] = [...releaseCommits().keys()].filter((release) =>
+  RELEASED_FILES.has(release, COURSE_FOLDER),
+);
+
+export function testRecordedCourse(release: string): void {
+  const recorded = mkdtempSync(join(tmpdir(), 'typekv-recorded-'));
+  const home = mkdtempSync(join(tmpdir(), 'typekv-course-'));
+  const typekv = new CheckoutProgram(PROJECT_ROOT, home);
+  beforeAll(() => {
+    for (const folder of [recorded, home]) RELEASED_FILES.restore(release, folder, COURSE_FOLDER);
+  });
+  afterAll(() => {
+    for (const folder of [recorded, home]) rmSync(folder, { recursive: true });
+  });
+
+  const read = (name: string, folder = home): string => decodeText(readFileSync(join(folder, name)));
+  const oneLine = (text: string): string => text.replace(/\s+/g, ' ');
+  const totals = (folder: string): string[] =>
+    parse<{ total: string }>(read('term/term.csv', folder), { bom: true, columns: true }).map(({ total }) => total);
+  const changedPages = (): string[] =>
+    treeFiles(join(recorded, 'exam'))
+      .filter((name) => name.endsWith('.html'))
+      .filter((name) => read(`exam/${name}`) !== read(`exam/${name}`, recorded));
+
+  test('term gives the same totals', async () => {
+    await typekv.run(COURSE_COMMANDS.term, EXIT.failed);
+    expect(totals(home)).toEqual(totals(recorded));
+  });
+
+  test('a commit that is unfinished, in the format of versions up to 0.7.0, can be finished', async () => {
+    const results = readJson(home, 'grades/class.json');
+    const record = readJson(home, 'grades/.finished/_class.json');
+    const commit = { results, record, changes: [], logLines: '' };
+    writeFileSync(join(home, 'grades/.finished/_pending.json'), JSON.stringify(commit));
+    rmSync(join(home, 'grades/class.json'));
+    await typekv.run(COURSE_COMMANDS.term, EXIT.usage);
+    await typekv.run(['class', '--out', 'grades']);
+    expect(readJson(home, 'grades/class.json')).toEqual(results);
+  });
+
+  test('term gives no totals if an own test has changed', async () => {
+    const file = 'greet/hidden.ts';
+    writeFileSync(join(home, file), read(file).replaceAll('two', 'three'));
+    await typekv.run(COURSE_COMMANDS.term, EXIT.failed);
+    writeFileSync(join(home, file), read(file, recorded));
+    expect(totals(home)).toEqual(['', '', '']);
+  });
+
+  test('exam leaves every sheet and key as it is', async () => {
+    await typekv.run(COURSE_COMMANDS.exam);
+    expect(changedPages()).toEqual([]);
+  });
+
+  test('class refuses to keep a row if its deadline has changed', async () => {
+    writeFileSync(join(home, 'course.yml'), read('course.yml').replace('extension: 2 days', 'extension: 3 days'));
+    const refusal = typekv.run([...COURSE_COMMANDS.class, 'hand-ins/student-1'], EXIT.usage);
+    await refusal.finally(() => writeFileSync(join(home, 'course.yml'), read('course.yml', recorded)));
+  });
+
+  test('class keeps the other row, and names the version if the same files get other points', async () => {
+    const before = readJson<ClassResults>(home, 'grades/class.json');
+    const [first, second] = before.submissions;
+    // As if the release had given a point more.
+    const submissions = before.submissions.with(0, { ...first!, earned: first!.earned + 1 });
+    writeFileSync(join(home, 'grades/class.json'), JSON.stringify({ ...before, submissions }));
+    cpSync(join(home, 'hand-ins/student-1'), join(home, 'hand-ins/student-3'), { recursive: true });
+
+    const output = await typekv.run([...COURSE_COMMANDS.class, 'hand-ins/student-1', 'hand-ins/student-3']);
+
+    const after = readJson<ClassResults>(home, 'grades/class.json').submissions;
+    expect(after.map(({ score }) => score)).toEqual([first!.score, second!.score, first!.score]);
+    expect(after[1]!.tests).toEqual(second!.tests);
+    const cause = `Cause: version ${VERSION} of TypeKV instead of ${release}.`;
+    expect(oneLine(output)).toContain(`changed (1) student-1: ${first!.earned + 1} → ${first!.earned} ${cause}`);
+    expect(read('grades/index.html')).toContain(cause);
+  });
+
+  test('term then has a total for everybody', async () => {
+    await typekv.run(COURSE_COMMANDS.term);
+    expect(totals(home)).toEqual([...totals(recorded).slice(0, 2), totals(recorded)[0]]);
+  });
+
+  test('exam adds the new sheet, keeps the others, and says if their scales differ', async () => {
+    const output = await typekv.run(COURSE_COMMANDS.exam);
+    expect(changedPages().sort()).toEqual(['keys.html', 'sheets.html']);
+    for (const kind of ['sheets', 'keys']) {
+      const pages = [1, 2, 3].map((n) => pagesIn(read(`exam/${kind}/student-${n}.html`)));
+      expect(pages).not.toContain('');
+      expect(pagesIn(read(`exam/${kind}.html`))).toBe(pages.join('\n'));
+    }
+    const scales = '6 points: student-1, student-2. 30 points: student-3.';
+    expect([output, read('exam/index.html')].map((text) => text.includes(scales))).toEqual(
+      Array(2).fill(release === '0.4.0'),
+    );
+  });
+}
