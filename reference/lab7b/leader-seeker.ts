@@ -22,7 +22,7 @@ export class LeaderSeeker {
   private target: number;
   /**
    * Goes round all servers. Redirects do not move it, as they could lead to the same unreachable
-   * leader for ever.
+   * leader forever.
    */
   private position: number;
   private sequence: number;
