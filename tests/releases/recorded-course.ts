@@ -43,7 +43,7 @@ export function testRecordedCourse(release: string): void {
   const changedPages = (): string[] =>
     treeFiles(join(recorded, 'exam'))
       .filter((name) => name.endsWith('.html'))
-      .filter((name) => read(`exam/${name}`) !== read(`exam/${name}`, recorded));
+      .filter((name) => !readFileSync(join(home, 'exam', name)).equals(readFileSync(join(recorded, 'exam', name))));
 
   test('term gives the same totals', async () => {
     await typekv.run(COURSE_COMMANDS.term, EXIT.failed);
