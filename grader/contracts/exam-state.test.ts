@@ -1,4 +1,8 @@
-import { type NodeFacts, isPossible } from './exam-state';
+import { newRaftState } from '#kit/raft/new-state';
+import { MemoryRaftStorage } from '#kit/raft/storage';
+import { Entry } from '#kit/wire/raft';
+
+import { type NodeFacts, isPossible, readCallState } from './exam-state';
 
 test.each<[string, NodeFacts]>([
   ['an entry of a later term than its own', { term: 0, lastTerm: 3 }],
@@ -16,4 +20,12 @@ test.each<[string, NodeFacts]>([
   ['a node whose term is unknown', { lastTerm: 3 }],
 ])('the state of %s is possible', (_, facts) => {
   expect(isPossible(facts)).toBe(true);
+});
+
+test('a call can get a node with an entry of term 3 in term 3, but not in term 0', () => {
+  const config = { id: 1, members: [1, 2, 3], electionTicks: 10, heartbeatTicks: 1, random: () => 0 };
+  const state = newRaftState(config, new MemoryRaftStorage());
+  state.log.entries = [Entry.create({ index: 1, term: 3 })];
+  expect(readCallState([{ ...state, term: 3 }]).isPossible).toBe(true);
+  expect(readCallState([{ ...state, term: 0 }]).isPossible).toBe(false);
 });

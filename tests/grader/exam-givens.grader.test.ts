@@ -27,11 +27,11 @@ function textOf(question: NextStepQuestion | FindBugQuestion): string {
 }
 
 /** The first change of `code` that the test finds. If `to` is given, the change must put it in the code's place. */
-async function caseFor(test: string, code: RegExp, to = /(?:)/): Promise<Case> {
+async function caseFor(test: string, code: RegExp, to = /(?:)/, TrialsClass = Trials): Promise<Case> {
   const selection = select({ parts: [], test }, EDITION);
   const part = selection.parts.find(({ name }) => test.startsWith(`${name}/`))!;
   const folders = foldersFor(findSolution('reference', EDITION), selection.parts, selection.assumed);
-  const trials = new Trials(pool, folders, part, EDITION);
+  const trials = new TrialsClass(pool, folders, part, EDITION);
   const runs = await passedRuns(trials, selection.tests);
   for (const mutation of sourcesOf(part, folders).flatMap(mutationsOf)) {
     const [found] = code.test(mutation.from) && to.test(mutation.to) ? await casesOf(trials, mutation, runs) : [];
@@ -109,8 +109,18 @@ test.each([
   expect(report).toBe(withoutDetails(found.failure.message));
 });
 
-test('no question is about a call in which a node of term 0 has entries of term 3', async () => {
-  await expect(caseFor('lab2ac/ready-with-snapshot', /^Math.max\(.*applied/)).rejects.toThrow(/finds no change/);
+test('no question is about a call that gets a node in an impossible state', async () => {
+  class ImpossibleTrials extends Trials {
+    override async explain(...args: Parameters<Trials['explain']>) {
+      const result = await super.explain(...args);
+      const note = result?.explained?.checked.examNote;
+      if (note !== undefined) Object.assign(note, { isPossible: false });
+      return result;
+    }
+  }
+  const change = ['lab2ac/ready-with-snapshot', /^Math.max\(.*applied/, /^lastApplied/] as const;
+  expect((await caseFor(...change)).note).toMatchObject({ isPossible: true });
+  await expect(caseFor(...change, ImpossibleTrials)).rejects.toThrow(/finds no change/);
 });
 
 test('a sheet about a call says that a snapshot is pending', async () => {
