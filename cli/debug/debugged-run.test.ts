@@ -40,6 +40,16 @@ test('the page gets the helpers of the solution', () => {
   expect(files['/typekv/labs/util.ts']).toBe('// a helper');
 });
 
+test('the page gets a *.spec.ts that the solution imports, but no *.test.ts', () => {
+  const solution = atImport("import './protocol.spec';");
+  writeFileSync(solution.file('protocol.spec.ts'), '// a specification');
+  writeFileSync(solution.file('protocol.test.ts'), '// a test');
+  const { files } = debuggedRun(select({ parts: ['lab2b'], test: 'crashes' }, EDITION), solution.folder);
+  solution.discard();
+  expect(files['/typekv/labs/lab1/protocol.spec.ts']).toBe('// a specification');
+  expect(files['/typekv/labs/lab1/protocol.test.ts']).toBeUndefined();
+});
+
 test('the page gets each file of the solution compiled, or the reason why it does not compile', () => {
   const solution = atImport('const size = ;');
   const { files } = debuggedRun(select({ parts: ['lab2b'], test: 'crashes' }, EDITION), solution.folder);

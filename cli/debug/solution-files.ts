@@ -2,7 +2,7 @@ import { join } from 'node:path';
 
 import { readUserText } from '#grader/user-text';
 import { decodeText } from '#kit/decode-text';
-import { isOwnTest, treeFiles } from '#server/system/list-files';
+import { treeFiles } from '#server/system/list-files';
 
 /** The entries of `sql/` that a simulated SQL node loads. */
 const SQL_NODE_SOURCES = [
@@ -19,15 +19,19 @@ const SQL_NODE_SOURCES = [
 const NEVER_SIMULATED = ['protocol', 'server.ts', 'testing'];
 
 /**
+ * The files that are not sources. A `*.spec.ts` is a source, because a solution can import it as a specification.
+ * Stored results have a hash of an own lab's sources, so a change of this pattern would make them look outdated.
+ */
+const TEST = /\.(?:test|bench)\.ts$/;
+
+/**
  * Reads the TypeScript files of a folder, except tests. Returns their texts by path; the paths are relative to `folder`
  * and use `/`.
  *
  * @throws UsageError if `decode` refuses a file
  */
 export function sourcesIn(folder: string, decode = decodeText): Readonly<Record<string, string>> {
-  const sources = treeFiles(folder).filter(
-    (path) => path.endsWith('.ts') && !isOwnTest(path) && !path.endsWith('.bench.ts'),
-  );
+  const sources = treeFiles(folder).filter((path) => path.endsWith('.ts') && !TEST.test(path));
   const read = (file: string): string => readUserText(file, file, decode);
   return Object.fromEntries(sources.map((path) => [path, read(join(folder, path))]));
 }

@@ -22,7 +22,7 @@ import type { PartFolders } from '#grader/worker/task';
 import { findHelpers } from '#harness/workers/loader/helper-files';
 import { makeFolder } from '#kit/engines/make-folder';
 import { removeFolder } from '#server/system/files';
-import { treeFiles, isOwnTest } from '#server/system/list-files';
+import { treeFiles } from '#server/system/list-files';
 
 import type { ExamFlags } from './exam-flags';
 
@@ -54,13 +54,13 @@ export async function practise(parts: readonly string[], flags: ExamFlags): Prom
   return EXIT.pass;
 }
 
-/** The source files of the parts and their helpers. Tests are left out, so that jest does not run their copies. */
+/** The source files of the parts and their helpers. A `*.spec.ts` stays, because the solution can import it. */
 function readFiles(folders: PartFolders): ExaminedCode['files'] {
   const inParts = Object.entries(folders).flatMap(([part, folder]) =>
     treeFiles(folder, '.').map((name) => [`${part}/${name}`, join(folder, name)] as const),
   );
   const sources = [...inParts, ...findHelpers(Object.values(folders))].filter(
-    ([path]) => path.endsWith('.ts') && !isOwnTest(path),
+    ([path]) => path.endsWith('.ts') && !path.endsWith('.test.ts'),
   );
   return new Map(sources.map(([path, file]) => [path, readFileSync(file)]));
 }

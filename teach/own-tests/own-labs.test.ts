@@ -127,3 +127,14 @@ test('other stubs outdate the results if the solution has changed, but not if an
   const step = '/** @given */\nexport const STEP = 2;\n';
   expect(hasSameOwnTests(stored, courseWith({ 'add-one/solution/step.ts': step }))).toBe(false);
 });
+
+test.each([
+  ['design.spec.ts', true],
+  ['design.Test.ts', true],
+  ['design.test.ts', false],
+])('as in the stored results of 0.8.0, the hash of a solution includes %s: %s', (name, isIncluded) => {
+  const home = join(folder, `with-${name}-${isIncluded}`);
+  const hashWith = (files = {}) => ownSourcesHash(courseToTry(writeCourse(home, { ...sampleLab(), ...files })));
+  const before = hashWith();
+  expect(hashWith({ [`add-one/solution/${name}`]: 'export {};\n' }) !== before).toBe(isIncluded);
+});

@@ -221,8 +221,13 @@ describe('a project with a complete solution', () => {
 
   test('exam --practice writes a sheet and a key, and exam alone recommends it', async () => {
     expect((await project.run('npx typekv exam')).stderr).toContain('run: npx typekv exam --practice');
-    expect(await project.output('npx typekv exam --practice lab4a --seed 1')).toContain('reports/exam/sheet.html');
+    project.write('labs/lab4a/format.spec.ts', '// a specification');
+    const output = await project.output('npx typekv exam --practice lab4a --seed 1');
+    rmSync(join(project.path, 'labs', 'lab4a', 'format.spec.ts'));
+    expect(output).toContain('reports/exam/sheet.html');
     expect(project.read('reports/exam/key.html')).toContain('--replay reports/exam/.runs/3/run.json');
+    // The solution could import this file, so the copy for a replay needs it.
+    expect(project.read('reports/exam/.runs/3/lab4a/format.spec.ts')).toBe('// a specification');
   });
 
   test("the instructor's public test runs like the others, and its result is remembered", async () => {
