@@ -187,9 +187,9 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
   };
 }
 
-function instanceOf({ code, beats }: RunOptions, simulation: Simulation, actor: string): ModuleScope {
+function instanceOf({ code }: RunOptions, simulation: Simulation, actor: string): ModuleScope {
   // An exploration loads the code thousands of times between two events. The watchdog must not take that for a loop.
-  if (beats !== undefined) beats[0]!++;
+  simulation.reportProgress();
   const { changes } = simulation;
   return code.instance({
     replaceModule: changes && ((name, exports) => changes.replaceModule(actor, name, exports)),

@@ -82,6 +82,8 @@ export class ScriptedStore {
 
   /** A store finds the peer by the header, so the command gets the id of the peer's region. */
   proposeFor(peer: FakePeer, request: RaftCmdRequest, callback: FakeCallback): void {
+    // Some tests propose more than a thousand commands between two events.
+    this.simulation.reportProgress();
     const command = addressedTo(peer.regionId, request);
     this.notes.proposes(peer, command, callback);
     const checkBytes = share({ 'peer.region': peer.region, command });

@@ -50,6 +50,7 @@ export const commonMajorities = gradedTest('lab5c', 'common-majorities', {
     for (const before of states.values()) {
       const name = describeConfState(before);
       for (const change of CHANGES) {
+        context.simulation.reportProgress();
         const after = afterChange(code, before, change);
         if (after === undefined) continue;
         checkCommon(code, before, after, `The configuration is: ${name}. The change: ${describeConfChangeV2(change)}`);
