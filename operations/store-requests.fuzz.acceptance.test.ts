@@ -23,7 +23,7 @@ import { STORE_SERVICE } from '#server/grpc/client-methods';
 import type { FrameSocket } from '#server/grpc/frames/frame-socket';
 import { askingForFrames, moveToFrames } from '#server/grpc/frames/move-to-frames';
 import { asBuffer } from '#server/grpc/grpc-adapters';
-import { DIRECT_CONNECTION } from '#server/grpc/open-channel';
+import { DIRECT_CONNECTION } from '#server/grpc/channel/relayed-connection';
 import { SCHEDULER_SERVICE } from '#server/grpc/scheduler-service';
 import { type LoopbackStore, startLoopbackStore } from '#server/store-process/testing/loopback-store';
 import { ProcessRuntime } from '#server/system/process-runtime';
@@ -96,7 +96,7 @@ let commands: CommandStream;
 async function start(): Promise<void> {
   store = await startLoopbackStore({ load: requireModule, coprocessor: sqlCoprocessor(SQL_PREFIX) });
   grpc = new TinyKvClient(store.address, credentials.createInsecure(), DIRECT_CONNECTION);
-  commands = new CommandStream(grpc, { address: store.address, security: undefined }, () => undefined);
+  commands = new CommandStream({ client: grpc, target: store, transferredAt: 0 }, () => undefined);
 }
 
 async function stop(): Promise<void> {
@@ -131,7 +131,7 @@ async function sendCall(method: string, request: Uint8Array): Promise<Status> {
 }
 
 async function sendCommand(method: string, request: Uint8Array): Promise<Status> {
-  const outcome = await commands.send(method, request, TIMEOUT_MS);
+  const outcome = await commands.send(method, request, { timeoutMs: TIMEOUT_MS, maxMs: TIMEOUT_MS });
   return 'error' in outcome ? outcome.error : OK;
 }
 
@@ -140,7 +140,7 @@ async function sendFrames(random: RandomIntegers, now: bigint): Promise<void> {
   const call = grpc.makeBidiStreamRequest(TinyKvService.commands.path, asBuffer, asBuffer, askingForFrames(), {});
   call.on('error', () => undefined).resume();
   const target = { address: store.address, security: undefined };
-  const frames = await new Promise<FrameSocket>((resolve) => moveToFrames(call, target, resolve));
+  const frames = await new Promise<FrameSocket>((resolve) => void moveToFrames(call, target, resolve));
   const anyBatch = (): Uint8Array => {
     const method = random.pick(NAMES);
     const command = { id: 1, method, request: anyRequest(random, method, now), timeoutMs: random.pick([0, 1, 1e9]) };

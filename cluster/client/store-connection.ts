@@ -28,11 +28,14 @@ export interface StoreConnection {
   /**
    * Calls a method of a store and waits at most `timeoutMs`. A network failure is reported in the result, never as a
    * rejection.
+   * @param maxMs a connection with a limited bandwidth may wait up to this long, while large messages are transferred.
+   *   Default: `timeoutMs`
    */
   call<Method extends keyof StoreMethods>(
     storeId: number,
     method: Method,
     request: StoreMethods[Method]['request'],
     timeoutMs: number,
+    maxMs?: number,
   ): Promise<CallResult<StoreMethods[Method]['response']>>;
 }

@@ -4,7 +4,7 @@ import type { RawCalls } from '#cluster/services/store-methods';
 import { bytesOf, compareBytes, equalBytes } from '#kit/bytes';
 import { NotImplemented } from '#kit/errors';
 import { RawDeleteResponse, RawGetResponse, RawPutResponse, RawScanResponse } from '#kit/wire/kvrpc';
-import { DIRECT_CONNECTION } from '#server/grpc/open-channel';
+import { DIRECT_CONNECTION } from '#server/grpc/channel/relayed-connection';
 import { GrpcRawClient } from './client/grpc-raw-client';
 import { MAX_MESSAGE_BYTES } from './limits';
 import type { RunningServer } from './serve/run-server';

@@ -3,21 +3,30 @@ import { connect, type TLSSocket } from 'node:tls';
 import { parseListenAddress } from './listen-address';
 import { identityCheck, secureContextOf, type Security } from './security';
 
+export const SILENT_STORE = 'no answer in time. Check the address, the network, and the firewall';
+
 /**
  * Diagnoses why a store cannot be reached, because grpc-js does not report the cause. Sends no request.
+ * @param signal ends the diagnosis early
  * @returns a human-readable reason; `undefined` if a connection can be made
  */
 export async function connectionProblem(
   address: string,
   security: Security | undefined,
   timeoutMs = 2_000,
+  signal?: AbortSignal,
 ): Promise<string | undefined> {
   const { host, port } = parseListenAddress(address);
   return new Promise((resolve) => {
     const found = (problem: string | undefined): void => {
+      clearTimeout(timer);
+      signal?.removeEventListener('abort', giveUp);
       socket.destroy();
       resolve(problem);
     };
+    const giveUp = (): void => found(SILENT_STORE);
+    const timer = setTimeout(giveUp, timeoutMs);
+    signal?.addEventListener('abort', giveUp);
     const connected = (): void => found(security && certificateProblem(socket as TLSSocket));
     const socket: Socket =
       security === undefined
@@ -35,7 +44,6 @@ export async function connectionProblem(
             connected,
           );
     socket.on('error', ({ code, message }: NodeJS.ErrnoException) => found(REASONS[code ?? ''] ?? message));
-    socket.setTimeout(timeoutMs, () => found('no answer in time. Check the address, the network, and the firewall'));
   });
 }
 

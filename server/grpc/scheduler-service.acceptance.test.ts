@@ -12,7 +12,7 @@ import { Scheduler } from '#cluster/scheduler/scheduler';
 import { MemEngine } from '#kit/engines/mem-engine';
 import { Unavailable } from '#kit/unavailable';
 import type { TsoRequest, TsoResponse } from '#kit/wire/scheduler';
-import { DIRECT_CONNECTION } from '#server/grpc/open-channel';
+import { DIRECT_CONNECTION } from '#server/grpc/channel/relayed-connection';
 import { runServer, type RunningServer } from './serve/run-server';
 import { addSchedulerService, SCHEDULER_SERVICE } from './scheduler-service';
 

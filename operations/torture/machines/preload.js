@@ -7,6 +7,8 @@ const { readFileSync } = require('node:fs');
 const net = require('node:net');
 
 const POLL_MS = 100;
+/** The size of the block of ports that begins with the proxy's. See `Places`. */
+const PORTS = 100;
 
 /** @type {{ owner: number, clockFile?: string, networkPort?: number }} */
 const { owner, clockFile, networkPort } = JSON.parse(/** @type {string} */ (process.env.TYPEKV_TORTURE));
@@ -45,11 +47,13 @@ function useNetwork(proxyPort, storeId) {
   const { connect } = net;
   /** @type {(target: net.TcpNetConnectOpts, connected?: () => void) => net.Socket} */
   const connectThroughProxy = ({ host, port }, connected) => {
+    // grpc-js reaches a store through a relay in its own process, and the relay then opens the real connection.
+    if (port <= proxyPort || port >= proxyPort + PORTS) return connect({ host, port }, connected);
     const socket = connect({ host: '127.0.0.1', port: proxyPort }, connected);
     socket.write(`${storeId} ${host}:${port}\n`);
     return socket;
   };
-  // grpc-js calls only this form of `connect`.
+  // Stores call only this form of `connect`.
   net.connect = /** @type {typeof connect} */ (connectThroughProxy);
 }
 

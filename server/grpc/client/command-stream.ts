@@ -1,10 +1,13 @@
 import { type ClientDuplexStream, type ServiceError, status } from '@grpc/grpc-js';
-import { type TinyKvClient, TinyKvService } from '#cluster/services/gen/tinykvpb';
+import { TinyKvService } from '#cluster/services/gen/tinykvpb';
 import { AnswerBatch, CommandBatch } from '#kit/wire/kvrpc';
 import { BatchWriter } from '#server/grpc/batch-writer';
+import { NO_ANSWER, type RelayedConnection } from '#server/grpc/channel/relayed-connection';
+import { SILENCE_MS } from '#server/grpc/channel/silence-watch';
+import { withTimeout } from '#server/grpc/channel/store-channel';
 import { encodeMessage } from '#server/grpc/encode-message';
 import type { FrameSocket } from '#server/grpc/frames/frame-socket';
-import { askingForFrames, type FrameTarget, moveToFrames } from '#server/grpc/frames/move-to-frames';
+import { askingForFrames, moveToFrames } from '#server/grpc/frames/move-to-frames';
 import { asBuffer, type Outcome } from '#server/grpc/grpc-adapters';
 
 /** Why a request has no response. */
@@ -16,14 +19,22 @@ export interface CallError {
 }
 
 const ENDED = { code: status.UNAVAILABLE, details: 'the store has ended the connection' };
-export const LATE = { code: status.DEADLINE_EXCEEDED, details: 'no answer in time' };
+export const LATE = { code: status.DEADLINE_EXCEEDED, details: NO_ANSWER };
 
 const UINT32_MAX = 2 ** 32 - 1;
 
-interface Waiting {
+/** How long a request may take, in milliseconds. */
+export interface CallTimeouts {
+  /** Begins again whenever a large message makes progress on the connection, because an answer may wait behind it. */
+  readonly timeoutMs: number;
+  /** The limit in any case. */
+  readonly maxMs: number;
+}
+
+interface Waiting extends CallTimeouts {
   readonly resolve: (outcome: Outcome<Uint8Array, CallError>) => void;
   /** A value of `performance.now()`. */
-  readonly deadline: number;
+  readonly sentAt: number;
   /** The encoded command, and the writer in whose queue it may still be. */
   readonly batch: Uint8Array;
   readonly writer: BatchWriter;
@@ -41,13 +52,18 @@ export class CommandStream {
   private writer: BatchWriter;
   private frames: FrameSocket | undefined;
   private lastId = 0;
+  private readonly move: Promise<void>;
+  private awaitedMove: Promise<void> | undefined;
   /** Is due no later than the first deadline. A timer for each request would cost as much as encoding it. */
   private timeout: { readonly timer: NodeJS.Timeout; readonly at: number } | undefined;
 
   /** @param isUnknown called if the store runs an earlier release, which does not implement this stream */
-  constructor(client: TinyKvClient, target: FrameTarget, isUnknown: () => void) {
+  constructor(
+    private readonly connection: Pick<RelayedConnection, 'client' | 'target' | 'transferredAt'>,
+    isUnknown: () => void,
+  ) {
     const { path, responseDeserialize } = TinyKvService.commands;
-    this.call = client.makeBidiStreamRequest<Uint8Array, AnswerBatch>(
+    this.call = connection.client.makeBidiStreamRequest<Uint8Array, AnswerBatch>(
       path,
       asBuffer,
       responseDeserialize,
@@ -62,7 +78,14 @@ export class CommandStream {
     });
     // A store that stops ends both connections. The last answers may still be on their way as frames.
     this.call.on('end', () => (this.frames === undefined ? this.endAll(ENDED) : this.close()));
-    moveToFrames(this.call, target, (frames) => this.use(frames));
+    this.move = moveToFrames(this.call, connection.target, (frames) => this.use(frames));
+  }
+
+  /** Whether the stream uses frames. A new stream first waits for its move. */
+  async hasFrames(): Promise<boolean> {
+    // A store of a release without frames says nothing until it answers a request.
+    await (this.awaitedMove ??= withTimeout(this.move, SILENCE_MS, undefined));
+    return this.frames !== undefined && !this.isOver;
   }
 
   private use(frames: FrameSocket): void {
@@ -75,6 +98,7 @@ export class CommandStream {
       this.isOver = true;
       // Requests from before the move may still get their answers on the gRPC stream. Its end fails the others.
       if (this.call.readableEnded) this.endAll(ENDED);
+      else if (frames.wasSilent) this.endAll(LATE);
       else this.call.end();
     });
   }
@@ -85,14 +109,18 @@ export class CommandStream {
   }
 
   /** Sends an encoded request, and returns the encoded response or an error. */
-  send(method: string, request: Uint8Array, timeoutMs: number): Promise<Outcome<Uint8Array, CallError>> {
+  send(
+    method: string,
+    request: Uint8Array,
+    { timeoutMs, maxMs }: CallTimeouts,
+  ): Promise<Outcome<Uint8Array, CallError>> {
     const id = ++this.lastId;
     return new Promise((resolve) => {
-      const deadline = performance.now() + timeoutMs;
+      const sentAt = performance.now();
       const command = { id, method, request, timeoutMs: Math.min(Math.ceil(timeoutMs), UINT32_MAX) };
       const batch = encodeMessage(CommandBatch, { commands: [command] });
-      this.waiting.set(id, { resolve, deadline, batch, writer: this.writer });
-      this.expireAt(deadline);
+      this.waiting.set(id, { resolve, sentAt, timeoutMs, maxMs, batch, writer: this.writer });
+      this.expireAt(sentAt + timeoutMs);
       this.writer.add(batch, this.waiting.size === 1);
     });
   }
@@ -100,20 +128,27 @@ export class CommandStream {
   private expireAt(at: number): void {
     if (this.timeout !== undefined && this.timeout.at <= at) return;
     this.stopTimer();
-    this.timeout = { timer: setTimeout(() => this.expire(), Math.max(1, Math.ceil(at - performance.now()))), at };
+    // If this process was busy, the answers may be waiting in the socket. Node reads them before `setImmediate`.
+    const expire = (): void => void setImmediate(() => this.expire());
+    this.timeout = { timer: setTimeout(expire, Math.max(1, Math.ceil(at - performance.now()))), at };
   }
 
   private expire(): void {
     const now = performance.now();
     let next = Infinity;
-    this.timeout = undefined;
-    const late = [...this.waiting].filter(([, { deadline }]) => deadline <= now);
+    this.stopTimer();
+    const late = [...this.waiting].filter(([, request]) => this.deadlineOf(request) <= now);
     // A store that does not read would otherwise fill the queue with requests that nobody waits for.
     const batches = new Set(late.map(([, { batch }]) => batch));
     for (const writer of new Set(late.map(([, request]) => request.writer))) writer.withdraw(batches);
     for (const [id] of late) this.end(id, { error: LATE });
-    for (const { deadline } of this.waiting.values()) next = Math.min(next, deadline);
+    for (const request of this.waiting.values()) next = Math.min(next, this.deadlineOf(request));
     if (next < Infinity) this.expireAt(next);
+  }
+
+  private deadlineOf({ sentAt, timeoutMs, maxMs }: Waiting): number {
+    const progressAt = Math.max(sentAt, this.connection.transferredAt, this.frames?.transferredAt ?? sentAt);
+    return Math.min(progressAt + timeoutMs, sentAt + maxMs);
   }
 
   private stopTimer(): void {
@@ -145,7 +180,6 @@ export class CommandStream {
   private endAll(error: CallError): void {
     this.isOver = true;
     for (const id of [...this.waiting.keys()]) this.end(id, { error });
-    this.stopTimer();
-    this.frames?.destroy();
+    this.endIfDone();
   }
 }

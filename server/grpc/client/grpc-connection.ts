@@ -1,23 +1,16 @@
-import { connectivityState, Metadata, status } from '@grpc/grpc-js';
+import { status } from '@grpc/grpc-js';
 import { NotOffered, RequestRefused, ResponseTooLarge } from '#cluster/client/request-refused';
-import { SingleFlight } from '#cluster/client/single-flight';
 import type { CallResult, StoreConnection } from '#cluster/client/store-connection';
 import { StoreDirectory } from '#cluster/members/store-directory';
-import type { TinyKvClient } from '#cluster/services/gen/tinykvpb';
 import type { MessageCodec } from '#cluster/services/method-table';
 import { STORE_METHODS, type StoreMethods } from '#cluster/services/store-methods';
-import { copyBytes } from '#kit/bytes';
 import { encodeMessage } from '#server/grpc/encode-message';
-import type { Outcome } from '#server/grpc/grpc-adapters';
-import { type CallError, CommandStream, LATE } from './command-stream';
-import { STORE_SERVICE } from '#server/grpc/client-methods';
+import type { CallError } from './command-stream';
+import { KnownStore, NOT_CONNECTED } from './known-store';
 import { MAX_STORE_MESSAGE_BYTES } from '#server/grpc/limits';
-import { becomesReady, openChannel } from '#server/grpc/open-channel';
 import type { Security } from '#server/grpc/security';
-import { MAX_BATCH_BYTES } from '#server/grpc/batch-writer';
 import type { ClusterIdentity } from '#cluster/cluster-identity';
-import { HealthService } from '#cluster/services/gen/health';
-import { isWrongStore, type StoreOfCluster, WRONG_CLUSTER } from '#server/grpc/check-identity';
+import { isWrongStore, WRONG_CLUSTER } from '#server/grpc/check-identity';
 
 /** A call without an answer, and the reason in human-readable form. */
 export interface CallFailure {
@@ -26,100 +19,11 @@ export interface CallFailure {
   readonly reason: string;
 }
 
-const CLOSED = { code: status.CANCELLED, details: 'the connection was closed' };
-
-/** The connection to one store. */
-class KnownStore {
-  readonly client: TinyKvClient;
-  private commands: CommandStream | undefined;
-  /** Whether the store supports the `Commands` stream. A store of an earlier release accepts only unary calls. */
-  private takesCommands = true;
-  private isClosed = false;
-  private readonly connecting = new SingleFlight<string, boolean>();
-  private readonly identifying = new SingleFlight<string, CallError | undefined>();
-
-  constructor(
-    readonly address: string,
-    readonly security: Security | undefined,
-    private readonly wanted: StoreOfCluster | undefined,
-  ) {
-    this.client = openChannel(address, security, wanted);
-  }
-
-  /** Connects, if necessary. Concurrent requests share the attempt. */
-  async isReady(timeoutMs: number): Promise<boolean> {
-    if (this.client.getChannel().getConnectivityState(true) === connectivityState.READY) return true;
-    const attempt = this.connecting.run(this.address, () => becomesReady(this.client, CONNECT_TIMEOUT_MS));
-    return withTimeout(attempt, timeoutMs, false);
-  }
-
-  /** Makes a call without an effect, to find out who answers. Returns an error for a wrong store or no answer. */
-  async identityProblem(timeoutMs: number): Promise<CallError | undefined> {
-    if (this.wanted === undefined) return undefined;
-    const { path, requestSerialize, responseDeserialize } = HealthService.check;
-    const options = { deadline: Date.now() + timeoutMs };
-    return new Promise((resolve) => {
-      this.client.makeUnaryRequest(path, requestSerialize, responseDeserialize, { service: '' }, options, (error) =>
-        resolve(error === null || error.code === status.UNIMPLEMENTED ? undefined : error),
-      );
-    });
-  }
-
-  /** Sends an encoded request: on the shared stream if possible, otherwise as a unary call. */
-  async send(method: keyof StoreMethods, request: Buffer, timeoutMs: number): Promise<Outcome<object, CallError>> {
-    // Without an open stream, the connection may be new. A store of an earlier release would execute a request that is
-    // for another cluster, so the request waits until the store has named its cluster.
-    if (this.wanted !== undefined && (this.commands === undefined || this.commands.isOver)) {
-      const deadline = Date.now() + timeoutMs;
-      const check = this.identifying.run(this.address, () => this.identityProblem(timeoutMs));
-      const error = await withTimeout(check, timeoutMs, LATE);
-      if (error !== undefined) return { error: { code: error.code, details: error.details, isUnsent: true } };
-      if (this.isClosed) return { error: CLOSED };
-      timeoutMs = Math.max(1, deadline - Date.now());
-    }
-    if (!this.takesCommands || request.length > MAX_BATCH_BYTES) return this.sendUnary(method, request, timeoutMs);
-    if (this.commands === undefined || this.commands.isOver)
-      this.commands = new CommandStream(this.client, this, () => (this.takesCommands = false));
-    const outcome = await this.commands.send(method, request, timeoutMs);
-    // Decoded from a copy, so that a value that the caller keeps does not keep the answers to other requests.
-    if ('response' in outcome) return { response: STORE_METHODS[method].response.decode(copyBytes(outcome.response)) };
-    return this.takesCommands ? outcome : this.sendUnary(method, request, timeoutMs);
-  }
-
-  close(): void {
-    this.isClosed = true;
-    this.commands?.close();
-    this.client.close();
-  }
-
-  private sendUnary(
-    method: keyof StoreMethods,
-    request: Buffer,
-    timeoutMs: number,
-  ): Promise<Outcome<object, CallError>> {
-    const { path, responseDeserialize } = STORE_SERVICE[method]!;
-    const options = { deadline: Date.now() + timeoutMs };
-    return new Promise((resolve) => {
-      const answer = (error: CallError | null, response?: object): void =>
-        resolve(error ? { error } : { response: response! });
-      this.client.makeUnaryRequest(
-        path,
-        (bytes: Buffer) => bytes,
-        responseDeserialize,
-        request,
-        new Metadata(),
-        options,
-        answer,
-      );
-    });
-  }
-}
-
 /**
- * The timeout for connecting, in milliseconds. A store that takes longer is paused or down: the client tries another
- * one.
+ * A request gets a millisecond more for every so many bytes, which is 1 Mbit/s. The client sees its upload progress, but
+ * not how the leader then sends the same bytes to its followers.
  */
-const CONNECT_TIMEOUT_MS = 1_000;
+const REPLICATED_BYTES_PER_MS = 125;
 
 /** The statuses of a request that had no effect, and that every other store would reject too. */
 const REFUSALS: readonly status[] = [status.INVALID_ARGUMENT, status.UNAUTHENTICATED, WRONG_CLUSTER];
@@ -156,8 +60,8 @@ export class GrpcConnection implements StoreConnection {
   }
 
   /**
-   * @throws RequestRefused if the request is invalid or too large, or the store's code for it is not implemented;
-   *   nothing was changed
+   * @throws RequestRefused if the request is invalid or too large, or the store's code for it is not implemented,
+   *   or this connection is closed; nothing was changed
    * @throws ResponseTooLarge
    */
   async call<Method extends keyof StoreMethods>(
@@ -165,20 +69,20 @@ export class GrpcConnection implements StoreConnection {
     method: Method,
     request: StoreMethods[Method]['request'],
     timeoutMs: number,
+    maxMs = timeoutMs,
   ): Promise<CallResult<StoreMethods[Method]['response']>> {
+    // This also ends the retries of work in the background, which would keep the program alive.
+    if (this.isClosed) throw new RequestRefused('the client is closed');
     const known = this.clients.get(storeId) ?? (await this.connect(storeId));
     if (known === undefined) return { kind: 'refused', ...(this.directory.isRemoved(storeId) && { isRemoved: true }) };
-    const { address } = known;
+    const { address } = known.channel.target;
     const message = encode(method, request);
-    const deadline = Date.now() + timeoutMs;
-    if (!(await known.isReady(timeoutMs))) {
-      this.failed({ storeId, address, reason: 'connection failed' });
-      return { kind: 'refused' };
-    }
-    const outcome = await known.send(method, message, Math.max(1, deadline - Date.now()));
+    const now = performance.now();
+    const deadline = now + Math.min(maxMs, timeoutMs + message.length / REPLICATED_BYTES_PER_MS);
+    const outcome = await known.send({ method, request: message, deadline, latest: now + maxMs });
     if (!('error' in outcome)) return { kind: 'answered', response: outcome.response };
     if (outcome.error.code === status.UNIMPLEMENTED) throw new NotOffered(outcome.error.details);
-    if (REFUSALS.includes(outcome.error.code)) throw new RequestRefused(refusalOf(outcome.error, known.address));
+    if (REFUSALS.includes(outcome.error.code)) throw new RequestRefused(refusalOf(outcome.error, address));
     if (STORE_METHODS[method].isRepeatable && isTooLarge(outcome.error))
       throw new ResponseTooLarge(
         `InvalidArgument: the response is larger than ${MAX_STORE_MESSAGE_BYTES} bytes: request less at once`,
@@ -189,7 +93,7 @@ export class GrpcConnection implements StoreConnection {
 
   private open(storeId: number, address: string): KnownStore {
     const { security, cluster } = this;
-    return new KnownStore(address, security, cluster && { cluster, storeId });
+    return new KnownStore({ address, security, wanted: cluster && { cluster, storeId } });
   }
 
   private async connect(storeId: number): Promise<KnownStore | undefined> {
@@ -208,8 +112,9 @@ export class GrpcConnection implements StoreConnection {
   async reachesAny(timeoutMs: number): Promise<boolean> {
     const attempts = this.directory.ids().map(async (storeId) => {
       const store = await this.connect(storeId);
-      if (store === undefined || !(await becomesReady(store.client, timeoutMs))) throw new Error('not this one');
-      const problem = await store.identityProblem(timeoutMs);
+      const connection = await store?.channel.connectWithin(timeoutMs);
+      if (connection?.isOpen !== true) throw new Error('not this one');
+      const problem = await store!.identityProblem(connection, timeoutMs);
       if (problem !== undefined && isWrongStore(problem)) throw new RequestRefused(problem.details);
     });
     // Does not wait for slow stores after one was reached.
@@ -229,14 +134,6 @@ export class GrpcConnection implements StoreConnection {
     this.unwatch();
     for (const store of this.clients.values()) store.close();
   }
-}
-
-/** Waits for a shared call, but only as long as this caller's own timeout allows. Then the result is `late`. */
-function withTimeout<Result>(call: Promise<Result>, timeoutMs: number, late: Result): Promise<Result> {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(resolve, timeoutMs, late);
-    void call.then(resolve, reject).finally(() => clearTimeout(timer));
-  });
 }
 
 /**
@@ -264,7 +161,8 @@ function refusalOf({ code, details }: CallError, address: string): string {
   return code === status.UNAUTHENTICATED ? `the store at ${address} says that ${details}` : details;
 }
 
-function reasonOf({ code, details }: CallError): string {
-  if (isWrongStore({ code })) return details;
+function reasonOf(error: CallError): string {
+  const { code, details } = error;
+  if (error === NOT_CONNECTED || isWrongStore(error)) return details;
   return code === status.DEADLINE_EXCEEDED ? 'no answer in time' : `${status[code]}: ${details}`;
 }

@@ -1,11 +1,12 @@
-import { credentials, Metadata, type CallOptions, type ServiceError } from '@grpc/grpc-js';
-import { TinyKvClient } from '#cluster/services/gen/tinykvpb';
+import { Metadata, type CallOptions, type ServiceError, status } from '@grpc/grpc-js';
+import type { TinyKvClient } from '#cluster/services/gen/tinykvpb';
 import type { KeyValue } from '#kit/engine';
 import type { RegionError } from '#kit/wire/error';
 import { RawDeleteRequest, RawGetRequest, RawPutRequest, RawScanRequest } from '#kit/wire/kvrpc';
 import type { RawGetResponse, RawScanResponse } from '#kit/wire/kvrpc';
+import { NO_ANSWER } from '#server/grpc/channel/relayed-connection';
+import { StoreChannel } from '#server/grpc/channel/store-channel';
 import { MESSAGE_LIMITS } from '#server/grpc/limits';
-import { DIRECT_CONNECTION } from '#server/grpc/open-channel';
 
 export interface RawKey {
   /** The column family. Default: `default`. */
@@ -32,57 +33,68 @@ const DEFAULT_TIMEOUT_MS = 10_000;
  * grpc-js's `ServiceError`, which has a `code`, if there is no response.
  */
 export class GrpcRawClient {
-  private readonly client: TinyKvClient;
+  private readonly channel: StoreChannel;
 
   /** @param address `host:port`; it connects at the first request, and reconnects if the connection is lost */
   constructor(
     address: string,
     private readonly timeoutMs = DEFAULT_TIMEOUT_MS,
   ) {
-    this.client = new TinyKvClient(address, credentials.createInsecure(), { ...DIRECT_CONNECTION, ...MESSAGE_LIMITS });
+    this.channel = new StoreChannel({ address, limits: MESSAGE_LIMITS });
   }
 
   /** The value of the key; `undefined` if the key does not exist. */
   async get(key: RawKey): Promise<Uint8Array | undefined> {
     const request = RawGetRequest.create(key);
-    const response = await this.call<RawGetResponse>((...rest) => this.client.rawGet(request, ...rest));
+    const response = await this.call<RawGetResponse>((client, ...rest) => client.rawGet(request, ...rest));
     return response.notFound ? undefined : response.value;
   }
 
   async put(entry: RawEntry): Promise<void> {
     const request = RawPutRequest.create(entry);
-    await this.call((...rest) => this.client.rawPut(request, ...rest));
+    await this.call((client, ...rest) => client.rawPut(request, ...rest));
   }
 
   async delete(key: RawKey): Promise<void> {
     const request = RawDeleteRequest.create(key);
-    await this.call((...rest) => this.client.rawDelete(request, ...rest));
+    await this.call((client, ...rest) => client.rawDelete(request, ...rest));
   }
 
   /** The entries from `startKey` on, in ascending order of keys. */
   async scan(range: RawRange): Promise<KeyValue[]> {
     const request = RawScanRequest.create(range);
-    const response = await this.call<RawScanResponse>((...rest) => this.client.rawScan(request, ...rest));
+    const response = await this.call<RawScanResponse>((client, ...rest) => client.rawScan(request, ...rest));
     return response.kvs.map(({ key, value }) => ({ key, value }));
   }
 
   /** Closes the connection. Requests in flight still complete. */
   close(): void {
-    this.client.close();
+    this.channel.close();
   }
 
   private async call<Response extends RawResponse>(
     send: (...rest: CallArguments<Response>) => void,
   ): Promise<Response> {
+    const deadline = Date.now() + this.timeoutMs;
+    const connection = this.channel.current ?? (await this.channel.connectWithin(this.timeoutMs));
+    if (connection === undefined) throw connectionError(this.channel);
+    this.channel.hold();
     const response = await new Promise<Response>((resolve, reject) => {
-      send(new Metadata(), { deadline: Date.now() + this.timeoutMs }, (error, answer) =>
+      send(connection.client, new Metadata(), { deadline }, (error, answer) =>
         error ? reject(error) : resolve(answer),
       );
-    });
+    }).finally(() => this.channel.release());
     if (response.regionError !== undefined) throw new RequestError(response.regionError.message, response.regionError);
     if (response.error !== '') throw new RequestError(response.error);
     return response;
   }
+}
+
+/** The error that grpc-js would give for a call without a connection. */
+function connectionError({ isDown, problem }: StoreChannel): ServiceError {
+  const code = isDown ? status.UNAVAILABLE : status.DEADLINE_EXCEEDED;
+  const details = `no connection: ${problem ?? (isDown ? 'the client is closed' : NO_ANSWER)}`;
+  return Object.assign(new Error(`${code} ${status[code]}: ${details}`), { code, details, metadata: new Metadata() });
 }
 
 /** The common fields of all raw responses. */
@@ -92,6 +104,7 @@ interface RawResponse {
 }
 
 type CallArguments<Response> = [
+  TinyKvClient,
   Metadata,
   Partial<CallOptions>,
   (error: ServiceError | null, response: Response) => void,

@@ -1,4 +1,4 @@
-import { Metadata, status, type Client, type ClientDuplexStream, type ServiceError } from '@grpc/grpc-js';
+import { Metadata, status, type ClientDuplexStream, type ServiceError } from '@grpc/grpc-js';
 import { Discovery, type DiscoveryOptions, REFRESH_MS } from '#cluster/members/discovery';
 import { SchedulerSearch } from '#cluster/members/scheduler-search';
 import { StoreDirectory } from '#cluster/members/store-directory';
@@ -6,8 +6,10 @@ import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { RequestRefused } from '#cluster/client/request-refused';
 import { Unavailable } from '#kit/unavailable';
 import type { FrameSocket } from '#server/grpc/frames/frame-socket';
-import { askingForFrames, type FrameTarget, moveToFrames } from '#server/grpc/frames/move-to-frames';
-import { becomesReady, openChannel } from '#server/grpc/open-channel';
+import { askingForFrames, moveToFrames } from '#server/grpc/frames/move-to-frames';
+import { NO_ANSWER, type RelayedConnection } from '#server/grpc/channel/relayed-connection';
+import { SILENCE_MS } from '#server/grpc/channel/silence-watch';
+import { StoreChannel } from '#server/grpc/channel/store-channel';
 import { SCHEDULER_SERVICE } from '#server/grpc/scheduler-service';
 import type { Security } from '#server/grpc/security';
 import type { ClusterIdentity } from '#cluster/cluster-identity';
@@ -99,38 +101,38 @@ function callDirectly(calls: SchedulerCalls, method: string, request: object, ti
 
 /** The connection to one store that may be the scheduler. */
 class Member {
-  private readonly client: Client;
+  private readonly channel: StoreChannel;
   private readonly streams = new Map<string, RequestStream>();
 
   constructor(
-    readonly storeId: number,
-    readonly address: string,
-    readonly security: Security | undefined,
+    storeId: number,
+    private readonly address: string,
+    security: Security | undefined,
     cluster: ClusterIdentity | undefined,
   ) {
-    this.client = openChannel(address, security, cluster && { cluster, storeId });
+    this.channel = new StoreChannel({ address, security, wanted: cluster && { cluster, storeId } });
   }
 
   async call(method: string, request: object, timeoutMs: number): Promise<object> {
-    if (!(await becomesReady(this.client, Math.min(timeoutMs, CONNECT_TIMEOUT_MS))))
-      throw new Unavailable(`the scheduler at ${this.address} cannot be reached`);
+    const connection = await this.channel.connectWithin(Math.min(timeoutMs, CONNECT_TIMEOUT_MS));
+    if (connection?.isOpen !== true) throw new Unavailable(`the scheduler at ${this.address} cannot be reached`);
     return SCHEDULER_SERVICE[method]!.requestStream
-      ? this.onStream(method, request, timeoutMs)
-      : this.unary(method, request, timeoutMs);
+      ? this.onStream(connection, method, request, timeoutMs)
+      : this.unary(connection, method, request, timeoutMs);
   }
 
   close(): void {
     for (const stream of this.streams.values()) stream.end('the connection was closed');
-    this.client.close();
+    this.channel.close();
   }
 
-  private unary(method: string, request: object, timeoutMs: number): Promise<object> {
+  private unary({ client }: RelayedConnection, method: string, request: object, timeoutMs: number): Promise<object> {
     const { path, requestSerialize, responseDeserialize } = SCHEDULER_SERVICE[method]!;
     const deadline = Date.now() + timeoutMs;
     return new Promise((resolve, reject) => {
       const answer = (error: ServiceError | null, response?: object): void =>
         error ? reject(errorOf(error, this.address)) : resolve(response!);
-      this.client.makeUnaryRequest(
+      client.makeUnaryRequest(
         path,
         requestSerialize,
         responseDeserialize as (bytes: Buffer) => object,
@@ -142,10 +144,10 @@ class Member {
     });
   }
 
-  private onStream(method: string, request: object, timeoutMs: number): Promise<object> {
+  private onStream(connection: RelayedConnection, method: string, request: object, timeoutMs: number): Promise<object> {
     let stream = this.streams.get(method);
     if (stream === undefined || stream.isOver)
-      this.streams.set(method, (stream = new RequestStream(this.client, method, this)));
+      this.streams.set(method, (stream = new RequestStream(connection, method)));
     return stream.call(request, timeoutMs);
   }
 }
@@ -153,6 +155,8 @@ class Member {
 interface Waiting {
   readonly resolve: (response: object) => void;
   readonly reject: (error: Error) => void;
+  /** A value of `performance.now()`. */
+  readonly sentAt: number;
 }
 
 /** A long-lived stream for one method. On each of its two connections, responses have the order of requests. */
@@ -164,7 +168,7 @@ class RequestStream {
   private readonly encode: (request: object) => Buffer;
   private frames: FrameSocket | undefined;
 
-  constructor(client: Client, method: string, target: FrameTarget) {
+  constructor({ client, target }: RelayedConnection, method: string) {
     const { path, requestSerialize, responseDeserialize } = SCHEDULER_SERVICE[method]!;
     this.stream = client.makeBidiStreamRequest(
       path,
@@ -178,7 +182,7 @@ class RequestStream {
     this.stream
       .on('error', (error: ServiceError) => this.end(error.details, errorOf(error, target.address)))
       .on('end', () => this.end('the stream ended'));
-    moveToFrames(this.stream, target, (frames) => {
+    void moveToFrames(this.stream, target, (frames) => {
       if (this.isOver) return frames.destroy();
       this.frames = frames;
       frames.receive = (payload) => {
@@ -190,14 +194,17 @@ class RequestStream {
   }
 
   /**
-   * Sends a request. A timeout closes the stream and fails all of its calls, because responses are matched to requests
-   * only by their order.
+   * Sends a request. A timeout fails all calls of the stream, because their responses would come after the late one.
    */
   async call(request: object, timeoutMs: number): Promise<object> {
-    const timer = setTimeout(() => this.end('no answer in time'), timeoutMs);
+    const timer = setTimeout(() => this.timeOut(), timeoutMs);
     try {
       return await new Promise((resolve, reject) => {
-        (this.frames === undefined ? this.waiting : this.waitingForFrames).push({ resolve, reject });
+        (this.frames === undefined ? this.waiting : this.waitingForFrames).push({
+          resolve,
+          reject,
+          sentAt: performance.now(),
+        });
         if (this.frames === undefined) this.stream.write(request);
         else this.frames.write(this.encode(request));
       });
@@ -206,13 +213,28 @@ class RequestStream {
     }
   }
 
-  end(reason: string, error: Error = new Unavailable(reason)): void {
+  end(reason: string, error?: Error): void {
     if (this.isOver) return;
     this.isOver = true;
-    for (const { reject } of [...this.waiting.splice(0), ...this.waitingForFrames.splice(0)])
-      reject(error instanceof Unavailable ? new Unavailable(`the scheduler does not answer: ${reason}`) : error);
+    this.rejectAll(reason, error);
     this.stream.cancel();
     this.frames?.destroy();
+  }
+
+  /**
+   * The failed calls keep their places, because responses are matched to requests by their order. So a scheduler that
+   * is only busy keeps its stream.
+   */
+  private timeOut(): void {
+    const oldest = this.waiting[0] ?? this.waitingForFrames[0];
+    if (oldest !== undefined && performance.now() - oldest.sentAt >= SILENCE_MS) this.end(NO_ANSWER);
+    else this.rejectAll(NO_ANSWER);
+  }
+
+  private rejectAll(reason: string, cause?: Error): void {
+    const isRefusal = cause !== undefined && !(cause instanceof Unavailable);
+    const error = isRefusal ? cause : new Unavailable(`the scheduler does not answer: ${reason}`);
+    for (const { reject } of [...this.waiting, ...this.waitingForFrames]) reject(error);
   }
 }
 

@@ -26,6 +26,11 @@ export class FrameReader {
   /** @param payloadBytesMax a longer frame is refused at its header */
   constructor(public payloadBytesMax: number) {}
 
+  /** Whether a part of a frame has arrived, and the rest has not. */
+  get isInFrame(): boolean {
+    return this.bytes > 0;
+  }
+
   /**
    * Passes on the payload of each frame that the chunk completes.
    * @throws BadFrame

@@ -4,9 +4,9 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { Metadata } from '@grpc/grpc-js';
 
-import { EMPTY_BYTES } from '#kit/bytes';
+import { bytesOf, EMPTY_BYTES } from '#kit/bytes';
 import { type Security, secureContextOf } from '#server/grpc/security';
-import { FRAMES_HEADER, FrameSocket } from './frame-socket';
+import { FRAMES_HEADER, FrameSocket, WITH_ACKS } from './frame-socket';
 
 /** The store's side of a gRPC stream. */
 export interface ServedCall extends EventEmitter {
@@ -63,7 +63,8 @@ export class FrameOffers {
       this.offers.delete(ticket);
       const peer = offer.call.getPeer();
       this.used(socket, peer);
-      frames.write(EMPTY_BYTES);
+      frames.sendsAcks = offer.call.metadata.get(FRAMES_HEADER)[0] === WITH_ACKS;
+      frames.write(frames.sendsAcks ? bytesOf(WITH_ACKS) : EMPTY_BYTES);
       const receive = offer.serve(frames);
       frames.receive = (payload) => {
         this.used(socket, peer);

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 
+import type { SilenceWatch } from '#server/grpc/channel/silence-watch';
 import { MAX_STORE_MESSAGE_BYTES } from '#server/grpc/limits';
 import { FrameReader, HEADER_BYTES, writeHeader } from './frame-codec';
 
@@ -9,43 +10,89 @@ export const FRAMES_MARK = 0xf7;
 /** The header of a request that asks for a ticket, and of the response that has it. */
 export const FRAMES_HEADER = 'typekv-frames';
 
+/**
+ * The value of that header with which a caller asks for acknowledgements, and the greeting with which a store promises
+ * them. Up to version 0.9.0, callers send another value, and stores greet with an empty frame.
+ */
+export const WITH_ACKS = 'acks';
+
+/**
+ * The payloads of control frames. No message has only one byte. `receiving` is an acknowledgement that also says that
+ * a large frame is making progress.
+ */
+const CONTROL = { ping: 0, ack: 1, receiving: 2 };
+
+/**
+ * The shortest time between two acknowledgements, in milliseconds. The first is below `PING_AFTER_MS`, so every ping gets
+ * one. The second is well below the timeout of a request.
+ */
+const ACK_MS = 2_000;
+const RECEIVING_MS = 250;
+
 /** The largest message of a store, with the fields that make it a batch. */
 export const FRAME_BYTES_MAX = MAX_STORE_MESSAGE_BYTES + 4 * 1024;
 
-/** The limit for the first frame of each side: the ticket, and the empty frame that accepts it. */
+/** The limit for the first frame of each side: the ticket, and the frame that accepts it. */
 const GREETING_BYTES_MAX = 64;
 
 /** A larger payload is not copied behind its header. */
 const COPIED_BYTES_MAX = 4_000;
 
-/** A connection that carries frames in both directions. A bad frame closes it. */
+/**
+ * A connection that carries frames in both directions. A bad frame closes it.
+ *
+ * The caller closes a connection on which nothing arrives. A stream of Raft messages has no answers, and a ping can wait
+ * behind megabytes of data. So the store acknowledges any bytes that it receives, and the caller pings only to give it some.
+ */
 export class FrameSocket {
-  /** Called with each frame after the first. If it throws, the frame counts as bad. */
+  /** Called with each message after the first frame. If it throws, the frame counts as bad. */
   receive: (payload: Buffer) => void = () => undefined;
+  /** The store's side: whether the caller has asked for acknowledgements. */
+  sendsAcks = false;
+  /** When a large frame has last made progress, in either direction, as a value of `performance.now()`. */
+  transferredAt = -Infinity;
+  private ackedAt = -Infinity;
+  private pausedAcks: NodeJS.Timeout | undefined;
 
-  /** @param greeted called with the first frame */
+  /**
+   * @param greeted called with the first frame
+   * @param watch only on the caller's side
+   */
   constructor(
     readonly socket: Socket,
     greeted: (payload: Buffer) => void,
+    private readonly watch?: SilenceWatch,
   ) {
     const reader = new FrameReader(GREETING_BYTES_MAX);
     let isGreeted = false;
     const deliver = (payload: Buffer): void => {
       if (socket.destroyed) return;
-      if (isGreeted) return this.receive(payload);
+      if (isGreeted) return payload.length === 1 ? this.receiveControl(payload[0]!) : this.receive(payload);
       isGreeted = true;
       reader.payloadBytesMax = FRAME_BYTES_MAX;
       greeted(payload);
     };
     // `close` follows each error, and the owner handles that.
-    socket.on('error', () => undefined);
+    socket.on('error', () => undefined).on('close', () => clearInterval(this.pausedAcks));
     socket.on('data', (chunk: Buffer) => {
+      watch?.heard();
       try {
         reader.push(chunk, deliver);
       } catch {
         socket.destroy();
       }
+      if (reader.isInFrame) this.transferredAt = performance.now();
+      this.acknowledge(reader.isInFrame);
     });
+  }
+
+  /** Whether the connection has ended because nothing arrived on it. */
+  get wasSilent(): boolean {
+    return this.watch?.hasExpired === true;
+  }
+
+  ping(): void {
+    this.writeControl(CONTROL.ping);
   }
 
   /**
@@ -71,11 +118,15 @@ export class FrameSocket {
     this.socket.on(event, listener);
   }
 
+  /** Stops reading. Acknowledgements continue, because backpressure is not silence. */
   pause(): void {
     this.socket.pause();
+    if (!this.socket.destroyed) this.pausedAcks ??= setInterval(() => this.acknowledge(false), ACK_MS / 2).unref();
   }
 
   resume(): void {
+    clearInterval(this.pausedAcks);
+    this.pausedAcks = undefined;
     this.socket.resume();
   }
 
@@ -86,5 +137,22 @@ export class FrameSocket {
 
   destroy(): void {
     this.socket.destroy();
+  }
+
+  private receiveControl(kind: number): void {
+    if (kind === CONTROL.receiving) this.transferredAt = performance.now();
+  }
+
+  private acknowledge(isInFrame: boolean): void {
+    if (!this.sendsAcks) return;
+    const now = performance.now();
+    if (now - this.ackedAt < (isInFrame ? RECEIVING_MS : ACK_MS)) return;
+    this.ackedAt = now;
+    this.writeControl(isInFrame ? CONTROL.receiving : CONTROL.ack);
+  }
+
+  private writeControl(kind: number): void {
+    // A write after `end` would destroy the socket with its last answers.
+    if (this.socket.writable) this.write(Uint8Array.of(kind));
   }
 }

@@ -1,60 +1,83 @@
 import type { EventEmitter } from 'node:events';
-import net, { type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
 import { Metadata } from '@grpc/grpc-js';
 
-import { parseListenAddress } from '#server/grpc/listen-address';
-import { identityCheck, type Security, secureContextOf } from '#server/grpc/security';
-import { FRAMES_HEADER, FRAMES_MARK, FrameSocket } from './frame-socket';
+import { dial } from '#server/grpc/channel/dial';
+import type { StoreTarget } from '#server/grpc/channel/relayed-connection';
+import { SILENCE_MS, SilenceWatch } from '#server/grpc/channel/silence-watch';
+import { identityCheck, secureContextOf } from '#server/grpc/security';
+import { FRAMES_HEADER, FRAMES_MARK, FrameSocket, WITH_ACKS } from './frame-socket';
 
-/** Where a stream's connection for frames goes. */
-export interface FrameTarget {
-  readonly address: string;
-  readonly security: Security | undefined;
-}
-
-/** TCP keepalive keeps an idle connection in the tables of firewalls. */
+/** If the store sends no acknowledgements, TCP keepalive keeps an idle connection in the tables of firewalls. */
 const KEEPALIVE_MS = 10_000;
 
 /** Adds the request for a ticket to the headers of a new stream. */
 export function askingForFrames(metadata = new Metadata()): Metadata {
-  metadata.set(FRAMES_HEADER, '1');
+  metadata.set(FRAMES_HEADER, WITH_ACKS);
   return metadata;
 }
 
 /**
  * Connects for frames when the store offers it. The attempt ends with the gRPC stream, and a failed attempt has no
- * effect on the stream.
+ * effect on the stream. An attempt that gets no answer is repeated.
  * @param moved called when the store has accepted the ticket. From then on the caller owns the connection
+ * @returns a promise that resolves when the stream has moved, or never will
  */
 export function moveToFrames(
   call: EventEmitter,
-  { address, security }: FrameTarget,
+  target: StoreTarget,
   moved: (frames: FrameSocket) => void,
-): void {
-  let attempt: Socket | undefined;
-  const greet = (socket: Socket, ticket: string): void => {
-    const frames: FrameSocket = new FrameSocket(socket, () => {
+): Promise<void> {
+  return new Promise((resolve) => {
+    let attempt: Socket | undefined;
+    const connect = (ticket: string): void => {
+      const socket = (attempt = dial(target.address).setKeepAlive(true, KEEPALIVE_MS));
+      const watch = new SilenceWatch(socket, SILENCE_MS);
+      socket.once('close', () => (attempt === socket && watch.hasExpired ? connect(ticket) : resolve()));
+      presentTicket({ socket, watch, ticket, target }, (frames) => {
+        attempt = undefined;
+        moved(frames);
+        resolve();
+      });
+    };
+    call.once('status', () => {
+      attempt?.destroy();
       attempt = undefined;
-      moved(frames);
+      resolve();
     });
+    call.once('metadata', (metadata: Metadata) => {
+      const [ticket] = metadata.get(FRAMES_HEADER);
+      if (typeof ticket === 'string') connect(ticket);
+      else resolve();
+    });
+  });
+}
+
+interface Attempt {
+  readonly socket: Socket;
+  readonly watch: SilenceWatch;
+  readonly ticket: string;
+  readonly target: StoreTarget;
+}
+
+function presentTicket({ socket, watch, ticket, target }: Attempt, accepted: (frames: FrameSocket) => void): void {
+  const { address, security } = target;
+  const greet = (stream: Socket): void => {
+    const greeted = (greeting: Buffer): void => {
+      // A store that sends no acknowledgements is silent even if it is healthy.
+      if (greeting.toString('latin1') === WITH_ACKS) watch.ping = () => frames.ping();
+      else watch.stop();
+      accepted(frames);
+    };
+    const frames = new FrameSocket(stream, greeted, watch);
     frames.write(Buffer.from(ticket, 'latin1'));
   };
-  call.once('status', () => attempt?.destroy());
-  call.once('metadata', (metadata: Metadata) => {
-    const [ticket] = metadata.get(FRAMES_HEADER);
-    if (typeof ticket !== 'string') return;
-    const { host, port } = parseListenAddress(address);
-    const socket = (attempt = net.connect({ host, port }));
-    // Whether the process stays alive is decided by the gRPC stream and by the requests in flight.
-    socket.setNoDelay().setKeepAlive(true, KEEPALIVE_MS).unref();
-    socket.on('error', () => undefined);
-    socket.write(Uint8Array.of(FRAMES_MARK), (error) => {
-      if (error || socket.destroyed) return;
-      if (security === undefined) return greet(socket, ticket);
-      const secured = connectSecurely({ socket, secureContext: secureContextOf(security), ...identityCheck(address) });
-      // The ticket is a secret: it is sent only after the store's certificate was checked.
-      attempt = secured.on('error', () => undefined).once('secureConnect', () => greet(secured, ticket));
-    });
+  socket.write(Uint8Array.of(FRAMES_MARK), (error) => {
+    if (error || socket.destroyed) return;
+    if (security === undefined) return greet(socket);
+    const secured = connectSecurely({ socket, secureContext: secureContextOf(security), ...identityCheck(address) });
+    // The ticket is a secret: it is sent only after the store's certificate was checked.
+    secured.on('error', () => undefined).once('secureConnect', () => greet(secured));
   });
 }

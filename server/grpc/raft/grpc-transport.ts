@@ -1,11 +1,11 @@
 import { StoreDirectory } from '#cluster/members/store-directory';
-import type { TinyKvClient } from '#cluster/services/gen/tinykvpb';
 import { TypeKVError } from '#kit/errors';
 import type { Transport } from '#kit/transport';
 import { Unavailable } from '#kit/unavailable';
 import { MessageType } from '#kit/wire/raft';
 import type { RaftMessage } from '#kit/wire/raft-server';
-import { openChannel } from '#server/grpc/open-channel';
+import { NO_ANSWER } from '#server/grpc/channel/relayed-connection';
+import { StoreChannel } from '#server/grpc/channel/store-channel';
 import { RaftStream } from './raft-stream';
 import type { Security } from '#server/grpc/security';
 import type { StoreAddress } from '#server/grpc/store-address';
@@ -26,6 +26,7 @@ export interface TransportOptions {
   readonly lost?: (address: string, reason: string | undefined) => void;
   /**
    * Called when the heartbeat connection to a store has ended. This usually means that the store's process has died.
+   * It is not called for a connection that has gone silent, because the next one may work at once.
    */
   readonly disconnected?: (storeId: number) => void;
 }
@@ -60,7 +61,7 @@ export class GrpcTransport implements Transport {
 
   async sendSnapshot(message: RaftMessage, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const link = this.linkOf(message);
-    if (link !== undefined) return sendSnapshot(link.client, message, chunks);
+    if (link !== undefined) return sendSnapshot(link.channel, message, chunks);
     // Read and drop the first chunk, because a generator that has not started does not run its cleanup on `return`.
     const iterator = chunks[Symbol.asyncIterator]();
     await iterator.next();
@@ -107,8 +108,8 @@ const LIVENESS_MESSAGES: readonly (MessageType | undefined)[] = [
  * the other.
  */
 class Link {
-  readonly client: TinyKvClient;
-  private readonly livenessClient: TinyKvClient;
+  readonly channel: StoreChannel;
+  private readonly livenessChannel: StoreChannel;
   private readonly liveness: RaftStream;
   private readonly others: RaftStream;
 
@@ -117,14 +118,14 @@ class Link {
     { security, cluster, sender, lost = () => undefined }: TransportOptions,
     disconnected: () => void,
   ) {
-    const wanted = cluster && { cluster, storeId };
-    this.client = openChannel(address, security, wanted);
-    this.livenessClient = openChannel(address, security, wanted);
-    this.liveness = new RaftStream(this.livenessClient, { address, security }, sender, (reason) => {
+    const target = { address, security, wanted: cluster && { cluster, storeId } };
+    this.channel = new StoreChannel(target);
+    this.livenessChannel = new StoreChannel(target);
+    this.liveness = new RaftStream(this.livenessChannel, sender, (reason) => {
       lost(address, reason);
-      disconnected();
+      if (reason !== NO_ANSWER) disconnected();
     });
-    this.others = new RaftStream(this.client, { address, security }, sender, (reason) => lost(address, reason));
+    this.others = new RaftStream(this.channel, sender, (reason) => lost(address, reason));
   }
 
   send(message: RaftMessage): void {
@@ -134,6 +135,6 @@ class Link {
   }
 
   close(): void {
-    for (const part of [this.liveness, this.others, this.livenessClient, this.client]) part.close();
+    for (const part of [this.liveness, this.others, this.livenessChannel, this.channel]) part.close();
   }
 }

@@ -1,11 +1,12 @@
 import type { ClientWritableStream, ServiceError } from '@grpc/grpc-js';
-import { TinyKvService, type TinyKvClient } from '#cluster/services/gen/tinykvpb';
+import { TinyKvService } from '#cluster/services/gen/tinykvpb';
 import { BatchRaftMessage, type Done, type RaftMessage } from '#kit/wire/raft-server';
 import type { FrameSocket } from '#server/grpc/frames/frame-socket';
-import { askingForFrames, type FrameTarget, moveToFrames } from '#server/grpc/frames/move-to-frames';
+import { askingForFrames, moveToFrames } from '#server/grpc/frames/move-to-frames';
 import { encodeMessage } from '#server/grpc/encode-message';
 import { asBuffer } from '#server/grpc/grpc-adapters';
-import { isDown } from '#server/grpc/open-channel';
+import { NO_ANSWER, type RelayedConnection } from '#server/grpc/channel/relayed-connection';
+import type { StoreChannel } from '#server/grpc/channel/store-channel';
 import { metadataOf, type StoreAddress } from '#server/grpc/store-address';
 import { takeBatch } from '#server/grpc/batch-writer';
 import { isWrongStore } from '#server/grpc/check-identity';
@@ -34,6 +35,8 @@ const WRONG_STORE_DELAY_MS = 1_000;
  * frames if the other store offers them.
  */
 export class RaftStream {
+  /** Whether the stream is open or connecting. Messages are queued in both cases. */
+  private isActive = false;
   private call: ClientWritableStream<Uint8Array> | undefined;
   private frames: FrameSocket | undefined;
   /**
@@ -48,24 +51,26 @@ export class RaftStream {
   /** The names of the appends that are queued or being written, for deduplication. */
   private unsent = new Set<string | undefined>();
   private pausedUntil = 0;
+  /** Why the attempts to connect fail. It is reported once, not for each attempt. */
+  private reported: string | undefined;
 
   /**
    * @param sender this store's id and address
-   * @param lost called when the stream has ended; with a reason, unless the other store closed it normally
+   * @param lost called when the stream has ended or could not be opened; with a reason, unless the other store closed it
+   *   normally
    */
   constructor(
-    private readonly client: TinyKvClient,
-    private readonly target: FrameTarget,
+    private readonly channel: StoreChannel,
     private readonly sender?: StoreAddress,
     private readonly lost: (reason: string | undefined) => void = () => undefined,
   ) {}
 
   send(message: RaftMessage): void {
-    const call = this.call ?? this.open();
-    if (call === undefined || this.queue.length >= MAX_QUEUED_MESSAGES || this.queuedBytes >= MAX_QUEUED_BYTES) return;
+    if (!this.isActive && performance.now() >= this.pausedUntil && !this.channel.isDown) void this.connect();
+    if (!this.isActive || this.queue.length >= MAX_QUEUED_MESSAGES || this.queuedBytes >= MAX_QUEUED_BYTES) return;
     const name = nameOfAppend(message);
     if (name !== undefined && this.unsent.has(name)) return;
-    if (this.queue.length === 0) queueMicrotask(() => this.flush(call));
+    if (this.queue.length === 0) queueMicrotask(() => this.flush());
     // Encoded immediately, because the sender may modify the message afterwards.
     const bytes = encodeMessage(BatchRaftMessage, { messages: [message] });
     this.unsent.add(name);
@@ -80,57 +85,75 @@ export class RaftStream {
     this.call?.cancel();
   }
 
-  private open(): ClientWritableStream<Uint8Array> | undefined {
-    if (performance.now() < this.pausedUntil || isDown(this.client)) return undefined;
+  private async connect(): Promise<void> {
+    this.isActive = true;
+    const connection = await this.channel.connect();
+    if (connection?.isOpen === true) return this.open(connection);
+    const { problem = 'the connection was closed' } = this.channel;
+    if (problem !== this.reported) this.report(problem);
+    this.reported = problem;
+    this.reset();
+  }
+
+  private open(connection: RelayedConnection): void {
     const { path, responseDeserialize } = TinyKvService.batchRaft;
-    const call = this.client.makeClientStreamRequest<Uint8Array, Done>(
+    const call = connection.client.makeClientStreamRequest<Uint8Array, Done>(
       path,
       asBuffer,
       responseDeserialize,
       askingForFrames(metadataOf(this.sender)),
       {},
-      (error) => this.ended(call, error),
+      (error) => this.ended(connection, error),
     );
     const unblock = (): void => {
       if (call === this.call) this.isBlocked = false;
-      this.flush(call);
+      this.flush();
     };
     call.on('drain', unblock);
-    moveToFrames(call, this.target, (frames) => {
+    void moveToFrames(call, connection.target, (frames) => {
       if (call !== this.call) return frames.destroy();
       this.frames = frames;
       frames.on('drain', unblock);
       // Ending the stream, instead of cancelling it, lets its status tell whether the other store has stopped.
-      frames.on('close', () => call.end());
+      frames.on('close', () => (frames.wasSilent ? call.cancel() : call.end()));
     });
     // Ignore the event: the callback above receives the same error.
     call.on('error', () => undefined);
-    return (this.call = call);
+    this.call = call;
+    this.reported = undefined;
+    this.flush();
   }
 
-  private flush(call: ClientWritableStream<Uint8Array>): void {
-    while (call === this.call && this.queue.length > 0 && !this.isBlocked) {
+  private flush(): void {
+    while (this.call !== undefined && this.queue.length > 0 && !this.isBlocked) {
       const batch = takeBatch(this.queue);
       this.queuedBytes -= batch.length;
       const { unsent } = this;
       const names = this.queuedNames.splice(0, this.queuedNames.length - this.queue.length);
-      this.isBlocked = !(this.frames ?? call).write(batch, () => names.forEach((name) => unsent.delete(name)));
+      this.isBlocked = !(this.frames ?? this.call).write(batch, () => names.forEach((name) => unsent.delete(name)));
     }
   }
 
-  /** Resets the state after the stream has ended, with or without an error. The next stream is opened after a delay. */
-  private ended(call: ClientWritableStream<Uint8Array>, error: ServiceError | null): void {
-    if (call !== this.call) return;
-    if (this.pausedUntil !== Infinity) this.lost(error?.details);
+  /** Called when the stream has ended, with or without an error. The next stream is opened after a delay. */
+  private ended(connection: RelayedConnection, error: ServiceError | null): void {
+    this.report(connection.wasSilent || this.frames?.wasSilent === true ? NO_ANSWER : error?.details);
+    this.reset();
+    const delayMs = error && isWrongStore(error) ? WRONG_STORE_DELAY_MS : REOPEN_DELAY_MS;
+    this.pausedUntil = Math.max(this.pausedUntil, performance.now() + delayMs);
+  }
+
+  private report(reason: string | undefined): void {
+    if (this.pausedUntil !== Infinity) this.lost(reason);
+  }
+
+  private reset(): void {
     this.frames?.destroy();
     this.call = this.frames = undefined;
     this.queue = [];
     this.queuedNames = [];
     this.unsent = new Set();
     this.queuedBytes = 0;
-    this.isBlocked = false;
-    const delayMs = error && isWrongStore(error) ? WRONG_STORE_DELAY_MS : REOPEN_DELAY_MS;
-    this.pausedUntil = Math.max(this.pausedUntil, performance.now() + delayMs);
+    this.isActive = this.isBlocked = false;
   }
 }
 

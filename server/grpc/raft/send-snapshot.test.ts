@@ -1,6 +1,4 @@
 import { EventEmitter } from 'node:events';
-import { connectivityState } from '@grpc/grpc-js';
-import type { TinyKvClient } from '#cluster/services/gen/tinykvpb';
 import { RaftMessage, type SnapshotChunk } from '#kit/wire/raft-server';
 
 import { sendSnapshot } from './send-snapshot';
@@ -24,11 +22,8 @@ async function sizesOfMessages(milliseconds: number): Promise<number[]> {
       },
       end: () => done(null),
     });
-  const client = {
-    snapshot,
-    getChannel: () => ({ getConnectivityState: () => connectivityState.READY }),
-  } as unknown as TinyKvClient;
-  await sendSnapshot(client, RaftMessage.create({}), chunks());
+  const channel = { connectWithin: async () => ({ isOpen: true, client: { snapshot } }) };
+  await sendSnapshot(channel as never, RaftMessage.create({}), chunks());
   expect(sizes.reduce((sum, size) => sum + size, 0)).toBe(3 * 2 ** 20 + 100_000);
   expect(sizes.lastIndexOf(0)).toBe(sizes.length - 1);
   return sizes;

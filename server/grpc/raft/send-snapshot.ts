@@ -5,7 +5,7 @@ import { TypeKVError } from '#kit/errors';
 import { MAX_SNAPSHOT_CHUNK_BYTES } from '#kit/transport';
 import { Unavailable } from '#kit/unavailable';
 import type { RaftMessage, SnapshotChunk } from '#kit/wire/raft-server';
-import { becomesReady } from '#server/grpc/open-channel';
+import type { StoreChannel } from '#server/grpc/channel/store-channel';
 
 /** The timeout for connecting to the receiver, in milliseconds. */
 const CONNECT_TIMEOUT_MS = 1_000;
@@ -28,7 +28,7 @@ const PIECE_TIMEOUT_MS = 10_000;
  * broke has no end mark. See `Transport.sendSnapshot`.
  */
 export async function sendSnapshot(
-  client: TinyKvClient,
+  channel: StoreChannel,
   message: RaftMessage,
   chunks: AsyncIterable<Uint8Array>,
 ): Promise<void> {
@@ -37,10 +37,10 @@ export async function sendSnapshot(
     // The transfer begins inside the loop, so that the iterator is closed even if the store is down.
     for await (const chunk of chunks) {
       checkSize(chunk);
-      transfer ??= await Transfer.begin(client, message);
+      transfer ??= await Transfer.begin(channel, message);
       await transfer.writeData(chunk);
     }
-    transfer ??= await Transfer.begin(client, message);
+    transfer ??= await Transfer.begin(channel, message);
     await transfer.write({ message: undefined, data: EMPTY_BYTES });
     await transfer.finish();
   } catch (error) {
@@ -55,10 +55,10 @@ class Transfer {
   private isFinished = false;
   private pieceBytes = FIRST_PIECE_BYTES;
 
-  static async begin(client: TinyKvClient, message: RaftMessage): Promise<Transfer> {
-    if (!(await becomesReady(client, CONNECT_TIMEOUT_MS)))
-      throw new Unavailable('cannot send the snapshot: the store is down');
-    const transfer = new Transfer(client);
+  static async begin(channel: StoreChannel, message: RaftMessage): Promise<Transfer> {
+    const connection = await channel.connectWithin(CONNECT_TIMEOUT_MS);
+    if (connection?.isOpen !== true) throw new Unavailable('cannot send the snapshot: the store is down');
+    const transfer = new Transfer(connection.client);
     await transfer.write({ message, data: EMPTY_BYTES });
     return transfer;
   }

@@ -8,7 +8,7 @@ import { connectivityState } from '@grpc/grpc-js';
 import { RawPutRequest, RawPutResponse } from '#kit/wire/kvrpc';
 import { GrpcConnection } from '#server/grpc/client/grpc-connection';
 import { parseListenAddress } from '#server/grpc/listen-address';
-import { becomesReady, openChannel } from '#server/grpc/open-channel';
+import { StoreChannel } from '#server/grpc/channel/store-channel';
 import { THIS_SYSTEM } from '#server/system/system';
 import { startStoreServer } from './serve';
 
@@ -59,9 +59,8 @@ test('a server stops although one client is silent, and another is stuck in the 
 test('a client whose connection was closed after 20 s without a call is served again', async () => {
   const server = await startStoreServer({ listen: '127.0.0.1:0', handlers });
   const timers = jest.spyOn(globalThis, 'setTimeout');
-  const client = openChannel(server.address);
-  expect(await becomesReady(client, 30_000)).toBe(true);
-  const channel = client.getChannel();
+  const client = new StoreChannel(server);
+  const channel = (await client.connectWithin(30_000))!.client.getChannel();
   const closed = new Promise((resolve) => channel.watchConnectivityState(connectivityState.READY, Infinity, resolve));
   // gRPC compares the time, so we move the clock and then run its timer.
   const [expire, , ...parameters] = timers.mock.calls.find(([, delayMs]) => delayMs === 20_000)!;
@@ -70,7 +69,7 @@ test('a client whose connection was closed after 20 s without a call is served a
   now.mockRestore();
   timers.mockRestore();
   await closed;
-  expect(await becomesReady(client, 30_000)).toBe(true);
+  expect((await client.connectWithin(30_000))?.isOpen).toBe(true);
   client.close();
   await server.stop();
 });

@@ -7,7 +7,7 @@ import {
   type ServerReflectionResponse,
 } from '#cluster/services/gen/reflection';
 import type { RawCalls } from '#cluster/services/store-methods';
-import { DIRECT_CONNECTION } from '#server/grpc/open-channel';
+import { DIRECT_CONNECTION } from '#server/grpc/channel/relayed-connection';
 import type { RunningServer } from './run-server';
 import { startServer } from './serve';
 

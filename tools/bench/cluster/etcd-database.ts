@@ -1,5 +1,5 @@
 import { Client, credentials } from '@grpc/grpc-js';
-import { DIRECT_CONNECTION } from '#server/grpc/open-channel';
+import { DIRECT_CONNECTION } from '#server/grpc/channel/relayed-connection';
 
 import { isFromLeader, putRequest, rangeRequest, txnRequest, valuesIn } from './etcd-messages';
 import { checkFound, type MeasuredDatabase, SCANNED_ENTRIES, VALUE } from './measured-database';

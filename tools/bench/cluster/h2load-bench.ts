@@ -14,7 +14,7 @@ import { STORE_SERVICE } from '#server/grpc/client-methods';
 import type { LocalCluster } from '#server/supervisor/local-cluster';
 import { compare, type ComparedFigure, TYPEKV } from '#tools/bench/comparison';
 import type { BenchPrograms } from '#tools/bench/programs';
-import { DIRECT_CONNECTION } from '#server/grpc/open-channel';
+import { DIRECT_CONNECTION } from '#server/grpc/channel/relayed-connection';
 
 import { RAW_KEYS } from './benched-regions';
 import type { EtcdMembers } from './etcd-members';

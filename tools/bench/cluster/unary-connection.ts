@@ -1,7 +1,9 @@
+import { credentials } from '@grpc/grpc-js';
+
 import type { CallResult, StoreConnection } from '#cluster/client/store-connection';
 import { STORE_SERVICE } from '#server/grpc/client-methods';
-import { openChannel } from '#server/grpc/open-channel';
-import type { TinyKvClient } from '#cluster/services/gen/tinykvpb';
+import { DIRECT_CONNECTION } from '#server/grpc/channel/relayed-connection';
+import { TinyKvClient } from '#cluster/services/gen/tinykvpb';
 import type { StoreMethods } from '#cluster/services/store-methods';
 
 import { unaryCall } from './unary-call';
@@ -14,7 +16,9 @@ export class UnaryConnection implements StoreConnection {
   private readonly clients: ReadonlyMap<number, TinyKvClient>;
 
   constructor(addresses: ReadonlyMap<number, string>) {
-    this.clients = new Map([...addresses].map(([storeId, address]) => [storeId, openChannel(address)]));
+    const open = (address: string): TinyKvClient =>
+      new TinyKvClient(address, credentials.createInsecure(), DIRECT_CONNECTION);
+    this.clients = new Map([...addresses].map(([storeId, address]) => [storeId, open(address)]));
   }
 
   async call<Method extends keyof StoreMethods>(

@@ -1,0 +1,134 @@
+import { Metadata, status } from '@grpc/grpc-js';
+
+import { SingleFlight } from '#cluster/client/single-flight';
+import { HealthService } from '#cluster/services/gen/health';
+import { STORE_METHODS, type StoreMethods } from '#cluster/services/store-methods';
+import { copyBytes } from '#kit/bytes';
+import { MAX_BATCH_BYTES } from '#server/grpc/batch-writer';
+import type { RelayedConnection, StoreTarget } from '#server/grpc/channel/relayed-connection';
+import { StoreChannel, withTimeout } from '#server/grpc/channel/store-channel';
+import { STORE_SERVICE } from '#server/grpc/client-methods';
+import type { Outcome } from '#server/grpc/grpc-adapters';
+import { type CallError, type CallTimeouts, CommandStream, LATE } from './command-stream';
+
+/**
+ * The timeout for connecting, in milliseconds. A store that takes longer is paused or down: the client tries another
+ * one.
+ */
+const CONNECT_TIMEOUT_MS = 1_000;
+
+export const NOT_CONNECTED = { code: status.UNAVAILABLE, details: 'connection failed', isUnsent: true };
+
+/** An encoded request, and its deadlines as values of `performance.now()`. See `CallTimeouts`. */
+export interface StoreCall {
+  readonly method: keyof StoreMethods;
+  readonly request: Buffer;
+  readonly deadline: number;
+  readonly latest: number;
+}
+
+/** A client's connection to one store. */
+export class KnownStore {
+  readonly channel: StoreChannel;
+  /** Large requests have their own stream, so that small ones do not wait behind them. */
+  private streams: { small?: CommandStream; large?: CommandStream } = {};
+  /** Whether the store supports the `Commands` stream. A store of an earlier release accepts only unary calls. */
+  private takesCommands = true;
+  /** The last connection on which the wanted store has answered. */
+  private identified: RelayedConnection | undefined;
+  private readonly identifying = new SingleFlight<RelayedConnection, CallError | undefined>();
+
+  constructor(target: StoreTarget) {
+    this.channel = new StoreChannel(target);
+  }
+
+  /** Makes a call without an effect, to find out who answers. Returns an error for a wrong store or no answer. */
+  async identityProblem({ client, target }: RelayedConnection, timeoutMs: number): Promise<CallError | undefined> {
+    if (target.wanted === undefined) return undefined;
+    const { path, requestSerialize, responseDeserialize } = HealthService.check;
+    const options = { deadline: Date.now() + timeoutMs };
+    return new Promise((resolve) => {
+      client.makeUnaryRequest(path, requestSerialize, responseDeserialize, { service: '' }, options, (error) =>
+        resolve(error === null || error.code === status.UNIMPLEMENTED ? undefined : error),
+      );
+    });
+  }
+
+  /** Sends a request: on a shared stream if possible, otherwise as a unary call. */
+  async send(call: StoreCall): Promise<Outcome<object, CallError>> {
+    this.channel.hold();
+    try {
+      let connection = this.channel.current;
+      if (connection === undefined || connection !== this.identified) {
+        const opened = await this.open(call);
+        if ('error' in opened) return opened;
+        connection = opened.response;
+      }
+      if (!this.takesCommands) return await sendUnary(connection, call);
+      if (!connection.isOpen) return { error: NOT_CONNECTED };
+      const isLarge = call.request.length > MAX_BATCH_BYTES;
+      const stream = this.streamOf(connection, isLarge ? 'large' : 'small');
+      // On gRPC, a store takes only 64 KiB per round trip. So a large request waits for the frames, which have no window.
+      const isReady = !isLarge || (await withTimeout(stream.hasFrames(), timeLeft(call).timeoutMs, undefined));
+      if (isReady === undefined) return { error: { ...LATE, isUnsent: true } };
+      if (!isReady) return await sendUnary(connection, call);
+      const outcome = await stream.send(call.method, call.request, timeLeft(call));
+      if ('error' in outcome) return this.takesCommands ? outcome : await sendUnary(connection, call);
+      // Decoded from a copy, so that a value that the caller keeps does not keep the answers to other requests.
+      return { response: STORE_METHODS[call.method].response.decode(copyBytes(outcome.response)) };
+    } finally {
+      this.channel.release();
+    }
+  }
+
+  /** Calls in flight still complete. */
+  close(): void {
+    this.closeStreams();
+    this.channel.close();
+  }
+
+  /**
+   * Connects, and checks who answers. A store of an earlier release would execute a request that is for another cluster,
+   * so no request is sent until the store has named its cluster.
+   */
+  private async open(call: StoreCall): Promise<Outcome<RelayedConnection, CallError>> {
+    const connection = await this.channel.connectWithin(Math.min(timeLeft(call).timeoutMs, CONNECT_TIMEOUT_MS));
+    if (connection?.isOpen !== true) return { error: NOT_CONNECTED };
+    const { timeoutMs } = timeLeft(call);
+    const check = this.identifying.run(connection, () => this.identityProblem(connection, timeoutMs));
+    const error = await withTimeout(check, timeoutMs, LATE);
+    if (error !== undefined) return { error: { code: error.code, details: error.details, isUnsent: true } };
+    if (connection !== this.channel.current) return { error: NOT_CONNECTED };
+    if (connection !== this.identified) this.closeStreams();
+    this.identified = connection;
+    return { response: connection };
+  }
+
+  private streamOf(connection: RelayedConnection, size: 'small' | 'large'): CommandStream {
+    const stream = this.streams[size];
+    if (stream !== undefined && !stream.isOver) return stream;
+    return (this.streams[size] = new CommandStream(connection, () => (this.takesCommands = false)));
+  }
+
+  private closeStreams(): void {
+    for (const stream of Object.values(this.streams)) stream.close();
+    this.streams = {};
+  }
+}
+
+function timeLeft({ deadline, latest }: StoreCall): CallTimeouts {
+  const now = performance.now();
+  return { timeoutMs: Math.max(1, deadline - now), maxMs: Math.max(1, latest - now) };
+}
+
+async function sendUnary(connection: RelayedConnection, call: StoreCall): Promise<Outcome<object, CallError>> {
+  if (!connection.isOpen) return { error: NOT_CONNECTED };
+  const { path, responseDeserialize } = STORE_SERVICE[call.method]!;
+  const options = { deadline: Date.now() + timeLeft(call).timeoutMs };
+  return new Promise((resolve) => {
+    const answer = (error: CallError | null, response?: object): void =>
+      resolve(error ? { error } : { response: response! });
+    const asIs = (bytes: Buffer): Buffer => bytes;
+    connection.client.makeUnaryRequest(path, asIs, responseDeserialize, call.request, new Metadata(), options, answer);
+  });
+}
