@@ -53,7 +53,7 @@ test('a store is found without a scheduler, if another store knows it', async ()
 
 test('an idle client learns of new stores, and forgets removed ones', async () => {
   const { discovery, directory, clock } = clientOf({ 1: [1, 9], 9: [9] });
-  discovery.search.prefer(SCHEDULER);
+  discovery.search.prefer({ storeId: SCHEDULER });
   await clock.run(discovery.refresh());
   expect(directory.ids()).toEqual([9, 10]);
 });

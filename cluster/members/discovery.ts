@@ -1,7 +1,7 @@
 import { StoreState } from '#kit/wire/meta';
 import type { GetAllStoresResponse, GetMembersResponse, Member } from '#kit/wire/scheduler';
 
-import { SchedulerSearch, type SchedulerSearchOptions, type SearchEnvironment } from './scheduler-search';
+import { type Route, SchedulerSearch, type SchedulerSearchOptions, type SearchEnvironment } from './scheduler-search';
 import type { StoreDirectory, StoreEntry } from './store-directory';
 
 export interface DiscoveryOptions extends Omit<SchedulerSearchOptions, 'exhausted'> {
@@ -27,6 +27,9 @@ const PAUSE_MS = 500;
 /**
  * Keeps a directory up to date. The scheduler knows all stores, so it is asked first. If it cannot be found, all known
  * stores are asked whom they know, and whether they are the scheduler.
+ *
+ * In a partial partition, the scheduler does not answer the caller, but still answers other stores. The search then
+ * gets a detour through one of them, until the direct route works again.
  */
 export class Discovery {
   readonly directory: StoreDirectory;
@@ -56,12 +59,28 @@ export class Discovery {
     // A store that was down for a long time may know only removed stores. It learns of the others when one calls it.
     if (options.storeId !== undefined && ++this.refreshes % GOSSIP_EVERY === 0)
       void this.ask((this.contacted = search.after(this.contacted)));
-    const { current } = search;
-    const request = { header: { clusterId: options.clusterId }, excludeTombstoneStores: false };
-    const response = await this.tryCall<GetAllStoresResponse>(current, 'getAllStores', request);
-    this.scheduler = response && current;
-    if (response === undefined) await this.askAll();
-    else this.directory.learn(response.stores);
+    const { route } = search;
+    if (route.via !== undefined) void this.tryDirectRoute(route.storeId);
+    const isAnswered = await this.askScheduler(route);
+    this.scheduler = isAnswered ? route.storeId : undefined;
+    if (!isAnswered) await this.askAll();
+  }
+
+  /** Learns the stores that the scheduler knows. @returns whether it has answered on this route */
+  private async askScheduler(route: Route): Promise<boolean> {
+    const request = { header: { clusterId: this.options.clusterId }, excludeTombstoneStores: false };
+    const response = await this.tryCall<GetAllStoresResponse>(route, 'getAllStores', request);
+    this.directory.learn(response?.stores ?? []);
+    return response !== undefined;
+  }
+
+  private async tryDirectRoute(storeId: number): Promise<void> {
+    if ((await this.ask(storeId)) === storeId) this.found({ storeId });
+  }
+
+  private found(route: Route): void {
+    this.scheduler = route.storeId;
+    this.search.prefer(route);
   }
 
   /** Asks all known stores, and then those that they name. If none is the scheduler, also asks the seeds. */
@@ -78,10 +97,19 @@ export class Discovery {
       await Promise.all(ids.map(askOne));
     };
     const askOne = async (storeId: number): Promise<void> => {
-      // Believe only a store that names itself. The others still name a scheduler that has just failed.
-      if ((await this.ask(storeId)) !== storeId) return askNew();
+      const named = await this.ask(storeId);
+      if (named !== storeId) return void (await Promise.all([askNew(), tryDetour(named, storeId)]));
       isFound = true;
-      search.prefer((this.scheduler = storeId));
+      this.found({ storeId });
+    };
+    // A store may name a scheduler that has just failed. So believe it only if it gets an answer from there.
+    const tryDetour = async (storeId: number | undefined, via: number): Promise<void> => {
+      if (storeId === undefined || via === this.options.storeId || isFound) return;
+      if (!(await this.askScheduler({ storeId, via })) || isFound) return;
+      isFound = true;
+      this.found({ storeId, via });
+      // The scheduler may have been elected just after it was asked.
+      void this.tryDirectRoute(storeId);
     };
     await askNew();
     if (isFound || search.isClosed) return;
@@ -94,15 +122,16 @@ export class Discovery {
   private async ask(storeId: number): Promise<number | undefined> {
     const { clusterId, storeId: own } = this.options;
     const sender = this.directory.entries().find(({ id }) => id === own);
-    const response = await this.tryCall<GetMembersResponse>(storeId, 'getMembers', { header: { clusterId }, sender });
+    const request = { header: { clusterId }, sender };
+    const response = await this.tryCall<GetMembersResponse>({ storeId }, 'getMembers', request);
     if (response === undefined) return undefined;
     this.directory.learn(storesIn(response));
     return response.leader && storeIdOf(response.leader);
   }
 
-  private async tryCall<Response>(storeId: number, method: string, request: object): Promise<Response | undefined> {
+  private async tryCall<Response>(route: Route, method: string, request: object): Promise<Response | undefined> {
     if (this.search.isClosed) return undefined;
-    const response = await this.environment.call(storeId, method, request, ASK_TIMEOUT_MS).catch(() => undefined);
+    const response = await this.search.attempt(route, method, request, ASK_TIMEOUT_MS).catch(() => undefined);
     return response as Response | undefined;
   }
 

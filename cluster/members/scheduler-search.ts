@@ -1,9 +1,11 @@
 import { RequestRefused } from '#cluster/client/request-refused';
 import { TryTimeout } from '#cluster/client/try-timeout';
+import { cover } from '#cluster/coverage';
 import { methodNames } from '#cluster/services/method-table';
 import { SCHEDULER_METHODS, type SchedulerCalls } from '#cluster/services/scheduler-methods';
 import type { Runtime } from '#kit/runtime';
 import { Unavailable } from '#kit/unavailable';
+import type { RequestHeader } from '#kit/wire/scheduler';
 
 import type { StoreDirectory } from './store-directory';
 
@@ -29,17 +31,31 @@ export interface SchedulerSearchOptions {
   readonly exhausted?: () => void;
 }
 
+/** The way of a request to a store that may be the scheduler. */
+export interface Route {
+  readonly storeId: number;
+  /** The store that forwards the request, which makes the route a **detour**. Missing for the direct route. */
+  readonly via?: number | undefined;
+}
+
+interface Request {
+  readonly header?: RequestHeader | undefined;
+}
+
 /** The mean pause between two rounds of attempts, in milliseconds. */
 const PAUSE_MS = 20;
 
 /**
  * Sends calls to the store that is currently the scheduler, and tries the stores in turn to find it. A call may be sent
  * more than once. That is safe: unused timestamps and ids do no harm, and the other methods are idempotent.
+ *
+ * The search itself tries only direct routes, so a failover never waits for a detour. It takes a detour when `prefer`
+ * names one, and until an attempt on it fails.
  */
 export class SchedulerSearch {
   readonly calls: SchedulerCalls;
-  /** The id of the store that is asked first. */
-  current: number;
+  /** The route that is tried first. */
+  route: Route;
   /** If set, a failed attempt is not repeated. */
   isClosed = false;
   private hasFailed = false;
@@ -51,17 +67,37 @@ export class SchedulerSearch {
     private readonly options: SchedulerSearchOptions = {},
   ) {
     const { tryTimeoutMs = 1_000, timeoutMs = 5_000 } = options;
-    this.current = this.after(0);
+    this.route = { storeId: this.after(0) };
     this.timeoutMs = timeoutMs;
     this.tryTimeout = new TryTimeout(tryTimeoutMs, Math.max(tryTimeoutMs, timeoutMs));
-    const calls = methodNames(SCHEDULER_METHODS).map((name) => [name, (request: object) => this.call(name, request)]);
-    this.calls = Object.fromEntries(calls) as SchedulerCalls;
+    this.calls = callsOf((method, request) => this.call(method, request));
   }
 
-  /** Asks this store next, because it says that it is the scheduler. */
-  prefer(storeId: number): void {
-    this.hasFailed ||= storeId !== this.current;
-    this.current = storeId;
+  /** Takes this route next, because the scheduler has answered on it. */
+  prefer(route: Route): void {
+    this.hasFailed ||= route.storeId !== this.route.storeId;
+    this.route = route;
+  }
+
+  /** Makes one attempt. */
+  attempt({ storeId, via }: Route, method: string, request: Request, timeoutMs: number): Promise<object> {
+    const { call } = this.environment;
+    if (via === undefined) return call(storeId, method, request, timeoutMs);
+    return call(via, method, withForwardTo(request, BigInt(storeId)), timeoutMs);
+  }
+
+  /**
+   * Adds the other end of a detour to a store's own methods. Each request is forwarded by itself, and never shares the
+   * answer to an earlier one, so a timestamp or a safe point is as fresh as on the direct route. It is forwarded only
+   * once, so it cannot run in a circle. The timeout is long, because the caller decides when to give up.
+   */
+  withForwarding(own: SchedulerCalls): SchedulerCalls {
+    return callsOf((method, request) => {
+      const forwardTo = request.header?.forwardTo;
+      if (forwardTo === undefined) return own[method](request as never);
+      cover('a store forwarded a request to the scheduler');
+      return this.environment.call(Number(forwardTo), method, withForwardTo(request, undefined), this.timeoutMs);
+    });
   }
 
   /**
@@ -69,17 +105,17 @@ export class SchedulerSearch {
    * @throws Unavailable if none has answered before the deadline
    * @throws RequestRefused if all refuse the caller. One is not enough: another cluster may have reused its address
    */
-  private async call(method: string, request: object): Promise<object> {
-    const { runtime, directory, call } = this.environment;
+  private async call(method: string, request: Request): Promise<object> {
+    const { runtime, directory } = this.environment;
     const deadline = runtime.now() + this.timeoutMs;
     let lostAttempts = 0;
     let refusals = 0;
     for (let attempts = 1; ; attempts++) {
-      const { current } = this;
+      const { route } = this;
       const timeoutMs = this.tryTimeout.next(lostAttempts);
       const calledAt = runtime.now();
       try {
-        const response = await call(current, method, request, timeoutMs);
+        const response = await this.attempt(route, method, request, timeoutMs);
         this.answered(runtime.now() - calledAt);
         return response;
       } catch (error) {
@@ -87,8 +123,9 @@ export class SchedulerSearch {
         if (runtime.now() - calledAt >= timeoutMs) lostAttempts++;
         refusals = error instanceof RequestRefused ? refusals + 1 : 0;
         if (refusals === 0 ? !(error instanceof Unavailable) : refusals >= directory.ids().length) throw error;
-        // A concurrent call may have chosen the next store already.
-        if (this.current === current) this.current = this.after(current);
+        // A concurrent call may have chosen another route already.
+        if (this.route.storeId === route.storeId && this.route.via === route.via)
+          this.route = { storeId: this.after(route.storeId) };
         if (this.isClosed || runtime.now() >= deadline) throw error;
         // Pause only after all stores were tried, because the next store may well be the scheduler.
         if (attempts < directory.ids().length) continue;
@@ -110,4 +147,13 @@ export class SchedulerSearch {
     if (this.hasFailed) this.options.reconnected?.();
     this.hasFailed = false;
   }
+}
+
+function callsOf(call: (method: keyof SchedulerCalls, request: Request) => Promise<object>): SchedulerCalls {
+  const calls = methodNames(SCHEDULER_METHODS).map((name) => [name, (request: Request) => call(name, request)]);
+  return Object.fromEntries(calls) as SchedulerCalls;
+}
+
+function withForwardTo(request: Request, forwardTo: bigint | undefined): Request {
+  return { ...request, header: { clusterId: request.header?.clusterId ?? 0, forwardTo } };
 }

@@ -33,6 +33,12 @@ test('the term of a heartbeat has the field number that PD gives it', () => {
   expect(scheduler.RegionHeartbeatRequest.decode(bytes).term).toBe(5);
 });
 
+test('only a request on a detour has the field for it', () => {
+  const { RequestHeader } = scheduler;
+  expect(toHex(RequestHeader.encode({ clusterId: 1 }).finish())).toBe('0801');
+  expect(toHex(RequestHeader.encode({ clusterId: 1, forwardTo: 3n }).finish())).toBe('0801' + 'a00603');
+});
+
 test('the fields for async commit have the numbers of TiKV, and take no bytes in a transaction without it', () => {
   const encode = (some: Partial<kvrpc.PrewriteRequest>) =>
     toHex(kvrpc.PrewriteRequest.encode(kvrpc.PrewriteRequest.create(some)).finish());

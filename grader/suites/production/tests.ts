@@ -14,6 +14,7 @@ import { LEASE_COVERAGE, runLeases } from './lease-run';
 import { runLoad } from './load-run';
 import { LOAD_SETTINGS } from './load-settings';
 import { runOvertakenLoad } from './overtaken-load-run';
+import { runPartialPartition } from './partial-partition-run';
 import { runProduction } from './production-run';
 import { runRawRequests } from './raw-request-run';
 import { runReelection } from './reelection-run';
@@ -43,7 +44,10 @@ const RAW_REQUEST_COVERAGE = ['a store had no room for an append', 'a log reache
 /** The scheduler counts a silent store as up for some time, and orders leaders to it. */
 const SILENT_STORE_COVERAGE = ['a leader transfer waited too long for its target', 'an operator timed out'];
 
+const PARTIAL_PARTITION_COVERAGE = ['a store forwarded a request to the scheduler'];
+
 const SCRIPTED_COVERAGE = [
+  ...PARTIAL_PARTITION_COVERAGE,
   ...EXCHANGE_COVERAGE,
   ...RAW_REQUEST_COVERAGE,
   ...SILENT_STORE_COVERAGE,
@@ -130,6 +134,17 @@ export const tests: readonly GradedTest[] = [
     docsAnchor: 'the-production-suite',
     coveragePoints: ['a region was split while a store was silent', ...SILENT_STORE_COVERAGE],
     run: runSilentStore,
+  }),
+  gradedTest('production', 'partial-partition', {
+    ...STORE_DEFAULTS,
+    title: 'Transactions stay fast while the leader of their region cannot reach the scheduler',
+    points: 0,
+    seeds: 4,
+    references: 'Alfatafta et al., Toward a Generic Fault Tolerance Technique for Partial Network Partitioning (2020)',
+    docsAnchor: 'the-production-suite',
+    coveragePoints: PARTIAL_PARTITION_COVERAGE,
+    coverageOfParts: { lab5a: PARTIAL_PARTITION_COVERAGE },
+    run: runPartialPartition,
   }),
   gradedTest('production', 'foreign-keys', {
     ...STORE_DEFAULTS,

@@ -30,6 +30,11 @@ export enum OperatorStatus {
 
 export interface RequestHeader {
   clusterId: number;
+  /**
+   * The id of a store that the caller cannot reach. The receiver passes the request on to it, without this field.
+   * Unlike other ids it is a bigint, because ts-proto cannot encode an optional uint64 from a number.
+   */
+  forwardTo?: bigint | undefined;
 }
 
 export interface ResponseHeader {
@@ -368,7 +373,7 @@ export interface GetOperatorResponse {
 }
 
 function createBaseRequestHeader(): RequestHeader {
-  return { clusterId: 0 };
+  return { clusterId: 0, forwardTo: undefined };
 }
 
 export const RequestHeader: MessageFns<RequestHeader> = {
@@ -378,6 +383,12 @@ export const RequestHeader: MessageFns<RequestHeader> = {
         throw new globalThis.Error("value provided for field BigInt(message.clusterId) of type uint64 too large");
       }
       writer.uint32(8).uint64(BigInt(message.clusterId));
+    }
+    if (message.forwardTo !== undefined) {
+      if (BigInt.asUintN(64, message.forwardTo) !== message.forwardTo) {
+        throw new globalThis.Error("value provided for field message.forwardTo of type uint64 too large");
+      }
+      writer.uint32(800).uint64(message.forwardTo);
     }
     return writer;
   },
@@ -403,6 +414,14 @@ export const RequestHeader: MessageFns<RequestHeader> = {
             message.clusterId = longToNumber(reader.uint64());
             continue;
           }
+          case 100: {
+            if (tag !== 800) {
+              break;
+            }
+
+            message.forwardTo = reader.uint64() as bigint;
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -421,6 +440,9 @@ export const RequestHeader: MessageFns<RequestHeader> = {
   fromPartial(object: DeepPartial<RequestHeader>): RequestHeader {
     const message = createBaseRequestHeader();
     message.clusterId = object.clusterId ?? 0;
+    message.forwardTo = (object.forwardTo !== undefined && object.forwardTo !== null)
+      ? BigInt(object.forwardTo)
+      : undefined;
     return message;
   },
 };
