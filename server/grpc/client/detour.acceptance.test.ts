@@ -1,0 +1,50 @@
+/**
+ * Goal: unary calls and streams reach the scheduler through another store. Method: a fake scheduler and a forwarding
+ * store on real sockets. For the caller, the scheduler's address accepts connections and says nothing.
+ */
+import { once } from 'node:events';
+import { type AddressInfo, type Socket, createServer } from 'node:net';
+import { Server } from '@grpc/grpc-js';
+import { StoreDirectory } from '#cluster/members/store-directory';
+import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
+import { Unavailable } from '#kit/unavailable';
+import { GetMembersResponse, type TsoRequest, TsoResponse } from '#kit/wire/scheduler';
+import { addSchedulerService } from '#server/grpc/scheduler-service';
+import { type RunningServer, runServer } from '#server/grpc/serve/run-server';
+import { SchedulerConnection } from './scheduler-connection';
+
+function serve(calls: SchedulerCalls): Promise<RunningServer> {
+  const grpc = new Server();
+  const getMembers = async () => GetMembersResponse.create({ leader: { name: 'store-1' } });
+  addSchedulerService(grpc, { ...calls, getMembers });
+  return runServer(grpc, '127.0.0.1:0', { graceMs: 100 });
+}
+
+function connect(...addresses: string[]): SchedulerConnection {
+  const directory = new StoreDirectory(new Map(addresses.map((address, i) => [i + 1, address])));
+  return new SchedulerConnection(directory, { timeoutMs: 20_000 });
+}
+
+const fake = (answer: (request: TsoRequest) => Promise<object>) =>
+  ({ tso: answer, getAllStores: async () => ({ stores: [] }) }) as unknown as SchedulerCalls;
+
+test('a caller for which the scheduler is silent gets its timestamps through another store', async () => {
+  const sockets: Socket[] = [];
+  const silent = createServer((socket) => sockets.push(socket.on('error', () => undefined))).listen(0, '127.0.0.1');
+  await once(silent, 'listening');
+  const scheduler = await serve(fake(async ({ count }) => TsoResponse.create({ count })));
+  const ofStore = connect(scheduler.address);
+  const refusing = fake(() => Promise.reject(new Unavailable('not the scheduler')));
+  const store = await serve(ofStore.discovery!.search.withForwarding(refusing));
+  const caller = connect(`127.0.0.1:${(silent.address() as AddressInfo).port}`, store.address);
+  try {
+    const responses = await Promise.all([1, 2, 3].map((count) => caller.calls.tso({ header: undefined, count })));
+    expect(responses.map(({ count }) => count)).toEqual([1, 2, 3]);
+  } finally {
+    caller.close();
+    ofStore.close();
+    for (const socket of sockets) socket.destroy();
+    silent.close();
+    await Promise.all([store.stop(), scheduler.stop()]);
+  }
+});
