@@ -1,5 +1,6 @@
 import { BELOW_SAFE_POINT, RequestRefused } from '#cluster/client/request-refused';
 import { TypeKVError } from '#kit/errors';
+import { Unavailable } from '#kit/unavailable';
 
 import { errorForClient } from './error-for-client';
 
@@ -15,4 +16,13 @@ test.each([
 ] as const)('%s: %s gives error %d, from a store in memory and from a real cluster', (name, message, code) => {
   const errors = [new TypeKVError(name, message), new RequestRefused(`${name}: ${message}`)];
   expect(errors.map((error) => errorForClient(error).code)).toEqual([code, code]);
+});
+
+test('a cluster that does not answer gives a code that clients retry, and a message that blames no lock', () => {
+  const { code, sqlState, message } = errorForClient(new Unavailable('the region of the key does not answer'));
+  expect([code, sqlState, message]).toEqual([
+    1205,
+    'HY000',
+    'Temporary failure: the region of the key does not answer; try restarting transaction',
+  ]);
 });

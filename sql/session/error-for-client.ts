@@ -16,11 +16,7 @@ const SIZE_LIMIT = /; the maximum is \d|is larger than \d+ bytes|keys, which are
 export function errorForClient(error: unknown): SqlError {
   if (error instanceof SqlError) return error;
   if (error instanceof NotCommitted) return conflict(error.message);
-  if (error instanceof Unavailable || isBelowSafePoint(error))
-    return sqlError(
-      'ER_LOCK_WAIT_TIMEOUT',
-      `Lock wait timeout exceeded; try restarting transaction (${error.message})`,
-    );
+  if (error instanceof Unavailable || isBelowSafePoint(error)) return temporaryFailure(error.message);
   if (error instanceof OutcomeUnknown) return outcomeUnknown();
   if (hasCode(error, 'KeyTooLarge')) return sqlError('ER_TOO_LONG_KEY', `Specified key was too long: ${error.message}`);
   if (hasCode(error, 'InvalidArgument') && SIZE_LIMIT.test(error.message))
@@ -28,6 +24,14 @@ export function errorForClient(error: unknown): SqlError {
   if (isStackOverflow(error)) return tooDeep('the statement and its views are nested too deeply. Simplify them');
   if (isStringOverflow(error)) return valueTooLarge();
   return sqlError('ER_UNKNOWN_ERROR', `Internal error: ${error instanceof Error ? error.message : String(error)}`);
+}
+
+/**
+ * MySQL has no code for a cluster that does not answer. We use ER_LOCK_WAIT_TIMEOUT, because clients retry it. MySQL's
+ * text for that code would send the reader looking for a lock, so the message names the real cause instead.
+ */
+function temporaryFailure(cause: string): SqlError {
+  return sqlError('ER_LOCK_WAIT_TIMEOUT', `Temporary failure: ${cause}; try restarting transaction`);
 }
 
 /**
