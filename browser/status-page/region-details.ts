@@ -41,14 +41,15 @@ export function describeRegion(region: RegionStatus, silent: ReadonlySet<number>
 
 function describeFollower(
   store: number,
-  { learners, pending, lag }: RegionStatus,
+  { learners, pending, lag, stalled = [] }: RegionStatus,
   silent: ReadonlySet<number>,
 ): string {
   if (silent.has(store)) return `store ${store} (does not answer)`;
   const entriesBehind = lag.find(({ storeId }) => storeId === store)?.entries ?? 0;
   const notes: string[] = [];
   if (learners.includes(store)) notes.push('learner');
-  if (pending.includes(store)) notes.push('receives its data');
+  if (stalled.includes(store)) notes.push('makes no progress');
+  else if (pending.includes(store)) notes.push('receives its data');
   else if (entriesBehind > 0) notes.push(`${quantity(entriesBehind, 'entry', 'entries')} behind`);
   return notes.length === 0 ? `store ${store}` : `store ${store} (${notes.join(', ')})`;
 }

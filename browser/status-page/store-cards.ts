@@ -81,9 +81,9 @@ function cardView(storeId: number, change: Change): ItemView<Card> {
     last = card;
     const { store, process, rates } = card;
     isPaused = store.process !== null && process?.answers === false;
-    const state = isPaused ? 'paused' : store.state;
-    node.className = `store ${state}`;
-    setText(badge, isPaused ? 'does not answer' : state);
+    const isSilent = isPaused || store.heardBy !== undefined;
+    node.className = `store ${isSilent ? 'paused' : store.state}`;
+    setText(badge, isSilent ? 'does not answer' : store.state);
     scheduler.hidden = !card.isScheduler;
     [
       store.regions,

@@ -1,4 +1,5 @@
 /** The advice that the start, `--detach`, `status` and the status page give about a cluster in trouble. */
+import { quantity } from '#kit/quantity';
 import { readClusterFile } from '#server/directory/cluster-file';
 import type { ClusterFile } from '#server/directory/cluster-record';
 import { type ClusterStatus, isComplete } from '#server/supervisor/cluster-status';
@@ -6,7 +7,7 @@ import { diagnose, type Diagnosis } from '#server/supervisor/diagnosis';
 import { situationOf } from '#server/supervisor/situation';
 
 import { codeHint, damageHint } from './code-hints';
-import { describeDiagnosis, type Reader } from './describe-diagnosis';
+import { describeDiagnosis, nameStores, type Reader } from './describe-diagnosis';
 
 export interface AdviceOptions {
   /** Default: the file in the directory of the status. */
@@ -41,12 +42,41 @@ export function reasonsOf({ stores }: ClusterStatus): string[] {
   return stores.flatMap(({ problem }) => problem?.message ?? []);
 }
 
+/** The stores that run, but cannot be reached from this machine. */
+export function describeUnreachable({ stores }: ClusterStatus): string[] {
+  return stores.flatMap(({ id, address, heardBy }) =>
+    heardBy === undefined
+      ? []
+      : [
+          `store ${id} cannot be reached from this machine, but it runs.`,
+          `It was just heard by ${nameStores(heardBy)}. Check the network to ${address}.`,
+        ],
+  );
+}
+
+/** The stores with stalled replicas. A store that is down has its own message. */
+export function describeStalled({ stores, regions, schedulerStalled = [] }: ClusterStatus): string[] {
+  const lines = stores.flatMap(({ id, state }) => {
+    const count = regions.filter(({ stalled = [] }) => stalled.includes(id)).length;
+    const groups = [
+      ...(count > 0 ? [quantity(count, 'region')] : []),
+      ...(schedulerStalled.includes(id) ? ['the scheduler'] : []),
+    ];
+    if (groups.length === 0 || state === 'down' || state === 'tombstone') return [];
+    return [`Store ${id} is behind and makes no progress in ${groups.join(' and ')}.`];
+  });
+  return lines.length === 0 ? [] : [...lines, 'Check the network between the stores, their disks, and their logs.'];
+}
+
 function hintsAboutCode(status: ClusterStatus, record: ClusterFile, { verdict }: Diagnosis): string[] {
   const kinds = status.stores.map(({ problem }) => problem?.kind);
   const hasCrashed = kinds.includes('crashed');
   const isStuck =
     kinds.includes('stuck') || status.stores.some(({ process, answers }) => process !== null && answers === false);
-  const hasLeaders = isComplete(status.regions) && (status.scheduler !== null || record.scheduler === undefined);
+  const hasScheduler = status.scheduler !== null || record.scheduler === undefined;
+  // If the network is cut, it explains a missing leader better than the code does.
+  const isCut = status.stores.some(({ heardBy }) => heardBy !== undefined);
+  const hasLeaders = isCut || (isComplete(status.regions) && hasScheduler);
   const runsHere = status.stores.some(({ id, process }) => process !== null && record.addresses.has(id));
   if (!hasCrashed && !isStuck && (hasLeaders || verdict !== 'whole' || !runsHere)) return [];
   // Earlier releases have not recorded whose code wrote the data, so a crash is reason enough to suspect them.

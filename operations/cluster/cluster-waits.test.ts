@@ -57,3 +57,11 @@ test('a restart waits until the store has caught up, but not for a majority that
   expect(await pendingRestart(statusWith({ pending: [3] }), 2)).toBeUndefined();
   expect(await pendingRestart(statusWith({ leader: null }, { 1: DOWN, 3: DOWN }), 2)).toBeUndefined();
 });
+
+test('a restarted store has not caught up while it is stalled, or while its leader cannot be asked', async () => {
+  const unreachable = statusWith({ leaderAnswers: false }, { 1: { process: null, answers: false, heardBy: [3] } });
+  const reason = 'store 1 runs, but cannot be reached from this machine at a';
+  expect(await pendingRestart(statusWith({ stalled: [2] }), 2)).toMatchObject({ what: expect.stringContaining('up') });
+  expect(await pendingRestart(unreachable, 2)).toMatchObject({ reason });
+  expect(await pendingStart(unreachable)).toMatchObject({ what: 'a leader of 1 region', reason });
+});

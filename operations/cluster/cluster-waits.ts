@@ -3,18 +3,25 @@ import { quantity } from '#kit/quantity';
 import { securityOf } from '#server/directory/network-record';
 import { readClusterFile } from '#server/directory/cluster-file';
 import { connectionProblem } from '#server/grpc/connection-problem';
-import { type ClusterStatus, isComplete, type RegionStatus } from '#server/supervisor/cluster-status';
-import { hasMajority } from '#server/supervisor/machine-warnings';
+import {
+  type ClusterStatus,
+  isComplete,
+  leaderHasAnswered,
+  type RegionStatus,
+  schedulerAnswers,
+} from '#server/supervisor/cluster-status';
+import { hasMajority, isRunning } from '#server/supervisor/machine-warnings';
 import type { Pending } from '#server/system/waiting';
 
 /** What is missing until every key is served; `undefined` if nothing is. */
 export async function pendingStart(status: ClusterStatus): Promise<Pending | undefined> {
   const { regions } = status;
-  const led = regions.filter(({ leader }) => leader !== null).length;
-  const hasScheduler = status.scheduler !== null || readClusterFile(status.directory)?.scheduler === undefined;
+  const led = regions.filter(leaderHasAnswered).length;
+  const hasScheduler = schedulerAnswers(status) || readClusterFile(status.directory)?.scheduler === undefined;
   if (isComplete(regions) && hasScheduler) return undefined;
   const leaders = led < regions.length ? `a leader of ${quantity(regions.length - led, 'region')}` : 'all regions';
-  const what = isComplete(regions) ? 'the election of the scheduler' : leaders;
+  const scheduler = status.scheduler === null ? 'the election of the scheduler' : 'the scheduler';
+  const what = isComplete(regions) ? scheduler : leaders;
   const reason = (await silentStores(status)) ?? 'all stores answer, but no election has succeeded';
   return { what, reason, progress: `${led} ${status.stores.filter(({ answers }) => answers).length}` };
 }
@@ -61,12 +68,12 @@ export function regionsToMove({ regions, replicas, stores: all }: ClusterStatus,
  * majority does not count: it needs the restart of another store.
  */
 export async function pendingRestart(status: ClusterStatus, storeId: number): Promise<Pending | undefined> {
-  const running = status.stores.filter(({ process }) => process !== null).map(({ id }) => id);
+  const running = status.stores.filter(isRunning).map(({ id }) => id);
   const behind = status.regions.filter(
     (region) =>
       region.stores.includes(storeId) &&
       hasMajority(region, running) &&
-      (region.leader === null || region.pending.includes(storeId)),
+      (!leaderHasAnswered(region) || [...region.pending, ...(region.stalled ?? [])].includes(storeId)),
   );
   if (behind.length === 0 && running.includes(storeId)) return undefined;
   const what = `store ${storeId} to catch up in ${quantity(behind.length, 'region')}`;
@@ -96,8 +103,9 @@ async function silentStores({ directory, stores }: ClusterStatus, except?: numbe
   );
   if (silent.length === 0) return undefined;
   const record = readClusterFile(directory);
-  const causes = silent.map(async ({ id, address, process, problem }) => {
+  const causes = silent.map(async ({ id, address, process, problem, heardBy }) => {
     if (problem?.kind === 'displaced') return `store ${id} at ${address}: a store of another cluster answers there`;
+    if (heardBy !== undefined) return `store ${id} runs, but cannot be reached from this machine at ${address}`;
     if (process !== null) return `store ${id} does not answer (process ${process})`;
     if (record === undefined || record.addresses.has(id)) return `store ${id} does not run`;
     return `store ${id} at ${address}: ${(await connectionProblem(address!, securityOf(record))) ?? 'no answer'}`;

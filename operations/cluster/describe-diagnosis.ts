@@ -30,6 +30,8 @@ const EMPTY_DISK =
   'On a machine with an empty disk, that command would create a second cluster. Its stores are gone for good, and ' +
   'the machine must join again afterwards.';
 
+const CUT_OFF = 'If that machine already runs, check the network between the machines instead.';
+
 export const SILENT_DISK =
   'If you can still read the directory of a machine that does not answer, copy it to this machine, and give it to ' +
   'recover with --with.';
@@ -45,7 +47,7 @@ export function describeDiagnosis({ verdict, steps, ifGone }: Diagnosis, reader:
     .filter(({ stores }) => !reader.record.addresses.has(stores[0]!));
   return [
     ...lines,
-    ...(elsewhere.some(({ isDisplaced }) => !isDisplaced) ? [EMPTY_DISK] : []),
+    ...(elsewhere.some(({ isDisplaced }) => !isDisplaced) ? [EMPTY_DISK, CUT_OFF] : []),
     `If a store starts, repeat ${reader.isRunning ? 'cluster status' : 'this command'} for the next step.`,
     `Only if ${disks} ${nameStores(ifGone.stores)} ${ifGone.stores.length === 1 ? 'is' : 'are'} gone for good:`,
     ...describeSteps(ifGone.steps, reader),

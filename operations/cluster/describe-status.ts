@@ -2,7 +2,7 @@ import type { ClusterStatus, StoreStatus } from '#server/supervisor/cluster-stat
 import { engineTitle } from '#kit/engines/level-files/format-file';
 import { quantity } from '#kit/quantity';
 
-import { adviceFor } from './advice';
+import { adviceFor, describeStalled, describeUnreachable } from './advice';
 
 const HEADER = ['store', 'address', 'process', 'state', 'regions', 'leaders'];
 /** The index of the first numeric column. Numeric columns are right-aligned. */
@@ -24,13 +24,16 @@ export function describeStatus(status: ClusterStatus): string[] {
     ...engines(status),
     ...summary(status),
     ...status.stores.flatMap(problemOf),
+    ...describeUnreachable(status),
     ...adviceFor(status),
     ...describeWarnings(status),
   ];
 }
 
-/** The warnings about machines. The supervisor of an earlier release sends none. */
-export function describeWarnings({ warnings = [] }: Partial<ClusterStatus>): string[] {
+/** The warnings about stalled replicas and about machines. The supervisor of an earlier release sends none. */
+export function describeWarnings(status: ClusterStatus): string[] {
+  const { warnings: aboutMachines = [] }: Partial<ClusterStatus> = status;
+  const warnings = [...describeStalled(status), ...aboutMachines];
   return warnings.length === 0 ? [] : ['', 'Warning:', ...warnings.map((warning) => `  ${warning}`)];
 }
 
@@ -53,7 +56,9 @@ function engines({ stores }: ClusterStatus): string[] {
   });
 }
 
-function rowOf({ id, address, process, state, regions, leaders }: StoreStatus, scheduler: number | null): string[] {
+function rowOf(store: StoreStatus, scheduler: number | null): string[] {
+  const { id, address, process, regions, leaders } = store;
+  const state = store.state === 'up' && store.heardBy !== undefined ? 'unreachable' : store.state;
   const shownState = id === scheduler ? `${state}, scheduler` : state;
   return [String(id), address ?? '-', String(process ?? '-'), shownState, String(regions), String(leaders)];
 }

@@ -18,6 +18,12 @@ export interface StoreInspection {
   readonly schedulerTerm?: number | undefined;
   /** The voters of that group, as the store knows them. Missing if it is no member, and in earlier releases. */
   readonly schedulerVoters?: readonly number[] | undefined;
+  /** The store's peer of that group. Missing if it is no member, and in earlier releases. */
+  readonly schedulerPeer?: PeerInspection | undefined;
+  /** The stores from which it has had a message in the last seconds. Missing in earlier releases. */
+  readonly heard?: readonly number[];
+  /** Whether a part of a snapshot has arrived lately. Missing in earlier releases. */
+  readonly receivesSnapshot?: boolean;
   /** The bytes of snapshots that the process has received. They show that a large region still moves. */
   readonly snapshotBytes?: number;
   /** Missing from a store of an earlier release. */
@@ -44,6 +50,12 @@ export interface PeerInspection {
   /** The old and new voters, while the region is in a joint configuration. */
   readonly joint?: JointVoters;
   readonly leads: boolean;
+  /** The id of the leader's store; 0 if the peer knows no leader. Missing in earlier releases. */
+  readonly leader?: number;
+  /** The peer's commit index. Missing in earlier releases. */
+  readonly committed?: number;
+  /** The ids of the stores whose peers are stalled: see `StallWatch`. Missing in earlier releases. */
+  readonly stalled?: readonly number[];
   /** The ids of the stores whose peers are still catching up. Only a leader knows them. */
   readonly pending: readonly number[];
   /**
@@ -74,12 +86,14 @@ export interface SchedulerInspection {
 
 export function inspectPeer(peer: Peer): PeerInspection {
   const { region, raft, approximateSize, bytesWritten } = peer;
-  const { role, term } = raft.inspect();
+  const { role, term, log } = raft.inspect();
   const isMeasured = role === 'leader' && bytesWritten !== Infinity;
   return {
     ...describeRegion(region),
     term,
     leads: role === 'leader',
+    leader: peer.leaderStoreId(),
+    committed: log.committed,
     pending: role === 'leader' ? pendingPeers(peer).map(({ storeId }) => storeId) : [],
     lag: role === 'leader' ? lagOfFollowers(peer) : [],
     ...(isMeasured && { bytes: approximateSize + bytesWritten }),

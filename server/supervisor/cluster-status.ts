@@ -1,9 +1,10 @@
 import { machinesOf } from '#cluster/scheduler/machines';
 import type { EngineName } from '#kit/engines/level-files/format-file';
 import { StoreState } from '#kit/wire/meta';
-import type { JointVoters, PeerInspection, StoreInspection, StoreLag } from '#server/store-process/store-inspection';
+import type { JointVoters, StoreInspection, StoreLag } from '#server/store-process/store-inspection';
 
 import { machineWarnings } from './machine-warnings';
+import { isAnswering, type ReportedPeer, stalledFollowers, unreachableLeader, witnessesOf } from './testimony';
 
 /** The state of a running cluster. `cluster status --json` prints it, and the API of a running cluster serves it. */
 export interface ClusterStatus {
@@ -18,6 +19,8 @@ export interface ClusterStatus {
   readonly schedulerMembers: readonly number[];
   /** Those of them that vote. They are known even while none leads. Missing if no store has reported them. */
   readonly schedulerVoters?: readonly number[] | undefined;
+  /** Those of the members whose replicas are stalled, as in `RegionStatus`. Missing if there are none. */
+  readonly schedulerStalled?: readonly number[] | undefined;
   readonly stores: readonly StoreStatus[];
   /** The regions, in key order. */
   readonly regions: readonly RegionStatus[];
@@ -31,12 +34,17 @@ export interface StoreStatus {
   readonly address: string | null;
   /** The name of its machine; `null` if the store was removed. */
   readonly machine: string | null;
-  /** The id of its process; `null` if none runs. */
+  /** The id of its process; `null` if none runs, or if the store cannot be reached to tell it. */
   readonly process: number | null;
   /** `down`: its process does not run. `leaving`: its regions move to other stores. `tombstone`: it was removed. */
   readonly state: 'up' | 'down' | 'leaving' | 'tombstone';
   /** Whether the store has answered. A paused store is `up`, and does not. Missing in earlier releases. */
   readonly answers?: boolean;
+  /**
+   * Present only if the store runs, but cannot be reached from this machine: the stores that have heard from it in the
+   * last seconds. Such a store is not `down`.
+   */
+  readonly heardBy?: readonly number[] | undefined;
   /** The bytes of snapshots that its process has received. Missing in earlier releases. */
   readonly snapshotBytes?: number;
   /** The engine of its data. Missing if the store has not answered, and in earlier releases. */
@@ -89,6 +97,16 @@ export interface RegionStatus {
   readonly departed?: readonly number[];
   /** The store that leads the region; `null` if none does. */
   readonly leader: number | null;
+  /**
+   * Present only if the leader cannot be reached from this machine, and a follower has named it. `pending`, `lag` and
+   * `bytes` are then unknown, as in a region without a leader.
+   */
+  readonly leaderAnswers?: false;
+  /**
+   * The stores whose replicas are behind the leader, make no progress, and receive no snapshot. Missing if there are
+   * none.
+   */
+  readonly stalled?: readonly number[];
   /** The latest term that one of its stores knows. */
   readonly term: number;
   /**
@@ -110,6 +128,8 @@ export interface KnownStore {
   readonly inspection: StoreInspection | undefined;
   /** False if `inspection` is an old answer. */
   readonly answers?: boolean;
+  /** Whether the store belongs to another machine. Default: false. */
+  readonly isElsewhere?: boolean;
   readonly problem?: StoreProblem | undefined;
 }
 
@@ -119,6 +139,7 @@ export function clusterStatus(directory: string, replicas: number, known: readon
   const scheduler = schedulerOf(known);
   const records = new Map(scheduler?.inspection!.scheduler!.stores.map((store) => [store.id, store]));
   const answering = new Set(known.filter(isAnswering).map(({ id }) => id));
+  const witnesses = new Map(known.map((store) => [store.id, witnessesOf(store, known)]));
   const machineOf = machinesOf(
     known.map(({ id, address }) => records.get(id) ?? { id, address: address ?? '', state: StoreState.Up }),
   );
@@ -127,30 +148,41 @@ export function clusterStatus(directory: string, replicas: number, known: readon
     address,
     machine: address === null ? null : machineOf(id),
     process: pid ?? null,
-    state: stateOf(address, pid, records.get(id)?.state),
+    state: stateOf(address, pid !== undefined || witnesses.get(id) !== undefined, records.get(id)?.state),
     answers: answering.has(id),
+    heardBy: witnesses.get(id),
     snapshotBytes: inspection?.snapshotBytes ?? 0,
     engine: inspection?.engine,
     problem,
     regions: regions.filter((region) => region.stores.includes(id)).length,
     leaders: regions.filter(({ leader }) => leader === id).length,
   }));
-  const schedulerMembers = scheduler?.inspection!.scheduler!.members ?? [];
+  const group = schedulerGroupOf(known);
+  const unreachable = scheduler === undefined && group?.leaderAnswers === false ? group : undefined;
+  const schedulerMembers = scheduler?.inspection!.scheduler!.members ?? unreachable?.stores ?? [];
+  const schedulerStalled = group?.stalled;
+  const here = known.filter(({ isElsewhere }) => isElsewhere !== true).map(({ id }) => id);
   return {
     directory,
     process: process.pid,
     replicas,
-    scheduler: scheduler?.id ?? null,
+    scheduler: scheduler?.id ?? unreachable?.leader ?? null,
     schedulerMembers,
     schedulerVoters: schedulerVotersOf(scheduler === undefined ? known : [scheduler]),
+    schedulerStalled,
     stores,
     regions,
-    warnings: machineWarnings({ replicas, schedulerMembers, stores, regions }),
+    warnings: machineWarnings({ replicas, schedulerMembers, schedulerStalled, stores, regions }, here),
   };
 }
 
-function isAnswering({ process, inspection, answers = true }: KnownStore): boolean {
-  return answers && process !== undefined && inspection !== undefined;
+/** The scheduler's Raft group, which is a region of its own. */
+function schedulerGroupOf(known: readonly KnownStore[]): RegionStatus | undefined {
+  const reported = known.flatMap((store) => {
+    const peer = store.inspection?.schedulerPeer;
+    return peer === undefined ? [] : [{ store, peer }];
+  });
+  return reported.length === 0 ? undefined : describeRegion(reported, known);
 }
 
 /** The store that claims to be the scheduler, unless it is silent, or another member knows a later term. */
@@ -168,20 +200,26 @@ function schedulerVotersOf(known: readonly KnownStore[]): readonly number[] | un
   return views.sort((left, right) => (right.schedulerTerm ?? 0) - (left.schedulerTerm ?? 0))[0]?.schedulerVoters;
 }
 
-function stateOf(
-  address: string | null,
-  process: number | undefined,
-  recorded: StoreState | undefined,
-): StoreStatus['state'] {
+function stateOf(address: string | null, runs: boolean, recorded: StoreState | undefined): StoreStatus['state'] {
   if (address === null || recorded === StoreState.Tombstone) return 'tombstone';
   if (recorded === StoreState.Offline) return 'leaving';
-  return process === undefined ? 'down' : 'up';
+  return runs ? 'up' : 'down';
 }
 
-/** Whether the regions cover all keys, and each has a leader. If not, the status may be incomplete. */
+/** Whether there is a scheduler, and it has answered. Only it knows which stores are leaving. */
+export function schedulerAnswers({ scheduler, stores }: ClusterStatus): boolean {
+  return stores.some(({ id, heardBy }) => id === scheduler && heardBy === undefined);
+}
+
+/** Whether the region has a leader, and it has answered. Only it knows which replicas are catching up. */
+export function leaderHasAnswered({ leader, leaderAnswers }: RegionStatus): boolean {
+  return leader !== null && leaderAnswers !== false;
+}
+
+/** Whether the regions cover all keys, and their leaders answer. If not, the status may be incomplete. */
 export function isComplete(regions: readonly RegionStatus[]): boolean {
   const hasGap = regions.some(
-    ({ startKey, leader }, i) => leader === null || startKey !== (regions[i - 1]?.endKey ?? ''),
+    (region, i) => !leaderHasAnswered(region) || region.startKey !== (regions[i - 1]?.endKey ?? ''),
   );
   return regions.length > 0 && !hasGap && regions.at(-1)!.endKey === '';
 }
@@ -197,11 +235,6 @@ function regionsOf(known: readonly KnownStore[]): RegionStatus[] {
   return regions.sort((left, right) => (left.startKey < right.startKey ? -1 : 1));
 }
 
-interface ReportedPeer {
-  readonly store: KnownStore;
-  readonly peer: PeerInspection;
-}
-
 /**
  * Describes a region as the leader of its latest term knows it, or else as the peer with the highest epoch does. A
  * store may still have a stale peer that does not know that it was removed.
@@ -215,6 +248,9 @@ function describeRegion(reported: readonly ReportedPeer[], known: readonly Known
       ({ id, inspection }) => peer.stores.includes(id) && (inspection?.tombstones?.[peer.regionId] ?? 0) > peer.confVer,
     )
     .map(({ id }) => id);
+  const answering = leader !== undefined && isAnswering(leader.store) ? leader : undefined;
+  const unreachable = answering === undefined ? unreachableLeader(reported, term, known) : undefined;
+  const stalled = answering === undefined ? (unreachable?.stalled ?? []) : stalledFollowers(answering, known);
   return {
     id: peer.regionId,
     startKey: peer.startKey,
@@ -224,7 +260,9 @@ function describeRegion(reported: readonly ReportedPeer[], known: readonly Known
     learners: peer.learners ?? [],
     joint: peer.joint ?? null,
     ...(departed.length > 0 && { departed }),
-    leader: leader !== undefined && isAnswering(leader.store) ? leader.store.id : null,
+    leader: answering?.store.id ?? unreachable?.leader ?? null,
+    ...(unreachable !== undefined && { leaderAnswers: false }),
+    ...(stalled.length > 0 && { stalled }),
     term,
     lag: peer.lag,
     bytes: peer.bytes ?? null,

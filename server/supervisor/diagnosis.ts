@@ -24,6 +24,7 @@ export interface StoreFacts {
   /** The name of its machine. */
   readonly machine: string;
   /**
+   * - `running`: it may be unreachable from this machine, if another store hears from it.
    * - `intact`: its machine is stopped, and its disks have been read.
    * - `copied`: like `intact`, but it belongs to another machine, whose directory was copied to this one.
    * - `down`: it does not run or does not answer, and nothing says that its data are lost.

@@ -8,14 +8,16 @@ import { ClusterError } from '#server/system/cluster-error';
 interface Placement {
   readonly replicas: number;
   readonly schedulerMembers: readonly number[];
+  readonly schedulerStalled?: readonly number[] | undefined;
   readonly stores: readonly PlacedStore[];
-  readonly regions: readonly Voters[];
+  readonly regions: readonly Group[];
 }
 
 interface PlacedStore {
   readonly id: number;
   readonly machine: string | null;
   readonly process: number | null;
+  readonly heardBy?: readonly number[] | undefined;
   readonly state: 'up' | 'down' | 'leaving' | 'tombstone';
 }
 
@@ -28,7 +30,17 @@ export interface Voters {
   readonly departed?: readonly number[] | undefined;
 }
 
+interface Group extends Voters {
+  /** See `RegionStatus`. */
+  readonly stalled?: readonly number[] | undefined;
+}
+
 const JOIN = 'npx typekv cluster join';
+
+/** Whether the store's process runs, even if it cannot be reached from this machine. */
+export function isRunning({ process, heardBy }: Pick<PlacedStore, 'process' | 'heardBy'>): boolean {
+  return process !== null || heardBy !== undefined;
+}
 
 /**
  * Whether the running stores form a quorum of the region's voters. A joint configuration needs a quorum of both sets.
@@ -42,16 +54,22 @@ export function hasMajority({ stores, learners, joint, departed = [] }: Voters, 
 /**
  * One sentence for each machine whose loss would stop a region or the scheduler, and then one that says what to do.
  * Empty if there is no such machine, or if the whole cluster is on one machine.
+ * @param here the stores of this machine
  */
-export function machineWarnings(status: Placement): string[] {
+export function machineWarnings(status: Placement, here: readonly number[]): string[] {
   const present = status.stores.filter(({ state }) => state !== 'tombstone');
   const machines = [...new Set(machinesOfStores(present))];
   if (machines.length < 2) return [];
-  const running = present.filter(({ process }) => process !== null);
-  const scheduler = { stores: status.schedulerMembers, learners: [], joint: null };
+  const running = present.filter(isRunning);
+  const scheduler = { stores: status.schedulerMembers, learners: [], joint: null, stalled: status.schedulerStalled };
   const warnings = machines.flatMap((lost) => {
     const remaining = running.filter(({ machine }) => machine !== lost);
-    const stops = (group: Voters) => hasMajority(group, idsOf(running)) && !hasMajority(group, idsOf(remaining));
+    // The stores of this machine cannot form a majority with a store that they cannot reach.
+    const sides = [
+      remaining.filter(({ heardBy }) => heardBy === undefined),
+      remaining.filter(({ id }) => !here.includes(id)),
+    ];
+    const stops = (group: Group): boolean => canCommit(group, running) && !sides.some((side) => canCommit(group, side));
     const regions = status.regions.filter(stops).length;
     const stopped = [
       ...(regions > 0 ? [quantity(regions, 'region')] : []),
@@ -62,9 +80,19 @@ export function machineWarnings(status: Placement): string[] {
   return warnings.length === 0 ? [] : [...warnings, advice(status)];
 }
 
-function advice({ stores, replicas }: Placement): string {
+/** A stalled replica acknowledges no entries, so it does not count. */
+function canCommit(group: Group, stores: readonly PlacedStore[]): boolean {
+  const working = idsOf(stores).filter((id) => group.stalled?.includes(id) !== true);
+  return hasMajority(group, working);
+}
+
+function advice({ stores, replicas, regions, schedulerStalled }: Placement): string {
   // `diagnose` says what to do about such a store.
   if (stores.some(({ state }) => state === 'down')) return 'The reason is that a store is down.';
+  if (schedulerStalled !== undefined || regions.some(({ stalled }) => stalled !== undefined))
+    return 'The reason is that a replica is behind and makes no progress.';
+  if (stores.some(({ heardBy }) => heardBy !== undefined))
+    return 'The reason is that a store cannot be reached from this machine.';
   if (replicas < 3) return 'A region needs 3 replicas to survive the loss of one. Start the cluster with --replicas 3.';
   return canSurviveMachineLoss(replicas, machinesOfStores(stores.filter(({ state }) => state === 'up')))
     ? 'The scheduler moves replicas to other machines. Keep all machines running until this warning is gone.'

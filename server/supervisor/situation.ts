@@ -3,7 +3,7 @@ import type { ClusterFile } from '#server/directory/cluster-record';
 
 import type { ClusterStatus, RegionStatus, StoreStatus } from './cluster-status';
 import type { Situation, StoreFacts } from './diagnosis';
-import type { Voters } from './machine-warnings';
+import { isRunning, type Voters } from './machine-warnings';
 
 /** @param record the `cluster.json` of the machine whose status it is */
 export function situationOf(status: ClusterStatus, record: Pick<ClusterFile, 'addresses' | 'scheduler'>): Situation {
@@ -27,8 +27,7 @@ function regionVoters({ regions }: ClusterStatus, present: readonly StoreStatus[
 
 function hasAnswered(store: StoreStatus): boolean {
   // The status of an earlier release lacks `answers`, so we assume that a running store has answered.
-  const isRunning = store.process !== null;
-  return store.answers ?? isRunning;
+  return store.answers ?? isRunning(store);
 }
 
 function schedulerVoters(status: ClusterStatus, present: readonly StoreStatus[]): Voters {
@@ -53,9 +52,10 @@ function unknownStores(groups: readonly Voters[], known: readonly StoreFacts[]):
   return unknownIds.map((id) => ({ id, isHere: false, machine: `of store ${id}`, condition: 'down' }));
 }
 
-function conditionOf({ state, process, problem }: StoreStatus): StoreFacts['condition'] {
+function conditionOf(store: StoreStatus): StoreFacts['condition'] {
+  const { state, problem } = store;
   if (state === 'tombstone') return 'removed';
-  if (process !== null) return 'running';
+  if (isRunning(store)) return 'running';
   return problem?.kind === 'missing' || problem?.kind === 'damaged' ? 'lost' : 'down';
 }
 

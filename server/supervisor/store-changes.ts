@@ -3,9 +3,9 @@ import { quantity } from '#kit/quantity';
 import { StoreState } from '#kit/wire/meta';
 import { ClusterError } from '#server/system/cluster-error';
 import { StartFailed } from './start-failures';
-import { type ClusterStatus, isComplete, type StoreStatus } from './cluster-status';
+import { type ClusterStatus, isComplete, schedulerAnswers, type StoreStatus } from './cluster-status';
 import type { LocalCluster } from './local-cluster';
-import { checkReplacement, hasMajority } from './machine-warnings';
+import { checkReplacement, hasMajority, isRunning } from './machine-warnings';
 import { allAddresses, identityOf, securityOf } from '#server/directory/network-record';
 import { SchedulerAccess } from '#server/connect/scheduler-access';
 
@@ -137,7 +137,7 @@ export class StoreChanges {
   private async settledStatus(): Promise<ClusterStatus> {
     for (let waitedMs = 0; ; waitedMs += INTERVAL_MS) {
       const status = await this.cluster.status();
-      if ((isComplete(status.regions) && status.scheduler !== null) || waitedMs >= ELECTIONS_MS) return status;
+      if ((isComplete(status.regions) && schedulerAnswers(status)) || waitedMs >= ELECTIONS_MS) return status;
       await new Promise((resolve) => setTimeout(resolve, INTERVAL_MS));
     }
   }
@@ -169,7 +169,7 @@ export class StoreChanges {
       const leaving = status.stores.filter(
         ({ id, state }) => this.cluster.addresses.has(id) && (state === 'leaving' || state === 'tombstone'),
       );
-      isLeaving = leaving.length > 0 || status.scheduler === null;
+      isLeaving = leaving.length > 0 || !schedulerAnswers(status);
       for (const store of leaving) if (isEmpty(status, store)) await this.decommission(store).catch(() => undefined);
       await new Promise((resolve) => setTimeout(resolve, INTERVAL_MS));
     }
@@ -192,6 +192,12 @@ function presentStore({ stores }: ClusterStatus, storeId: number): StoreStatus {
     throw new ClusterError(`there is no store ${storeId}: npx typekv cluster status lists the stores`);
   if (store.state === 'tombstone') throw new ClusterError(`store ${storeId} was removed already`);
   if (store.state === 'leaving') throw new ClusterError(`store ${storeId} is leaving already`);
+  // It has no `process` in the status, so it would be given up like a lost store instead of being drained.
+  if (store.heardBy !== undefined)
+    throw new ClusterError(
+      `store ${storeId} runs, but cannot be reached from this machine. Nothing was changed.\n` +
+        'Repair the network first, or stop that store on its own machine.',
+    );
   return store;
 }
 
@@ -205,12 +211,12 @@ function isEmpty({ regions, schedulerMembers }: ClusterStatus, { id }: StoreStat
  * @throws ClusterError
  */
 function checkMajorities({ regions, stores }: ClusterStatus, lost: number): void {
-  const running = stores.filter(({ id, process }) => id !== lost && process !== null).map(({ id }) => id);
+  const running = stores.filter((store) => store.id !== lost && isRunning(store)).map(({ id }) => id);
   const broken = regions.filter((region) => !hasMajority(region, running));
   if (broken.length === 0 && isComplete(regions)) return;
   const reason =
     broken.length === 0
-      ? 'some regions have no leader now'
+      ? 'some regions have no leader that answers now'
       : `${quantity(broken.length, 'region has', 'regions have')} no majority without it`;
   throw new ClusterError(`store ${lost} cannot be replaced: ${reason}.`);
 }

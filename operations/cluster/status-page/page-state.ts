@@ -2,7 +2,7 @@ import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import type { LocalCluster } from '#server/supervisor/local-cluster';
 import { requestCount, type StoreMetrics } from '#server/store-process/store-metrics';
 
-import { adviceFor, reasonsOf } from '#operations/cluster/advice';
+import { adviceFor, describeStalled, describeUnreachable, reasonsOf } from '#operations/cluster/advice';
 
 import type { Activity, ActivityLog } from './activity-log';
 import type { LoadState, SampleLoad } from './sample-load';
@@ -46,7 +46,12 @@ export async function pageState(
   return {
     at: Date.now(),
     cluster: status,
-    advice: [...reasonsOf(status), ...adviceFor(status, { record: cluster.record, isDisturbed })],
+    advice: [
+      ...reasonsOf(status),
+      ...describeUnreachable(status),
+      ...adviceFor(status, { record: cluster.record, isDisturbed }),
+      ...describeStalled(status),
+    ],
     processes: Object.fromEntries(processes),
     activities: log.activities,
     load: load.state,

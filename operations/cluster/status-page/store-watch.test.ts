@@ -31,6 +31,13 @@ test('a paused store delays nothing, keeps its last answer, and gets one questio
   expect(cluster.questions).toBe(2);
 });
 
+test('a store of another machine is asked although no process of it is known', async () => {
+  const asked: number[] = [];
+  const stores = () => [{ id: 4, address: 'b:1', process: undefined, isElsewhere: true }];
+  await new StoreWatch({ stores, inspect: async (id) => void asked.push(id) }).look();
+  expect(asked).toEqual([4]);
+});
+
 test('the answer of a process that has ended is not that of the next one', async () => {
   const cluster = new FakeCluster();
   const watch = new StoreWatch(cluster);

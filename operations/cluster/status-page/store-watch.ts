@@ -8,7 +8,7 @@ export interface WatchedStore extends KnownStore {
 }
 
 interface LastAnswer {
-  readonly process: number;
+  readonly process: number | undefined;
   readonly inspection: StoreInspection;
   readonly atMs: number;
 }
@@ -29,29 +29,29 @@ export class StoreWatch {
   async look(): Promise<WatchedStore[]> {
     const stores = this.cluster.stores();
     const start = performance.now();
-    const all = Promise.all(
-      stores.map(({ id, process }) => (process === undefined ? Promise.resolve() : this.ask(id, process))),
-    );
+    // Only an answer tells that a store of another machine runs, so we must keep asking it.
+    const mayAnswer = stores.filter(({ process, isElsewhere }) => process !== undefined || isElsewhere === true);
+    const all = Promise.all(mayAnswer.map(({ id, process }) => this.ask(id, process)));
     let timer: NodeJS.Timeout | undefined;
     await Promise.race([all, new Promise((resolve) => (timer = setTimeout(resolve, WAIT_MS)))]);
     clearTimeout(timer);
     return stores.map((store) => {
       const last = this.answers.get(store.id);
       // Discard the cached answer if the store has restarted since then.
-      if (last === undefined || last.process !== store.process)
+      if (store.process === undefined || last?.process !== store.process)
         return { ...store, inspection: undefined, answers: false };
       return { ...store, inspection: last.inspection, answers: start - last.atMs < SILENT_MS };
     });
   }
 
   /** Inspects a store. At most one request per store is in flight. */
-  private ask(storeId: number, process: number): Promise<void> {
+  private ask(storeId: number, process: number | undefined): Promise<void> {
     const asking = this.asked.get(storeId) ?? this.askNow(storeId, process).finally(() => this.asked.delete(storeId));
     this.asked.set(storeId, asking);
     return asking;
   }
 
-  private async askNow(storeId: number, process: number): Promise<void> {
+  private async askNow(storeId: number, process: number | undefined): Promise<void> {
     const inspection = await this.cluster.inspect(storeId);
     if (inspection !== undefined) this.answers.set(storeId, { process, inspection, atMs: performance.now() });
   }

@@ -1,0 +1,60 @@
+/** What the stores that answer can tell about other stores: which of them run, lead, or make no progress. */
+import type { PeerInspection } from '#server/store-process/store-inspection';
+
+import type { KnownStore } from './cluster-status';
+
+export interface ReportedPeer {
+  readonly store: KnownStore;
+  readonly peer: PeerInspection;
+}
+
+export function isAnswering({ process, inspection, answers = true }: KnownStore): boolean {
+  return answers && process !== undefined && inspection !== undefined;
+}
+
+function hears(listener: KnownStore, storeId: number): boolean {
+  return isAnswering(listener) && listener.inspection!.heard?.includes(storeId) === true;
+}
+
+/** See `StoreStatus.heardBy`. The supervisor needs no witness for its own stores, because it has their processes. */
+export function witnessesOf(store: KnownStore, known: readonly KnownStore[]): number[] | undefined {
+  if (store.isElsewhere !== true || store.problem !== undefined || isAnswering(store)) return undefined;
+  const witnesses = known.filter((other) => hears(other, store.id)).map(({ id }) => id);
+  return witnesses.length > 0 ? witnesses : undefined;
+}
+
+/** The stores of a leader's stalled followers, except for those that wait for a snapshot with good reason. */
+export function stalledFollowers({ store, peer }: ReportedPeer, known: readonly KnownStore[]): number[] {
+  const awaitsSnapshot = (storeId: number): boolean => {
+    const follower = known.find(({ id }) => id === storeId);
+    // A store receives its snapshots in turn, so any of them is a good reason. If it cannot tell us, we assume one.
+    const receives = follower && isAnswering(follower) ? follower.inspection!.receivesSnapshot : undefined;
+    return peer.pending.includes(storeId) && hears(store, storeId) && receives !== false;
+  };
+  return (peer.stalled ?? []).filter((storeId) => !awaitsSnapshot(storeId));
+}
+
+/**
+ * Finds a leader that cannot be reached from this machine, but has a follower in the latest term. That leader cannot
+ * name its stalled followers. They include those that lack committed entries, and hear nothing from its store.
+ */
+export function unreachableLeader(
+  reported: readonly ReportedPeer[],
+  term: number,
+  known: readonly KnownStore[],
+): { readonly leader: number; readonly stalled: readonly number[] } | undefined {
+  const unreachable = known.filter((store) => witnessesOf(store, known) !== undefined);
+  const follower = reported.find(
+    ({ store, peer }) => peer.term === term && unreachable.some(({ id }) => id === peer.leader && hears(store, id)),
+  );
+  if (follower === undefined) return undefined;
+  const { leader, committed = 0, stores } = follower.peer;
+  const stalled = reported.filter(
+    ({ store, peer }) =>
+      isAnswering(store) &&
+      stores.includes(store.id) &&
+      (peer.committed ?? Infinity) < committed &&
+      !hears(store, leader!),
+  );
+  return { leader: leader!, stalled: stalled.map(({ store }) => store.id) };
+}
