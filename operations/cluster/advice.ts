@@ -63,9 +63,14 @@ export function describeStalled({ stores, regions, schedulerStalled = [] }: Clus
       ...(schedulerStalled.includes(id) ? ['the scheduler'] : []),
     ];
     if (groups.length === 0 || state === 'down' || state === 'tombstone') return [];
-    return [`Store ${id} is behind and makes no progress in ${groups.join(' and ')}.`];
+    return [`Store ${id} makes no progress in ${groups.join(' and ')}.`];
   });
-  return lines.length === 0 ? [] : [...lines, 'Check the network between the stores, their disks, and their logs.'];
+  if (lines.length === 0) return [];
+  return [
+    ...lines,
+    'Such a replica is behind its leader, or cut off from it.',
+    'Check the network between the stores, their disks, and their logs.',
+  ];
 }
 
 function hintsAboutCode(status: ClusterStatus, record: ClusterFile, { verdict }: Diagnosis): string[] {

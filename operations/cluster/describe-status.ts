@@ -32,8 +32,7 @@ export function describeStatus(status: ClusterStatus): string[] {
 
 /** The warnings about stalled replicas and about machines. The supervisor of an earlier release sends none. */
 export function describeWarnings(status: ClusterStatus): string[] {
-  const { warnings: aboutMachines = [] }: Partial<ClusterStatus> = status;
-  const warnings = [...describeStalled(status), ...aboutMachines];
+  const warnings = [...describeStalled(status), ...((status as Partial<ClusterStatus>).warnings ?? [])];
   return warnings.length === 0 ? [] : ['', 'Warning:', ...warnings.map((warning) => `  ${warning}`)];
 }
 

@@ -25,7 +25,7 @@ function statusOf(leader: number, ...answers: (Answer | undefined)[]): ClusterSt
     const store = { id, address: `m${id}:20160`, isElsewhere: id !== 1 };
     if (answer === undefined) return { ...store, process: undefined, inspection: undefined };
     const region = { regionId: 1, startKey: '', endKey: '', version: 1, confVer: 1, stores: ALL };
-    const usual = { ...region, term: 6, leads: id === leader, leader, committed: 9, pending: [], lag: [] };
+    const usual = { ...region, term: 6, leads: id === leader, leader, pending: [], lag: [] };
     const { peer, member = peer, ...rest } = answer;
     const inspection = {
       peers: [{ ...usual, ...peer }],
@@ -53,13 +53,14 @@ const textOf = (status: ClusterStatus): string => describeStatus(status).join('\
 describe('a stalled replica', () => {
   test('is named, and does not count when a machine is lost', () => {
     expect(textOf(statusOf(1, {}, {}, {}))).not.toContain('Warning');
-    expect(describeStatus(statusOf(1, { peer: { stalled: [3] } }, {}, {})).slice(-6)).toEqual([
+    expect(describeStatus(statusOf(1, { peer: { stalled: [3] } }, {}, {})).slice(-7)).toEqual([
       'Warning:',
-      '  Store 3 is behind and makes no progress in 1 region and the scheduler.',
+      '  Store 3 makes no progress in 1 region and the scheduler.',
+      '  Such a replica is behind its leader, or cut off from it.',
       '  Check the network between the stores, their disks, and their logs.',
       '  The loss of machine m1 would stop 1 region and the scheduler.',
       '  The loss of machine m2 would stop 1 region and the scheduler.',
-      '  The reason is that a replica is behind and makes no progress.',
+      '  The reason is that a replica makes no progress.',
     ]);
   });
 
@@ -67,6 +68,14 @@ describe('a stalled replica', () => {
     const status = statusOf(1, { member: { stalled: [2] } }, {}, {});
     expect([status.schedulerStalled, status.regions[0]!.stalled]).toEqual([[2], undefined]);
     expect(status.warnings[0]).toBe('The loss of machine m1 would stop the scheduler.');
+  });
+
+  test('can have the whole log of an idle leader, if it hears nothing from that leader', () => {
+    const cutOff = { peer: { leader: 0, missesLeader: true } };
+    expect(statusOf(1, {}, {}, cutOff)).toMatchObject({ schedulerStalled: [3], regions: [{ stalled: [3] }] });
+    expect(statusOf(1, { peer: { stalled: [3] } }, {}, cutOff).regions[0]!.stalled).toEqual([3]);
+    expect(statusOf(1, { peer: { stores: [1, 2] } }, {}, cutOff).regions[0]!.stalled).toBeUndefined();
+    expect(textOf(statusOf(0, cutOff, cutOff, cutOff))).not.toContain('no progress');
   });
 
   test.each<[string, Answer, Answer | undefined, number[] | undefined]>([
@@ -111,7 +120,7 @@ describe('a store that does not answer', () => {
   });
 
   test('is the leader and the scheduler if a follower hears from it', () => {
-    const status = statusOf(3, { heard: [2], peer: { leader: 0, committed: 7 } }, {}, undefined);
+    const status = statusOf(3, { heard: [2], peer: { leader: 0, missesLeader: true } }, {}, undefined);
     expect(status).toMatchObject({
       scheduler: 3,
       schedulerMembers: ALL,

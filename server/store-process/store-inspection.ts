@@ -52,8 +52,8 @@ export interface PeerInspection {
   readonly leads: boolean;
   /** The id of the leader's store; 0 if the peer knows no leader. Missing in earlier releases. */
   readonly leader?: number;
-  /** The peer's commit index. Missing in earlier releases. */
-  readonly committed?: number;
+  /** Whether the peer is awake, and has heard from no leader for ten seconds. Missing in earlier releases. */
+  readonly missesLeader?: boolean;
   /** The ids of the stores whose peers are stalled: see `StallWatch`. Missing in earlier releases. */
   readonly stalled?: readonly number[];
   /** The ids of the stores whose peers are still catching up. Only a leader knows them. */
@@ -84,16 +84,19 @@ export interface SchedulerInspection {
   readonly members: readonly number[];
 }
 
+/** Ten seconds. A hibernating peer does not tick. */
+const MISSES_LEADER_TICKS = 200;
+
 export function inspectPeer(peer: Peer): PeerInspection {
   const { region, raft, approximateSize, bytesWritten } = peer;
-  const { role, term, log } = raft.inspect();
+  const { role, term } = raft.inspect();
   const isMeasured = role === 'leader' && bytesWritten !== Infinity;
   return {
     ...describeRegion(region),
     term,
     leads: role === 'leader',
     leader: peer.leaderStoreId(),
-    committed: log.committed,
+    missesLeader: peer.ticksWithoutLeader >= MISSES_LEADER_TICKS,
     pending: role === 'leader' ? pendingPeers(peer).map(({ storeId }) => storeId) : [],
     lag: role === 'leader' ? lagOfFollowers(peer) : [],
     ...(isMeasured && { bytes: approximateSize + bytesWritten }),

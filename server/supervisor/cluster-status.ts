@@ -4,7 +4,14 @@ import { StoreState } from '#kit/wire/meta';
 import type { JointVoters, StoreInspection, StoreLag } from '#server/store-process/store-inspection';
 
 import { machineWarnings } from './machine-warnings';
-import { isAnswering, type ReportedPeer, stalledFollowers, unreachableLeader, witnessesOf } from './testimony';
+import {
+  cutOffFollowers,
+  isAnswering,
+  type ReportedPeer,
+  stalledFollowers,
+  unreachableLeader,
+  witnessesOf,
+} from './testimony';
 
 /** The state of a running cluster. `cluster status --json` prints it, and the API of a running cluster serves it. */
 export interface ClusterStatus {
@@ -103,8 +110,8 @@ export interface RegionStatus {
    */
   readonly leaderAnswers?: false;
   /**
-   * The stores whose replicas are behind the leader, make no progress, and receive no snapshot. Missing if there are
-   * none.
+   * The stores whose replicas have made no progress for ten seconds: they are behind the leader and receive no snapshot,
+   * or they hear nothing from it. Missing if there are none.
    */
   readonly stalled?: readonly number[];
   /** The latest term that one of its stores knows. */
@@ -243,6 +250,7 @@ function describeRegion(reported: readonly ReportedPeer[], known: readonly Known
   const term = Math.max(...reported.map(({ peer }) => peer.term));
   const leader = reported.find(({ peer }) => peer.leads && peer.term === term);
   const { peer } = leader ?? reported.toSorted(byEpoch).at(-1)!;
+  const stores = peer.stores.toSorted((left, right) => left - right);
   const departed = known
     .filter(
       ({ id, inspection }) => peer.stores.includes(id) && (inspection?.tombstones?.[peer.regionId] ?? 0) > peer.confVer,
@@ -250,17 +258,20 @@ function describeRegion(reported: readonly ReportedPeer[], known: readonly Known
     .map(({ id }) => id);
   const answering = leader !== undefined && isAnswering(leader.store) ? leader : undefined;
   const unreachable = answering === undefined ? unreachableLeader(reported, term, known) : undefined;
-  const stalled = answering === undefined ? (unreachable?.stalled ?? []) : stalledFollowers(answering, known);
+  const leaderId = answering?.store.id ?? unreachable ?? null;
+  const behind = answering === undefined ? [] : stalledFollowers(answering, known);
+  const cutOff = leaderId === null ? [] : cutOffFollowers(reported);
+  const stalled = stores.filter((id) => behind.includes(id) || cutOff.includes(id));
   return {
     id: peer.regionId,
     startKey: peer.startKey,
     endKey: peer.endKey,
-    stores: peer.stores.toSorted((left, right) => left - right),
+    stores,
     pending: peer.pending,
     learners: peer.learners ?? [],
     joint: peer.joint ?? null,
     ...(departed.length > 0 && { departed }),
-    leader: answering?.store.id ?? unreachable?.leader ?? null,
+    leader: leaderId,
     ...(unreachable !== undefined && { leaderAnswers: false }),
     ...(stalled.length > 0 && { stalled }),
     term,

@@ -90,7 +90,7 @@ function advice({ stores, replicas, regions, schedulerStalled }: Placement): str
   // `diagnose` says what to do about such a store.
   if (stores.some(({ state }) => state === 'down')) return 'The reason is that a store is down.';
   if (schedulerStalled !== undefined || regions.some(({ stalled }) => stalled !== undefined))
-    return 'The reason is that a replica is behind and makes no progress.';
+    return 'The reason is that a replica makes no progress.';
   if (stores.some(({ heardBy }) => heardBy !== undefined))
     return 'The reason is that a store cannot be reached from this machine.';
   if (replicas < 3) return 'A region needs 3 replicas to survive the loss of one. Start the cluster with --replicas 3.';

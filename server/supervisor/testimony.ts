@@ -35,26 +35,20 @@ export function stalledFollowers({ store, peer }: ReportedPeer, known: readonly 
 }
 
 /**
- * Finds a leader that cannot be reached from this machine, but has a follower in the latest term. That leader cannot
- * name its stalled followers. They include those that lack committed entries, and hear nothing from its store.
+ * The stores whose peers hear from no leader. The leader of an idle region cannot name them, because they are not
+ * behind it. But they would not acknowledge its next entry.
  */
+export function cutOffFollowers(reported: readonly ReportedPeer[]): number[] {
+  return reported.filter(({ store, peer }) => isAnswering(store) && peer.missesLeader).map(({ store }) => store.id);
+}
+
+/** The store of a leader that cannot be reached from this machine, but has a follower in `term` that hears from it. */
 export function unreachableLeader(
   reported: readonly ReportedPeer[],
   term: number,
   known: readonly KnownStore[],
-): { readonly leader: number; readonly stalled: readonly number[] } | undefined {
-  const unreachable = known.filter((store) => witnessesOf(store, known) !== undefined);
-  const follower = reported.find(
-    ({ store, peer }) => peer.term === term && unreachable.some(({ id }) => id === peer.leader && hears(store, id)),
-  );
-  if (follower === undefined) return undefined;
-  const { leader, committed = 0, stores } = follower.peer;
-  const stalled = reported.filter(
-    ({ store, peer }) =>
-      isAnswering(store) &&
-      stores.includes(store.id) &&
-      (peer.committed ?? Infinity) < committed &&
-      !hears(store, leader!),
-  );
-  return { leader: leader!, stalled: stalled.map(({ store }) => store.id) };
+): number | undefined {
+  const isFollowed = (id: number): boolean =>
+    reported.some(({ store, peer }) => peer.term === term && peer.leader === id && hears(store, id));
+  return known.find((store) => isFollowed(store.id) && witnessesOf(store, known) !== undefined)?.id;
 }

@@ -85,7 +85,7 @@ test('a store behind a firewall is unreachable and stalled, cannot be removed, a
   expect(third(status)).toMatchObject({ state: 'up', answers: false });
   const { text } = await cluster('a', 'status');
   expect(text).toContain(`store ${id} cannot be reached from this machine, but it runs.`);
-  expect(text).toContain(`Store ${id} is behind and makes no progress in 1 region`);
+  expect(text).toContain(`Store ${id} makes no progress in 1 region`);
   expect(text).not.toMatch(/down|remove-store|recover/);
   expect(await cluster('a', `remove-store ${id}`)).toMatchObject({
     status: 1,
