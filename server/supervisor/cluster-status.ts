@@ -110,8 +110,8 @@ export interface RegionStatus {
    */
   readonly leaderAnswers?: false;
   /**
-   * The stores whose replicas have made no progress for ten seconds: they are behind the leader and receive no snapshot,
-   * or they hear nothing from it. Missing if there are none.
+   * The stores whose replicas have made no progress for ten seconds: they are behind the leader and receive no
+   * snapshot, or they hear nothing from it. Missing if there are none.
    */
   readonly stalled?: readonly number[];
   /** The latest term that one of its stores knows. */
