@@ -51,15 +51,13 @@ export class OtherStores {
   }
 
   all(): Omit<KnownStore, 'inspection'>[] {
-    return this.directory
-      .entries()
-      .map(({ id }) => ({
-        id,
-        address: this.directory.get(id) ?? null,
-        process: undefined,
-        isElsewhere: true,
-        ...this.found.get(id),
-      }));
+    return this.directory.entries().map(({ id }) => ({
+      id,
+      address: this.directory.get(id) ?? null,
+      process: undefined,
+      isElsewhere: true,
+      ...this.found.get(id),
+    }));
   }
 
   /**

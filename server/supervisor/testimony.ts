@@ -1,30 +1,38 @@
 /** What the stores that answer can tell about other stores: which of them run, lead, or make no progress. */
-import type { PeerInspection } from '#server/store-process/store-inspection';
+import type { PeerInspection, StoreInspection } from '#server/store-process/store-inspection';
 
-import type { KnownStore } from './cluster-status';
+/** The fields of `KnownStore` that say whether a store has answered, and what. */
+interface AskedStore {
+  readonly id: number;
+  readonly process: number | undefined;
+  readonly inspection: StoreInspection | undefined;
+  readonly answers?: boolean;
+  readonly isElsewhere?: boolean;
+  readonly problem?: object | undefined;
+}
 
 export interface ReportedPeer {
-  readonly store: KnownStore;
+  readonly store: AskedStore;
   readonly peer: PeerInspection;
 }
 
-export function isAnswering({ process, inspection, answers = true }: KnownStore): boolean {
+export function isAnswering({ process, inspection, answers = true }: AskedStore): boolean {
   return answers && process !== undefined && inspection !== undefined;
 }
 
-function hears(listener: KnownStore, storeId: number): boolean {
+function hears(listener: AskedStore, storeId: number): boolean {
   return isAnswering(listener) && listener.inspection!.heard?.includes(storeId) === true;
 }
 
 /** See `StoreStatus.heardBy`. The supervisor needs no witness for its own stores, because it has their processes. */
-export function witnessesOf(store: KnownStore, known: readonly KnownStore[]): number[] | undefined {
+export function witnessesOf(store: AskedStore, known: readonly AskedStore[]): number[] | undefined {
   if (store.isElsewhere !== true || store.problem !== undefined || isAnswering(store)) return undefined;
   const witnesses = known.filter((other) => hears(other, store.id)).map(({ id }) => id);
   return witnesses.length > 0 ? witnesses : undefined;
 }
 
 /** The stores of a leader's stalled followers, except for those that wait for a snapshot with good reason. */
-export function stalledFollowers({ store, peer }: ReportedPeer, known: readonly KnownStore[]): number[] {
+export function stalledFollowers({ store, peer }: ReportedPeer, known: readonly AskedStore[]): number[] {
   const awaitsSnapshot = (storeId: number): boolean => {
     const follower = known.find(({ id }) => id === storeId);
     // A store receives its snapshots in turn, so any of them is a good reason. If it cannot tell us, we assume one.
@@ -46,7 +54,7 @@ export function cutOffFollowers(reported: readonly ReportedPeer[]): number[] {
 export function unreachableLeader(
   reported: readonly ReportedPeer[],
   term: number,
-  known: readonly KnownStore[],
+  known: readonly AskedStore[],
 ): number | undefined {
   const isFollowed = (id: number): boolean =>
     reported.some(({ store, peer }) => peer.term === term && peer.leader === id && hears(store, id));
