@@ -9,7 +9,7 @@ import type { Interruption } from '#sql/executor/interruption';
 import { withAdviceForLoser } from '#cluster/client/transactions/transaction-errors';
 import { conflict, isSqlError } from '#kit/sql/errors';
 
-import { outcomeUnknown } from './error-for-client';
+import { notCommitted, outcomeUnknown } from './error-for-client';
 
 /** How long a statement is retried after its first conflict, in milliseconds. */
 const RETRY_MS = 20_000;
@@ -54,7 +54,10 @@ async function untilCommitted<Result>(
         if (outcome.kind === 'unknown') throw outcomeUnknown();
         // A retry after a full queue would add to the overload.
         if (outcome.reason === OVERLOADED) throw conflict(outcome.reason);
-        if (now() > deadline) throw conflict(withAdviceForLoser(outcome.reason));
+        if (now() > deadline)
+          throw outcome.isUnanswered === true
+            ? notCommitted(outcome.reason, true)
+            : conflict(withAdviceForLoser(outcome.reason));
       }
     } catch (error) {
       const isRetryable = isSqlError(error, 'ER_TABLE_DEF_CHANGED') && now() <= deadline;

@@ -1,4 +1,6 @@
 import { BELOW_SAFE_POINT, RequestRefused } from '#cluster/client/request-refused';
+import { LockWaitTimeout } from '#cluster/client/transactions/commit-outcome';
+import { NotCommitted } from '#cluster/client/transactions/transaction-errors';
 import { TypeKVError } from '#kit/errors';
 import { Unavailable } from '#kit/unavailable';
 
@@ -25,4 +27,12 @@ test('a cluster that does not answer gives a code that clients retry, and a mess
     'HY000',
     'Temporary failure: the region of the key does not answer; try restarting transaction',
   ]);
+});
+
+test.each([
+  [new LockWaitTimeout('x'), 1205, 'Lock wait timeout exceeded; try restarting transaction (x)'],
+  [new NotCommitted('x'), 1213, 'Deadlock found when trying to get lock; try restarting transaction (x)'],
+  [new NotCommitted('x', { cause: new Unavailable() }), 1213, 'Temporary failure: x; try restarting transaction'],
+])("only an error that another transaction has caused has MySQL's text about locks: %#", (error, code, message) => {
+  expect(errorForClient(error)).toMatchObject({ code, message });
 });

@@ -1,4 +1,5 @@
 import { isBelowSafePoint } from '#cluster/client/request-refused';
+import { LockWaitTimeout } from '#cluster/client/transactions/commit-outcome';
 import { NotCommitted, OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
 import { TypeKVError } from '#kit/errors';
 import { Unavailable } from '#kit/unavailable';
@@ -15,8 +16,14 @@ const SIZE_LIMIT = /; the maximum is \d|is larger than \d+ bytes|keys, which are
  */
 export function errorForClient(error: unknown): SqlError {
   if (error instanceof SqlError) return error;
-  if (error instanceof NotCommitted) return conflict(error.message);
-  if (error instanceof Unavailable || isBelowSafePoint(error)) return temporaryFailure(error.message);
+  if (error instanceof NotCommitted) return notCommitted(error.message, error.cause instanceof Unavailable);
+  if (error instanceof LockWaitTimeout)
+    return sqlError(
+      'ER_LOCK_WAIT_TIMEOUT',
+      `Lock wait timeout exceeded; try restarting transaction (${error.message})`,
+    );
+  if (error instanceof Unavailable || isBelowSafePoint(error))
+    return temporaryFailure('ER_LOCK_WAIT_TIMEOUT', error.message);
   if (error instanceof OutcomeUnknown) return outcomeUnknown();
   if (hasCode(error, 'KeyTooLarge')) return sqlError('ER_TOO_LONG_KEY', `Specified key was too long: ${error.message}`);
   if (hasCode(error, 'InvalidArgument') && SIZE_LIMIT.test(error.message))
@@ -26,12 +33,17 @@ export function errorForClient(error: unknown): SqlError {
   return sqlError('ER_UNKNOWN_ERROR', `Internal error: ${error instanceof Error ? error.message : String(error)}`);
 }
 
+/** The error for a transaction that was aborted. Its code tells clients that the transaction has ended. */
+export function notCommitted(reason: string, isUnanswered = false): SqlError {
+  return isUnanswered ? temporaryFailure('ER_LOCK_DEADLOCK', reason) : conflict(reason);
+}
+
 /**
- * MySQL has no code for a cluster that does not answer. We use ER_LOCK_WAIT_TIMEOUT, because clients retry it. MySQL's
- * text for that code would send the reader looking for a lock, so the message names the real cause instead.
+ * MySQL has no code for a cluster that does not answer. We use its codes for locks, because clients retry them. MySQL's
+ * text for them would send the reader looking for a lock, so the message names the real cause instead.
  */
-function temporaryFailure(cause: string): SqlError {
-  return sqlError('ER_LOCK_WAIT_TIMEOUT', `Temporary failure: ${cause}; try restarting transaction`);
+function temporaryFailure(code: 'ER_LOCK_WAIT_TIMEOUT' | 'ER_LOCK_DEADLOCK', cause: string): SqlError {
+  return sqlError(code, `Temporary failure: ${cause}; try restarting transaction`);
 }
 
 /**

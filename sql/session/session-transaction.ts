@@ -1,10 +1,10 @@
 import type { CommitOutcome } from '#cluster/client/transactions/commit-outcome';
 import type { SchemaNode } from '#sql/catalogue/schema-node';
 import type { TrackedTransaction } from '#sql/catalogue/tracked-transaction';
-import { conflict, sqlError } from '#kit/sql/errors';
+import { sqlError } from '#kit/sql/errors';
 import type { MemoryAccount } from '#sql/limits/memory-pool';
 
-import { outcomeUnknown } from './error-for-client';
+import { notCommitted, outcomeUnknown } from './error-for-client';
 import type { Variables } from './variables';
 
 export interface TransactionCharacteristics {
@@ -150,7 +150,7 @@ export class SessionTransaction {
     const tracked = this.take();
     if (tracked === undefined) return;
     const outcome = await this.commitTracked(tracked);
-    if (outcome.kind === 'aborted') throw conflict(outcome.reason);
+    if (outcome.kind === 'aborted') throw notCommitted(outcome.reason, outcome.isUnanswered);
     if (outcome.kind === 'unknown') throw outcomeUnknown();
   }
 

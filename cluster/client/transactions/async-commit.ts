@@ -3,7 +3,7 @@ import { RequestRefused } from '#cluster/client/request-refused';
 import { Unavailable } from '#kit/unavailable';
 
 import { commitTimestampOf } from './check-locks';
-import { Aborted, type CommitOutcome } from './commit-outcome';
+import { Aborted, abortedBy, type CommitOutcome } from './commit-outcome';
 import type { CommitRequests } from './commit-requests';
 import { KEYS_PER_REQUEST_MAX, REQUEST_BYTES_MAX } from './requests-by-region';
 import type { TransactionOptions } from './transaction-options';
@@ -84,6 +84,6 @@ export class AsyncCommit {
     // back the other keys.
     this.requests.finishLater(this.requests.rollback());
     if (error instanceof RequestRefused) throw error;
-    return { kind: 'aborted', reason: error.message };
+    return abortedBy(error);
   }
 }

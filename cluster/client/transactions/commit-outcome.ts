@@ -1,13 +1,27 @@
+import { Unavailable } from '#kit/unavailable';
+
 /** How a transaction ended, as far as its client knows. */
 export type CommitOutcome =
   /** All writes take effect at `commitTimestamp`, which is `undefined` for a read-only transaction. */
   | { readonly kind: 'committed'; readonly commitTimestamp: bigint | undefined }
-  /** The transaction has no effect and never will. It is safe to retry. */
-  | { readonly kind: 'aborted'; readonly reason: string }
+  /**
+   * The transaction has no effect and never will. It is safe to retry. `isUnanswered` is set if the cause was not
+   * another transaction, but a part of the cluster that does not answer.
+   */
+  | { readonly kind: 'aborted'; readonly reason: string; readonly isUnanswered?: boolean }
   /** The deciding request got no answer, so the transaction may or may not have committed. */
   | { readonly kind: 'unknown' };
 
 /** The transaction cannot commit. The message says why. */
 export class Aborted extends Error {
   override readonly name = 'Aborted';
+}
+
+/** The lock of another transaction did not end in time. */
+export class LockWaitTimeout extends Unavailable {}
+
+/** The outcome of a transaction that an error has ended. */
+export function abortedBy(error: Error): CommitOutcome {
+  const isUnanswered = error instanceof Unavailable && !(error instanceof LockWaitTimeout);
+  return { kind: 'aborted', reason: error.message, ...(isUnanswered && { isUnanswered }) };
 }

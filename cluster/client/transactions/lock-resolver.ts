@@ -8,6 +8,7 @@ import { decomposeTimestamp } from '#kit/timestamp';
 import type { CheckTxnStatusResponse, LockInfo } from '#kit/wire/kvrpc';
 
 import { type CheckedLocks, checkLocks, commitTimestampOf } from './check-locks';
+import { LockWaitTimeout } from './commit-outcome';
 import { regionSetName, sendByRegion } from './requests-by-region';
 import type { TransactionOptions } from './transaction-options';
 
@@ -50,7 +51,7 @@ export class LockResolver {
       if (!locks.some(({ lockVersion }) => met.has(lockVersion))) deadline = runtime.now() + lockWaitMs;
       for (const { lockVersion } of locks) met.add(lockVersion);
       if (runtime.now() >= deadline)
-        throw new Unavailable(
+        throw new LockWaitTimeout(
           `the lock of transaction ${printTimestamp(locks[0]!.lockVersion)} did not end in ${lockWaitMs} ms`,
         );
       const remaining = await this.resolveAll(locks, await this.options.timestamp());

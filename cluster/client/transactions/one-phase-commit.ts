@@ -7,7 +7,7 @@ import { rangeOf } from '#kit/store/snapshot-data';
 import { Unavailable } from '#kit/unavailable';
 import type { PrewriteResponse } from '#kit/wire/kvrpc';
 
-import { Aborted, type CommitOutcome } from './commit-outcome';
+import { Aborted, abortedBy, type CommitOutcome } from './commit-outcome';
 import type { CommitRequests } from './commit-requests';
 
 /** A larger request would hold up its region, and its answer could take longer than the client waits. */
@@ -50,13 +50,17 @@ export class OnePhaseCommit {
       });
     } catch (error) {
       if (this.hasLostRequest) return this.settle();
-      if (error instanceof Aborted || error instanceof Unavailable) return { kind: 'aborted', reason: error.message };
+      if (error instanceof Aborted || error instanceof Unavailable) return abortedBy(error);
       throw error;
     }
     if (last?.kind === 'answered') return committedAt(last.response.onePcCommitTs);
     if (this.hasLostRequest) return this.settle();
     if (!this.isOneRegion) return undefined;
-    return { kind: 'aborted', reason: failureReason(last, 'the region of the keys does not answer') };
+    return {
+      kind: 'aborted',
+      reason: failureReason(last, 'the region of the keys does not answer'),
+      isUnanswered: true,
+    };
   }
 
   private async send(): Promise<RegionReply<PrewriteResponse>> {
@@ -83,7 +87,9 @@ export class OnePhaseCommit {
     if (checked.commitTs > 0n || checked.locks !== undefined) return committedAt(checked.commitTs);
     // After the transaction's lifetime, garbage collection may have deleted its commit record. A missing record then
     // proves nothing.
-    return this.requests.isTooOld() ? { kind: 'unknown' } : { kind: 'aborted', reason: 'a request was lost' };
+    return this.requests.isTooOld()
+      ? { kind: 'unknown' }
+      : { kind: 'aborted', reason: 'a request was lost', isUnanswered: true };
   }
 }
 

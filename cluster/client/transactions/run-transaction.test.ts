@@ -72,4 +72,7 @@ test('a transaction that loses every conflict is told what helps, and one that g
   await expect(all.cluster.clock.run(losing())).rejects.toThrow(/can lose every attempt: make it shorter/);
   all.cluster.fault = () => 'request lost';
   await expect(all.cluster.clock.run(losing())).rejects.toThrow(/^(?!.*every attempt)the transaction was not/);
+  all.cluster.fault = ({ method }) => (method === 'kvPrewrite' ? 'request lost' : undefined);
+  const writing = all.client.run(async (transaction) => put(transaction, 'b'), 1_000);
+  await expect(all.cluster.clock.run(writing)).rejects.toMatchObject({ cause: { name: 'Unavailable' } });
 });
