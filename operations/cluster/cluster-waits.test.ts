@@ -63,5 +63,9 @@ test('a restarted store has not caught up while it is stalled, or while its lead
   const reason = 'store 1 runs, but cannot be reached from this machine at a';
   expect(await pendingRestart(statusWith({ stalled: [2] }), 2)).toMatchObject({ what: expect.stringContaining('up') });
   expect(await pendingRestart(unreachable, 2)).toMatchObject({ reason });
-  expect(await pendingStart(unreachable)).toMatchObject({ what: 'a leader of 1 region', reason });
+});
+
+test('a machine has started if the leader serves, even if only other machines reach it', async () => {
+  const unreachable = statusWith({ leaderAnswers: false }, { 1: { process: null, answers: false, heardBy: [3] } });
+  expect(await pendingStart(unreachable)).toBeUndefined();
 });

@@ -8,7 +8,7 @@ import {
   isComplete,
   leaderHasAnswered,
   type RegionStatus,
-  schedulerAnswers,
+  servesAllKeys,
 } from '#server/supervisor/cluster-status';
 import { hasMajority, isRunning } from '#server/supervisor/machine-warnings';
 import type { Pending } from '#server/system/waiting';
@@ -16,12 +16,11 @@ import type { Pending } from '#server/system/waiting';
 /** What is missing until every key is served; `undefined` if nothing is. */
 export async function pendingStart(status: ClusterStatus): Promise<Pending | undefined> {
   const { regions } = status;
-  const led = regions.filter(leaderHasAnswered).length;
-  const hasScheduler = schedulerAnswers(status) || readClusterFile(status.directory)?.scheduler === undefined;
-  if (isComplete(regions) && hasScheduler) return undefined;
+  const led = regions.filter(({ leader }) => leader !== null).length;
+  const hasScheduler = status.scheduler !== null || readClusterFile(status.directory)?.scheduler === undefined;
+  if (servesAllKeys(regions) && hasScheduler) return undefined;
   const leaders = led < regions.length ? `a leader of ${quantity(regions.length - led, 'region')}` : 'all regions';
-  const scheduler = status.scheduler === null ? 'the election of the scheduler' : 'the scheduler';
-  const what = isComplete(regions) ? scheduler : leaders;
+  const what = servesAllKeys(regions) ? 'the election of the scheduler' : leaders;
   const reason = (await silentStores(status)) ?? 'all stores answer, but no election has succeeded';
   return { what, reason, progress: `${led} ${status.stores.filter(({ answers }) => answers).length}` };
 }

@@ -225,8 +225,13 @@ export function leaderHasAnswered({ leader, leaderAnswers }: RegionStatus): bool
 
 /** Whether the regions cover all keys, and their leaders answer. If not, the status may be incomplete. */
 export function isComplete(regions: readonly RegionStatus[]): boolean {
+  return servesAllKeys(regions) && regions.every(leaderHasAnswered);
+}
+
+/** Whether the regions cover all keys, and each has a leader, even if only other machines reach it. */
+export function servesAllKeys(regions: readonly RegionStatus[]): boolean {
   const hasGap = regions.some(
-    (region, i) => !leaderHasAnswered(region) || region.startKey !== (regions[i - 1]?.endKey ?? ''),
+    ({ startKey, leader }, i) => leader === null || startKey !== (regions[i - 1]?.endKey ?? ''),
   );
   return regions.length > 0 && !hasGap && regions.at(-1)!.endKey === '';
 }
