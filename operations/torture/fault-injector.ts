@@ -66,6 +66,14 @@ export class FaultInjector {
         return this.options.whileSplitting(() => this.pause(store, fault, ' while regions split'));
       case 'cut':
         return this.cut(stores, fault);
+      case 'blackhole':
+        return this.blackhole(stores, fault);
+      case 'forget':
+        return this.forget(store);
+      case 'mute':
+        return this.mute(store, fault);
+      case 'clients':
+        return this.cutClients(fault);
       case 'slow':
         return this.slow(store, fault);
       case 'disk':
@@ -132,21 +140,49 @@ export class FaultInjector {
     const how = { both: 'both ways', from: 'it only hears', to: 'it only speaks' }[direction];
     report(`cut ${namesOf(stores)} off (${how}) for ${seconds(lastsMs)}`);
     this.counts.cuts++;
-    await this.without(stores, async () => {
-      network.cut(stores, direction);
-      await sleep(lastsMs);
-      network.mend();
-    });
+    await this.disturb(stores, lastsMs, () => network.cut(stores, direction));
+  }
+
+  private async blackhole(stores: readonly MachineStore[], { lastsMs }: Fault): Promise<void> {
+    const { network, report } = this.options;
+    report(`cut ${namesOf(stores)} off for ${seconds(lastsMs)}, and lose the connections`);
+    this.counts.cuts++;
+    await this.disturb(stores, lastsMs, () => network.blackhole(stores));
+  }
+
+  private async cutClients({ lastsMs }: Fault): Promise<void> {
+    const { network, report } = this.options;
+    report(`cut the clients off for ${seconds(lastsMs)}, and lose their connections`);
+    this.counts.cuts++;
+    await this.disturb([], lastsMs, () => network.cutClients());
+  }
+
+  private forget(store: MachineStore): void {
+    const { network, report } = this.options;
+    report(`lose about half of the connections of store ${store.id}`);
+    // The seed cannot decide which, because timing decides which connections exist.
+    network.forget(store, () => Math.random() < 0.5);
+  }
+
+  private async mute(store: MachineStore, { lastsMs }: Fault): Promise<void> {
+    const { network, report } = this.options;
+    report(`store ${store.id} accepts connections and says nothing for ${seconds(lastsMs)}`);
+    await this.disturb([store], lastsMs, () => network.mute(store));
   }
 
   private async slow(store: MachineStore, { lastsMs }: Fault): Promise<void> {
     const { network, report } = this.options;
     report(`slow links of store ${store.id} for ${seconds(lastsMs)}`);
     this.counts.slow++;
-    await this.without([store], async () => {
-      network.slowDown(store, SLOW_MS);
+    await this.disturb([store], lastsMs, () => network.slowDown(store, SLOW_MS));
+  }
+
+  /** Starts a fault of the network, and mends it after `lastsMs`. */
+  private disturb(stores: readonly MachineStore[], lastsMs: number, start: () => void): Promise<void> {
+    return this.without(stores, async () => {
+      start();
       await sleep(lastsMs);
-      network.mend();
+      this.options.network.mend();
     });
   }
 

@@ -33,11 +33,22 @@ const PER_ROUND = {
   joins: 1,
   /** Replaces the oldest store on its machine. With the joins, one round exchanges five stores. */
   replace: 2,
+  /** Partitions one or two stores from the others and from the clients, and loses their connections. */
+  blackhole: 1,
+  /** Loses about half of a store's connections, as a firewall does that forgets them. */
+  forget: 1,
+  /** Makes the address of a store accept connections and say nothing on them. */
+  mute: 1,
+  /** Partitions the clients from all stores, and loses their connections. */
+  clients: 1,
 };
 
 export type FaultKind = keyof typeof PER_ROUND;
 
 export const FAULT_KINDS = Object.keys(PER_ROUND) as readonly FaultKind[];
+
+/** The kinds after which some connections stay silent for good. */
+export const LOSING_KINDS: readonly FaultKind[] = ['blackhole', 'forget', 'mute', 'clients'];
 
 const KILLS: readonly FaultKind[] = ['kill', 'scheduler', 'two', 'all', 'supervisor', 'join', 'joins'];
 
@@ -49,6 +60,8 @@ const FAULT_MS = { min: 500, max: 3_000 };
 const KILLED_MS = { min: 0, max: 1_500 };
 /** The same for a pause during splits. */
 const SPLIT_MS = { min: 6_000, max: 9_000 };
+/** The same for a cut that loses connections. It may end before or after the processes have noticed the silence. */
+const LOSING_CUT_MS = { min: 500, max: 10_000 };
 /** How far a clock jumps: longer than a lock lives, longer than a transaction lives, and a day. */
 const JUMPS_MS = [10_000, 3_600_000, 86_400_000];
 
@@ -85,6 +98,16 @@ const DURATION = purpose('torture: duration of a fault');
 const CALM = purpose('torture: time after a fault');
 const JUMP = purpose('torture: jump of a clock');
 const KILL = purpose('torture: kill during another fault');
+const PLACE = purpose('torture: place of a fault that loses connections');
+
+/** The faults that lose connections have keys from here on, so that they share no draw with the others. */
+const FIRST_LOSING_KEY = 2 ** 30;
+
+interface PlannedFault {
+  readonly kind: FaultKind;
+  /** Identifies the draws of the fault. */
+  readonly key: number;
+}
 
 /**
  * The faults of a run, in their order. Each is a pure function of the options and its number. They come in rounds. A
@@ -103,39 +126,54 @@ export class FaultPlan {
   /** @param number the 0-based index of the fault */
   fault(number: number): Fault {
     const { choices } = this;
-    const kind = this.kind(number);
-    const { min, max } = KILLS.includes(kind) ? KILLED_MS : kind === 'split' ? SPLIT_MS : FAULT_MS;
+    const { length } = this.round;
+    const { kind, key } = this.shuffle(Math.floor(number / length))[number % length]!;
+    const { min, max } = durationRange(kind);
     return {
       kind,
-      stores: this.stores(number, this.size(kind, number)),
-      direction: (['both', 'both', 'from', 'to'] as const)[choices.choose(DIRECTION, 0, number, 4)]!,
-      lastsMs: chooseBetween(choices, DURATION, 0, number, min, max),
-      jumpMs: JUMPS_MS[choices.choose(JUMP, 0, number, JUMPS_MS.length)]!,
-      hasKill: choices.choose(KILL, 0, number, 2) === 1,
-      calmMs: chooseBetween(choices, CALM, 0, number, 100, 1_000),
+      stores: this.stores(key, this.size(kind, key)),
+      direction: (['both', 'both', 'from', 'to'] as const)[choices.choose(DIRECTION, 0, key, 4)]!,
+      lastsMs: chooseBetween(choices, DURATION, 0, key, min, max),
+      jumpMs: JUMPS_MS[choices.choose(JUMP, 0, key, JUMPS_MS.length)]!,
+      hasKill: choices.choose(KILL, 0, key, 2) === 1,
+      calmMs: chooseBetween(choices, CALM, 0, key, 100, 1_000),
     };
   }
 
-  private kind(number: number): FaultKind {
-    const left = [...this.round];
-    for (let drawn = number - (number % left.length); ; drawn++) {
-      const [kind] = left.splice(this.choices.choose(KIND, 0, drawn, left.length), 1);
-      if (drawn === number) return kind!;
+  /**
+   * The order of a round. A seed must keep giving the faults that it gave in releases without `LOSING_KINDS`, so the
+   * other kinds are shuffled alone, and these are inserted between them.
+   */
+  private shuffle(roundNumber: number): PlannedFault[] {
+    const { choices, round } = this;
+    const losing = round.filter((kind) => LOSING_KINDS.includes(kind));
+    const left = round.filter((kind) => !losing.includes(kind));
+    const order: PlannedFault[] = [];
+    for (let key = roundNumber * left.length; left.length > 0; key++)
+      order.push({ kind: left.splice(choices.choose(KIND, 0, key, left.length), 1)[0]!, key });
+    for (const [i, kind] of losing.entries()) {
+      const key = FIRST_LOSING_KEY + roundNumber * losing.length + i;
+      order.splice(choices.choose(PLACE, 0, key, order.length + 1), 0, { kind, key });
     }
+    return order;
   }
 
-  private size(kind: FaultKind, number: number): number {
+  private size(kind: FaultKind, key: number): number {
     const { stores } = this.options;
     if (kind === 'all') return stores;
     if (kind === 'two') return Math.min(2, stores);
-    return kind === 'cut' && stores > 3 ? 1 + this.choices.choose(SIZE, 0, number, 2) : 1;
+    const isPartition = kind === 'cut' || kind === 'blackhole';
+    return isPartition && stores > 3 ? 1 + this.choices.choose(SIZE, 0, key, 2) : 1;
   }
 
-  private stores(number: number, size: number): number[] {
+  private stores(key: number, size: number): number[] {
     const left = Array.from({ length: this.options.stores }, (_, i) => i + 1);
-    return Array.from(
-      { length: size },
-      (_, i) => left.splice(this.choices.choose(STORE, i, number, left.length), 1)[0]!,
-    );
+    return Array.from({ length: size }, (_, i) => left.splice(this.choices.choose(STORE, i, key, left.length), 1)[0]!);
   }
+}
+
+function durationRange(kind: FaultKind): { readonly min: number; readonly max: number } {
+  if (KILLS.includes(kind)) return KILLED_MS;
+  if (kind === 'split') return SPLIT_MS;
+  return kind === 'blackhole' || kind === 'clients' ? LOSING_CUT_MS : FAULT_MS;
 }

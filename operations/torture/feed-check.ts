@@ -23,9 +23,12 @@ export class FeedCheck {
   constructor(private readonly findings: Findings) {}
 
   /** Starts one feed for the whole run. It has to follow the cluster when the stores of `directory` have left. */
-  start(commands: Commands, directory: string, solution: string): void {
+  start(commands: Commands, directory: string, solution: string, networkPort: number): void {
     const words = ['changefeed', '--directory', directory, '--from', 0, '--resolved', '--solution', solution];
-    this.command = commands.start('the change feed', words, { output: (line) => this.read(line) });
+    this.command = commands.start('the change feed', words, {
+      network: { client: 'feed', networkPort },
+      output: (line) => this.read(line),
+    });
   }
 
   read(text: string): void {
@@ -44,6 +47,12 @@ export class FeedCheck {
     this.changes++;
     if (line.value === null) this.copy.delete(line.key);
     else this.copy.set(line.key, line.value);
+  }
+
+  /** @throws StepFailed if the feed has ended */
+  hasReached(timestamp: bigint): boolean {
+    this.command!.requireRunning();
+    return this.resolved >= timestamp;
   }
 
   /**

@@ -15,20 +15,16 @@ export interface SqlServerOptions {
   readonly directory: string;
   readonly port: number;
   readonly solution: string;
+  /** The port of the run's network. Default: the server connects to the stores directly. */
+  readonly networkPort?: number;
 }
 
 /** Starts `typekv sql`. Completes when it accepts connections. */
 export async function startSqlServer(options: SqlServerOptions): Promise<RunningCommand> {
-  const { commands, directory, port, solution } = options;
-  const server = commands.start('the SQL server', [
-    'sql',
-    '--directory',
-    directory,
-    '--port',
-    port,
-    '--solution',
-    solution,
-  ]);
+  const { commands, directory, port, solution, networkPort } = options;
+  const words = ['sql', '--directory', directory, '--port', port, '--solution', solution];
+  const network = networkPort === undefined ? undefined : { client: 'sql', networkPort };
+  const server = commands.start('the SQL server', words, { network });
   await until('the SQL server does not start', () => {
     server.requireRunning();
     return server.lines.some((line) => line.includes('serves SQL'));

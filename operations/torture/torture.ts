@@ -13,13 +13,15 @@ import { quantity } from '#kit/quantity';
 import { BackupCheck, connectTo } from './backup-check';
 import { Evidence } from './evidence';
 import { FaultInjector } from './fault-injector';
-import { type FaultKind, FaultPlan } from './fault-plan';
+import { type FaultKind, FaultPlan, LOSING_KINDS } from './fault-plan';
 import { FeedCheck } from './feed-check';
 import { Findings } from './findings';
+import { checkHealing } from './healing-check';
 import { Load } from './load';
 import { Commands, StepFailed } from './machines/commands';
 import { Machines } from './machines/machines';
 import { Places } from './machines/places';
+import { useNetwork } from './machines/use-network.js';
 import { PauseCheck } from './pause-check';
 import { Probes } from './probes';
 import { recoveries, type Recovery } from './recovery';
@@ -156,8 +158,10 @@ export class Torture {
     // All clients begin at the first machine, whose stores leave first.
     const { directory } = machines.all[0]!;
     const sqlPort = hasSql ? places.sqlPort('original') : undefined;
-    if (hasFeed) this.feed.start(commands, directory, solution);
-    if (sqlPort !== undefined) await startSqlServer({ commands, directory, port: sqlPort, solution });
+    const networkPort = places.network.port;
+    if (hasFeed) this.feed.start(commands, directory, solution, networkPort);
+    if (sqlPort !== undefined) await startSqlServer({ commands, directory, port: sqlPort, solution, networkPort });
+    useNetwork(networkPort, 'load');
     const client = await connectTo(directory);
     const load = new Load(client, { seed, findings, sqlPort, observe: this.pauseCheck.observe });
     const probes = new Probes(client.keys(), () => this.now());
@@ -186,6 +190,7 @@ export class Torture {
       const fault = plan.fault(number);
       showInTerminal(`Injecting fault ${number + 1}, and waiting until all keys have answers`);
       await this.injector.inject(fault);
+      if (LOSING_KINDS.includes(fault.kind)) await this.requireHealing();
       if (!(await this.clients!.probes.allAnswer(RECOVERY_MS_MAX)))
         throw new StepFailed(
           `${this.time()}: some keys have no answer for ${RECOVERY_MS_MAX / 1000} s, and all stores run`,
@@ -195,6 +200,20 @@ export class Torture {
       await this.machines.status();
       await sleep(fault.calmMs);
     }
+  }
+
+  /** @throws StepFailed if a store or a client does not recover from lost connections */
+  private async requireHealing(): Promise<void> {
+    const { client, load } = this.clients!;
+    const { network } = this.places;
+    const feed = this.options.hasFeed ? this.feed : undefined;
+    const log = (line: string): void => this.log(line);
+    const problems = await checkHealing({ machines: this.machines, network, client, load, feed, log });
+    if (problems.length === 0) return;
+    // The last checks need working connections to find out whether the data are intact.
+    network.closeLost();
+    for (const problem of problems) this.findings.add(problem);
+    throw new StepFailed('the cluster or a client has not recovered from lost connections');
   }
 
   private async check(): Promise<void> {

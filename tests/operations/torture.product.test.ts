@@ -1,5 +1,5 @@
 /**
- * Goal: `torture` works, and what was acknowledged survives the death of all processes. The faults last for a second;
+ * Goal: `torture` works, and what was acknowledged survives the death of all processes. The faults last for seconds;
  * make longer runs by hand.
  */
 import { execFileSync } from 'node:child_process';
@@ -21,6 +21,17 @@ test('a cluster whose stores are all killed under load loses nothing, also in it
   expect(stdout).toContain('PASSED');
   expect(status).toBe(EXIT.pass);
 });
+
+test.each(['blackhole', 'forget', 'mute', 'clients'])(
+  'the replicas catch up, and the old clients work, after the fault %s has lost connections',
+  async (kind) => {
+    const { status, stdout, stderr } = await runTypekv('torture', '--stores', '3', '--seconds', '1', '--faults', kind);
+    expect(stderr).toBe('');
+    expect(stdout).not.toContain('FOUND');
+    expect(stdout).toMatch(new RegExp(`^by kind +${kind} [1-9]`, 'm'));
+    expect(status).toBe(EXIT.pass);
+  },
+);
 
 test('Ctrl-C leaves no process and no folder behind, however often it is pressed', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'typekv-interrupted-'));

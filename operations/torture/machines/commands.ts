@@ -41,6 +41,8 @@ export async function until<Found>(
 export interface CommandOptions {
   /** The settings of `preload.js`. Default: the real clock and the real network. */
   readonly machine?: { readonly clockFile: string; readonly networkPort: number };
+  /** For a client: its name in the network of the run. Default: faults of the network do not affect it. */
+  readonly network?: { readonly client: string; readonly networkPort: number } | undefined;
   /** Receives the lines of the standard output. Default: they go to the log. */
   readonly output?: (line: string) => void;
 }
@@ -60,12 +62,12 @@ export class RunningCommand {
   constructor(
     readonly name: string,
     words: readonly string[],
-    { machine, output }: CommandOptions,
+    { machine, network, output }: CommandOptions,
     log: (line: string) => void,
   ) {
     this.isSupervisor = machine !== undefined;
     this.child = spawn(process.execPath, [join(PROJECT_ROOT, 'typekv'), ...words], {
-      env: environmentOf(machine),
+      env: environmentOf(machine ?? network),
       stdio: ['ignore', 'pipe', 'pipe'],
       ...THIS_SYSTEM.treeOptions,
     });
@@ -160,12 +162,12 @@ export class Commands {
   }
 }
 
-function environmentOf(machine: CommandOptions['machine']): NodeJS.ProcessEnv {
+function environmentOf(settings: CommandOptions['machine' | 'network']): NodeJS.ProcessEnv {
   // These variables name a cluster of the user, which the commands of a run must never reach.
   const ofUser = ['TYPEKV_ADDRESS', 'TYPEKV_CA', 'TYPEKV_TOKEN_FILE'];
   return {
     ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !ofUser.includes(name))),
     NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --require ${JSON.stringify(PRELOAD)}`,
-    TYPEKV_TORTURE: JSON.stringify({ owner: process.pid, ...machine }),
+    TYPEKV_TORTURE: JSON.stringify({ owner: process.pid, ...settings }),
   };
 }

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { type AddressInfo, createConnection, createServer, type Socket } from 'node:net';
 
 import { parseListenAddress } from '#server/grpc/listen-address';
 
@@ -12,8 +12,8 @@ export interface Endpoint {
 }
 
 interface DirectedLink {
-  /** The id of the store that opens the connections. */
-  readonly from: number;
+  /** The id of the store that opens the connections, or the name of the client. */
+  readonly from: number | string;
   /** The address of the store that accepts them. */
   readonly to: string;
   readonly link: FaultyLink;
@@ -22,8 +22,8 @@ interface DirectedLink {
 const FIRST_LINE_BYTES_MAX = 100;
 
 /**
- * The network between the stores: a TCP proxy with one link in each direction between any two of them. A connection
- * begins with a line that has the id of its store and the address of its target. `preload.js` writes this line.
+ * The network of a run: a TCP proxy with one link from each store and each client to each store. A connection begins
+ * with a line that has its source and the address of its target. `use-network.js` writes this line.
  */
 export class Network {
   private readonly server = createServer((socket) => this.accept(socket));
@@ -45,29 +45,72 @@ export class Network {
     return (this.server.address() as AddressInfo).port;
   }
 
-  /** Cuts the links between `stores` and the others, in one direction or in both. */
+  /** The number of lost connections that their opener has not closed yet. */
+  get lostConnections(): number {
+    return [...this.links.values()].reduce((sum, { link }) => sum + link.lostConnections, 0);
+  }
+
+  /** Cuts the links between `stores` and the other stores, in one direction or in both. Clients still reach all. */
   cut(stores: readonly Endpoint[], direction: 'both' | 'from' | 'to'): void {
-    this.begin(({ from, to, link }) => {
-      const [isFrom, isTo] = [stores.some(({ id }) => id === from), stores.some(({ address }) => address === to)];
-      if (isFrom !== isTo && direction !== (isFrom ? 'to' : 'from')) link.cut();
+    this.begin((directed) => {
+      const crossing = directionOf(directed, stores);
+      if (isOfClient(directed) || crossing === undefined) return;
+      if (direction === 'both' || direction === crossing) directed.link.cut();
     });
   }
 
-  /** Slows down all links between a store and the others. */
-  slowDown({ id, address }: Endpoint, delayMs: number): void {
-    this.begin(({ from, to, link }) => {
-      if ((from === id) !== (to === address)) link.delayMs = delayMs;
+  /** Slows down all links between a store and the other stores. */
+  slowDown(store: Endpoint, delayMs: number): void {
+    this.begin((directed) => {
+      if (!isOfClient(directed) && directionOf(directed, [store]) !== undefined) directed.link.delayMs = delayMs;
     });
   }
 
+  /** Cuts `stores` off from the other stores and from the clients, and loses the connections between them. */
+  blackhole(stores: readonly Endpoint[]): void {
+    this.cutAndLose((directed) => directionOf(directed, stores) !== undefined);
+  }
+
+  /** Cuts the clients off from all stores, and loses their connections. */
+  cutClients(): void {
+    this.cutAndLose(isOfClient);
+  }
+
+  /** Loses some connections from and to a store. New ones work. @param isChosen is asked once per connection */
+  forget(store: Endpoint, isChosen: () => boolean): void {
+    for (const directed of this.links.values())
+      if (directionOf(directed, [store]) !== undefined) directed.link.lose(isChosen);
+  }
+
+  /** Closes the connections to a store. Its address then accepts new ones, and never says anything on them. */
+  mute(store: Endpoint): void {
+    this.begin((directed) => {
+      if (directionOf(directed, [store]) === 'to') directed.link.mute();
+    });
+  }
+
+  /** Ends the current fault. Lost connections stay lost. */
   mend(): void {
     this.begin(({ link }) => link.mend());
+  }
+
+  /** Lets both ends of each lost connection know that it is gone. */
+  closeLost(): void {
+    for (const { link } of this.links.values()) link.closeLost();
   }
 
   close(): void {
     this.mend();
     this.server.close();
     for (const socket of this.sockets) socket.destroy();
+  }
+
+  private cutAndLose(isAffected: (link: DirectedLink) => boolean): void {
+    this.begin((directed) => {
+      if (!isAffected(directed)) return;
+      directed.link.lose();
+      directed.link.cut();
+    });
   }
 
   private begin(disturb: (link: DirectedLink) => void): void {
@@ -83,14 +126,16 @@ export class Network {
       const end = head.indexOf('\n');
       if (end < 0) return void (head.length > FIRST_LINE_BYTES_MAX && socket.destroy());
       socket.off('readable', read).unshift(head.subarray(end + 1));
-      const [from, to = ''] = head.toString('latin1', 0, end).split(' ');
-      if (this.isOwn(to)) this.linkOf(Number(from), to).carry(socket, this.add(connect(parseListenAddress(to))));
-      else socket.destroy();
+      const [source = '', to = ''] = head.toString('latin1', 0, end).split(' ');
+      if (!this.isOwn(to)) return void socket.destroy();
+      const from = /^\d+$/.test(source) ? Number(source) : source;
+      // `useNetwork` replaces `connect` in this process too, which would lead back to the proxy.
+      this.linkOf(from, to).carry(socket, () => this.add(createConnection(parseListenAddress(to))));
     };
     socket.on('readable', read);
   }
 
-  private linkOf(from: number, to: string): FaultyLink {
+  private linkOf(from: DirectedLink['from'], to: string): FaultyLink {
     const name = `${from} ${to}`;
     if (!this.links.has(name)) {
       this.links.set(name, { from, to, link: new FaultyLink() });
@@ -105,4 +150,15 @@ export class Network {
     socket.setNoDelay().on('error', () => undefined);
     return socket.on('close', () => this.sockets.delete(socket));
   }
+}
+
+function isOfClient({ from }: DirectedLink): boolean {
+  return typeof from === 'string';
+}
+
+/** Whether a link leads from `stores` to the outside, or to them from the outside; `undefined` if it does neither. */
+function directionOf({ from, to }: DirectedLink, stores: readonly Endpoint[]): 'from' | 'to' | undefined {
+  const [isFrom, isTo] = [stores.some(({ id }) => id === from), stores.some(({ address }) => address === to)];
+  if (isFrom === isTo) return undefined;
+  return isFrom ? 'from' : 'to';
 }

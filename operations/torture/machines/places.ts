@@ -3,9 +3,8 @@ import { freePorts } from '#server/supervisor/free-ports';
 
 import { StepFailed } from './commands';
 import { Network } from './network';
+import { PORTS } from './use-network.js';
 
-/** The number of ports of a run. The first is that of the network, and the next two are for SQL servers. */
-const PORTS = 100;
 const FIRST_STORE_PORT = 3;
 /** Machine 1 has the address 127.0.0.11. Examples and tests use the lower addresses. */
 const HOSTS = { first: 11, count: 240 };

@@ -4,14 +4,13 @@
  * and the network of its simulated machine, so the code under test needs no switch for them.
  */
 const { readFileSync } = require('node:fs');
-const net = require('node:net');
+
+const { useNetwork } = require('./use-network.js');
 
 const POLL_MS = 100;
-/** The size of the block of ports that begins with the proxy's. See `Places`. */
-const PORTS = 100;
 
-/** @type {{ owner: number, clockFile?: string, networkPort?: number }} */
-const { owner, clockFile, networkPort } = JSON.parse(/** @type {string} */ (process.env.TYPEKV_TORTURE));
+/** @type {{ owner: number, clockFile?: string, networkPort?: number, client?: string }} */
+const { owner, clockFile, networkPort, client } = JSON.parse(/** @type {string} */ (process.env.TYPEKV_TORTURE));
 
 /**
  * Moves the wall clock by the milliseconds in the file. Timers and `performance.now` stay monotonic, as in reality.
@@ -38,25 +37,6 @@ function followClock(file) {
   });
 }
 
-/**
- * Sends the connections of a store through `Network`, which reads their source and target from the first line.
- * @param {number} proxyPort
- * @param {number} storeId
- */
-function useNetwork(proxyPort, storeId) {
-  const { connect } = net;
-  /** @type {(target: net.TcpNetConnectOpts, connected?: () => void) => net.Socket} */
-  const connectThroughProxy = ({ host, port }, connected) => {
-    // grpc-js reaches a store through a relay in its own process, and the relay then opens the real connection.
-    if (port <= proxyPort || port >= proxyPort + PORTS) return connect({ host, port }, connected);
-    const socket = connect({ host: '127.0.0.1', port: proxyPort }, connected);
-    socket.write(`${storeId} ${host}:${port}\n`);
-    return socket;
-  };
-  // Stores call only this form of `connect`.
-  net.connect = /** @type {typeof connect} */ (connectThroughProxy);
-}
-
 /** Ends this process if `torture` was killed and could not stop it. */
 function endWithOwner() {
   setInterval(() => {
@@ -70,6 +50,7 @@ function endWithOwner() {
 
 endWithOwner();
 if (clockFile !== undefined) followClock(clockFile);
+if (networkPort !== undefined && client !== undefined) useNetwork(networkPort, client);
 // Only a store has its options as JSON in the first argument.
 if (networkPort !== undefined && process.argv[2]?.startsWith('{'))
   useNetwork(networkPort, JSON.parse(process.argv[2]).storeId);
