@@ -1,17 +1,38 @@
-/** Goal: no connection uses the proxy of the environment. Method: a proxy on loopback that refuses everything. */
+/** Goal: a channel connects directly, and names the cause if it cannot. Method: servers and a proxy on loopback. */
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 
 import { RawPutResponse } from '#kit/wire/kvrpc';
 
 import { GrpcRawClient } from '#server/grpc/client/grpc-raw-client';
+import { TestAuthority } from '#server/grpc/testing/certificates';
 import { StoreChannel } from './store-channel';
 import { startStoreServer } from '#server/grpc/serve/serve';
+
+const handlers = { calls: { rawPut: async () => RawPutResponse.create() }, receive: () => undefined };
+
+test('a failed attempt names its cause, and the address of the store instead of that of the relay', async () => {
+  const authority = new TestAuthority();
+  const server = await startStoreServer({
+    listen: '127.0.0.1:0',
+    handlers,
+    security: authority.security('IP:127.0.0.2'),
+  });
+  const problem = async () => {
+    const channel = new StoreChannel({ address: server.address, security: authority.security() });
+    expect(await channel.connectWithin(60_000)).toBeUndefined();
+    return channel.problem;
+  };
+  const ofCertificate = await problem().finally(() => server.stop());
+  expect([ofCertificate, await problem().finally(() => authority.remove())]).toEqual([
+    expect.stringContaining("IP: 127.0.0.1 is not in the cert's list: 127.0.0.2"),
+    `connect ECONNREFUSED ${server.address}`,
+  ]);
+});
 
 test.each(['http_proxy', 'https_proxy', 'grpc_proxy'])('clients connect directly although %s is set', async (name) => {
   const proxy = createServer((socket) => socket.destroy());
   await once(proxy.listen(0, '127.0.0.1'), 'listening');
-  const handlers = { calls: { rawPut: async () => RawPutResponse.create() }, receive: () => undefined };
   const server = await startStoreServer({ listen: '127.0.0.1:0', inspect: async () => ({}), handlers });
   process.env = { [name]: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}` };
   const [channel, raw] = [new StoreChannel(server), new GrpcRawClient(server.address)];

@@ -42,10 +42,8 @@ export class EventLog {
   }
 
   /** Logs that the stream of Raft messages to another store has ended. */
-  lost(address: string, details: string | undefined): void {
-    if (details === undefined) return this.log.write('info', 'store has closed the connection', { address });
-    // Extract the root cause from the verbose message of grpc-js.
-    const reason = /Last error: (?:Error: )?(.*?)\.? Resolution note:/.exec(details)?.[1] ?? details;
+  lost(address: string, reason: string | undefined): void {
+    if (reason === undefined) return this.log.write('info', 'store has closed the connection', { address });
     const skipped = this.limiter.admit(`lost ${address} ${reason}`);
     if (skipped !== undefined)
       this.log.write('warn', 'store cannot be reached', { address, reason, ...(skipped > 0 && { repeated: skipped }) });
