@@ -47,7 +47,8 @@ export async function checkHealing(options: HealingCheckOptions): Promise<string
   // meet connections whose loss nobody could notice yet, because its checks allow for one fault at a time.
   while (network.lostConnections > 0 && performance.now() < healedAt + NOTICE_MS) await sleep(POLL_MS);
   const replicas = replicasCatchUp(async () => (await machines.all.at(-1)!.status()).regions);
-  const problems = await unmet([replicas, ...clientsWork(options)], healedAt + HEALING_MS_MAX - performance.now());
+  const conditions = [replicas, schedulerReplicates(machines), ...clientsWork(options)];
+  const problems = await unmet(conditions, healedAt + HEALING_MS_MAX - performance.now());
   const seconds = ((performance.now() - healedAt) / 1000).toFixed(1);
   log(`checked the healing for ${seconds} s; lost connections that their opener keeps: ${network.lostConnections}`);
   return problems.map((problem) => `${problem}, ${HEALING_MS_MAX / 1000} s after the network has healed`);
@@ -100,6 +101,17 @@ export function replicasCatchUp(readRegions: () => Promise<readonly RegionProgre
 function hasWholeLog({ leader, lag, pending }: RegionProgress, storeId: number): boolean {
   if (leader === null || pending.includes(storeId)) return false;
   return leader === storeId || lag.some((follower) => follower.storeId === storeId && follower.entries === 0);
+}
+
+function schedulerReplicates(machines: Machines): Condition {
+  let stalled: readonly number[] = [];
+  return {
+    problem: () => `the scheduler's replicas make no progress (stores: ${stalled.join(', ')})`,
+    holds: async () => {
+      stalled = (await machines.all.at(-1)!.status()).schedulerStalled ?? [];
+      return stalled.length === 0;
+    },
+  };
 }
 
 function clientsWork({ machines, client, load: { transfers, sql }, feed }: HealingCheckOptions): Condition[] {
