@@ -69,6 +69,12 @@ describe('a new release', () => {
     expect(files.stored()).toEqual(['1.0.0/lab1/a.ts', '1.0.0/lab1/b.ts', '2.0.0/lab1/b.ts', '2.0.0/lab10/c.ts']);
   });
 
+  test('is listed after the earlier ones, even if a number of its version has more digits', () => {
+    for (const release of ['0.10.0', 'second', '0.9.0', '0.1.0', '10.0.0', 'first', '0.9.10', '0.9.2'])
+      add(release, OLD);
+    expect(files.releases().join(' ')).toBe('first second 0.1.0 0.9.0 0.9.2 0.9.10 0.10.0 1.0.0 2.0.0 10.0.0');
+  });
+
   test('is restored with all its files, or with those of one folder', () => {
     expect([restore('1.0.0'), restore('2.0.0')]).toEqual([OLD, NEW]);
     expect(restore('2.0.0', 'lab1')).toEqual({ 'a.ts': 'a', 'b.ts': 'new b' });

@@ -18,9 +18,9 @@ const COPIES_FILE = 'copies.json';
 export class ReleasedFiles {
   constructor(readonly root: string) {}
 
-  /** The names of the releases, sorted as text. */
+  /** The names of the releases, the oldest first. */
   releases(): string[] {
-    return listNames(this.root);
+    return listNames(this.root).sort(compareReleases);
   }
 
   /** The files that are stored, as paths below `root`. */
@@ -89,6 +89,12 @@ export class ReleasedFiles {
 }
 
 export const RELEASED_FILES = new ReleasedFiles(join(__dirname, '../../tests/releases/fixtures'));
+
+/** Orders releases by age: `first`, `second`, and then the versions. As text, 0.10.0 would come before 0.9.0. */
+function compareReleases(left: string, right: string): number {
+  const isVersion = (release: string): boolean => /^\d/.test(release);
+  return Number(isVersion(left)) - Number(isVersion(right)) || left.localeCompare(right, 'en', { numeric: true });
+}
 
 /** Hidden files count too, because `class` and `exam` keep their state in them. */
 function allFiles(folder: string): string[] {

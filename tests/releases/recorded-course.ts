@@ -17,13 +17,11 @@ import { decodeText } from '#kit/decode-text';
 import { treeFiles } from '#server/system/list-files';
 import type { ClassResults } from '#teach/class/results';
 import { CheckoutProgram } from '#tools/release/checkout-program';
-import { readJson, releaseCommits } from '#tools/release/names';
+import { RELEASES, readJson } from '#tools/release/names';
 import { COURSE_COMMANDS, COURSE_FOLDER } from '#tools/release/sample-course';
 
 /** The releases that have recorded a course, the oldest first. */
-export const RECORDED: readonly string[] = [...releaseCommits().keys()].filter((release) =>
-  RELEASED_FILES.has(release, COURSE_FOLDER),
-);
+export const RECORDED: readonly string[] = RELEASES.filter((release) => RELEASED_FILES.has(release, COURSE_FOLDER));
 
 export function testRecordedCourse(release: string): void {
   const recorded = mkdtempSync(join(tmpdir(), 'typekv-recorded-'));

@@ -7,8 +7,8 @@ import { releaseCommits, RELEASES } from '#tools/release/names';
 const PAGE = 'releases/README.md';
 const TABLE_ROW = /^\| [^|]+ \| `([\da-f]{7,})` \|/;
 
-test('the table of releases lists exactly the recorded releases', () => {
-  expect([...releaseCommits().keys()].sort()).toEqual(RELEASES);
+test('the table of releases lists exactly the recorded releases, the oldest first', () => {
+  expect([...releaseCommits().keys()]).toEqual(RELEASES);
 });
 
 test('outside of the table, the commit of a release appears only in a path below `releases/`', () => {

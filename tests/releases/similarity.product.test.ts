@@ -15,14 +15,14 @@ import { readReleasedPrints } from '#teach/class/similarity/released-references'
 import { allPrints } from '#teach/class/similarity/weights';
 import { sampleClass } from '#teach/class/testing/sample-class';
 import { writeViews } from '#teach/class/write-views';
-import { RELEASES, releaseCommits } from '#tools/release/names';
+import { RELEASES } from '#tools/release/names';
 
 const home = makeTemporaryFolder('typekv-similarity-');
 for (const release of RELEASES) RELEASED_FILES.restore(release, join(home, release));
 afterAll(() => discardFiles(home));
 
 test('every release has fingerprints', () => {
-  expect([...readReleasedPrints([]).keys()]).toEqual([...releaseCommits().keys()]);
+  expect([...readReleasedPrints([]).keys()]).toEqual(RELEASES);
 });
 
 describe.each(EDITION.parts)('$name', ({ name, folder }) => {
@@ -46,7 +46,7 @@ describe.each(EDITION.parts)('$name', ({ name, folder }) => {
         .filter(({ right }) => right === REFERENCE)
         .map(({ left }) => left)
         .sort(),
-    ).toEqual(releases);
+    ).toEqual(releases.toSorted());
   });
 
   test('an honest solution is not reported, and neither are stubs that are no longer given', () => {
