@@ -12,7 +12,7 @@ import { RawData, type RawOperations } from './raw-data';
  *
  * All methods reject with `NotCommitted` or `Unavailable` if the cluster does not answer in time: then nothing was
  * written. They reject with `OutcomeUnknown` if a write may have taken effect, and with `RequestRefused` or
- * `TypeKVError` if a request is invalid.
+ * `TypeKVError` if a request is invalid, or after `close`.
  */
 export class Database implements Data {
   /** The raw key space, which transactions do not see. A cluster without a scheduler has only raw data. */

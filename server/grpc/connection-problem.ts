@@ -1,12 +1,12 @@
-import { connect as connectPlain, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
-import { parseListenAddress } from './listen-address';
+import { dial } from './channel/dial';
 import { identityCheck, secureContextOf, type Security } from './security';
 
 export const SILENT_STORE = 'no answer in time. Check the address, the network, and the firewall';
 
 /**
- * Diagnoses why a store cannot be reached, because grpc-js does not report the cause. Sends no request.
+ * Diagnoses why a store cannot be reached, and says what to check. Sends no request.
  * @param signal ends the diagnosis early
  * @returns a human-readable reason; `undefined` if a connection can be made
  */
@@ -16,12 +16,13 @@ export async function connectionProblem(
   timeoutMs = 2_000,
   signal?: AbortSignal,
 ): Promise<string | undefined> {
-  const { host, port } = parseListenAddress(address);
+  const plain = dial(address);
   return new Promise((resolve) => {
     const found = (problem: string | undefined): void => {
       clearTimeout(timer);
       signal?.removeEventListener('abort', giveUp);
       socket.destroy();
+      plain.destroy();
       resolve(problem);
     };
     const giveUp = (): void => found(SILENT_STORE);
@@ -30,12 +31,11 @@ export async function connectionProblem(
     const connected = (): void => found(security && certificateProblem(socket as TLSSocket));
     const socket: Socket =
       security === undefined
-        ? connectPlain({ host, port }, connected)
+        ? plain.once('connect', connected)
         : // Accepts every certificate, to say what is wrong with it.
           connect(
             {
-              host,
-              port,
+              socket: plain,
               secureContext: secureContextOf(security),
               ...identityCheck(address),
               rejectUnauthorized: false,

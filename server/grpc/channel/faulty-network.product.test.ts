@@ -296,6 +296,17 @@ testAll(
   },
 );
 
+test('a large request leaves a silent store before its connection is replaced, but waits for one that has got it', async () => {
+  const { store, proxy, connection, callers } = await started();
+  await warmUp(callers.client, proxy);
+  const get = () =>
+    connection.call(1, 'rawGet', { key: new Uint8Array(MIB - 100), cf: '', context: undefined }, 2_000, 60_000);
+  store.blocked = sleep(4_000);
+  expect((await get()).kind).toBe('answered');
+  proxy.pausedUntil = performance.now() + 4_000;
+  expect((await get()).kind).toBe('unknown');
+});
+
 test('a connection that carries a snapshot for a long time is kept', async () => {
   const { store, proxy, transport } = await started(TLS);
   proxy.bitsPerSecond = (8_000 * 2 * MIB) / LONG_MS;

@@ -66,7 +66,7 @@ export interface StoreTarget {
 export class RelayedConnection {
   /** Resolves when the attempt has ended: to `undefined` on success, and otherwise to the reason. */
   readonly attempt: Promise<string | undefined>;
-  /** When a large part of a response has last arrived, as a value of `performance.now()`. */
+  /** When a large message has last made progress, in either direction, as a value of `performance.now()`. */
   transferredAt = -Infinity;
   private grpc: TinyKvClient | undefined;
   private endAttempt!: (problem: string | undefined) => void;
@@ -100,7 +100,7 @@ export class RelayedConnection {
     return this.grpc!;
   }
 
-  /** Whether new calls can be made. A connection that the store has asked to close still completes its calls. */
+  /** Whether new calls can be made. It is false as soon as the store has asked to close the connection. */
   get isOpen(): boolean {
     return this.grpc?.getChannel().getConnectivityState(false) === connectivityState.READY;
   }
@@ -165,10 +165,12 @@ export class RelayedConnection {
     if (this.local !== undefined) return void local.destroy();
     this.local = local;
     this.remote.pipe(local).pipe(this.remote);
-    this.remote.on('data', ({ length }: Buffer) => {
-      this.watch.heard();
-      if (length >= TRANSFER_BYTES) this.transferredAt = performance.now();
-    });
+    this.remote.on('data', () => this.watch.heard());
+    // Outgoing data show progress too, because HTTP/2 sends only as much as the store has made room for.
+    for (const socket of [this.remote, local])
+      socket.on('data', ({ length }: Buffer) => {
+        if (length >= TRANSFER_BYTES) this.transferredAt = performance.now();
+      });
     local.once('close', () => this.remote.destroy());
   }
 }

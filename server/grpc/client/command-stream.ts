@@ -6,7 +6,7 @@ import { NO_ANSWER, type RelayedConnection } from '#server/grpc/channel/relayed-
 import { SILENCE_MS } from '#server/grpc/channel/silence-watch';
 import { withTimeout } from '#server/grpc/channel/store-channel';
 import { encodeMessage } from '#server/grpc/encode-message';
-import type { FrameSocket } from '#server/grpc/frames/frame-socket';
+import { type FrameSocket, LARGE_FRAME_BYTES } from '#server/grpc/frames/frame-socket';
 import { askingForFrames, moveToFrames } from '#server/grpc/frames/move-to-frames';
 import { asBuffer, type Outcome } from '#server/grpc/grpc-adapters';
 
@@ -31,10 +31,21 @@ export interface CallTimeouts {
   readonly maxMs: number;
 }
 
+/**
+ * The time that a request gets for its size, in milliseconds: enough for 1 Mbit/s. The client sees the progress of its
+ * upload, but not how the leader then sends the same bytes to its followers.
+ */
+export function replicationMs({ length }: Uint8Array): number {
+  return length < LARGE_FRAME_BYTES ? 0 : length / 125;
+}
+
 interface Waiting extends CallTimeouts {
   readonly resolve: (outcome: Outcome<Uint8Array, CallError>) => void;
   /** A value of `performance.now()`. */
   readonly sentAt: number;
+  readonly replicationMs: number;
+  /** The connection that will confirm the arrival of the request, if it is large. */
+  readonly confirmer: FrameSocket | undefined;
   /** The encoded command, and the writer in whose queue it may still be. */
   readonly batch: Uint8Array;
   readonly writer: BatchWriter;
@@ -53,7 +64,7 @@ export class CommandStream {
   private frames: FrameSocket | undefined;
   private lastId = 0;
   private readonly move: Promise<void>;
-  private awaitedMove: Promise<void> | undefined;
+  private awaitedMove: Promise<boolean> | undefined;
   /** Is due no later than the first deadline. A timer for each request would cost as much as encoding it. */
   private timeout: { readonly timer: NodeJS.Timeout; readonly at: number } | undefined;
 
@@ -81,10 +92,18 @@ export class CommandStream {
     this.move = moveToFrames(this.call, connection.target, (frames) => this.use(frames));
   }
 
-  /** Whether the stream uses frames. A new stream first waits for its move. */
+  /**
+   * Whether the stream uses frames. A new stream first waits for its move. If that fails, the stream is closed, so that
+   * the next one tries again.
+   */
   async hasFrames(): Promise<boolean> {
     // A store of a release without frames says nothing until it answers a request.
-    await (this.awaitedMove ??= withTimeout(this.move, SILENCE_MS, undefined));
+    this.awaitedMove ??= withTimeout(
+      this.move.then(() => true),
+      SILENCE_MS,
+      false,
+    );
+    if ((await this.awaitedMove) && this.frames === undefined) this.close();
     return this.frames !== undefined && !this.isOver;
   }
 
@@ -117,9 +136,21 @@ export class CommandStream {
     const id = ++this.lastId;
     return new Promise((resolve) => {
       const sentAt = performance.now();
-      const command = { id, method, request, timeoutMs: Math.min(Math.ceil(timeoutMs), UINT32_MAX) };
+      const waitMs = Math.min(maxMs, timeoutMs + replicationMs(request));
+      const command = { id, method, request, timeoutMs: Math.min(Math.ceil(waitMs), UINT32_MAX) };
       const batch = encodeMessage(CommandBatch, { commands: [command] });
-      this.waiting.set(id, { resolve, sentAt, timeoutMs, maxMs, batch, writer: this.writer });
+      const { writer, frames } = this;
+      const confirmer = frames?.getsAcks === true ? frames : undefined;
+      this.waiting.set(id, {
+        resolve,
+        sentAt,
+        timeoutMs,
+        maxMs,
+        replicationMs: replicationMs(request),
+        confirmer,
+        batch,
+        writer,
+      });
       this.expireAt(sentAt + timeoutMs);
       this.writer.add(batch, this.waiting.size === 1);
     });
@@ -146,9 +177,12 @@ export class CommandStream {
     if (next < Infinity) this.expireAt(next);
   }
 
-  private deadlineOf({ sentAt, timeoutMs, maxMs }: Waiting): number {
+  private deadlineOf({ sentAt, timeoutMs, maxMs, replicationMs, confirmer }: Waiting): number {
     const progressAt = Math.max(sentAt, this.connection.transferredAt, this.frames?.transferredAt ?? sentAt);
-    return Math.min(progressAt + timeoutMs, sentAt + maxMs);
+    // A store that has not received the request is not replicating it. So a large request leaves a silent leader as
+    // soon as a small one does.
+    const mayHaveArrived = confirmer === undefined || confirmer.transferredAt > sentAt;
+    return Math.min(progressAt + timeoutMs + (mayHaveArrived ? replicationMs : 0), sentAt + maxMs);
   }
 
   private stopTimer(): void {

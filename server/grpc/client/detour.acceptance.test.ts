@@ -8,7 +8,7 @@ import { Server } from '@grpc/grpc-js';
 import { StoreDirectory } from '#cluster/members/store-directory';
 import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { Unavailable } from '#kit/unavailable';
-import { GetMembersResponse, type TsoRequest, TsoResponse } from '#kit/wire/scheduler';
+import { GetMembersResponse, TsoRequest, TsoResponse } from '#kit/wire/scheduler';
 import { addSchedulerService } from '#server/grpc/scheduler-service';
 import { type RunningServer, runServer } from '#server/grpc/serve/run-server';
 import { SchedulerConnection } from './scheduler-connection';
@@ -27,6 +27,25 @@ function connect(...addresses: string[]): SchedulerConnection {
 
 const fake = (answer: (request: TsoRequest) => Promise<object>) =>
   ({ tso: answer, getAllStores: async () => ({ stores: [] }) }) as unknown as SchedulerCalls;
+
+test('a request that hangs on a detour does not hold up direct requests to the same store', async () => {
+  const store = await serve(
+    fake(({ header, count }) =>
+      header?.forwardTo === undefined ? Promise.resolve(TsoResponse.create({ count })) : new Promise(() => undefined),
+    ),
+  );
+  const caller = connect(store.address);
+  const { search } = caller.discovery!;
+  try {
+    await caller.calls.tso({ header: undefined, count: 1 });
+    void search.attempt({ storeId: 2, via: 1 }, 'tso', TsoRequest.create(), 60_000).catch(() => undefined);
+    for (const count of [2, 3, 4])
+      expect(await caller.calls.tso({ header: undefined, count })).toMatchObject({ count });
+  } finally {
+    caller.close();
+    await store.stop();
+  }
+});
 
 test('a caller for which the scheduler is silent gets its timestamps through another store', async () => {
   const sockets: Socket[] = [];

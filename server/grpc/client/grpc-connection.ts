@@ -4,6 +4,7 @@ import type { CallResult, StoreConnection } from '#cluster/client/store-connecti
 import { StoreDirectory } from '#cluster/members/store-directory';
 import type { MessageCodec } from '#cluster/services/method-table';
 import { STORE_METHODS, type StoreMethods } from '#cluster/services/store-methods';
+import { NO_ANSWER } from '#server/grpc/channel/relayed-connection';
 import { encodeMessage } from '#server/grpc/encode-message';
 import type { CallError } from './command-stream';
 import { KnownStore, NOT_CONNECTED } from './known-store';
@@ -18,12 +19,6 @@ export interface CallFailure {
   readonly address: string;
   readonly reason: string;
 }
-
-/**
- * A request gets a millisecond more for every so many bytes, which is 1 Mbit/s. The client sees its upload progress, but
- * not how the leader then sends the same bytes to its followers.
- */
-const REPLICATED_BYTES_PER_MS = 125;
 
 /** The statuses of a request that had no effect, and that every other store would reject too. */
 const REFUSALS: readonly status[] = [status.INVALID_ARGUMENT, status.UNAUTHENTICATED, WRONG_CLUSTER];
@@ -76,10 +71,8 @@ export class GrpcConnection implements StoreConnection {
     const known = this.clients.get(storeId) ?? (await this.connect(storeId));
     if (known === undefined) return { kind: 'refused', ...(this.directory.isRemoved(storeId) && { isRemoved: true }) };
     const { address } = known.channel.target;
-    const message = encode(method, request);
-    const now = performance.now();
-    const deadline = now + Math.min(maxMs, timeoutMs + message.length / REPLICATED_BYTES_PER_MS);
-    const outcome = await known.send({ method, request: message, deadline, latest: now + maxMs });
+    const calledAt = performance.now();
+    const outcome = await known.send({ method, request: encode(method, request), calledAt, timeoutMs, maxMs });
     if (!('error' in outcome)) return { kind: 'answered', response: outcome.response };
     if (outcome.error.code === status.UNIMPLEMENTED) throw new NotOffered(outcome.error.details);
     if (REFUSALS.includes(outcome.error.code)) throw new RequestRefused(refusalOf(outcome.error, address));
@@ -164,5 +157,5 @@ function refusalOf({ code, details }: CallError, address: string): string {
 function reasonOf(error: CallError): string {
   const { code, details } = error;
   if (error === NOT_CONNECTED || isWrongStore(error)) return details;
-  return code === status.DEADLINE_EXCEEDED ? 'no answer in time' : `${status[code]}: ${details}`;
+  return code === status.DEADLINE_EXCEEDED ? NO_ANSWER : `${status[code]}: ${details}`;
 }

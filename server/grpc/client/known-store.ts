@@ -9,7 +9,7 @@ import type { RelayedConnection, StoreTarget } from '#server/grpc/channel/relaye
 import { StoreChannel, withTimeout } from '#server/grpc/channel/store-channel';
 import { STORE_SERVICE } from '#server/grpc/client-methods';
 import type { Outcome } from '#server/grpc/grpc-adapters';
-import { type CallError, type CallTimeouts, CommandStream, LATE } from './command-stream';
+import { type CallError, type CallTimeouts, CommandStream, LATE, replicationMs } from './command-stream';
 
 /**
  * The timeout for connecting, in milliseconds. A store that takes longer is paused or down: the client tries another
@@ -19,12 +19,11 @@ const CONNECT_TIMEOUT_MS = 1_000;
 
 export const NOT_CONNECTED = { code: status.UNAVAILABLE, details: 'connection failed', isUnsent: true };
 
-/** An encoded request, and its deadlines as values of `performance.now()`. See `CallTimeouts`. */
-export interface StoreCall {
+/** An encoded request. Its timeouts count from `calledAt`, a value of `performance.now()`. */
+export interface StoreCall extends CallTimeouts {
   readonly method: keyof StoreMethods;
   readonly request: Buffer;
-  readonly deadline: number;
-  readonly latest: number;
+  readonly calledAt: number;
 }
 
 /** A client's connection to one store. */
@@ -72,7 +71,12 @@ export class KnownStore {
       const isReady = !isLarge || (await withTimeout(stream.hasFrames(), timeLeft(call).timeoutMs, undefined));
       if (isReady === undefined) return { error: { ...LATE, isUnsent: true } };
       if (!isReady) return await sendUnary(connection, call);
-      const outcome = await stream.send(call.method, call.request, timeLeft(call));
+      // Opening a connection to a distant store must not use up the timeout, or a large message would be sent twice.
+      const { maxMs } = timeLeft(call);
+      const outcome = await stream.send(call.method, call.request, {
+        timeoutMs: Math.min(call.timeoutMs, maxMs),
+        maxMs,
+      });
       if ('error' in outcome) return this.takesCommands ? outcome : await sendUnary(connection, call);
       // Decoded from a copy, so that a value that the caller keeps does not keep the answers to other requests.
       return { response: STORE_METHODS[call.method].response.decode(copyBytes(outcome.response)) };
@@ -116,15 +120,16 @@ export class KnownStore {
   }
 }
 
-function timeLeft({ deadline, latest }: StoreCall): CallTimeouts {
-  const now = performance.now();
-  return { timeoutMs: Math.max(1, deadline - now), maxMs: Math.max(1, latest - now) };
+function timeLeft({ calledAt, timeoutMs, maxMs }: StoreCall): CallTimeouts {
+  const passedMs = performance.now() - calledAt;
+  return { timeoutMs: Math.max(1, timeoutMs - passedMs), maxMs: Math.max(1, maxMs - passedMs) };
 }
 
 async function sendUnary(connection: RelayedConnection, call: StoreCall): Promise<Outcome<object, CallError>> {
   if (!connection.isOpen) return { error: NOT_CONNECTED };
   const { path, responseDeserialize } = STORE_SERVICE[call.method]!;
-  const options = { deadline: Date.now() + timeLeft(call).timeoutMs };
+  const { timeoutMs, maxMs } = timeLeft(call);
+  const options = { deadline: Date.now() + Math.min(maxMs, timeoutMs + replicationMs(call.request)) };
   return new Promise((resolve) => {
     const answer = (error: CallError | null, response?: object): void =>
       resolve(error ? { error } : { response: response! });

@@ -5,6 +5,7 @@ import { StoreDirectory } from '#cluster/members/store-directory';
 import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { RequestRefused } from '#cluster/client/request-refused';
 import { Unavailable } from '#kit/unavailable';
+import type { RequestHeader } from '#kit/wire/scheduler';
 import type { FrameSocket } from '#server/grpc/frames/frame-socket';
 import { askingForFrames, moveToFrames } from '#server/grpc/frames/move-to-frames';
 import { NO_ANSWER, type RelayedConnection } from '#server/grpc/channel/relayed-connection';
@@ -29,6 +30,9 @@ export interface SchedulerConnectionOptions extends Partial<DiscoveryOptions> {
 
 /** The timeout for connecting to a member, in milliseconds. */
 const CONNECT_TIMEOUT_MS = 300;
+
+/** A stream is replaced if its connection works, but a request has no response for this long, in milliseconds. */
+const STUCK_MS = 60_000;
 
 const CLOCK = {
   now: () => performance.now(),
@@ -145,9 +149,10 @@ class Member {
   }
 
   private onStream(connection: RelayedConnection, method: string, request: object, timeoutMs: number): Promise<object> {
-    let stream = this.streams.get(method);
-    if (stream === undefined || stream.isOver)
-      this.streams.set(method, (stream = new RequestStream(connection, method)));
+    // Responses have the order of requests. So a detour has its own stream, on which it cannot hold up direct requests.
+    const name = `${method} ${(request as { header?: RequestHeader }).header?.forwardTo ?? ''}`;
+    let stream = this.streams.get(name);
+    if (stream === undefined || stream.isOver) this.streams.set(name, (stream = new RequestStream(connection, method)));
     return stream.call(request, timeoutMs);
   }
 }
@@ -227,7 +232,9 @@ class RequestStream {
    */
   private timeOut(): void {
     const oldest = this.waiting[0] ?? this.waitingForFrames[0];
-    if (oldest !== undefined && performance.now() - oldest.sentAt >= SILENCE_MS) this.end(NO_ANSWER);
+    // Without acknowledgements, a missing response is the only sign of a silent connection.
+    const limitMs = this.frames?.getsAcks === false ? SILENCE_MS : STUCK_MS;
+    if (oldest !== undefined && performance.now() - oldest.sentAt >= limitMs) this.end(NO_ANSWER);
     else this.rejectAll(NO_ANSWER);
   }
 

@@ -26,9 +26,9 @@ export class FrameReader {
   /** @param payloadBytesMax a longer frame is refused at its header */
   constructor(public payloadBytesMax: number) {}
 
-  /** Whether a part of a frame has arrived, and the rest has not. */
-  get isInFrame(): boolean {
-    return this.bytes > 0;
+  /** The size of the payload that has begun to arrive; 0 if there is none. */
+  get announcedBytes(): number {
+    return this.neededBytes - HEADER_BYTES;
   }
 
   /**

@@ -18,7 +18,7 @@ export const WITH_ACKS = 'acks';
 
 /**
  * The payloads of control frames. No message has only one byte. `receiving` is an acknowledgement that also says that
- * a large frame is making progress.
+ * a large frame is making progress, or has arrived.
  */
 const CONTROL = { ping: 0, ack: 1, receiving: 2 };
 
@@ -28,6 +28,9 @@ const CONTROL = { ping: 0, ack: 1, receiving: 2 };
  */
 const ACK_MS = 2_000;
 const RECEIVING_MS = 250;
+
+/** A smaller frame takes at most half a second at 1 Mbit/s, so nobody needs to know its progress. */
+export const LARGE_FRAME_BYTES = 64 * 1024;
 
 /** The largest message of a store, with the fields that make it a batch. */
 export const FRAME_BYTES_MAX = MAX_STORE_MESSAGE_BYTES + 4 * 1024;
@@ -67,6 +70,7 @@ export class FrameSocket {
     let isGreeted = false;
     const deliver = (payload: Buffer): void => {
       if (socket.destroyed) return;
+      if (payload.length >= LARGE_FRAME_BYTES) this.transferred(0);
       if (isGreeted) return payload.length === 1 ? this.receiveControl(payload[0]!) : this.receive(payload);
       isGreeted = true;
       reader.payloadBytesMax = FRAME_BYTES_MAX;
@@ -81,14 +85,19 @@ export class FrameSocket {
       } catch {
         socket.destroy();
       }
-      if (reader.isInFrame) this.transferredAt = performance.now();
-      this.acknowledge(reader.isInFrame);
+      if (reader.announcedBytes >= LARGE_FRAME_BYTES) this.transferred(RECEIVING_MS);
+      else this.acknowledge();
     });
   }
 
   /** Whether the connection has ended because nothing arrived on it. */
   get wasSilent(): boolean {
     return this.watch?.hasExpired === true;
+  }
+
+  /** The caller's side: whether the store sends acknowledgements. */
+  get getsAcks(): boolean {
+    return this.watch?.ping !== undefined;
   }
 
   ping(): void {
@@ -121,7 +130,7 @@ export class FrameSocket {
   /** Stops reading. Acknowledgements continue, because backpressure is not silence. */
   pause(): void {
     this.socket.pause();
-    if (!this.socket.destroyed) this.pausedAcks ??= setInterval(() => this.acknowledge(false), ACK_MS / 2).unref();
+    if (!this.socket.destroyed) this.pausedAcks ??= setInterval(() => this.acknowledge(), ACK_MS / 2).unref();
   }
 
   resume(): void {
@@ -143,12 +152,15 @@ export class FrameSocket {
     if (kind === CONTROL.receiving) this.transferredAt = performance.now();
   }
 
-  private acknowledge(isInFrame: boolean): void {
-    if (!this.sendsAcks) return;
-    const now = performance.now();
-    if (now - this.ackedAt < (isInFrame ? RECEIVING_MS : ACK_MS)) return;
-    this.ackedAt = now;
-    this.writeControl(isInFrame ? CONTROL.receiving : CONTROL.ack);
+  private transferred(ackIntervalMs: number): void {
+    this.transferredAt = performance.now();
+    this.acknowledge(CONTROL.receiving, ackIntervalMs);
+  }
+
+  private acknowledge(kind = CONTROL.ack, intervalMs = ACK_MS): void {
+    if (!this.sendsAcks || performance.now() - this.ackedAt < intervalMs) return;
+    this.ackedAt = performance.now();
+    this.writeControl(kind);
   }
 
   private writeControl(kind: number): void {

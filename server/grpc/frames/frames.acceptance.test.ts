@@ -135,6 +135,14 @@ test('if the connection for frames fails, the stream stays on gRPC', async () =>
   expect(await get('after')).toBe('after');
 });
 
+test('if the connection for frames fails, a large request uses gRPC, and the next one tries again', async () => {
+  const accept = jest.spyOn(FrameOffers.prototype, 'accept').mockImplementation((socket) => void socket.destroy());
+  const { get } = await started();
+  const key = 'k'.repeat(2_000_000);
+  expect([await get(key), await get(key)].map(({ length }) => length)).toEqual([key.length, key.length]);
+  expect(accept).toHaveBeenCalledTimes(2);
+});
+
 test('a used or invented ticket, or a long first frame, closes the connection without an answer', async () => {
   const { get, server } = await started();
   const write = jest.spyOn(FrameSocket.prototype, 'write');

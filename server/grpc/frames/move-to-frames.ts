@@ -22,7 +22,7 @@ export function askingForFrames(metadata = new Metadata()): Metadata {
  * Connects for frames when the store offers it. The attempt ends with the gRPC stream, and a failed attempt has no
  * effect on the stream. An attempt that gets no answer is repeated.
  * @param moved called when the store has accepted the ticket. From then on the caller owns the connection
- * @returns a promise that resolves when the stream has moved, or never will
+ * @returns a promise that resolves when the stream has moved, or when it is certain that it will stay on gRPC
  */
 export function moveToFrames(
   call: EventEmitter,
