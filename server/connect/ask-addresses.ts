@@ -30,14 +30,16 @@ interface AddressAnswer {
  *
  * @param places see `splitAddresses`
  * @param cluster learns the identity of the stores. If it knows one already, stores of other clusters are left out
+ * @param signal ends the questions early
  * @throws Unavailable if no store answers, or if the stores belong to different clusters; the message names them
  */
 export async function askAddresses(
   places: string,
   security: Security | undefined,
   cluster: ClusterIdentity,
+  signal?: AbortSignal,
 ): Promise<StoreAddresses> {
-  const answers = await collectAnswers(splitAddresses(places), security, cluster.current);
+  const answers = await collectAnswers(splitAddresses(places), security, cluster.current, signal);
   const answered = answers.filter(({ identity }) => identity !== undefined);
   if (answered.some((left) => answered.some((right) => disagree(left, right))))
     throw new Unavailable(
@@ -64,9 +66,12 @@ async function collectAnswers(
   addresses: readonly string[],
   security: Security | undefined,
   wanted: string | undefined,
+  signal: AbortSignal | undefined,
 ): Promise<AddressAnswer[]> {
   const answers = new Map<string, AddressAnswer>();
   const abort = new AbortController();
+  const stop = (): void => abort.abort();
+  signal?.addEventListener('abort', stop);
   let timer: NodeJS.Timeout | undefined;
   await new Promise<unknown>((resolve) => {
     const asking = addresses.map(async (address) => {
@@ -77,7 +82,8 @@ async function collectAnswers(
     void Promise.all(asking).then(resolve);
   });
   clearTimeout(timer);
-  abort.abort();
+  signal?.removeEventListener('abort', stop);
+  stop();
   return addresses.flatMap((address) => answers.get(address) ?? []);
 }
 

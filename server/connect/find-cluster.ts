@@ -38,8 +38,8 @@ export async function reachCluster({
   const security = ca !== undefined && tokenFile !== undefined ? { ca, tokenFile } : undefined;
   if (address !== undefined) {
     const cluster = new ClusterIdentity();
-    const seeds = async (): Promise<StoreAddresses> =>
-      askAddresses(address, security && readSecurity(security), cluster);
+    const seeds = async (signal?: AbortSignal): Promise<StoreAddresses> =>
+      askAddresses(address, security && readSecurity(security), cluster, signal);
     const addresses = await seeds();
     return {
       identity: cluster.current,

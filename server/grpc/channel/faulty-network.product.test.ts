@@ -9,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 
 import { KvClient } from '#cluster/client/kv-client';
+import { ClusterIdentity } from '#cluster/cluster-identity';
 import { wholeRegion } from '#cluster/keys/whole-region';
 import { REQUEST_OPTIONS } from '#cluster/profiles';
 import { HealthService } from '#cluster/services/gen/health';
@@ -17,6 +18,8 @@ import { RawGetResponse, type RawPutRequest, RawPutResponse, RawScanResponse } f
 import { MessageType } from '#kit/wire/raft';
 import { RaftMessage } from '#kit/wire/raft-server';
 import { TsoRequest, TsoResponse } from '#kit/wire/scheduler';
+import { askAddresses } from '#server/connect/ask-addresses';
+import { ClusterClient } from '#server/connect/cluster-client';
 import { askStore } from '#server/grpc/client/ask-store';
 import { GrpcConnection } from '#server/grpc/client/grpc-connection';
 import { GrpcRawClient } from '#server/grpc/client/grpc-raw-client';
@@ -160,6 +163,22 @@ testAll('callers that are closed while they connect stay closed', [['plain'], ['
   await Promise.allSettled(Object.values(callers).map((call) => call()));
   await sleep(LONG_MS);
   expect(proxy.connections).toHaveLength(length);
+});
+
+test('a client that is closed while it asks its first addresses again opens no more connections', async () => {
+  const { proxy, address } = await started();
+  proxy.silencesNew = true;
+  let isAsking = false;
+  const seeds = (signal?: AbortSignal) => {
+    isAsking = true;
+    return askAddresses(address, undefined, new ClusterIdentity(), signal);
+  };
+  const client = new ClusterClient({ addresses: new Map(), scheduler: {}, seeds });
+  expect(await eventually(() => isAsking && proxy.connections.length === 2)).toBe(true);
+  client.close();
+  proxy.reset();
+  await sleep(1_000);
+  expect(proxy.connections).toHaveLength(2);
 });
 
 test('a request that retries in the background ends when its client is closed', async () => {
