@@ -26,8 +26,8 @@ export function mapResult<From, To>(result: CallResult<From>, map: (response: Fr
 /** A client's connection to the stores. Implementations: the simulated network, and gRPC. */
 export interface StoreConnection {
   /**
-   * Calls a method of a store and waits `timeoutMs` for its answer. A network failure is reported in the result, never as a
-   * rejection.
+   * Calls a method of a store and waits `timeoutMs` for its answer. A network failure is reported in the result, never
+   * as a rejection.
    * @param maxMs a connection with a limited bandwidth may wait up to this long, while large messages are transferred.
    *   Default: `timeoutMs`
    */

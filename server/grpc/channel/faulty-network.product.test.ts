@@ -1,6 +1,7 @@
 /**
- * Goal: all who connect to a store give up attempts that hang, replace silent connections, and keep slow ones. Method: a
- * server with fake handlers behind a proxy on loopback. The cases of a test mostly wait, so they run at the same time.
+ * Goal: all who connect to a store give up attempts that hang, replace silent connections, and keep slow ones. Method:
+ * a server with fake handlers behind a proxy on loopback. The cases of a test mostly wait, so they run at the same
+ * time.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -165,7 +166,7 @@ testAll('callers that are closed while they connect stay closed', [['plain'], ['
   expect(proxy.connections).toHaveLength(length);
 });
 
-test('a client that is closed while it asks its first addresses again opens no more connections', async () => {
+test('a client that is closed during its search for addresses stays closed', async () => {
   const { proxy, address } = await started();
   proxy.silencesNew = true;
   let isAsking = false;
@@ -191,13 +192,15 @@ test('a request that retries in the background ends when its client is closed', 
 
 test('a program ends after close, although its SYN gets no answer', async () => {
   // The thread never accepts, so the kernel drops each SYN once the backlog is full.
-  const listen = `const server = require('node:net').createServer().listen({ port: 0, host: '127.0.0.1', backlog: 1 }, () => {
+  const listen = `const server = require('node:net').createServer();
+    server.listen({ port: 0, host: '127.0.0.1', backlog: 1 }, () => {
     require('node:worker_threads').parentPort.postMessage(server.address().port);
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0); })`;
   const worker = new Worker(listen, { eval: true, execArgv: [] });
   const [port] = await once(worker, 'message');
   const fillers = [1, 2, 3, 4].map(() => connect(port, '127.0.0.1').on('error', () => undefined));
-  const program = `const { GrpcConnection } = require(${JSON.stringify(require.resolve('#server/grpc/client/grpc-connection'))});
+  const file = require.resolve('#server/grpc/client/grpc-connection');
+  const program = `const { GrpcConnection } = require(${JSON.stringify(file)});
     const connection = new GrpcConnection(new Map([[1, '127.0.0.1:${port}']]));
     connection.reachesAny(500).then(() => connection.close());`;
   const child = spawn(process.execPath, ['-r', require.resolve('#harness/typescript/register'), '-e', program]);
@@ -315,7 +318,7 @@ testAll(
   },
 );
 
-test('a large request leaves a silent store before its connection is replaced, but waits for one that has got it', async () => {
+test('a large request leaves a silent store early, but waits for one that has got it', async () => {
   const { store, proxy, connection, callers } = await started();
   await warmUp(callers.client, proxy);
   const get = () =>

@@ -59,9 +59,9 @@ export interface StoreTarget {
 /**
  * One gRPC connection to a store, from the attempt to its end. It never reconnects.
  *
- * grpc-js has no deadline for connecting, and gives no access to its socket, so nothing could end an attempt that hangs.
- * Therefore we open the socket ourselves. grpc-js connects to a port on loopback that accepts only this one connection,
- * and we relay the bytes. TLS still runs from grpc-js to the store.
+ * grpc-js has no deadline for connecting, and gives no access to its socket, so nothing could end an attempt that
+ * hangs. Therefore we open the socket ourselves. grpc-js connects to a port on loopback that accepts only this one
+ * connection, and we relay the bytes. TLS still runs from grpc-js to the store.
  */
 export class RelayedConnection {
   /** Resolves when the attempt has ended: to `undefined` on success, and otherwise to the reason. */

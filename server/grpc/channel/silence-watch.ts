@@ -4,8 +4,8 @@ import type { Socket } from 'node:net';
 export const PING_AFTER_MS = 3_000;
 
 /**
- * An open connection on which nothing has arrived for this long is closed, in milliseconds. It leaves 5 s for the answer
- * to a ping, because a process that is only busy for a few seconds must keep its connections.
+ * An open connection on which nothing has arrived for this long is closed, in milliseconds. It leaves 5 s for the
+ * answer to a ping, because a process that is only busy for a few seconds must keep its connections.
  */
 export const SILENCE_MS = 8_000;
 

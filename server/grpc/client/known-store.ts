@@ -67,7 +67,8 @@ export class KnownStore {
       if (!connection.isOpen) return { error: NOT_CONNECTED };
       const isLarge = call.request.length > MAX_BATCH_BYTES;
       const stream = this.streamOf(connection, isLarge ? 'large' : 'small');
-      // On gRPC, a store takes only 64 KiB per round trip. So a large request waits for the frames, which have no window.
+      // On gRPC, a store takes only 64 KiB per round trip. So a large request waits for the frames, which have no
+      // window.
       const isReady = !isLarge || (await withTimeout(stream.hasFrames(), timeLeft(call).timeoutMs, undefined));
       if (isReady === undefined) return { error: { ...LATE, isUnsent: true } };
       if (!isReady) return await sendUnary(connection, call);
@@ -92,8 +93,8 @@ export class KnownStore {
   }
 
   /**
-   * Connects, and checks who answers. A store of an earlier release would execute a request that is for another cluster,
-   * so no request is sent until the store has named its cluster.
+   * Connects, and checks who answers. A store of an earlier release would execute a request that is for another
+   * cluster, so no request is sent until the store has named its cluster.
    */
   private async open(call: StoreCall): Promise<Outcome<RelayedConnection, CallError>> {
     const connection = await this.channel.connectWithin(Math.min(timeLeft(call).timeoutMs, CONNECT_TIMEOUT_MS));

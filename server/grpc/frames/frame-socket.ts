@@ -23,8 +23,8 @@ export const WITH_ACKS = 'acks';
 const CONTROL = { ping: 0, ack: 1, receiving: 2 };
 
 /**
- * The shortest time between two acknowledgements, in milliseconds. The first is below `PING_AFTER_MS`, so every ping gets
- * one. The second is well below the timeout of a request.
+ * The shortest time between two acknowledgements, in milliseconds. The first is below `PING_AFTER_MS`, so every ping
+ * gets one. The second is well below the timeout of a request.
  */
 const ACK_MS = 2_000;
 const RECEIVING_MS = 250;
@@ -44,8 +44,9 @@ const COPIED_BYTES_MAX = 4_000;
 /**
  * A connection that carries frames in both directions. A bad frame closes it.
  *
- * The caller closes a connection on which nothing arrives. A stream of Raft messages has no answers, and a ping can wait
- * behind megabytes of data. So the store acknowledges any bytes that it receives, and the caller pings only to give it some.
+ * The caller closes a connection on which nothing arrives. A stream of Raft messages has no answers, and a ping can
+ * wait behind megabytes of data. So the store acknowledges any bytes that it receives, and the caller pings only to
+ * give it some.
  */
 export class FrameSocket {
   /** Called with each message after the first frame. If it throws, the frame counts as bad. */

@@ -56,8 +56,8 @@ export class RaftStream {
 
   /**
    * @param sender this store's id and address
-   * @param lost called when the stream has ended or could not be opened; with a reason, unless the other store closed it
-   *   normally
+   * @param lost called when the stream has ended or could not be opened; with a reason, unless the other store closed
+   *   it normally
    */
   constructor(
     private readonly channel: StoreChannel,
