@@ -3,13 +3,17 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { DATABASE_REPORTING } from '#harness/scenario/database/reporting';
 import type { Detail } from '#harness/verdict/detail';
 
+import { type Cases, runCases } from './test-case';
+
+export { type TestCase, testCase } from './test-case';
+
 /** The default number of seeds. It suits tests in which only election timeouts and disk latencies are random. */
 const DEFAULT_SEEDS = 3;
 
-type Required = Pick<SimulatedTest, 'title' | 'points' | 'references' | 'docsAnchor' | 'run'>;
+type Required = Pick<SimulatedTest, 'title' | 'points' | 'references' | 'docsAnchor'>;
 
 /** The fields of a test definition that have defaults. */
-interface Optional extends Partial<Omit<SimulatedTest, keyof Required | 'kind' | 'id' | 'part' | 'origin'>> {
+interface Optional extends Partial<Omit<SimulatedTest, keyof Required | 'run' | 'kind' | 'id' | 'part' | 'origin'>> {
   /**
    * Whether the trace begins with the test's name. Set it in tests that record little else, so that no two tests have
    * the same trace. Default: false.
@@ -17,23 +21,23 @@ interface Optional extends Partial<Omit<SimulatedTest, keyof Required | 'kind' |
   readonly recordsName?: boolean;
 }
 
-export type TestDefinition = Required & Optional;
+export type TestDefinition = Required & Optional & Pick<SimulatedTest, 'run'>;
 
 /**
  * Defines a graded test that runs in the simulation. Defaults: 3 seeds, no random faults, no coverage points, the
  * database's reporting, and the limits and network of `Scenario`. The method is `simulation` if there are random
- * faults, and `scripted` otherwise.
+ * faults, and `scripted` otherwise. A test with one scenario has `run`, and a test with several has `cases`.
  *
  * @param name the test's name within its part; its id is `part/name`
  */
 export function gradedTest(
   part: string,
   name: string,
-  { recordsName = false, ...definition }: TestDefinition,
+  { recordsName = false, ...definition }: TestDefinition | (Required & Optional & Cases),
 ): SimulatedTest {
   const run = (context: ScenarioContext): Promise<void> => {
-    context.simulation.record('world', 'examine', { test: name });
-    return definition.run(context);
+    if (recordsName) context.simulation.record('world', 'examine', { test: name });
+    return 'cases' in definition ? runCases(context, definition) : definition.run(context);
   };
   return {
     kind: 'simulated',
@@ -45,7 +49,7 @@ export function gradedTest(
     coveragePoints: [],
     reporting: DATABASE_REPORTING,
     ...definition,
-    ...(recordsName ? { run } : {}),
+    run,
   };
 }
 

@@ -1,6 +1,6 @@
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { ChoiceStream } from '#harness/scenario/inputs';
-import type { Purpose } from '#harness/simulation/choices/choices';
+import { type Purpose, chooseWeighted } from '#harness/simulation/choices/choices';
 
 /** A sequential stream of random choices for one test. */
 export class Draws implements ChoiceStream {
@@ -44,6 +44,11 @@ export class Draws implements ChoiceStream {
 
   oneOf<Item>(items: readonly Item[]): Item {
     return items[this.below(items.length)]!;
+  }
+
+  /** Draws a name with a probability that is proportional to its weight: `weighted({ get: 3, put: 1 })`. */
+  weighted<Name extends string>(weights: Readonly<Record<Name, number>>): Name {
+    return chooseWeighted(weights, (bound) => this.below(bound));
   }
 
   /** Draws `count` of the items, in random order. */

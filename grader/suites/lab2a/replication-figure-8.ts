@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check } from '#harness/scenario/check';
@@ -18,9 +18,10 @@ export const figure8 = gradedTest('lab2ab', 'figure-8', {
   points: 1,
   references: paper('section 5.4.2 and figure 8'),
   docsAnchor: 'commit',
-  async run(context) {
-    for (const part of [overwritten, committed]) await context.part(part);
-  },
+  cases: () => [
+    testCase('An entry of an earlier term is not committed by a majority: it can still be replaced', overwritten),
+    testCase("An entry of an earlier term is committed once a majority has the leader's own entry", committed),
+  ],
 });
 
 /** Figure 8 (a): S1 has led term 2, elected by S2 and S3. Its entry 2@2 has reached only S2. */

@@ -55,6 +55,21 @@ export function chooseBetween(
   return min + choices.choose(what, subject, ordinal, max - min + 1);
 }
 
+/**
+ * Chooses a name with a probability that is proportional to its weight: `{ get: 3, put: 1 }`.
+ *
+ * @param weights integers. Their order is part of a run, so a name must not be a number: JavaScript would sort it first
+ * @param below chooses an integer in [0, `bound`). It is called once
+ */
+export function chooseWeighted<Name extends string>(
+  weights: Readonly<Record<Name, number>>,
+  below: (bound: number) => number,
+): Name {
+  const names = Object.keys(weights) as Name[];
+  let rest = below(names.reduce((total, name) => total + weights[name], 0));
+  return names.find((name) => (rest -= weights[name]) < 0)!;
+}
+
 /** The same choices, except that all network and disk latencies are minimal. This makes failed runs easier to read. */
 export function withMinimalLatency(choices: Choices): Choices {
   return {

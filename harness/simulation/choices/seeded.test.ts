@@ -1,4 +1,4 @@
-import { chooseBetween, latencyPurpose, purpose, withMinimalLatency } from './choices';
+import { chooseBetween, chooseWeighted, latencyPurpose, purpose, withMinimalLatency } from './choices';
 import { SeededChoices } from './seeded';
 
 const DELAY = latencyPurpose('network: latency');
@@ -58,4 +58,10 @@ test('with minimal latency, latencies are minimal and all other choices are unch
   expect(minimal.choose(purpose('network: is it lost'), 1, 1, 1000)).toBe(
     choices.choose(purpose('network: is it lost'), 1, 1, 1000),
   );
+});
+
+test('a weighted choice gives each name as many consecutive numbers as its weight', () => {
+  const weights = { get: 2, never: 0, put: 1 };
+  expect([0, 1, 2].map((number) => chooseWeighted(weights, () => number))).toEqual(['get', 'get', 'put']);
+  expect(chooseWeighted(weights, (bound) => bound - 1)).toBe('put');
 });

@@ -1,4 +1,5 @@
 /** The steps of the tactic in [shifting-majority.ts](shifting-majority.ts), as data. */
+import { chooseWeighted } from '#harness/simulation/choices/choices';
 import type { FaultDraw } from '#harness/simulation/faults/fault-draw';
 
 export type StoreSet = 'nobody' | 'pivot' | 'outsiders' | 'all';
@@ -128,9 +129,8 @@ function drawStep(tactic: FaultDraw, step: FaultDraw): MajorityStep {
   let parameter = 0;
   const between = (min: number, max: number): number => step.parameter(parameter++, min, max);
   const pick = <Option extends string>(weights: Record<Option, number>, draw?: FaultDraw): Option => {
-    const options = (Object.keys(weights) as Option[]).flatMap((option) => Array<Option>(weights[option]).fill(option));
     const isFixed = tactic.parameter(parameter++, 0, 1) === 0;
-    return options[(draw ?? (isFixed ? tactic : step)).parameter(parameter++, 0, options.length - 1)]!;
+    return chooseWeighted(weights, (bound) => (draw ?? (isFixed ? tactic : step)).parameter(parameter++, 0, bound - 1));
   };
   const until = pick({ phase: 6, write: 4, update: 4, linger: 3, routine: 2 }, step);
   const countMax = { phase: between(3, 9), write: between(2, 8), update: 1, linger: between(1, 4), routine: 1 }[until];
