@@ -116,6 +116,7 @@ export function printAssignment(next: NextTest): string[] {
     lines.push(...paragraph('Next test', title, columns));
     const failure = viewParagraphs(view, { columns, rest: 'in the report of a grade' });
     for (const each of failure) lines.push(...each, '');
+    lines.push(...testLines(view));
   } else {
     const file = withSlashes(relative(process.cwd(), stub.file));
     lines.push(`Write ${stub.name} in ${file}:${stub.line}.`, '');
@@ -125,6 +126,11 @@ export function printAssignment(next: NextTest): string[] {
   if (printed.length > 0) lines.push(...printed, '');
   lines.push(...about(shown));
   return lines;
+}
+
+/** The place in the test, in one line; no line for a hidden test. */
+export function testLines({ actions }: FailureView): string[] {
+  return actions.flatMap(({ label, text }) => (label === 'Test' ? `Test: ${text}` : []));
 }
 
 function about({ page, docs, toOpen, section, columns }: NextTest): string[] {

@@ -19,6 +19,7 @@ import { type Comparison, aroundDifference, differs, firstDifference } from '#ha
 import { visibleText, visibleTexts } from '#kit/visible-text';
 
 import { type Block, growing } from './fit-lines';
+import { testLines } from './print-next';
 import type { Failing } from './watch-round';
 
 /** The order in which the parts of a screen get their rows. */
@@ -61,6 +62,7 @@ export function shortFailure(failing: Failing, style: FailureStyle): readonly Bl
     ...findingBlocks(failing, style),
     printedBlock(test, style),
     wholeBlock(RANK.context, hintLines(view, columns)),
+    wholeBlock(RANK.details, testLines(view)),
   ];
 }
 

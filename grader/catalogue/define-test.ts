@@ -13,7 +13,9 @@ const DEFAULT_SEEDS = 3;
 type Required = Pick<SimulatedTest, 'title' | 'points' | 'references' | 'docsAnchor'>;
 
 /** The fields of a test definition that have defaults. */
-interface Optional extends Partial<Omit<SimulatedTest, keyof Required | 'run' | 'kind' | 'id' | 'part' | 'origin'>> {
+interface Optional extends Partial<
+  Omit<SimulatedTest, keyof Required | 'run' | 'kind' | 'id' | 'part' | 'definedAt' | 'origin'>
+> {
   /**
    * Whether the trace begins with the test's name. Set it in tests that record little else, so that no two tests have
    * the same trace. Default: false.
@@ -35,9 +37,10 @@ export function gradedTest(
   name: string,
   { recordsName = false, ...definition }: TestDefinition | (Required & Optional & Cases),
 ): SimulatedTest {
-  const run = (context: ScenarioContext): Promise<void> => {
+  // Because this function awaits the test, a stack shows where the test's own frames end.
+  const run = async (context: ScenarioContext): Promise<void> => {
     if (recordsName) context.simulation.record('world', 'examine', { test: name });
-    return 'cases' in definition ? runCases(context, definition) : definition.run(context);
+    await ('cases' in definition ? runCases(context, definition) : definition.run(context));
   };
   return {
     kind: 'simulated',
@@ -49,6 +52,7 @@ export function gradedTest(
     coveragePoints: [],
     reporting: DATABASE_REPORTING,
     ...definition,
+    definedAt: new Error(),
     run,
   };
 }

@@ -25,6 +25,8 @@ interface About {
   readonly references: string;
   /** The heading in the part's page in `docs/`: `durability`. */
   readonly docsAnchor: string;
+  /** Its stack leads to the line that defines the test. */
+  readonly definedAt?: Error;
   /** Set when an instructor's or a student's test is loaded. TypeKV's own tests have none. */
   readonly origin?: TestOrigin;
 }

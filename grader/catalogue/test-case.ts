@@ -53,9 +53,9 @@ export async function runCases(context: ScenarioContext, { cases, casesAreParts 
 }
 
 async function runCase(context: ScenarioContext, listed: TestCase, item: unknown): Promise<void> {
-  const { run, onlyWith } = listed;
+  const { title, run, origin, onlyWith } = listed;
   if (onlyWith !== undefined && context.setting(onlyWith) === onlyWith.default) return;
-  context.runningCase = listed;
+  if (!context.simulation.hasFailed) context.runningCase = { title, functionName: run.name, origin };
   await run(context, item as never);
-  context.runningCase = undefined;
+  if (!context.simulation.hasFailed) context.runningCase = undefined;
 }

@@ -20,9 +20,10 @@ export function resultFacts(
   help: HelpLevel,
   explanation?: Explanation,
 ): FailureFacts {
-  const { rule, message, cause, stack, clause, eventsShrunk } = failure!;
+  const { rule, message, cause, stack, clause, eventsShrunk, case: failedCase, testPlace } = failure!;
   const known = explanation ?? { clues: clause === undefined ? [] : [clueOf(clause)], isShrunk: eventsShrunk !== null };
-  return { ...known, help, title: name, verdict, property: rule, message, cause, stack };
+  const where = { ...(failedCase !== undefined && { case: failedCase }), ...(testPlace && { testPlace }) };
+  return { ...known, ...where, help, title: name, verdict, property: rule, message, cause, stack };
 }
 
 function clueOf({ text, hint, given = '', values = [], courseRule, ...place }: FailedClause): BrokenClause {

@@ -13,6 +13,7 @@ import {
   hintCommand,
   replayCommand,
 } from '#grader/run/explain/replay-command';
+import { whereInTest } from '#grader/run/explain/shown-place';
 import type { Clue } from '#harness/story/clue';
 import type { Story } from '#harness/story/story';
 import { docsOf } from '#grader/run/explain/docs-of';
@@ -44,6 +45,7 @@ export function reportData(
   const report = {
     title: test.title,
     headline: verdict === 'violation' ? headline : undefined,
+    ...whereInTest(test, explained, code),
     testId: test.id,
     seed: smallestFailure!.seed,
     shownSeed,

@@ -90,18 +90,24 @@ const MAX_FRAMES = 100;
 
 function isFailure(failure: unknown): boolean {
   if (!isRecord(failure)) return false;
-  const { verdict, property, message, subject, cause, stack = [], unsafe = true } = failure;
+  const { verdict, property, message, subject, cause, stack = [], unsafe = true, testPlace } = failure;
   return (
     VERDICTS.includes(verdict) &&
     isShortText(property) &&
     isText(message) &&
     (subject === undefined || isSubject(subject)) &&
     (cause === undefined || isCause(cause)) &&
+    isShortText(failure.case ?? '') &&
+    (testPlace === undefined || isTestPlace(testPlace)) &&
     unsafe === true &&
     Array.isArray(stack) &&
     stack.length <= MAX_FRAMES &&
     Array.from(stack).every(isFrame)
   );
+}
+
+function isTestPlace(place: unknown): boolean {
+  return isRecord(place) && isShortText(place.file) && Number.isSafeInteger(place.line);
 }
 
 /** A cause and a frame are copied into the results, so they may have no other fields. */

@@ -2,6 +2,7 @@ import { VERSION } from '#grader/version';
 import { clauseText } from '#harness/story/clue';
 
 import { docsOf } from './explain/docs-of';
+import { whereInTest } from './explain/shown-place';
 import { applyGates } from './gates';
 import type { TestRun } from './test-run';
 import { type GradedCode, type ReplayedRun, replayCommand } from './explain/replay-command';
@@ -112,6 +113,7 @@ function failureOf(run: TestRun, { code, replayed, reportOf }: AboutRun): TestFa
     ...(verdict === 'violation' && { unsafe: showsHarm(test, smallest.failure) }),
     ...(cause && { cause }),
     ...(stack && { stack }),
+    ...whereInTest(test, smallest.failure, code),
     replay: replayCommand(replayedRun(test.id, seed, replayed), code),
     docs: docsOf(test, property, code.course, cause),
     references: test.references,

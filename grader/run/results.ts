@@ -134,6 +134,13 @@ export interface TestFailure {
   readonly cause?: Cause;
   /** The calls of the solution in which the failure arose, innermost first. Present only if they are known. */
   readonly stack?: readonly PrintedFrame[];
+  /** The sentence of the case that has failed. Present only if the test is a list of cases, and is not hidden. */
+  readonly case?: string;
+  /**
+   * The line of the test that has made the failed check, or else the line that defines its case or the test. Missing
+   * for a hidden test.
+   */
+  readonly testPlace?: { readonly file: string; readonly line: number };
   /** A command that reproduces the failure. Empty if the test is hidden from the reader. */
   readonly replay: string;
   /** The page and heading that explain the failure. */

@@ -5,7 +5,7 @@ import { type AddressInfo, type Socket, connect, createServer } from 'node:net';
 import type { CodeSource } from '#harness/simulation/code-source';
 import { unexpectedError } from '#harness/verdict/cause';
 import { type Failure, RunFailed, crash, machineProblem, stuck } from '#harness/verdict/verdict';
-import { errorName, failureFrom, failureOf } from '#harness/simulation/failure-from';
+import { catchFailure, errorName, failureFrom } from '#harness/simulation/failure-from';
 import type { RealTest } from '#grader/catalogue/graded-test';
 
 const HEARTBEAT_MS = 1000;
@@ -22,11 +22,10 @@ export async function runReal(
   code: CodeSource,
   onStart: (fail: (error: unknown) => void) => void,
   beats: Record<number, number>,
-): Promise<Failure | undefined> {
+): Promise<RunFailed | undefined> {
   const problem = await loopbackProblem();
   if (problem !== undefined)
-    return machineProblem(`This test needs a connection to 127.0.0.1, and this machine allows none: ${problem}.`)
-      .failure;
+    return machineProblem(`This test needs a connection to 127.0.0.1, and this machine allows none: ${problem}.`);
   let timer: NodeJS.Timeout | undefined;
   let forbidden: (message: string) => void = () => undefined;
   // A real test has no simulation events, so a timer's heartbeat tells the watchdog that the worker is alive.
@@ -38,7 +37,7 @@ export async function runReal(
     // A process that is being debugged may pause for any time.
     if (debuggerUrl() === undefined) timer = setTimeout(() => fail(stuck(message)), test.maxMilliseconds);
   });
-  return failureOf(async () => {
+  return catchFailure(async () => {
     try {
       const scope = code.instance({
         forbidden: (message) => forbidden(message),

@@ -19,6 +19,10 @@ export interface FailureReport extends Pick<Diagnosis, 'cause' | 'stack'> {
   readonly title: string;
   /** The promise that the run has broken. If there is one, it heads the page in place of the title. */
   readonly headline?: string | undefined;
+  /** The sentence of the case that has failed. It heads the page in place of the title and the headline. */
+  readonly case?: string;
+  /** Where the test has failed, with a path that the reader can open. */
+  readonly testPlace?: { readonly file: string; readonly line: number };
   readonly testId: string;
   /** The seed of the failing run. */
   readonly seed: number;

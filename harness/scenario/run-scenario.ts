@@ -4,14 +4,20 @@ import { DecidedEvents } from '#harness/simulation/decisions/decided-events';
 import type { Fault } from '#harness/simulation/faults/kinds';
 import type { PlayedTactic } from '#harness/simulation/faults/tactics/player';
 import type { CodeSource, ModuleScope } from '#harness/simulation/code-source';
-import { type RunVariation, ScenarioContext, type Timetable, type UnawaitedCall } from '#harness/scenario/context';
+import {
+  type NamedCase,
+  type RunVariation,
+  ScenarioContext,
+  type Timetable,
+  type UnawaitedCall,
+} from '#harness/scenario/context';
 import type { InputValues } from '#harness/scenario/inputs';
 import { type Scenario, furtherKindsOf } from '#harness/scenario/scenario';
 import { type SettingValues, drawSettings } from '#harness/scenario/settings';
 import { Trace, type TraceEvent } from '#harness/trace/trace';
 import { SIMULATION_ACTOR } from '#harness/trace/vocabulary';
-import { type Failure, crash } from '#harness/verdict/verdict';
-import { failureOf } from '#harness/simulation/failure-from';
+import { type Failure, type RunFailed, crash } from '#harness/verdict/verdict';
+import { catchFailure } from '#harness/simulation/failure-from';
 import type { EarlyAnswer } from '#harness/simulation/early-answers';
 import type { RefusedCall } from '#harness/simulation/refused-calls';
 import type { NetworkOptions } from '#harness/simulation/network/simulated-network';
@@ -49,10 +55,17 @@ export interface RunOptions {
 /** Figures that do not depend on the machine, by name, in the order in which they were recorded. */
 export type FigureValues = Readonly<Record<string, number>>;
 
+/** Shows where in its scenario a run has failed. Formatting a stack is slow, so that is left to those who need it. */
+export interface FailureOrigin {
+  readonly error: RunFailed;
+  readonly runningCase?: NamedCase | undefined;
+}
+
 export interface RunResult {
   readonly seed: number;
   /** Why the run failed; `undefined` if it passed. */
   readonly failure: Failure | undefined;
+  readonly origin?: FailureOrigin | undefined;
   readonly events: number;
   readonly virtualMs: number;
   /** 16 hexadecimal digits: the hash of all events. */
@@ -152,7 +165,8 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
     decided,
   });
   if (decided !== undefined) options.watch?.(context, decided);
-  const failure = await failureOf(() => simulation.run(() => scenario.run(context)));
+  const error = await catchFailure(() => simulation.run(() => scenario.run(context)));
+  const failure = error?.failure;
   if (failure !== undefined)
     simulation.record(SIMULATION_ACTOR, failure.verdict, { property: failure.property }, () => ({
       message: failure.message,
@@ -160,6 +174,7 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
   return {
     seed: options.seed,
     failure,
+    origin: error && { error, runningCase: context.runningCase },
     events: simulation.events,
     virtualMs: simulation.now / MICROSECONDS_PER_MILLISECOND,
     traceHash: trace.digest(),

@@ -2,7 +2,7 @@ import { withCauses } from '#harness/simulation/error-causes';
 import { attempt } from '#harness/trace/attempt';
 import { type PrintedFrame, stackFramesIn, standardStack } from '#harness/trace/stack-frame';
 import type { Cause, Diagnosis } from '#harness/verdict/cause';
-import { type Failure, RunFailed, crash, shorten } from '#harness/verdict/verdict';
+import { RunFailed, crash, shorten } from '#harness/verdict/verdict';
 import { type NotImplemented, type TypeKVError, onStubCalled } from '#kit/errors';
 
 /** The names of errors with a specific meaning, and the property under which each is reported. */
@@ -35,10 +35,10 @@ const NOT_A_CLASS = /\b(\w{1,200}) is not a constructor/;
 const PROGRAMMING_ERRORS = ['TypeError', 'ReferenceError', 'RangeError', 'SyntaxError'];
 
 /**
- * Runs `run`, and returns the failure of the `RunFailed` that it throws. If a failing run has called a stub, the stub
- * is reported instead, because its error may not have reached the test.
+ * Runs `run`, and returns the `RunFailed` that it throws. If a failing run has called a stub, the stub is reported
+ * instead, because its error may not have reached the test.
  */
-export async function failureOf(run: () => Promise<void>): Promise<Failure | undefined> {
+export async function catchFailure(run: () => Promise<void>): Promise<RunFailed | undefined> {
   let stub: NotImplemented | undefined;
   const stopHearing = onStubCalled((called) => (stub ??= called));
   try {
@@ -46,7 +46,7 @@ export async function failureOf(run: () => Promise<void>): Promise<Failure | und
     return undefined;
   } catch (error) {
     if (!RunFailed.is(error)) throw error;
-    return stub === undefined ? error.failure : failureFrom(stub).failure;
+    return stub === undefined ? error : failureFrom(stub);
   } finally {
     stopHearing();
   }

@@ -29,6 +29,18 @@ export interface Failure extends Diagnosis {
   readonly operations?: readonly ClientOperation[];
   /** The transactions that violate snapshot isolation. */
   readonly anomaly?: Anomaly;
+  /** The sentence of the case that has failed, if the test is a list of cases. The grader adds it. */
+  readonly case?: string | undefined;
+  /** The line of the test at which the run has failed. The grader adds it. */
+  readonly testPlace?: TestPlace | undefined;
+}
+
+/** A line in the source of a test. */
+export interface TestPlace {
+  /** The path in TypeKV's folder. For an extra test, it is the path among the sources of its course. */
+  readonly file: string;
+  readonly line: number;
+  readonly isExtra: boolean;
 }
 
 /** The property of a run that has no verdict, because its test is wrong. */

@@ -4,18 +4,22 @@ import { escapeMarkup } from '#harness/story/html/escape';
 
 import { cell, htmlTable, numberCell } from './html-table';
 
-/**
- * The graded tests of a part, with the sum of their points.
- * @param top the anchor of the page's title. If all tests have it as their section, the table has no such column
- */
-export function testsTable(part: string, tests: readonly GradedTest[], top?: string): string {
+export interface TestsTableOptions {
+  /** The anchor of the page's title. If all tests have it as their section, the table has no such column. */
+  readonly top?: string;
+  /** The file in which a test is defined. Default: the table names no files. */
+  readonly fileOf?: (test: GradedTest) => string;
+}
+
+/** The graded tests of a part, with the sum of their points. */
+export function testsTable(part: string, tests: readonly GradedTest[], { top, fileOf }: TestsTableOptions): string {
   const shown = <Cell>(row: Cell[]): Cell[] =>
     tests.every(({ docsAnchor }) => docsAnchor === top) ? row.slice(0, -1) : row;
   return htmlTable({
     label: `Graded tests of ${part}`,
     className: 'graded-tests',
     columns: shown(['Title', 'Points', 'Seeds', 'Faults', 'Property']),
-    rows: tests.map(testRow).map(shown),
+    rows: tests.map((test) => shown(testRow(test, fileOf?.(test)))),
     foot: shown([`<th scope="row">${tests.length} tests</th>`, numberCell(pointsOf(tests)), ...['', '', ''].map(cell)]),
   });
 }
@@ -32,12 +36,13 @@ function describeFaults({ faults, furtherFaults }: SimulatedTest): string {
   return `${always}; some seeds also ${[...names].join(', ')}`;
 }
 
-function testRow(test: GradedTest): string[] {
+function testRow(test: GradedTest, file: string | undefined): string[] {
   const [seeds, faults] = test.kind === 'real' ? ['real', ''] : [String(test.seeds), describeFaults(test)];
   const anchor = escapeMarkup(test.docsAnchor.normalize('NFC'));
   const gate = test.gate === true ? ' (gate)' : '';
+  const where = file === undefined ? '' : ` in <code>${escapeMarkup(file)}</code>`;
   return [
-    cell(`${escapeMarkup(test.title)}<br><code>${escapeMarkup(test.id.split('/')[1]!)}</code>${gate}`),
+    cell(`${escapeMarkup(test.title)}<br><code>${escapeMarkup(test.id.split('/')[1]!)}</code>${gate}${where}`),
     numberCell(test.points),
     numberCell(seeds),
     cell(faults),

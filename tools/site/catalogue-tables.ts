@@ -1,6 +1,7 @@
 import { EDITION } from '#grader/catalogue/course';
 import { type GradedTest, settingsOf } from '#grader/catalogue/graded-test';
 import { suiteOf, testsWithEarlyChecks } from '#grader/catalogue/suites';
+import { definitionOf } from '#grader/catalogue/test-place';
 import type { SettingValue } from '#harness/scenario/settings';
 import { escapeMarkup } from '#harness/story/html/escape';
 import { COURSE_PARTS, TYPEKV_PARTS, type Part } from '#kit/parts';
@@ -8,7 +9,7 @@ import { cell, codeCell, htmlTable, numberCell } from '#teach/markdown/html-tabl
 import { pointsOf, testsTable } from '#teach/markdown/tests-table';
 
 export function gradedTestsTable(part: string): string {
-  return testsTable(part, testsOf(part));
+  return testsTable(part, testsOf(part), { fileOf: (test) => definitionOf(test)!.file });
 }
 
 /** The settings that the tests of a part draw, with all values that any of them draws. */

@@ -11,6 +11,8 @@ export interface GradedCode {
   readonly solution: Solution;
   /** Names of the parts that were taken from the reference. */
   readonly assumed: ReadonlySet<string>;
+  /** Where the reader of the output has TypeKV. Default: the folder of the TypeKV that is running. */
+  readonly typekvFolder?: string;
 }
 
 /** The run that a command repeats. */

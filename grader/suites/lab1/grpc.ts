@@ -11,5 +11,6 @@ export const realGrpc: RealTest = {
   maxMilliseconds: 10_000,
   references: '',
   docsAnchor: 'grpc',
+  definedAt: new Error(),
   run: (code) => callOverGrpc(code, ['fields of errors']),
 };

@@ -102,7 +102,7 @@ function renderActions(report: FailureReport, view: ReportView, site: string | u
     ...view.actions.map(viewAction),
     hintAction(report, view),
     readAction(report, site),
-    view.title === report.title ? '' : action('Test', text(report.title)),
+    view.title === report.title ? '' : action('Title', text(report.title)),
   ];
   return `<dl class="actions">${actions.join('\n')}</dl>`;
 }

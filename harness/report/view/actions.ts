@@ -5,7 +5,7 @@ import { type FailureFacts, type Repeat, brokenClause, isSymptomFirst, readRepla
 
 /** Something that the reader can do next. */
 export interface Action {
-  readonly label: 'First' | 'Hint' | 'More' | 'Read' | 'Repeat' | 'Debug' | 'Report';
+  readonly label: 'First' | 'Hint' | 'More' | 'Read' | 'Test' | 'Repeat' | 'Debug' | 'Report';
   /** The words that introduce a command, if its label is not enough. */
   readonly purpose?: string;
   readonly text: string;
@@ -21,6 +21,7 @@ export function helpActions(facts: FailureFacts, { isLong }: { isLong: boolean }
     ...command('First', earlier?.command),
     ...(hintsMayMislead(facts) ? [] : hintActions(facts, isLong)),
     ...(needsPage ? advice('Read', docs) : []),
+    ...testAction(facts),
     ...repeatAction(repeat),
     ...command('Debug', debug),
     ...advice('Report', reportPath),
@@ -45,6 +46,7 @@ export function toolActions(facts: FailureFacts): Action[] {
   return [
     ...command('First', earlier?.command),
     ...advice('Read', docs),
+    ...testAction(facts),
     ...debugActions(facts),
     ...advice('Report', reportPath),
     ...explained(purpose, command('More', hintCommands?.next)),
@@ -64,9 +66,14 @@ export function reportActions(report: FailureReport): Action[] {
   const purpose = `This is a smaller run with the same failure (seed ${shownSeed}). To repeat it:`;
   return [
     ...command('First', earlier?.command),
+    ...testAction(report),
     ...(seed === shownSeed ? repeatAction(repeat) : explained(purpose, repeatAction(repeat))),
     ...(debug === undefined && isSymptomFirst(report) ? breakpointAction(repeat) : command('Debug', debug)),
   ];
+}
+
+function testAction({ testPlace }: Pick<FailureFacts, 'testPlace'>): Action[] {
+  return advice('Test', testPlace && `${testPlace.file}:${testPlace.line}`);
 }
 
 function repeatAction(repeat: Repeat | undefined): Action[] {

@@ -8,7 +8,7 @@ type Optional = 'headline' | 'story' | 'clues' | 'earlier' | 'settings' | 'isShr
 export interface FailureFacts
   extends
     Pick<FailureReport, 'title' | 'verdict' | 'property' | 'message'>,
-    Partial<Pick<FailureReport, Optional | 'hint' | 'hintCommands' | 'debug' | 'docs'>>,
+    Partial<Pick<FailureReport, Optional | 'hint' | 'hintCommands' | 'debug' | 'docs' | 'case' | 'testPlace'>>,
     Pick<Diagnosis, 'cause' | 'stack'> {
   /** Missing if the failure is shown without commands. */
   readonly repeat?: Repeat;

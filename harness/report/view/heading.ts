@@ -16,7 +16,7 @@ export interface Heading {
 export function chooseHeading(facts: FailureFacts): Heading {
   return {
     isStub: isStub(facts),
-    title: titleOfCause(facts) ?? facts.headline ?? facts.title,
+    title: titleOfCause(facts) ?? facts.case ?? facts.headline ?? facts.title,
     isShrunk: facts.isShrunk === true,
     notices: [...earlierTestNotice(facts), ...settingsNotice(facts), ...courseRuleNotices(facts)],
   };

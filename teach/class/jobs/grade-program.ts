@@ -37,7 +37,7 @@ async function grade(job: JobSettings): Promise<JobResults> {
   const folder = resolve('labs');
   // The solution's `name` is only for the commands that the results print. Do not pass it to `foldersFor`: the name
   // `reference` would select this checkout's reference solution instead of the job's files.
-  const code = { course, solution: { name, folder }, assumed: selection.assumed };
+  const code = { course, solution: { name, folder }, assumed: selection.assumed, typekvFolder: 'node_modules/typekv' };
   const folders = foldersFor(
     { name: 'labs', folder },
     loadsLaterParts === true ? course.parts : selection.parts,

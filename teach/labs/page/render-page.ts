@@ -61,7 +61,9 @@ class LabPageRenderer {
     headings.push({ level: 2, text: TESTS_HEADING, anchor, words: tests.map((test) => test.title).join(' ') });
     const heading = `<h2 id="${anchor}">${headingLink(anchor)}${TESTS_HEADING}</a></h2>\n`;
     const body =
-      markdown.renderer.render(tokens, markdown.options, {}) + heading + testsTable(name, tests, headings[0]!.anchor);
+      markdown.renderer.render(tokens, markdown.options, {}) +
+      heading +
+      testsTable(name, tests, { top: headings[0]!.anchor });
     if (Buffer.byteLength(body) > PAGE_MIB_MAX * 2 ** 20)
       problems.push({ line: 1, message: `with its images, the page is larger than ${PAGE_MIB_MAX} MiB. Use fewer.` });
     return { page: { name, title, body, headings, stubs }, problems: problems.toSorted((a, b) => a.line - b.line) };

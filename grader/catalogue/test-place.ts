@@ -1,0 +1,39 @@
+/** Places in the source of graded tests. */
+import { join, relative, sep } from 'node:path';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { type PrintedFrame, stackFramesIn } from '#harness/trace/stack-frame';
+import type { TestPlace } from '#harness/verdict/verdict';
+import { withSlashes } from '#server/system/paths';
+
+import type { GradedTest } from './graded-test';
+
+export type { TestPlace };
+
+const SUITES_FOLDER = join(PROJECT_ROOT, 'grader', 'suites') + sep;
+
+export function framesOf(error: Error | undefined): readonly PrintedFrame[] {
+  return stackFramesIn(error?.stack ?? '');
+}
+
+/** `undefined` unless the frame is in the source of tests: in that of the instructor or student, if `test` is theirs. */
+export function placeInTests({ origin }: GradedTest, frame: PrintedFrame): TestPlace | undefined {
+  if (origin !== undefined) {
+    const [, file, line] = /^(.*):(\d+)$/.exec(origin.placeOf(frame) ?? '') ?? [];
+    return file === undefined ? undefined : { file, line: Number(line), isExtra: true };
+  }
+  if (!frame.file.startsWith(SUITES_FOLDER)) return undefined;
+  return { file: withSlashes(relative(PROJECT_ROOT, frame.file)), line: frame.line, isExtra: false };
+}
+
+/**
+ * The line that defines a test. If a function makes several tests, this is its call for this test. `undefined` in a
+ * browser, whose stacks name no source files.
+ */
+export function definitionOf(test: GradedTest): TestPlace | undefined {
+  const places = framesOf(test.definedAt).map((frame) => placeInTests(test, frame));
+  const first = places.findIndex((place) => place !== undefined);
+  // Further frames of tests, after those of the module loader, belong to the files that import this one.
+  const end = places.findIndex((place, i) => i > first && place === undefined);
+  return first < 0 ? undefined : places[(end < 0 ? places.length : end) - 1];
+}

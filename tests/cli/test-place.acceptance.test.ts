@@ -1,0 +1,189 @@
+/**
+ * Goal: a failure names its case, and the line of the test that has made the check.
+ *
+ * Method: each check of a sample test has a comment with the test's name, and the named line must have that comment.
+ */
+import { spawn } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+
+import { PROJECT_ROOT } from '#grader/root';
+import type { GradeResults, TestFailure } from '#grader/run/results';
+import { injectMutant } from '#grader/zoo/inject-mutant';
+import { findMutants } from '#grader/zoo/mutants';
+import { writeCourse as writeFiles } from '#teach/own-tests/testing/sample-course';
+
+import { ended } from './testing/run-typekv';
+
+const project = mkdtempSync(join(tmpdir(), 'typekv-test-'));
+afterAll(() => rmSync(project, { recursive: true }));
+
+const read = (path: string): string => readFileSync(resolve(project, path), 'utf8');
+
+async function grade(...words: string[]) {
+  const command = [join(PROJECT_ROOT, 'typekv'), 'grade', ...words, '--no-type-check', '--workers', '1'];
+  const options = { cwd: project, env: { ...process.env, NO_COLOR: '1' } };
+  const { stdout } = await ended(spawn(process.execPath, [...command, '--json', 'results.json'], options));
+  const tests = (JSON.parse(read('results.json')) as GradeResults).parts.flatMap((part) => part.tests);
+  return { stdout, tests };
+}
+
+function lineOf({ testPlace }: TestFailure): string {
+  return read(testPlace!.file).split('\n')[testPlace!.line - 1]!;
+}
+
+async function gradeMutant(id: string, ...words: string[]) {
+  const mutant = findMutants().find((each) => each.id === id)!;
+  injectMutant(mutant, join(project, id));
+  const [part, name] = mutant.kill!.test.split('/');
+  const seed = mutant.kill!.seed === null ? [] : ['--seed', String(mutant.kill!.seed)];
+  const { stdout, tests } = await grade(part!, '--test', name!, ...seed, '--solution', `./${id}/reference`, ...words);
+  return { stdout, failure: tests[0]!.failure! };
+}
+
+test('the terminal and both reports have the place of the results, and the editor gets only that of the solution', async () => {
+  const { stdout, failure } = await gradeMutant('lab1/empty-put-deletes', '--problems');
+  expect(lineOf(failure).trim()).toBe("await client.expectGet('empty', '');");
+  const place = `${failure.testPlace!.file}:${failure.testPlace!.line}`;
+  expect(stdout.split('\n').filter((line) => line.includes('suites'))).toEqual([`Test    ${place}`]);
+  expect(read(failure.report!)).toContain(`<dt>Test</dt><dd>${place}</dd>`);
+  expect(read(failure.report!.replace(/html$/, 'txt'))).toContain(`\nTest:   ${place}\n`);
+});
+
+test('a checker of a simulation names the definition of the test, also if a function makes several tests', async () => {
+  const mutant = findMutants().find(({ kill }) => kill?.test === 'lab2b/steady-clients')!;
+  expect(lineOf((await gradeMutant(mutant.id)).failure)).toMatch(/^export const .*'steady-clients'/);
+});
+
+const OWN_TESTS = `import { check, test } from 'typekv/lab';
+import { wrong } from './helper';
+
+function wrongInThisFile() {
+  check('Same', { what: 'one', expected: 1, found: 2 });
+}
+
+test('direct', async (world) => {
+  await world.sleep(1);
+  check('Same', { what: 'one', expected: 1, found: 2 }); // direct
+});
+test('helper', async (world) => {
+  await world.sleep(1);
+  await wrong(world); // helper
+});
+test('helper in the file', () => {
+  wrongInThisFile(); // helper in the file
+});
+test('callback', () => {
+  [1, 2].forEach(() => {
+    wrongInThisFile(); // callback
+  });
+});
+test('eventually', async (world) => {
+  await world.eventually('Same', { what: 'one', expected: 1, found: () => 2, withinMs: 10 }); // eventually
+});
+test('invariant', async (world) => {
+  world.invariant(() => {
+    check('Early', { what: 'the time', expected: true, found: world.now < 5 }); // invariant
+  });
+  await world.sleep(10);
+  await world.sleep(10);
+});
+test('stuck', async () => { // stuck
+  await new Promise(() => undefined);
+});
+`;
+
+const HELPER = `import { check } from 'typekv/lab';
+export async function wrong(world) {
+  await world.sleep(1);
+  check('Same', { what: 'one', expected: 1, found: 2 });
+}`;
+
+test("a student's own test is named by the path of its file, wherever that is", async () => {
+  writeFiles(project, { 'mine/lab1/own.test.ts': OWN_TESTS, 'mine/lab1/helper.ts': HELPER });
+  const { tests } = await grade('--file', 'mine/lab1/own.test.ts', '--solution', 'reference');
+  expect(tests).toHaveLength(7);
+  expect(tests.map(({ failure }) => lineOf(failure!).split('// ')[1])).toEqual(tests.map(({ name }) => name));
+  expect(tests[0]!.failure!.testPlace).toEqual({ file: 'mine/lab1/own.test.ts', line: 10 });
+});
+
+const withCases = (prefix: string): string => `import { gradedTest, testCase } from '#grader/catalogue/define-test';
+import { drawnRuns } from '#grader/scenarios/draws';
+import { check } from '#harness/scenario/check';
+import { purpose } from '#harness/simulation/choices/choices';
+
+const about = { title: 'A long title', points: 1, references: '', docsAnchor: 'requests' };
+const passes = testCase('A case passes', () => undefined);
+const getsStorage = (context) => context.clientCode().load('#labs/lab1/raw-api').rawGet;
+
+function expectRight(context) {
+  check(getsStorage(context) !== undefined, 'requests', () => 'Wrong.');
+}
+async function checksInHelper(context) {
+  await context.simulation.sleep(1);
+  expectRight(context); // helper
+}
+function catchesFailure(context) {
+  try {
+    expectRight(context); // caught
+  } catch {}
+}
+async function waits(context) {
+  if (!getsStorage(context)) await new Promise(() => undefined);
+}
+class Model {
+  constructor(context) { this.context = context; }
+  run() {
+    this.step();
+  }
+  step() {
+    expectRight(this.context); // model
+  }
+}
+const DRAWS = purpose('draws');
+
+export const helper = gradedTest('lab1', '${prefix}-helper', { ...about, cases: () => [passes, testCase('helper', checksInHelper)] });
+export const caught = gradedTest('lab1', '${prefix}-caught', { ...about, cases: () => [testCase('caught', catchesFailure), passes] });
+export const stuck = gradedTest('lab1', '${prefix}-stuck', { ...about, cases: () => [
+  passes,
+  testCase('stuck', waits), // stuck
+] });
+const drawsRuns = (context) => drawnRuns(context, DRAWS, 2, new Model(context).run.bind(new Model(context)));
+export const model = gradedTest('lab1', '${prefix}-model', { ...about, casesAreParts: false, cases: () => [testCase('model', drawsRuns)] });
+`;
+
+test('a failure names the case and its line, unless the test is hidden', async () => {
+  const tests = '[{ file: public.ts, hidden: false }, { file: secret.ts, hidden: true }]';
+  writeFiles(project, {
+    'course/course.yml': `timezone: UTC\nassignments: { a: { parts: lab1, tests: ${tests} } }\n`,
+    'course/public.ts': withCases('own-public'),
+    'course/secret.ts': withCases('own-hidden'),
+  });
+  injectMutant(findMutants()[0]!, join(project, 'empty'));
+  writeFiles(project, { 'empty/reference/lab1/raw-api.ts': 'export {};' });
+  const results = await grade(
+    'lab1',
+    '--test',
+    'own-',
+    '--course',
+    'course/course.yml',
+    '--solution',
+    'empty/reference',
+  );
+  const failures = (isHidden: boolean) =>
+    results.tests.filter(({ hidden = false }) => hidden === isHidden).map(({ failure }) => failure!);
+
+  const named = failures(false).map((failure) => [failure.case, lineOf(failure).split('// ')[1]]);
+  expect(named.sort()).toEqual(['caught', 'helper', 'model', 'stuck'].map((name) => [name, name]));
+  expect(results.stdout).not.toContain('A long title');
+
+  expect(failures(true).map((failure) => [failure.case, failure.testPlace])).toEqual(
+    Array(4).fill([undefined, undefined]),
+  );
+  expect(
+    failures(true)
+      .map(({ report }) => read(report!))
+      .join(),
+  ).not.toContain('secret.ts');
+});
