@@ -1,4 +1,4 @@
-import { type Purpose, chooseBetween, purpose } from '#harness/simulation/choices/choices';
+import { type Purpose, chooseBetween, chooseWeighted, purpose } from '#harness/simulation/choices/choices';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { ifUnknown } from '#harness/scenario/store/simulated-calls';
 import type { KvStore, StoreGroup } from '#harness/scenario/store/store-group';
@@ -17,12 +17,15 @@ const ADDS = purpose('operator: does it add a peer');
 const ASKED = purpose('operator: which store it asks');
 const PAUSE = purpose('operator: pause');
 
+/** One in this many requests goes to a random store instead of the leader's. */
+const REQUESTS_PER_RANDOM_STORE = 10;
+
 export type ChangeKind = 'change peer' | 'split' | 'transfer';
 
 export interface OperatorOptions {
   /** The virtual time after which the operator requests no more changes. */
   readonly untilMs: number;
-  /** The kinds of changes, drawn with equal probability. */
+  /** The kinds of changes, drawn with equal probability. List a kind twice to double its weight. */
   readonly mix: readonly ChangeKind[];
   readonly splitKeys: readonly Uint8Array[];
   /** The maximum pause between two requested changes. */
@@ -96,7 +99,7 @@ export class RegionOperator {
   /** Chooses the store for a request: usually the leader's, sometimes another one, which must reject it. */
   private storeFor({ id }: Region, number: number): KvStore {
     const { stores } = this.group;
-    const any = this.choose(ASKED, number, 10 * stores.length);
+    const any = this.choose(ASKED, number, REQUESTS_PER_RANDOM_STORE * stores.length);
     return (any >= stores.length ? this.group.leader(id) : undefined) ?? stores[any % stores.length]!;
   }
 
@@ -113,9 +116,9 @@ export class RegionOperator {
     const free = this.group.stores
       .map(({ id }) => id)
       .filter((id) => !region.peers.some(({ storeId }) => storeId === id));
-    const adds =
-      region.peers.length === 1 ||
-      (free.length > 0 && this.choose(ADDS, number, 4) < (region.peers.length < 3 ? 3 : 1));
+    const weights = region.peers.length < 3 ? { add: 3, remove: 1 } : { add: 1, remove: 3 };
+    const draw = (bound: number): number => this.choose(ADDS, number, bound);
+    const adds = region.peers.length === 1 || (free.length > 0 && chooseWeighted(weights, draw) === 'add');
     if (!adds) return removalOf(region, this.peerOf(region, number));
     return additionOf(region, { id: this.group.allocateId(), storeId: free[this.choose(PEER, number, free.length)]! });
   }
