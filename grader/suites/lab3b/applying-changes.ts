@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardRanges } from '#grader/scenarios/awkward-data';
 import { plainRegion } from '#grader/scenarios/describe';
 import { extremeTriples } from '#grader/scenarios/regions/extreme-bounds';
@@ -35,16 +35,20 @@ export const applyingChanges = gradedTest('lab3b', 'apply-change-peer', {
   points: 2,
   references: thesis('section 4.1'),
   docsAnchor: 'applying-a-change-of-peers',
-  async run(context) {
-    for (const part of [changesRegion, orderOfPeers, inOneBatch, sequence, afterSplit, onFollower])
-      await context.part(part);
-    await context.partWith(EXTREME_KEYS, extremeKeys);
-    await context.partWith(MANY_ITEMS, manyPeers);
-    await context.partWith(CLUSTER_INPUTS, behindSnapshot);
-  },
+  cases: () => [
+    testCase("A change updates the region, its record and Raft's members", changesRegion),
+    testCase('After an addition, the peers are in ascending order of their ids', orderOfPeers),
+    testCase("A change reaches the disk together with its entry's applied index", inOneBatch),
+    testCase('Each of several changes starts from the result of the previous one', sequence),
+    testCase('A change of the left half of a split does not affect the right half', afterSplit),
+    testCase('A follower applies a change that it has not proposed', onFollower),
+    testCase('A change keeps the range, even with extreme bounds', extremeKeys, { onlyWith: EXTREME_KEYS }),
+    testCase('A change works in a region with hundreds of peers', manyPeers, { onlyWith: MANY_ITEMS }),
+    testCase('The new peers come from the region, not from Raft', behindSnapshot, { onlyWith: CLUSTER_INPUTS }),
+  ],
 });
 
-interface Case {
+interface Change {
   readonly region: Region;
   readonly request: AdminRequest;
   readonly after: Region;
@@ -52,7 +56,8 @@ interface Case {
   readonly laterMembers?: readonly number[];
 }
 
-function cases(region = makeRegion()): readonly Case[] {
+/** One addition and two removals. Each raises the confVer from 6 to 7, and leaves the version at 4. */
+function changesOf(region = makeRegion()): readonly Change[] {
   const epoch = { version: 4, confVer: 7 };
   const [one, two, three] = region.peers as [Region['peers'][0], Region['peers'][0], Region['peers'][0]];
   return [
@@ -77,14 +82,14 @@ function cases(region = makeRegion()): readonly Case[] {
 /** Calls the function that applies a change directly, without Raft. */
 async function changesRegion(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
-  const awkward = awkwardRanges().map(([start, end], i) => cases(makeRegion({ start, end }))[i % 2]!);
-  for (const plain of [...cases(), ...awkward]) await expectChange(store, plain);
+  const awkward = awkwardRanges().map(([start, end], i) => changesOf(makeRegion({ start, end }))[i % 2]!);
+  for (const plain of [...changesOf(), ...awkward]) await expectChange(store, plain);
 }
 
 async function extremeKeys(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   for (const [i, [startKey, , endKey]] of extremeTriples().entries())
-    await expectChange(store, cases()[i % 2]!, { startKey, endKey });
+    await expectChange(store, changesOf()[i % 2]!, { startKey, endKey });
 }
 
 async function manyPeers(context: ScenarioContext): Promise<void> {
@@ -93,22 +98,29 @@ async function manyPeers(context: ScenarioContext): Promise<void> {
     .slice(3)
     .map((storeId) => peerOf(7, storeId));
   const withMore = (region: Region): Region => ({ ...region, peers: [...region.peers, ...more] });
-  for (const { region, request, after } of cases())
+  for (const { region, request, after } of changesOf())
     await expectChange(store, { region: withMore(region), request, after: withMore(after) });
 }
 
-/** The snapshot's members include the change, or a later change has replaced all other peers. */
+/**
+ * A newer snapshot has set Raft's members before the change is applied, so they differ from the region's peers. They
+ * include the change already, or a later change has replaced all other peers.
+ */
 async function behindSnapshot(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
-  for (const plain of cases().slice(0, 2))
+  for (const plain of changesOf().slice(0, 2))
     for (const peers of [plain.after.peers, [peerOf(7, 1), peerOf(7, 5)]])
       await expectChange(store, { ...plain, laterMembers: peers.map(({ id }) => store.values.id(id)) });
 }
 
-/** @param range replaces the range of the case, and gets no prefix */
+/**
+ * Applies a change, and expects the new region in the peer, in the batch and in the response. The batch needs no other
+ * record, because a restart takes Raft's members from this one.
+ * @param range replaces the range of the region, and gets no prefix
+ */
 async function expectChange(
   store: RegionStore,
-  plain: Case,
+  plain: Change,
   range?: Pick<Region, 'startKey' | 'endKey'>,
 ): Promise<void> {
   const { values } = store;
@@ -127,6 +139,7 @@ async function expectChange(
   }
   const old = peer.region;
   const { batch, tree, response, finish } = store.apply(peer, request);
+  // The old region object may equal either state, but not a mix of both.
   expectWhole(old, [region, after], what);
   expectHosted(peer.region, after, PROPERTY, `${what}. The region of the peer`);
   const isTombstone = regionRecord(tree, region.id)?.isTombstone === true;
@@ -142,6 +155,7 @@ async function expectChange(
     PROPERTY,
     `${what}. The record in the batch`,
   );
+  // The batch may also delete other records of the region.
   expectRecords(batch, [`region of region ${region.id}`], PROPERTY, what);
   expectRegion(response.changePeer?.region, after, PROPERTY, `${what}. The region in the response`);
   expectChanges(peer, [request], what);
@@ -174,8 +188,8 @@ function expectChanges(peer: FakeRegionPeer, requests: readonly AdminRequest[], 
 }
 
 /**
- * Peers are sorted numerically by id. All stores need the same order, because a split assigns the new peer ids by
- * position.
+ * All stores need the same order, because a split assigns the new peer ids by position. The ids have different lengths,
+ * which exposes a solution that sorts them as strings.
  */
 async function orderOfPeers(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
@@ -235,10 +249,7 @@ function expectConsistent({ disk }: RegionStore, before: Region): void {
   );
 }
 
-/**
- * Applies a sequence of changes, each to the result of the previous one. A store whose peer was removed can get a new
- * one.
- */
+/** Store 3 loses its peer, and then gets a new one with another id. */
 async function sequence(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const peer = await store.peer(makeRegion());
@@ -260,7 +271,7 @@ async function sequence(context: ScenarioContext): Promise<void> {
   expectChanges(peer, requests, what);
 }
 
-/** A change of one half of a split must not affect the other half, even if their regions share objects. */
+/** The regions of both halves may share objects, such as the epoch. So a change must build new objects. */
 async function afterSplit(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const peer = await store.peer(makeRegion());

@@ -1,5 +1,5 @@
 import { MAX_KEY_BYTES } from '#kit/limits';
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardRanges } from '#grader/scenarios/awkward-data';
 import { extremeTriples } from '#grader/scenarios/regions/extreme-bounds';
 import { EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
@@ -28,7 +28,7 @@ import {
 import { adminFor, makeRegion, putFor, splitAt } from './regions';
 import { RegionStore } from './region-store';
 import { VARIED_DEFAULTS, manyStores } from './region-values';
-import { expectInitialLog, expectStarted, halvesOf } from './split-records';
+import { INITIAL, expectInitialLog, expectStarted, halvesOf } from './split-records';
 
 const PROPERTY = 'splitting';
 
@@ -41,11 +41,15 @@ export const applyingSplits = gradedTest('lab3b', 'apply-split', {
   points: 2,
   references: '',
   docsAnchor: 'applying-a-split',
-  async run(context) {
-    for (const part of [bothHalves, positionsOfPeers, inOneBatch, splitTwice, onFollower]) await context.part(part);
-    await context.partWith(EXTREME_KEYS, extremeKeys);
-    await context.partWith(MANY_ITEMS, manyPeers);
-  },
+  cases: () => [
+    testCase('A split records both halves, and starts the new peer after the write', bothHalves),
+    testCase('The n-th new peer id goes to the store of the n-th old peer', positionsOfPeers),
+    testCase('Both halves reach the disk together, before the new peer starts', inOneBatch),
+    testCase('The left half of a split can be split again', splitTwice),
+    testCase('A follower applies a split, and starts the new peer too', onFollower),
+    testCase('A split works with extreme keys and numbers', extremeKeys, { onlyWith: EXTREME_KEYS }),
+    testCase('A split works in a region with hundreds of peers', manyPeers, { onlyWith: MANY_ITEMS }),
+  ],
 });
 
 /** Calls the function that applies a split directly, without Raft. */
@@ -89,6 +93,10 @@ async function manyPeers(context: ScenarioContext): Promise<void> {
   await expectSplit(store, values.region(makeRegion({ stores })), values.request(splitAt('g', 800, stores)));
 }
 
+/**
+ * Applies a split. The left half keeps the region's id and ends at the split key, and the right half gets the new ids.
+ * Both have the next version, so that commands for the whole region become stale.
+ */
 async function expectSplit(store: RegionStore, region: Region, request: AdminRequest): Promise<void> {
   const peer = await store.variedPeer(region);
   const [left, right] = halvesOf(region, request.split!);
@@ -107,10 +115,12 @@ async function expectSplit(store: RegionStore, region: Region, request: AdminReq
     PROPERTY,
     `${what}. The record of the right half`,
   );
-  expectInitialLog(tree, right.id, { term: 5, vote: 0 }, PROPERTY, what);
+  expectInitialLog(tree, right.id, { term: INITIAL.term, vote: 0 }, PROPERTY, what);
   expectCommit(tree, right.id, what);
+  // The batch may also delete other records of the two regions.
   expectRecords(batch, [`region of region ${left.id}`, ...recordsOfPeer(right.id)], PROPERTY, what);
   expectResponse(response.split?.regions, [left, right], what);
+  // The new peer must wait for the write. Otherwise it could vote, and a crash would lose its records.
   expectHostCalls(peer, {}, PROPERTY, `${what}, and the batch is not written`);
   await finish();
   expectHostCalls(peer, { started: [right.id] }, PROPERTY, `${what}, and afterWrite was called`);
@@ -127,7 +137,12 @@ async function expectSplit(store: RegionStore, region: Region, request: AdminReq
 
 function expectCommit(tree: MemTree, regionId: number, what: string): void {
   const { commit } = decodeRaftState(tree.get(RAFT_COLUMN_FAMILY, raftStateKey(regionId))).hardState;
-  checkEqual(commit, 5, PROPERTY, `${what}. Region ${regionId}, the commit index in RaftLocalState: expected`);
+  checkEqual(
+    commit,
+    INITIAL.commit,
+    PROPERTY,
+    `${what}. Region ${regionId}, the commit index in RaftLocalState: expected`,
+  );
 }
 
 function expectResponse(
@@ -144,10 +159,7 @@ function expectResponse(
   expectRegionInAnyOrder(found[1], right, PROPERTY, `${what}. The second region in the response, the right half`);
 }
 
-/**
- * The new peer ids are assigned by position: the n-th id goes to the store of the n-th old peer, even if the ids are
- * not sorted.
- */
+/** All stores must build the same right half. Neither the stores nor the new ids are sorted here. */
 async function positionsOfPeers(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = { ...makeRegion(), peers: [70, 75, 79].map((id, i) => ({ id, storeId: 3 - i })) };
@@ -166,7 +178,7 @@ async function positionsOfPeers(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** After each write, the disk must match its applied index: it has either the whole region or both halves. */
+/** A store can crash after any write, so the disk must always have either the whole region or both halves. */
 async function inOneBatch(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion();
@@ -175,8 +187,7 @@ async function inOneBatch(context: ScenarioContext): Promise<void> {
   const request = splitAt('g', 8);
   const [left, right] = halvesOf(region, request.split!);
   const callback = store.request(peer, adminFor(region, request), 'The split', PROPERTY);
-  const check8 = (): void => expectRegionOrHalves(store, region, left);
-  store.scripted.engine.onWritten = check8;
+  store.scripted.engine.onWritten = () => expectRegionOrHalves(store, region, left);
   peer.onHostCall = (what) => {
     const isOnDisk = regionRecord(store.disk.tree, 8) !== undefined;
     check(isOnDisk, PROPERTY, () => `${what} was called for region 8. Expected its records on disk then, found none.`);
@@ -199,7 +210,6 @@ function expectRegionOrHalves({ disk }: RegionStore, region: Region, left: Regio
   expectHosted(onDisk, right === undefined ? region : left, PROPERTY, `${what}. The record of region 7`);
 }
 
-/** Splits a region, and then splits its left half again. */
 async function splitTwice(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const peer = await store.peer(makeRegion());

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { extraPeers } from '#grader/scenarios/regions/settings';
 import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
@@ -12,19 +12,19 @@ import { expectHostCalls } from './expectations';
 import { makeRegion, splitAt } from './regions';
 import { RegionStore } from './region-store';
 import { VARIED_DEFAULTS } from './region-values';
-import { expectInitialLog, expectStarted } from './split-records';
+import { INITIAL, expectInitialLog, expectStarted } from './split-records';
 
 const PROPERTY = 'early right half';
 
-/**
- * Each case has a hard state that the store already holds for the right half, and the term and vote with which the new
- * peer must start.
- */
-const CASES: readonly {
+interface EarlyPeer {
+  /** The hard state that the store already holds for the right half. */
   readonly early: HardState;
+  /** The term and the vote with which the new peer must start. */
   readonly expected: Pick<HardState, 'term' | 'vote'>;
   readonly what: string;
-}[] = [
+}
+
+const EARLY_PEERS: readonly EarlyPeer[] = [
   { early: { term: 0, vote: 0, commit: 0 }, expected: { term: 5, vote: 0 }, what: 'no hard state' },
   { early: { term: 5, vote: 0, commit: 0 }, expected: { term: 5, vote: 0 }, what: 'no vote in the initial term' },
   {
@@ -43,9 +43,6 @@ const CASES: readonly {
   },
 ];
 
-/** A right half of two peers cannot add a peer without this store, so only peer 82 can have asked for a vote. */
-const CASES_OF_TWO = CASES.filter(({ early }) => [0, 82].includes(early.vote));
-
 export const earlyRightHalf = gradedTest('lab3b', 'early-right-half', {
   ...VARIED_DEFAULTS,
   settings: [...VARIED_DEFAULTS.settings, CLUSTER_INPUTS],
@@ -54,25 +51,28 @@ export const earlyRightHalf = gradedTest('lab3b', 'early-right-half', {
   points: 2,
   references: paper('section 5.2'),
   docsAnchor: 'a-right-half-that-is-there-already',
-  async run(context) {
-    await context.part(keepsVote);
-    await context.partWith(CLUSTER_INPUTS, () => keepsVote(context, [1, 2], CASES_OF_TWO));
-  },
+  cases: () => [
+    testCase("The right half's peer keeps its term and vote, and gets the initial log", keepsVote),
+    testCase('The peer keeps its vote in a region of two peers too', keepsVoteOfTwo, { onlyWith: CLUSTER_INPUTS }),
+  ],
 });
 
-/** The right half keeps its own earlier vote. The hard states of other regions must not affect it. */
-async function keepsVote(context: ScenarioContext, stores = [1, 2, 3], cases = CASES): Promise<void> {
+/**
+ * Other stores have split first, so the right half's peer on this store may have voted before its store splits. If it
+ * forgot that vote, it could vote twice in one term. The hard states of other regions must not affect it.
+ */
+async function keepsVote(context: ScenarioContext, stores = [1, 2, 3], earlyPeers = EARLY_PEERS): Promise<void> {
   const store = await RegionStore.start(context);
   const { values } = store;
-  // The terms up to the initial one stay, because the cases are about their relation to it.
+  // The terms up to the initial one stay, because the test is about their relation to it.
   const varied = ({ term, vote }: Pick<HardState, 'term' | 'vote'>): HardState => ({
-    term: term > 5 ? values.term(term) : term,
+    term: term > INITIAL.term ? values.term(term) : term,
     vote: values.id(vote),
     commit: 0,
   });
   const extra = stores.length === 2 ? [] : extraPeers(context);
   const rightId = values.id(8);
-  for (const plain of cases) {
+  for (const plain of earlyPeers) {
     const [early, expected] = [varied(plain.early), varied(plain.expected)];
     const peer = await store.variedPeer(values.region(makeRegion({ stores }), extra));
     for (const regionId of [7, 9]) peer.hardStates.set(values.id(regionId), { term: 99, vote: 71, commit: 50 });
@@ -84,12 +84,18 @@ async function keepsVote(context: ScenarioContext, stores = [1, 2, 3], cases = C
     expectInitialLog(tree, rightId, expected, PROPERTY, when);
     const { commit } = decodeRaftState(tree.get(RAFT_COLUMN_FAMILY, raftStateKey(rightId))).hardState;
     check(
-      commit === 5,
+      commit === INITIAL.commit,
       PROPERTY,
-      () => `${when}. Expected the commit index 5 of the initial log on disk, found ${commit}.`,
+      () => `${when}. Expected the commit index ${INITIAL.commit} of the initial log on disk, found ${commit}.`,
     );
     await finish();
     expectHostCalls(peer, { started: [rightId] }, PROPERTY, when);
     expectStarted(peer.started[0]!, tree, PROPERTY, when);
   }
+}
+
+/** A right half of two peers cannot add a peer without this store, so only peer 82 can have asked for a vote. */
+async function keepsVoteOfTwo(context: ScenarioContext): Promise<void> {
+  const possible = EARLY_PEERS.filter(({ early }) => [0, 82].includes(early.vote));
+  await keepsVote(context, [1, 2], possible);
 }

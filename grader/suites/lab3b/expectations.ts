@@ -110,16 +110,13 @@ export function expectRecord(
   const record = regionRecord(tree, regionId);
   const found = record === undefined ? 'none' : record.isTombstone ? 'a tombstone' : 'the region itself';
   const expected = kind === 'tombstone' ? 'a tombstone' : 'the region itself';
+  // A missing tombstone is not harm by itself, because the store may have an earlier one.
+  const losesOrRevivesPeer = kind === 'normal' || record !== undefined;
   check(
     record?.isTombstone === (kind === 'tombstone'),
     property,
     () => `${what}: expected ${expected} as the record of region ${regionId}, found ${found}.`,
-    // If only a tombstone is missing, the store may have an earlier one.
-    () => ({
-      region: regionId,
-      comparison: compareValues(expected, found, 'record'),
-      unsafe: kind === 'normal' || record !== undefined,
-    }),
+    () => ({ region: regionId, comparison: compareValues(expected, found, 'record'), unsafe: losesOrRevivesPeer }),
   );
   return record.region;
 }
@@ -169,14 +166,14 @@ export function expectNothingProposed(
   what: string,
 ): void {
   const [entries, proposals] = [peer.raft.entries.length - entriesBefore, peer.proposals.length];
+  const appliesRefusedCommand = entries > 0;
   check(
     entries === 0 && proposals === 0,
     property,
     () =>
       `${what}. Expected no new entry and no proposal, ` +
       `found ${quantity(entries, 'new entry', 'new entries')} and ${quantity(proposals, 'proposal')}.`,
-    // The command has been refused, and its entry takes effect all the same.
-    () => ({ unsafe: entries > 0 }),
+    () => ({ unsafe: appliesRefusedCommand }),
   );
 }
 

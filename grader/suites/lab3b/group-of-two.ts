@@ -9,6 +9,10 @@ import { VARIED_DEFAULTS } from './region-values';
 
 const PROPERTY = 'leader of two peers';
 
+/**
+ * Raft refuses to remove the leader of two peers. So the leader on store 1 hands over to the other peer, and names it
+ * in its answer. The sender then repeats the command there.
+ */
 export const groupOfTwo = gradedTest('lab3b', 'leader-of-two', {
   ...VARIED_DEFAULTS,
   title:

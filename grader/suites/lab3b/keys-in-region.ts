@@ -1,6 +1,6 @@
 import { MAX_KEY_BYTES } from '#kit/limits';
 import { nearValues } from '#grader/scenarios/near-duplicates';
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardKeys, awkwardRanges, printDistinctly } from '#grader/scenarios/awkward-data';
 import { extremeTriples } from '#grader/scenarios/regions/extreme-bounds';
 import { EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
@@ -31,16 +31,22 @@ export const keysInRegion = gradedTest('lab3b', 'keys-in-region', {
   points: 2,
   references: '',
   docsAnchor: 'keys',
-  async run(context) {
-    for (const part of [atTheBounds, withoutEnd, binaryKeys, severalKeys, manyKeys, epochFirst, withoutKeys])
-      await context.part(() => part(context));
-    await context.partWith(EXTREME_KEYS, extremeKeys);
-    await context.partWith(EXTREME_KEYS, nearDuplicates);
-    await context.partWith(MANY_ITEMS, () => manyKeys(context, 10_500, 'v'.repeat(500)));
-  },
+  cases: () => [
+    testCase('A region includes its start key, and excludes its end key', atTheBounds),
+    testCase('An empty end key means no end, and an empty start key means no start', withoutEnd),
+    testCase('Keys are compared as bytes', binaryKeys),
+    testCase('The error names the first key of the command that is outside the region', severalKeys),
+    testCase('A command with many keys is refused even if only its last key is outside', manyKeys),
+    testCase('If both the epoch and the key are wrong, the error is EpochNotMatch', epochFirst),
+    testCase('A read and a compaction have no keys, so they are valid', withoutKeys),
+    testCase('Extreme keys and bounds are compared like all others', extremeKeys, { onlyWith: EXTREME_KEYS }),
+    testCase('Even the last byte of a long key is compared', nearDuplicates, { onlyWith: EXTREME_KEYS }),
+    testCase('Even the last key of a very large command is checked', manyLargePuts, { onlyWith: MANY_ITEMS }),
+  ],
 });
 
-function outsideOf(region: Region, data: Data): readonly [string, RaftCmdRequest][] {
+/** Each kind of command that has a key, with its name for messages. */
+function commandsWith(region: Region, data: Data): readonly [string, RaftCmdRequest][] {
   const [key, value] = [dataBytes(data), bytesOf('1')];
   return [
     ['put', writeFor(region, { type: 'put', cf: 'default', key, value })],
@@ -56,17 +62,17 @@ function outsideOf(region: Region, data: Data): readonly [string, RaftCmdRequest
   ];
 }
 
+/** The region has the keys from "d" to "m". */
 async function atTheBounds(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const { values } = store;
   const region = values.region(makeRegion());
   for (const key of ['d', 'd\u0000', 'e', 'lzz'].map((text) => values.key(text)))
-    for (const [what, command] of outsideOf(region, key)) expectInside(store, region, key, what, command);
+    for (const [what, command] of commandsWith(region, key)) expectInside(store, region, key, what, command);
   for (const key of ['', 'a', 'czz', 'm', 'm\u0000', 'z'].map((text) => values.key(text)))
-    for (const [what, command] of outsideOf(region, key)) expectOutside(store, region, key, what, command);
+    for (const [what, command] of commandsWith(region, key)) expectOutside(store, region, key, what, command);
 }
 
-/** An empty end key means no end. An empty start key means no start. */
 async function withoutEnd(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   for (const [region, inside, outside] of [
@@ -75,13 +81,12 @@ async function withoutEnd(context: ScenarioContext): Promise<void> {
     [makeRegion({ start: '', end: '' }), ['', 'a', '\uffff'], []],
   ] as const) {
     for (const key of inside)
-      for (const [what, command] of outsideOf(region, key)) expectInside(store, region, key, what, command);
+      for (const [what, command] of commandsWith(region, key)) expectInside(store, region, key, what, command);
     for (const key of outside)
-      for (const [what, command] of outsideOf(region, key)) expectOutside(store, region, key, what, command);
+      for (const [what, command] of commandsWith(region, key)) expectOutside(store, region, key, what, command);
   }
 }
 
-/** Keys are compared as bytes. */
 async function binaryKeys(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const keys = awkwardKeys();
@@ -92,7 +97,7 @@ async function binaryKeys(context: ScenarioContext): Promise<void> {
     const region = makeRegion({ start, end });
     for (const key of keys) {
       const expect = compareBytes(start, key) <= 0 && compareBytes(key, end) < 0 ? expectInside : expectOutside;
-      for (const [what, command] of outsideOf(region, key)) expect(store, region, key, what, command);
+      for (const [what, command] of commandsWith(region, key)) expect(store, region, key, what, command);
     }
   }
 }
@@ -107,8 +112,8 @@ async function extremeKeys(context: ScenarioContext): Promise<void> {
       [before, next, bound, next.length > 0 ? next : ''],
     ] as const) {
       const region = makeRegion({ start, end });
-      for (const [what, command] of outsideOf(region, inside)) expectInside(store, region, inside, what, command);
-      for (const [what, command] of outsideOf(region, outside)) expectOutside(store, region, outside, what, command);
+      for (const [what, command] of commandsWith(region, inside)) expectInside(store, region, inside, what, command);
+      for (const [what, command] of commandsWith(region, outside)) expectOutside(store, region, outside, what, command);
     }
 }
 
@@ -147,7 +152,6 @@ function expectInOrder(
   else expectRefused(store, region, first, describe(region, undefined, what), writeFor(region, ...batch));
 }
 
-/** Checks a command with many keys, of which only the last is outside the region. */
 async function manyKeys(context: ScenarioContext, countMax = MANY, value = ''): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion();
@@ -158,25 +162,29 @@ async function manyKeys(context: ScenarioContext, countMax = MANY, value = ''): 
   expectRefused(store, region, 'x', describe(region, undefined, what), command);
 }
 
+async function manyLargePuts(context: ScenarioContext): Promise<void> {
+  await manyKeys(context, 10_500, 'v'.repeat(500));
+}
+
 /** The epoch is checked before the keys, because the key may have been inside the region in the sender's epoch. */
 async function epochFirst(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion();
-  for (const [what, command] of outsideOf(region, 'x')) {
+  for (const [what, command] of commandsWith(region, 'x')) {
     const header = headerFor(region, { version: 3 });
     const refused = store.checkEpoch(region, { ...command, header });
+    const acceptsOutsideKey = refused === undefined;
     check(
       refused?.epochNotMatch !== undefined && refused.keyNotInRegion === undefined,
       PROPERTY,
       () =>
         `${withArticle(what, 'A')} with an outdated version and key "x", which is not in the region from "d" to "m". ` +
         `Expected EpochNotMatch, found ${refused === undefined ? 'that it is valid' : `"${refused.message}"`}.`,
-      () => ({ unsafe: refused === undefined }),
+      () => ({ unsafe: acceptsOutsideKey }),
     );
   }
 }
 
-/** Reads and other admin commands have no keys. */
 async function withoutKeys(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion();
@@ -229,13 +237,14 @@ function expectRefused(
   command: RaftCmdRequest,
 ): void {
   const refused = store.checkEpoch(region, command);
+  const acceptsOutsideKey = refused === undefined;
   check(
     refused?.keyNotInRegion !== undefined,
     PROPERTY,
     () =>
       `${described}. Expected KeyNotInRegion, found ` +
       `${refused === undefined ? 'that it is valid' : `"${refused.message}"`}.`,
-    () => ({ comparison: compareValues('KeyNotInRegion', refused?.message ?? 'valid'), unsafe: refused === undefined }),
+    () => ({ comparison: compareValues('KeyNotInRegion', refused?.message ?? 'valid'), unsafe: acceptsOutsideKey }),
   );
   const expected = typeof key === 'string' ? bytesOf(key) : key;
   const first =

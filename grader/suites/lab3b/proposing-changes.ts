@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { INDEX_OFFSET } from '#grader/scenarios/settings';
 import type { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { thesis } from '#grader/suites/references';
@@ -24,23 +24,24 @@ export const proposingChanges = gradedTest('lab3b', 'propose-change-peer', {
   points: 2,
   references: thesis('section 4.1'),
   docsAnchor: 'proposing-a-change-of-peers',
-  async run(context) {
-    for (const part of [
-      entryOfChange,
-      answeredWhenApplied,
-      possibleChanges,
-      storeHasPeer,
-      refusedByRaft,
-      whileTransferring,
-    ])
-      await context.part(part);
-  },
+  cases: () => [
+    testCase('A change is proposed as a membership change, and has no effect yet', entryOfChange),
+    testCase('A change is answered when it is applied, with the new region', answeredWhenApplied),
+    testCase('Every valid change is proposed, and starts no transfer', possibleChanges),
+    testCase('An addition is refused if its store already has a peer of the region', storeHasPeer),
+    testCase('A change that Raft refuses is answered with adminRefused', refusedByRaft),
+    testCase('During a leadership transfer, a change is answered with NotLeader', whileTransferring),
+  ],
 });
 
 function propose(store: RegionStore, peer: FakeRegionPeer, request: AdminRequest, what: string): FakeCallback {
   return store.proposeChangePeer(peer, adminFor(peer.region, request), what, PROPERTY);
 }
 
+/**
+ * The entry holds the whole command, because Raft's change names only the peer's id, and each peer also needs the store
+ * and the epoch. The entry may never be committed, so the region and the members must stay as they are.
+ */
 async function entryOfChange(context: ScenarioContext): Promise<void> {
   for (const request of [addPeer(peerOf(7, 4)), removePeer(peerOf(7, 3))]) {
     const store = await RegionStore.start(context);
@@ -107,7 +108,7 @@ async function answeredWhenApplied(context: ScenarioContext): Promise<void> {
   expectRegionInAnyOrder(found, expected, 'changing peers', 'Peer 74 was added. The region in the answer');
 }
 
-/** Checks that every valid change is proposed: one that leaves a working group with its peers on different stores. */
+/** A change is valid if it leaves a working group with its peers on different stores. */
 async function possibleChanges(context: ScenarioContext): Promise<void> {
   for (const [stores, request, what] of [
     [[1], addPeer(peerOf(7, 2)), 'an addition to the only peer'],
@@ -127,10 +128,7 @@ async function possibleChanges(context: ScenarioContext): Promise<void> {
   }
 }
 
-/**
- * A store must not get a second peer of a region. The solution has to check this, because Raft knows nothing about
- * stores.
- */
+/** The solution has to check this, because Raft knows nothing about stores. */
 async function storeHasPeer(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const peer = await store.variedPeer(store.values.region(makeRegion()));
@@ -155,6 +153,8 @@ async function refusedByRaft(context: ScenarioContext): Promise<void> {
     'The removal of peer 79, which the region does not have',
   );
   expectRefused(peer, stranger, 'Raft refuses it with ConfChangeRefused');
+
+  // The removed peer is on the leader's store, but it is not the leader. So no transfer is needed.
   const two = await store.peer(makeRegion({ id: 6, stores: [1, 2] }));
   const earlier = propose(
     store,
@@ -164,10 +164,14 @@ async function refusedByRaft(context: ScenarioContext): Promise<void> {
   );
   expectRefused(two, earlier, 'Raft refuses it with ConfChangeRefused');
   expectNoTransfer(two, 'The removal of a peer that the region does not have was proposed to the leader of two peers');
+
+  // The only peer has no other peer to transfer the leadership to.
   const alone = await store.peer(makeRegion({ id: 8, stores: [1] }));
   const last = propose(store, alone, removePeer(peerOf(8, 1)), 'The removal of the only peer');
   expectRefused(alone, last, 'Raft refuses it with ConfChangeRefused');
   expectNoTransfer(alone, 'The removal of the only peer was proposed');
+
+  // Raft allows one change at a time.
   const busy = await store.peer(makeRegion({ id: 9 }));
   const first = propose(store, busy, addPeer(peerOf(9, 4)), 'The first addition');
   const second = propose(store, busy, addPeer(peerOf(9, 5)), 'The second addition, while the first one is not applied');
@@ -179,10 +183,7 @@ async function refusedByRaft(context: ScenarioContext): Promise<void> {
   later.expectDone('its entry is applied');
 }
 
-/**
- * During a leadership transfer, a change of peers is rejected with `NotLeader`. The error names no leader, because the
- * next one is not known yet.
- */
+/** The error names no leader, because the next one is not known yet. */
 async function whileTransferring(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const peer = await store.variedPeer(store.values.region(makeRegion()));

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardRanges } from '#grader/scenarios/awkward-data';
 import { extremeTriples } from '#grader/scenarios/regions/extreme-bounds';
 import { EXTREME_KEYS } from '#grader/scenarios/settings';
@@ -28,10 +28,13 @@ export const proposingSplits = gradedTest('lab3b', 'propose-split', {
   points: 1,
   references: '',
   docsAnchor: 'proposing-a-split',
-  async run(context) {
-    for (const part of [possibleSplits, atStartKey, numberOfIds, whileTransferring]) await context.part(part);
-    await context.partWith(EXTREME_KEYS, extremeKeys);
-  },
+  cases: () => [
+    testCase('A valid split becomes a normal entry, and is answered when it is applied', possibleSplits),
+    testCase('A split at the start key is refused, because the left half would be empty', atStartKey),
+    testCase('A split is refused unless it has exactly one new id per peer', numberOfIds),
+    testCase('During a leadership transfer, a split is answered with NotLeader', whileTransferring),
+    testCase('With extreme keys, a split is refused only at the start', extremeKeys, { onlyWith: EXTREME_KEYS }),
+  ],
 });
 
 async function possibleSplits(context: ScenarioContext): Promise<void> {

@@ -1,3 +1,9 @@
+/**
+ * Goal: a store behaves as if it applied its commands one by one. Method: a leader gets random writes, changes of peers
+ * and splits, some with an old epoch, and commits them in random portions. Its answers, its region and its disk are
+ * compared with a model: one region and a map of keys, without Raft. The rules are `outcomeOf` and `stateAfter` in
+ * region-model.ts, and `adminRefusal` below. At the end, a store restarts from the disk of an earlier moment.
+ */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { deleteOperation, putOperation } from '#grader/scenarios/store/commands';
@@ -6,7 +12,7 @@ import { readData, readRegion } from '#grader/scenarios/store/read-disk';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { type Purpose, purpose } from '#harness/simulation/choices/choices';
+import { type Purpose, chooseWeighted, purpose } from '#harness/simulation/choices/choices';
 import type { Diagnosis } from '#harness/verdict/cause';
 import { breaksCourseRule } from '#harness/verdict/course-rules';
 import { withSubject } from '#harness/verdict/subject';
@@ -42,6 +48,13 @@ const EARLIER = purpose('regions: earlier command');
 const STEPS = 80;
 const KEYS = Array.from('abcdefghijklmnopqrstuvwxyz');
 const STORES_MAX = 5;
+const WRITES = ['put', 'put and delete'] as const;
+/** Each command is drawn from this list, so two of three are writes. */
+const KINDS = [...WRITES, ...WRITES, ...WRITES, 'add peer', 'remove peer', 'split'] as const;
+/** A sender with an old view knows the region as it was up to this many entries ago. */
+const ENTRIES_BEHIND_MAX = 5;
+/** Most splits use one of this many last keys, so that the left half stays large enough for more splits. */
+const LATE_KEYS = 12;
 
 export const randomCommands = gradedTest('lab3b', 'random-commands', {
   ...SCRIPTED_DEFAULTS,
@@ -125,7 +138,7 @@ class RandomCommands {
       this.context.simulation.choices.choose(what, number, 0, bound);
     this.request(this.commandOf(draw));
     if (this.context.setting(CLUSTER_INPUTS)) this.repeat(draw);
-    if (draw(HANDLE, 3) !== 0) return;
+    if (chooseWeighted({ commit: 1, wait: 2 }, (bound) => draw(HANDLE, bound)) === 'wait') return;
     await this.store.handle(this.peer);
     const { raft } = this.peer;
     const { commit } = raft.hardState;
@@ -138,42 +151,40 @@ class RandomCommands {
   private repeat(draw: (what: Purpose, bound: number) => number): void {
     const recent = this.requested.slice(-10);
     const command = recent[draw(EARLIER, recent.length)]!;
-    const how = draw(REPEAT, 4);
-    if (how === 0) this.request(command);
+    const how = chooseWeighted({ unchanged: 1, 'current epoch': 1, 'no repeat': 2 }, (bound) => draw(REPEAT, bound));
+    if (how === 'unchanged') this.request(command);
     // With a new epoch, a change of peers could add a removed peer again, and no scheduler does that.
-    if (how === 1 && command.adminRequest?.changePeer === undefined)
+    if (how === 'current epoch' && command.adminRequest?.changePeer === undefined)
       this.request({ ...command, header: headerFor(this.state.region) });
   }
 
   private commandOf(draw: (what: Purpose, bound: number) => number): RaftCmdRequest {
-    const back = draw(EPOCH, 4) === 0 ? 1 + draw(EPOCH, 5) : 0;
+    const view = chooseWeighted({ old: 1, current: 3 }, (bound) => draw(EPOCH, bound));
+    const back = view === 'old' ? 1 + draw(EPOCH, ENTRIES_BEHIND_MAX) : 0;
     const { region } = this.states[Math.max(0, this.states.length - 1 - back)]!;
+    // One large number decides all details of the command, by its remainders.
     const detail = draw(DETAIL, 1 << 20);
     const key = KEYS[detail % KEYS.length]!;
     const id = this.nextId++;
-    const storeId = 1 + (detail % STORES_MAX);
-    const ofOther = region.peers.filter((peer) => peer.storeId !== 1);
-    const puts = [
-      (): RaftCmdRequest => writeFor(region, putOperation(key, String(id))),
-      (): RaftCmdRequest => writeFor(region, putOperation(key, String(id), 'lock'), deleteOperation(key)),
-    ];
-    const kinds = [
-      ...puts,
-      ...puts,
-      ...puts,
-      (): RaftCmdRequest => adminFor(region, addPeer({ id, storeId })),
-      (): RaftCmdRequest => {
-        const target = ofOther.length > 1 ? ofOther[detail % ofOther.length]! : peerOf(7, 99);
-        return adminFor(region, removePeer(target));
-      },
-      (): RaftCmdRequest => {
+    switch (KINDS[draw(KIND, KINDS.length)]!) {
+      case 'put':
+        return writeFor(region, putOperation(key, String(id)));
+      case 'put and delete':
+        return writeFor(region, putOperation(key, String(id), 'lock'), deleteOperation(key));
+      case 'add peer':
+        return adminFor(region, addPeer({ id, storeId: 1 + (detail % STORES_MAX) }));
+      case 'remove peer': {
+        const followers = region.peers.filter((peer) => peer.storeId !== 1);
+        const unknown = peerOf(7, 99);
+        return adminFor(region, removePeer(followers.length > 1 ? followers[detail % followers.length]! : unknown));
+      }
+      case 'split': {
+        const [usesAnyKey, lacksPeerId] = [detail % 3 === 0, detail % 7 === 0];
+        const splitKey = usesAnyKey ? key : KEYS[KEYS.length - 1 - (detail % LATE_KEYS)]!;
         const stores = region.peers.map((peer) => peer.storeId);
-        // Prefer late split keys, so that the left half stays large enough for more splits.
-        const splitKey = detail % 3 === 0 ? key : KEYS[KEYS.length - 1 - (detail % 12)]!;
-        return adminFor(region, splitAt(splitKey, id, detail % 7 === 0 ? stores.slice(1) : stores));
-      },
-    ];
-    return kinds[draw(KIND, kinds.length)]!();
+        return adminFor(region, splitAt(splitKey, id, lacksPeerId ? stores.slice(1) : stores));
+      }
+    }
   }
 
   private request(command: RaftCmdRequest): void {

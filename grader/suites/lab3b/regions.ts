@@ -17,7 +17,9 @@ export interface RegionOptions {
   readonly stores?: readonly number[];
 }
 
-/** A region with the keys from d to m. */
+/**
+ * By default, region 7 with the keys from "d" to "m", version 4, confVer 6, and the peers 71 to 73 on stores 1 to 3.
+ */
 export function makeRegion({
   id = 7,
   start = 'd',

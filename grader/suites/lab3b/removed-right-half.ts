@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { plainRegion } from '#grader/scenarios/describe';
 import { extremeTriples } from '#grader/scenarios/regions/extreme-bounds';
 import { ALL_FIELDS } from '#grader/scenarios/settings';
@@ -27,10 +27,12 @@ export const removedRightHalf = gradedTest('lab3b', 'removed-right-half', {
   points: 1,
   references: '',
   docsAnchor: 'a-right-half-that-was-removed',
-  async run(context) {
-    for (const part of [tombstone, throughRounds, otherTombstone]) await context.part(part);
-    await context.partWith(ALL_FIELDS, otherRanges);
-  },
+  cases: () => [
+    testCase('A split writes a tombstone for a removed right half, and discards its keys', tombstone),
+    testCase('A committed split succeeds, but does not start a removed right half', throughRounds),
+    testCase('The tombstone of another region does not affect a split', otherTombstone),
+    testCase("The new tombstone has the split's range and peer id", otherRanges, { onlyWith: ALL_FIELDS }),
+  ],
 });
 
 /**
@@ -65,7 +67,11 @@ async function otherRanges(context: ScenarioContext): Promise<void> {
     );
 }
 
-/** @param known the old tombstone */
+/**
+ * Applies a split on a store that is late: the right half has already removed its peer here. The split must not bring
+ * that peer back. Its keys are still on this store, so they must be discarded.
+ * @param known the old tombstone
+ */
 async function expectRemoved(store: RegionStore, region: Region, request: AdminRequest, known: Region): Promise<void> {
   const peer = await store.variedPeer(region);
   peer.tombstones.set(known.id, known);
@@ -84,6 +90,7 @@ async function expectRemoved(store: RegionStore, region: Region, request: AdminR
     removal,
     `${what}. The tombstone in the batch`,
   );
+  // The batch may also delete other records of the two regions.
   expectRecords(batch, [`region of region ${left.id}`, `region of region ${right.id}`], PROPERTY, what);
   expectHosted(
     expectRecord(tree, left.id, 'normal', PROPERTY, `${what}. The batch`),
@@ -120,15 +127,15 @@ interface Removal {
  * Checks the tombstone. It needs the right half's range, whose keys are to be deleted, and the epoch of the removal,
  * not that of the split.
  */
-function expectTombstone(found: Region, { left, right, kept, own, known }: Removal, what: string): void {
+function expectTombstone(found: Region, removal: Removal, what: string): void {
+  const { right, own, known } = removal;
   const expected = { ...right, regionEpoch: known.regionEpoch, peers: [] };
   checkSame(plainRegion({ ...found, peers: [] }), expected, PROPERTY, {
     print: ({ startKey, endKey, regionEpoch }) =>
       `keys from ${printBytes(startKey)} to ${printBytes(endKey)}, confVer ` +
       `${regionEpoch?.confVer}, version ${regionEpoch?.version}`,
     message: (wanted, yours) => `${what}. Expected ${wanted}; found ${yours}.`,
-    // The store deletes the keys of this range.
-    about: () => ({ unsafe: overlaps(rangeOf(found), { end: right.startKey }) && !keepsRightHalf(left, kept) }),
+    about: () => ({ unsafe: deletesKeysOfLeftHalf(found, removal) }),
   });
   const removed = peerOnStore(found, own.storeId)?.id;
   check(
@@ -150,6 +157,11 @@ function expectTombstone(found: Region, { left, right, kept, own, known }: Remov
   );
 }
 
+/** The store deletes all keys in the range of a tombstone. */
+function deletesKeysOfLeftHalf(found: Region, { left, right, kept }: Removal): boolean {
+  return overlaps(rangeOf(found), { end: right.startKey }) && !keepsRightHalf(left, kept);
+}
+
 async function throughRounds(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion();
@@ -163,7 +175,6 @@ async function throughRounds(context: ScenarioContext): Promise<void> {
   expectHostCalls(peer, { discarded: [8] }, PROPERTY, what);
 }
 
-/** The tombstone of another region must not affect the split. */
 async function otherTombstone(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const peer = await store.peer(makeRegion());

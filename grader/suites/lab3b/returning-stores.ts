@@ -5,7 +5,7 @@ import { KEY_PREFIX, withPrefix } from '#grader/scenarios/settings';
 import { ClientWorkload } from '#grader/scenarios/store/client-workload';
 import { waitUntil } from '#grader/scenarios/store/simulate-cluster';
 import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
-import { chooseBetween, purpose } from '#harness/simulation/choices/choices';
+import { chooseBetween, chooseWeighted, purpose } from '#harness/simulation/choices/choices';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { KvStore, StoreGroup } from '#harness/scenario/store/store-group';
@@ -77,8 +77,9 @@ function returningTest(name: string, { meanwhile, afterwards, ...definition }: R
 
 /** @returns a function that ends the absence */
 function leave({ context, away }: Absence): () => void {
-  if (context.simulation.choices.choose(IS_DOWN, 0, 0, 2) === 0)
-    return context.startFault({ kind: 'partition', side: [away.id] });
+  const { choices } = context.simulation;
+  const fault = chooseWeighted({ partition: 1, crash: 1 }, (bound) => choices.choose(IS_DOWN, 0, 0, bound));
+  if (fault === 'partition') return context.startFault({ kind: 'partition', side: [away.id] });
   away.crash();
   return () => away.restart();
 }

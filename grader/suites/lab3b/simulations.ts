@@ -10,6 +10,10 @@ import { type RegionsSimulation, simulateRegions } from '#grader/scenarios/regio
 
 type Definition = Pick<SimulatedTest, 'title' | 'points' | 'seeds' | 'faults' | 'coveragePoints' | 'docsAnchor'>;
 
+/**
+ * Defines a test in which clients send requests while an operator changes the regions, and faults are injected.
+ * `simulateRegions` has the steps, and says what is expected at the end.
+ */
 function regionsTest(name: string, definition: Definition, run: RegionsSimulation): SimulatedTest {
   return gradedTest('lab3b', name, {
     ...STORE_DEFAULTS,

@@ -15,6 +15,9 @@ import { isHarmfulLog } from '#harness/checkers/store/harm';
 import { expectHosted, regionRecord } from './expectations';
 import { copyRegion } from './regions';
 
+/** The term and the commit index of `initialLog`, with which the right half starts. */
+export const INITIAL = { term: 5, commit: 5 };
+
 /** The halves of a region. New peers are in the order of the old ones. */
 export function halvesOf(region: Region, request: SplitRequest): readonly [Region, Region] {
   const { splitKey, newRegionId, newPeerIds } = request;

@@ -68,6 +68,8 @@ async function scanAll(context: ScenarioContext, group: StoreGroup, client: Stor
   );
   const found = outcome.kind === 'answered' ? outcome.response.map(({ key }) => key) : [];
   const expected = Array.from({ length: KEYS }, (_, i) => keyOf(context, i));
+  // A scan that fails does no harm, but a wrong answer does.
+  const misleadsClient = outcome.kind === 'answered';
   check(
     equalValues(expected, found),
     'scan',
@@ -79,7 +81,7 @@ async function scanAll(context: ScenarioContext, group: StoreGroup, client: Stor
         `each once; found ${quantity(found.length, 'key')}, and ${yours} where ${wanted} belongs.`
       );
     },
-    () => ({ unsafe: outcome.kind === 'answered' }),
+    () => ({ unsafe: misleadsClient }),
   );
 }
 

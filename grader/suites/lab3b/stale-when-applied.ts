@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { expectIndex } from '#grader/scenarios/store/applied-state';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { check } from '#harness/scenario/check';
@@ -34,9 +34,13 @@ export const staleWhenApplied = gradedTest('lab3b', 'stale-when-applied', {
   points: 2,
   references: '',
   docsAnchor: 'checked-twice',
-  async run(context) {
-    for (const part of [afterSplit, inLaterRound, afterChange, adminAfterAdmin, onFollower]) await context.part(part);
-  },
+  cases: () => [
+    testCase('A split makes later commands of the same round stale', afterSplit),
+    testCase('After a split, only commands with the new version take effect', inLaterRound),
+    testCase('A change of peers makes a later split stale, but not a later put', afterChange),
+    testCase("A split makes a later change of peers stale, so Raft's members stay", adminAfterAdmin),
+    testCase('A follower skips the same stale commands as the leader', onFollower),
+  ],
 });
 
 /** Checks that the store has exactly one key, with this value. */
@@ -95,9 +99,7 @@ async function afterSplit(context: ScenarioContext): Promise<void> {
   expectHosted(regionRecord(store.disk.tree, 7)?.region, left, PROPERTY, `${when}. The record of the region`);
 }
 
-/**
- * Like `afterSplit`, but the stale commands are applied in a later round. Commands of the new epoch then take effect.
- */
+/** Like `afterSplit`, but the stale put is applied in a later round than the split. */
 async function inLaterRound(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion();
@@ -145,7 +147,7 @@ async function inLaterRound(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** A change of peers does not invalidate client commands, because they do not depend on the confVer. */
+/** Clients' commands do not depend on the confVer. A split does, because it has one new id per peer. */
 async function afterChange(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion();
@@ -181,10 +183,7 @@ async function afterChange(context: ScenarioContext): Promise<void> {
   expectIndex(store.scripted, peer, 3, 'Three entries were applied, and the last one was not valid any more');
 }
 
-/**
- * A change of peers that was proposed before a split is stale once the split is applied. It must not change Raft's
- * members either.
- */
+/** A change of peers depends on the version too, and the split has raised it. */
 async function adminAfterAdmin(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion();

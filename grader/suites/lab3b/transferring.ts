@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { thesis } from '#grader/suites/references';
 import { check, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -20,9 +20,10 @@ export const transferring = gradedTest('lab3b', 'transfer-command', {
   points: 1,
   references: thesis('section 3.10'),
   docsAnchor: 'the-transfer-command',
-  async run(context) {
-    for (const part of [starts, unknownPeers]) await context.part(part);
-  },
+  cases: () => [
+    testCase('A transfer starts and is answered at once, without a proposal', starts),
+    testCase('A transfer to an unknown peer starts no transfer to another peer', unknownPeers),
+  ],
 });
 
 function expectTransfers({ raft }: FakeRegionPeer, expected: readonly number[], what: string): void {
