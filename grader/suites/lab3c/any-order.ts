@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { type ScriptedCode, loadCode } from '#grader/scenarios/raft/scripted-node';
 import { tidb } from '#grader/suites/references';
 import { type SampleOptions, sampleInfo } from '#kit/scheduler/testing/sample-info';
@@ -15,9 +15,13 @@ export const anyOrder = gradedTest('lab3c', 'any-order', {
   recordsName: true,
   references: tidb('section 4.1.3'),
   docsAnchor: 'accepted-heartbeats',
-  async run(context) {
+  async cases(context) {
     const code = await loadCode(context);
-    for (const history of [ONE_REGION, A_SPLIT, TWO_SPLITS]) await context.part(() => everyOrder(code, history));
+    return [
+      testCase("In any order, a region's newest heartbeat stays", () => everyOrder(code, ONE_REGION)),
+      testCase('In any order, both halves of a split stay', () => everyOrder(code, A_SPLIT)),
+      testCase('In any order, all three regions of two splits stay', () => everyOrder(code, TWO_SPLITS)),
+    ];
   },
 });
 
@@ -55,6 +59,7 @@ const TWO_SPLITS: History = {
   ],
 };
 
+/** The network can reorder and repeat heartbeats, so only their epochs and terms may decide which ones stay. */
 function everyOrder(code: ScriptedCode, { old, newest }: History): void {
   const heartbeats = [...old, ...newest].map((options) => sampleInfo(options));
   const expected = newest.map((options) => sampleInfo(options));
@@ -70,6 +75,7 @@ function everyOrder(code: ScriptedCode, { old, newest }: History): void {
     cluster.expectRegions(expected, PROPERTY, when);
     cluster.expectCounters('store counters', when);
   }
+  // The same heartbeats must also fill a second, empty `cluster`, so all state must be in `cluster`.
   leadsAgain(code.fresh(), newest);
 }
 

@@ -45,7 +45,10 @@ export class BalanceDecisions {
     return move && moveOf(move.regionId, move.fromStore, move.toStore);
   }
 
-  /** Expects this move, or one that is equally good. */
+  /**
+   * Expects this move, or one that is equally good: with another store of the same size, or another region whose peer
+   * has the same role. `undefined` expects no move.
+   */
   expectMove(input: BalanceInput, expected: RegionMove | undefined, property: Property, why: string): void {
     const move = this.decide(input);
     const [wanted, found] = printBoth(expected, move, describeMove);

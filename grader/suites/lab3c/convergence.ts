@@ -3,7 +3,7 @@
  * cluster, without Raft, executes the orders. Each seed has a different cluster, whose regions report in random order.
  */
 import type { ModelCluster as Cluster, ModelRegion } from '#cluster/scheduler/model-cluster';
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { tidb } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
@@ -30,6 +30,8 @@ const ROUNDS_MAX = 500;
 const QUIET_ROUNDS = 5;
 /** A store that is silent for longer than this many steps is down. */
 const STEPS_UNTIL_DOWN = 60;
+/** A balanced cluster must get no order during this many heartbeats. */
+const QUIET_HEARTBEATS = 50;
 
 export const convergence = gradedTest('lab3c', 'convergence', {
   title:
@@ -41,9 +43,11 @@ export const convergence = gradedTest('lab3c', 'convergence', {
   settings: [SIZE_FACTOR],
   references: tidb('section 4.1.3'),
   docsAnchor: 'convergence',
-  async run(context) {
-    for (const part of [randomPlacement, addedStore, downAndBack]) await context.part(part);
-  },
+  cases: () => [
+    testCase('A cluster with randomly placed peers becomes balanced, and stays so', randomPlacement),
+    testCase('A new store gets its share, with one move per peer that it gets', addedStore),
+    testCase('A store loses its peers while it is down, and gets peers when it returns', downAndBack),
+  ],
 });
 
 interface ClusterModule {
@@ -88,9 +92,9 @@ class ConvergingCluster {
 
   /**
    * Lets all regions send heartbeats, in random order, until no more orders come. Then checks that the cluster is
-   * balanced over `stores`.
+   * balanced over `stores`. Two stores may still differ by exactly twice the size of a region.
    */
-  settle(stores: readonly number[], when: string): void {
+  expectSettles(stores: readonly number[], when: string): void {
     const { cluster } = this;
     const positions = cluster.regions.map((_, position) => position);
     const before = cluster.orders.length;
@@ -202,33 +206,32 @@ async function randomPlacement(context: ScenarioContext): Promise<void> {
   });
   const when = 'A cluster with a random placement has followed the orders';
   converging.report(30);
-  converging.settle(converging.stores, when);
-  converging.expectQuiet(50, `${when}, and is balanced`);
+  converging.expectSettles(converging.stores, when);
+  converging.expectQuiet(QUIET_HEARTBEATS, `${when}, and is balanced`);
 }
 
-/**
- * Adds a store to a cluster whose regions have equal sizes. Each store must end with the same share, and each move must
- * bring one peer to the new store.
- */
+/** All regions have the same size, so the size of the new store tells how many peers it has. */
 async function addedStore(context: ScenarioContext): Promise<void> {
+  const size = 10;
   const converging = await ConvergingCluster.start(context, (draws) => {
     const stores = storeIds(draws.between(3, 5));
     return {
       stores,
       regions: Array.from({ length: stores.length * draws.between(1, 3) }, () => ({
-        size: 10,
+        size,
         stores: draws.some(stores, 3),
       })),
     };
   });
   const { cluster, stores } = converging;
-  converging.settle(stores, 'A cluster has followed the orders');
+  converging.expectSettles(stores, 'A cluster has followed the orders');
   const before = cluster.orders.length;
   const added = stores.length + 1;
   cluster.addStore(added);
-  converging.settle([...stores, added], `Store ${added} was added, empty`);
+  converging.expectSettles([...stores, added], `Store ${added} was added, empty`);
+  // A move is two changes of peers: an addition and a removal.
   const moves = cluster.orders.slice(before).filter(({ changePeer }) => changePeer !== undefined).length / 2;
-  const share = cluster.sizeOn(added) / (10 * context.setting(SIZE_FACTOR));
+  const share = cluster.sizeOn(added) / (size * context.setting(SIZE_FACTOR));
   check(
     moves === share,
     PROPERTY,
@@ -242,13 +245,13 @@ async function downAndBack(context: ScenarioContext): Promise<void> {
     return { stores, regions: randomRegions(draws, stores) };
   });
   const { cluster, stores } = converging;
-  converging.settle(stores, 'A cluster has followed the orders');
+  converging.expectSettles(stores, 'A cluster has followed the orders');
   const victim = 1 + context.simulation.choices.choose(CLUSTERS, 1, 0, stores.length);
   cluster.crash(victim);
   converging.report(STEPS_UNTIL_DOWN);
   const others = stores.filter((storeId) => storeId !== victim);
-  converging.settle(others, `Store ${victim} is down`);
+  converging.expectSettles(others, `Store ${victim} is down`);
   cluster.restart(victim);
-  converging.settle(stores, `Store ${victim} was down, and has come back`);
-  converging.expectQuiet(50, `Store ${victim} has come back, and the cluster is balanced`);
+  converging.expectSettles(stores, `Store ${victim} was down, and has come back`);
+  converging.expectQuiet(QUIET_HEARTBEATS, `Store ${victim} has come back, and the cluster is balanced`);
 }

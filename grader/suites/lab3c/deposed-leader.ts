@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 
@@ -12,9 +12,10 @@ export const deposedLeader = gradedTest('lab3c', 'deposed-leader', {
   recordsName: true,
   references: paper('section 5.1'),
   docsAnchor: 'deposed-leaders',
-  async run(context) {
-    for (const part of [lowerTerm, otherRegions]) await context.part(part);
-  },
+  cases: () => [
+    testCase('A heartbeat with a lower term is refused, whatever its epoch is', lowerTerm),
+    testCase('Terms are compared only within one region', otherRegions),
+  ],
 });
 
 async function lowerTerm(context: ScenarioContext): Promise<void> {
@@ -32,7 +33,7 @@ async function lowerTerm(context: ScenarioContext): Promise<void> {
   cluster.expectAccepted({ confVer: 2, stores: [2, 1, 3], term: 10, size: 20 }, PROPERTY, 'its term is the same');
 }
 
-/** Terms are compared only within one region: a region that was split off starts with a low term. */
+/** Each region counts its own terms, so a region that was split off starts with a low term. */
 async function otherRegions(context: ScenarioContext): Promise<void> {
   const cluster = await ReportedCluster.knowing(context, { id: 1, term: 9 });
   const why = 'terms of different regions have nothing to do with each other';

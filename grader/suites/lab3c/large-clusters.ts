@@ -110,7 +110,6 @@ export const KNOWN_REGIONS: Setting<number> = {
   values: [300, MANY],
 };
 
-/** Each counter is large when a heartbeat adds to it. */
 export async function countedAmongMany(context: ScenarioContext): Promise<void> {
   const count = context.inputs.size('known regions', context.setting(KNOWN_REGIONS));
   const bound = (position: number): string => String(position).padStart(5, '0');

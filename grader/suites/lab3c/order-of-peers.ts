@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { tidb } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { quantity } from '#kit/quantity';
@@ -15,16 +15,23 @@ export const orderOfPeers = gradedTest('lab3c', 'order-of-peers', {
   recordsName: true,
   references: tidb('section 4.1.3'),
   docsAnchor: 'peers-that-move',
-  async run(context) {
-    for (const part of [groups, pendingElsewhere, sameRole, nextRegion, nextStore, replicas]) await context.part(part);
-  },
+  cases: () => [
+    testCase('A pending peer moves before a follower, and a follower before a leader', groups),
+    testCase('A pending peer on another store than the source does not count', pendingElsewhere),
+    testCase('If two peers have the same role, one of them moves', sameRole),
+    testCase('If the preferred regions cannot move, the next region is tried', nextRegion),
+    testCase('The source is the fullest store from which a region can move', nextStore),
+    testCase('A region moves only if it has exactly maxReplicas peers', replicas),
+  ],
 });
 
+// Store 1 is the fullest. It has the leader, a follower or a pending peer: the first of `stores` has the leader.
 const LED = { id: 1, range: ['', 'c'], stores: [1, 2, 3] } as const;
 const FOLLOWED = { id: 2, range: ['c', 'f'], stores: [2, 1, 3] } as const;
 const PENDING = { id: 3, range: ['f', ''], stores: [2, 1, 3], pending: [1] } as const;
 const SIZES = [100, 50, 50, 10];
 
+/** A pending peer has little to lose. Moving a leader needs a transfer, which interrupts clients. */
 async function groups(context: ScenarioContext): Promise<void> {
   const decisions = await BalanceDecisions.start(context);
   const all = inputOf(storesOf(SIZES), LED, FOLLOWED, PENDING);
@@ -49,10 +56,7 @@ async function groups(context: ScenarioContext): Promise<void> {
   );
 }
 
-/**
- * Regions are ranked only by the role of their peer on the source store. A pending peer on another store must not
- * affect the choice.
- */
+/** Regions are ranked only by the role of their peer on the source store. */
 async function pendingElsewhere(context: ScenarioContext): Promise<void> {
   const decisions = await BalanceDecisions.start(context);
   const led = { ...LED, pending: [2, 3] };
@@ -113,7 +117,7 @@ async function nextStore(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** A region with the wrong number of replicas is not moved: the scheduler corrects the number first. */
+/** If a region has another number of peers, the scheduler corrects that number first. */
 async function replicas(context: ScenarioContext): Promise<void> {
   const decisions = await BalanceDecisions.start(context);
   const complete = { id: 9, range: ['p', ''], stores: [1, 2, 3] } as const;

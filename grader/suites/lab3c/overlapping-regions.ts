@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardRanges } from '#grader/scenarios/awkward-data';
 import { extremeTriples } from '#grader/scenarios/regions/extreme-bounds';
 import { EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
@@ -17,23 +17,30 @@ export const overlappingRegions = gradedTest('lab3c', 'overlapping-regions', {
   recordsName: true,
   references: tidb('section 4.1.3'),
   docsAnchor: 'accepted-heartbeats',
-  async run(context) {
-    for (const part of [split, wider, partly, similarBounds, unknownRegions, manyReplaced])
-      await context.part(() => part(context));
-    await context.partWith(EXTREME_KEYS, extremeKeys);
-    await context.partWith(MANY_ITEMS, () => manyReplaced(context, THOUSANDS));
-  },
+  cases: () => [
+    testCase('Either half of a split replaces the old region, but not the other half', split),
+    testCase('A region with all keys replaces all known regions', wider),
+    testCase('A region replaces those that it overlaps or whose id it has, and no others', partly),
+    testCase('A region does not replace its neighbours, even if their bounds are similar', similarBounds),
+    testCase('The heartbeat of an unknown region on unknown stores is accepted', unknownRegions),
+    testCase('A heartbeat is compared with each of the many regions that it overlaps', manyReplaced),
+    testCase('Overlaps are found even if the bounds are extreme keys', extremeKeys, { onlyWith: EXTREME_KEYS }),
+    testCase('A heartbeat is compared with each of thousands of regions', manyReplaced, {
+      onlyWith: MANY_ITEMS,
+      each: [THOUSANDS],
+    }),
+  ],
 });
 
-const G = { id: 1, range: ['', 'g'], version: 2 } as const;
-const P = { id: 2, range: ['g', 'p'], version: 2, stores: [2, 3, 4] } as const;
-const Z = { id: 3, range: ['p', ''], version: 2, stores: [3, 4, 5] } as const;
+const FIRST = { id: 1, range: ['', 'g'], version: 2 } as const;
+const SECOND = { id: 2, range: ['g', 'p'], version: 2, stores: [2, 3, 4] } as const;
+const THIRD = { id: 3, range: ['p', ''], version: 2, stores: [3, 4, 5] } as const;
 
 /**
  * Starts a scheduler that knows the regions `known`, sends it the heartbeat `next`, and checks that it then knows
  * exactly `expected`.
  */
-async function after(
+async function expectKnownAfter(
   context: ScenarioContext,
   known: readonly HeartbeatOptions[],
   next: HeartbeatOptions,
@@ -50,47 +57,47 @@ async function split(context: ScenarioContext): Promise<void> {
   const old = { id: 1, version: 2, size: 100 };
   const right = { id: 1, range: ['m', ''], version: 3, size: 40 } as const;
   const left = { id: 9, range: ['', 'm'], version: 3, size: 60 } as const;
-  await after(context, [old], right, [right]);
-  await after(context, [old], left, [left]);
-  await after(context, [old, right], left, [left, right]);
-  await after(context, [old, left], right, [left, right]);
+  await expectKnownAfter(context, [old], right, [right]);
+  await expectKnownAfter(context, [old], left, [left]);
+  await expectKnownAfter(context, [old, right], left, [left, right]);
+  await expectKnownAfter(context, [old, left], right, [left, right]);
 }
 
 async function wider(context: ScenarioContext): Promise<void> {
   const all = { id: 4, version: 3, stores: [4, 5, 6] };
-  await after(context, [G, P, Z], all, [all]);
+  await expectKnownAfter(context, [FIRST, SECOND, THIRD], all, [all]);
   const same = { id: 2, version: 3, term: 2, stores: [4, 5, 6] };
-  await after(context, [G, P, Z], same, [same]);
+  await expectKnownAfter(context, [FIRST, SECOND, THIRD], same, [same]);
 }
 
 async function partly(context: ScenarioContext): Promise<void> {
   const across = { id: 4, range: ['f', 'h'], version: 2 } as const;
-  await after(context, [G, P, Z], across, [across, Z]);
+  await expectKnownAfter(context, [FIRST, SECOND, THIRD], across, [across, THIRD]);
   const exact = { id: 4, range: ['g', 'p'], version: 2, size: 3 } as const;
-  await after(context, [G, P, Z], exact, [G, exact, Z]);
+  await expectKnownAfter(context, [FIRST, SECOND, THIRD], exact, [FIRST, exact, THIRD]);
   const inside = { id: 4, range: ['h', 'i'], version: 2 } as const;
-  await after(context, [G, P, Z], inside, [G, inside, Z]);
+  await expectKnownAfter(context, [FIRST, SECOND, THIRD], inside, [FIRST, inside, THIRD]);
   const moved = { id: 1, range: ['q', ''], version: 3 } as const;
-  await after(context, [G, P, Z], moved, [P, moved]);
+  await expectKnownAfter(context, [FIRST, SECOND, THIRD], moved, [SECOND, moved]);
 }
 
 /** Two similar keys are the bounds between three regions. A heartbeat must replace only the middle region. */
 async function similarBounds(context: ScenarioContext): Promise<void> {
   for (const [start, end] of awkwardRanges()) {
-    const [left, right] = [{ ...G, range: ['', start] } as const, { ...Z, range: [end, ''] } as const];
+    const [left, right] = [{ ...FIRST, range: ['', start] } as const, { ...THIRD, range: [end, ''] } as const];
     const middle = { id: 4, range: [start, end], version: 3 } as const;
-    await after(context, [left, { ...P, range: [start, end] }, right], middle, [left, middle, right]);
+    await expectKnownAfter(context, [left, { ...SECOND, range: [start, end] }, right], middle, [left, middle, right]);
   }
 }
 
 /** A region is split at an extreme key. Its right half has no end, and reports first. */
 async function extremeKeys(context: ScenarioContext): Promise<void> {
   for (const [start, key] of extremeTriples()) {
-    const whole = { ...P, range: [start, ''] } as const;
-    const left = { ...P, range: [start, key], version: 3 } as const;
-    const right = { ...Z, range: [key, ''], version: 3 } as const;
-    await after(context, [whole], right, [right]);
-    await after(context, [right], left, [left, right]);
+    const whole = { ...SECOND, range: [start, ''] } as const;
+    const left = { ...SECOND, range: [start, key], version: 3 } as const;
+    const right = { ...THIRD, range: [key, ''], version: 3 } as const;
+    await expectKnownAfter(context, [whole], right, [right]);
+    await expectKnownAfter(context, [right], left, [left, right]);
     const cluster = await ReportedCluster.knowing(context, right);
     cluster.expectRefused(whole, 'stale heartbeats', 'it overlaps a region with a higher version');
   }
@@ -99,7 +106,7 @@ async function extremeKeys(context: ScenarioContext): Promise<void> {
 /** A restarted scheduler knows no regions, and their stores may not have registered yet. */
 async function unknownRegions(context: ScenarioContext): Promise<void> {
   const first = { id: 77, range: ['g', 'p'], version: 12, confVer: 31, term: 8, stores: [21, 22, 23] } as const;
-  await after(context, [], first, [first]);
+  await expectKnownAfter(context, [], first, [first]);
   const next = { id: 50, range: ['p', ''], stores: [31] } as const;
-  await after(context, [first], next, [first, next]);
+  await expectKnownAfter(context, [first], next, [first, next]);
 }

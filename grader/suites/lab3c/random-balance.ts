@@ -1,6 +1,7 @@
 /**
  * Goal: for any input the solution chooses a move that the rules allow, and balancing terminates. Method: compare
- * each decision on random inputs with the best of all allowed moves. Then let a random cluster execute the decisions.
+ * each decision on random inputs with the best of all allowed moves, which `bestMove` in balance-model.ts finds by
+ * trying them all. Then let a random cluster execute the decisions.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { ALL_FIELDS } from '#grader/scenarios/settings';
@@ -41,6 +42,7 @@ export const randomBalance = gradedTest('lab3c', 'random-balance', {
       const input = drawInput(context, draws);
       const expected = bestMove(input);
       context.cover(expected === undefined ? 'no move' : 'a move');
+      // If stores have the same size, or peers have the same role, each of the equally good moves is accepted.
       decisions.expectMove(input, expected, 'source and target', 'The rules allow only the best moves for this input');
     }
   },
@@ -66,6 +68,7 @@ export const noBackAndForth = gradedTest('lab3c', 'no-back-and-forth', {
     for (let moves = 0; ; moves++) {
       const input = inputFor(regions, maxReplicas);
       const next = decisions.decideNext(input);
+      // The solution may also stop if the only moves left would make two stores equally full. Other tests judge that.
       if (next === undefined) return expectBalanced(context, input);
       expectUseful(input, next, last);
       check(
@@ -86,10 +89,8 @@ function drawInput(context: ScenarioContext, draws: Draws): BalanceInput {
   const sizeMax = draws.oneOf([3, 20, 200]);
   const stores = STORES.map((id) => ({ id, size: draws.between(0, sizeMax), isUp: !draws.oneIn(5) }));
   const maxReplicas = context.setting(MAX_REPLICAS);
-  const [fewer, more] = [Math.max(1, maxReplicas - 1), maxReplicas + 1];
-  const regions = drawRegions(draws, () =>
-    draws.oneOf([maxReplicas, maxReplicas, maxReplicas, maxReplicas, fewer, more]),
-  );
+  const replicas = { exact: maxReplicas, fewer: Math.max(1, maxReplicas - 1), more: maxReplicas + 1 };
+  const regions = drawRegions(draws, () => replicas[draws.weighted({ exact: 4, fewer: 1, more: 1 })]);
   return {
     stores: stores.map((store) => variedStore(context, store)),
     regions: regions.map((info) => variedInfo(context, context.setting(ALL_FIELDS) ? withOwnNumbers(info) : info)),

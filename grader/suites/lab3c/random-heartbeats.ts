@@ -1,7 +1,8 @@
 /**
  * Goal: after any history of a cluster, the scheduler's view matches the newest heartbeats. Method: random splits,
  * membership changes, elections and size changes, whose heartbeats are delayed and duplicated. Each result is compared
- * with a brute-force model.
+ * with a brute-force model, `ClusterModel`. It refuses a heartbeat if a known region with the same id or a shared key
+ * has a higher version or confVer, or if the same region has a higher term. Otherwise it replaces these regions.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { tidb } from '#grader/suites/references';
@@ -58,7 +59,8 @@ export const randomHeartbeats = gradedTest('lab3c', 'random-heartbeats', {
       while (inFlight.length > 0 && draws.oneIn(2)) {
         const position = draws.below(inFlight.length);
         deliver(inFlight[position]!);
-        if (!draws.oneIn(3)) inFlight.splice(position, 1);
+        const arrivesAgain = draws.oneIn(3);
+        if (!arrivesAgain) inFlight.splice(position, 1);
       }
     }
     for (const info of draws.shuffled(inFlight)) deliver(info);
@@ -68,6 +70,7 @@ export const randomHeartbeats = gradedTest('lab3c', 'random-heartbeats', {
       'region heartbeats',
       'At the end, after all others, the newest heartbeat of each region arrived',
     );
+    // Heartbeats that differ in one field alternate. This exposes a solution that skips those that it has seen before.
     if (!context.setting(CLUSTER_INPUTS)) return;
     for (const _ of draws.steps('repeats', REPEATS)) {
       const before = draws.oneOf(regions.all);

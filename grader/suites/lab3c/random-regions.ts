@@ -30,10 +30,10 @@ export class RandomRegions {
    */
   change(): readonly RegionInfo[] {
     const info = this.draws.oneOf(this.infos);
-    const what = this.draws.below(8);
-    if (what === 0 && this.infos.length < REGIONS_MAX) return this.split(info);
-    if (what <= 2) return this.changePeers(info);
-    if (what === 3) return this.elect(info);
+    const what = this.draws.weighted({ split: 1, 'change peers': 2, elect: 1, 'size and pending peers': 4 });
+    if (what === 'split' && this.infos.length < REGIONS_MAX) return this.split(info);
+    if (what === 'split' || what === 'change peers') return this.changePeers(info);
+    if (what === 'elect') return this.elect(info);
     return this.replace(info, {
       ...info,
       approximateSize: this.draws.between(1, 99),

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { ALL_FIELDS } from '#grader/scenarios/settings';
 import { tidb } from '#grader/suites/references';
 import { checkSame } from '#harness/scenario/check';
@@ -17,10 +17,11 @@ export const sameEpoch = gradedTest('lab3c', 'same-epoch', {
   recordsName: true,
   references: tidb('section 4.1.3'),
   docsAnchor: 'accepted-heartbeats',
-  async run(context) {
-    for (const part of [eachField, repeated]) await context.part(part);
-    await context.partWith(ALL_FIELDS, singleFields);
-  },
+  cases: () => [
+    testCase('A heartbeat is stored, whichever of its fields has changed', eachField),
+    testCase('A repeated heartbeat is accepted, and is not counted twice', repeated),
+    testCase('Each number of a heartbeat counts, even if it is huge', singleFields, { onlyWith: ALL_FIELDS }),
+  ],
 });
 
 /** A sequence of heartbeats, each of which changes some fields of the previous one. */
@@ -36,6 +37,7 @@ const CHANGES: readonly (readonly [string, SampleOptions])[] = [
   ['one peer less', { stores: [2, 1, 4], confVer: 3, pending: [] }],
 ];
 
+/** Elections, writes and slow peers change no epoch. So an equal epoch does not mean that a heartbeat has no news. */
 async function eachField(context: ScenarioContext): Promise<void> {
   let heartbeat: SampleOptions = { pending: [3] };
   const cluster = await ReportedCluster.knowing(context, heartbeat);

@@ -119,6 +119,7 @@ export const downStore = gradedTest('lab3c', 'down-store', {
   async run(context) {
     const group = await startScheduled(context, { stores: 5, bounds: BOUNDS.slice(0, 3) });
     const workload = new ClientWorkload(context, group, { clients: 3, untilMs: nowMs(context) + DOWN_MS });
+    // The regions start on the first three stores.
     const down = group.stores[context.simulation.choices.choose(LEAVING, 0, 0, 3)]!;
     const replace = async (): Promise<void> => {
       down.crash();

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { MANY_ITEMS } from '#grader/scenarios/settings';
 import { tidb } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -17,11 +17,15 @@ export const sourceAndTarget = gradedTest('lab3c', 'source-and-target', {
   recordsName: true,
   references: tidb('section 4.1.3'),
   docsAnchor: 'source-and-target',
-  async run(context) {
-    for (const part of [fullestToEmptiest, onlyUp, sameSize, sizesOfTheInput, nothingToMove, oneMoveAmongMany])
-      await context.part(part);
-    await context.partWith(MANY_ITEMS, lastOfThousands);
-  },
+  cases: () => [
+    testCase('A region moves from the fullest store to the emptiest one that lacks it', fullestToEmptiest),
+    testCase('A store that is not up is neither a source nor a target', onlyUp),
+    testCase('If stores have the same size, any of them can be chosen', sameSize),
+    testCase('Stores are compared by their sizes in the input', sizesOfTheInput),
+    testCase('If no move is possible, balanceRegion returns undefined', nothingToMove),
+    testCase('The only possible move is found among many stores and regions', oneMoveAmongMany),
+    testCase('The last of thousands of regions is tried too', lastOfThousands, { onlyWith: MANY_ITEMS }),
+  ],
 });
 
 async function fullestToEmptiest(context: ScenarioContext): Promise<void> {
@@ -66,10 +70,7 @@ async function sameSize(context: ScenarioContext): Promise<void> {
   decisions.expectMove(inputOf(storesOf(many), { id: 7, stores: [11, 10, 9] }), moveOf(7, 9, 1), PROPERTY, why);
 }
 
-/**
- * The solution must use the store sizes in its input. They account for operators in progress, whose regions are not in
- * the input.
- */
+/** These sizes include the moves in progress, so they can differ from the sums over the regions of the input. */
 async function sizesOfTheInput(context: ScenarioContext): Promise<void> {
   const decisions = await BalanceDecisions.start(context);
   const input = inputOf(

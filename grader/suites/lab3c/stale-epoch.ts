@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { tidb } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 
@@ -12,9 +12,12 @@ export const staleEpoch = gradedTest('lab3c', 'stale-epoch', {
   recordsName: true,
   references: tidb('section 4.1.3'),
   docsAnchor: 'stale-heartbeats',
-  async run(context) {
-    for (const part of [lowerVersion, lowerConfVer, elsewhere, notLower]) await context.part(part);
-  },
+  cases: () => [
+    testCase('A heartbeat with a lower version is refused, and changes nothing', lowerVersion),
+    testCase('A heartbeat with the same version and a lower confVer is refused', lowerConfVer),
+    testCase('Epochs of the same region are compared even if the ranges do not overlap', elsewhere),
+    testCase('A heartbeat is accepted only if its epoch is equal or higher', notLower),
+  ],
 });
 
 async function lowerVersion(context: ScenarioContext): Promise<void> {
@@ -33,11 +36,11 @@ async function lowerConfVer(context: ScenarioContext): Promise<void> {
   const why = 'its confVer is lower';
   cluster.expectRefused({ version: 3, confVer: 2, size: 99 }, PROPERTY, why);
   cluster.expectRefused({ version: 3, confVer: 2, term: 9 }, PROPERTY, why);
+  // These may be accepted or refused, because a solution may ignore the confVer if the versions differ.
   cluster.expectEither({ range: ['m', ''], version: 4, confVer: 2 }, PROPERTY);
   cluster.expectEither({ version: 9, confVer: 1, stores: [1, 5, 6], pending: [5] }, PROPERTY);
 }
 
-/** Epochs of the same region are compared even if its old and new key ranges do not overlap. */
 async function elsewhere(context: ScenarioContext): Promise<void> {
   const cluster = await ReportedCluster.knowing(context, { range: ['m', ''], version: 3, confVer: 3 });
   const why = 'its region is known with a higher epoch, also if the ranges do not overlap';

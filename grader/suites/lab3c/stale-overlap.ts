@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardRanges } from '#grader/scenarios/awkward-data';
 import { tidb } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -14,10 +14,14 @@ export const staleOverlap = gradedTest('lab3c', 'stale-overlap', {
   recordsName: true,
   references: tidb('section 4.1.3'),
   docsAnchor: 'stale-heartbeats',
-  async run(context) {
-    for (const part of [beforeSplit, everyNeighbour, ownRegionToo, noOverlap, orderOfBytes, similarBounds])
-      await context.part(part);
-  },
+  cases: () => [
+    testCase('A heartbeat from before a split is refused if the new half is known', beforeSplit),
+    testCase('A heartbeat is refused if any region that it overlaps has a higher version', everyNeighbour),
+    testCase('A heartbeat is refused if its own region is newer, even if another is older', ownRegionToo),
+    testCase('A newer region that only borders on a heartbeat does not make it stale', noOverlap),
+    testCase('Overlaps are found by comparing keys as bytes', orderOfBytes),
+    testCase('Overlaps are found even if the bounds are similar keys', similarBounds),
+  ],
 });
 
 /**
@@ -29,6 +33,7 @@ async function beforeSplit(context: ScenarioContext): Promise<void> {
   cluster.expectRefused({ id: 1, version: 1, size: 99 }, PROPERTY, 'it overlaps region 2, whose version is higher');
   cluster.expectAccepted({ id: 1, range: ['m', ''], version: 2 }, PROPERTY, 'it does not overlap region 2');
   const changed = await ReportedCluster.knowing(context, { id: 2, range: ['m', ''], version: 2, confVer: 3 });
+  // This may be accepted or refused, because a solution may compare only the versions of different regions.
   changed.expectEither({ id: 1, version: 3, confVer: 2 }, PROPERTY);
 }
 
@@ -44,13 +49,13 @@ async function everyNeighbour(context: ScenarioContext): Promise<void> {
         { id: 3, range: ['p', ''], ...epoch(3) },
       );
       const heartbeat = { id: 4, range: ['f', 'q'], version: 2, confVer: 2 } as const;
+      // A solution may compare only the versions of different regions, so it may overlook a higher confVer.
       if (field === 'confVer') cluster.expectEither(heartbeat, PROPERTY);
       else cluster.expectRefused(heartbeat, PROPERTY, `it overlaps region ${newest}, whose version is higher`);
     }
   }
 }
 
-/** A heartbeat is stale if its own region has a higher epoch, even if another overlapped region does not. */
 async function ownRegionToo(context: ScenarioContext): Promise<void> {
   const known = [
     { id: 1, range: ['', 'g'], version: 3 },
@@ -62,6 +67,7 @@ async function ownRegionToo(context: ScenarioContext): Promise<void> {
     PROPERTY,
     'its region is known with a higher version',
   );
+  // This may be accepted or refused, because a solution may compare a known region only with its own heartbeats.
   cluster.expectEither({ id: 2, range: ['c', ''], version: 2 }, PROPERTY);
 }
 

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { tidb } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 
@@ -14,10 +14,13 @@ export const storeCounters = gradedTest('lab3c', 'store-counters', {
   settings: [KNOWN_REGIONS],
   references: tidb('section 4.1.3'),
   docsAnchor: 'store-counters',
-  async run(context) {
-    for (const part of [oneRegion, lostPeers, splitSizes, replacedRegions]) await context.part(part);
-    await context.partWith(KNOWN_REGIONS, countedAmongMany);
-  },
+  cases: () => [
+    testCase("The counters follow a region's size, leader and pending peers", oneRegion),
+    testCase('A store that loses a peer no longer counts that region', lostPeers),
+    testCase("After a split, the halves' sizes replace the size of the old region", splitSizes),
+    testCase('Replaced regions are subtracted from all of their stores', replacedRegions),
+    testCase('A heartbeat adds to counters that are already large', countedAmongMany, { onlyWith: KNOWN_REGIONS }),
+  ],
 });
 
 async function oneRegion(context: ScenarioContext): Promise<void> {
@@ -80,10 +83,7 @@ async function splitSizes(context: ScenarioContext): Promise<void> {
   }
 }
 
-/**
- * A heartbeat replaces regions that had peers on other stores than the new region. The counters of those stores must be
- * updated too.
- */
+/** The replaced regions had peers on stores that the heartbeat does not mention. */
 async function replacedRegions(context: ScenarioContext): Promise<void> {
   const cluster = await ReportedCluster.knowing(
     context,

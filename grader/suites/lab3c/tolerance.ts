@@ -1,5 +1,5 @@
 import { ALL_FIELDS } from '#grader/scenarios/settings';
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { tidb } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 
@@ -14,12 +14,17 @@ export const tolerance = gradedTest('lab3c', 'tolerance', {
   recordsName: true,
   references: tidb('section 4.1.3'),
   docsAnchor: 'tolerance',
-  async run(context) {
-    for (const part of [atTheBorder, balanced]) await context.part(part);
-    await context.partWith(ALL_FIELDS, extremeSizes);
-  },
+  cases: () => [
+    testCase('A region moves exactly if the stores differ by at least twice its size', atTheBorder),
+    testCase('In a balanced cluster, no region moves', balanced),
+    testCase('The tolerance is exact even for the largest sizes', extremeSizes, { onlyWith: ALL_FIELDS }),
+  ],
 });
 
+/**
+ * A move shrinks the difference by twice the region's size. If the target became the fuller store, the region would
+ * move back.
+ */
 async function atTheBorder(context: ScenarioContext): Promise<void> {
   const decisions = await BalanceDecisions.start(context);
   const twice = (size: number): string =>
@@ -29,6 +34,7 @@ async function atTheBorder(context: ScenarioContext): Promise<void> {
     [20, 20, 20, 0],
   ])
     for (const size of [9, 10, 11, 19, 20, 21]) {
+      // Stores 1 to 3 have the same size, so each of them is accepted as the source.
       const expected = size <= 10 ? moveOf(1, 1, 4) : undefined;
       decisions.expectMove(inputOf(storesOf(sizes), { size }), expected, PROPERTY, twice(size));
     }
