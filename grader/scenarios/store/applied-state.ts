@@ -23,6 +23,11 @@ export function expectNoReaders({ engine }: ScriptedStore, when: string): void {
   );
 }
 
+/** An applied index that is too high is harm: after a restart, the store never applies the entries in between. */
+export function skipsEntries(appliedIndex: number, expected: number): boolean {
+  return appliedIndex > expected;
+}
+
 /** Checks that the disk and the peer both have the expected applied index. */
 export function expectIndex(
   { disk }: ScriptedStore,
@@ -38,7 +43,7 @@ export function expectIndex(
     () => ({
       region: regionId,
       comparison: compareValues(index, appliedIndex, 'applied index on disk'),
-      unsafe: appliedIndex > index,
+      unsafe: skipsEntries(appliedIndex, index),
     }),
   );
   check(

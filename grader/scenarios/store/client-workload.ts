@@ -4,7 +4,7 @@ import {
   type KeyValueMapOutput,
   keyValueMapModel,
 } from '#harness/checkers/linearizability/models/key-value-map';
-import { chooseBetween, purpose } from '#harness/simulation/choices/choices';
+import { chooseBetween, chooseWeighted, purpose } from '#harness/simulation/choices/choices';
 import { keyValueModel } from '#harness/checkers/linearizability/models/key-value';
 import { readsOfKeys } from '#harness/checkers/linearizability/models/reads-of-keys';
 import { checkLinearizable } from '#harness/scenario/check-linearizable';
@@ -25,19 +25,7 @@ const KEYS = ['a', 'b', 'c', 'd', 'e'] as const;
 
 export type OperationKind = 'get' | 'put' | 'delete' | 'scan';
 
-/** Each operation is drawn from this list with equal probability. */
-const DEFAULT_MIX: readonly OperationKind[] = [
-  'get',
-  'get',
-  'get',
-  'get',
-  'put',
-  'put',
-  'put',
-  'delete',
-  'scan',
-  'scan',
-];
+const DEFAULT_WEIGHTS = { get: 4, put: 3, delete: 1, scan: 2 };
 
 type MapHistory = History<KeyValueMapInput, KeyValueMapOutput>;
 
@@ -141,11 +129,12 @@ export class ClientWorkload {
   }
 
   /** @returns whether the operation was answered, or skipped by shrinking */
-  private async next(client: WorkloadClient, mix = this.options.mixOf?.(client.id) ?? DEFAULT_MIX): Promise<boolean> {
+  private async next(client: WorkloadClient, mix = this.options.mixOf?.(client.id)): Promise<boolean> {
     const number = this.numbers.get(client.id)! + 1;
     this.numbers.set(client.id, number);
     const begunAt = this.context.simulation.now;
-    const what = mix[this.context.simulation.choices.choose(WHAT, client.id, number, mix.length)]!;
+    const below = (bound: number): number => this.context.simulation.choices.choose(WHAT, client.id, number, bound);
+    const what = mix === undefined ? chooseWeighted(DEFAULT_WEIGHTS, below) : mix[below(mix.length)]!;
     const outcome = await this.operate(client, number, what);
     if (outcome === 'answered') {
       this.answered++;

@@ -66,7 +66,7 @@ export class FakeCallback implements Callback {
     this.onRecorded(describeAnswer(answer), answerData(answer));
   }
 
-  /** @param outcome is not `open` if a committed entry has decided the command already */
+  /** @param outcome the command's outcome, if a committed entry has decided it. It only judges if an answer is harm */
   expectNothingYet(why: string, outcome: Outcome = 'open'): void {
     check(
       this.answers.length === 0,

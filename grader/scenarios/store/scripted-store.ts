@@ -2,6 +2,7 @@ import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 import type { NodeCode } from '#harness/scenario/node-code';
 import type { ScenarioContext } from '#harness/scenario/context';
+import type { Inputs } from '#harness/scenario/inputs';
 import type { SimulatedDisk } from '#harness/simulation/disk/disk';
 import type { Simulation } from '#harness/simulation/simulation';
 import { frozen, share } from '#harness/simulation/own-data';
@@ -21,6 +22,8 @@ const COMPLETED = 'completed without an error';
 /** A store with fake peers: the test calls the functions of the solution one after the other, on a simulated disk. */
 export class ScriptedStore {
   readonly disk: SimulatedDisk;
+  /** The inputs of the run, which shrinking may reduce. */
+  readonly inputs: Inputs;
   readonly notes: ScriptedStoreNotes;
   private readonly simulation: Simulation;
   private readonly actor: string;
@@ -32,9 +35,11 @@ export class ScriptedStore {
     /** The modules of the solution in the latest case; see `codeFor`. */
     public code: NodeCode,
     readonly engine: RecordedEngine,
-    { simulation, actor, disk }: { simulation: Simulation; actor: string; disk: SimulatedDisk },
+    { simulation, inputs }: ScenarioContext,
+    { actor, disk }: { actor: string; disk: SimulatedDisk },
   ) {
     this.disk = disk;
+    this.inputs = inputs;
     this.simulation = simulation;
     this.actor = actor;
     this.notes = new ScriptedStoreNotes(simulation, actor);
@@ -49,8 +54,7 @@ export class ScriptedStore {
     });
     await store.start();
     const { code, engine } = store.service!;
-    const { simulation } = context;
-    return new ScriptedStore(code, engine, { simulation, actor: store.actor, disk: store.disk });
+    return new ScriptedStore(code, engine, context, store);
   }
 
   /**
@@ -147,12 +151,23 @@ export class ScriptedStore {
         ? 'The test lets a write fail that this round needs. Expected that handleReadies makes this write and waits ' +
           `for it; it ${outcome} before such a write had ended.`
         : `A write failed with ${String(error)}. Expected that handleReadies throws the same error; it ${outcome}.`;
-    check(
-      outcome === undefined,
-      'write failed',
-      message,
-      // The store continues as if the write were on disk. A repeated write that succeeds may have put it there.
-      () => ({ unsafe: outcome === COMPLETED && lastFailed !== undefined && lastFailed === writes.at(-1) }),
-    );
+    // The store continues as if the write were on disk. A repeated write that succeeds may have put it there.
+    const ignoresFailedWrite = outcome === COMPLETED && lastFailed !== undefined && lastFailed === writes.at(-1);
+    check(outcome === undefined, 'write failed', message, () => ({ unsafe: ignoresFailedWrite }));
   }
+}
+
+type StoreCase = (store: ScriptedStore) => Promise<void> | void;
+type CaseRun = (context: ScenarioContext) => Promise<void>;
+
+/** Returns a function that lets cases run on the same store. The first of these cases starts it. */
+export function sharedStore(): (run: StoreCase) => CaseRun {
+  let started: Promise<ScriptedStore> | undefined;
+  // With `then`, this function is not on the stack of a failure, which therefore names a line of the case.
+  return (run) => (context) => (started ??= ScriptedStore.start(context)).then(run);
+}
+
+/** Lets a case run on a store of its own. */
+export function onNewStore(run: StoreCase): CaseRun {
+  return sharedStore()(run);
 }
