@@ -1,6 +1,10 @@
-/** A peer whose leaders change at random, and a model that says which applied entry decides each proposal. */
+/**
+ * One peer takes random steps: it proposes, commits, follows a new leader or becomes leader. The model, in `decide` and
+ * `expectAnswer`, is the rule of docs/lab2b.md#callbacks. A proposal waits until an entry is applied that has its index
+ * or a later term. If that is its own entry, the command is done. Otherwise it is stale.
+ */
 import type { ScenarioContext } from '#harness/scenario/context';
-import { type Purpose, purpose } from '#harness/simulation/choices/choices';
+import { type Purpose, chooseWeighted, purpose } from '#harness/simulation/choices/choices';
 import { assert } from '#kit/assert';
 import { makeEntry } from '#kit/raft/message';
 import { encodeCommand } from '#kit/store/command';
@@ -16,6 +20,7 @@ const HOW = purpose('proposals: how');
 const HANDLE = purpose('proposals: handle');
 
 const STEPS = 120;
+const STEP_WEIGHTS = { propose: 3, commitAny: 1, commitFew: 1, followNewLog: 1, followOldLog: 1, lead: 1 };
 
 interface Proposed {
   readonly index: number;
@@ -53,17 +58,16 @@ class RandomProposals {
       this.context.simulation.choices.choose(what, number, 0, bound);
     const { commit } = raft.hardState;
     const how = (bound: number): number => draw(HOW, bound);
-    const steps = [
-      () => this.propose(how(3) === 0),
-      () => this.propose(how(3) === 0),
-      () => this.propose(how(3) === 0),
-      () => raft.commit(commit + how(raft.entries.length - commit + 1)),
-      () => raft.commit(commit + how(Math.min(2, raft.entries.length - commit) + 1)),
-      () => this.follow(this.newEntries(commit + 1 + how(raft.entries.length - commit + 1))),
-      () => this.follow(this.oldEntries(how)),
-      () => raft.lead(raft.term + 1),
-    ];
-    steps[draw(STEP, steps.length)]!();
+    const uncommitted = raft.entries.length - commit;
+    const steps = {
+      propose: () => this.propose({ isRead: how(3) === 0 }),
+      commitAny: () => raft.commit(commit + how(uncommitted + 1)),
+      commitFew: () => raft.commit(commit + how(Math.min(2, uncommitted) + 1)),
+      followNewLog: () => this.follow(this.newEntries(commit + 1 + how(uncommitted + 1))),
+      followOldLog: () => this.follow(this.oldEntries(how)),
+      lead: () => raft.lead(raft.term + 1),
+    };
+    steps[chooseWeighted(STEP_WEIGHTS, (bound) => draw(STEP, bound))]();
     if (draw(HANDLE, 2) === 0) await this.handle();
   }
 
@@ -77,7 +81,7 @@ class RandomProposals {
     );
   }
 
-  private propose(isRead: boolean): void {
+  private propose({ isRead }: { readonly isRead: boolean }): void {
     const { role, term, entries } = this.peer.raft;
     const place = `entry ${entries.length + 1} of term ${term}`;
     const command = isRead ? readRequest() : writeRequest(putOperation(place, 'proposed here'));
