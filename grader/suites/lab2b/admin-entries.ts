@@ -28,6 +28,7 @@ export async function applyAdminEntries(store: ScriptedStore): Promise<void> {
       APPLIED_STATE,
       () => `Entry 3 has an admin request. Expected a call of applyAdmin with it, found entry ${entry.index}.`,
     );
+    // You may set the applied index just before or just after you run the entry's command.
     const { appliedIndex } = peer.applyState;
     check(
       appliedIndex === 2 || appliedIndex === 3,
@@ -56,13 +57,14 @@ export async function applyAdminEntries(store: ScriptedStore): Promise<void> {
         'Entry 3 has an admin request. Expected a call of applyAdmin before the applied index on disk is ' +
         '3, found none.',
     );
+    const losesAdminOperations = hasIndex && !hasAdmin;
     check(
       hasIndex === hasAdmin,
       APPLIED_STATE,
       () =>
         'Expected the operations that applyAdmin added for entry 3 in one batch with the applied index 3, found ' +
         'them in different batches.',
-      () => ({ unsafe: hasIndex }),
+      () => ({ unsafe: losesAdminOperations }),
     );
   };
   await store.handle(peer);

@@ -1,10 +1,11 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { ALL_FIELDS, EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
 import { manyItemsOnce } from '#grader/scenarios/store/extreme-data';
 import { awkwardEntries } from '#grader/scenarios/awkward-data';
 import { paper } from '#grader/suites/references';
 import { equalValues } from '#harness/checkers/difference';
 import { check, checkBytes, checkSame } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf, printBytes } from '#kit/bytes';
 import type { EngineSnapshot, WriteOperation } from '#kit/engine';
 import { MemTree } from '#kit/engines/mem-tree';
@@ -24,7 +25,7 @@ import {
 import { APPLIED_STATE, expectIndex, expectNoReaders } from '#grader/scenarios/store/applied-state';
 import { deleteOperation, putOperation, readRequest, writeRequest } from '#grader/scenarios/store/commands';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
-import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
+import { ScriptedStore, onNewStore } from '#grader/scenarios/store/scripted-store';
 import { hasHarmfulData, printDatum, readData, readRegion } from '#grader/scenarios/store/read-disk';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { alwaysUnsafe } from '#harness/verdict/cause';
@@ -59,26 +60,44 @@ export const appliedWithIndex = gradedTest('lab2b', 'applied-with-index', {
   settings: [ALL_FIELDS, EXTREME_KEYS, manyItemsOnce(SCRIPTED_DEFAULTS.seeds)],
   references: paper('sections 5.3 and 8'),
   docsAnchor: 'applying',
-  async run(context) {
-    // Many entries in one ready, then entries one by one, then two by two.
-    const many = context.inputs.first('entries', MANY);
-    await applyInSteps(await ScriptedStore.start(context), many, many.length);
-    await applyInSteps(await ScriptedStore.start(context), [context.inputs.first('operations', LARGE)], 1);
-    for (const step of [1, 2]) await applyInSteps(await ScriptedStore.start(context), COMMANDS, step);
-    await appliesAnyBytes(await ScriptedStore.start(context));
-    await answersWhenApplied(await ScriptedStore.start(context));
-    await applyAdminEntries(await ScriptedStore.start(context));
-    await refusedWhenApplied(await ScriptedStore.start(context));
-    await refusedOnFollower(await ScriptedStore.start(context));
-    await afterWriteInOrder(await ScriptedStore.start(context));
-    await afterWriteOnFollower(await ScriptedStore.start(context));
-    await checkedInOrder(await ScriptedStore.start(context));
-    if (context.setting(ALL_FIELDS)) await decidesDistantNumbers(context);
-    if (context.setting(EXTREME_KEYS)) await appliesExtremeKeys(context);
-    if (context.setting(MANY_ITEMS)) for (const run of [appliesMany, proposesLargest, replacesMany]) await run(context);
-  },
+  casesAreParts: false,
+  cases: () => [
+    testCase('Many entries of one ready are applied in order, together with their index', appliesLongReady),
+    testCase('A command with many operations is in one batch with its applied index', appliesLongCommand),
+    testCase('After each write, the data on disk match the applied index', appliesFewAtOnce, { each: [1, 2] }),
+    testCase('Similar keys of arbitrary bytes keep their own values in each column family', appliesAnyBytes),
+    testCase('Commands are answered in order, after their batch is written', answersWhenApplied),
+    testCase('An admin command takes effect in log order, together with its index', onNewStore(applyAdminEntries)),
+    testCase('A command that checkApply rejects changes only the applied index', onNewStore(refusedWhenApplied)),
+    testCase('A follower checks a command before it applies it', onNewStore(refusedOnFollower)),
+    testCase('afterWrite runs after the batch is written, and before the answer', onNewStore(afterWriteInOrder)),
+    testCase('A follower calls afterWrite too', onNewStore(afterWriteOnFollower)),
+    testCase('A command is checked only after the entries before it are applied', onNewStore(checkedInOrder)),
+    testCase('Ids, terms and indexes above 32 bits stay distinct', decidesDistantNumbers, { onlyWith: ALL_FIELDS }),
+    testCase('Extreme keys are applied, and too long ones refused', appliesExtremeKeys, { onlyWith: EXTREME_KEYS }),
+    testCase('A huge ready is persisted and applied with at most two writes', appliesMany, { onlyWith: MANY_ITEMS }),
+    testCase('A command of 16 MiB is proposed and applied like any other', proposesLargest, { onlyWith: MANY_ITEMS }),
+    testCase('A round handles thousands of messages, entries and proposals', replacesMany, { onlyWith: MANY_ITEMS }),
+  ],
 });
 
+async function appliesLongReady(context: ScenarioContext): Promise<void> {
+  const commands = context.inputs.first('entries', MANY);
+  await applyInSteps(await ScriptedStore.start(context), commands, commands.length);
+}
+
+async function appliesLongCommand(context: ScenarioContext): Promise<void> {
+  await applyInSteps(await ScriptedStore.start(context), [context.inputs.first('operations', LARGE)], 1);
+}
+
+async function appliesFewAtOnce(context: ScenarioContext, entriesPerReady: number): Promise<void> {
+  await applyInSteps(await ScriptedStore.start(context), COMMANDS, entriesPerReady);
+}
+
+/**
+ * Persists one entry per command, and then commits `step` entries per round. After each round, the applied index must
+ * be the commit index. After each write, the data must match the applied index, because a restart continues there.
+ */
 async function applyInSteps(store: ScriptedStore, commands: readonly Command[], step: number): Promise<void> {
   const peer = new FakePeer(1);
   const expected = dataAfterEach(commands);
@@ -108,7 +127,8 @@ async function applyInSteps(store: ScriptedStore, commands: readonly Command[], 
  * The first batch puts all keys in two column families. The second batch deletes every second key in one of the
  * families.
  */
-async function appliesAnyBytes(store: ScriptedStore): Promise<void> {
+async function appliesAnyBytes(context: ScenarioContext): Promise<void> {
+  const store = await ScriptedStore.start(context);
   const peer = new FakePeer(1);
   const entries = awkwardEntries();
   const families = ['default', 'write'];
@@ -175,7 +195,8 @@ function expectConsistentDisk(
  * A client that gets an answer can read its write. A read sees the writes before it in the log. `advance` is called
  * last.
  */
-async function answersWhenApplied(store: ScriptedStore): Promise<void> {
+async function answersWhenApplied(context: ScenarioContext): Promise<void> {
+  const store = await ScriptedStore.start(context);
   const peer = new FakePeer(1);
   const first = store.propose(peer, writeRequest(putOperation('moon', 'Io')), 'The first put');
   const reading = store.propose(peer, readRequest(), 'The read after it');

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
 import { equalValues } from '#harness/checkers/difference';
 import { purpose } from '#harness/simulation/choices/choices';
@@ -21,15 +21,18 @@ export const basicRequests = gradedTest('lab2b', 'basic-requests', {
   coveragePoints: ['a group of 3 stores', 'a group of 5 stores'],
   references: paper('section 8'),
   docsAnchor: 'requests',
-  async run(context) {
+  casesAreParts: false,
+  async cases(context) {
     const stores = context.simulation.choices.choose(SIZE, 0, 0, 2) === 0 ? 3 : 5;
     context.cover(`a group of ${stores} stores`);
     const group = await startCluster(context, { stores });
     const client = new RememberingClient(context, group);
-    await keys(client);
-    await scans(client);
-    await families(client);
-    await expectSameData(context, group);
+    return [
+      testCase('A get returns the last value that was put, or nothing after a delete', () => keys(client)),
+      testCase('A scan returns the keys from its start key in byte order, up to its limit', () => scans(client)),
+      testCase('A key has a separate value in each column family', () => families(client)),
+      testCase('All stores apply the same entries, and have the same data', () => expectSameData(context, group)),
+    ];
   },
 });
 
@@ -76,7 +79,6 @@ async function families(client: RememberingClient): Promise<void> {
   await client.expectScan('', 10, [['planet', 'Earth']], 'write');
 }
 
-/** Every store applies the entries that the leader has applied, with the same result. */
 async function expectSameData(context: ScenarioContext, group: StoreGroup): Promise<void> {
   const isEqual = (): boolean => {
     const indexes = group.statuses().map(({ applied, commit, lastIndex }) => [applied, commit, lastIndex]);

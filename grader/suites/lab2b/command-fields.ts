@@ -13,14 +13,14 @@ import { AdminCmdType, type AdminRequest, type AdminResponse, type RaftCmdReques
 
 import { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { readData, readRegion } from '#grader/scenarios/store/read-disk';
-import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 
-import { FieldCase, fieldCase, largeValue } from './field-case';
+import { FieldCase, largeValue } from './field-case';
 
 /** `NotLeader` on a follower, and `StaleCommand` on a leader. */
-export const refusesWithEveryField = fieldCase('not leader', async (test) => {
+export async function refusesWithEveryField(context: ScenarioContext): Promise<void> {
+  const test = await FieldCase.start(context, 'not leader');
   const { store, peer, other, term } = test;
   const propose = (sent: number, what: string): FakeCallback =>
     store.propose(peer, readCommand(test.header(sent)), what, 'not leader');
@@ -42,10 +42,11 @@ export const refusesWithEveryField = fieldCase('not leader', async (test) => {
   const refusal = refused.expectNotLeader('propose threw NotLeader');
   test.expect('In the answer during a transfer, notLeader.regionId', refusal.regionId, peer.regionId);
   test.expect('In the answer during a transfer, the term', refused.last!.response.header?.currentTerm, term(12));
-});
+}
 
 /** Each kind of command, from its proposal to its answer. */
-export const answersWithEveryField = fieldCase('complete answers', async (test) => {
+export async function answersWithEveryField(context: ScenarioContext): Promise<void> {
+  const test = await FieldCase.start(context, 'complete answers');
   await test.handle();
   test.peer.raft.lead(test.term(9));
   await applyWrites(test);
@@ -58,11 +59,11 @@ export const answersWithEveryField = fieldCase('complete answers', async (test) 
   const refused = await execute(test, readCommand(test.header()), 'A read that checkApply refuses', error);
   refused.expectError('epochNotMatch', 'checkApply returned this error');
   test.expect('In the answer to a command that checkApply refused, error', refused.last!.response.header?.error, error);
-});
+}
 
 /** The commands of later labs: one that Raft has appended without a header, and the removal of this peer. */
 export async function answersClusterCommands(context: ScenarioContext): Promise<void> {
-  const test = new FieldCase(context, await ScriptedStore.start(context), 'complete answers');
+  const test = await FieldCase.start(context, 'complete answers');
   const { peer } = test;
   const { raft, self } = peer;
   await test.handle();

@@ -1,7 +1,8 @@
-import { gradedTest } from '#grader/catalogue/define-test';
-import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
+import { ALL_FIELDS, CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import { check, checkSame } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { printObject } from '#harness/scenario/print-object';
 import type { WriteOperation } from '#kit/engine';
 import { quantity } from '#kit/quantity';
@@ -28,49 +29,58 @@ export const completeAnswers = gradedTest('lab2b', 'complete-answers', {
   settings: [...FIELD_SETTINGS, CLUSTER_INPUTS],
   references: paper('section 8'),
   docsAnchor: 'requests',
-  async run(context) {
-    const store = await ScriptedStore.start(context);
-    const peer = new FakePeer(1);
-    peer.raft.lead(3);
-    peer.onAdmin = (_, { header: found }) => {
-      check(
-        found?.regionEpoch?.version === header().regionEpoch!.version,
-        PROPERTY,
-        () =>
-          'A command was proposed. Expected the same command with its header in the log, found the header ' +
-          `${printObject(found)}.`,
-      );
-      return { response: { cmdType: AdminCmdType.CompactLog, compactLog: {} } };
-    };
-    const commands = [...COMMANDS, puts(context.inputs.first('operations', MANY)), LAST].map(
-      (command) => new Command(store, peer, command),
-    );
-    // Handle the ready, so that these entries are sent. A later read then cannot share one of them.
-    await store.handle(peer);
-    // Propose one more read. A leader of a later term overwrites its entry before the entries are applied.
-    const lost = new Command(store, peer, {
-      what: 'A read whose entry was replaced',
-      request: readRequest(),
-      types: [],
-    });
-    await store.handle(peer);
-    const { term, index } = { term: 4, index: peer.raft.entries.length };
-    peer.raft.follow(peer.on(2), term, [makeEntry(term, index), makeEntry(term, index + 1)]);
-    peer.raft.commit();
-    await store.handle(peer);
-    for (const command of commands) command.expectComplete(peer);
-    lost.expectNoReader();
-    const { engine } = store;
-    check(
-      engine.openReaders === 0,
-      PROPERTY,
-      () => `All readers of answers were closed. Expected no open reader, found ${engine.describeOpenReaders()}.`,
-      () => engine.leak(),
-    );
-    await answersWithEveryField(context);
-    if (context.setting(CLUSTER_INPUTS)) await answersClusterCommands(context);
-  },
+  casesAreParts: false,
+  cases: () => [
+    testCase("An answer has its entry's term, all responses, and a reader only for a read", answersInLaterTerm),
+    testCase('Commands and their answers keep all of their fields', answersWithEveryField, { onlyWith: ALL_FIELDS }),
+    testCase('A change of peers is applied, even if it has no header or removes this peer', answersClusterCommands, {
+      onlyWith: CLUSTER_INPUTS,
+    }),
+  ],
 });
+
+/** The leader of term 3 proposes each kind of command, and applies them as a follower in term 4. */
+async function answersInLaterTerm(context: ScenarioContext): Promise<void> {
+  const store = await ScriptedStore.start(context);
+  const peer = new FakePeer(1);
+  peer.raft.lead(3);
+  peer.onAdmin = (_, { header: found }) => {
+    check(
+      found?.regionEpoch?.version === header().regionEpoch!.version,
+      PROPERTY,
+      () =>
+        'A command was proposed. Expected the same command with its header in the log, found the header ' +
+        `${printObject(found)}.`,
+    );
+    return { response: { cmdType: AdminCmdType.CompactLog, compactLog: {} } };
+  };
+  const commands = [...COMMANDS, puts(context.inputs.first('operations', MANY)), LAST].map(
+    (command) => new Command(store, peer, command),
+  );
+  // Handle the ready, so that these entries are sent. A later read then cannot share one of them.
+  await store.handle(peer);
+  // Propose one more read. A leader of a later term overwrites its entry before the entries are applied.
+  const lost = new Command(store, peer, {
+    what: 'A read whose entry was replaced',
+    request: readRequest(),
+    types: [],
+  });
+  await store.handle(peer);
+  const { term, index } = { term: 4, index: peer.raft.entries.length };
+  peer.raft.follow(peer.on(2), term, [makeEntry(term, index), makeEntry(term, index + 1)]);
+  peer.raft.commit();
+  await store.handle(peer);
+  for (const command of commands) command.expectComplete(peer);
+  // Any answer without a reader is accepted here, and so is no answer. Other tests check the refusal.
+  lost.expectNoReader();
+  const { engine } = store;
+  check(
+    engine.openReaders === 0,
+    PROPERTY,
+    () => `All readers of answers were closed. Expected no open reader, found ${engine.describeOpenReaders()}.`,
+    () => engine.leak(),
+  );
+}
 
 interface CommandUnderTest {
   readonly what: string;

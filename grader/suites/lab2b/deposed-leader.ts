@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
 import { makeEntry } from '#kit/raft/message';
 import type { Entry } from '#kit/wire/raft';
@@ -7,7 +7,7 @@ import { encodeWriteCommand, putOperation, readRequest, writeRequest } from '#gr
 import type { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import { answerLikeTheModel } from './random-proposals';
-import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
+import { type ScriptedStore, sharedStore } from '#grader/scenarios/store/scripted-store';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 
 export const deposedLeader = gradedTest('lab2b', 'deposed-leader-waits', {
@@ -18,14 +18,17 @@ export const deposedLeader = gradedTest('lab2b', 'deposed-leader-waits', {
   points: 1,
   references: paper('sections 5.3 and 5.4.2, figure 8'),
   docsAnchor: 'callbacks',
-  async run(context) {
-    const store = await ScriptedStore.start(context);
-    await committedByNextLeader(store);
-    await committedAfterOverwriting(store);
-    await lostBeforeItsIndex(store);
-    await lostBehindOthersThatWait(store);
-    await followsSnapshot(store);
-    await answerLikeTheModel(context);
+  casesAreParts: false,
+  cases() {
+    const onStore = sharedStore();
+    return [
+      testCase('A proposal waits after its leader steps down, and can still succeed', onStore(committedByNextLeader)),
+      testCase('An overwritten proposal waits, because it can still be committed', onStore(committedAfterOverwriting)),
+      testCase('An applied entry of a later term makes the proposals after it stale', onStore(lostBeforeItsIndex)),
+      testCase('A lost proposal is refused while older proposals still wait', onStore(lostBehindOthersThatWait)),
+      testCase("A proposal after a snapshot's index waits until an entry decides it", onStore(followsSnapshot)),
+      testCase('While leaders change at random, only applied entries decide proposals', answerLikeTheModel),
+    ];
   },
 });
 

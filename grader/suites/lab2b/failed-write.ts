@@ -1,8 +1,9 @@
 import { bytesOf } from '#kit/bytes';
 import { ALL_FIELDS } from '#grader/scenarios/settings';
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { TypeKVError } from '#kit/errors';
 import { makeEntry, makeMessage } from '#kit/raft/message';
 import { type Message, MessageType } from '#kit/wire/raft';
@@ -26,24 +27,35 @@ export const failedWrite = gradedTest('lab2b', 'no-needless-write', {
   settings: [ALL_FIELDS],
   references: paper('figure 2'),
   docsAnchor: 'group-commit',
-  async run(context) {
-    await nothingToPersist(await ScriptedStore.start(context));
-    await failsOnce(await ScriptedStore.start(context), 'the synced write', ({ sync }) => sync);
-    await failsOnce(await ScriptedStore.start(context), 'the write that applies the command', changesData);
-    if (context.setting(ALL_FIELDS))
-      await failsOnce(await ScriptedStore.start(context), 'the write that applies 1 MiB', changesData, largeValue());
-  },
+  casesAreParts: false,
+  cases: () => [
+    testCase('A round with only messages sends them, and writes no synced batch', nothingToPersist),
+    testCase('After a failed write, a round does not write, answer or advance', failsOnce, {
+      each: [
+        { what: 'the synced write', which: ({ sync }: RecordedWrite) => sync },
+        { what: 'the write that applies the command', which: changesData },
+      ],
+    }),
+    testCase('After a failed write of 1 MiB, a round does not write, answer or advance', failsOnce, {
+      each: [{ what: 'the write that applies 1 MiB', which: changesData, isLarge: true }],
+      onlyWith: ALL_FIELDS,
+    }),
+  ],
 });
+
+interface FailingWrite {
+  readonly what: string;
+  readonly which: (write: RecordedWrite) => boolean;
+  readonly isLarge?: boolean;
+}
 
 function message(peer: FakePeer, storeId: number): Message {
   return makeMessage(MessageType.MsgHeartbeat, peer.on(storeId), { from: peer.self.id, term: peer.raft.term });
 }
 
-/**
- * A ready with nothing to persist must not sync. An empty sync is as slow as any other, and every heartbeat would cause
- * one.
- */
-async function nothingToPersist(store: ScriptedStore): Promise<void> {
+/** An empty sync is as slow as any other, and every heartbeat would cause one. */
+async function nothingToPersist(context: ScenarioContext): Promise<void> {
+  const store = await ScriptedStore.start(context);
   const peers = [new FakePeer(1), new FakePeer(2)];
   for (const { raft } of peers) raft.append();
   await store.handle(...peers);
@@ -67,12 +79,9 @@ async function nothingToPersist(store: ScriptedStore): Promise<void> {
 }
 
 /** A failed write must not be retried. The state of the disk is then unknown, so a successful retry proves nothing. */
-async function failsOnce(
-  store: ScriptedStore,
-  what: string,
-  which: (write: RecordedWrite) => boolean,
-  value = bytesOf('Io'),
-): Promise<void> {
+async function failsOnce(context: ScenarioContext, { what, which, isLarge }: FailingWrite): Promise<void> {
+  const store = await ScriptedStore.start(context);
+  const value = isLarge ? largeValue() : bytesOf('Io');
   const peer = new FakePeer(1);
   const callback = store.propose(
     peer,

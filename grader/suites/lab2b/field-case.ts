@@ -3,15 +3,7 @@
  * solution fails them if it drops, swaps or shortens a field that it only has to pass on.
  */
 import { EPOCH_OFFSET } from '#grader/scenarios/regions/settings';
-import {
-  ALL_FIELDS,
-  ID_OFFSET,
-  INDEX_OFFSET,
-  KEY_PREFIX,
-  TERM_OFFSET,
-  VALUE_PREFIX,
-  withPrefix,
-} from '#grader/scenarios/settings';
+import { ID_OFFSET, INDEX_OFFSET, KEY_PREFIX, TERM_OFFSET, VALUE_PREFIX, withPrefix } from '#grader/scenarios/settings';
 import { checkSame, printValue } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { printObject } from '#harness/scenario/print-object';
@@ -54,6 +46,10 @@ export class FieldCase {
     );
   }
 
+  static async start(context: ScenarioContext, property: Property): Promise<FieldCase> {
+    return new FieldCase(context, await ScriptedStore.start(context), property);
+  }
+
   readonly id = (id: number): number => this.context.setting(ID_OFFSET) + id;
   readonly index = (index: number): number => this.context.setting(INDEX_OFFSET) + index;
   readonly term = (term: number): number => this.context.setting(TERM_OFFSET) + term;
@@ -91,16 +87,6 @@ export class FieldCase {
 
 function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !(value instanceof Uint8Array);
-}
-
-/** Makes a case that runs only in the seeds that draw `ALL_FIELDS`. */
-export function fieldCase(
-  property: Property,
-  run: (test: FieldCase) => Promise<void>,
-): (context: ScenarioContext) => Promise<void> {
-  return async (context) => {
-    if (context.setting(ALL_FIELDS)) await run(new FieldCase(context, await ScriptedStore.start(context), property));
-  };
 }
 
 /** A value of just above 1 MiB, which is a likely limit. */

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { ALL_FIELDS } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import { compareValues } from '#harness/checkers/compare';
@@ -14,7 +14,7 @@ import { COMPACT, header, putOperation, readRequest, writeRequest } from '#grade
 import { LeaderClient } from './leader-client';
 import { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
-import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
+import { type ScriptedStore, sharedStore } from '#grader/scenarios/store/scripted-store';
 import { startCluster } from '#grader/scenarios/store/simulate-cluster';
 import { STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { withArticle } from '#harness/verdict/with-article';
@@ -32,22 +32,28 @@ export const followerRefuses = gradedTest('lab2b', 'follower-refuses', {
   settings: FIELD_SETTINGS,
   references: paper('section 8'),
   docsAnchor: 'not-leader',
-  async run(context) {
-    const group = await startCluster(context, { stores: 3 });
-    const client = new LeaderClient(context, group);
-    await client.put('moon', 'Io');
-    await sendToFollowers(context, client, group);
-    await client.expectScan('', 10, [['moon', 'Io']]);
-    const store = await ScriptedStore.start(context);
-    refuse(store, 'follower', 2);
-    refuse(store, 'follower', undefined);
-    refuse(store, 'candidate', undefined);
-    refuseDuringTransfer(store);
-    passOtherErrors(store);
-    await refusesWithEveryField(context);
-    if (context.setting(ALL_FIELDS)) await namesDistantLeaders(context);
+  casesAreParts: false,
+  cases() {
+    const onStore = sharedStore();
+    return [
+      testCase('Each follower of a running group answers NotLeader, and names the leader', refusesInGroup),
+      testCase('A follower or candidate proposes nothing, and names the leader if known', onStore(refusesInEachRole)),
+      testCase('During a leader transfer, the answer is NotLeader without a leader', onStore(refuseDuringTransfer)),
+      testCase('proposeCommand throws every error of raft.propose except NotLeader', onStore(passOtherErrors)),
+      testCase('Refusals are right for large ids and terms too', refusesWithEveryField, { onlyWith: ALL_FIELDS }),
+      testCase('NotLeader names the leader only if the region lists it', namesDistantLeaders, { onlyWith: ALL_FIELDS }),
+    ];
   },
 });
+
+async function refusesInGroup(context: ScenarioContext): Promise<void> {
+  const group = await startCluster(context, { stores: 3 });
+  const client = new LeaderClient(context, group);
+  await client.put('moon', 'Io');
+  await sendToFollowers(context, client, group);
+  // The refused puts and deletes must have had no effect.
+  await client.expectScan('', 10, [['moon', 'Io']]);
+}
 
 async function sendToFollowers(context: ScenarioContext, client: LeaderClient, group: StoreGroup): Promise<void> {
   // After a heartbeat every follower knows the leader.
@@ -72,6 +78,12 @@ function expectLeader(what: string, actual: number | undefined, expected: number
       `${what}: expected NotLeader with the leader on store ${expected}, found ` +
       `${actual === undefined ? 'an answer that names no leader' : `the leader on store ${actual}`}.`,
   );
+}
+
+function refusesInEachRole(store: ScriptedStore): void {
+  refuse(store, 'follower', 2);
+  refuse(store, 'follower', undefined);
+  refuse(store, 'candidate', undefined);
 }
 
 /** @param leaderOn the store of the leader that the peer knows, if any */
@@ -138,7 +150,6 @@ function refuseDuringTransfer(store: ScriptedStore): void {
   expectNoneWaits(peer, who);
 }
 
-/** Checks that only `NotLeader` becomes an answer to the client. Other errors must propagate. */
 function passOtherErrors(store: ScriptedStore): void {
   for (const error of [new TypeKVError('Stopped', 'injected by the test'), new Error('injected by the test')])
     passError(store, error);

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import type { RawMethods } from '#cluster/services/store-methods';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check, checkRefused } from '#harness/scenario/check';
@@ -11,7 +11,7 @@ import { deleteOperation, putOperation, writeRequest } from '#grader/scenarios/s
 import { LeaderClient } from './leader-client';
 import { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
-import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
+import { type ScriptedStore, sharedStore } from '#grader/scenarios/store/scripted-store';
 import { startCluster } from '#grader/scenarios/store/simulate-cluster';
 import { STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 
@@ -24,66 +24,50 @@ export const impossibleCommands = gradedTest('lab2b', 'impossible-commands', {
   points: 1,
   references: '',
   docsAnchor: 'command-validation',
-  async run(context) {
-    await sendToGroup(context);
-    const store = await ScriptedStore.start(context);
-    const fine = putOperation('moon', 'Io');
-    await refuse(store, 'UnknownColumnFamily', 'a put to the family "nobody"', putOperation('k', 'v', 'nobody'));
-    await refuse(store, 'UnknownColumnFamily', 'a put to the family "Default"', putOperation('k', 'v', 'Default'));
-    await refuse(store, 'UnknownColumnFamily', 'a put to the family ""', putOperation('k', 'v', ''));
-    await refuse(
-      store,
-      'UnknownColumnFamily',
-      'a put to the family "constructor"',
-      putOperation('k', 'v', 'constructor'),
-    );
-    await refuse(
-      store,
-      'UnknownColumnFamily',
-      'a put to the family "raft", which belongs to the store',
-      putOperation('k', 'v', 'raft'),
-    );
-    await refuse(
-      store,
-      'UnknownColumnFamily',
-      'a delete from the family "raft", which belongs to the store',
-      deleteOperation('k', 'raft'),
-    );
-    await refuse(
-      store,
-      'UnknownColumnFamily',
-      'a command whose last delete names an unknown family',
-      fine,
-      deleteOperation('k', 'nobody'),
-    );
-    await refuse(
-      store,
-      'UnknownColumnFamily',
-      'a command whose second of three puts names "raft"',
-      fine,
-      putOperation('k', 'v', 'raft'),
-      fine,
-    );
-    await refuse(store, 'KeyTooLarge', `a put of a key of ${TOO_LONG.length} bytes`, putOperation(TOO_LONG, 'v'));
-    await refuse(store, 'KeyTooLarge', `a delete of a key of ${TOO_LONG.length} bytes`, deleteOperation(TOO_LONG));
-    await refuse(
-      store,
-      'KeyTooLarge',
-      `a command whose last key has ${TOO_LONG.length} bytes`,
-      fine,
-      putOperation(TOO_LONG, 'v', 'lock'),
-    );
-    const valid = context.inputs.first('operations', MANY);
-    await refuse(
-      store,
-      'UnknownColumnFamily',
-      `a command with ${quantity(valid.length, 'valid put')} and a put to the family "raft"`,
-      ...valid,
-      putOperation('k', 'v', 'raft'),
-    );
-    for (const operation of LONGEST) await accept(store, operation);
+  casesAreParts: false,
+  cases() {
+    const onStore = sharedStore();
+    return [
+      testCase('A running group refuses invalid commands, and still serves requests', sendToGroup),
+      testCase('A command with an unknown column family throws, and is not proposed', onStore(refusesFamilies)),
+      testCase('A command with a key that is too large throws, and is not proposed', onStore(refusesLongKeys)),
+      testCase('Even the last operation of a long command is validated', onStore(refusesLastOfMany)),
+      testCase('The longest key, the empty key and a long value are accepted', onStore(acceptsLongest)),
+    ];
   },
 });
+
+const VALID = putOperation('moon', 'Io');
+
+/** Every peer must apply a committed command, so an invalid one has to be stopped before it enters the log. */
+async function refusesFamilies(store: ScriptedStore): Promise<void> {
+  const code = 'UnknownColumnFamily';
+  for (const cf of ['nobody', 'Default', '', 'constructor'])
+    await refuse(store, code, `a put to the family "${cf}"`, putOperation('k', 'v', cf));
+  const [putToRaft, deleteFromRaft] = [putOperation('k', 'v', 'raft'), deleteOperation('k', 'raft')];
+  await refuse(store, code, 'a put to the family "raft", which belongs to the store', putToRaft);
+  await refuse(store, code, 'a delete from the family "raft", which belongs to the store', deleteFromRaft);
+  const unknownDelete = deleteOperation('k', 'nobody');
+  await refuse(store, code, 'a command whose last delete names an unknown family', VALID, unknownDelete);
+  await refuse(store, code, 'a command whose second of three puts names "raft"', VALID, putToRaft, VALID);
+}
+
+async function refusesLongKeys(store: ScriptedStore): Promise<void> {
+  await refuse(store, 'KeyTooLarge', `a put of a key of ${TOO_LONG.length} bytes`, putOperation(TOO_LONG, 'v'));
+  await refuse(store, 'KeyTooLarge', `a delete of a key of ${TOO_LONG.length} bytes`, deleteOperation(TOO_LONG));
+  const last = putOperation(TOO_LONG, 'v', 'lock');
+  await refuse(store, 'KeyTooLarge', `a command whose last key has ${TOO_LONG.length} bytes`, VALID, last);
+}
+
+async function refusesLastOfMany(store: ScriptedStore): Promise<void> {
+  const valid = store.inputs.first('operations', MANY);
+  const what = `a command with ${quantity(valid.length, 'valid put')} and a put to the family "raft"`;
+  await refuse(store, 'UnknownColumnFamily', what, ...valid, putOperation('k', 'v', 'raft'));
+}
+
+async function acceptsLongest(store: ScriptedStore): Promise<void> {
+  for (const operation of LONGEST) await accept(store, operation);
+}
 
 /** Enough operations to expose a solution that validates only the first ones of a command. */
 const MANY = Array.from({ length: 1_100 }, () => putOperation('moon', 'Io'));
@@ -127,7 +111,6 @@ async function accept(store: ScriptedStore, operation: WriteOperation): Promise<
   callback.expectDone('a key may have this length');
 }
 
-/** Sends the invalid commands to a group of real stores, which must keep serving requests. */
 async function sendToGroup(context: ScenarioContext): Promise<void> {
   const group = await startCluster(context, { stores: 3 });
   const client = new LeaderClient(context, group);

@@ -7,28 +7,21 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { quantity } from '#kit/quantity';
 import { makeEntry } from '#kit/raft/message';
 import { encodeCommand } from '#kit/store/command';
-import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
 export const READ_PROOF = 'a read needs proof';
 
-/** How far the last entry has come when the read arrives. */
-const STAGES = ['sent', 'committed', 'applied'] as const;
+/** The leader's last entry when the read arrives: what it contains, and how far it has come. */
+export const LAST_ENTRIES = (['read', 'put', 'no-op'] as const).flatMap((content) =>
+  (['sent', 'committed', 'applied'] as const).map((stage) => ({ content, stage })),
+);
 
-export async function answersNoLateRead(context: ScenarioContext): Promise<void> {
-  for (const earlier of [readRequest(), writeRequest(putOperation('moon', 'Io')), undefined])
-    for (const stage of STAGES) await context.part(() => onReplacedLeader(context, earlier, stage));
-  for (const size of [2, 3]) await context.part(() => onNewLeader(context, size));
-}
+type LastEntry = (typeof LAST_ENTRIES)[number];
 
-/** @param earlier the command of the last entry; `undefined` for the no-op */
-async function onReplacedLeader(
-  context: ScenarioContext,
-  earlier: RaftCmdRequest | undefined,
-  stage: (typeof STAGES)[number],
-): Promise<void> {
+export async function readsOnReplacedLeader(context: ScenarioContext, { content, stage }: LastEntry): Promise<void> {
   const [store, peer] = [await ScriptedStore.start(context), new FakePeer(1)];
   peer.raft.lead(1);
-  if (earlier !== undefined) store.propose(peer, earlier, 'The first command');
+  if (content === 'read') store.propose(peer, readRequest(), 'The first command');
+  if (content === 'put') store.propose(peer, writeRequest(putOperation('moon', 'Io')), 'The first command');
   peer.raft.queueAppends();
   await store.handle(peer);
   const sent = peer.raft.entries.length;
@@ -44,7 +37,8 @@ async function onReplacedLeader(
   );
 }
 
-async function onNewLeader(context: ScenarioContext, size: number): Promise<void> {
+/** @param size the number of peers */
+export async function readsOnNewLeader(context: ScenarioContext, size: number): Promise<void> {
   const [store, peer] = [await ScriptedStore.start(context), new FakePeer(1, wholeRegion(1, size))];
   const put = encodeCommand(writeRequest(putOperation('moon', 'Io')));
   peer.raft.follow(peer.on(2), 1, [makeEntry(1, 1), makeEntry(1, 2, put)]);

@@ -1,5 +1,6 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { commonPrefixLength } from '#grader/scenarios/raft/extremes';
+import { ALL_FIELDS } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import { describeIndexes } from '#harness/trace/describe-ready';
 import type { CheckSubject, ComparedValues } from '#harness/verdict/subject';
@@ -17,7 +18,7 @@ import { FIELD_SETTINGS } from './settings';
 import { encodeWriteCommand, putOperation } from '#grader/scenarios/store/commands';
 import { compareItems } from '#grader/scenarios/store/compare-items';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
-import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
+import { ScriptedStore, sharedStore } from '#grader/scenarios/store/scripted-store';
 import { printCommands, readRegion } from '#grader/scenarios/store/read-disk';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { alwaysUnsafe } from '#harness/verdict/cause';
@@ -39,7 +40,7 @@ export const persistReadyAlone = gradedTest('lab2b', 'persist-ready', {
     for (const { what, change } of STEPS) {
       change(peer);
       await store.persist(peer);
-      expectOnDisk(store, peer, what);
+      expectDurableExceptCommit(store, peer, what);
     }
   },
 });
@@ -53,23 +54,36 @@ export const logOnDisk = gradedTest('lab2b', 'log-on-disk', {
   settings: FIELD_SETTINGS,
   references: paper('figure 2 and section 5.3'),
   docsAnchor: 'disk-layout',
-  async run(context) {
-    const store = await ScriptedStore.start(context);
-    // The log of another region must stay unchanged.
-    const [peer, other] = [new FakePeer(7), new FakePeer(8)];
-    other.raft.follow(other.on(3), 9, entriesOf(9, 1, 6, other.regionId));
-    await store.handle(other);
-    for (const { what, change } of [...STEPS, ...longLogSteps(6 + context.inputs.size('entries', MANY))]) {
-      change(peer);
-      await store.handle(peer);
-      expectOnDisk(store, peer, what);
-      expectOnDisk(store, other, `${what} in region 7, and nothing happened in region 8`);
-    }
-    await snapshotWithEntries(store);
-    expectOnlyChanged(store.engine.writes);
-    await persistsEveryField(context);
+  casesAreParts: false,
+  cases() {
+    const onStore = sharedStore();
+    return [
+      testCase('After each round, the log and the hard state on disk equal those of Raft', onStore(followsRaft)),
+      testCase('The entries and the hard state of a ready are stored after its snapshot', onStore(snapshotWithEntries)),
+      testCase('No record is written again with the content that it already has', onStore(wroteOnlyChanges)),
+      testCase('Entries and the hard state keep all fields on disk', persistsEveryField, { onlyWith: ALL_FIELDS }),
+    ];
   },
 });
+
+/** Each step changes the Raft node of region 7. A restart finds only the disk, so it must have each change. */
+async function followsRaft(store: ScriptedStore): Promise<void> {
+  // The log of another region must stay unchanged.
+  const [peer, other] = [new FakePeer(7), new FakePeer(8)];
+  other.raft.follow(other.on(3), 9, entriesOf(9, 1, 6, other.regionId));
+  await store.handle(other);
+  for (const { what, change } of [...STEPS, ...longLogSteps(6 + store.inputs.size('entries', MANY))]) {
+    change(peer);
+    await store.handle(peer);
+    expectDurableExceptCommit(store, peer, what);
+    expectDurableExceptCommit(store, other, `${what} in region 7, and nothing happened in region 8`);
+  }
+}
+
+/** Looks at all writes of the two cases before it. A ready has only new data, so no record needs a second write. */
+function wroteOnlyChanges(store: ScriptedStore): void {
+  expectOnlyChanged(store.engine.writes);
+}
 
 /** Enough entries to exceed any limit that a solution is likely to have for persisting or deleting them. */
 const MANY = 1_104;
@@ -177,11 +191,12 @@ async function snapshotWithEntries(store: ScriptedStore): Promise<void> {
     () => `${what}. Expected the last entry 5@2 in the RaftLocalState on disk, found ${installed.join('@')}.`,
     alwaysUnsafe,
   );
+  const forgetsTerm = term < 2;
   check(
     term === 2,
     PROPERTY,
     () => `${what}, and a hard state with term 2. Expected term 2 in the RaftLocalState on disk, found ${term}.`,
-    () => ({ unsafe: term < 2 }),
+    () => ({ unsafe: forgetsTerm }),
   );
   const { length } = readRegion(store.disk.durableTree, 10).entries;
   const named = lastOnDisk(10);
@@ -205,7 +220,11 @@ async function snapshotWithEntries(store: ScriptedStore): Promise<void> {
  * The state on disk equals the state that the Raft node has handed out, and everything except the commit index is
  * durable.
  */
-function expectOnDisk({ disk }: ScriptedStore, { regionId, raft, raftState }: FakePeer, what: string): void {
+function expectDurableExceptCommit(
+  { disk }: ScriptedStore,
+  { regionId, raft, raftState }: FakePeer,
+  what: string,
+): void {
   const when = `After ${what}`;
   const { raftState: durable, entries } = readRegion(disk.durableTree, regionId);
   // No message depends on the commit index, so it need not be durable and may be in the unsynced batch.

@@ -18,7 +18,7 @@ import { encodeCommand } from '#kit/store/command';
 import { MessageType } from '#kit/wire/raft';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 
-/** Handles one ready, which may take one write to persist and one to apply. */
+/** Handles one ready. It expects one synced write, and accepts one more write that applies the entries. */
 async function handleAtOnce(store: ScriptedStore, peer: FakePeer, what: string): Promise<void> {
   const before = store.engine.writes.length;
   await store.handle(peer);

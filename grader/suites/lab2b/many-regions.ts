@@ -1,10 +1,12 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { check, checkBytes } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import { makeEntry, makeMessage } from '#kit/raft/message';
 import { quantity } from '#kit/quantity';
 import { type Message, MessageType } from '#kit/wire/raft';
 
+import { skipsEntries } from '#grader/scenarios/store/applied-state';
 import { putOperation, readRequest, writeRequest } from '#grader/scenarios/store/commands';
 import type { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
@@ -29,6 +31,7 @@ interface RegionUnderTest {
   readonly second: FakeCallback;
   /** An entry of another leader replaced the second command. */
   readonly isOverwritten: boolean;
+  readonly isUncommitted: boolean;
 }
 
 export const manyRegions = gradedTest('lab2b', 'many-regions', {
@@ -37,22 +40,28 @@ export const manyRegions = gradedTest('lab2b', 'many-regions', {
   points: 1,
   references: '',
   docsAnchor: 'group-commit',
-  async run(context) {
-    const store = await ScriptedStore.start(context);
-    const all = Array.from({ length: REGIONS }, (_, i) => propose(store, new FakePeer(i + 1)));
-    const peers = all.map(({ peer }) => peer);
-    await store.handle(...peers);
-    for (const { first, second } of all)
-      for (const callback of [first, second]) callback.expectNothingYet('nothing is committed yet');
-    const before = store.engine.writes.length;
-    for (const one of all) commit(one);
-    await store.handle(...peers);
-    expectWrites(store, before);
-    for (const one of all) expectAnswers(store, one);
-    await proposeDuringWrites(await ScriptedStore.start(context));
-    await handleMany(await ScriptedStore.start(context), context.inputs.size('regions', MANY));
-  },
+  casesAreParts: false,
+  cases: () => [
+    testCase('A round of fifty regions takes at most two writes, and answers each command', handlesRegionsTogether),
+    testCase('An entry that is committed during a write waits for the next round', proposeDuringWrites),
+    testCase('One round handles all readies and messages, however many there are', handleMany),
+  ],
 });
+
+/** Each region proposes two commands. Some second commands are overwritten, and some regions commit nothing. */
+async function handlesRegionsTogether(context: ScenarioContext): Promise<void> {
+  const store = await ScriptedStore.start(context);
+  const all = Array.from({ length: REGIONS }, (_, i) => propose(store, new FakePeer(i + 1)));
+  const peers = all.map(({ peer }) => peer);
+  await store.handle(...peers);
+  for (const { first, second } of all)
+    for (const callback of [first, second]) callback.expectNothingYet('nothing is committed yet');
+  const before = store.engine.writes.length;
+  for (const one of all) commit(one);
+  await store.handle(...peers);
+  expectWrites(store, before);
+  for (const one of all) expectAnswers(store, one);
+}
 
 function propose(store: ScriptedStore, peer: FakePeer): RegionUnderTest {
   const { regionId } = peer;
@@ -67,14 +76,13 @@ function propose(store: ScriptedStore, peer: FakePeer): RegionUnderTest {
   const command =
     regionId % 2 === 0 && !isOverwritten ? readRequest() : writeRequest(putOperation(`more of ${regionId}`, 'more'));
   const second = store.propose(peer, command, `The second command of region ${regionId}`);
-  return { peer, first, second, isOverwritten };
+  return { peer, first, second, isOverwritten, isUncommitted: regionId % 7 === 0 };
 }
 
-/** Commits all entries of each region except every seventh one. */
-function commit({ peer, isOverwritten }: RegionUnderTest): void {
+function commit({ peer, isOverwritten, isUncommitted }: RegionUnderTest): void {
   const { raft } = peer;
   if (isOverwritten) raft.follow(peer.on(2), 2, [makeEntry(2, raft.entries.length)]);
-  if (peer.regionId % 7 !== 0) raft.commit();
+  if (!isUncommitted) raft.commit();
 }
 
 function expectWrites({ engine }: ScriptedStore, before: number): void {
@@ -90,16 +98,16 @@ function expectWrites({ engine }: ScriptedStore, before: number): void {
   );
 }
 
-function expectAnswers(store: ScriptedStore, { peer, first, second, isOverwritten }: RegionUnderTest): void {
+function expectAnswers(store: ScriptedStore, region: RegionUnderTest): void {
+  const { peer, first, second, isOverwritten, isUncommitted } = region;
   const { regionId, raft } = peer;
-  const isUncommitted = regionId % 7 === 0;
   const expected = isUncommitted ? 0 : raft.entries.length;
   const { appliedIndex } = readRegion(store.disk.tree, regionId).applyState;
   check(
     appliedIndex === expected,
     PROPERTY,
     () => `Region ${regionId}: expected the applied index ${expected} on disk, found ${appliedIndex}.`,
-    () => ({ unsafe: appliedIndex > expected }),
+    () => ({ unsafe: skipsEntries(appliedIndex, expected) }),
   );
   const value = store.disk.tree.get('default', bytesOf(`region ${regionId}`));
   checkBytes(
@@ -120,7 +128,9 @@ function expectAnswers(store: ScriptedStore, { peer, first, second, isOverwritte
  * One call of `handleReadies` must handle all readies completely, because the next ready does not repeat their content.
  * The last region has many messages; the others have one each.
  */
-async function handleMany(store: ScriptedStore, count: number): Promise<void> {
+async function handleMany(context: ScenarioContext): Promise<void> {
+  const store = await ScriptedStore.start(context);
+  const count = context.inputs.size('regions', MANY);
   const peers = Array.from({ length: count }, (_, i) => new FakePeer(i + 1));
   for (const peer of peers) {
     const { raft, regionId, self } = peer;
@@ -153,7 +163,8 @@ async function handleMany(store: ScriptedStore, count: number): Promise<void> {
  * The Raft node keeps running during a disk write. Messages and proposals that it accepts meanwhile belong to the next
  * ready, not to the one being written.
  */
-async function proposeDuringWrites(store: ScriptedStore): Promise<void> {
+async function proposeDuringWrites(context: ScenarioContext): Promise<void> {
+  const store = await ScriptedStore.start(context);
   const peer = new FakePeer(1);
   const put = (what: string): FakeCallback =>
     store.propose(peer, writeRequest(putOperation(what, 'value')), `The put that arrived ${what}`);

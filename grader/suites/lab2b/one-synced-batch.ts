@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { ALL_FIELDS, CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -33,12 +33,22 @@ export const oneSyncedBatch = gradedTest('lab2b', 'one-synced-batch', {
   settings: [...FIELD_SETTINGS, CLUSTER_INPUTS],
   references: paper('figure 2'),
   docsAnchor: 'group-commit',
-  async run(context) {
-    for (const part of [persistThenSend, failToPersist, failToApply]) await context.part(part);
-    for (const part of [sendsEveryField, sendsNearDuplicates, failsToPersistLargeEntry])
-      await context.partWith(ALL_FIELDS, part);
-    for (const part of [sendToUnlisted, commitsWithEntries]) await context.partWith(CLUSTER_INPUTS, part);
-  },
+  cases: () => [
+    testCase('A round persists all peers in one synced batch, and then sends their messages', persistThenSend),
+    testCase('If the synced write fails, nothing is sent, applied or answered', failToPersist),
+    testCase('If the write that applies commands fails, none of them is answered', failToApply),
+    testCase('A message of each type is sent with all of its fields', sendsEveryField, { onlyWith: ALL_FIELDS }),
+    testCase('Equal and similar messages are all sent, in order', sendsNearDuplicates, { onlyWith: ALL_FIELDS }),
+    testCase('A large entry is not acknowledged if its write fails', failsToPersistLargeEntry, {
+      onlyWith: ALL_FIELDS,
+    }),
+    testCase('Messages are also sent to a peer that the region does not list', sendToUnlisted, {
+      onlyWith: CLUSTER_INPUTS,
+    }),
+    testCase('A commit index is durable with the entries of its ready', commitsWithEntries, {
+      onlyWith: CLUSTER_INPUTS,
+    }),
+  ],
 });
 
 function makePeers(): FakePeer[] {
@@ -73,6 +83,7 @@ function message(peer: FakePeer, storeId: number, type = MessageType.MsgAppendRe
   return makeMessage(type, peer.on(storeId), { from: peer.self.id, term, index: entries.length });
 }
 
+/** A message is a promise that must survive a crash. So each call of `send` checks what is durable at that moment. */
 async function persistThenSend(context: ScenarioContext): Promise<void> {
   const store = await ScriptedStore.start(context);
   const peers = makePeers();

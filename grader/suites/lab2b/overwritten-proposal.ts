@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check } from '#harness/scenario/check';
@@ -13,7 +13,7 @@ import { COMPACT, header, putOperation, readRequest, writeRequest } from '#grade
 import { LeaderClient } from './leader-client';
 import { ONE_ANSWER, type FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
-import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
+import { type ScriptedStore, sharedStore } from '#grader/scenarios/store/scripted-store';
 import { HEALED_WITHIN_MS, waitUntil, startCluster } from '#grader/scenarios/store/simulate-cluster';
 import { STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { alwaysUnsafe } from '#harness/verdict/cause';
@@ -26,15 +26,21 @@ export const overwrittenProposal = gradedTest('lab2b', 'overwritten-proposal', {
   points: 1,
   references: paper('section 5.3'),
   docsAnchor: 'callbacks',
-  async run(context) {
-    await onPartitionedStores(context);
-    const store = await ScriptedStore.start(context);
-    await overwrittenByAnotherLeader(store);
-    await overwrittenBeforeNextTerm(store);
-    await manyOverwritten(store, context.inputs.size('commands', 1_100));
-    refusesEarlierTerm(store);
+  casesAreParts: false,
+  cases() {
+    const onStore = sharedStore();
+    return [
+      testCase('A partitioned leader answers StaleCommand once it learns that its put is lost', onPartitionedStores),
+      testCase('Overwritten commands are stale, and the kept ones succeed', onStore(overwrittenByAnotherLeader)),
+      testCase('A re-elected leader tells its old and new proposals apart by term', onStore(overwrittenBeforeNextTerm)),
+      testCase('All lost commands are answered, however many there are', onStore(manyOverwritten)),
+      testCase('A command for an earlier term is stale, and is not proposed', onStore(refusesEarlierTerm)),
+    ];
   },
 });
+
+/** Enough commands to exceed any limit that a solution is likely to have for the answers of one round. */
+const MANY = 1_100;
 
 /**
  * Runs the scenario on real stores: the leader and a waiting client are partitioned away, and the other stores elect a
@@ -58,8 +64,9 @@ async function onPartitionedStores(context: ScenarioContext): Promise<void> {
   const message = (): string =>
     `${deposed.actor} proposed a put while it was partitioned, and an entry of another leader replaced it. ` +
     `Expected the answer StaleCommand, found ${describe(answer)}.`;
+  const acknowledgesLostWrite = answer !== undefined && answer.regionError === undefined && answer.error === '';
   check(answer?.regionError?.staleCommand !== undefined, ONE_ANSWER, message, () => ({
-    unsafe: answer !== undefined && answer.regionError === undefined && answer.error === '',
+    unsafe: acknowledgesLostWrite,
   }));
   await outside.expectGet('moon', 'Europa');
 }
@@ -110,6 +117,7 @@ async function overwrittenByAnotherLeader(store: ScriptedStore): Promise<void> {
   fourth.expectStale('entry 4 is now of term 2');
   peer.raft.commit(5);
   await store.handle(peer);
+  // A read may share the entry of the command before it. Then any answer to it is accepted here.
   if (isReadInLog)
     reading.expectStale(
       'entry 5 is now of term 2, and another leader may have accepted writes that this one does not know',
@@ -147,10 +155,10 @@ async function overwrittenBeforeNextTerm(store: ScriptedStore): Promise<void> {
   stayed.expectDone('it was answered already');
 }
 
-/** One entry of another leader invalidates very many pending commands. All of them must be answered. */
-async function manyOverwritten(store: ScriptedStore, count: number): Promise<void> {
+/** One entry of another leader replaces the whole log. */
+async function manyOverwritten(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(4);
-  const lost = Array.from({ length: count }, () => proposeAt(store, peer));
+  const lost = Array.from({ length: store.inputs.size('commands', MANY) }, () => proposeAt(store, peer));
   peer.raft.follow(peer.on(2), 2, [otherEntry(2, 1)]);
   peer.raft.commit();
   await store.handle(peer);

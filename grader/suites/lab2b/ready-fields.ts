@@ -6,13 +6,15 @@ import { encodeCommand, writeCommand } from '#kit/store/command';
 import { type Entry, EntryType, type Message, MessageType, type Snapshot } from '#kit/wire/raft';
 
 import { readRegion } from '#grader/scenarios/store/read-disk';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { type Diagnosis, alwaysUnsafe } from '#harness/verdict/cause';
 import { isHarmfulLog } from '#harness/checkers/store/harm';
 
-import { fieldCase, largeValue } from './field-case';
+import { FieldCase, largeValue } from './field-case';
 
 /** A snapshot, entries of each type, a vote, and a conflict that shortens the log. */
-export const persistsEveryField = fieldCase('log on disk', async (test) => {
+export async function persistsEveryField(context: ScenarioContext): Promise<void> {
+  const test = await FieldCase.start(context, 'log on disk');
   const { store, peer, other, index, term, value } = test;
   const { raft } = peer;
   const expectStored = async (when: string, entries: readonly Entry[]): Promise<void> => {
@@ -37,10 +39,10 @@ export const persistsEveryField = fieldCase('log on disk', async (test) => {
   const replacement = makeEntry(term(11), index(9), put(value('replacement')));
   raft.follow(other.id, term(12), [replacement]);
   await expectStored('one entry replaced the last four', [...entries.slice(0, 3), replacement]);
-});
+}
 
-/** One message of each type. */
-export const sendsEveryField = fieldCase('group commit', async (test) => {
+export async function sendsEveryField(context: ScenarioContext): Promise<void> {
+  const test = await FieldCase.start(context, 'group commit');
   const { peer, other, index, term, value } = test;
   const snapshot: Snapshot = peer.raft.pending().snapshot!;
   const messages = Object.values(MessageType)
@@ -54,18 +56,20 @@ export const sendsEveryField = fieldCase('group commit', async (test) => {
   peer.raft.queue(...structuredClone(messages));
   await test.handle();
   test.expect('A ready had one message of each type. Of those that were sent, messages', peer.sent, messages);
-});
+}
 
-export const sendsNearDuplicates = fieldCase('group commit', async (test) => {
+export async function sendsNearDuplicates(context: ScenarioContext): Promise<void> {
+  const test = await FieldCase.start(context, 'group commit');
   const { peer, other, id } = test;
   const messages = (): Message[] => nearMessages(peer.self.id, other.id, id(73));
   peer.raft.queue(...messages());
   await test.handle();
   test.expect('A ready had equal and similar messages. Of those that were sent, messages', peer.sent, messages());
-});
+}
 
 /** The response to a large entry leaves only when the entry is durable, so not after a failed write. */
-export const failsToPersistLargeEntry = fieldCase('group commit', async (test) => {
+export async function failsToPersistLargeEntry(context: ScenarioContext): Promise<void> {
+  const test = await FieldCase.start(context, 'group commit');
   const { store, peer, other, index, term } = test;
   await test.handle();
   peer.raft.follow(other.id, term(2), [makeEntry(term(2), index(6), largeValue())]);
@@ -75,4 +79,4 @@ export const failsToPersistLargeEntry = fieldCase('group commit', async (test) =
   store.engine.fail(error, ({ sync }) => sync);
   await store.expectFailure(error, peer);
   test.expect('The write of an entry of 1 MiB failed. The number of sent messages', peer.sent.length, 0, alwaysUnsafe);
-});
+}

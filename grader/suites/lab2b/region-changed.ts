@@ -136,7 +136,7 @@ export async function refusedOnFollower(store: ScriptedStore): Promise<void> {
   expectIndex(store, peer, 2, 'A follower applied two entries, and checkApply returned an error for both');
 }
 
-/** `afterWrite` must also run on a follower that did not propose the command. */
+/** A follower has no proposal for the command, but `afterWrite` completes the change on each peer. */
 export async function afterWriteOnFollower(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(1);
   peer.raft.follow(peer.on(2), 2, [makeEntry(1, 1), makeEntry(2, 2, encodeCommand(adminCommand(header(), COMPACT)))]);
@@ -156,7 +156,7 @@ export async function afterWriteOnFollower(store: ScriptedStore): Promise<void> 
   );
 }
 
-/** `afterWrite` must run after the batch was written, and before the client is answered. */
+/** A client that gets the answer must find the whole change, including the part that `afterWrite` makes. */
 export async function afterWriteInOrder(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(1);
   peer.raft.lead(3);

@@ -2,6 +2,9 @@
  * Goal: a solution uses nothing that it remembers after that has become false. Method: one peer gets the same few
  * commands again and again, while leaders change, entries are replaced and snapshots arrive. Other tests check the form
  * of the answers, and how soon a lost command is refused.
+ *
+ * The model applies the committed writes to a tree in memory, and skips those for an old version of the region. After
+ * each round, `round` compares the log, the data and the answers with it.
  */
 import { Draws } from '#grader/scenarios/draws';
 import { APPLIED_STATE } from '#grader/scenarios/store/applied-state';
@@ -28,30 +31,27 @@ import type { RaftCmdRequest } from '#kit/wire/raft-command';
 import { READ_PROOF } from './late-reads';
 
 const HISTORIES = purpose('repeated commands');
-/** The number of peers, and the number of operations in each write. With fewer writes, each is repeated sooner. */
-const KINDS = [
+/**
+ * `size` is the number of peers, and `lengths` the number of operations in each write. With fewer writes, each is
+ * repeated sooner. Each kind has its own `stream` of random choices.
+ */
+export const HISTORY_KINDS = [
   { size: 3, lengths: [1] },
   { size: 3, lengths: [1, 1] },
   { size: 3, lengths: [1, 1, 1, 3] },
   { size: 2, lengths: [1, 1, 1, 3] },
   { size: 5, lengths: [1, 1, 1, 3] },
   { size: 3, lengths: [3, 3] },
-];
+].map((kind, i) => ({ ...kind, stream: i + 1 }));
 const STEPS = 50;
+const STEP_WEIGHTS = { follow: 1, followTwice: 1, restore: 1, repeatAfterSnapshot: 1, leadOrRequest: 5, request: 5 };
 
-export async function repeatsCommands(context: ScenarioContext): Promise<void> {
-  for (const [i, { size, lengths }] of KINDS.entries())
-    await context.part(async () => {
-      const draws = new Draws(context, HISTORIES, i + 1);
-      const history = new CommandHistory(
-        await ScriptedStore.start(context),
-        new FakePeer(1, wholeRegion(1, size)),
-        draws,
-        lengths,
-      );
-      for (const _ of draws.steps('steps', STEPS)) await history.step();
-      await history.settle();
-    });
+export async function repeatsCommands(context: ScenarioContext, kind: (typeof HISTORY_KINDS)[number]): Promise<void> {
+  const draws = new Draws(context, HISTORIES, kind.stream);
+  const [store, peer] = [await ScriptedStore.start(context), new FakePeer(1, wholeRegion(1, kind.size))];
+  const history = new CommandHistory(store, peer, draws, kind.lengths);
+  for (const _ of draws.steps('steps', STEPS)) await history.step();
+  await history.settle();
 }
 
 interface Waiting {
@@ -92,21 +92,21 @@ class CommandHistory {
 
   async step(): Promise<void> {
     const { draws, peer } = this;
-    const kind = draws.below(14);
-    if (kind === 0) this.follow();
-    else if (kind === 1) await this.followTwice();
-    else if (kind === 2) this.restore();
-    else if (kind === 3) await this.repeatAfterSnapshot();
-    else if (kind <= 8 && peer.raft.role !== 'leader') await this.lead();
+    const kind = draws.weighted(STEP_WEIGHTS);
+    if (kind === 'follow') this.follow();
+    else if (kind === 'followTwice') await this.followTwice();
+    else if (kind === 'restore') this.restore();
+    else if (kind === 'repeatAfterSnapshot') await this.repeatAfterSnapshot();
+    else if (kind === 'leadOrRequest' && peer.raft.role !== 'leader') await this.lead();
     else this.request();
-    if (draws.oneIn(2)) this.commit(draws.below(3));
-    if (draws.oneIn(2)) await this.round(draws.below(4));
+    if (draws.oneIn(2)) this.commit({ left: draws.below(3) });
+    if (draws.oneIn(2)) await this.round({ busyWrite: draws.below(4) });
   }
 
   /** Commits and applies all entries. */
   async settle(): Promise<void> {
     await this.round();
-    this.commit(0);
+    this.commit({ left: 0 });
     await this.round();
   }
 
@@ -199,14 +199,14 @@ class CommandHistory {
   }
 
   /** @param left the number of entries that could be committed, but are not */
-  private commit(left: number): void {
+  private commit({ left }: { readonly left: number }): void {
     const { raft } = this.peer;
     const index = (raft.role === 'leader' ? this.sent : raft.entries.length) - left;
     if (index > raft.hardState.commit && raft.entries[index - 1]!.term === raft.term) raft.commit(index);
   }
 
   /** @param busyWrite the number of the round's write during which a request arrives. Default: none */
-  private async round(busyWrite = 0): Promise<void> {
+  private async round({ busyWrite = 0 } = {}): Promise<void> {
     const { store, peer } = this;
     if (!peer.raft.hasReady()) return;
     const log = [...peer.raft.entries];

@@ -5,9 +5,10 @@ import type { WriteBatch } from '#kit/engine';
 import { MAX_KEY_BYTES } from '#kit/limits';
 import { nearValues } from '#grader/scenarios/near-duplicates';
 import { ALL_FIELDS, CLUSTER_INPUTS } from '#grader/scenarios/settings';
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
 import { check, checkBytes } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 
 import { deleteOperation, putOperation, readRequest, writeRequest } from '#grader/scenarios/store/commands';
@@ -16,8 +17,8 @@ import { ScriptedStore } from '#grader/scenarios/store/scripted-store';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 
-import { answersNoLateRead } from './late-reads';
-import { repeatsCommands } from './repeated-commands';
+import { LAST_ENTRIES, readsOnNewLeader, readsOnReplacedLeader } from './late-reads';
+import { HISTORY_KINDS, repeatsCommands } from './repeated-commands';
 
 export const sameCommandTwice = gradedTest('lab2b', 'same-command-twice', {
   ...SCRIPTED_DEFAULTS,
@@ -27,16 +28,33 @@ export const sameCommandTwice = gradedTest('lab2b', 'same-command-twice', {
   settings: [ALL_FIELDS, CLUSTER_INPUTS],
   references: paper('section 8'),
   docsAnchor: 'callbacks',
-  async run(context) {
-    for (const isTogether of [true, false]) await proposeEqualCommands(await ScriptedStore.start(context), isTogether);
-    if (context.setting(ALL_FIELDS)) await proposeSimilarCommands(await ScriptedStore.start(context));
-    if (!context.setting(CLUSTER_INPUTS)) return;
-    await answersNoLateRead(context);
-    await repeatsCommands(context);
-  },
+  cases: () => [
+    testCase('Equal commands each get an entry, an effect and an answer', proposeEqualCommands, {
+      each: ['together', 'one by one'] as const,
+      isPart: false,
+    }),
+    testCase('Commands that are almost equal each have their own effect', proposeSimilarCommands, {
+      onlyWith: ALL_FIELDS,
+      isPart: false,
+    }),
+    testCase('A read waits for an entry that was sent after the read arrived', readsOnReplacedLeader, {
+      each: LAST_ENTRIES,
+      onlyWith: CLUSTER_INPUTS,
+    }),
+    testCase('A new leader answers no read before it has applied an entry of its term', readsOnNewLeader, {
+      each: [2, 3],
+      onlyWith: CLUSTER_INPUTS,
+    }),
+    testCase('Repeated commands are handled correctly across leader changes and snapshots', repeatsCommands, {
+      each: HISTORY_KINDS,
+      onlyWith: CLUSTER_INPUTS,
+    }),
+  ],
 });
 
-async function proposeEqualCommands(store: ScriptedStore, isTogether: boolean): Promise<void> {
+/** Two clients can send the same command, and a delete between two equal puts makes the second put necessary. */
+async function proposeEqualCommands(context: ScenarioContext, commits: 'together' | 'one by one'): Promise<void> {
+  const store = await ScriptedStore.start(context);
   const peer = new FakePeer(1);
   const [set, unset] = [writeRequest(putOperation('moon', 'Io')), writeRequest(deleteOperation('moon'))];
   const commands = [set, set, unset, set, unset, unset, set];
@@ -50,7 +68,7 @@ async function proposeEqualCommands(store: ScriptedStore, isTogether: boolean): 
       `${commands.length} commands were proposed, some of which are equal. ` +
       `Expected ${commands.length} log entries, found ${peer.raft.entries.length}.`,
   );
-  for (let index = isTogether ? commands.length : 1; index <= commands.length; index++) {
+  for (let index = commits === 'together' ? commands.length : 1; index <= commands.length; index++) {
     peer.raft.commit(index);
     await store.handle(peer);
     for (const [i, answer] of answers.entries())
@@ -73,7 +91,8 @@ async function proposeEqualCommands(store: ScriptedStore, isTogether: boolean): 
 }
 
 /** Each list is one ready. Its commands differ from earlier ones in a single byte, in the family, or in the type. */
-async function proposeSimilarCommands(store: ScriptedStore): Promise<void> {
+async function proposeSimilarCommands(context: ScenarioContext): Promise<void> {
+  const store = await ScriptedStore.start(context);
   const peer = new FakePeer(1);
   const [first, , second, third] = nearValues(70_000);
   const [key, , otherKey] = nearValues(MAX_KEY_BYTES);
