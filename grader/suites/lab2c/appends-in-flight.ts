@@ -57,8 +57,8 @@ export const appendsInFlight = gradedTest('lab2c', 'no-snapshot-for-a-slow-follo
 });
 
 /**
- * Part of the test `snapshot-when-log-is-gone`. The appends in flight to a follower are lost, and the leader compacts
- * later entries that it has not sent yet, so it must send a snapshot.
+ * The appends in flight to a follower are lost, and the leader compacts later entries that it has not sent yet, so it
+ * must send a snapshot.
  */
 export async function snapshotReplacesAppends(context: ScenarioContext): Promise<void> {
   const options = { sendsSnapshots: true, maxInflightAppends: WINDOW, maxAppendBytes: 1 };

@@ -1,6 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
-import { purpose } from '#harness/simulation/choices/choices';
+import { chooseWeighted, purpose } from '#harness/simulation/choices/choices';
 import type { FaultPlan } from '#harness/simulation/faults/kinds';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { KvStore, MessageListener, StoreGroup } from '#harness/scenario/store/store-group';
@@ -52,10 +52,13 @@ function awayTest(name: string, test: AwayTest): SimulatedTest {
     seeds,
     docsAnchor,
     coveragePoints,
-    run: (context) => runAway(context, test),
+    async run(context) {
+      await runAway(context, test);
+    },
   });
 }
 
+/** Clients send requests while a follower leaves and returns. In the end, their history must be linearizable. */
 async function runAway(context: ScenarioContext, { stores, onReturn, onSnapshot }: AwayTest): Promise<void> {
   const { simulation } = context;
   let run: AwayRun | undefined;
@@ -91,9 +94,9 @@ async function runAway(context: ScenarioContext, { stores, onReturn, onSnapshot 
 /** Returns the fault that takes the store away: a partition or a crash. */
 function absence({ simulation }: ScenarioContext, { id }: KvStore): FaultPlan {
   const fromMs = simulation.now / MICROSECONDS_PER_MILLISECOND;
-  if (simulation.choices.choose(IS_DOWN, 0, 0, 2) === 0)
-    return [{ kind: 'partition', side: [id], fromMs, toMs: fromMs + AWAY_MS }];
-  return [{ kind: 'crash', store: id, atMs: fromMs, afterCalls: 0, downMs: AWAY_MS }];
+  const kind = chooseWeighted({ partition: 1, crash: 1 }, (bound) => simulation.choices.choose(IS_DOWN, 0, 0, bound));
+  if (kind === 'partition') return [{ kind, side: [id], fromMs, toMs: fromMs + AWAY_MS }];
+  return [{ kind, store: id, atMs: fromMs, afterCalls: 0, downMs: AWAY_MS }];
 }
 
 export const catchesUp = awayTest('catches-up', {
@@ -150,6 +153,7 @@ export const twoLeaders = awayTest('two-leaders', {
   coveragePoints: ['a snapshot was installed', 'a leader was deposed', 'two leaders sent a snapshot to the same store'],
   stores: 5,
   onSnapshot({ context, group, away }, what, from) {
+    // React only to the first snapshot. Until then, the store's absence is the only scripted fault.
     if (what === 'arrived' || context.scriptedFaults.length > 1) return;
     const window = { fromMs: nowMs(context), toMs: nowMs(context) + DELAY_MS };
     // Only the returning store still receives messages from this leader, with a delay. The other stores elect a new

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import type { Peer } from '#cluster/store/peer';
 import { repeated } from '#grader/scenarios/raft/fake-messages';
 import { type ScriptedCode, loadCode } from '#grader/scenarios/raft/scripted-node';
@@ -37,30 +37,46 @@ export const compactLog = gradedTest('lab2c', 'compact-log', {
   seeds: 5,
   settings: [ALL_FIELDS, INDEX_OFFSET, TERM_OFFSET, ID_OFFSET, manyItemsOnce(5)],
   docsAnchor: 'compaction',
-  async run(context) {
+  casesAreParts: false,
+  async cases(context) {
     const group = await compactingStores(context);
     const code = await loadCode(context);
-    const log = await CompactedLog.start(code, { appliedIndex: 9, truncatedIndex: 0, truncatedTerm: 0 });
-    await log.compact(1, { truncatedIndex: 1 });
-    await log.compact(4, { truncatedIndex: 4 });
-    await log.compact(3, { truncatedIndex: 4 });
-    await log.compact(4, { truncatedIndex: 4 });
-    await log.compact(5, { truncatedIndex: 5 });
-    await log.compact(9, { truncatedIndex: 9 });
-    await log.restart();
-    await wholeLog(code.fresh());
-    await longHistory(code);
-    await manyEntries(code.fresh());
-    if (context.setting(ALL_FIELDS)) await compactsDrawnLog(context, code.fresh());
-    await compactsEverywhere(context, group);
-    if (context.setting(ALL_FIELDS)) await ignoresDistantCommand(code);
-    if (context.setting(ALL_FIELDS)) await compactsBeforeLaterTerm(code);
-    if (context.setting(MANY_ITEMS)) await compactsMany(context, code.fresh());
+    return [
+      testCase('A command discards the entries up to its index, unless it is stale', () => stepByStep(code)),
+      testCase('A peer that discards its whole log still knows its last entry', () => wholeLog(code.fresh())),
+      testCase(
+        'A compaction does not delete entries that were discarded before',
+        (_, compactIndex: number) => costsLittle(code.fresh(), compactIndex),
+        { each: [505, 500, 400] },
+      ),
+      testCase('One command can discard more than a thousand entries', () => manyEntries(code.fresh())),
+      testCase('Compaction works for any ids, indexes and terms', () => compactsDrawnLog(context, code.fresh()), {
+        onlyWith: ALL_FIELDS,
+      }),
+      testCase('Every store compacts its log, and can restart from it', () => compactsEverywhere(context, group)),
+      testCase('A very stale command discards nothing', () => ignoresDistantCommand(code), { onlyWith: ALL_FIELDS }),
+      testCase('The truncated term is that of the last discarded entry', () => compactsBeforeLaterTerm(code), {
+        onlyWith: ALL_FIELDS,
+      }),
+      testCase('One command can discard megabytes', () => compactsMany(context, code), { onlyWith: MANY_ITEMS }),
+    ];
   },
 });
 
 const TERMS = [1, 1, 1, 1, 2, 2, 2, 2, 3, 3];
 const POSITIONS: readonly Position[] = TERMS.map((term, i) => ({ index: i + 1, term }));
+
+/** Each step applies a command, and checks the log on disk and in memory. The third and fourth commands are stale. */
+async function stepByStep(code: ScriptedCode): Promise<void> {
+  const log = await CompactedLog.start(code, { appliedIndex: 9, truncatedIndex: 0, truncatedTerm: 0 });
+  await log.compact(1, { truncatedIndex: 1 });
+  await log.compact(4, { truncatedIndex: 4 });
+  await log.compact(3, { truncatedIndex: 4 });
+  await log.compact(4, { truncatedIndex: 4 });
+  await log.compact(5, { truncatedIndex: 5 });
+  await log.compact(9, { truncatedIndex: 9 });
+  await log.restart();
+}
 
 /** Compacts the whole log. The index and term of its last entry (10 and 3) must remain known. */
 async function wholeLog(code: ScriptedCode): Promise<void> {
@@ -70,14 +86,7 @@ async function wholeLog(code: ScriptedCode): Promise<void> {
   await log.restart();
 }
 
-/**
- * The cost of a compaction must not grow with the number of entries that were compacted earlier, even if the command is
- * stale.
- */
-async function longHistory(code: ScriptedCode): Promise<void> {
-  for (const compactIndex of [505, 500, 400]) await costsLittle(code.fresh(), compactIndex);
-}
-
+/** Otherwise each compaction would take longer than the one before it. Two of the three commands are stale. */
 async function costsLittle(code: ScriptedCode, compactIndex: number): Promise<void> {
   const applyState = { appliedIndex: 510, truncatedIndex: 500, truncatedTerm: 1 };
   const engine = await engineWith(storeDisk({ terms: repeated(1, 510), applyState, commit: 510 }));

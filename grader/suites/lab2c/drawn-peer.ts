@@ -163,6 +163,8 @@ export async function installsDrawnSnapshot(context: ScenarioContext, code: Scri
   const tree = await readEngine(engine);
   const what = `A snapshot of region ${region.id} as of ${printPosition(snapshot)} was installed`;
   checkData(tree, [...drawn.data(['a', 'm'], 'old'), ...entries], what, region);
+  // The commit index may be the old one or the snapshot's.
   checkInstalled(tree, peer, { before, snapshot, region }, what);
+  // A proposal that is certainly lost may get any answer except success.
   proposals.expectAnswers(what);
 }

@@ -2,7 +2,9 @@
  * Goal: a snapshot is sent and received with all of its fields, for any ids, indexes and terms. Method: call the
  * functions on the state of a node in a large group, whose numbers follow the run's settings.
  */
+import { type TestCase, testCase } from '#grader/catalogue/define-test';
 import { MODULUS } from '#grader/scenarios/raft/extremes';
+import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import {
   ALL_FIELDS,
   APPEND_BYTES,
@@ -124,10 +126,15 @@ function expectSame<Value>(
 const SENDING = 'sending snapshots';
 
 /** The last applied entry is in the log, or it is the last discarded one. */
-export function sendsDrawnSnapshots(context: ScenarioContext, code: NodeCode): void {
+export async function sendsDrawnSnapshots(context: ScenarioContext): Promise<void> {
+  const code = await loadCode(context);
   for (const appliedIndex of [APPLIED, DISCARDED]) sendsAsOf(context, code, appliedIndex);
 }
 
+/**
+ * Most followers need discarded entries. Each must get one snapshot of the last applied entry and the current members,
+ * and another one only after the first is lost. Its progress must not advance, because the snapshot may never arrive.
+ */
 function sendsAsOf(context: ScenarioContext, code: NodeCode, appliedIndex: number): void {
   const state = newState(context, appliedIndex);
   const { sendSnapshots } = load(context, code, state);
@@ -172,8 +179,9 @@ function sendsAsOf(context: ScenarioContext, code: NodeCode, appliedIndex: numbe
     const { match, next, probing, inflight } = progress.get(id)!;
     const what = `A snapshot as of ${applied.index} was sent to node ${id}. Expected`;
     const expected = { match: matchOf(id), probing: true, inflight: [applied.index] };
+    const countsMissingEntries = match > expected.match;
     expectSame({ match, probing, inflight }, expected, SENDING, `${what} in its progress`, printObject, () => ({
-      unsafe: match > expected.match,
+      unsafe: countsMissingEntries,
     }));
     check(
       next > match && next <= log.snapshotIndex,
@@ -211,74 +219,76 @@ function fullSnapshot(context: ScenarioContext, last: Position): Snapshot {
   return { data: withPrefix(context, VALUE_PREFIX, bytesOf('everything')), metadata: { ...last, confState } };
 }
 
-/**
- * The snapshots are stale, end with an entry of the log, conflict with the log, and lie beyond it. The
- * last three look like one of the first cases in the low 32 bits of their numbers.
- */
-export function receivesDrawnSnapshots(context: ScenarioContext, code: NodeCode): void {
-  for (const [index, term] of [
-    [1, 1],
-    [3, 2],
-    [7, 6],
-    [7, 8],
-    [20, 8],
-    [20, TERM],
-    [7, MODULUS + 6],
-    [MODULUS + 3, 7],
-    [MODULUS + 7, 6],
-  ] as const) {
-    const [state, expected, last] = [newState(context), newState(context), position(context, index, term)];
-    state.term = expected.term = Math.max(state.term, last.term);
-    const { handleSnapshot } = load(context, code, state);
-    const leader = state.vote;
-    const what =
-      `The log is ${describeLog(state.log)}, committed to ${state.log.committed}, and a snapshot as of ` +
-      `${printPosition(last)} arrived from node ${leader}. Expected`;
-    const fields = { from: leader, term: state.term, snapshot: fullSnapshot(context, last) };
-    handleSnapshot(state, makeMessage(MessageType.MsgSnapshot, state.config.id, fields));
-    const harm = (): Diagnosis => {
-      const before = { ...newState(context), term: expected.term };
-      const output = { messages: state.messages, installed: state.pendingSnapshot?.metadata?.index };
-      return {
-        unsafe: isHarmfulReceipt({ snapshot: fullSnapshot(context, last).metadata!, before, after: state, ...output }),
-      };
+/** A follower's log has the entries of `TERMS`, and is committed up to `COMMITTED`. */
+export function drawnSnapshotCases(code: NodeCode): TestCase[] {
+  const receives = (title: string, ...each: Position[]): TestCase =>
+    testCase(title, (context, last: Position) => receivesSnapshot(context, code, last), { each, onlyWith: ALL_FIELDS });
+  return [
+    receives('A stale snapshot changes neither the log nor the members', { index: 1, term: 1 }, { index: 3, term: 2 }),
+    receives('A snapshot that ends with an entry of the log only commits that entry', { index: 7, term: 6 }),
+    receives('A snapshot that conflicts with the log replaces it', { index: 7, term: 8 }),
+    receives('A snapshot beyond the log replaces it', { index: 20, term: 8 }, { index: 20, term: TERM }),
+    receives('Terms that differ by 2^32 are different terms', { index: 7, term: MODULUS + 6 }),
+    receives('A snapshot is not stale if its index is higher by 2^32', { index: MODULUS + 3, term: 7 }),
+    receives('Indexes that differ by 2^32 name different entries', { index: MODULUS + 7, term: 6 }),
+  ];
+}
+
+/** Calls `handleSnapshot` with a snapshot that ends with this entry, and compares the node's state with `expected`. */
+function receivesSnapshot(context: ScenarioContext, code: NodeCode, { index, term }: Position): void {
+  const [state, expected, last] = [newState(context), newState(context), position(context, index, term)];
+  state.term = expected.term = Math.max(state.term, last.term);
+  const { handleSnapshot } = load(context, code, state);
+  const leader = state.vote;
+  const what =
+    `The log is ${describeLog(state.log)}, committed to ${state.log.committed}, and a snapshot as of ` +
+    `${printPosition(last)} arrived from node ${leader}. Expected`;
+  const fields = { from: leader, term: state.term, snapshot: fullSnapshot(context, last) };
+  handleSnapshot(state, makeMessage(MessageType.MsgSnapshot, state.config.id, fields));
+  const harm = (): Diagnosis => {
+    const before = { ...newState(context), term: expected.term };
+    const output = { messages: state.messages, installed: state.pendingSnapshot?.metadata?.index };
+    return {
+      unsafe: isHarmfulReceipt({ snapshot: fullSnapshot(context, last).metadata!, before, after: state, ...output }),
     };
-    const commit = Math.max(expected.log.committed, last.index);
-    expected.log.committed = commit;
-    if (term !== TERMS[index - 1]) {
-      Object.assign(expected.log, {
-        snapshotIndex: last.index,
-        snapshotTerm: last.term,
-        entries: [],
-        applied: commit,
-        stable: commit,
-      });
-      Object.assign(expected, {
-        members: ids(context, 2, MEMBERS + 1),
-        pendingSnapshot: sorted(fullSnapshot(context, last)),
-      });
-    }
-    expectSame(
-      state.log,
-      expected.log,
-      RECEIVING,
-      `${what} the log`,
-      (log) => `${describeLog(log)}, committed to ${log.committed}`,
-      harm,
-    );
-    expectSame(state.members, expected.members, RECEIVING, `${what} the members`, printIds, harm);
-    const pending = state.pendingSnapshot && sorted(state.pendingSnapshot);
-    expectSame(pending, expected.pendingSnapshot, RECEIVING, `${what} in pendingSnapshot:`, printSnapshot, harm);
-    const found = { term: state.term, vote: state.vote, leader: state.leader };
-    expectSame(found, { term: expected.term, vote: leader, leader }, RECEIVING, what, printObject, harm);
-    const responses = state.messages.map(({ msgType, to, reject, index: at }) => ({
-      type: MessageType[msgType],
-      to,
-      reject,
-      index: at,
-    }));
-    const acknowledged = responses[0]?.index === last.index ? last.index : commit;
-    const response = { type: 'MsgAppendResponse', to: leader, reject: false, index: acknowledged };
-    expectSame(responses, [response], RECEIVING, `${what} the messages`, printObject, harm);
+  };
+  const commit = Math.max(expected.log.committed, last.index);
+  expected.log.committed = commit;
+  const isInLog = term === TERMS[index - 1];
+  if (!isInLog) {
+    Object.assign(expected.log, {
+      snapshotIndex: last.index,
+      snapshotTerm: last.term,
+      entries: [],
+      applied: commit,
+      stable: commit,
+    });
+    Object.assign(expected, {
+      members: ids(context, 2, MEMBERS + 1),
+      pendingSnapshot: sorted(fullSnapshot(context, last)),
+    });
   }
+  expectSame(
+    state.log,
+    expected.log,
+    RECEIVING,
+    `${what} the log`,
+    (log) => `${describeLog(log)}, committed to ${log.committed}`,
+    harm,
+  );
+  expectSame(state.members, expected.members, RECEIVING, `${what} the members`, printIds, harm);
+  const pending = state.pendingSnapshot && sorted(state.pendingSnapshot);
+  expectSame(pending, expected.pendingSnapshot, RECEIVING, `${what} in pendingSnapshot:`, printSnapshot, harm);
+  const found = { term: state.term, vote: state.vote, leader: state.leader };
+  expectSame(found, { term: expected.term, vote: leader, leader }, RECEIVING, what, printObject, harm);
+  const responses = state.messages.map(({ msgType, to, reject, index: at }) => ({
+    type: MessageType[msgType],
+    to,
+    reject,
+    index: at,
+  }));
+  // The response to a stale snapshot may name the snapshot's index instead of the commit index.
+  const acknowledged = responses[0]?.index === last.index ? last.index : commit;
+  const response = { type: 'MsgAppendResponse', to: leader, reject: false, index: acknowledged };
+  expectSame(responses, [response], RECEIVING, `${what} the messages`, printObject, harm);
 }

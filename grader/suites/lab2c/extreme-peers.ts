@@ -91,7 +91,12 @@ export async function compactsBeforeLaterTerm(code: NodeCode): Promise<void> {
 
 export async function compactsMany(context: ScenarioContext, code: NodeCode): Promise<void> {
   const count = itemCount(context);
-  await compact(code, { length: count + 2, command: largeEntry('', 4 * MIB).value }, MODULUS + 1 + count, count);
+  await compact(
+    code.fresh(),
+    { length: count + 2, command: largeEntry('', 4 * MIB).value },
+    MODULUS + 1 + count,
+    count,
+  );
 }
 
 /** In their low 32 bits, its index and its term are those of an entry in the log. */
@@ -111,6 +116,7 @@ async function install(
   checkEqual(engine.openReaders, 0, INSTALLING, `${what}. Expected as the number of open readers`);
   await engine.write(batch, { sync: true });
   const tree = await readEngine(engine);
+  // The commit index may be the old one or the snapshot's.
   checkInstalled(tree, peer, { before, snapshot: SNAPSHOT, region }, what);
   return tree;
 }
@@ -166,7 +172,7 @@ export async function installsMany(context: ScenarioContext, code: NodeCode): Pr
   const data = dataOf('c', 4 * MIB + 1).map((entry, i, all) =>
     i > 0 && i % 2 === 0 ? { ...entry, key: concatBytes(all[i - 1]!.key, Uint8Array.of(0)) } : entry,
   );
-  const loaded = await load(code, { length: count, data });
+  const loaded = await load(code.fresh(), { length: count, data });
   const { peer } = loaded;
   // One half is just beyond the log, and the other half just beyond the snapshot.
   const [covered, waiting] = [peer.raftState.lastIndex, SNAPSHOT.index].map((last) =>

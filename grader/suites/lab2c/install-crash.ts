@@ -36,6 +36,10 @@ export const installCrash = gradedTest('lab2c', 'install-crash', {
   },
 });
 
+/**
+ * Installs the snapshot once without a crash, to learn the new state. Then new stores install it and crash: the first
+ * at its first call of the disk or the network, the second at its second call, and so on.
+ */
 async function crashesEverywhere(context: ScenarioContext, fields: SnapshotFields): Promise<void> {
   const complete = await Installation.start(context, fields);
   const before = complete.disk;

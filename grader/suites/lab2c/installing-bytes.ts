@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import {
   awkwardKeys,
   awkwardRanges,
@@ -38,17 +38,26 @@ export const installBytes = gradedTest('lab2c', 'install-any-bytes', {
   points: 1,
   settings: [{ ...EXTREME_KEYS, values: [false, true] }, MANY_ITEMS],
   docsAnchor: 'installing',
-  async run(context) {
+  casesAreParts: false,
+  async cases(context) {
     const code = await loadCode(context);
-    await replacesSimilarKeys(code);
-    for (const [start, end] of awkwardRanges()) await staysInRange(code, [start, end], [end, EMPTY_BYTES]);
-    await staysInRange(code, [bytesOf('b'), EMPTY_BYTES], [EMPTY_BYTES, bytesOf('b')]);
-    await closesReader(code);
-    await closesReaderOfBadData(code);
-    if (context.setting(EXTREME_KEYS)) await installsExtremeKeys(code);
-    if (context.setting(MANY_ITEMS)) await installsMany(context, code.fresh());
-    if (context.setting(MANY_ITEMS)) await installsNearDuplicates(code);
-    if (context.setting(EXTREME_KEYS)) await replacesLaterTerm(code);
+    return [
+      testCase('An installation tells apart keys and values that look alike', () => replacesSimilarKeys(code)),
+      testCase(
+        "An installation deletes exactly the keys in the region's range",
+        (_, [start, end]: Bounds) => staysInRange(code, [start, end], [end, EMPTY_BYTES]),
+        { each: awkwardRanges() },
+      ),
+      testCase('An empty end key means that the range has no end', () =>
+        staysInRange(code, [bytesOf('b'), EMPTY_BYTES], [EMPTY_BYTES, bytesOf('b')]),
+      ),
+      testCase('If a read fails, installSnapshot closes its reader and throws the error', () => closesReader(code)),
+      testCase('installSnapshot closes its reader if the data is incomplete', () => closesReaderOfBadData(code)),
+      testCase('Keys and bounds can have extreme values', () => installsExtremeKeys(code), { onlyWith: EXTREME_KEYS }),
+      testCase('A snapshot can have thousands of keys', () => installsMany(context, code), { onlyWith: MANY_ITEMS }),
+      testCase('A value that hardly differs is replaced', () => installsNearDuplicates(code), { onlyWith: MANY_ITEMS }),
+      testCase('An entry of a later term is replaced, too', () => replacesLaterTerm(code), { onlyWith: EXTREME_KEYS }),
+    ];
   },
 });
 
@@ -169,7 +178,6 @@ async function install(
   checkBytes('installSnapshot');
 }
 
-/** Checks that the installation closes its reader if a disk read fails. */
 async function closesReader(code: NodeCode): Promise<void> {
   for (const readsBefore of [0, 1, 2]) {
     const engine = await engineWith(diskBefore());
@@ -193,7 +201,7 @@ async function closesReader(code: NodeCode): Promise<void> {
   }
 }
 
-/** Checks that the installation closes its reader if the snapshot's data is truncated. */
+/** The installation may throw or not: only its readers are checked. */
 async function closesReaderOfBadData(code: NodeCode): Promise<void> {
   const engine = await engineWith(diskBefore());
   await install(code, engine, [], engine.view(), snapshotBytes().subarray(0, -1)).catch(() => undefined);

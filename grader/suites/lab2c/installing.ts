@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import type { Peer } from '#cluster/store/peer';
 import { type ScriptedCode, loadCode } from '#grader/scenarios/raft/scripted-node';
 import { ALL_FIELDS, CLUSTER_INPUTS } from '#grader/scenarios/settings';
@@ -38,18 +38,36 @@ export const installReplaces = gradedTest('lab2c', 'install-replaces', {
   points: 1,
   settings: [...PEER_SETTINGS, CLUSTER_INPUTS],
   docsAnchor: 'installing',
-  async run(context) {
+  casesAreParts: false,
+  async cases(context) {
     const code = await loadCode(context);
-    for (const fields of SNAPSHOTS) await replaces(code.fresh(), fields, NEW_DATA);
-    await replaces(code.fresh(), SNAPSHOTS[0]!, []);
-    await replaces(code.fresh(), SNAPSHOT_AFTER_LONG_LOG, NEW_DATA, diskWithLongLog());
-    if (context.setting(ALL_FIELDS)) await installsDrawnSnapshot(context, code.fresh());
-    if (!context.setting(CLUSTER_INPUTS)) return;
-    await installsOnNewPeer(code.fresh());
-    await installsRepeatedly(context, code);
+    return [
+      testCase(
+        "A snapshot replaces the region's data, log and records, and answers proposals",
+        (_, fields: SnapshotFields) => replaces(code.fresh(), fields, NEW_DATA),
+        { each: SNAPSHOTS },
+      ),
+      testCase('A snapshot without data leaves its region empty', () => replaces(code.fresh(), SNAPSHOTS[0]!, [])),
+      testCase('A snapshot replaces a log of more than a thousand entries', () =>
+        replaces(code.fresh(), SNAPSHOT_AFTER_LONG_LOG, NEW_DATA, diskWithLongLog()),
+      ),
+      testCase('Installing works for any ids, terms and keys', () => installsDrawnSnapshot(context, code.fresh()), {
+        onlyWith: ALL_FIELDS,
+      }),
+      testCase('A new peer without records installs its first snapshot', () => installsOnNewPeer(code.fresh()), {
+        onlyWith: CLUSTER_INPUTS,
+      }),
+      testCase("An installation does not depend on the peer's history", () => installsRepeatedly(context, code), {
+        onlyWith: CLUSTER_INPUTS,
+      }),
+    ];
   },
 });
 
+/**
+ * A store has region 1 and its neighbour, region 2 (see store-disk.ts). The peer of region 1 has pending proposals, and
+ * installs a snapshot with this `content`.
+ */
 async function replaces(
   code: ScriptedCode,
   fields: SnapshotFields,
@@ -65,7 +83,9 @@ async function replaces(
   const withoutData = content.length === 0 ? ' without data' : '';
   const what = `A snapshot as of ${fields.index}@${fields.term}${withoutData} was installed`;
   const tree = await readEngine(engine);
+  // A snapshot does not list deletions, so an old key of the region that it lacks must be gone.
   checkData(tree, installedData(content), what, NEW_REGION);
+  // The log is empty, and the snapshot's last entry is applied. The commit index may be the old one or the snapshot's.
   checkInstalled(tree, peer, { before: readRecords(before, 1), snapshot: fields, region: NEW_REGION }, what);
   checkRecords(
     readRecords(tree, 2),
@@ -73,8 +93,10 @@ async function replaces(
     PROPERTY,
     (name) => `${what}. In another region, expected ${name}`,
   );
+  // The peer will never apply the entries up to the snapshot's index, so their proposals get `outcomeUnknown`. Later
+  // ones still wait. A proposal that is certainly lost may get any answer except success.
   proposals.expectAnswers(what);
-  await restart(code.fresh(), engine, fields, what);
+  await expectAfterRestart(code.fresh(), engine, fields, what);
 }
 
 async function install(
@@ -115,7 +137,7 @@ function expectNoOldHistory(batch: readonly WriteOperation[], onDisk: number): v
 /** The number of extra deletions that are tolerated: a solution may delete a few records that do not exist. */
 const DELETIONS_MORE = 20;
 
-async function restart(
+async function expectAfterRestart(
   code: ModuleScope,
   engine: RecordedEngine,
   { index }: SnapshotFields,

@@ -82,11 +82,13 @@ export function checkRecords(
   property: Property,
   lead: (item: string) => string,
 ): void {
+  const hasHarmfulRecord = (): boolean =>
+    isHarmfulLog(expected, found) || isHarmfulRegion(expected.region!, found.region);
   for (const { name, read, print } of RECORD_ITEMS)
     checkSame(read(found), read(expected), property, {
       print,
       message: (wanted, yours) => `${lead(name)}: ${wanted}. Found: ${yours}.`,
-      about: () => ({ unsafe: isHarmfulLog(expected, found) || isHarmfulRegion(expected.region!, found.region) }),
+      about: () => ({ unsafe: hasHarmfulRecord() }),
     });
 }
 
@@ -129,14 +131,14 @@ export function checkData(tree: MemTree, data: readonly DataOnDisk[], what: stri
   const expected = MemTree.empty().apply(data.map((datum) => ({ type: 'put', ...datum })));
   const extras = readData(tree).filter(({ cf, key }) => expected.get(cf, key) === undefined);
   const [extra] = extras;
-  const isHarmful = (): boolean =>
+  const servesWrongData = (): boolean =>
     extras.some(({ key }) => region !== undefined && contains(rangeOf(region), key)) ||
     data.some(({ cf, key, value }) => !equalValues(tree.get(cf, key), value));
   check(
     extra === undefined,
     INSTALLING,
     () => `${what}. Expected only the data of the snapshot and of other regions, found ${printDatum(extra!)} as well.`,
-    () => ({ comparison: compareValues('nothing', printDatum(extra!), 'data'), unsafe: isHarmful() }),
+    () => ({ comparison: compareValues('nothing', printDatum(extra!), 'data'), unsafe: servesWrongData() }),
   );
   for (const { cf, key, value } of data) {
     const found = tree.get(cf, key);

@@ -1,8 +1,8 @@
 import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { appendMessage, compactTo, entriesOf, storageWith, voteRequest } from '#grader/scenarios/raft/fake-messages';
-import { loadCode } from '#grader/scenarios/raft/scripted-node';
-import { ALL_FIELDS, CLUSTER_INPUTS } from '#grader/scenarios/settings';
+import { type ScriptedCode, loadCode } from '#grader/scenarios/raft/scripted-node';
+import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { equalValues } from '#harness/checkers/difference';
 import { check, checkBytes, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -11,7 +11,7 @@ import { MessageType } from '#kit/wire/raft';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 
 import { compactedLog, snapshotMessage } from './compacted-log';
-import { RECEIVING_SETTINGS, receivesDrawnSnapshots } from './drawn-snapshots';
+import { RECEIVING_SETTINGS, drawnSnapshotCases } from './drawn-snapshots';
 import { SnapshotNode, installed, installedIndexes, messagesOf } from './snapshot-node';
 import { SNAPSHOT_DEFAULTS } from './snapshot-defaults';
 
@@ -25,35 +25,48 @@ export const snapshotRestores = gradedTest('lab2c', 'snapshot-restores', {
   points: 2,
   settings: [...RECEIVING_SETTINGS, CLUSTER_INPUTS],
   docsAnchor: 'receiving',
-  async run(context) {
+  casesAreParts: false,
+  async cases(context) {
     const code = await loadCode(context);
-    await replacesTheLog(
-      new SnapshotNode(code, { property: PROPERTY, storage: storageWith([1, 1, 1, 1, 1], { commit: 2 }) }),
-      'A follower with entries 1 to 5 of term 1',
-    );
-    await replacesTheLog(
-      await SnapshotNode.start(context, { property: PROPERTY, storage: compactedLog(10, 12) }),
-      'A follower whose log begins after 10@2',
-    );
-    await replacesTheLog(
-      await SnapshotNode.start(context, { property: PROPERTY, storage: storageWith([]) }),
-      'A new follower',
-    );
-    await replacesUnpersistedEntries(context);
-    await keepsVote(context);
-    takesEntriesWithSnapshot(await SnapshotNode.start(context, { property: PROPERTY, storage: storageWith([1]) }));
-    endsWithTheSnapshot(await restored(context));
-    votesByLog(await restored(context));
-    await resetsElectionTimeout(context);
-    if (context.setting(ALL_FIELDS)) receivesDrawnSnapshots(context, code);
-    await context.partWith(CLUSTER_INPUTS, replacesOtherMembers);
+    return [
+      testCase("A snapshot replaces a follower's log and members", () => replacesShortLog(code)),
+      testCase('A snapshot replaces a log that is already compacted', replacesCompactedLog),
+      testCase('A follower with an empty log accepts a snapshot', replacesEmptyLog),
+      testCase('A snapshot replaces entries that have not appeared in a ready yet', replacesUnpersistedEntries),
+      testCase("A snapshot replaces the members, but keeps the follower's vote", keepsVote),
+      testCase('A follower accepts entries before it has handed out the snapshot', takesEntriesWithSnapshot),
+      testCase("The next append continues after the snapshot's last entry", endsWithTheSnapshot),
+      testCase("A voter compares a candidate's log with the snapshot's last entry", votesByLog),
+      testCase('A snapshot ends a campaign, and resets the election timer', resetsElectionTimeout),
+      ...drawnSnapshotCases(code),
+      testCase('A follower accepts a snapshot whatever its old members are', replacesOtherMembers, {
+        onlyWith: CLUSTER_INPUTS,
+        isPart: true,
+      }),
+    ];
   },
 });
+
+function replacesShortLog(code: ScriptedCode): void {
+  const node = new SnapshotNode(code, { property: PROPERTY, storage: storageWith([1, 1, 1, 1, 1], { commit: 2 }) });
+  replacesTheLog(node, 'A follower with entries 1 to 5 of term 1');
+}
+
+async function replacesCompactedLog(context: ScenarioContext): Promise<void> {
+  const node = await SnapshotNode.start(context, { property: PROPERTY, storage: compactedLog(10, 12) });
+  replacesTheLog(node, 'A follower whose log begins after 10@2');
+}
+
+async function replacesEmptyLog(context: ScenarioContext): Promise<void> {
+  const node = await SnapshotNode.start(context, { property: PROPERTY, storage: storageWith([]) });
+  replacesTheLog(node, 'A new follower');
+}
 
 /** Node 3 was removed and node 10 was added. */
 const MEMBERS = [10, 2, 1];
 
-async function replacesTheLog(node: SnapshotNode, who: string): Promise<void> {
+/** The leader of term 4 sends a snapshot that lies beyond the node's log. It stands for all entries up to 20. */
+function replacesTheLog(node: SnapshotNode, who: string): void {
   const data = bytesOf('everything');
   const readies = node.snapshot(4, { index: 20, term: 3, members: MEMBERS, data });
   const what = `${who} received a snapshot as of 20@3`;
@@ -78,13 +91,14 @@ async function replacesTheLog(node: SnapshotNode, who: string): Promise<void> {
     term: 'none',
     commit: 'none',
   };
+  const forgetsTerm = term !== 4;
   check(
     term === 4 && commit === 20,
     PROPERTY,
     () =>
       `${what} in term 4. Expected a hard state with term 4 and commit 20 in the readies, found term ${term} and ` +
       `commit ${commit}.`,
-    () => ({ unsafe: term !== 4 }),
+    () => ({ unsafe: forgetsTerm }),
   );
   const others = readies
     .flatMap(({ entries, committedEntries }) => [...entries, ...committedEntries])
@@ -97,17 +111,16 @@ async function replacesOtherMembers(context: ScenarioContext): Promise<void> {
   for (const members of [[], [1, 3], [2, 3]]) {
     const storage = members.length === 0 ? undefined : compactTo(storageWith([1, 1, 2], { commit: 3 }), 3);
     const node = await SnapshotNode.start(context, { property: PROPERTY, members, storage });
-    await replacesTheLog(node, `A follower without entries (members: ${members.join(', ') || 'none'})`);
+    replacesTheLog(node, `A follower without entries (members: ${members.join(', ') || 'none'})`);
   }
 }
 
-/** A snapshot replaces entries that arrived just before it and have not appeared in a ready yet. */
 async function replacesUnpersistedEntries(context: ScenarioContext): Promise<void> {
   const node = await SnapshotNode.start(context, { property: PROPERTY, storage: storageWith([1, 1, 1]) });
   node.node.step(
     appendMessage({ from: 2, to: 1, term: 4 }, { index: 3, logTerm: 1, entries: entriesOf([2, 2], 4), commit: 4 }),
   );
-  await replacesTheLog(node, 'A follower with entries 4 and 5 that are not persisted yet');
+  replacesTheLog(node, 'A follower with entries 4 and 5 that are not persisted yet');
 }
 
 /** A snapshot must not clear the node's vote: a second vote in the same term could elect a second leader. */
@@ -120,8 +133,8 @@ async function keepsVote(context: ScenarioContext): Promise<void> {
   node.expectStatus({ members: [1, 2] }, `${what} that names the members 1 and 2, without the former member 3`);
 }
 
-/** Entries that follow the snapshot arrive before the snapshot is handed out. */
-function takesEntriesWithSnapshot(node: SnapshotNode): void {
+async function takesEntriesWithSnapshot(context: ScenarioContext): Promise<void> {
+  const node = await SnapshotNode.start(context, { property: PROPERTY, storage: storageWith([1]) });
   const what = 'A snapshot as of 20@3 arrived, and at once entries 21@4 22@4';
   node.node.step(snapshotMessage(4, { index: 20, term: 3 }));
   const append = appendMessage(
@@ -144,8 +157,8 @@ async function restored(context: ScenarioContext): Promise<SnapshotNode> {
   return node;
 }
 
-/** Checks that the log now ends at the snapshot's last entry, so that the next append follows it. */
-function endsWithTheSnapshot(node: SnapshotNode): void {
+async function endsWithTheSnapshot(context: ScenarioContext): Promise<void> {
+  const node = await restored(context);
   const what = 'Entries 21@4 22@4 arrived after a snapshot as of 20@3';
   const append = appendMessage(
     { from: 2, to: 1, term: 4 },
@@ -155,15 +168,17 @@ function endsWithTheSnapshot(node: SnapshotNode): void {
   node.expectResponse(readies, 22, what);
   node.expectLog('21@4 22@4 after 20@3', what);
   const applied = readies.flatMap(({ committedEntries }) => committedEntries.map(({ index }) => index));
+  const appliesUncommittedEntry = applied.includes(22);
   check(
     equalValues(applied, [21]),
     PROPERTY,
     () => `${what}, committed to 21. Expected entry 21 to apply, found ${applied.join() || 'none'}.`,
-    () => ({ unsafe: applied.includes(22) }),
+    () => ({ unsafe: appliesUncommittedEntry }),
   );
 }
 
-function votesByLog(node: SnapshotNode): void {
+async function votesByLog(context: ScenarioContext): Promise<void> {
+  const node = await restored(context);
   const ask = (from: number, term: number, index: number): boolean => {
     const readies = node.receive(voteRequest({ from, to: 1, term }, { index, logTerm: 3 }));
     return messagesOf(readies).some(({ msgType, reject }) => msgType === MessageType.MsgRequestVoteResponse && !reject);

@@ -1,6 +1,9 @@
 /**
  * Goal: an installation does not depend on what the peer has seen before. Method: a peer begins as the right half of a
  * split, and gets writes, compactions and snapshots. They all use the same few keys and values.
+ *
+ * The model is the leader's copy of the region. After each snapshot, the peer must have exactly the data, the region
+ * and the members of that copy: see `SnapshotHistory.install`.
  */
 import type { Peer } from '#cluster/store/peer';
 import { type Draws, drawnRuns } from '#grader/scenarios/draws';
@@ -33,13 +36,15 @@ import { REGION } from './store-disk';
 
 const PROPERTY = 'installing a snapshot';
 const HISTORIES = purpose('repeated snapshots');
-const [RUNS, STEPS] = [8, 14];
+const [RUNS, STEPS, INITIAL_WRITES] = [8, 14, 8];
+/** How many entries that will never be committed can follow the committed ones in an append. */
+const UNCOMMITTED_COUNTS = [0, 6];
 /** Each split gives the last of these keys to another region. */
 const KEYS = ['b', 'c', 'd'];
 
-export function installsRepeatedly(context: ScenarioContext, code: ScriptedCode): Promise<void> {
-  return drawnRuns(context, HISTORIES, RUNS, async (draws) => {
-    const [fresh, data] = [code.fresh(), Array.from({ length: 8 }, () => drawWrite(draws, KEYS))];
+export async function installsRepeatedly(context: ScenarioContext, code: ScriptedCode): Promise<void> {
+  await drawnRuns(context, HISTORIES, RUNS, async (draws) => {
+    const [fresh, data] = [code.fresh(), Array.from({ length: INITIAL_WRITES }, () => drawWrite(draws, KEYS))];
     const engine = await engineWith([...putInitialPeer({ region: REGION, ...initialLog() }), ...data]);
     const history = new SnapshotHistory(fresh, engine, await loadPeer(fresh, engine.view()), draws, data);
     for (const _ of draws.steps('steps', STEPS)) await (draws.oneIn(3) ? history.append() : history.install());
@@ -79,7 +84,7 @@ class SnapshotHistory {
     const commands = [writeCommand(fields, batch)];
     if (draws.oneIn(3)) commands.push(adminCommand(fields, { ...COMPACT, compactLog }));
     const commit = committed.index + commands.length;
-    const entries = Array.from({ length: commands.length + draws.oneOf([0, 6]) }, (_, i) =>
+    const entries = Array.from({ length: commands.length + draws.oneOf(UNCOMMITTED_COUNTS) }, (_, i) =>
       makeEntry(term, committed.index + 1 + i, encodeCommand(commands[i] ?? commands[0]!)),
     );
     const previous = { index: committed.index, logTerm: committed.term };

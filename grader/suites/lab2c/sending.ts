@@ -1,7 +1,6 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { storageWith } from '#grader/scenarios/raft/fake-messages';
 import { HEARTBEAT_TICKS, ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
-import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { ALL_FIELDS, CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
@@ -29,19 +28,17 @@ export const snapshotWhenLogIsGone = gradedTest('lab2c', 'snapshot-when-log-is-g
   points: 1,
   settings: [...SENDING_SETTINGS, CLUSTER_INPUTS],
   docsAnchor: 'sending',
-  async run(context) {
-    for (const end of [0, 4, 9])
-      await context.part(() => needsSnapshot(context, TERMS.slice(0, end), `that ends at ${end}`));
-    await context.part(() =>
-      needsSnapshot(context, [1, 1, 1, 1, 1, 1, 1, 1, 1, 1], 'whose entries from 5 on are different, of term 1'),
-    );
-    for (const end of [10, 11]) await context.part(() => needsNoSnapshot(context, TERMS.slice(0, end)));
-    for (const part of [twoNeedSnapshots, waitsForAnswer, sendsAgain, snapshotReplacesAppends])
-      await context.part(part);
-    await context.part(() => continuesAfterSnapshot(context, APPLIED));
-    await context.part(() => continuesAfterSnapshot(context, TERMS.length));
-    await context.partWith(ALL_FIELDS, async () => sendsDrawnSnapshots(context, await loadCode(context)));
-  },
+  cases: () => [
+    testCase('A follower whose next entry is discarded gets a snapshot', endsTooEarly, { each: [0, 4, 9] }),
+    testCase('A follower whose log conflicts with discarded entries gets a snapshot', conflictsTooEarly),
+    testCase('A follower whose next entry is in the log gets no snapshot', needsNoSnapshot, { each: [10, 11] }),
+    testCase('Every follower that needs a snapshot gets one', twoNeedSnapshots),
+    testCase('After it has sent a snapshot, the leader waits for a response', waitsForAnswer),
+    testCase('The leader sends a lost snapshot again if the follower answers heartbeats', sendsAgain),
+    testCase('Lost appends do not keep the leader from sending snapshots', snapshotReplacesAppends),
+    testCase('The later entries follow a snapshot at once', continuesAfterSnapshot, { each: [APPLIED, TERMS.length] }),
+    testCase('Sending snapshots works for any ids, indexes and terms', sendsDrawnSnapshots, { onlyWith: ALL_FIELDS }),
+  ],
 });
 
 /**
@@ -64,6 +61,14 @@ function snapshotsTo(group: ScriptedGroup, id: number, since = 0): readonly Mess
   return group.sent.slice(since).filter((message) => isSnapshot(message) && message.to === id);
 }
 
+async function endsTooEarly(context: ScenarioContext, lastIndex: number): Promise<void> {
+  await needsSnapshot(context, TERMS.slice(0, lastIndex), `that ends at ${lastIndex}`);
+}
+
+async function conflictsTooEarly(context: ScenarioContext): Promise<void> {
+  await needsSnapshot(context, [1, 1, 1, 1, 1, 1, 1, 1, 1, 1], 'whose entries from 5 on are different, of term 1');
+}
+
 async function needsSnapshot(context: ScenarioContext, terms: readonly number[], which: string): Promise<void> {
   const group = await startLeader(context, terms);
   await group.run(2 * HEARTBEAT_TICKS, [1]);
@@ -79,7 +84,7 @@ async function needsSnapshot(context: ScenarioContext, terms: readonly number[],
   );
 }
 
-/** Checks the snapshot that Raft passes to the host. The host adds the data. */
+/** Checks the snapshot that Raft passes to the host. The host adds the data as of the applied index. */
 function expectContent(snapshot: Snapshot | undefined, what: string): void {
   const { index, term, confState } = snapshot?.metadata ?? { index: 0, term: 0 };
   const isRight = index === APPLIED && term === 2;
@@ -119,19 +124,16 @@ async function twoNeedSnapshots(context: ScenarioContext): Promise<void> {
   );
 }
 
-async function needsNoSnapshot(context: ScenarioContext, terms: readonly number[]): Promise<void> {
-  const group = await startLeader(context, terms);
+async function needsNoSnapshot(context: ScenarioContext, lastIndex: number): Promise<void> {
+  const group = await startLeader(context, TERMS.slice(0, lastIndex));
   await group.run(2 * HEARTBEAT_TICKS, [1]);
-  const what = `The leader's log begins after ${DISCARDED}@2, and a follower has a log that ends at ${terms.length}`;
+  const what = `The leader's log begins after ${DISCARDED}@2, and a follower has a log that ends at ${lastIndex}`;
   const { length } = snapshotsTo(group, 2);
   check(length === 0, PROPERTY, () => `${what}, so entries are enough. Expected no snapshot for it, found ${length}.`);
   expectEqualLogs(group, what);
 }
 
-/**
- * The follower does not answer: ticks and proposals send it nothing more, and the leader does not assume that the
- * snapshot arrived.
- */
+/** The follower does not answer, so the leader must not assume that the snapshot has arrived. */
 async function waitsForAnswer(context: ScenarioContext): Promise<void> {
   const group = await startLeader(context, TERMS.slice(0, 4));
   group.isDropped = ({ from, to }) => from === 2 || to === 2;
@@ -142,6 +144,7 @@ async function waitsForAnswer(context: ScenarioContext): Promise<void> {
   }
   const what = 'A follower was sent a snapshot and does not answer';
   const again = snapshotsTo(group, 2, before).length;
+  // A leader may repeat the snapshot now and then, but not at every tick or proposal.
   check(again <= 2, PROPERTY, () => `${what}. Expected at most 2 more snapshots for it in 20 ticks, found ${again}.`);
   const appends = group.sent.slice(before).filter(({ to, entries }) => to === 2 && entries.length > 0).length;
   check(
@@ -158,7 +161,6 @@ async function waitsForAnswer(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** The snapshot is lost; the follower answers heartbeats. */
 async function sendsAgain(context: ScenarioContext): Promise<void> {
   const group = await startLeader(context, TERMS.slice(0, 4));
   await group.run(HEARTBEAT_TICKS, [1]);

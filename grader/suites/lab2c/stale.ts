@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -25,18 +25,15 @@ export const staleSnapshots = gradedTest('lab2c', 'stale-snapshots', {
     'only the commit index rises',
   points: 2,
   docsAnchor: 'stale-snapshots',
-  async run(context) {
-    for (const part of [
-      hasNothingNew,
-      fastForwards,
-      conflicts,
-      arrivesTwice,
-      overtaken,
-      hasCommittedEntries,
-      hasLowerTerm,
-    ])
-      await context.part(part);
-  },
+  cases: () => [
+    testCase('A snapshot at or below the commit index changes nothing, but gets a response', hasNothingNew),
+    testCase('A snapshot that ends with an entry of the log only raises the commit index', fastForwards),
+    testCase('A snapshot whose last entry conflicts with the log replaces the whole log', conflicts),
+    testCase('A duplicated or late snapshot gets a response, but is not installed', arrivesTwice),
+    testCase('A newer snapshot replaces one that was not handed out yet', overtaken),
+    testCase('A snapshot of committed entries is stale even if they are not applied yet', hasCommittedEntries),
+    testCase('A snapshot from the leader of an earlier term changes nothing', hasLowerTerm),
+  ],
 });
 
 function start(context: ScenarioContext, property: Property = PROPERTY): Promise<SnapshotNode> {
@@ -56,6 +53,7 @@ async function hasNothingNew(context: ScenarioContext): Promise<void> {
     expectNotInstalled(node, readies, what);
     node.expectLog(LOG, what);
     node.expectStatus(UNCHANGED, what);
+    // The response may name the commit index, 12, or the snapshot's index.
     node.expectResponse(readies, 12, what, index);
   }
 }
@@ -69,11 +67,12 @@ async function fastForwards(context: ScenarioContext): Promise<void> {
   node.expectStatus({ ...UNCHANGED, commit: 13, applied: 13 }, what);
   node.expectResponse(readies, 13, what);
   const applied = readies.flatMap(({ committedEntries }) => committedEntries.map(({ index }) => index));
+  const skipsCommittedEntry = !applied.includes(13);
   check(
     equalValues(applied, [13]),
     RECEIVING,
     () => `${what}, which commits entry 13. Expected entry 13 to apply, found ${applied.join() || 'none'}.`,
-    () => ({ unsafe: !applied.includes(13) }),
+    () => ({ unsafe: skipsCommittedEntry }),
   );
   await keepsLaterEntries(context);
 }
@@ -94,7 +93,6 @@ async function keepsLaterEntries(context: ScenarioContext): Promise<void> {
   node.expectResponse(readies, 11, what);
 }
 
-/** The log has another entry at the snapshot's index: the whole log is discarded, also the entries after that index. */
 async function conflicts(context: ScenarioContext): Promise<void> {
   const storage = compactedLog(10, 10);
   storage.setHardState({ term: 3, vote: 0, commit: 10 });
@@ -142,11 +140,12 @@ async function arrivesTwice(context: ScenarioContext): Promise<void> {
   for (const fields of late) node.node.step(snapshotMessage(4, fields));
   const what = 'A snapshot as of 20@3 arrived twice, then one as of 15@3';
   const readies = node.settleUnpersisted('three snapshots');
+  const installsOlderSnapshot = installedIndexes(readies).at(-1) === 15;
   check(
     equalValues(installedIndexes(readies), [20]),
     PROPERTY,
     () => `${what}. Expected one snapshot in the readies, as of 20; found ${installed(readies)}.`,
-    () => ({ unsafe: installedIndexes(readies).at(-1) === 15 }),
+    () => ({ unsafe: installsOlderSnapshot }),
   );
   const answers = messagesOf(readies).filter(
     ({ msgType, reject }) => msgType === MessageType.MsgAppendResponse && !reject,
@@ -158,7 +157,7 @@ async function arrivesTwice(context: ScenarioContext): Promise<void> {
   node.expectStatus({ lastIndex: 20, commit: 20, applied: 20, members: [1, 2, 3] }, what);
 }
 
-/** A newer snapshot replaces one that was not handed out yet. */
+/** The readies may also have the older snapshot, as long as the newer one comes last. */
 async function overtaken(context: ScenarioContext): Promise<void> {
   const node = await start(context);
   node.node.step(snapshotMessage(4, { index: 20, term: 3 }));
@@ -174,7 +173,6 @@ async function overtaken(context: ScenarioContext): Promise<void> {
   node.expectResponse(readies, 25, what);
 }
 
-/** A snapshot arrives while the entries up to 12 are committed but not applied yet. */
 async function hasCommittedEntries(context: ScenarioContext): Promise<void> {
   for (const index of [11, 12]) {
     const node = await SnapshotNode.start(context, { property: PROPERTY, storage: compactedLog(10, 10) });
@@ -183,6 +181,7 @@ async function hasCommittedEntries(context: ScenarioContext): Promise<void> {
     expectNotInstalled(node, readies, what);
     node.expectLog(LOG, what);
     node.expectStatus(UNCHANGED, what);
+    // The response may name the commit index, 12, or the snapshot's index.
     node.expectResponse(readies, 12, what, index);
   }
 }
