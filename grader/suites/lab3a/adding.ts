@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CLUSTER_INPUTS, ID_OFFSET } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
@@ -22,21 +22,18 @@ export const adding = gradedTest('lab3a', 'add-member', {
   settings: [...GROUP_SETTINGS, ID_OFFSET, CLUSTER_INPUTS],
   references: paper('section 6'),
   docsAnchor: 'applying-a-change',
-  async run(context) {
-    for (const part of [
-      commitNeedsMore,
-      electionNeedsMore,
-      everyNode,
-      startsActive,
-      sameChangeTwice,
-      isProbed,
-      notBeforeApplied,
-    ])
-      await context.part(part);
-    await context.partWith(ID_OFFSET, addsLargeIds);
-    await context.partWith(CLUSTER_INPUTS, memberReturns);
-    await context.partWith(CLUSTER_INPUTS, sameChangeAfterSnapshot);
-  },
+  cases: () => [
+    testCase('A new member counts for commits as soon as the change is applied', commitNeedsMore),
+    testCase('A new member counts for the majority of an election', electionNeedsMore),
+    testCase('Every node adds the new member, and lists the members in ascending order', everyNode),
+    testCase('A new member counts as active at its first quorum check, but not at later ones', startsActive),
+    testCase("Adding a member a second time does not reset the leader's progress for it", sameChangeTwice),
+    testCase('The leader sends at most one append to a new member until the member responds', isProbed),
+    testCase('A quorum check does not count a node whose addition is not applied', notBeforeApplied),
+    testCase('A node with a very large id is added like any other', addsLargeIds, { onlyWith: ID_OFFSET }),
+    testCase('A member that returns starts with match 0', memberReturns, { onlyWith: CLUSTER_INPUTS }),
+    testCase('A member can return after a snapshot removed it', sameChangeAfterSnapshot, { onlyWith: CLUSTER_INPUTS }),
+  ],
 });
 
 /**
@@ -86,19 +83,19 @@ async function electionNeedsMore(context: ScenarioContext): Promise<void> {
   group.campaign(2);
   await group.settle();
   const { role } = group.status(2);
+  const leadsWithoutMajority = (): boolean => group.status(2).members.includes(4);
   check(
     role !== 'leader',
     PROPERTY,
     () =>
       'Node 4 was added. Nodes 2 and 3 of 4 members vote for node 2. ' +
       `Expected no leader, found that node 2 is a ${role}.`,
-    () => ({ unsafe: group.status(2).members.includes(4) }),
+    () => ({ unsafe: leadsWithoutMajority() }),
   );
   group.connectOnly(2, 3, 4);
   await group.elect(2);
 }
 
-/** Every node lists the members in ascending order, regardless of the order in which they were added. */
 async function everyNode(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [2, 3, 5], newPeers: [1, 4] });
   for (const [added, members] of [
@@ -139,7 +136,7 @@ async function startsActive(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** The leader probes a new member: it sends one append until the member responds, not one per proposal. */
+/** The leader does not know where the new member's log ends, so it must probe instead of sending each proposal. */
 async function isProbed(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3], newPeers: [4] });
   group.isolate(4);
@@ -178,7 +175,6 @@ async function notBeforeApplied(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** Adding a member a second time must not reset the leader's progress for that member. */
 async function sameChangeTwice(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2], newPeers: [3] });
   group.addMember(1, 3);

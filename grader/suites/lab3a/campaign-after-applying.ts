@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { APPEND_LIMITS } from '#grader/scenarios/raft/election-settings';
 import { returningLeaders } from '#grader/scenarios/raft/returning-leaders';
 import { CLUSTER_INPUTS, MANY_ITEMS } from '#grader/scenarios/settings';
@@ -16,7 +16,7 @@ import { ConfChange, type Entry, EntryType, MessageType } from '#kit/wire/raft';
 import { findsChangeInHugeLog } from './extremes';
 import { addNode, foundersStorage, logStart } from '#grader/scenarios/raft/changes';
 import { MemberNode } from './member-node';
-import { afterReplacedEntries } from './replaced-entries';
+import { SEARCHES, type Search, afterReplacedEntries } from './replaced-entries';
 import { OFFSETS } from './settings';
 
 const PROPERTY = 'campaigns of members';
@@ -30,18 +30,25 @@ export const campaignAfterApplying = gradedTest('lab3a', 'campaign-after-applyin
   references: thesis('section 4.1'),
   docsAnchor: 'elections-after-a-change',
   recordsName: true,
-  async run(context) {
-    for (const trigger of [timeout, campaign]) await context.part(() => waitsForChange(context, trigger));
-    await context.part(() => waitsForChange(context, timeoutNow, 'timeout now'));
-    for (const before of [0, 2, 1_200]) await context.part(() => afterRestart(context, before));
-    await context.part(otherEntries);
-    await context.part(notCommitted);
-    await context.part(timerRestarts);
-    await context.part(commitComesWithNextChange);
-    await context.partWith(MANY_ITEMS, findsChangeInHugeLog);
-    await afterReplacedEntries(context, waitsForReplacement);
-    await returningLeaders(context, 'lab3a', { sizes: [5, 3, 2], rounds: 15 });
-  },
+  cases: () => [
+    testCase('A node starts an election only after it has applied a committed change', waitsForChange, {
+      each: [timeout, campaign, timeoutNow],
+    }),
+    testCase('A restarted node applies a committed change before it campaigns', afterRestart, { each: [0, 2, 1_200] }),
+    testCase('Unapplied entries that are not changes do not prevent an election', otherEntries),
+    testCase('A change that is not known to be committed does not prevent an election', notCommitted),
+    testCase('A node that may not campaign yet still resets its election timer', timerRestarts),
+    testCase('An append with a change also commits the previous change', commitComesWithNextChange),
+    testCase('mayCampaign finds a change anywhere in a huge log', findsChangeInHugeLog, { onlyWith: MANY_ITEMS }),
+    testCase('A change that has replaced another entry also delays an election', waitsForReplacement, {
+      each: SEARCHES,
+      onlyWith: CLUSTER_INPUTS,
+    }),
+    testCase('Raft stays safe when a deposed leader is elected again', leadersReturn, {
+      onlyWith: CLUSTER_INPUTS,
+      isPart: false,
+    }),
+  ],
 });
 
 /** The term of node 2, the leader, and the index of the first entry that it sends. */
@@ -66,12 +73,11 @@ function timeoutNow(node: MemberNode): void {
   node.step(MessageType.MsgTimeoutNow, 2, { term: node.status.term });
 }
 
-/** @param ignoring the property that a node violates if it starts no election after it has applied the change */
-async function waitsForChange(
-  context: ScenarioContext,
-  trigger: (node: MemberNode) => void,
-  ignoring: Property = PROPERTY,
-): Promise<void> {
+/**
+ * Until it applies the change, the node would count votes among the old members.
+ * @param trigger tries to make the node start an election
+ */
+async function waitsForChange(context: ScenarioContext, trigger: (node: MemberNode) => void): Promise<void> {
   const { term, index } = firstEntry(context);
   const node = await MemberNode.found(context, [1, 2, 3]);
   node.receive(term, [changeEntry(term, index)], index - 1);
@@ -92,11 +98,12 @@ async function waitsForChange(
     [2, 3, 4],
     `Node 1 has applied entry ${index}, which adds node ` +
       `4${trigger === timeoutNow ? ', and received a MsgTimeoutNow' : ''}`,
-    ignoring,
+    trigger === timeoutNow ? 'timeout now' : PROPERTY,
   );
 }
 
-function waitsForReplacement(node: MemberNode, index: number): void {
+async function waitsForReplacement(context: ScenarioContext, search: Search): Promise<void> {
+  const { node, index } = await afterReplacedEntries(context, search);
   const { term } = node.status;
   node.step(MessageType.MsgHeartbeat, 3, { term, commit: index });
   campaign(node);
@@ -105,13 +112,14 @@ function waitsForReplacement(node: MemberNode, index: number): void {
 
 function expectNoElection(node: MemberNode, term: number, when: string): void {
   const { role, term: found, applied, commit } = node.status;
+  const campaignsWithOldMembers = role === 'candidate' && applied < commit;
   check(
     role === 'follower' && found === term,
     PROPERTY,
     () =>
       `${when}. Expected that node 1 starts no election and is a follower in term ${term}, found a ${role} in ` +
       `term ${found}.`,
-    () => ({ unsafe: role === 'candidate' && applied < commit }),
+    () => ({ unsafe: campaignsWithOldMembers }),
   );
 }
 
@@ -127,8 +135,7 @@ function expectRequests(node: MemberNode, expected: readonly number[], when: str
 }
 
 /**
- * A node persists a committed change, and crashes before applying it. After the restart it must apply the change before
- * it campaigns.
+ * A node persists a committed change, and crashes before applying it.
  * @param before the number of other unapplied entries that precede the change
  */
 async function afterRestart(context: ScenarioContext, before: number): Promise<void> {
@@ -150,7 +157,6 @@ async function afterRestart(context: ScenarioContext, before: number): Promise<v
   expectRequests(node, [2, 3, 4], `Node 1 has applied entry ${change}, which adds node 4`);
 }
 
-/** Unapplied entries that are not membership changes do not prevent an election. */
 async function otherEntries(context: ScenarioContext): Promise<void> {
   const { term, index } = firstEntry(context);
   const node = await MemberNode.found(context, [1, 2, 3]);
@@ -160,7 +166,7 @@ async function otherEntries(context: ScenarioContext): Promise<void> {
   expectRequests(node, [2, 3], `Entry ${index}, which is no change, is committed and not applied`);
 }
 
-/** A change that is not known to be committed does not prevent an election: otherwise it might never be committed. */
+/** If the nodes waited for this change, there might never be a leader that commits it. */
 async function notCommitted(context: ScenarioContext): Promise<void> {
   const { term, index } = firstEntry(context);
   const node = await MemberNode.found(context, [1, 2, 3]);
@@ -170,10 +176,7 @@ async function notCommitted(context: ScenarioContext): Promise<void> {
   expectRequests(node, [2, 3], `Entry ${index}, which adds node 4, is not known to be committed`);
 }
 
-/**
- * A node that may not campaign yet must still reset its election timer. Otherwise all nodes campaign as soon as they
- * apply the change, and split the vote.
- */
+/** Without the reset, all nodes would campaign as soon as they apply the change, and split the vote. */
 async function timerRestarts(context: ScenarioContext): Promise<void> {
   const { term, index } = firstEntry(context);
   // Repeat, because a single random timeout could hide a timer that was not reset.
@@ -219,4 +222,8 @@ async function commitComesWithNextChange(context: ScenarioContext): Promise<void
       `${second} has a commit index of at least ${first}, found an append to node ${early!.to} with ` +
       `${early!.commit}.`,
   );
+}
+
+async function leadersReturn(context: ScenarioContext): Promise<void> {
+  await returningLeaders(context, 'lab3a', { sizes: [5, 3, 2], rounds: 15 });
 }

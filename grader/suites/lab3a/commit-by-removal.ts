@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
@@ -12,6 +12,11 @@ import { OFFSETS } from './settings';
 
 const PROPERTY = 'commit through a removal';
 
+/** The size of a group, and the member that is removed from it. */
+type Removal = { readonly size: number; readonly removed: number };
+const LAST_FOLLOWERS: readonly Removal[] = [4, 5].map((size) => ({ size, removed: size }));
+const LEADER: Removal = { size: 4, removed: 1 };
+
 export const commitByRemoval = gradedTest('lab3a', 'commit-through-removal', {
   title:
     'After a removal, the leader immediately commits the entries that are stored on a majority of the remaining ' +
@@ -21,19 +26,20 @@ export const commitByRemoval = gradedTest('lab3a', 'commit-through-removal', {
   references: paper('sections 5.3 and 6'),
   docsAnchor: 'applying-a-change',
   recordsName: true,
-  async run(context) {
-    await context.part(() => removesLagging(context, [1, 2, 3, 4], 4));
-    await context.part(() => removesLagging(context, [1, 2, 3, 4, 5, 6], 6));
-    for (const size of [4, 5]) await context.part(() => removesHolder(context, size, size));
-    await context.partWith(CLUSTER_INPUTS, () => removesHolder(context, 4, 1));
-  },
+  cases: () => [
+    testCase('Removing a member that lacks an entry can commit that entry', removesLagging, { each: [4, 6] }),
+    testCase("A removed follower's copy of an entry does not count", removesHolder, { each: LAST_FOLLOWERS }),
+    testCase("A removed leader's copy does not count", removesHolder, { each: [LEADER], onlyWith: CLUSTER_INPUTS }),
+  ],
 });
 
 /**
  * Removing a lagging member lowers the quorum. This commits the next entry, although only half of the old members have
  * it.
  */
-async function removesLagging(context: ScenarioContext, founders: readonly number[], removed: number): Promise<void> {
+async function removesLagging(context: ScenarioContext, size: number): Promise<void> {
+  const founders = idsUpTo(size);
+  const removed = size;
   const node = await MemberNode.lead(context, founders);
   const change = removeNode(removed);
   const removal = node.node.proposeConfChange(change, ConfChange.encode(change).finish()).index;
@@ -60,11 +66,8 @@ async function removesLagging(context: ScenarioContext, founders: readonly numbe
 }
 
 /** The leader and the last member have an entry. Removing one of them must not commit it: one copy is no majority. */
-async function removesHolder(context: ScenarioContext, size: number, removed: number): Promise<void> {
-  const node = await MemberNode.lead(
-    context,
-    Array.from({ length: size }, (_, i) => i + 1),
-  );
+async function removesHolder(context: ScenarioContext, { size, removed }: Removal): Promise<void> {
+  const node = await MemberNode.lead(context, idsUpTo(size));
   const change = removeNode(removed);
   const removal = node.node.proposeConfChange(change, ConfChange.encode(change).finish()).index;
   const { index } = node.node.propose(bytesOf('x'));
@@ -72,12 +75,17 @@ async function removesHolder(context: ScenarioContext, size: number, removed: nu
   node.acknowledge(2, removal);
   node.settled();
   const { commit, members } = node.status;
+  const commitsWithoutMajority = commit > removal;
   check(
     commit === removal,
     PROPERTY,
     () =>
       `Only node ${removed === 1 ? size : 1} of the members ${members.join(', ')} has entry ${index}; ` +
       `node ${removed}, which has it too, was removed. Expected commit index ${removal}, found ${commit}.`,
-    () => ({ unsafe: commit > removal }),
+    () => ({ unsafe: commitsWithoutMajority }),
   );
+}
+
+function idsUpTo(size: number): number[] {
+  return Array.from({ length: size }, (_, i) => i + 1);
 }

@@ -45,13 +45,14 @@ async function expectNothingAppended(
   const [last, sent] = [group.status(id).lastIndex, group.sent.length];
   await attempt();
   const [lastNow, sentNow] = [group.status(id).lastIndex, group.sent.length];
+  const keepsRefusedEntry = lastNow > last;
   checkEqual(
     lastNow,
     last,
     property,
     `${what} was refused. Expected that the last index of node ${id} stays`,
     undefined,
-    () => ({ unsafe: lastNow > last }),
+    () => ({ unsafe: keepsRefusedEntry }),
   );
   check(
     sentNow === sent,
@@ -101,7 +102,7 @@ export function hasEndedTransfer(group: MemberGroup): boolean {
  *   that a transfer whose limit it restarts never ends
  * @returns the ticks since the transfer began
  */
-export async function awaitTimeLimit(group: MemberGroup, meanwhile?: () => void): Promise<number> {
+export async function awaitEndWithinTwoTimeouts(group: MemberGroup, meanwhile?: () => void): Promise<number> {
   let ticks = group.electionTicks;
   for (; ticks < 2 * group.electionTicks && !hasEndedTransfer(group); ticks++) {
     meanwhile?.();

@@ -35,8 +35,10 @@ export async function findsChangeInHugeLog(context: ScenarioContext): Promise<vo
     const { node } = await MemberNode.start(context, { storage: storageOfLog(entries, HUGE_LENGTH) });
     const change = index === undefined ? 'none is a change' : `entry ${index} is a change`;
     const what = `${HUGE_LENGTH} entries are committed and not applied, and ${change}. Expected mayCampaign to return`;
+    // If the log has a change, the only wrong answer lets the node campaign.
+    const campaignsWithOldMembers = index !== undefined;
     checkEqual(node.mayCampaign(), index === undefined, 'campaigns of members', what, undefined, () => ({
-      unsafe: index !== undefined,
+      unsafe: campaignsWithOldMembers,
     }));
   }
 }
@@ -133,6 +135,7 @@ export async function endsTransferWithExtremeTimeouts(context: ScenarioContext):
       `a transfer began ${quantity(ticks, 'tick')} ago: a proposal`;
     node.tick(config.electionTicks - 1);
     await checkRefused('NotLeader', property, what(config.electionTicks - 1), () => node.propose('early'));
+    // The transfer may last up to two election timeouts.
     let ticks = config.electionTicks - 1;
     for (; ticks < 2 * config.electionTicks && node.node.inspect().transferTarget !== 0; ticks++) node.tick(1);
     expectAccepted(property, what(ticks), () => node.node.propose(bytesOf('in time')).index);

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { thesis } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -20,10 +20,10 @@ export const newMember = gradedTest('lab3a', 'new-member', {
   settings: GROUP_SETTINGS,
   references: thesis('section 4.2.1'),
   docsAnchor: 'new-members',
-  async run(context) {
-    await context.part(waits);
-    for (const lost of [0, 2]) await context.part(() => catchesUp(context, lost));
-  },
+  cases: () => [
+    testCase('A node that is not a member yet never campaigns', waits),
+    testCase('A new member catches up from a snapshot, even if some are lost', catchesUp, { each: [0, 2] }),
+  ],
 });
 
 async function waits(context: ScenarioContext): Promise<void> {
@@ -45,6 +45,7 @@ async function waits(context: ScenarioContext): Promise<void> {
   );
 }
 
+/** @param lost the number of snapshots that the network drops */
 async function catchesUp(context: ScenarioContext, lost: number): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3], newPeers: [4] });
   for (let i = 0; i < 5; i++) group.propose(1, bytesOf(`${i}`));
@@ -55,11 +56,13 @@ async function catchesUp(context: ScenarioContext, lost: number): Promise<void> 
   await group.run((lost + 3) * group.heartbeatTicks, [1]);
   const when = `Node 4 was added, and ${quantity(lost, 'snapshot for it was', 'snapshots for it were')} lost`;
   const snapshots = sentTo(group, 4, MessageType.MsgSnapshot);
+  const countsMissingEntries = (): boolean =>
+    (group.driver(1).node.inspect().progress.get(4)?.match ?? 0) > group.status(4).lastIndex;
   check(
     snapshots.length > lost,
     PROPERTY,
     () => `${when}. Expected ${quantity(lost + 1, 'snapshot')} for it, found ${snapshots.length}.`,
-    () => ({ unsafe: (group.driver(1).node.inspect().progress.get(4)?.match ?? 0) > group.status(4).lastIndex }),
+    () => ({ unsafe: countsMissingEntries() }),
   );
   const { commit } = group.status(1);
   group.expectMembers(4, [1, 2, 3, 4], PROPERTY, when);

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CLUSTER_INPUTS, MANY_ITEMS } from '#grader/scenarios/settings';
 import { thesis } from '#grader/suites/references';
 import { checkEqual, checkRefused } from '#harness/scenario/check';
@@ -12,7 +12,7 @@ import { addNode, removeNode } from '#grader/scenarios/raft/changes';
 import { catchUp, expectChangeAccepted, expectChangeRefused, expectProposalAccepted } from './expectations';
 import { MemberGroup } from '#grader/scenarios/raft/member-group';
 import { MemberNode } from './member-node';
-import { afterReplacedEntries } from './replaced-entries';
+import { SEARCHES, type Search, afterReplacedEntries } from './replaced-entries';
 import { GROUP_SETTINGS } from './settings';
 
 const PROPERTY = 'one change at a time';
@@ -25,19 +25,19 @@ export const oneAtATime = gradedTest('lab3a', 'one-change-at-a-time', {
   settings: [...GROUP_SETTINGS, MANY_ITEMS, CLUSTER_INPUTS],
   references: thesis('section 4.1'),
   docsAnchor: 'one-change-at-a-time',
-  async run(context) {
-    for (const part of [
-      notCommitted,
-      committedNotApplied,
-      newLeader,
-      newLeaderAppliesFirst,
-      partlyApplied,
-      overwritten,
-    ])
-      await context.part(part);
-    await context.partWith(MANY_ITEMS, inheritsChangeInHugeLog);
-    await afterReplacedEntries(context, inheritsReplacement);
-  },
+  cases: () => [
+    testCase('An uncommitted change blocks the next change, but no ordinary proposal', notCommitted),
+    testCase('A change that is committed but not applied still blocks the next change', committedNotApplied),
+    testCase("An unapplied change in a new leader's log blocks the next change", newLeader),
+    testCase('A new leader accepts a change once it has applied its whole log', newLeaderAppliesFirst),
+    testCase('A new leader refuses changes until it has applied all entries of earlier terms', partlyApplied),
+    testCase('A change that another leader has overwritten blocks nothing', overwritten),
+    testCase("A change in a new leader's huge log blocks the next", inheritsChangeInHugeLog, { onlyWith: MANY_ITEMS }),
+    testCase('A change that has replaced another entry blocks the next change', inheritsReplacement, {
+      each: SEARCHES,
+      onlyWith: CLUSTER_INPUTS,
+    }),
+  ],
 });
 
 async function notCommitted(context: ScenarioContext): Promise<void> {
@@ -55,7 +55,6 @@ async function notCommitted(context: ScenarioContext): Promise<void> {
   expectChangeAccepted(group, 1, addNode(5), PROPERTY, 'The addition of node 4 was applied');
 }
 
-/** A change that is committed but not yet applied still blocks the next change. */
 async function committedNotApplied(context: ScenarioContext): Promise<void> {
   const node = await MemberNode.lead(context, [1, 2, 3]);
   const propose = (id: number): { index: number } => node.node.proposeConfChange(addNode(id), encoded(id));
@@ -99,7 +98,6 @@ async function newLeader(context: ScenarioContext): Promise<void> {
   expectChangeAccepted(group, 2, addNode(5), PROPERTY, 'The new leader has applied the addition of node 4');
 }
 
-/** A new leader accepts its first change once it has applied all entries of earlier terms. */
 async function newLeaderAppliesFirst(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3], newPeers: [4] });
   await group.elect(3);
@@ -129,13 +127,13 @@ async function partlyApplied(context: ScenarioContext): Promise<void> {
   );
 }
 
-async function inheritsReplacement(node: MemberNode, index: number): Promise<void> {
+async function inheritsReplacement(context: ScenarioContext, search: Search): Promise<void> {
+  const { node, index } = await afterReplacedEntries(context, search);
   node.win();
   const what = `A change has replaced entry ${index}, and the new leader has not applied it: a proposal to add node 7`;
   await checkRefused('ConfChangeRefused', PROPERTY, what, () => node.node.proposeConfChange(addNode(7), encoded(7)));
 }
 
-/** Another leader overwrites the change that node 1 proposed. */
 async function overwritten(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3], newPeers: [4] });
   group.connectOnly(1);

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CONGRUENT_NUMBERS, patternedBytes } from '#grader/scenarios/raft/extremes';
 import { awkwardValues } from '#grader/scenarios/awkward-data';
 import { ID_OFFSET, MANY_ITEMS } from '#grader/scenarios/settings';
@@ -29,25 +29,31 @@ export const proposing = gradedTest('lab3a', 'propose-change', {
   settings: [...GROUP_SETTINGS, ID_OFFSET, CONGRUENT_NUMBERS, MANY_ITEMS],
   references: thesis('section 4.1'),
   docsAnchor: 'proposing-a-change',
-  async run(context) {
-    for (const data of [bytesOf('the command of the host'), ...awkwardValues()])
-      await context.part(() => entryOfChange(context, data));
-    for (const part of [onlyLeader, withoutEffect, lastMember, groupOfTwo, possibleChanges]) await context.part(part);
-    await context.partWith(ID_OFFSET, proposesLargeIds);
-    await context.partWith(CONGRUENT_NUMBERS, proposesCongruentIds);
-    await context.partWith(MANY_ITEMS, () => entryOfChange(context, patternedBytes(MAX_BATCH_BYTES)));
-  },
+  cases: () => [
+    testCase("A change becomes the next entry, which holds the host's data", entryOfChange, {
+      each: [bytesOf('the command of the host'), ...awkwardValues()],
+    }),
+    testCase('Followers and candidates refuse a change with NotLeader', onlyLeader),
+    testCase('A leader refuses to add a member, or to remove a non-member', withoutEffect),
+    testCase('A leader refuses to remove the last member', lastMember),
+    testCase('The leader of two members may remove the other member, but not itself', groupOfTwo),
+    testCase('A leader accepts all possible changes, even its own removal', possibleChanges),
+    testCase('The rules for changes also hold for very large ids', proposesLargeIds, { onlyWith: ID_OFFSET }),
+    testCase('Ids that differ by 2^32 name different nodes', proposesCongruentIds, { onlyWith: CONGRUENT_NUMBERS }),
+    testCase('The entry of a change holds even very large data', entryOfLargeChange, { onlyWith: MANY_ITEMS }),
+  ],
 });
 
 async function entryOfChange(context: ScenarioContext, data: Uint8Array): Promise<void> {
   const node = await MemberNode.lead(context, [1, 2, 3]);
   const { lastIndex, term } = node.status;
   const entry = node.node.proposeConfChange(addNode(4), data);
+  const namesWrongEntry = (): boolean => entry.index !== node.status.lastIndex || entry.term !== term;
   check(
     entry.index === lastIndex + 1 && entry.term === term,
     PROPERTY,
     () => `Expected that the change becomes the entry ${lastIndex + 1}@${term}, found ${entry.index}@${entry.term}.`,
-    () => ({ unsafe: entry.index !== node.status.lastIndex || entry.term !== term }),
+    () => ({ unsafe: namesWrongEntry() }),
   );
   const stored = node.node.ready().entries.at(-1);
   check(
@@ -64,6 +70,10 @@ async function entryOfChange(context: ScenarioContext, data: Uint8Array): Promis
     PROPERTY,
     () => `A change was proposed. Expected unchanged members, found ${after.join(', ') || 'none'}.`,
   );
+}
+
+async function entryOfLargeChange(context: ScenarioContext): Promise<void> {
+  await entryOfChange(context, patternedBytes(MAX_BATCH_BYTES));
 }
 
 async function onlyLeader(context: ScenarioContext): Promise<void> {
@@ -87,6 +97,7 @@ async function lastMember(context: ScenarioContext): Promise<void> {
   await expectChangeRefused(group, { id: 1, change: removeNode(1) }, PROPERTY, 'Node 1 is the only member');
 }
 
+/** If the leader stepped down and its last message were lost, the other member could never win an election. */
 async function groupOfTwo(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2] });
   await expectChangeRefused(group, { id: 1, change: removeNode(1) }, PROPERTY, 'Node 1 leads the members 1 and 2');
@@ -100,7 +111,6 @@ async function groupOfTwo(context: ScenarioContext): Promise<void> {
   group.expectCommit(2, more, PROPERTY, `Entry ${index} has removed node 1. Node 2 is the only member`);
 }
 
-/** Checks the changes that must be accepted, including those that concern the leader or a previously removed member. */
 async function possibleChanges(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3, 4] });
   const first = removeNode(4);

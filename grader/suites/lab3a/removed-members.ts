@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { type Envelope, heartbeat, voteRequest } from '#grader/scenarios/raft/fake-messages';
 import { logStart } from '#grader/scenarios/raft/changes';
 import { ALL_FIELDS, ID_OFFSET } from '#grader/scenarios/settings';
@@ -31,12 +31,17 @@ export const removedMembers = gradedTest('lab3a', 'removed-member-campaigns', {
   settings: [...GROUP_SETTINGS, ID_OFFSET, { ...ALL_FIELDS, values: [true, false] }],
   references: thesis('section 4.2.3'),
   docsAnchor: 'removed-members',
-  async run(context) {
-    for (const part of [keepsLeader, requestsOfNonMember, requestsOfMember, withoutLeader, newPeerForgetsLeader])
-      await context.part(part);
-    await context.partWith(ID_OFFSET, ignoresSimilarId);
-    await context.partWith(ALL_FIELDS, ignoresStrangerWithExtremeTimeouts);
-  },
+  cases: () => [
+    testCase('The campaigns of a removed member do not depose the leader', keepsLeader),
+    testCase('A node that has a leader ignores the vote requests of non-members', requestsOfNonMember),
+    testCase('A node that has a leader still votes for a member', requestsOfMember),
+    testCase('A node without a leader votes even for a non-member', withoutLeader),
+    testCase('A new peer forgets a silent leader at its election timeout, and then votes', newPeerForgetsLeader),
+    testCase("A non-member with an id like a member's is ignored", ignoresSimilarId, { onlyWith: ID_OFFSET }),
+    testCase('A follower ignores non-members for exactly electionTicks', ignoresStrangerWithExtremeTimeouts, {
+      onlyWith: ALL_FIELDS,
+    }),
+  ],
 });
 
 async function keepsLeader(context: ScenarioContext): Promise<void> {
@@ -62,10 +67,7 @@ async function keepsLeader(context: ScenarioContext): Promise<void> {
     );
 }
 
-/**
- * Checks that vote requests of non-members are ignored by the leader, and by a follower that has heard from the leader
- * within the minimum election timeout.
- */
+/** A follower has a leader if it has heard from one within the minimum election timeout. */
 async function requestsOfNonMember(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3] });
   const { term } = group.status(1);

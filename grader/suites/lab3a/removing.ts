@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CONGRUENT_NUMBERS } from '#grader/scenarios/raft/extremes';
 import { appendResponse, heartbeatResponse, vote } from '#grader/scenarios/raft/fake-messages';
 import { ID_OFFSET } from '#grader/scenarios/settings';
@@ -21,11 +21,15 @@ export const removing = gradedTest('lab3a', 'remove-member', {
   settings: [...GROUP_SETTINGS, ID_OFFSET, CONGRUENT_NUMBERS],
   references: paper('section 6'),
   docsAnchor: 'applying-a-change',
-  async run(context) {
-    for (const part of [commit, election, votesBeforeRemoval, quorumCheck, sameChangeTwice]) await context.part(part);
-    await context.partWith(ID_OFFSET, removesLargeIds);
-    await context.partWith(CONGRUENT_NUMBERS, appliesCongruentIds);
-  },
+  cases: () => [
+    testCase('A removed member gets no messages, and does not count for commits', commit),
+    testCase('A candidate neither requests nor counts the vote of a removed member', election),
+    testCase('A vote no longer counts once the voter is removed', votesBeforeRemoval),
+    testCase('A removed member does not count for quorum checks', quorumCheck),
+    testCase('Applying the removal of a non-member changes nothing', sameChangeTwice),
+    testCase('A member with a very large id is removed like any other', removesLargeIds, { onlyWith: ID_OFFSET }),
+    testCase('Ids that differ by 2^32 name different nodes', appliesCongruentIds, { onlyWith: CONGRUENT_NUMBERS }),
+  ],
 });
 
 /** Node 1 leads the members 1, 2 and 3; node 4 was removed and has not learned of it. */
@@ -82,11 +86,12 @@ async function election(context: ScenarioContext): Promise<void> {
   const { term } = group.status(2);
   group.step(2, vote({ from: 4, to: 2, term }));
   const { role } = group.status(2);
+  const leadsWithoutMajority = role === 'leader';
   check(
     role === 'candidate',
     PROPERTY,
     () => `Node 4 was removed, and votes for node 2. Expected a candidate, found a ${role}.`,
-    () => ({ unsafe: role === 'leader' }),
+    () => ({ unsafe: leadsWithoutMajority }),
   );
   group.step(2, vote({ from: 3, to: 2, term }));
   group.expectLeader(

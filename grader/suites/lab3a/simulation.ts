@@ -24,5 +24,7 @@ export const simulatedMembership = gradedTest('lab3a', 'simulated-membership', {
   docsAnchor: 'simulation',
   network: NETWORK,
   maxMilliseconds: RUN_MS_MAX,
-  run: (context) => simulateMembership(context, { invariants: [new PendingChanges()] }),
+  async run(context) {
+    await simulateMembership(context, { invariants: [new PendingChanges()] });
+  },
 });

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { thesis } from '#grader/suites/references';
 import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
@@ -23,9 +23,10 @@ export const timeoutNow = gradedTest('lab3a', 'timeout-now', {
   settings: GROUP_SETTINGS,
   references: thesis('section 3.10'),
   docsAnchor: 'timeout-now',
-  async run(context) {
-    for (const part of [memberCampaigns, ignored]) await context.part(part);
-  },
+  cases: () => [
+    testCase('A follower starts an election at once on MsgTimeoutNow', memberCampaigns),
+    testCase('A leader, a follower of a later term and a non-member ignore MsgTimeoutNow', ignored),
+  ],
 });
 
 async function memberCampaigns(context: ScenarioContext): Promise<void> {

@@ -1,5 +1,5 @@
 import { ALL_FIELDS } from '#grader/scenarios/settings';
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { thesis } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -8,7 +8,7 @@ import { MessageType } from '#kit/wire/raft';
 
 import { addNode } from '#grader/scenarios/raft/changes';
 import {
-  awaitTimeLimit,
+  awaitEndWithinTwoTimeouts,
   expectChangeAccepted,
   expectChangeRefused,
   expectProposalAccepted,
@@ -23,36 +23,35 @@ import { endsTransferWithExtremeTimeouts } from './extremes';
 
 const PROPERTY = 'end of a transfer';
 
+/** The leader's situation when a transfer begins. The time limit must not depend on it. */
+interface Start {
+  readonly checkQuorum: boolean;
+  readonly ticksAsLeader: number;
+}
+
+const STARTS = [false, true].flatMap((checkQuorum) => [0, 7].map((ticksAsLeader) => ({ checkQuorum, ticksAsLeader })));
+
 export const transferPauses = gradedTest('lab3a', 'transfer-pauses-proposals', {
   title: 'A leader refuses proposals during a transfer, and accepts proposals again if the transfer fails',
   points: 2,
   settings: [...GROUP_SETTINGS, { ...ALL_FIELDS, values: [true, false] }],
   references: thesis('section 3.10'),
   docsAnchor: 'the-end-of-a-transfer',
-  async run(context) {
-    for (const checkQuorum of [false, true])
-      for (const earlier of [0, 7]) await context.part(() => timeLimit(context, checkQuorum, earlier));
-    await context.part(quorumCheckContinues);
-    await context.part(targetRemoved);
-    await context.part(otherRemoved);
-    await context.part(nextTerm);
-    await context.part(changeAfterTransfer);
-    await context.partWith(ALL_FIELDS, endsTransferWithExtremeTimeouts);
-  },
+  cases: () => [
+    testCase('Proposals are refused during a transfer, and accepted after its timeout', timeLimit, { each: STARTS }),
+    testCase('A transfer does not delay the quorum check, and ends when the leader steps down', quorumCheckContinues),
+    testCase('A transfer ends when its target is removed', targetRemoved),
+    testCase('A transfer continues when another member is removed', otherRemoved),
+    testCase('A re-elected leader has no transfer, and its next one gets the full time', nextTerm),
+    testCase('A change that was refused during a transfer does not block later changes', changeAfterTransfer),
+    testCase('The time limit follows electionTicks', endsTransferWithExtremeTimeouts, { onlyWith: ALL_FIELDS }),
+  ],
 });
 
-/**
- * @param earlier the ticks since the leader's last quorum check
- * @param asksItself whether the leader is also asked for a transfer to itself
- */
-async function timeLimit(
-  context: ScenarioContext,
-  checkQuorum: boolean,
-  earlier: number,
-  asksItself = true,
-): Promise<void> {
-  const group = await MemberGroup.led(context, { founders: [1, 2, 3], checkQuorum });
-  await group.run(earlier, [1]);
+/** @param asksItself whether the leader is also asked for a transfer to itself */
+async function timeLimit(context: ScenarioContext, start: Start, asksItself = true): Promise<void> {
+  const group = await MemberGroup.led(context, { founders: [1, 2, 3], checkQuorum: start.checkQuorum });
+  await group.run(start.ticksAsLeader, [1]);
   group.isolate(3);
   group.propose(1, bytesOf('x'));
   await group.settle();
@@ -67,12 +66,12 @@ async function timeLimit(
     if (tick === Math.floor(group.electionTicks / 2)) {
       if (asksItself) group.transfer(1, 1);
       // The first request may end the transfer instead. Then the time limit needs a run without it.
-      if (asksItself && hasEndedTransfer(group)) return timeLimit(context, checkQuorum, earlier, false);
+      if (asksItself && hasEndedTransfer(group)) return await timeLimit(context, start, false);
       for (const target of [9, 3]) group.transfer(1, target);
     }
     await group.run(1, [1]);
   }
-  const ticks = await awaitTimeLimit(group, () => {
+  const ticks = await awaitEndWithinTwoTimeouts(group, () => {
     for (const target of asksItself ? [1, 9, 3] : [9, 3]) group.transfer(1, target);
   });
   const when =
@@ -91,7 +90,6 @@ async function timeLimit(
   group.expectLeader(1, PROPERTY, when);
 }
 
-/** A change that was rejected during a transfer must not block later changes. */
 async function changeAfterTransfer(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3] });
   group.isolate(3);
@@ -102,7 +100,7 @@ async function changeAfterTransfer(context: ScenarioContext): Promise<void> {
   const when = 'A transfer to node 3, which is partitioned, is in progress';
   await expectChangeRefused(group, { id: 1, change, code: 'NotLeader' }, 'proposing a change', when);
   await group.run(group.electionTicks, [1]);
-  await awaitTimeLimit(group);
+  await awaitEndWithinTwoTimeouts(group);
   expectChangeAccepted(
     group,
     1,
@@ -112,7 +110,6 @@ async function changeAfterTransfer(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** A leader without a majority steps down even if it keeps receiving transfer requests. */
 async function quorumCheckContinues(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3], checkQuorum: true });
   group.connectOnly(1);
@@ -202,6 +199,6 @@ async function nextTerm(context: ScenarioContext): Promise<void> {
     `${when}. Its next transfer began ${group.electionTicks - 1} ticks ago`,
   );
   await group.run(1, [1]);
-  const ticks = await awaitTimeLimit(group);
+  const ticks = await awaitEndWithinTwoTimeouts(group);
   expectProposalAccepted(group, 1, PROPERTY, `${when}. Its next transfer began ${quantity(ticks, 'tick')} ago`);
 }

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CONGRUENT_NUMBERS } from '#grader/scenarios/raft/extremes';
 import { thesis } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
@@ -7,7 +7,7 @@ import { MessageType } from '#kit/wire/raft';
 
 import { transfersToCongruentId } from './extremes';
 import {
-  awaitTimeLimit,
+  awaitEndWithinTwoTimeouts,
   expectProposalAccepted,
   expectProposalRefused,
   expectSilent,
@@ -30,11 +30,14 @@ export const transferTargets = gradedTest('lab3a', 'transfer-targets', {
   settings: [...GROUP_SETTINGS, CONGRUENT_NUMBERS],
   references: thesis('section 3.10'),
   docsAnchor: 'transferring-the-leadership',
-  async run(context) {
-    for (const part of [impossible, impossibleDuringTransfer, sameTarget, otherTarget, byFollower])
-      await context.part(part);
-    await context.partWith(CONGRUENT_NUMBERS, transfersToCongruentId);
-  },
+  cases: () => [
+    testCase('A leader ignores a request for a transfer to itself or to a non-member', impossible),
+    testCase('A request with an impossible target does not end a running transfer', impossibleDuringTransfer),
+    testCase('A repeated request sends nothing, and does not restart the time limit', sameTarget),
+    testCase('A request for another target replaces the transfer, with a new time limit', otherTarget),
+    testCase('A follower ignores a request for a transfer', byFollower),
+    testCase('A transfer compares whole ids and indexes', transfersToCongruentId, { onlyWith: CONGRUENT_NUMBERS }),
+  ],
 });
 
 async function impossible(context: ScenarioContext): Promise<void> {
@@ -52,6 +55,7 @@ async function impossibleDuringTransfer(context: ScenarioContext): Promise<void>
   for (const target of [1, 4]) {
     const group = await stuckTransfer(context);
     group.transfer(1, target);
+    // There is one exception: a request for the leader itself may end the transfer, as it does in etcd's raft.
     if (target === 1 && hasEndedTransfer(group)) continue;
     await expectProposalRefused(
       group,
@@ -79,7 +83,7 @@ async function sameTarget(context: ScenarioContext): Promise<void> {
   expectSilent(group, sent, PROPERTY, 'A transfer to node 2 is in progress, and was asked for again');
   await expectProposalRefused(group, 1, PROPERTY, 'A transfer to node 2 is in progress, and was asked for again');
   await group.run(group.electionTicks - PART_TICKS, [1]);
-  const ticks = await awaitTimeLimit(group, () => group.transfer(1, 2));
+  const ticks = await awaitEndWithinTwoTimeouts(group, () => group.transfer(1, 2));
   expectProposalAccepted(
     group,
     1,
@@ -107,7 +111,7 @@ async function otherTarget(context: ScenarioContext): Promise<void> {
     `A transfer to node 3 replaced one to node 2 ${group.electionTicks - 1} ticks ago`,
   );
   await group.run(1, [1]);
-  const ticks = await awaitTimeLimit(group);
+  const ticks = await awaitEndWithinTwoTimeouts(group);
   expectProposalAccepted(
     group,
     1,

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { appendRejection } from '#grader/scenarios/raft/fake-messages';
 import { CLUSTER_INPUTS, ID_OFFSET, MANY_ITEMS } from '#grader/scenarios/settings';
 import { thesis } from '#grader/suites/references';
@@ -23,18 +23,18 @@ export const transferring = gradedTest('lab3a', 'transfer-leader', {
   settings: [...GROUP_SETTINGS, ID_OFFSET, MANY_ITEMS, CLUSTER_INPUTS],
   references: thesis('section 3.10'),
   docsAnchor: 'transferring-the-leadership',
-  async run(context) {
-    for (const size of [2, 3, 5]) await context.part(() => upToDate(context, size));
-    await context.part(lagging);
-    await context.part(otherFollowersResponse);
-    await context.part(refusalOfTarget);
-    await context.part(needsSnapshot);
-    await context.part(newMember);
-    await context.part(askedByTarget);
-    await context.partWith(ID_OFFSET, transfersToLargeId);
-    await context.partWith(MANY_ITEMS, transfersHugeLog);
-    await context.partWith(CLUSTER_INPUTS, () => upToDate(context, 3, { isCompacted: true }));
-  },
+  cases: () => [
+    testCase('A target that has the whole log becomes the leader at once', upToDate, { each: [2, 3, 5] }),
+    testCase('A target that lacks entries first gets them, and then becomes the leader', lagging),
+    testCase('The response of another follower does not cause a MsgTimeoutNow', otherFollowersResponse),
+    testCase('A rejection from the target does not cause a MsgTimeoutNow', refusalOfTarget),
+    testCase('A target that needs a snapshot first gets it, and then becomes the leader', needsSnapshot),
+    testCase('A new member that has not received any message can be the target', newMember),
+    testCase('The leader executes a MsgTransferLeader, and a follower ignores it', askedByTarget),
+    testCase('A member with a very large id can be the target', transfersToLargeId, { onlyWith: ID_OFFSET }),
+    testCase('A target that lacks a huge log must get all of it first', transfersHugeLog, { onlyWith: MANY_ITEMS }),
+    testCase('A transfer works when all entries are compacted', afterCompaction, { onlyWith: CLUSTER_INPUTS }),
+  ],
 });
 
 async function upToDate(context: ScenarioContext, size: number, { isCompacted = false } = {}): Promise<void> {
@@ -68,6 +68,10 @@ async function upToDate(context: ScenarioContext, size: number, { isCompacted = 
     PROPERTY,
     () => `Node 1 transferred its leadership to node ${size}. Expected a follower, found a ${role}.`,
   );
+}
+
+async function afterCompaction(context: ScenarioContext): Promise<void> {
+  await upToDate(context, 3, { isCompacted: true });
 }
 
 /** Node 3 lacks entries. The transfer itself must trigger the append that catches it up, because no tick follows. */
@@ -163,7 +167,6 @@ async function needsSnapshot(context: ScenarioContext): Promise<void> {
   await transferToLagging(group, 'Node 3 lacks entries that the leader has discarded');
 }
 
-/** Transfers leadership to a new member that has not received any message yet. */
 async function newMember(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2], newPeers: [3] });
   group.isolate(3);
@@ -175,7 +178,6 @@ async function newMember(context: ScenarioContext): Promise<void> {
   group.expectMembers(3, [1, 2, 3], 'new members', 'Node 3, a new member, leads');
 }
 
-/** The target itself requests the transfer. A follower ignores the request; the leader executes it. */
 async function askedByTarget(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3] });
   const { term } = group.status(1);
