@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CONGRUENT_NUMBERS } from '#grader/scenarios/raft/extremes';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -12,6 +12,7 @@ import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 import { quantity } from '#kit/quantity';
 
 const PROPERTY = 'elections';
+const GROUP_SIZES = [2, 3, 4, 5, 6, 7];
 
 export const majorityOfVotes = gradedTest('lab2aa', 'majority-of-votes', {
   title:
@@ -21,17 +22,21 @@ export const majorityOfVotes = gradedTest('lab2aa', 'majority-of-votes', {
   settings: [CONGRUENT_NUMBERS],
   references: paper('section 5.2'),
   docsAnchor: 'votes',
-  async run(context) {
-    for (const size of [2, 3, 4, 5, 6, 7]) await needsMajority(context, size);
-    await countsOnce(context);
-    await ignoresNonMembers(context);
-    await winsDespiteRejections(context);
-    await refusalOfEarlierRequest(context);
-    await isRejected(context);
-    await countsPerTerm(context);
-    await followsLeader(context);
-    await context.partWith(CONGRUENT_NUMBERS, countsCongruentVoters);
-  },
+  casesAreParts: false,
+  cases: () => [
+    testCase('A candidate wins as soon as it has a majority, and not before', needsMajority, { each: GROUP_SIZES }),
+    testCase('A repeated vote counts only once', countsOnce),
+    testCase('Responses of non-members do not count', ignoresNonMembers),
+    testCase('A candidate still wins if a minority rejects it', winsDespiteRejections),
+    testCase('A rejection of an earlier request does not cancel a vote of the same node', refusalOfEarlierRequest),
+    testCase('A candidate records rejections, and keeps its term and vote if it loses', isRejected),
+    testCase('A vote counts only in the term in which it was granted', countsPerTerm),
+    testCase('A candidate follows the leader of its own term, but not of an earlier one', followsLeader),
+    testCase('Votes count correctly in large groups whose ids are equal modulo 2^32', countsCongruentVoters, {
+      onlyWith: CONGRUENT_NUMBERS,
+      isPart: true,
+    }),
+  ],
 });
 
 /** Node 1 is a candidate of term 2, so that messages of an earlier term are possible. */
@@ -45,8 +50,12 @@ async function candidate(context: ScenarioContext, size: number): Promise<Script
   return group;
 }
 
-function respond(group: ScriptedGroup, from: number, reject = false): void {
-  group.step(1, vote({ from, to: 1, term: group.status(1).term }, reject));
+function receiveVote(group: ScriptedGroup, from: number): void {
+  group.step(1, vote({ from, to: 1, term: group.status(1).term }));
+}
+
+function receiveRejection(group: ScriptedGroup, from: number): void {
+  group.step(1, vote({ from, to: 1, term: group.status(1).term }, true));
 }
 
 async function needsMajority(context: ScenarioContext, size: number): Promise<void> {
@@ -54,7 +63,7 @@ async function needsMajority(context: ScenarioContext, size: number): Promise<vo
   const majority = Math.floor(size / 2) + 1;
   // The candidate votes for itself first.
   for (let votes = 2; votes <= majority; votes++) {
-    respond(group, votes);
+    receiveVote(group, votes);
     expectRole(
       group,
       votes === majority ? 'leader' : 'candidate',
@@ -67,22 +76,22 @@ async function needsMajority(context: ScenarioContext, size: number): Promise<vo
 
 async function countsOnce(context: ScenarioContext): Promise<void> {
   const group = await candidate(context, 5);
-  for (let time = 0; time < 4; time++) respond(group, 2);
+  for (let time = 0; time < 4; time++) receiveVote(group, 2);
   expectRole(group, 'candidate', 'of 5 members with its own vote and several times the vote of node 2');
 }
 
 async function ignoresNonMembers(context: ScenarioContext): Promise<void> {
   const group = await candidate(context, 5);
-  for (const other of [6, 7, 99]) respond(group, other);
+  for (const other of [6, 7, 99]) receiveVote(group, other);
   expectRole(group, 'candidate', 'of members 1 to 5 with votes of 6, 7 and 99');
-  for (const other of [6, 7, 99]) respond(group, other, true);
+  for (const other of [6, 7, 99]) receiveRejection(group, other);
   expectRole(group, 'candidate', 'of members 1 to 5 rejected by 6, 7 and 99');
-  respond(group, 2);
-  respond(group, 3);
+  receiveVote(group, 2);
+  receiveVote(group, 3);
   expectRole(group, 'leader', 'of members 1 to 5 with votes of 1, 2 and 3');
   // Responses from a non-member must not disturb the leader. They can come from a removed member.
   group.step(1, heartbeatResponse({ from: 99, to: 1, term: group.status(1).term }));
-  respond(group, 99);
+  receiveVote(group, 99);
   expectRole(
     group,
     'leader',
@@ -92,41 +101,41 @@ async function ignoresNonMembers(context: ScenarioContext): Promise<void> {
 
 async function winsDespiteRejections(context: ScenarioContext): Promise<void> {
   const group = await candidate(context, 5);
-  respond(group, 4, true);
-  respond(group, 5, true);
-  respond(group, 2);
+  receiveRejection(group, 4);
+  receiveRejection(group, 5);
+  receiveVote(group, 2);
   expectRole(group, 'candidate', 'of 5 members with 2 votes and 2 rejections');
-  respond(group, 3);
+  receiveVote(group, 3);
   expectRole(group, 'leader', 'of 5 members with 3 votes and 2 rejections');
 }
 
-/**
- * Node 2 rejects a vote request of an earlier term, and then grants its vote in the current term. The candidate
- * receives both responses, in any order. The stale rejection must not cancel the vote.
- */
+/** Node 2 rejects a request of an earlier term, and grants its vote in this one. Either response can arrive first. */
 async function refusalOfEarlierRequest(context: ScenarioContext): Promise<void> {
   const orders = [
-    { what: 'node 2 first rejected, and then granted its vote', rejects: [true, false] },
-    { what: 'node 2 granted its vote, and then its rejection of an earlier request arrived', rejects: [false, true] },
+    { what: 'node 2 first rejected, and then granted its vote', order: [receiveRejection, receiveVote] },
+    {
+      what: 'node 2 granted its vote, and then its rejection of an earlier request arrived',
+      order: [receiveVote, receiveRejection],
+    },
   ];
-  for (const { what, rejects } of orders) {
+  for (const { what, order } of orders) {
     const group = await candidate(context, 5);
-    for (const reject of rejects) respond(group, 2, reject);
+    for (const receive of order) receive(group, 2);
     expectRole(group, 'candidate', `of 5 members that has 2 votes (${what})`);
-    respond(group, 3);
+    receiveVote(group, 3);
     expectRole(group, 'leader', `of 5 members that has 3 votes, its own and those of nodes 2 and 3 (${what})`);
   }
 }
 
-/** A candidate that a majority has rejected may step down. It keeps its term and its vote for itself. */
+/** A candidate that a majority has rejected may step down. It keeps its vote, or it could vote twice in that term. */
 async function isRejected(context: ScenarioContext): Promise<void> {
   const group = await candidate(context, 5);
   const { term } = group.status(1);
-  for (const from of [2, 3]) respond(group, from, true);
+  for (const from of [2, 3]) receiveRejection(group, from);
   expectRole(group, 'candidate', 'of 5 members with 2 rejections');
   const { votes } = group.driver(1).node.inspect();
   checkEqual(votes.get(2), false, PROPERTY, 'Node 2 rejected a candidate. Expected that votes.get(2) is');
-  respond(group, 4, true);
+  receiveRejection(group, 4);
   const status = group.status(1);
   if (status.role !== 'candidate') expectRole(group, 'follower', 'of 5 members with 3 rejections');
   check(
@@ -140,8 +149,9 @@ async function isRejected(context: ScenarioContext): Promise<void> {
 
 function expectRole(group: ScriptedGroup, role: string, who: string, property: Property = PROPERTY): void {
   const actual = group.status(1).role;
+  const leadsUnelected = role === 'candidate' && actual === 'leader';
   checkEqual(actual, role, property, `Expected a candidate ${who} to be`, undefined, () => ({
-    unsafe: role === 'candidate' && actual === 'leader',
+    unsafe: leadsUnelected,
   }));
 }
 
@@ -150,7 +160,7 @@ async function followsLeader(context: ScenarioContext): Promise<void> {
   const { term } = group.status(1);
   group.step(1, heartbeat({ from: 4, to: 1, term: term - 1 }));
   expectRole(group, 'candidate', `in term ${term} that received a heartbeat of term ${term - 1}`, 'terms');
-  respond(group, 2);
+  receiveVote(group, 2);
   group.step(1, heartbeat({ from: 4, to: 1, term }));
   expectRole(group, 'follower', `in term ${term} that received a heartbeat of that term`, 'heartbeats');
   const status = group.status(1);
@@ -162,15 +172,14 @@ async function followsLeader(context: ScenarioContext): Promise<void> {
       `Expected a candidate of term ${term} that follows node 4 to keep its term and its vote, found ` +
       `${describeStatus(status)}.`,
   );
-  respond(group, 3);
+  receiveVote(group, 3);
   expectRole(group, 'follower', 'that became follower, and then received the last vote for a majority,');
 }
 
-/** A vote counts only in the term in which it was granted. */
 async function countsPerTerm(context: ScenarioContext): Promise<void> {
   const group = await candidate(context, 5);
-  respond(group, 2);
+  receiveVote(group, 2);
   group.becomeCandidate(1);
-  respond(group, 4);
+  receiveVote(group, 4);
   expectRole(group, 'candidate', 'of 5 members with 2 votes in its term, and 1 vote in the term before,');
 }

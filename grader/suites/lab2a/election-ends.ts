@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { TIMEOUTS } from '#grader/scenarios/raft/election-settings';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -19,9 +19,10 @@ export const electionsEnd = gradedTest('lab2aa', 'elections-end', {
   settings: TIMEOUTS,
   references: paper('section 5.2'),
   docsAnchor: 'timeouts',
-  async run(context) {
-    for (const part of [splitVote, returnsWithHigherTerm]) await context.part(part);
-  },
+  cases: () => [
+    testCase('A split vote elects nobody, and a later election finds a stable leader', splitVote),
+    testCase('The group has a stable leader again after an isolated node returns', returnsWithHigherTerm),
+  ],
 });
 
 async function splitVote(context: ScenarioContext): Promise<void> {
@@ -53,6 +54,7 @@ async function splitVote(context: ScenarioContext): Promise<void> {
 async function returnsWithHigherTerm(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 5, replicates: false });
   await group.elect(1);
+  // Node 5 gets no heartbeats, so each of its elections raises its term. When it returns, that term deposes node 1.
   group.isolate(5);
   await group.run(10 * group.electionTicks);
   const { leader } = group.status(2);

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { INDEX_OFFSET, TIMEOUTS } from '#grader/scenarios/raft/election-settings';
 import { CLUSTER_INPUTS, ID_OFFSET } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
@@ -13,6 +13,9 @@ import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 import { quantity } from '#kit/quantity';
 
 const PROPERTY = 'heartbeats';
+const CONFIGS = [false, true].flatMap((checkQuorum) =>
+  [1, 3].map((heartbeatTicks) => ({ heartbeatTicks, checkQuorum })),
+);
 
 export const heartbeats = gradedTest('lab2aa', 'heartbeats', {
   title:
@@ -22,18 +25,21 @@ export const heartbeats = gradedTest('lab2aa', 'heartbeats', {
   settings: [...TIMEOUTS, ID_OFFSET, INDEX_OFFSET, LATER_PARTS, CLUSTER_INPUTS],
   references: paper('section 5.2'),
   docsAnchor: 'heartbeats',
-  async run(context) {
-    for (const checkQuorum of [false, true])
-      for (const heartbeatTicks of [1, 3]) await everyInterval(context, { heartbeatTicks, checkQuorum });
-    await keepsTheLeader(context);
-    await resetsTheTimer(context);
-    await missedHeartbeats(context);
-    if (context.setting(LATER_PARTS)) await heartbeatsOfLeader(context);
-    await context.partWith(CLUSTER_INPUTS, heartbeatsAfterChanges);
-  },
+  casesAreParts: false,
+  cases: () => [
+    testCase('A leader sends heartbeats every heartbeatTicks ticks', everyInterval, { each: CONFIGS }),
+    testCase('Nobody starts an election while the heartbeats arrive', keepsTheLeader),
+    testCase('A heartbeat and a granted vote restart the election timer', resetsTheTimer),
+    testCase('The followers elect a new leader when the heartbeats stop', missedHeartbeats),
+    testCase('A new leader has correct progress and safe heartbeats', heartbeatsOfLeader, { onlyWith: LATER_PARTS }),
+    testCase('Heartbeats and the quorum follow the current list of members', heartbeatsAfterChanges, {
+      onlyWith: CLUSTER_INPUTS,
+      isPart: true,
+    }),
+  ],
 });
 
-/** A leader sends heartbeats in every interval, including the tick in which it checks its quorum. */
+/** Heartbeats are also due in the tick in which the leader checks its quorum. One additional heartbeat is allowed. */
 async function everyInterval(
   context: ScenarioContext,
   { heartbeatTicks, checkQuorum }: { readonly heartbeatTicks: number; readonly checkQuorum: boolean },
@@ -90,7 +96,6 @@ async function keepsTheLeader(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** A heartbeat and a granted vote reset the election timer. */
 async function resetsTheTimer(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 3, replicates: false });
   for (let term = 1; term <= 20; term += 2) {
@@ -98,6 +103,7 @@ async function resetsTheTimer(context: ScenarioContext): Promise<void> {
     waitsAfter(group, 'a heartbeat', heartbeat({ from: 2, to: 1, term }));
     // Move the node to the next term without telling it a leader: a node that knows a leader may refuse to vote.
     group.step(1, heartbeatResponse({ from: 2, to: 1, term: term + 1 }));
+    // A new term alone need not restart the timer.
     if (hasRestartedTimer(group)) waits(group, 'entering a new term');
     waitsAfter(group, 'granting its vote', voteRequest({ from: 3, to: 1, term: term + 1 }));
   }

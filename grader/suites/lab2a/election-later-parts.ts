@@ -49,7 +49,10 @@ function win(node: NodeAmongFakes): void {
   node.flush();
 }
 
-/** A new leader has a record for each member, and its heartbeats carry the commit index that is safe for each. */
+/**
+ * A new leader has a record for each member. After `match`, a follower's entries can differ from the leader's, so a
+ * heartbeat must not commit them.
+ */
 export async function heartbeatsOfLeader(context: ScenarioContext): Promise<void> {
   const node = await startNode(context);
   const { commit: first, lastIndex } = node.status(node.id);
@@ -76,14 +79,11 @@ export async function heartbeatsOfLeader(context: ScenarioContext): Promise<void
     const found = node.state.messages.find(({ msgType, to }) => msgType === MessageType.MsgHeartbeat && to === id);
     const lead = `The leader has committed up to ${committed}, and node ${id} has match ${match}.`;
     check(found !== undefined, 'heartbeats', () => `${lead} Expected a heartbeat to it, found none.`);
-    checkEqual(
-      found.commit,
-      Math.min(match, committed),
-      'heartbeats',
-      `${lead} Expected a heartbeat with commit`,
-      undefined,
-      () => ({ unsafe: found.commit > Math.min(match, committed) }),
-    );
+    const safeCommit = Math.min(match, committed);
+    const commitsTooFar = found.commit > safeCommit;
+    checkEqual(found.commit, safeCommit, 'heartbeats', `${lead} Expected a heartbeat with commit`, undefined, () => ({
+      unsafe: commitsTooFar,
+    }));
   }
 }
 
@@ -94,6 +94,7 @@ export async function heartbeatsAfterChanges(context: ScenarioContext): Promise<
   const node = await NodeAmongFakes.of(context, config, compactedStorage(end, [1, 2, 3]));
   const { broadcastHeartbeat, quorum } = node.member(2).code.load('#labs/lab2a/election');
   win(node);
+  // A solution with a pre-vote of its own does not understand the fake answers.
   if (node.state.role !== 'leader') return;
   for (const id of node.state.members) expectNewRecord(node, id, end.index);
   for (const members of [
@@ -135,8 +136,9 @@ function passesQuorumChecks(node: NodeAmongFakes): void {
 function expectNewRecord(node: NodeAmongFakes, id: number, lastIndex: number): void {
   const lead = `The log of a new leader ends at ${lastIndex}. In its record of node ${id} in progress, expected`;
   const record = node.state.progress.get(id);
+  const countsUnconfirmedEntries = id !== node.id && (record?.match ?? 0) > 0;
   checkEqual(record?.match, id === node.id ? lastIndex : 0, 'elections', `${lead} match`, undefined, () => ({
-    unsafe: id !== node.id && (record?.match ?? 0) > 0,
+    unsafe: countsUnconfirmedEntries,
   }));
   checkEqual(record?.next, lastIndex + 1, 'elections', `${lead} next`);
   if (id === node.id) return;

@@ -184,6 +184,7 @@ export class ElectionModel {
   }
 }
 
+/** A request of an earlier term is rejected, so that its sender learns the term. A response gets no response. */
 function refusalOf(message: Message): ExpectedResponse | undefined {
   if (message.msgType === MessageType.MsgRequestVote)
     return { msgType: MessageType.MsgRequestVoteResponse, reject: true };

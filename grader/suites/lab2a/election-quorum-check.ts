@@ -1,5 +1,5 @@
 import { ALL_FIELDS } from '#grader/scenarios/settings';
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CONGRUENT_NUMBERS } from '#grader/scenarios/raft/extremes';
 import { TIMEOUTS } from '#grader/scenarios/raft/election-settings';
 import { thesis } from '#grader/suites/references';
@@ -14,8 +14,8 @@ import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 import { leadsWithExtremeTimeouts } from './range-ends';
 
 const PROPERTY = 'quorum check';
-/** The number of groups that are tested with random responses. */
-const GROUPS = 4;
+/** The numbers of the groups that are tested with random responses. */
+const RANDOM_GROUPS = [0, 1, 2, 3];
 
 export const quorumCheck = gradedTest('lab2aa', 'quorum-check', {
   title: 'If checkQuorum is on, a leader steps down when no majority responds within an election timeout',
@@ -23,25 +23,25 @@ export const quorumCheck = gradedTest('lab2aa', 'quorum-check', {
   settings: [...TIMEOUTS, CONGRUENT_NUMBERS, { ...ALL_FIELDS, values: [true, false] }],
   references: thesis('section 6.2'),
   docsAnchor: 'quorum-check',
-  async run(context) {
-    await stays({ context, size: 5, checkQuorum: true, connected: [2, 3] });
-    await stays({ context, size: 4, checkQuorum: true, connected: [3, 4] });
-    await stays({ context, size: 2, checkQuorum: true, connected: [2] });
-    await stays({ context, size: 1, checkQuorum: true, connected: [] });
-    await stays({ context, size: 3, checkQuorum: false, connected: [] });
-    await stepsDown({ context, size: 5, checkQuorum: true, connected: [4] });
-    await stepsDown({ context, size: 4, checkQuorum: true, connected: [2] });
-    await stepsDown({ context, size: 3, checkQuorum: true, connected: [] });
-    await stepsDown({ context, size: 2, checkQuorum: true, connected: [] });
-    await stepsDown({ context, size: 5, checkQuorum: true, connected: [2], nonMembers: [98, 99] });
-    for (let number = 0; number < GROUPS; number++) await randomResponses(context, number);
-    await context.partWith(CONGRUENT_NUMBERS, hearsCongruentMembers);
-    await context.partWith(ALL_FIELDS, leadsWithExtremeTimeouts);
-  },
+  casesAreParts: false,
+  cases: () => [
+    testCase('A leader stays leader while a majority responds, itself included', stays, { each: MAJORITIES }),
+    testCase('Without checkQuorum, a leader stays leader although nobody responds', stays, { each: [UNCHECKED] }),
+    testCase('A leader without a majority steps down, and keeps its term and vote', stepsDown, { each: MINORITIES }),
+    testCase('Responses of non-members do not keep a leader from stepping down', stepsDown, { each: [NON_MEMBERS] }),
+    testCase('A check counts only the responses since the last one', randomResponses, { each: RANDOM_GROUPS }),
+    testCase('The quorum check works in large groups whose ids are equal modulo 2^32', hearsCongruentMembers, {
+      onlyWith: CONGRUENT_NUMBERS,
+      isPart: true,
+    }),
+    testCase('Quorum checks and heartbeats are on time even with extreme timeouts', leadsWithExtremeTimeouts, {
+      onlyWith: ALL_FIELDS,
+      isPart: true,
+    }),
+  ],
 });
 
 interface QuorumCase {
-  readonly context: ScenarioContext;
   readonly size: number;
   readonly checkQuorum: boolean;
   /** The members that the leader, node 1, can reach. */
@@ -49,7 +49,22 @@ interface QuorumCase {
   readonly nonMembers?: readonly number[];
 }
 
-async function lead({ context, size, checkQuorum, connected }: QuorumCase): Promise<ScriptedGroup> {
+const MAJORITIES: readonly QuorumCase[] = [
+  { size: 5, checkQuorum: true, connected: [2, 3] },
+  { size: 4, checkQuorum: true, connected: [3, 4] },
+  { size: 2, checkQuorum: true, connected: [2] },
+  { size: 1, checkQuorum: true, connected: [] },
+];
+const UNCHECKED: QuorumCase = { size: 3, checkQuorum: false, connected: [] };
+const MINORITIES: readonly QuorumCase[] = [
+  { size: 5, checkQuorum: true, connected: [4] },
+  { size: 4, checkQuorum: true, connected: [2] },
+  { size: 3, checkQuorum: true, connected: [] },
+  { size: 2, checkQuorum: true, connected: [] },
+];
+const NON_MEMBERS: QuorumCase = { size: 5, checkQuorum: true, connected: [2], nonMembers: [98, 99] };
+
+async function lead(context: ScenarioContext, { size, checkQuorum, connected }: QuorumCase): Promise<ScriptedGroup> {
   const group = await ScriptedGroup.start(context, { size, checkQuorum, replicates: false });
   await group.elect(1);
   await group.run(3 * group.electionTicks);
@@ -65,48 +80,34 @@ async function leaderTicks(group: ScriptedGroup, { nonMembers = [] }: QuorumCase
   }
 }
 
-async function stays(testCase: QuorumCase): Promise<void> {
-  const group = await lead(testCase);
-  await leaderTicks(group, testCase, 10 * group.electionTicks);
+async function stays(context: ScenarioContext, setup: QuorumCase): Promise<void> {
+  const group = await lead(context, setup);
+  const ticks = 10 * group.electionTicks;
+  await leaderTicks(group, setup, ticks);
   const { role } = group.status(1);
-  check(
-    role === 'leader',
-    PROPERTY,
-    () =>
-      `The leader ${printed(testCase)}. Expected it to stay leader ` +
-      `for ${10 * group.electionTicks} ticks, found ${role}.`,
-    () => ({ actors: ['node 1'] }),
+  checkLeader(setup, role === 'leader', `Expected it to stay leader for ${ticks} ticks, found ${role}.`);
+}
+
+async function stepsDown(context: ScenarioContext, setup: QuorumCase): Promise<void> {
+  const group = await lead(context, setup);
+  const before = group.status(1);
+  // The first check may still count responses from before the partition, so only the second must fail.
+  const ticks = 2 * group.electionTicks;
+  await leaderTicks(group, setup, ticks);
+  const { role, leader, term, vote } = group.status(1);
+  checkLeader(setup, role !== 'leader', `Expected it to step down within ${ticks} ticks, found ${role}.`);
+  checkLeader(setup, leader !== 1, 'It stepped down; expected another known leader or none, found itself.');
+  checkLeader(
+    setup,
+    term === before.term && vote === before.vote,
+    `It stepped down. Expected term ${before.term} and vote ${before.vote} as before, since only ` +
+      `an election starts a new term, found term ${term} and vote ${vote}.`,
   );
 }
 
-async function stepsDown(testCase: QuorumCase): Promise<void> {
-  const group = await lead(testCase);
-  const before = group.status(1);
-  await leaderTicks(group, testCase, 2 * group.electionTicks);
-  const { role, leader, term, vote } = group.status(1);
-  check(
-    role !== 'leader',
-    PROPERTY,
-    () =>
-      `The leader ${printed(testCase)}. Expected it to step down ` +
-      `within ${2 * group.electionTicks} ticks, found ${role}.`,
-    () => ({ actors: ['node 1'] }),
-  );
-  check(
-    leader !== 1,
-    PROPERTY,
-    () => `The leader ${printed(testCase)}. It stepped down; expected another known leader or none, found itself.`,
-    () => ({ actors: ['node 1'] }),
-  );
-  check(
-    term === before.term && vote === before.vote,
-    PROPERTY,
-    () =>
-      `The leader ${printed(testCase)}. It stepped down. ` +
-      `Expected term ${before.term} and vote ${before.vote} as before, since only ` +
-      `an election starts a new term, found term ${term} and vote ${vote}.`,
-    () => ({ actors: ['node 1'] }),
-  );
+function checkLeader(setup: QuorumCase, isRight: boolean, expectation: string): void {
+  const message = (): string => `The leader ${printed(setup)}. ${expectation}`;
+  check(isRight, PROPERTY, message, () => ({ actors: ['node 1'] }));
 }
 
 function printed({ size, checkQuorum, connected, nonMembers = [] }: QuorumCase): string {

@@ -3,6 +3,7 @@
  * check. It counts each member once, including itself. Method: random members respond at random ticks. After each tick,
  * the leader is compared with a model: the set of members that have responded.
  */
+import { Draws } from '#grader/scenarios/draws';
 import { check, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
@@ -18,6 +19,7 @@ const RESPONSES = purpose('responses to a leader that checks its quorum');
 const STRANGER = 9;
 const TERMS = 8;
 const CHECKS_MAX = 6;
+const COPIES = { never: 0, once: 1, twice: 2 };
 
 /** A response that a leader receives after `tick` ticks of a period. */
 interface Response {
@@ -28,18 +30,17 @@ interface Response {
 
 /** @param number identifies the group; each group draws its own size and responses */
 export async function randomResponses(context: ScenarioContext, number: number): Promise<void> {
-  let draws = 0;
-  const draw = (bound: number): number => context.simulation.choices.choose(RESPONSES, number, draws++, bound);
-  const size = 2 + draw(5);
+  const draws = new Draws(context, RESPONSES, number);
+  const size = draws.between(2, 6);
   // The late responses need an earlier term that node 1 can have led.
   const storage = () => storageWith([], { term: 1, vote: 1 });
   const group = await ScriptedGroup.start(context, { size, checkQuorum: true, replicates: false, storage });
   for (let time = 0; time < TERMS; time++) {
-    winElection(group, draw(group.electionTicks));
+    winElection(group, draws.below(group.electionTicks));
     expectLeads(group, group.status(1), 'when a majority had voted for it');
     for (let checks = 0; checks < CHECKS_MAX && group.status(1).role === 'leader'; checks++) {
       const when = checks === 0 ? 'its election' : `its quorum check number ${checks}`;
-      period(group, when, drawResponses(group, draw));
+      period(group, when, drawResponses(group, draws));
     }
     if (group.status(1).role === 'leader') return;
   }
@@ -60,16 +61,17 @@ function winElection(group: ScriptedGroup, ticksBefore: number): void {
  * Each other member responds with probability 1/2, some of them twice. Messages of nodes that are not members, and late
  * responses, do not count.
  */
-function drawResponses(group: ScriptedGroup, draw: (bound: number) => number): readonly Response[] {
+function drawResponses(group: ScriptedGroup, draws: Draws): readonly Response[] {
   const responses: Response[] = [];
   for (const from of [...group.ids.slice(1), STRANGER]) {
-    const isOld = draw(4) === 0;
-    for (let left = [0, 0, 1, 2][draw(4)]!; left > 0; left--)
-      responses.push({ tick: draw(group.electionTicks), from, isOld });
+    const isOld = draws.oneIn(4);
+    const copies = COPIES[draws.weighted({ never: 2, once: 1, twice: 1 })];
+    for (let left = copies; left > 0; left--) responses.push({ tick: draws.below(group.electionTicks), from, isOld });
   }
   return responses;
 }
 
+/** Ticks until the next quorum check. Node 1 must lead until then, and afterwards only if a majority has responded. */
 function period(group: ScriptedGroup, when: string, responses: readonly Response[]): void {
   const before = group.status(1);
   const heard = new Set([1]);

@@ -8,7 +8,7 @@ import type { Setting } from '#harness/scenario/settings';
 import { purpose } from '#harness/simulation/choices/choices';
 
 import { appendMessage, heartbeat, heartbeatResponse, vote, voteRequest } from '#grader/scenarios/raft/fake-messages';
-import { expectSpread, ticksToElection } from './election-ticks';
+import { expectSpread, SPREAD_MIN, ticksToElection } from './election-ticks';
 import { type GroupOptions, ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 
 const REDRAWS = purpose('election timeouts that are drawn again');
@@ -126,6 +126,10 @@ function termOf(group: ScriptedGroup): number {
   return group.status(1).term;
 }
 
+export async function restartsTimer(context: ScenarioContext, restart: Restart): Promise<void> {
+  await expectRedraw(context, restart, { replicates: false, number: RESTARTS.indexOf(restart) });
+}
+
 export async function expectRedraws(
   context: ScenarioContext,
   restarts: readonly Restart[],
@@ -165,5 +169,5 @@ async function expectRedraw(
   if (restart.mayKeep !== undefined) return;
   const reason = `the timer restarts with a new random timeout after ${restart.what}`;
   const what = `${MANY_TIMES} timeouts of node 1, because ${reason}`;
-  expectSpread(all, 4, what);
+  expectSpread(all, SPREAD_MIN, what);
 }

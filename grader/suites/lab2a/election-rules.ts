@@ -1,9 +1,10 @@
 /**
  * Goal: whatever a node receives, its state (term, role, vote and leader), its responses and its election timer follow
- * the contract. Method: give a node of each role random messages, ticks and restarts. After each input, compare
- * the node with a model.
+ * the contract. Method: `ElectionRun.step` gives a node of each role random messages, ticks and restarts. After each
+ * input, it compares the node with `ElectionModel` in election-model.ts, which has the rules: `receive` for a message,
+ * and `mayStartElection` and `isOverdue` for the timer.
  */
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
 import { APPEND_LIMITS, INDEX_OFFSET, TERM_OFFSET, TIMEOUTS } from '#grader/scenarios/raft/election-settings';
 import { answersOldRequest } from '#grader/scenarios/raft/old-requests';
@@ -14,7 +15,7 @@ import { equalValues, printBoth } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { chooseBetween, purpose } from '#harness/simulation/choices/choices';
+import { purpose } from '#harness/simulation/choices/choices';
 import { forgetsVote } from '#harness/checkers/raft/harm';
 import { describeMessage, makeMessage } from '#kit/raft/message';
 import type { RaftStatus, Role } from '#kit/raft/state';
@@ -43,6 +44,8 @@ const STEPS = 150;
 const STRIDE = 16;
 /** How many recent inputs a failure message lists. */
 const SHOWN = 8;
+/** The term of a message, relative to the node's term. */
+const TERM_DISTANCES = { twoBehind: -2, oneBehind: -1, same: 0, oneAhead: 1, twoAhead: 2 };
 
 /** The terms of the node's entries. The last entry has index 4 and term 3. */
 const LOG = [1, 1, 2, 3] as const;
@@ -75,15 +78,18 @@ export const electionRules = gradedTest('lab2aa', 'election-rules', {
   settings: [...TIMEOUTS, ID_OFFSET, INDEX_OFFSET, TERM_OFFSET, ...APPEND_LIMITS, CLUSTER_INPUTS],
   references: paper('figure 2, RequestVote and rules for servers'),
   docsAnchor: 'votes',
-  async run(context) {
-    for (const role of ROLES) await context.part(() => randomInputs(context, role));
-    for (const situation of SITUATIONS) await context.partWith(CLUSTER_INPUTS, () => clusterInputs(context, situation));
-    await returningLeaders(context, 'lab2aa', { sizes: [3, 2], rounds: 6 });
-  },
+  cases: () => [
+    testCase('A node follows the rules of elections after any message, tick or restart', randomInputs, { each: ROLES }),
+    testCase('A new or removed node, or one with a compacted log, follows the same rules', clusterInputs, {
+      each: SITUATIONS,
+      onlyWith: CLUSTER_INPUTS,
+    }),
+    testCase('Elections stay safe when a deposed leader is elected again', leaderReturns, { isPart: false }),
+  ],
 });
 
 async function randomInputs(context: ScenarioContext, role: Role): Promise<void> {
-  const size = chooseBetween(context.simulation.choices, RULES, ROLES.indexOf(role), 0, 3, 6);
+  const size = new Draws(context, RULES, ROLES.indexOf(role)).between(3, 6);
   const group = await groupWith(context, role, {
     size,
     idOffset: context.setting(ID_OFFSET),
@@ -107,6 +113,10 @@ async function clusterInputs(context: ScenarioContext, situation: Situation): Pr
   const draws = new Draws(context, RULES, 1 + ROLES.length + SITUATIONS.indexOf(situation));
   const run = new ElectionRun(draws, group, situation);
   for (const _ of draws.steps('inputs', CLUSTER_STEPS, STRIDE)) await run.step();
+}
+
+async function leaderReturns(context: ScenarioContext): Promise<void> {
+  await returningLeaders(context, 'lab2aa', { sizes: [3, 2], rounds: 6 });
 }
 
 class ElectionRun {
@@ -147,12 +157,12 @@ class ElectionRun {
   }
 
   async step(): Promise<void> {
-    const what = this.draws.below(40);
+    const what = this.draws.weighted({ restart: 1, campaign: 1, tick: 14, message: 24 });
     // In a cluster, lab3a handles the ticks of a node that is not a member.
     const isMember = this.before.members.includes(this.id);
-    if (what === 0) await this.restart();
-    else if (what === 1 && isMember) this.campaign();
-    else if (what < 16 && isMember) this.tick();
+    if (what === 'restart') await this.restart();
+    else if (what === 'campaign' && isMember) this.campaign();
+    else if (what === 'tick' && isMember) this.tick();
     else this.receive(this.anyMessage());
   }
 
@@ -230,15 +240,16 @@ class ElectionRun {
 
   /** Draws a random message that is possible in Raft: each term has at most one leader. */
   private anyMessage(): Message {
-    const from = this.draws.below(12) === 0 ? this.stranger : this.id + 1 + this.draws.below(this.group.ids.length - 1);
+    const from = this.draws.oneIn(12) ? this.stranger : this.draws.oneOf(this.group.ids.slice(1));
     // A new node begins in term 0, but its group does not.
     const termMin = this.situation === 'new' ? this.logEnds[0]!.logTerm + 4 : 0;
-    const term = Math.max(this.model.term, termMin) + [-2, -1, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2][this.draws.below(12)]!;
+    const distance = this.draws.weighted({ twoBehind: 1, oneBehind: 1, same: 8, oneAhead: 1, twoAhead: 1 });
+    const term = Math.max(this.model.term, termMin) + TERM_DISTANCES[distance];
     // Prefer vote responses for a candidate. Otherwise it would rarely receive enough to win.
     const isCandidate = this.model.role === 'candidate';
     const envelope = { from, to: this.id, term };
-    const prefersVote = isCandidate && this.draws.below(2) === 0;
-    const message = prefersVote ? vote(envelope, this.draws.below(2) === 0) : this.anyOf(envelope);
+    const prefersVote = isCandidate && this.draws.oneIn(2);
+    const message = prefersVote ? vote(envelope, this.draws.oneIn(2)) : this.anyOf(envelope);
     // In this part, a candidate stays one after an append. It must not win the sender's term.
     if (isCandidate && message.msgType === MessageType.MsgRequestVoteResponse && term === this.model.term)
       return vote(envelope, message.reject || this.leaders.has(term));
@@ -251,7 +262,7 @@ class ElectionRun {
 
   private anyOf(envelope: Envelope): Message {
     const makers: readonly (() => Message)[] = [
-      () => voteRequest(envelope, this.logEnds[this.draws.below(this.logEnds.length)]),
+      () => voteRequest(envelope, this.draws.oneOf(this.logEnds)),
       () => voteRequest(envelope, this.logEnds[0]),
       () => vote(envelope),
       () => vote(envelope, true),
@@ -266,7 +277,7 @@ class ElectionRun {
       const msgType = this.draws.oneOf(LATER_TYPES);
       return makeMessage(msgType, this.id, { ...envelope, reject: msgType === MessageType.MsgPreVoteResp });
     }
-    const message = makers[this.draws.below(makers.length)]!();
+    const message = this.draws.oneOf(makers)();
     // A new node has sent no request, so it gets no response.
     return this.situation === 'new' && isResponse(message) ? heartbeat(envelope) : message;
   }
@@ -285,6 +296,7 @@ class ElectionRun {
     const { role } = this.model;
     const sent = this.responsesTo(message);
     this.granted = sent.find(({ msgType, reject }) => msgType === MessageType.MsgRequestVoteResponse && !reject);
+    // If the contract allows two outcomes, the model takes the one that the node has chosen.
     if (this.model.isFreeToRefuse(message)) {
       this.expectResponse(this.model.decide(message, this.granted !== undefined), sent, message);
     } else this.expectResponse(this.model.receive(message, this.group.status(this.id)), sent, message);
@@ -342,7 +354,7 @@ class ElectionRun {
   }
 
   /** Whether the last input has made two leaders in one term possible, or a leader whose log is behind. */
-  private isHarmed(): boolean {
+  private allowsWrongLeader(): boolean {
     const { before, granted, model } = this;
     const now = this.group.status(this.id);
     const isNewLeader = now.role === 'leader' && (before.role !== 'leader' || before.term !== now.term);
@@ -365,7 +377,7 @@ class ElectionRun {
           `${recent.join('\n')}`
         );
       },
-      () => ({ actors: [`node ${this.id}`], unsafe: this.isHarmed() }),
+      () => ({ actors: [`node ${this.id}`], unsafe: this.allowsWrongLeader() }),
     );
   }
 }

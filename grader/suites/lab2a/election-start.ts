@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { TIMEOUTS } from '#grader/scenarios/raft/election-settings';
 import { raftSettings } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
@@ -23,10 +23,13 @@ export const startsAsFollower = gradedTest('lab2aa', 'starts-as-follower', {
   settings: TIMEOUTS,
   references: paper('section 5.2'),
   docsAnchor: 'terms',
-  async run(context) {
-    for (const part of [newNodes, startsFromStorage, onlyMemberLeads, neverLeadsWithoutVotes, nonMemberVotes])
-      await context.part(part);
-  },
+  cases: () => [
+    testCase('A new node is a follower in term 0 until its election timeout', newNodes),
+    testCase('A node starts as a follower with the term, vote and log of its storage', startsFromStorage),
+    testCase('The only member of a group elects itself, and stays leader', onlyMemberLeads),
+    testCase('A node of a group of two does not lead without the vote of the other', neverLeadsWithoutVotes),
+    testCase('A node votes even if its list of members lacks itself', nonMemberVotes),
+  ],
 });
 
 async function newNodes(context: ScenarioContext): Promise<void> {
@@ -90,7 +93,7 @@ async function neverLeadsWithoutVotes(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** A node that is not a member (removed, or not added yet) still votes. */
+/** The list can be out of date: the group may have added the node, and need its vote to elect a leader. */
 async function nonMemberVotes(context: ScenarioContext): Promise<void> {
   const config = {
     id: 1,

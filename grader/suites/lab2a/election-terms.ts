@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { TIMEOUTS } from '#grader/scenarios/raft/election-settings';
 import { paper } from '#grader/suites/references';
 import { check, checkEqual, checkSame } from '#harness/scenario/check';
@@ -7,7 +7,7 @@ import { describeStatus } from '#harness/scenario/raft/describe-status';
 import { forgetsVote } from '#harness/checkers/raft/harm';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { messageName } from '#kit/raft/message';
-import type { RaftStatus, Role } from '#kit/raft/state';
+import type { Role } from '#kit/raft/state';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 import {
@@ -18,7 +18,6 @@ import {
   vote,
   voteRequest,
 } from '#grader/scenarios/raft/fake-messages';
-import type { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 import { forgetsLeadership, LATER_PARTS } from './election-later-parts';
 import { groupWith, ROLES } from './roles';
 
@@ -37,6 +36,14 @@ const MESSAGES: readonly ((envelope: Envelope) => Message)[] = [
   (envelope) => appendResponse(envelope, 0),
 ];
 
+/** Node 1 has `role`, and receives the message that `make` builds. */
+interface Delivery {
+  readonly role: Role;
+  readonly make: (envelope: Envelope) => Message;
+}
+
+const DELIVERIES: readonly Delivery[] = ROLES.flatMap((role) => MESSAGES.map((make) => ({ role, make })));
+
 export const higherTerm = gradedTest('lab2aa', 'higher-term', {
   title:
     'If a node receives a message with a higher term, the node becomes a follower in that term and clears its vote',
@@ -44,34 +51,28 @@ export const higherTerm = gradedTest('lab2aa', 'higher-term', {
   settings: [LATER_PARTS],
   references: paper('section 5.1'),
   docsAnchor: 'terms',
-  async run(context) {
-    for (const role of ROLES)
-      for (const make of MESSAGES) await context.part(() => followsHigherTerm(context, role, make));
-    await context.partWith(LATER_PARTS, forgetsLeadership);
-  },
+  cases: () => [
+    testCase('A node becomes a follower in any higher term that it sees', followsHigherTerm, { each: DELIVERIES }),
+    testCase('Stepping down clears progress and transferTarget', forgetsLeadership, { onlyWith: LATER_PARTS }),
+  ],
 });
 
-async function followsHigherTerm(
-  context: ScenarioContext,
-  role: Role,
-  make: (envelope: Envelope) => Message,
-): Promise<void> {
+async function followsHigherTerm(context: ScenarioContext, { role, make }: Delivery): Promise<void> {
   // A node adopts a later term even with `checkQuorum`: a leader has no lease during which it could ignore later terms.
   const group = await groupWith(context, role, { size: 3, replicates: false, checkQuorum: true });
   const message = make({ from: 3, to: 1, term: group.status(1).term + 3 });
   group.step(1, message);
-  expectFollower(role, message, group.status(1));
-}
-
-function expectFollower(role: Role, message: Message, { role: now, term, vote: voted, leader }: RaftStatus): void {
+  const { role: now, term, vote: voted, leader } = group.status(1);
   const { msgType } = message;
   const what = `A ${role} received a message (${messageName(msgType)}) of the higher term ${message.term} from node 3`;
+  const leadsUnelected = now === 'leader' && term === message.term;
   check(
     now === 'follower' && term === message.term,
     PROPERTY,
     () => `${what}. Expected a follower in that term, found ${now} in term ${term}.`,
-    () => ({ unsafe: now === 'leader' && term === message.term }),
+    () => ({ unsafe: leadsUnelected }),
   );
+  // The new term has no vote and no leader, unless the message itself asks for the vote or comes from the leader.
   const votes = msgType === MessageType.MsgRequestVote ? 3 : 0;
   check(voted === votes, PROPERTY, () => `${what}. Expected vote ${votes} in the new term (0: none), found ${voted}.`);
   const leads = msgType === MessageType.MsgHeartbeat ? 3 : 0;
@@ -89,20 +90,19 @@ export const lowerTerm = gradedTest('lab2aa', 'lower-term', {
   settings: TIMEOUTS,
   references: paper('section 5.1'),
   docsAnchor: 'terms',
-  async run(context) {
-    const groupOf = (role: Role): Promise<ScriptedGroup> => groupWith(context, role, { size: 3, replicates: false });
-    for (const role of ROLES)
-      for (const make of MESSAGES) await context.part(async () => expectRejected(await groupOf(role), make));
-    await context.part(async () => keepsItsTimer(await groupOf('follower')));
-    await context.part(async () => ignoresOldVotes(await groupOf('candidate')));
-  },
+  cases: () => [
+    testCase('A lower term changes nothing, but a request is answered', staysUnchanged, { each: DELIVERIES }),
+    testCase('Heartbeats of a deposed leader do not restart the election timer', keepsItsTimer),
+    testCase('A candidate does not count votes of an earlier term', ignoresOldVotes),
+  ],
 });
 
-function expectRejected(group: ScriptedGroup, make: (envelope: Envelope) => Message): void {
+async function staysUnchanged(context: ScenarioContext, delivery: Delivery): Promise<void> {
+  const group = await groupWith(context, delivery.role, { size: 3, replicates: false });
   const status = group.status(1);
   const before = { ...status, members: [...status.members] };
   const { role, term } = before;
-  const message = make({ from: 3, to: 1, term: term - 1 });
+  const message = delivery.make({ from: 3, to: 1, term: term - 1 });
   const responses = group.responsesTo(1, message);
   const what = `A ${role} in term ${term} received a message (${messageName(message.msgType)}) of term ${term - 1}`;
   checkSame(group.status(1), before, PROPERTY, {
@@ -112,6 +112,7 @@ function expectRejected(group: ScriptedGroup, make: (envelope: Envelope) => Mess
   });
   const isRequest = message.msgType === MessageType.MsgRequestVote || message.msgType === MessageType.MsgHeartbeat;
   if (isRequest) {
+    // The term of the response tells an outdated leader or candidate to step down.
     const tellsTerm = responses.some((response) => response.to === 3 && response.term === term);
     check(tellsTerm, PROPERTY, () => `${what}. Expected a response with term ${term} to node 3, found none.`);
   }
@@ -119,8 +120,8 @@ function expectRejected(group: ScriptedGroup, make: (envelope: Envelope) => Mess
   check(grants === undefined, PROPERTY, () => `${what}. Expected no vote, found a granted vote.`, alwaysUnsafe);
 }
 
-/** Heartbeats of a deposed leader do not reset the election timer. */
-function keepsItsTimer(group: ScriptedGroup): void {
+async function keepsItsTimer(context: ScenarioContext): Promise<void> {
+  const group = await groupWith(context, 'follower', { size: 3, replicates: false });
   const { term } = group.status(1);
   for (let tick = 0; tick < 2 * group.electionTicks; tick++) {
     group.step(1, heartbeat({ from: 3, to: 1, term: term - 1 }));
@@ -137,16 +138,18 @@ function keepsItsTimer(group: ScriptedGroup): void {
   );
 }
 
-function ignoresOldVotes(group: ScriptedGroup): void {
+async function ignoresOldVotes(context: ScenarioContext): Promise<void> {
+  const group = await groupWith(context, 'candidate', { size: 3, replicates: false });
   const { term } = group.status(1);
   for (const from of [2, 3]) group.step(1, vote({ from, to: 1, term: term - 1 }));
   const { role } = group.status(1);
+  const leadsUnelected = role === 'leader';
   checkEqual(
     role,
     'candidate',
     PROPERTY,
     `A candidate of term ${term} received two votes of term ${term - 1}. Expected it to stay`,
     undefined,
-    () => ({ unsafe: role === 'leader' }),
+    () => ({ unsafe: leadsUnelected }),
   );
 }

@@ -5,6 +5,8 @@ import { MessageType } from '#kit/wire/raft';
 import { ELECTION_TICKS, type ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 
 const PROPERTY = 'election timeout';
+/** Among 20 or more random timeouts, fewer different values are practically impossible. */
+export const SPREAD_MIN = 4;
 
 /**
  * Ticks a node, and drops the vote requests that a candidate repeats in its term. So a new message in flight means that

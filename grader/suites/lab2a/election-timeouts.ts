@@ -1,13 +1,13 @@
 import { ALL_FIELDS } from '#grader/scenarios/settings';
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { TIMEOUTS } from '#grader/scenarios/raft/election-settings';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check } from '#harness/scenario/check';
 
 import { LATER_PARTS, restartsInSameTerm } from './election-later-parts';
-import { expectRedraws, RESTARTS, TICKS_BEFORE_RESTART } from './election-redraws';
-import { expectInRange, expectSpread, tickIgnoringRepeats, ticksToElection } from './election-ticks';
+import { RESTARTS, restartsTimer, TICKS_BEFORE_RESTART } from './election-redraws';
+import { expectInRange, expectSpread, SPREAD_MIN, tickIgnoringRepeats, ticksToElection } from './election-ticks';
 import { heartbeat } from '#grader/scenarios/raft/fake-messages';
 import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 
@@ -24,14 +24,17 @@ export const timeouts = gradedTest('lab2aa', 'timeouts', {
   settings: [...TIMEOUTS, TICKS_BEFORE_RESTART, LATER_PARTS, { ...ALL_FIELDS, values: [true, false, false] }],
   references: paper('section 5.2'),
   docsAnchor: 'timeouts',
-  async run(context) {
-    for (const part of [rarelyEqual, drawnAgain, candidatesToo]) await context.part(part);
-    await expectRedraws(context, RESTARTS, { replicates: false });
-    await context.partWith(LATER_PARTS, restartsInSameTerm);
-    await context.partWith(ALL_FIELDS, waitsExtremeTimeouts);
-  },
+  cases: () => [
+    testCase('New nodes draw different timeouts from the allowed range', rarelyEqual),
+    testCase('A follower draws a new timeout from the allowed range for each election', drawnAgain),
+    testCase('A candidate without responses tries again after a new random timeout', candidatesToo),
+    testCase('The timer restarts, with a new timeout if the event requires it', restartsTimer, { each: RESTARTS }),
+    testCase('becomeFollower restarts the timer in the same term', restartsInSameTerm, { onlyWith: LATER_PARTS }),
+    testCase('The range also holds for an extreme electionTicks', waitsExtremeTimeouts, { onlyWith: ALL_FIELDS }),
+  ],
 });
 
+/** Nodes with equal timeouts start their elections together, and split the vote. */
 async function rarelyEqual(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: MANY_NODES, replicates: false });
   const all = group.ids.map((id) => ticksToElection(group, id));
@@ -55,7 +58,7 @@ async function drawnAgain(context: ScenarioContext): Promise<void> {
     all.push(ticksToElection(group, 1));
     followsNewLeader(group);
   }
-  expectSpread(all, 4, `${MANY_TIMES} timeouts of one node, one after the other`);
+  expectSpread(all, SPREAD_MIN, `${MANY_TIMES} timeouts of one node, one after the other`);
 }
 
 /** Node 1 receives a heartbeat of a later term than its own. */
@@ -64,7 +67,6 @@ function followsNewLeader(group: ScriptedGroup): void {
   group.takeInFlight();
 }
 
-/** A candidate without responses starts the next election after another timeout. */
 async function candidatesToo(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 3, replicates: false });
   group.becomeCandidate(1);
@@ -87,5 +89,5 @@ async function candidatesToo(context: ScenarioContext): Promise<void> {
     expectInRange(ticks, 'a candidate without responses', group.electionTicks);
     all.push(ticks);
   }
-  expectSpread(all, 4, `${MANY_TIMES} timeouts of one candidate, one after the other`);
+  expectSpread(all, SPREAD_MIN, `${MANY_TIMES} timeouts of one candidate, one after the other`);
 }

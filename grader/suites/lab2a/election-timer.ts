@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { TIMEOUTS } from '#grader/scenarios/raft/election-settings';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -20,10 +20,13 @@ export const electionTimer = gradedTest('lab2aa', 'election-timer', {
   settings: TIMEOUTS,
   references: paper('section 5.2'),
   docsAnchor: 'timeouts',
-  async run(context) {
-    for (const part of [rejectedRequests, receivedRejections, newTerms, lostElection, repeatedGrant])
-      await context.part(part);
-  },
+  cases: () => [
+    testCase('A follower that rejects vote requests does not restart its timer', rejectedRequests),
+    testCase('A candidate that sends or receives rejections does not restart its timer', receivedRejections),
+    testCase('A later term restarts the timer of a leader, and may restart that of others', newTerms),
+    testCase('If a defeated candidate restarts its timer, it waits a whole timeout', lostElection),
+    testCase('A node that grants the same vote again restarts its timer', repeatedGrant),
+  ],
 });
 
 /** A follower of term 3, which has voted for node 2, rejects one vote request per tick. */
@@ -48,9 +51,7 @@ async function rejectedRequests(context: ScenarioContext): Promise<void> {
   }
 }
 
-/**
- * Rejections do not reset a candidate's election timer, whether it receives them from a minority or sends them itself.
- */
+/** The rejections come from a minority, so the candidate has not lost its election. */
 async function receivedRejections(context: ScenarioContext): Promise<void> {
   const messages: readonly (readonly [string, (term: number) => Message])[] = [
     ['received one rejection of node 2 per tick', (term) => vote({ from: 2, to: 1, term }, true)],
@@ -78,8 +79,8 @@ function expectElection(group: ScriptedGroup, what: string, message: Message): v
 }
 
 /**
- * A later term restarts the election timer of a leader. Another node may keep its timer running. The node enters the
- * term just before the timer can expire, through a message that has no other reason to restart the timer.
+ * The node enters the term just before the timer can expire, through a message that has no other reason to restart the
+ * timer. A follower or candidate may keep its timer running. If it restarts the timer, it must wait a whole timeout.
  */
 async function newTerms(context: ScenarioContext): Promise<void> {
   const messages: readonly (readonly [string, (term: number) => Message])[] = [

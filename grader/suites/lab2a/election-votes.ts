@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CONGRUENT_NUMBERS, HUGE_LENGTH } from '#grader/scenarios/raft/extremes';
 import { INDEX_OFFSET, TERM_OFFSET, TIMEOUTS } from '#grader/scenarios/raft/election-settings';
 import { MANY_ITEMS } from '#grader/scenarios/settings';
@@ -6,6 +6,7 @@ import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check } from '#harness/scenario/check';
 import { alwaysUnsafe } from '#harness/verdict/cause';
+import type { Property } from '#harness/verdict/property';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 import { type Message, MessageType } from '#kit/wire/raft';
 
@@ -22,10 +23,11 @@ export const oneVote = gradedTest('lab2aa', 'one-vote', {
   settings: [CONGRUENT_NUMBERS],
   references: paper('section 5.2'),
   docsAnchor: 'votes',
-  async run(context) {
-    for (const part of [voterKeepsItsVote, candidateHasVoted]) await context.part(part);
-    await context.partWith(CONGRUENT_NUMBERS, votesOncePerCongruentTerm);
-  },
+  cases: () => [
+    testCase('A node votes for only one candidate per term, even after a restart', voterKeepsItsVote),
+    testCase('A candidate has voted for itself, so it rejects all others in that term', candidateHasVoted),
+    testCase('A voter tells huge ids and terms apart', votesOncePerCongruentTerm, { onlyWith: CONGRUENT_NUMBERS }),
+  ],
 });
 
 async function voterKeepsItsVote(context: ScenarioContext): Promise<void> {
@@ -56,15 +58,10 @@ async function candidateHasVoted(context: ScenarioContext): Promise<void> {
   expectVote(group, 2, term, false, 'which asked a node that was a candidate of that term before it restarted');
 }
 
-/** Node `from` requests the vote of node 1. */
+/** Node `from` requests the vote of node 1 in `term`. Node 1 must respond, and grant it only if `granted` is true. */
 function expectVote(group: ScriptedGroup, from: number, term: number, granted: boolean, when: string): void {
   const found = voteOf(group, voteRequest({ from, to: 1, term }));
-  check(
-    found === granted,
-    PROPERTY,
-    () => `Expected ${printVote(granted)} for node ${from}, ${when} (term ${term}), found ${printVote(found)}.`,
-    () => ({ unsafe: found === true }),
-  );
+  checkAnswer(found, granted, PROPERTY, `Expected ${printVote(granted)} for node ${from}, ${when} (term ${term})`);
   const { vote } = group.status(1);
   if (granted)
     check(
@@ -83,6 +80,13 @@ function voteOf(group: ScriptedGroup, request: Message): boolean | undefined {
   return responses.length === 0 ? undefined : responses.some(({ reject }) => !reject);
 }
 
+/** A wrong rejection only delays an election. A wrong vote can elect a second leader, or one whose log is behind. */
+function checkAnswer(found: boolean | undefined, granted: boolean, property: Property, expectation: string): void {
+  const grantsForbiddenVote = found === true && !granted;
+  const message = (): string => `${expectation}, found ${printVote(found)}.`;
+  check(found === granted, property, message, () => ({ unsafe: grantsForbiddenVote }));
+}
+
 function printVote(granted: boolean | undefined): string {
   return granted === undefined ? 'no response' : granted ? 'a granted vote' : 'a rejection';
 }
@@ -95,8 +99,10 @@ function voterStorage(context: ScenarioContext, discarded: number): MemoryRaftSt
   return discarded === 0 ? storage : compactTo(storage, discarded + context.setting(INDEX_OFFSET));
 }
 
-/** Index and term of a candidate's last entry, and whether a voter whose log ends with 4@3 grants its vote. */
-const CANDIDATES: readonly (readonly [number, number, boolean])[] = [
+/** The last entry of a candidate, and whether a voter whose log ends with 4@3 grants its vote. */
+type Candidate = readonly [lastIndex: number, lastTerm: number, granted: boolean];
+
+const CANDIDATES: readonly Candidate[] = [
   [4, 3, true],
   [5, 3, true],
   [1, 4, true],
@@ -116,44 +122,45 @@ export const upToDate = gradedTest('lab2aa', 'up-to-date', {
   settings: [...TIMEOUTS, INDEX_OFFSET, TERM_OFFSET, CONGRUENT_NUMBERS, MANY_ITEMS],
   references: paper('section 5.4.1'),
   docsAnchor: 'votes',
-  async run(context) {
-    const own = withOffsets(context, VOTER_END);
-    const later = own.logTerm + 3;
-    for (const [lastIndex, lastTerm, granted] of CANDIDATES) {
-      const { index, logTerm } = withOffsets(context, { index: lastIndex, logTerm: lastTerm });
-      // Compaction does not change how up to date a log is.
-      for (const discarded of [0, 3, 4]) {
-        const group = await ScriptedGroup.start(context, {
-          size: 3,
-          replicates: false,
-          storage: () => voterStorage(context, discarded),
-        });
-        const answer = voteOf(group, voteRequest({ from: 2, to: 1, term: later }, { index, logTerm }));
-        const compacted = discarded > 0 ? ` (compacted up to ${discarded + context.setting(INDEX_OFFSET)})` : '';
-        const voter = `${own.index}@${own.logTerm}${compacted}`;
-        const logs = `The log of the voter ends with ${voter}, the log of the candidate with ${index}@${logTerm}`;
-        check(
-          answer === granted,
-          discarded > 0 ? 'log window' : PROPERTY,
-          () => `${logs}. Expected ${printVote(granted)}, found ${printVote(answer)}.`,
-          () => ({ unsafe: answer === true }),
-        );
-        const { term } = group.status(1);
-        check(
-          term === later,
-          'terms',
-          () => `Expected term ${later} after a vote request of term ${later}, found term ${term}.`,
-        );
-      }
-    }
-    await requestHasLastEntry(context);
-    await rejectionKeepsTimer(context);
-    await context.partWith(CONGRUENT_NUMBERS, comparesCongruentLogs);
-    await context.partWith(MANY_ITEMS, endOfHugeLog);
-  },
+  casesAreParts: false,
+  cases: () => [
+    testCase('A candidate gets the vote unless its log is behind', comparesLogs, { each: CANDIDATES }),
+    testCase("A vote request has the index and term of the candidate's last entry", requestHasLastEntry),
+    testCase('Rejecting a vote request does not restart the election timer', rejectionKeepsTimer),
+    testCase('A voter tells apart indexes and terms that are equal modulo 2^32', comparesCongruentLogs, {
+      onlyWith: CONGRUENT_NUMBERS,
+      isPart: true,
+    }),
+    testCase('A voter with a huge log compares with its last entry', endOfHugeLog, {
+      onlyWith: MANY_ITEMS,
+      isPart: true,
+    }),
+  ],
 });
 
-/** A vote request carries the index and term of the candidate's last entry. */
+/** The log whose last entry has the later term is more up to date. Only if the terms are equal does the index count. */
+async function comparesLogs(context: ScenarioContext, [lastIndex, lastTerm, granted]: Candidate): Promise<void> {
+  const own = withOffsets(context, VOTER_END);
+  const later = own.logTerm + 3;
+  const { index, logTerm } = withOffsets(context, { index: lastIndex, logTerm: lastTerm });
+  // Compaction does not change how up to date a log is.
+  for (const discarded of [0, 3, 4]) {
+    const storage = (): MemoryRaftStorage => voterStorage(context, discarded);
+    const group = await ScriptedGroup.start(context, { size: 3, replicates: false, storage });
+    const answer = voteOf(group, voteRequest({ from: 2, to: 1, term: later }, { index, logTerm }));
+    const compacted = discarded > 0 ? ` (compacted up to ${discarded + context.setting(INDEX_OFFSET)})` : '';
+    const voter = `${own.index}@${own.logTerm}${compacted}`;
+    const logs = `The log of the voter ends with ${voter}, the log of the candidate with ${index}@${logTerm}`;
+    checkAnswer(answer, granted, discarded > 0 ? 'log window' : PROPERTY, `${logs}. Expected ${printVote(granted)}`);
+    const { term } = group.status(1);
+    check(
+      term === later,
+      'terms',
+      () => `Expected term ${later} after a vote request of term ${later}, found term ${term}.`,
+    );
+  }
+}
+
 async function requestHasLastEntry(context: ScenarioContext): Promise<void> {
   const own = withOffsets(context, VOTER_END);
   for (const discarded of [0, 2, 4]) {
@@ -162,14 +169,15 @@ async function requestHasLastEntry(context: ScenarioContext): Promise<void> {
     const requests = group.becomeCandidate(1).filter(({ msgType }) => msgType === MessageType.MsgRequestVote);
     check(requests.length > 0, PROPERTY, () => 'Expected vote requests of a candidate, found none.');
     for (const { index, logTerm } of requests) {
+      // A candidate that understates its log only loses votes.
+      const overstatesLog = logTerm > own.logTerm || (logTerm === own.logTerm && index > own.index);
       check(
         index === own.index && logTerm === own.logTerm,
         PROPERTY,
         () =>
           `Expected ${own.index}@${own.logTerm} as last entry in the vote request of a candidate, ` +
           `found ${index}@${logTerm}.`,
-        // A candidate that understates its log only loses votes.
-        () => ({ unsafe: logTerm > own.logTerm || (logTerm === own.logTerm && index > own.index) }),
+        () => ({ unsafe: overstatesLog }),
       );
     }
   }
@@ -186,16 +194,11 @@ async function endOfHugeLog(context: ScenarioContext): Promise<void> {
   ] as const) {
     const answer = voteOf(group, voteRequest({ from: 2, to: 1, term: 3 }, { index, logTerm }));
     const logs = `The log of the voter ends with ${HUGE_LENGTH}@2, the log of the candidate with ${index}@${logTerm}`;
-    check(
-      answer === granted,
-      PROPERTY,
-      () => `${logs}. Expected ${printVote(granted)}, found ${printVote(answer)}.`,
-      () => ({ unsafe: answer === true }),
-    );
+    checkAnswer(answer, granted, PROPERTY, `${logs}. Expected ${printVote(granted)}`);
   }
 }
 
-/** A rejected vote request does not reset the election timer. */
+/** Otherwise a candidate that cannot win could keep all other nodes from starting an election. */
 async function rejectionKeepsTimer(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 3, replicates: false, storage: () => storageWith([1, 2]) });
   for (let tick = 0; tick < 2 * group.electionTicks; tick++) {

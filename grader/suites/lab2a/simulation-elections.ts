@@ -33,6 +33,7 @@ export const electionsUnderFaults = gradedTest('lab2aa', 'simulated-elections', 
   maxMilliseconds: RUN_MS_MAX,
   async run(context) {
     const simulation = await startSimulation(context, { mode: 'messages', replicates: false });
+    // During the faults, the checkers of the simulation watch that no term has two leaders.
     await context.simulation.sleep(simulation.untilMs);
     const leader = await healAndElect(simulation);
     const { term } = leader.service!.driver.status;
