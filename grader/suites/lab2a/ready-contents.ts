@@ -1,23 +1,26 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import { makeEntry } from '#kit/raft/message';
 import { MessageType } from '#kit/wire/raft';
 import { quantity } from '#kit/quantity';
 
-import { READY_TEST, READY, entries, expectEntries } from './ready-expectations';
+import { READY_TEST, READY, entries, expectEntries, toApply, toPersist } from './ready-expectations';
 import { ScriptedNode } from '#grader/scenarios/raft/scripted-node';
 
 export const readyHoldsWhatIsNew = gradedTest('lab2ac', 'ready-holds-what-is-new', {
   ...READY_TEST,
   title: 'A ready contains all new entries and messages, and repeats none. If nothing is new, there is no ready',
-  async run(context) {
-    await asFollower(await ScriptedNode.start(context));
-    await asLeader(await ScriptedNode.start(context, { members: [1] }));
-  },
+  casesAreParts: false,
+  cases: () => [
+    testCase('A follower hands out each new entry once to persist, and once to apply', asFollower),
+    testCase('The leader of a group of one hands out each entry once to persist and to apply', asLeader),
+  ],
 });
 
-async function asFollower(node: ScriptedNode): Promise<void> {
+async function asFollower(context: ScenarioContext): Promise<void> {
+  const node = await ScriptedNode.start(context);
   node.expectNothing('A new node');
   node.append(1, [0, 0], entries(1, 1, 3));
   const first = node.finishNext();
@@ -42,36 +45,23 @@ async function asFollower(node: ScriptedNode): Promise<void> {
 
   node.append(1, [3, 1], entries(1, 4, 4), 3);
   const third = node.settle();
-  expectEntries(
-    third.flatMap((ready) => ready.entries),
-    entries(1, 4, 4),
-    'One more entry. To persist',
-  );
-  expectEntries(
-    third.flatMap((ready) => ready.committedEntries),
-    entries(1, 3, 3),
-    'Entry 3 became committed. To apply',
-  );
+  expectEntries(toPersist(third), entries(1, 4, 4), 'One more entry. To persist');
+  expectEntries(toApply(third), entries(1, 3, 3), 'Entry 3 became committed. To apply');
   node.expectStatus({ applied: 3 }, 'Entry 3 was applied');
 }
 
-/**
- * Checks the readies of a single-node leader. It may commit an entry immediately, or only once the entry is durable.
- */
-async function asLeader(node: ScriptedNode): Promise<void> {
+/** The leader may commit an entry immediately, or only once it is durable. So all readies are checked together. */
+async function asLeader(context: ScenarioContext): Promise<void> {
+  const node = await ScriptedNode.start(context, { members: [1] });
   node.node.campaign();
   const begin = node.settle();
   node.propose('a');
   node.propose('b');
   const both = node.settle();
   const all = [...begin, ...both];
-  const persisted = all.flatMap((ready) => ready.entries);
+  const persisted = toPersist(all);
   const expected = ['', 'a', 'b'].map((text, i) => makeEntry(1, i + 1, bytesOf(text)));
   expectEntries(persisted, expected, 'The leader of a group of one. To persist in total');
-  expectEntries(
-    all.flatMap((ready) => ready.committedEntries),
-    persisted,
-    'The leader of a group of one. To apply in total',
-  );
+  expectEntries(toApply(all), persisted, 'The leader of a group of one. To apply in total');
   node.expectStatus({ applied: persisted.length }, `${quantity(persisted.length, 'entry', 'entries')}: all applied`);
 }

@@ -5,6 +5,7 @@ import { describeHardState, describeIndexes } from '#harness/trace/describe-read
 import type { DescribeSubject } from '#harness/verdict/subject';
 import { bytesOf } from '#kit/bytes';
 import { makeEntry } from '#kit/raft/message';
+import type { Ready } from '#kit/raft/ready';
 import type { Entry, HardState } from '#kit/wire/raft';
 
 export const READY = 'ready';
@@ -27,6 +28,14 @@ export function entries(term: number, from: number, to: number): Entry[] {
   return Array.from({ length: to - from + 1 }, (_, i) =>
     makeEntry(term, from + i, bytesOf(`${from + i} of term ${term}`)),
   );
+}
+
+export function toPersist(readies: readonly Ready[]): Entry[] {
+  return readies.flatMap((ready) => ready.entries);
+}
+
+export function toApply(readies: readonly Ready[]): Entry[] {
+  return readies.flatMap((ready) => ready.committedEntries);
 }
 
 /** Checks which entries are handed out, and that they have all of their fields. */

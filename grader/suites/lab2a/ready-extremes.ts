@@ -4,6 +4,7 @@
  */
 import { printObject } from '#harness/scenario/print-object';
 import { nearMessages, nearValues } from '#grader/scenarios/near-duplicates';
+import { appendLimits } from '#grader/scenarios/raft/election-settings';
 import {
   HUGE_LENGTH,
   HUGE_MIDDLE,
@@ -13,23 +14,40 @@ import {
   patternedBytes,
 } from '#grader/scenarios/raft/extremes';
 import { checkBytes, checkEqual, checkSame } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
 import type { Modules } from '#harness/simulation/modules';
 import { appliesWrongEntry, forgetsVote, lacksEntry } from '#harness/checkers/raft/harm';
 import { withSubject } from '#harness/verdict/subject';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { MAX_BATCH_BYTES } from '#kit/limits';
+import type { RaftConfig } from '#kit/raft/config';
 import { makeEntry, makeMessage } from '#kit/raft/message';
+import { newRaftState } from '#kit/raft/new-state';
 import type { RaftState } from '#kit/raft/state';
-import { type Entry, MessageType } from '#kit/wire/raft';
+import { MemoryRaftStorage } from '#kit/raft/storage';
+import { type Entry, MessageType, type Snapshot } from '#kit/wire/raft';
 
 import { READY, entries, expectEntries, expectHardState } from './ready-expectations';
 
 export type ReadyFunctions = Modules['#labs/lab2a/ready'];
+/** Loads the solution's ready.ts. The trace shows each call of its functions, and `state` after it. */
+export type LoadFunctions = (state: RaftState) => ReadyFunctions;
+
+export function newState(limits: Partial<RaftConfig> = {}): RaftState {
+  const config = { id: 1, members: [1, 2, 3], electionTicks: 10, heartbeatTicks: 1, random: () => 0 };
+  return newRaftState({ ...config, ...limits }, new MemoryRaftStorage());
+}
+
+/** Changes the state as lab2c does when it receives a snapshot: it is pending, and the log begins after it. */
+export function setPendingSnapshot(state: RaftState, snapshot: Snapshot): void {
+  const { index, term } = snapshot.metadata!;
+  const indexes = { snapshotIndex: index, committed: index, applied: index, stable: index };
+  Object.assign(state.log, { ...indexes, snapshotTerm: term, entries: [] });
+  Object.assign(state, { term, pendingSnapshot: snapshot });
+}
 
 function receiveSnapshot(state: RaftState, index: number, data: Uint8Array): void {
-  state.pendingSnapshot = { data, metadata: { index, term: state.term, confState: { nodes: [1, 2, 3] } } };
-  const indexes = { snapshotIndex: index, committed: index, applied: index, stable: index };
-  Object.assign(state.log, { ...indexes, snapshotTerm: state.term, entries: [] });
+  setPendingSnapshot(state, { data, metadata: { index, term: state.term, confState: { nodes: [1, 2, 3] } } });
 }
 
 /** A solution may divide the committed entries among several readies. Adds those of the later readies to `first`. */
@@ -55,7 +73,9 @@ function expectToApply(found: readonly Entry[], expected: readonly Entry[], what
   checkManyEntries(found, expected, READY, what, () => ({ unsafe: appliesWrongEntry(found, expected) }));
 }
 
-export function handsOutHugeLog({ ready, advance }: ReadyFunctions, state: RaftState): void {
+export function handsOutHugeLog(context: ScenarioContext, load: LoadFunctions): void {
+  const state = newState(appendLimits(context));
+  const { ready, advance } = load(state);
   const written = hugeLog(1);
   state.term = 1;
   state.log.entries = [...written];
@@ -85,13 +105,16 @@ export function handsOutHugeLog({ ready, advance }: ReadyFunctions, state: RaftS
   expectToApply(toApply, replaced, `${what}, all stable and committed. To apply`);
   checkEqual(applied, HUGE_LENGTH, READY, `${what}, and all were applied. Expected the applied index`);
   const data = snapshot?.data ?? EMPTY_BYTES;
+  const installsWrongData = snapshot !== undefined;
   checkBytes(data, patternedBytes(MAX_BATCH_BYTES), 'pending snapshot', 'The data of the snapshot in a ready', () => ({
-    unsafe: snapshot !== undefined,
+    unsafe: installsWrongData,
   }));
 }
 
 /** The entries share one buffer, so they cost nothing. They are few, because a solution may copy their data. */
-export function handsOutLargestEntries({ ready }: ReadyFunctions, state: RaftState): void {
+export function handsOutLargestEntries(load: LoadFunctions): void {
+  const state = newState();
+  const { ready } = load(state);
   const data = new Uint8Array(MAX_BATCH_BYTES);
   const written = Array.from({ length: 9 }, (_, i) => makeEntry(1, i + 1, data));
   state.term = 1;
@@ -100,7 +123,9 @@ export function handsOutLargestEntries({ ready }: ReadyFunctions, state: RaftSta
   expectToPersist(ready(state).entries, written, what);
 }
 
-export function noticesCongruentChanges({ hasReady, ready, advance }: ReadyFunctions, state: RaftState): void {
+export function noticesCongruentChanges(load: LoadFunctions): void {
+  const state = newState();
+  const { hasReady, ready, advance } = load(state);
   const expectChange = (what: string): void => {
     checkEqual(hasReady(state), true, READY, `${what}. Expected hasReady to return`);
     const done = ready(state);
@@ -139,7 +164,9 @@ export function noticesCongruentChanges({ hasReady, ready, advance }: ReadyFunct
 }
 
 /** Nothing is merged or left out because it resembles something else, in the same ready or in the one before. */
-export function handsOutNearDuplicates({ ready, advance }: ReadyFunctions, state: RaftState): void {
+export function handsOutNearDuplicates(load: LoadFunctions): void {
+  const state = newState();
+  const { ready, advance } = load(state);
   const written = nearValues().map((data, i) => makeEntry(3, i + 1, data));
   state.term = 3;
   state.log.entries = [...written];

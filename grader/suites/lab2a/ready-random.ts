@@ -1,7 +1,8 @@
 /**
  * Goal: each ready contains exactly the new state, and `advance` marks exactly that state as done, whatever happens
  * between the two calls. Method: a follower receives random requests from successive leaders; readies, advances and
- * restarts come at any time. Each ready is compared with a model.
+ * restarts come at any time. `ReadyRun.takeReady` compares each ready with `ReadyModel` in ready-model.ts, which tracks
+ * the entries that are stable, committed and applied. Its `expected` says what a ready must contain.
  */
 import { Draws } from '#grader/scenarios/draws';
 import { check, checkSame } from '#harness/scenario/check';
@@ -24,6 +25,8 @@ import { ScriptedNode, loadCode } from '#grader/scenarios/raft/scripted-node';
 
 const RANDOM_READIES = purpose('random readies');
 const STEPS = 150;
+/** `ready` takes a ready, or calls `advance` if one is outstanding. */
+const INPUTS = { append: 4, newLeader: 1, heartbeat: 1, voteRequest: 2, maybeRestart: 1, compact: 1, ready: 6 };
 /** The number of random choices that are reserved for each step. */
 const STRIDE = 16;
 /** How many recent inputs a failure message lists. */
@@ -80,13 +83,13 @@ class ReadyRun {
   }
 
   step(): void {
-    const what = this.draws.below(16);
-    if (what <= 3) this.append();
-    else if (what === 4) this.newLeader();
-    else if (what === 5) this.heartbeat();
-    else if (what <= 7) this.requestVote();
-    else if (what === 8 && this.draws.below(4) === 0) this.restart();
-    else if (what === 9) this.compact();
+    const what = this.draws.weighted(INPUTS);
+    if (what === 'append') this.append();
+    else if (what === 'newLeader') this.newLeader();
+    else if (what === 'heartbeat') this.heartbeat();
+    else if (what === 'voteRequest') this.requestVote();
+    else if (what === 'maybeRestart' && this.draws.oneIn(4)) this.restart();
+    else if (what === 'compact') this.compact();
     else if (this.handedOut === undefined) this.takeReady();
     else this.advance(this.handedOut);
   }
@@ -96,8 +99,8 @@ class ReadyRun {
     const { term } = this.node.status;
     if (term > this.leaderTerm || this.leaderTerm === 0) return this.newLeader();
     const { lastIndex, commit } = this.model;
-    const after = this.draws.below(3) === 0 ? this.draws.between(commit, lastIndex) : lastIndex;
-    const count = this.draws.below(4);
+    const after = this.draws.oneIn(3) ? this.draws.between(commit, lastIndex) : lastIndex;
+    const count = this.draws.between(0, 3);
     const known = copyEntries(this.model.between(after, after + count));
     this.sendAppend(after, [...known, ...this.entries(after + known.length + 1, after === lastIndex ? count : 0)]);
   }
@@ -112,7 +115,7 @@ class ReadyRun {
   private sendAppend(after: number, entries: readonly Entry[]): void {
     const { model } = this;
     const last = after + entries.length;
-    const commit = Math.min(last, model.commit + this.draws.below(Math.max(1, last - model.commit + 1)));
+    const commit = Math.min(last, this.draws.between(model.commit, Math.max(model.commit, last)));
     const afterTerm = model.termAt(after)!;
     const what = entries.map(({ index, term }) => `${index}@${term}`).join(' ') || 'no entries';
     this.inputs.push(`an append of ${what} after ${after}@${afterTerm}, with commit index ${commit}`);
@@ -125,7 +128,7 @@ class ReadyRun {
     const { lastIndex, commit } = this.model;
     this.leaderTerm = Math.max(this.leaderTerm, this.node.status.term) + 1;
     const after = this.draws.between(commit, lastIndex);
-    this.sendAppend(after, this.entries(after + 1, 1 + this.draws.below(3)));
+    this.sendAppend(after, this.entries(after + 1, this.draws.between(1, 3)));
   }
 
   private heartbeat(): void {
@@ -139,7 +142,7 @@ class ReadyRun {
 
   private requestVote(): void {
     const { model, node } = this;
-    const from = this.members[1 + this.draws.below(2)]!;
+    const from = this.draws.oneOf(this.members.slice(1));
     const term = Math.max(1, node.status.term + this.draws.below(3));
     const end = possibleEnd({ index: model.lastIndex - this.draws.below(2), logTerm: model.lastTerm }, term);
     this.inputs.push(`a vote request of node ${from} in term ${term}, whose log ends with ${end.index}@${end.logTerm}`);
@@ -165,7 +168,7 @@ class ReadyRun {
     const ready = node.ready();
     this.inputs.push('a ready');
     withSubject(
-      () => ({ unsafe: this.isHarmful(ready) }),
+      () => ({ unsafe: this.losesOrCorruptsData(ready) }),
       () => this.expectContents(ready, { hardState, messages }),
     );
     model.unanswered = 0;
@@ -173,7 +176,7 @@ class ReadyRun {
   }
 
   /** Whether the host would lose a vote or an entry by handling this ready, or apply a wrong entry. */
-  private isHarmful({ hardState, entries, committedEntries }: Ready): boolean {
+  private losesOrCorruptsData({ hardState, entries, committedEntries }: Ready): boolean {
     const { node, model } = this;
     if (forgetsVote(node.status, hardState ?? model.disk.hardState)) return true;
     // If the node has refused an append, the model says nothing about its entries.
@@ -189,6 +192,7 @@ class ReadyRun {
     expectHardState(ready.hardState, hardState, `${this.what()}\nTo persist`);
     expectEntries(ready.entries, entries, `${this.what()}\nTo persist`);
     const applied = ready.committedEntries.at(-1)?.index ?? model.applied;
+    // A node may hand out a committed entry at once, or wait until the entry is stable.
     const inRange = applied >= appliedMin && applied <= appliedMax;
     this.check(inRange, `committed entries up to ${appliedMin} at least and ${appliedMax} at most`, `${applied}`);
     expectEntries(ready.committedEntries, model.between(model.applied, applied), `${this.what()}\nTo apply`);
@@ -231,14 +235,13 @@ class ReadyRun {
     this.model.persist(ready);
     this.model.advance(ready);
     this.handedOut = undefined;
-    this.node.expectStatus({ applied: this.model.applied }, this.what(), () => ({
-      unsafe: this.node.status.applied > this.model.applied,
-    }));
+    const skipsEntries = (): boolean => this.node.status.applied > this.model.applied;
+    this.node.expectStatus({ applied: this.model.applied }, this.what(), () => ({ unsafe: skipsEntries() }));
   }
 
   /** The node crashes before or after the ready was persisted. */
   private restart(): void {
-    if (this.handedOut !== undefined && this.draws.below(2) === 0) {
+    if (this.handedOut !== undefined && this.draws.oneIn(2)) {
       this.node.disk.persist(this.handedOut);
       this.model.persist(this.handedOut);
     }

@@ -1,7 +1,8 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { returningLeaders } from '#grader/scenarios/raft/returning-leaders';
 import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
 
 import { ID_OFFSET, LOG_SETTINGS } from './log-settings';
 import { checkLongReady } from './long-log';
@@ -9,27 +10,36 @@ import { READY_TEST, READY, entries, expectEntries } from './ready-expectations'
 import { randomReadies, readiesOfNonMembers } from './ready-random';
 import { ScriptedNode } from '#grader/scenarios/raft/scripted-node';
 
+/** A log of three entries becomes shorter, keeps its length, or becomes longer. */
+const LAST_INDEXES = [2, 3, 5];
+
 export const changesBeforeAdvance = gradedTest('lab2ac', 'changes-between-ready-and-advance', {
   ...READY_TEST,
   seeds: 20,
   settings: [...LOG_SETTINGS, ID_OFFSET, CLUSTER_INPUTS],
   title: 'If the state changes between ready() and advance(), the next ready contains the changes',
-  async run(context) {
-    await moreEntries(await ScriptedNode.start(context));
-    await replaced(await ScriptedNode.start(context), 2);
-    await replaced(await ScriptedNode.start(context), 3);
-    await replaced(await ScriptedNode.start(context), 5);
-    await committed(await ScriptedNode.start(context));
-    checkLongReady(await ScriptedNode.start(context));
-    await randomReadies(context);
-    await context.partWith(CLUSTER_INPUTS, readiesOfNonMembers);
-    await returningLeaders(context, 'lab2ac', { sizes: [3], rounds: 6 });
-    for (const last of [2, 3, 5])
-      await context.partWith(CLUSTER_INPUTS, async () => replaced(await ScriptedNode.start(context), last, true));
-  },
+  casesAreParts: false,
+  cases: () => [
+    testCase('Entries that arrive before advance are in the next ready', moreEntries),
+    testCase('Entries that replace others before advance are in the next ready', replaced, { each: LAST_INDEXES }),
+    testCase('An entry that is committed before advance is applied by the next ready', committed),
+    testCase('A long log is handed out completely, even if its end changes before advance', longLog),
+    testCase('After any inputs, a ready has exactly the new state, and advance marks only that', randomReadies),
+    testCase('A node that is not a member has the same readies as a member', readiesOfNonMembers, {
+      onlyWith: CLUSTER_INPUTS,
+      isPart: true,
+    }),
+    testCase('Readies stay correct when a deposed leader is elected again', leaderReturns),
+    testCase('Replaced entries are in the next ready even if the term stays the same', replacedInSameTerm, {
+      each: LAST_INDEXES,
+      onlyWith: CLUSTER_INPUTS,
+      isPart: true,
+    }),
+  ],
 });
 
-async function moreEntries(node: ScriptedNode): Promise<void> {
+async function moreEntries(context: ScenarioContext): Promise<void> {
+  const node = await ScriptedNode.start(context);
   node.append(1, [0, 0], entries(1, 1, 2));
   const first = node.ready();
   node.append(1, [2, 1], entries(1, 3, 4));
@@ -49,10 +59,12 @@ async function moreEntries(node: ScriptedNode): Promise<void> {
 }
 
 /**
- * Before `advance` is called, entries 2 and 3 of a ready are replaced by new entries that end at index `last`.
+ * Before `advance` is called, entries 2 and 3 of a ready are replaced by new entries that end at index `last`. The
+ * host has persisted only the old entries, so `advance` must not mark the new ones as stable.
  * @param knowsLeader whether the node has heard from the new leader before the ready, so that its term stays the same
  */
-async function replaced(node: ScriptedNode, last: number, knowsLeader = false): Promise<void> {
+async function replaced(context: ScenarioContext, last: number, { knowsLeader = false } = {}): Promise<void> {
+  const node = await ScriptedNode.start(context);
   node.append(1, [0, 0], entries(1, 1, 3));
   if (knowsLeader) node.append(2, [1, 1], []);
   const first = node.ready();
@@ -65,7 +77,12 @@ async function replaced(node: ScriptedNode, last: number, knowsLeader = false): 
   node.expectNothing('After advance without changes');
 }
 
-async function committed(node: ScriptedNode): Promise<void> {
+async function replacedInSameTerm(context: ScenarioContext, last: number): Promise<void> {
+  await replaced(context, last, { knowsLeader: true });
+}
+
+async function committed(context: ScenarioContext): Promise<void> {
+  const node = await ScriptedNode.start(context);
   node.append(1, [0, 0], entries(1, 1, 3), 1);
   const first = node.settle();
   node.append(1, [3, 1], [], 2);
@@ -75,4 +92,12 @@ async function committed(node: ScriptedNode): Promise<void> {
   node.expectStatus({ applied: 2 }, 'Entry 2 was applied; entry 3 was committed before advance, and not applied');
   const applied = [...first, second, node.finishNext()].flatMap((ready) => ready.committedEntries);
   expectEntries(applied, entries(1, 1, 3), 'The commit index changed between ready and advance. To apply in total');
+}
+
+async function longLog(context: ScenarioContext): Promise<void> {
+  checkLongReady(await ScriptedNode.start(context));
+}
+
+async function leaderReturns(context: ScenarioContext): Promise<void> {
+  await returningLeaders(context, 'lab2ac', { sizes: [3], rounds: 6 });
 }

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CONGRUENT_NUMBERS } from '#grader/scenarios/raft/extremes';
 import { APPEND_LIMITS, appendLimits } from '#grader/scenarios/raft/election-settings';
 import { ALL_FIELDS, MANY_ITEMS, VALUE_PREFIX, withPrefix } from '#grader/scenarios/settings';
@@ -9,25 +9,25 @@ import { describeLog, logFacts } from '#harness/trace/describe-state';
 import type { MethodTexts } from '#harness/scenario/traced-calls';
 import type { StateNote } from '#harness/trace/vocabulary';
 import { equalValues } from '#harness/checkers/difference';
-import { type Diagnosis, alwaysUnsafe } from '#harness/verdict/cause';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf } from '#kit/bytes';
-import type { RaftConfig } from '#kit/raft/config';
 import { makeMessage } from '#kit/raft/message';
-import { newRaftState } from '#kit/raft/new-state';
 import type { RaftState } from '#kit/raft/state';
-import { MemoryRaftStorage } from '#kit/raft/storage';
 import { type Entry, type Message, MessageType, type Snapshot } from '#kit/wire/raft';
 
 import {
+  type LoadFunctions,
   type ReadyFunctions,
   handsOutHugeLog,
   handsOutLargestEntries,
   handsOutNearDuplicates,
+  newState,
   noticesCongruentChanges,
+  setPendingSnapshot,
 } from './ready-extremes';
 import { ALL_ENTRY_TYPES, ID_OFFSET, INDEX_OFFSET, TERM_OFFSET, drawnEntry, logOrigin } from './log-settings';
 import { printPosition } from './read-log';
-import { READY, READY_TEST, entries, expectEntries as expectEntriesOf } from './ready-expectations';
+import { READY, READY_TEST, entries, expectEntries as expectEntriesOf, toApply } from './ready-expectations';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { returns } from '#harness/trace/facts';
 import { breaksCourseRule } from '#harness/verdict/course-rules';
@@ -56,21 +56,28 @@ export const snapshotInReady = gradedTest('lab2ac', 'ready-with-snapshot', {
     MANY_ITEMS,
   ],
   title: 'A pending snapshot appears in exactly one ready. The entries that follow the snapshot are applied after it',
-  async run(context) {
+  casesAreParts: false,
+  async cases(context) {
     const code = await loadCode(context);
-    const start = (state: RaftState): [ReadyFunctions, RaftState] => {
+    const load: LoadFunctions = (state) => {
       const functions = code.fresh().load('#labs/lab2a/ready');
-      return [code.subject('ready.ts').traced(functions, CALLS, () => describeLogState(state)), state];
+      return code.subject('ready.ts').traced(functions, CALLS, () => describeLogState(state));
     };
-    alone(...start(stateAfterSnapshot()));
-    beforeEntries(...start(stateAfterSnapshot()));
-    replacedByLater(...start(stateAfterSnapshot()));
-    includesEntriesOfReady(...start(newState()));
-    if (context.setting(ALL_FIELDS)) handsOutEveryField(context, ...start(newState(appendLimits(context))));
-    if (context.setting(CONGRUENT_NUMBERS)) noticesCongruentChanges(...start(newState()));
-    if (context.setting(MANY_ITEMS)) handsOutHugeLog(...start(newState(appendLimits(context))));
-    if (context.setting(MANY_ITEMS)) handsOutLargestEntries(...start(newState()));
-    if (context.setting(ALL_FIELDS)) handsOutNearDuplicates(...start(newState()));
+    return [
+      testCase('A pending snapshot is in the next ready, and advance clears it', () => alone(load)),
+      testCase('Entries after a snapshot are applied only once it is installed', () => beforeEntries(load)),
+      testCase('A second snapshot that arrives before advance is in the next ready', () => replacedByLater(load)),
+      testCase('advance does not undo a snapshot that arrived after the ready', () => includesEntriesOfReady(load)),
+      testCase('A ready keeps every field of its contents', () => handsOutEveryField(context, load), {
+        onlyWith: ALL_FIELDS,
+      }),
+      testCase('A change by 2^32 causes a ready', () => noticesCongruentChanges(load), { onlyWith: CONGRUENT_NUMBERS }),
+      testCase('Readies omit nothing of a huge log', () => handsOutHugeLog(context, load), { onlyWith: MANY_ITEMS }),
+      testCase('A ready has all unstable entries, however large they are', () => handsOutLargestEntries(load), {
+        onlyWith: MANY_ITEMS,
+      }),
+      testCase('A ready keeps near-duplicates apart', () => handsOutNearDuplicates(load), { onlyWith: ALL_FIELDS }),
+    ];
   },
 });
 
@@ -97,28 +104,19 @@ function expectEntries(actual: readonly Entry[], expected: readonly Entry[], wha
   expectEntriesOf(actual, expected, what, PROPERTY);
 }
 
-function newState(limits: Partial<RaftConfig> = {}): RaftState {
-  const config = { id: 1, members: [1, 2, 3], electionTicks: 10, heartbeatTicks: 1, random: () => 0 };
-  return newRaftState({ ...config, ...limits }, new MemoryRaftStorage());
-}
-
 function stateAfterSnapshot(): RaftState {
   const state = newState();
-  Object.assign(state.log, {
-    snapshotIndex: INDEX,
-    snapshotTerm: TERM,
-    committed: INDEX,
-    applied: INDEX,
-    stable: INDEX,
-  });
-  return Object.assign(state, { term: TERM, pendingSnapshot: snapshotAt(INDEX) });
+  setPendingSnapshot(state, snapshotAt(INDEX));
+  return state;
 }
 
 function snapshotAt(index: number): Snapshot {
   return { data: bytesOf('everything'), metadata: { index, term: TERM, confState: { nodes: [1, 2, 3] } } };
 }
 
-function alone({ hasReady, ready, advance }: ReadyFunctions, state: RaftState): void {
+function alone(load: LoadFunctions): void {
+  const state = stateAfterSnapshot();
+  const { hasReady, ready, advance } = load(state);
   check(hasReady(state), PROPERTY, () => 'A snapshot is pending. Expected hasReady to return true, found false.');
   const done = ready(state);
   check(
@@ -137,7 +135,9 @@ function alone({ hasReady, ready, advance }: ReadyFunctions, state: RaftState): 
   );
 }
 
-function beforeEntries({ ready, advance }: ReadyFunctions, state: RaftState): void {
+function beforeEntries(load: LoadFunctions): void {
+  const state = stateAfterSnapshot();
+  const { ready, advance } = load(state);
   state.log.entries = entries(TERM, INDEX + 1, INDEX + 2);
   state.log.committed = INDEX + 1;
   const first = ready(state);
@@ -163,47 +163,34 @@ function beforeEntries({ ready, advance }: ReadyFunctions, state: RaftState): vo
 }
 
 /** The log already counts a pending snapshot as applied, so its data are lost if the node drops it. */
-function aboutDropped({ pendingSnapshot }: RaftState): Diagnosis {
-  return { unsafe: pendingSnapshot === undefined };
+function checkSnapshotKept(state: RaftState, isKept: boolean, message: () => string): void {
+  const dropsSnapshot = state.pendingSnapshot === undefined;
+  check(isKept, PROPERTY, message, () => ({ unsafe: dropsSnapshot }));
 }
 
-/** A later snapshot arrives before the first one is installed. */
-function replacedByLater({ hasReady, ready, advance }: ReadyFunctions, state: RaftState): void {
+function replacedByLater(load: LoadFunctions): void {
+  const state = stateAfterSnapshot();
+  const { hasReady, ready, advance } = load(state);
   const first = ready(state);
   const later = INDEX + 10;
-  state.pendingSnapshot = snapshotAt(later);
-  Object.assign(state.log, { snapshotIndex: later, committed: later, applied: later, stable: later });
+  setPendingSnapshot(state, snapshotAt(later));
   advance(state, first);
-  check(
-    hasReady(state),
-    PROPERTY,
-    () => 'A second snapshot arrived before the first was installed. Expected it in the next ready, found none.',
-    () => aboutDropped(state),
-  );
-  check(
-    ready(state).snapshot?.metadata?.index === later,
-    PROPERTY,
-    () => 'A second snapshot arrived before the first was installed. Expected it in the next ready, found none.',
-    () => aboutDropped(state),
-  );
+  const missing = (): string =>
+    'A second snapshot arrived before the first was installed. Expected it in the next ready, found none.';
+  checkSnapshotKept(state, hasReady(state), missing);
+  checkSnapshotKept(state, ready(state).snapshot?.metadata?.index === later, missing);
 }
 
 /** A ready has entries to persist and apply. Before advance, a snapshot arrives that includes them. */
-function includesEntriesOfReady({ hasReady, ready, advance }: ReadyFunctions, state: RaftState): void {
+function includesEntriesOfReady(load: LoadFunctions): void {
+  const state = newState();
+  const { hasReady, ready, advance } = load(state);
   state.term = TERM;
   // Make the committed entries stable. Some solutions hand out only committed entries that are stable.
   Object.assign(state.log, { entries: entries(TERM, 1, 5), committed: 4, stable: 4 });
   const first = ready(state);
   expectEntries(first.committedEntries, entries(TERM, 1, 4), 'Entries 1 to 4 are committed. To apply');
-  Object.assign(state.log, {
-    snapshotIndex: INDEX,
-    snapshotTerm: TERM,
-    entries: [],
-    committed: INDEX,
-    applied: INDEX,
-    stable: INDEX,
-  });
-  state.pendingSnapshot = snapshotAt(INDEX);
+  setPendingSnapshot(state, snapshotAt(INDEX));
   advance(state, first);
   const { applied, stable } = state.log;
   const arrival = `A snapshot as of ${INDEX} arrived before advance`;
@@ -215,19 +202,10 @@ function includesEntriesOfReady({ hasReady, ready, advance }: ReadyFunctions, st
       `${what}, and moved both applied and stable to it. ` +
       `Expected applied ${INDEX} and stable ${INDEX} after advance, found ${applied} and ${stable}.`,
   );
-  check(
-    hasReady(state),
-    PROPERTY,
-    () => `${what}. Expected the snapshot in the next ready, found none.`,
-    () => aboutDropped(state),
-  );
+  const missing = (): string => `${what}. Expected the snapshot in the next ready, found none.`;
+  checkSnapshotKept(state, hasReady(state), missing);
   const second = ready(state);
-  check(
-    second.snapshot?.metadata?.index === INDEX,
-    PROPERTY,
-    () => `${what}. Expected the snapshot in the next ready, found none.`,
-    () => aboutDropped(state),
-  );
+  checkSnapshotKept(state, second.snapshot?.metadata?.index === INDEX, missing);
   expectEntries([...second.entries, ...second.committedEntries], [], `${what}. To persist or apply`);
 }
 
@@ -274,27 +252,21 @@ function fullMessages(context: ScenarioContext): Message[] {
   return [...full, ...Array.from({ length: MESSAGES }, () => makeMessage(MessageType.MsgHeartbeat, id + 3))];
 }
 
+function losesData(found: Snapshot | undefined, expected: Snapshot): boolean {
+  return !equalValues(found?.data, expected.data);
+}
+
 /** The ready has the snapshot and the messages unchanged. A later snapshot differs from it in just the index. */
-function handsOutEveryField(context: ScenarioContext, { ready, advance }: ReadyFunctions, state: RaftState): void {
-  const receive = (number: number): void => {
-    state.pendingSnapshot = fullSnapshot(context, number);
-    const { index, term } = state.pendingSnapshot.metadata!;
-    Object.assign(state.log, {
-      snapshotIndex: index,
-      snapshotTerm: term,
-      committed: index,
-      applied: index,
-      stable: index,
-    });
-    state.term = term;
-  };
+function handsOutEveryField(context: ScenarioContext, load: LoadFunctions): void {
+  const state = newState(appendLimits(context));
+  const { ready, advance } = load(state);
   const expectSnapshot = (found: Snapshot | undefined, number: number): void =>
     checkSame(found, fullSnapshot(context, number), PROPERTY, {
       print: (snapshot) => (snapshot?.metadata ? `the snapshot as of ${printPosition(snapshot.metadata)}` : 'none'),
       message: (expected, yours) => `A snapshot is pending. Expected ${expected} in the ready, found ${yours}.`,
-      about: () => ({ unsafe: !equalValues(found?.data, fullSnapshot(context, number).data) }),
+      about: () => ({ unsafe: losesData(found, fullSnapshot(context, number)) }),
     });
-  receive(INDEX);
+  setPendingSnapshot(state, fullSnapshot(context, INDEX));
   state.messages = fullMessages(context);
   const first = ready(state);
   expectSnapshot(first.snapshot, INDEX);
@@ -305,7 +277,7 @@ function handsOutEveryField(context: ScenarioContext, { ready, advance }: ReadyF
       message: (wanted, found) =>
         `Expected ${wanted} as message ${i + 1} of ${expected.length} in the ready, found ${found}.`,
     });
-  receive(INDEX + 1);
+  setPendingSnapshot(state, fullSnapshot(context, INDEX + 1));
   advance(state, first);
   const second = ready(state);
   expectSnapshot(second.snapshot, INDEX + 1);
@@ -322,9 +294,5 @@ function handsOutEveryField(context: ScenarioContext, { ready, advance }: ReadyF
   const third = ready(state);
   expectEntries(third.entries, following(), 'Three entries follow the snapshot. To persist');
   advance(state, third);
-  expectEntries(
-    [third, ready(state)].flatMap((each) => each.committedEntries),
-    following(),
-    'They are committed. To apply',
-  );
+  expectEntries(toApply([third, ready(state)]), following(), 'They are committed. To apply');
 }
