@@ -4,6 +4,7 @@
  * busy, and values, messages and membership changes repeat. Every message comes from a real node, so every history is
  * possible. The invariants and `TrueClaims` are checked after each event.
  */
+import { type TestCase, runCases, testCase } from '#grader/catalogue/test-case';
 import { Draws } from '#grader/scenarios/draws';
 import { CLUSTER_INPUTS, raftSettings } from '#grader/scenarios/settings';
 import { GroupWatcher } from '#harness/checkers/raft/group-watcher';
@@ -29,31 +30,36 @@ const STRIDE = 256;
 /** The first campaign of a node that was cut off may only tell it the current term. */
 const CAMPAIGNS_MAX = 2;
 const PROPOSALS_MAX = 4;
+/** The numbers of proposals before the action of the first term. A single one is half as likely as the others. */
+const PROPOSAL_COUNTS = [0, 0, 1, 2, 2];
 
 /** The last part whose code the nodes use. */
 type Part = 'lab2aa' | 'lab2ab' | 'lab2ac' | 'lab3a';
 
 type Action = 'propose' | 'heartbeat' | 'duplicate' | 'change' | 'transfer' | 'compact';
-const ACTIONS: readonly Action[] = ['propose', 'propose', 'propose', 'propose', 'heartbeat', 'duplicate'];
-const LAB3A_ACTIONS: readonly Action[] = ['change', 'change', 'change', 'change', 'transfer', 'transfer'];
+const ACTIONS = { propose: 4, heartbeat: 1, duplicate: 1 };
+const LAB3A_ACTIONS = { change: 4, transfer: 2 };
 
-/**
- * Adds one part to the scenario for each of the `sizes` of groups. Only in a group of five can a rival win without the
- * leader and the witness, so a smaller group plays a third of the `rounds`.
- */
-export async function returningLeaders(
-  context: ScenarioContext,
-  part: Part,
-  { sizes, rounds }: { readonly sizes: readonly number[]; readonly rounds: number },
-): Promise<void> {
-  for (const [i, size] of sizes.entries()) {
-    await context.partWith(CLUSTER_INPUTS, async () => {
-      const draws = new Draws(context, HISTORIES, i + 1);
-      const group = await WatchedGroup.of(context, part, size);
-      const count = size === 5 ? rounds : Math.ceil(rounds / 3);
-      for (const _ of draws.steps('rounds', count, STRIDE)) await new ThreeTerms(draws, group).run();
-    });
-  }
+type History = Readonly<{ part: Part; size: number; rounds: number; stream: number }>;
+type Histories = Readonly<{ sizes: readonly number[]; rounds: number }>;
+
+/** A case that runs once for each of the `sizes` of groups. Each run is a part. */
+export function returningLeadersCase(part: Part, { sizes, rounds }: Histories): TestCase {
+  const each = sizes.map((size, i) => ({ part, size, rounds, stream: i + 1 }));
+  const title = 'When a leader returns, no node relies on what a term in between has made false';
+  return testCase(title, playRounds, { each, onlyWith: CLUSTER_INPUTS, isPart: true });
+}
+
+export async function returningLeaders(context: ScenarioContext, part: Part, histories: Histories): Promise<void> {
+  await runCases(context, { cases: () => [returningLeadersCase(part, histories)] });
+}
+
+/** Only in a group of five can a rival win without the leader and the witness, so a smaller one plays fewer rounds. */
+async function playRounds(context: ScenarioContext, { part, size, rounds, stream }: History): Promise<void> {
+  const draws = new Draws(context, HISTORIES, stream);
+  const group = await WatchedGroup.of(context, part, size);
+  const count = size === 5 ? rounds : Math.ceil(rounds / 3);
+  for (const _ of draws.steps('rounds', count, STRIDE)) await new ThreeTerms(draws, group).run();
 }
 
 class ThreeTerms {
@@ -78,8 +84,8 @@ class ThreeTerms {
     this.rival = rival!;
     this.witness = witness ?? rival!;
     this.withoutWitness = group.ids.filter((id) => id !== witness);
-    this.busy = draws.oneOf([undefined, undefined, witness, witness, leader]);
-    this.action = draws.oneOf(group.part === 'lab3a' ? LAB3A_ACTIONS : ACTIONS);
+    this.busy = { nobody: undefined, witness, leader }[draws.weighted({ nobody: 2, witness: 2, leader: 1 })];
+    this.action = group.part === 'lab3a' ? draws.weighted(LAB3A_ACTIONS) : draws.weighted(ACTIONS);
   }
 
   async run(): Promise<void> {
@@ -103,7 +109,7 @@ class ThreeTerms {
     if (busy === witness) group.pause(witness);
     group.connectOnly(...(group.ids.length < 5 && draws.oneIn(2) ? [leader] : [leader, witness]));
     // A queued acceptance misleads most if it reaches beyond the log of the third term.
-    const proposals = busy === witness ? PROPOSALS_MAX : draws.oneOf([0, 0, 1, 2, 2]);
+    const proposals = busy === witness ? PROPOSALS_MAX : draws.oneOf(PROPOSAL_COUNTS);
     this.actionIndex = group.status(leader).lastIndex + proposals;
     await this.repeatAction(leader);
     // A tick lets the witness look at its log.
@@ -120,9 +126,10 @@ class ThreeTerms {
     const voters = group.ids.length === 5 ? withoutWitness : group.ids;
     // A busy witness cannot answer a probe, so it accepts an append of the third term only if it follows the rival.
     const usual = this.busy === witness ? group.ids : withoutWitness;
-    await this.elect(rival, voters, draws.oneOf([usual, usual, [rival, leader], group.ids]));
+    const followers = { usual, oldLeader: [rival, leader], all: group.ids };
+    await this.elect(rival, voters, followers[draws.weighted({ usual: 2, oldLeader: 1, all: 1 })]);
     if (draws.oneIn(2)) await this.act(rival, this.action);
-    if (draws.oneIn(3)) await this.act(rival, group.part === 'lab3a' ? 'compact' : draws.oneOf(ACTIONS));
+    if (draws.oneIn(3)) await this.act(rival, group.part === 'lab3a' ? 'compact' : draws.weighted(ACTIONS));
   }
 
   private async thirdTerm(): Promise<void> {
@@ -134,7 +141,7 @@ class ThreeTerms {
     const followers = draws.oneOf([group.ids, [leader, witness], [leader, this.rival]]);
     await this.elect(next, draws.oneOf([withoutWitness, group.ids]), followers);
     await this.repeatAction(next);
-    if (draws.oneIn(2)) await this.act(next, draws.oneOf(ACTIONS));
+    if (draws.oneIn(2)) await this.act(next, draws.weighted(ACTIONS));
   }
 
   /** The node need not win. If it does, its first appends reach only `followers`. */

@@ -16,7 +16,7 @@ import {
   SimulatedRaftGroup,
   type SimulatedRaftOptions,
 } from '#harness/scenario/raft/simulated-raft-group';
-import { chooseBetween, latencyPurpose, purpose } from '#harness/simulation/choices/choices';
+import { chooseBetween, chooseWeighted, latencyPurpose, purpose } from '#harness/simulation/choices/choices';
 import type { FaultKind } from '#harness/simulation/faults/kinds';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
@@ -42,6 +42,8 @@ const LENGTH_MS = { min: 4000, max: 9000 } as const;
 const CALL_MS = 200;
 const WITHIN_MS = 30_000;
 const PROPOSALS_MAX = 8;
+const WRITE_MS_MAX = 20;
+const REQUEST_WEIGHTS = { change: 6, transfer: 2, compact: 1, propose: 1 };
 
 /** The kinds of faults that a correct solution survives. */
 export const MEMBERSHIP_FAULTS: readonly FaultKind[] = [
@@ -101,7 +103,7 @@ function startGroup(
     configOf,
     storage: (node) => (founders.includes(node) ? foundersStorage(founders) : new MemoryRaftStorage()),
     tickMs: TICK_MS,
-    diskMs: withSlowWrites(context, untilMs, () => choices.choose(DISK_LATENCY, 0, ++writes, 21)),
+    diskMs: withSlowWrites(context, untilMs, () => choices.choose(DISK_LATENCY, 0, ++writes, WRITE_MS_MAX + 1)),
     invariants: [
       new MembersFromLog(),
       new RaftCoverage((point) => context.cover(point)),
@@ -140,21 +142,17 @@ export interface MembershipRequest {
   readonly request: never;
 }
 
-/**
- * Draws a request. On average, three of ten add a member, three remove a member, two are transfers, one is a compaction
- * and one proposes data.
- */
+/** Draws a request. Half of the membership changes add a member, and the others remove one. */
 function singleRequest(context: ScenarioContext, i: number): MembershipRequest {
   return requestWith(context, i, (kind, node) => {
-    const change = kind < 3 ? addNode(node) : removeNode(node);
+    const change = kind < REQUEST_WEIGHTS.change / 2 ? addNode(node) : removeNode(node);
     if (context.setting(VALUE_PREFIX) > 0) change.context = withPrefix(context, VALUE_PREFIX, bytesOf(`${i}`));
     return { text: describeConfChange(change), method: 'proposeConfChange', request: change as never };
   });
 }
 
 /**
- * Draws a request. On average, six of ten are membership changes, two are transfers, one is a compaction and one
- * proposes data.
+ * Draws a request with `REQUEST_WEIGHTS`.
  * @param changeOf builds the request for a membership change from a random `kind` (0 to 5) and a random `node`
  */
 export function requestWith(
@@ -163,11 +161,14 @@ export function requestWith(
   changeOf: (kind: number, node: number) => MembershipRequest,
 ): MembershipRequest {
   const { choices } = context.simulation;
-  const kind = choices.choose(REQUEST, 0, i, 10);
+  // Changes have the first range of the draw, so the same draw also gives the kind of a change.
+  let kind = 0;
+  const what = chooseWeighted(REQUEST_WEIGHTS, (bound) => (kind = choices.choose(REQUEST, 0, i, bound)));
   const node = 1 + choices.choose(NODE, 0, i, NODES);
-  if (kind < 6) return changeOf(kind, node);
-  if (kind < 8) return { text: `transfer to node ${node}`, method: 'transferLeader', request: node as never };
-  if (kind < 9) return { text: 'compact', method: 'compact', request: undefined as never };
+  if (what === 'change') return changeOf(kind, node);
+  if (what === 'transfer')
+    return { text: `transfer to node ${node}`, method: 'transferLeader', request: node as never };
+  if (what === 'compact') return { text: 'compact', method: 'compact', request: undefined as never };
   return { text: `propose ${i}`, method: 'propose', request: proposalData(context, i) as never };
 }
 

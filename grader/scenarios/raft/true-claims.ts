@@ -51,13 +51,15 @@ export class TrueClaims {
   private checkAcceptance({ from, to, term, index }: Message): void {
     const { matching, acknowledged } = this.history(term);
     const last = matching.get(from) ?? 0;
+    // Before its log is compared with the leader's, it is unknown whether the node has the entries.
+    const acknowledgesMissingEntry = matching.has(from);
     check(
       index <= last,
       'appends',
       () =>
         `In term ${term}, the log of node ${from} matches that of node ${to} up to index ${last}. ` +
         `Expected an acceptance up to ${last} at most, found one up to ${index}.`,
-      () => ({ actors: [`node ${from}`, `node ${to}`], index: last + 1, unsafe: matching.has(from) }),
+      () => ({ actors: [`node ${from}`, `node ${to}`], index: last + 1, unsafe: acknowledgesMissingEntry }),
     );
     raise(acknowledged, from, index);
   }
