@@ -50,8 +50,9 @@ export async function countsCongruentVoters(context: ScenarioContext): Promise<v
     for (const from of [stranger, ...supporters.slice(1)]) node.answer(MessageType.MsgRequestVoteResponse, from);
     const votes = (count: number): string =>
       `${count} of ${size} members, whose ids are equal modulo 2^32, have voted for node 1`;
+    const leadsWithoutMajority = (): boolean => node.status.role === 'leader';
     node.expectStatus({ role: 'candidate' }, `${votes(supporters.length)}, and so has a non-member`, () => ({
-      unsafe: node.status.role === 'leader',
+      unsafe: leadsWithoutMajority(),
     }));
     node.answer(MessageType.MsgRequestVoteResponse, supporters[0]!);
     node.expectStatus({ role: 'leader' }, votes(supporters.length + 1));
@@ -98,8 +99,9 @@ export async function votesOncePerCongruentTerm(context: ScenarioContext): Promi
     const before = node.status;
     const what = `Node 1 is in term ${before.term}, with vote ${before.vote}. Node ${from} asks it in term ${term}`;
     const found = accepts(node, MessageType.MsgRequestVote, from, { term });
+    const grantsForbiddenVote = found && !isGranted;
     checkEqual(found, isGranted, 'votes', `${what}. Expected that "it grants its vote" is`, undefined, () => ({
-      unsafe: found,
+      unsafe: grantsForbiddenVote,
     }));
     node.expectStatus({ term: Math.max(before.term, term) }, what);
   }
@@ -113,14 +115,16 @@ export async function comparesCongruentLogs(context: ScenarioContext): Promise<v
   for (const logTerm of distances.map((distance) => own.term + distance))
     for (const index of distances.map((distance) => own.index + distance)) {
       const isGranted = accepts(node, MessageType.MsgRequestVote, 2, { term: ++term, index, logTerm });
+      const isUpToDate = logTerm > own.term || (logTerm === own.term && index >= own.index);
+      const votesForStaleLog = isGranted && !isUpToDate;
       checkEqual(
         isGranted,
-        logTerm > own.term || (logTerm === own.term && index >= own.index),
+        isUpToDate,
         'votes',
         `The log of the voter ends with ${own.index}@${own.term}, the log of the candidate with ${index}@${logTerm}. ` +
           'Expected that "it grants its vote" is',
         undefined,
-        () => ({ unsafe: isGranted }),
+        () => ({ unsafe: votesForStaleLog }),
       );
     }
 }

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { equalValues } from '#harness/checkers/difference';
@@ -21,10 +21,13 @@ interface Step {
   readonly term: 1 | 2;
   /** Index and term of the previous entry. */
   readonly after: readonly [number, number];
+  /** The terms of its entries. */
   readonly terms: readonly number[];
   /** The match index expected in the response; `undefined` if the append must be rejected. */
   readonly matches: number | undefined;
   readonly lastIndex: number;
+  /** Whether the last entry may also be gone: a follower may delete an entry as soon as it knows that it conflicts. */
+  readonly mayDeleteLast?: boolean;
 }
 
 const STEPS: readonly Step[] = [
@@ -54,6 +57,7 @@ const STEPS: readonly Step[] = [
     terms: [2],
     matches: undefined,
     lastIndex: 3,
+    mayDeleteLast: true,
   },
   {
     what: 'an entry of a new leader that replaces others',
@@ -82,16 +86,24 @@ export const conflicts = gradedTest('lab2ab', 'conflicts', {
   points: 1,
   references: paper('section 5.3 and figure 2, AppendEntries'),
   docsAnchor: 'conflicts',
-  async run(context) {
-    const group = await ScriptedGroup.start(context, { size: 3 });
-    for (const step of STEPS) append(group, step);
-    const expected = [...entriesOf([1]), ...entriesOf([2, 2, 2, 2, 2], 2, ' of 2')];
-    checkSameLog(await readLog(group, 3), expected, 'The log of the follower');
-    for (const role of ROLES) await anyRole(context, role);
-  },
+  casesAreParts: false,
+  cases: () => [
+    testCase('A follower needs the previous entry, and deletes only entries that conflict', receivesAppends),
+    testCase('In any role, a node follows a current append and rejects an outdated one', anyRole, { each: ROLES }),
+  ],
 });
 
-function append(group: ScriptedGroup, { what, term, after: [index, logTerm], terms, matches, lastIndex }: Step): void {
+/** Node 3 gets `STEPS` in order. A delayed append must not shorten its log, because the leader relies on it. */
+async function receivesAppends(context: ScenarioContext): Promise<void> {
+  const group = await ScriptedGroup.start(context, { size: 3 });
+  for (const step of STEPS) append(group, step);
+  const expected = [...entriesOf([1]), ...entriesOf([2, 2, 2, 2, 2], 2, ' of 2')];
+  checkSameLog(await readLog(group, 3), expected, 'The log of the follower');
+}
+
+function append(group: ScriptedGroup, step: Step): void {
+  const { what, term, terms, matches, lastIndex, mayDeleteLast } = step;
+  const [index, logTerm] = step.after;
   // Mark the data of entries from leader 2, so that they differ from those of leader 1. Only entry 1 is the same in
   // both logs.
   const entries = entriesOf(terms, index + 1, term === 2 ? ' of 2' : '');
@@ -103,21 +115,20 @@ function append(group: ScriptedGroup, { what, term, after: [index, logTerm], ter
     'appends',
     () => `${what}: expected ${printMatch(matches)}, found ${printResponse(response)}.`,
   );
+  const acknowledgesTooMuch = matches !== undefined && response.index > matches;
   check(
     response.reject || response.index === matches,
     'appends',
     () => `${what}: expected ${printMatch(matches)}, found ${printResponse(response)}.`,
-    () => ({ unsafe: response.index > matches! }),
+    () => ({ unsafe: acknowledgesTooMuch }),
   );
   const now = group.status(3).lastIndex;
-  // A follower may delete an entry as soon as it knows that it conflicts.
-  const mayDelete = index === lastIndex && matches === undefined;
-  const good = now === lastIndex || (mayDelete && now === lastIndex - 1);
+  const losesEntries = matches !== undefined && now < lastIndex;
   check(
-    good,
+    now === lastIndex || (mayDeleteLast === true && now === lastIndex - 1),
     matches === undefined ? 'appends' : PROPERTY,
     () => `${what}: expected last index ${lastIndex} of the follower, found ${now}.`,
-    () => ({ unsafe: matches !== undefined && now < lastIndex }),
+    () => ({ unsafe: losesEntries }),
   );
 }
 
@@ -129,10 +140,7 @@ function printResponse({ reject, index }: Message): string {
   return printMatch(reject ? undefined : index);
 }
 
-/**
- * In any role, a node follows the sender of an append with the same or a later term, and rejects an append with an
- * earlier term.
- */
+/** The response to an append of an earlier term carries the current term, so that a deposed leader steps down. */
 async function anyRole(context: ScenarioContext, role: Role): Promise<void> {
   // Only a candidate can receive an append of its own term: a term has at most one leader.
   for (const ahead of role === 'candidate' ? [0, 3] : [3]) {
@@ -156,6 +164,7 @@ async function anyRole(context: ScenarioContext, role: Role): Promise<void> {
     const tellsTerm = group.responsesTo(1, old).some((response) => response.to === 2 && response.term === term);
     const now = group.status(1);
     const isRejected = tellsTerm && equalValues(now, status);
+    const obeysDeposedLeader = now.lastIndex !== status.lastIndex;
     check(
       isRejected,
       'terms',
@@ -163,7 +172,7 @@ async function anyRole(context: ScenarioContext, role: Role): Promise<void> {
         `A node in term ${term} received an append of term ${term - 1}. Expected a response with its term and no ` +
         `change, found ${tellsTerm ? 'a response with its term' : 'no such response'} and ` +
         `${describeStatus(now)}.`,
-      () => ({ unsafe: now.lastIndex !== status.lastIndex }),
+      () => ({ unsafe: obeysDeposedLeader }),
     );
   }
 }

@@ -17,6 +17,7 @@ export const logMatching = gradedTest('lab2ab', 'log-matching', {
   references: paper('section 5.3'),
   docsAnchor: 'appends',
   async run(context) {
+    // Earlier terms have left different logs. The node with the most up-to-date one is elected, and no message is lost.
     const logs = randomLogs(context, SIZE);
     const leader = mostUpToDate(logs);
     const group = await ScriptedGroup.start(context, { size: SIZE, storage: (id) => storageOf(logs[id - 1]!) });
@@ -28,6 +29,7 @@ export const logMatching = gradedTest('lab2ab', 'log-matching', {
       'log matching',
       () => `No message was lost. ${group.describeLagging(last)}`,
     );
+    // Every log must begin with the leader's initial log. Only the leader's no-op entry can follow it.
     const expected = logs[leader - 1]!;
     for (const id of group.ids) {
       const log = await readLog(group, id);

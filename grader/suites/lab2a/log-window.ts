@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { loadPerSubject } from '#harness/scenario/node-code';
@@ -25,13 +25,18 @@ export const logWindow = gradedTest('lab2ab', 'log-window', {
   points: 1,
   references: paper('section 7'),
   docsAnchor: 'log',
-  async run(context) {
+  casesAreParts: false,
+  cases: async (context) => {
     const code = await loadCode(context);
-    compacts(tracedLog(code, 'a log that is compacted'));
-    resets(tracedLog(code, 'a log that is reset'));
-    backtracks(tracedLog(code, 'a log that begins after a snapshot'));
-    await followerAppends(context);
-    await leaderReplicates(context);
+    const compacted = tracedLog(code, 'a log that is compacted');
+    return [
+      testCase('compact discards entries, but keeps the term of the last one', () => compacts(compacted)),
+      testCase('A log without entries still knows its last index and term', () => compactsAll(compacted)),
+      testCase('After resetTo, the log is empty and continues after the snapshot', () => resets(code)),
+      testCase('findConflictByTerm points before the snapshot if no known entry can match', () => backtracks(code)),
+      testCase('A follower handles appends that begin before, at or after its snapshot', followerAppends),
+      testCase('A leader with a compacted log replicates the entries that it still has', leaderReplicates),
+    ];
   },
 });
 
@@ -60,6 +65,7 @@ const LOG_CALLS: MethodTexts<LogModule> = {
   termAt: { call: (_, index) => `termAt ${index}`, result: returns },
 };
 
+/** The term of the last discarded entry is needed for the append that follows it. */
 function compacts(log: LogModule): void {
   const entries = entriesOf([1, 1, 2, 2, 3, 3]);
   const state: LogState = { snapshotIndex: 0, snapshotTerm: 0, entries, committed: 5, applied: 5, stable: 6 };
@@ -87,7 +93,6 @@ function compacts(log: LogModule): void {
       `Expected committed, applied and stable 5, 5 and 6 after compaction, found ${committed}, ${applied} ` +
       `and ${stable}.`,
   );
-  compactsAll(log);
 }
 
 /** Compacts the whole log, and then appends entries to it. */
@@ -111,7 +116,8 @@ function compactsAll(log: LogModule): void {
   expectTerms(log, state, [undefined, undefined, 2, 4, undefined], 'whole log compacted, then appended to');
 }
 
-function resets(log: LogModule): void {
+function resets(code: ScriptedCode): void {
+  const log = tracedLog(code, 'a log that is reset');
   const state: LogState = {
     snapshotIndex: 1,
     snapshotTerm: 1,
@@ -140,7 +146,8 @@ function resets(log: LogModule): void {
  * Checks conflict hints in a compacted log. If even the last compacted entry has too high a term to match the other
  * log, the hint must point before that entry.
  */
-function backtracks(log: LogModule): void {
+function backtracks(code: ScriptedCode): void {
+  const log = tracedLog(code, 'a log that begins after a snapshot');
   const state: LogState = {
     snapshotIndex: 10,
     snapshotTerm: 3,
@@ -202,6 +209,7 @@ function appendOf2(fields: AppendFields): Message {
   return appendMessage({ from: 2, to: 1, term: 3 }, fields);
 }
 
+/** Node 1 has a snapshot at 10@2, then 11@2 and 12@2. Compacted entries are committed, so they match any leader's. */
 async function followerAppends(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 3, storage: () => afterSnapshot([2, 2]) });
   const delayed = appendOf2({ index: 7, logTerm: 1, entries: entriesOf([1, 2, 2, 2, 3], 8) });
@@ -257,8 +265,9 @@ function expectMatch(group: ScriptedGroup, append: Message, matches: number, wha
 
 function expectLast(group: ScriptedGroup, last: number, what: string): void {
   const { lastIndex } = group.status(1);
+  const losesEntries = lastIndex < last;
   checkEqual(lastIndex, last, 'log matching', `${what}: expected last index`, undefined, () => ({
-    unsafe: lastIndex < last,
+    unsafe: losesEntries,
   }));
 }
 

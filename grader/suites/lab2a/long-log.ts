@@ -57,8 +57,9 @@ export function checkLongLog(log: LogModule, compacts = false): void {
   log.maybeAppend(state, 0, 0, next);
   const what = `maybeAppend of entries that differ from ${COMMON + 1} on`;
   expect(what, state.entries, next, summary, 'appends');
+  const skipsWrite = state.stable > COMMON;
   withSubject(
-    () => ({ unsafe: state.stable > COMMON }),
+    () => ({ unsafe: skipsWrite }),
     () => expect(`${what}. The stable index`, state.stable, COMMON, String, 'log matching'),
   );
   if (!compacts) return;

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check } from '#harness/scenario/check';
@@ -48,11 +48,14 @@ export const backtracking = gradedTest('lab2ab', 'backtracking', {
   points: 1,
   references: paper('section 5.3, the last paragraphs'),
   docsAnchor: 'backtracking',
-  async run(context) {
-    for (const logs of LOGS) await catchUp(context, logs);
-  },
+  casesAreParts: false,
+  cases: () => [testCase('A follower whose log differs in many entries needs few messages', catchUp, { each: LOGS })],
 });
 
+/**
+ * Node 2 is cut off while node 1 is elected. Then the test counts the messages that repair its log. They fit into the
+ * budget only if each rejection lets the leader skip a whole term, and not just one entry.
+ */
 async function catchUp(context: ScenarioContext, { what, follower, leader }: Logs): Promise<void> {
   const group = await ScriptedGroup.start(context, {
     size: 3,

@@ -1,9 +1,10 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CONGRUENT_NUMBERS } from '#grader/scenarios/raft/extremes';
 import { MANY_ITEMS } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check } from '#harness/scenario/check';
+import { commitsTooMuch } from '#harness/scenario/raft/describe-status';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 import { bytesOf } from '#kit/bytes';
 import { MessageType } from '#kit/wire/raft';
@@ -23,13 +24,20 @@ export const commitBounds = gradedTest('lab2ab', 'commit-bounds', {
   settings: [CONGRUENT_NUMBERS, MANY_ITEMS],
   references: paper('section 5.3 and figure 2, AppendEntries, rule 5'),
   docsAnchor: 'commit',
-  async run(context) {
-    for (const part of [boundedByMatch, heartbeatsDoNotCommit]) await context.part(part);
-    await context.partWith(CONGRUENT_NUMBERS, appendsCongruentEntries);
-    await context.partWith(MANY_ITEMS, receivesHugeLog);
-  },
+  cases: () => [
+    testCase('A follower commits only what an append proves, and never takes a commit back', boundedByMatch),
+    testCase("A heartbeat does not commit a follower's entry that differs from the leader's", heartbeatsDoNotCommit),
+    testCase('A follower tells apart indexes and terms that are equal modulo 2^32', appendsCongruentEntries, {
+      onlyWith: CONGRUENT_NUMBERS,
+    }),
+    testCase('A follower accepts and commits a huge append', receivesHugeLog, { onlyWith: MANY_ITEMS }),
+  ],
 });
 
+/**
+ * An append proves that the logs match only up to its last entry. The follower's later entries may be those of another
+ * leader, so it must not commit them, even if the leader's commit index is higher.
+ */
 async function boundedByMatch(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 3 });
   const append = (fields: Parameters<typeof appendMessage>[1]): void =>
@@ -68,11 +76,14 @@ function expectCommit(group: ScriptedGroup, commit: number, after: string): void
     actual === commit,
     actual > commit ? 'appends' : PROPERTY,
     () => `A follower received ${after}. Expected commit index ${commit}, found ${actual}.`,
-    () => ({ unsafe: actual > commit }),
+    () => ({ unsafe: commitsTooMuch({ commit }, group.status(3)) }),
   );
 }
 
-/** A follower whose log conflicts with the leader's receives heartbeats, and only later appends. */
+/**
+ * A follower whose log conflicts with the leader's receives heartbeats, and only later appends. A heartbeat does not
+ * compare logs, so the leader must limit its commit index to the entries that the follower has acknowledged.
+ */
 async function heartbeatsDoNotCommit(context: ScenarioContext): Promise<void> {
   const storage = (id: number): MemoryRaftStorage =>
     storageWith(id === 2 ? [1, 1, 1, 1, 1] : [1, 1, 1, 2], { commit: 3 });
@@ -89,7 +100,7 @@ async function heartbeatsDoNotCommit(context: ScenarioContext): Promise<void> {
         'A follower has 4@1 and its leader 4@2. It received heartbeats but no appends. ' +
         'Expected commit index 3, since only 3 ' +
         `entries match, found ${commit}.`,
-      () => ({ unsafe: commit > 3 }),
+      () => ({ unsafe: commitsTooMuch({ commit: 3 }, group.status(2)) }),
     );
   }
   group.heal();
@@ -128,11 +139,12 @@ export const commitSpreads = gradedTest('lab2ab', 'commit-spreads', {
   points: 1,
   references: paper('section 5.3'),
   docsAnchor: 'commit',
-  async run(context) {
-    for (const size of [3, 5])
-      for (const part of [learnByHeartbeat, learnByAppend, messagesPerEntry])
-        await context.part(() => part(context, size));
-  },
+  cases: () =>
+    [3, 5].flatMap((size) => [
+      testCase('The next heartbeat tells the followers the commit index', learnByHeartbeat, { each: [size] }),
+      testCase('The next append tells the followers the commit index', learnByAppend, { each: [size] }),
+      testCase('Entries and heartbeats need only a few messages per follower', messagesPerEntry, { each: [size] }),
+    ]),
 });
 
 async function leading(context: ScenarioContext, size: number): Promise<ScriptedGroup> {
@@ -163,13 +175,14 @@ async function learnByAppend(context: ScenarioContext, size: number): Promise<vo
 async function proposed(group: ScriptedGroup, text: string): Promise<number> {
   const { index } = group.propose(1, bytesOf(text));
   const before = group.status(1).commit;
+  const commitsAlone = before >= group.status(1).lastIndex;
   check(
     before < index,
     PROPERTY,
     () =>
       `Expected the leader of a group of ${group.ids.length} not to commit entry ${index} before another node ` +
       `has it, found commit index ${before}.`,
-    () => ({ unsafe: before >= group.status(1).lastIndex }),
+    () => ({ unsafe: commitsAlone }),
   );
   await group.settle();
   const { commit } = group.status(1);

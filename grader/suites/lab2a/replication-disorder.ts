@@ -1,3 +1,8 @@
+/**
+ * Goal: no order of messages breaks Raft's safety. Method: a group takes random steps, most of which deliver a message
+ * out of order or again. After each step, no term and no commit index may have decreased, and no term may have two
+ * leaders. In the end, all nodes must have the same log, with every proposal that a leader has committed.
+ */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
 import { APPEND_BYTES, ELECTION_TIMEOUT, HEARTBEAT_INTERVAL } from '#grader/scenarios/settings';
@@ -12,7 +17,9 @@ import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 import { checkSameLog, printEntry, readLog } from './read-log';
 
 const DISORDER = purpose('disorder');
+const SIZES = [3, 5];
 const STEPS = 400;
+const STEP_WEIGHTS = { campaignOrPropose: 1, propose: 3, tick: 3, duplicate: 6, deliver: 19 };
 const COMMITTED = 'a proposal was committed';
 const REPLACED = 'a leader was replaced that had committed a proposal';
 
@@ -26,7 +33,7 @@ export const disorder = gradedTest('lab2ab', 'disorder', {
   docsAnchor: 'appends',
   coveragePoints: [COMMITTED, REPLACED],
   async run(context) {
-    const size = 3 + 2 * context.simulation.choices.choose(DISORDER, 1, 0, 2);
+    const size = SIZES[context.simulation.choices.choose(DISORDER, 1, 0, SIZES.length)]!;
     const run = new Disorder(context, await ScriptedGroup.start(context, { size, maxInflightAppends: 3 }));
     await run.group.elect(1);
     for (const step of run.draws.steps('steps', STEPS)) await run.step(step);
@@ -65,17 +72,17 @@ class Disorder {
 
   async step(step: number): Promise<void> {
     if (step % 20 === 0) await this.context.simulation.sleep(1);
-    this.act(this.draw(32), step);
+    this.act(step);
     for (const id of this.group.ids) this.observe(id);
   }
 
-  /** Performs one random step: usually delivers a message out of order or duplicates one, sometimes another action. */
-  private act(what: number, step: number): void {
-    const { group } = this;
-    if (what === 0 && this.draw(3) === 0) this.changeLeader(this.anyNode());
-    else if (what <= 3) this.propose(`${step}`);
-    else if (what <= 6) group.tick(this.anyNode());
-    else if (what <= 12) this.repeat();
+  private act(step: number): void {
+    const { draws, group } = this;
+    const action = draws.weighted(STEP_WEIGHTS);
+    if (action === 'campaignOrPropose' && draws.oneIn(3)) this.changeLeader(this.anyNode());
+    else if (action === 'campaignOrPropose' || action === 'propose') this.propose(`${step}`);
+    else if (action === 'tick') group.tick(this.anyNode());
+    else if (action === 'duplicate') this.repeat();
     else if (group.inFlight.length > 0) group.deliver(this.draw(group.inFlight.length));
   }
 
@@ -101,7 +108,7 @@ class Disorder {
     const { sent } = this.group;
     if (sent.length === 0) return;
     // Prefer recent messages, because messages of earlier terms have little effect.
-    const back = this.draw(2) === 0 ? this.draw(sent.length) : this.draw(Math.min(sent.length, 20));
+    const back = this.draws.oneIn(2) ? this.draw(sent.length) : this.draw(Math.min(sent.length, 20));
     const message = sent[sent.length - 1 - back]!;
     this.group.step(message.to, message);
   }

@@ -2,6 +2,7 @@ import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check } from '#harness/scenario/check';
+import { commitsTooMuch } from '#harness/scenario/raft/describe-status';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 import { type Message, MessageType } from '#kit/wire/raft';
@@ -19,8 +20,8 @@ export const figure8 = gradedTest('lab2ab', 'figure-8', {
   references: paper('section 5.4.2 and figure 8'),
   docsAnchor: 'commit',
   cases: () => [
-    testCase('An entry of an earlier term is not committed by a majority: it can still be replaced', overwritten),
-    testCase("An entry of an earlier term is committed once a majority has the leader's own entry", committed),
+    testCase('A majority does not commit an entry of an earlier term: it can still be replaced', overwritten),
+    testCase("An entry of an earlier term is committed together with the leader's own entry", committed),
   ],
 });
 
@@ -52,13 +53,14 @@ async function partC(context: ScenarioContext): Promise<ScriptedGroup> {
   await group.run(2 * group.electionTicks, [1]);
   for (const id of [1, 2, 3, 4]) {
     const { commit } = group.status(id);
+    const unsafe = commitsTooMuch({ commit: 1 }, group.status(id));
     check(
       commit === 1,
       PROPERTY,
       () =>
         `Figure 8 (c): 2@2 is on a majority in term ${group.status(1).term}, but node 5 can still be elected and ` +
         `replace it with 2@${group.driver(5).node.termAt(2)}. Expected commit index 1 on node ${id}, found ${commit}.`,
-      () => ({ actors: [`node ${id}`, 'node 5', 'node 2'], fields: ['commit', 'log', 'vote'], unsafe: commit > 1 }),
+      () => ({ actors: [`node ${id}`, 'node 5', 'node 2'], fields: ['commit', 'log', 'vote'], unsafe }),
     );
   }
   const { lastIndex } = group.status(3);

@@ -22,9 +22,9 @@ export async function receivesHugeLog(context: ScenarioContext): Promise<void> {
   const receive = (entries: readonly Entry[], commit: number, what: string): void => {
     node.append(entries.at(-1)!.term, [0, 0], entries, commit);
     const { log, messages } = node.node.inspect();
-    checkManyEntries(log.entries, entries, 'log matching', `${what}. Its log`, () => ({
-      unsafe: messages.some(({ reject, index }) => !reject && lacksEntry(log.entries, entries.slice(0, index))),
-    }));
+    const lacksAcknowledged = (): boolean =>
+      messages.some(({ reject, index }) => !reject && lacksEntry(log.entries, entries.slice(0, index)));
+    checkManyEntries(log.entries, entries, 'log matching', `${what}. Its log`, () => ({ unsafe: lacksAcknowledged() }));
     const response = node.node.takeMessages().findLast(({ reject }) => !reject);
     checkEqual(response?.index, entries.length, 'appends', `${what}. Expected an acceptance with the index`);
     node.expectStatus({ commit }, `${what}, with the commit index ${commit}`);

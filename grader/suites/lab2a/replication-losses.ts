@@ -3,7 +3,7 @@
  * heartbeat repairs what a response should have triggered. Each append has one entry, so the number of appends is
  * known.
  */
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { thesis } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check } from '#harness/scenario/check';
@@ -16,6 +16,7 @@ import { HEARTBEAT_TICKS, ScriptedGroup } from '#grader/scenarios/raft/scripted-
 import { quantity } from '#kit/quantity';
 
 const PROPERTY = 'pipelining';
+/** The `maxInflightAppends` of all groups here. */
 const WINDOW = 4;
 const PROPOSALS = 40;
 const HEARTBEATS = 10;
@@ -25,20 +26,17 @@ export const losses = gradedTest('lab2ab', 'losses', {
   points: 1,
   references: thesis('section 10.2.2'),
   docsAnchor: 'pipelining',
-  async run(context) {
-    for (const part of [
-      newLeaderProbes,
-      leaderAgainProbes,
-      unreachableFollower,
-      lostAppends,
-      windowOpens,
-      rejectionEmptiesWindow,
-      laterResponseEndsProbing,
-      oldRefusalIsIgnored,
-      refusalOfEarlierTerm,
-    ])
-      await context.part(part);
-  },
+  cases: () => [
+    testCase('A new leader sends a follower one append, and waits for the response', newLeaderProbes),
+    testCase('A leader that is elected again probes its followers again', leaderAgainProbes),
+    testCase('After a full window, a silent follower gets about one append per heartbeat', unreachableFollower),
+    testCase('After lost appends, a rejection makes the leader resend without a heartbeat', lostAppends),
+    testCase('A response frees the slots of all appends that it acknowledges', windowOpens),
+    testCase('After a rejection the leader probes, and heartbeats recover a lost probe', rejectionEmptiesWindow),
+    testCase('The acceptance of a later append ends probing, even if the probe is lost', laterResponseEndsProbing),
+    testCase('A leader ignores an old rejection of entries that are acknowledged by now', oldRefusalIsIgnored),
+    testCase('An old conflict hint does not make the leader resend acknowledged entries', refusalOfEarlierTerm),
+  ],
 });
 
 function isAppendTo(to: number): (message: Message) => boolean {
@@ -59,7 +57,7 @@ function expectAtMost(found: number, max: number, what: string, property: Proper
 
 const ONE_ENTRY = { maxInflightAppends: WINDOW, maxAppendBytes: 1 } as const;
 
-/** A new leader does not know a follower's log, so it probes: it sends one append and waits for the response. */
+/** A new leader does not know where a follower's log matches its own, so further appends would probably be rejected. */
 async function newLeaderProbes(context: ScenarioContext): Promise<void> {
   const storage = (): ReturnType<typeof storageWith> => storageWith(repeated(1, 10));
   const group = await ScriptedGroup.start(context, { size: 3, storage, ...ONE_ENTRY });
@@ -75,7 +73,7 @@ async function newLeaderProbes(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** A leader must forget the progress of its followers from an earlier term. */
+/** A leader must forget the progress of its followers, because other leaders may have changed their logs since. */
 async function leaderAgainProbes(context: ScenarioContext): Promise<void> {
   const group = await leading(context);
   await group.elect(3);
@@ -107,7 +105,7 @@ async function leading(context: ScenarioContext): Promise<ScriptedGroup> {
   return group;
 }
 
-/** If node 2 receives no messages, or no appends, the leader sends it at most one more append per heartbeat. */
+/** Node 2 receives no messages, or no appends. The leader cannot know whether they are lost or only slow. */
 async function unreachableFollower(context: ScenarioContext): Promise<void> {
   for (const loses of ['everything', 'appends'] as const) {
     const group = await leading(context);
@@ -120,6 +118,7 @@ async function unreachableFollower(context: ScenarioContext): Promise<void> {
     }
     const what =
       loses === 'everything' ? 'Node 2 was isolated' : 'All appends to node 2 were lost, but it answered heartbeats';
+    // The limit allows a full window, one append per heartbeat, and a margin of two.
     const max = WINDOW + HEARTBEATS + 2;
     expectAtMost(
       appendsTo(group, 2, before),
@@ -167,8 +166,8 @@ function expectSameLog(group: ScriptedGroup, what: string): void {
 }
 
 /**
- * More entries are pending than fit into the in-flight window. A response that acknowledges several appends frees as
- * many slots.
+ * More entries are pending than fit into the in-flight window, and the first responses of node 2 are lost. The next
+ * response also confirms all earlier appends.
  */
 async function windowOpens(context: ScenarioContext): Promise<void> {
   for (let lost = 0; lost < WINDOW; lost++) {
@@ -195,7 +194,7 @@ async function windowOpens(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** A follower rejects appends, and the next append is lost, too. One heartbeat later it has all entries. */
+/** A follower rejects appends, and the leader's next append is lost, too. */
 async function rejectionEmptiesWindow(context: ScenarioContext): Promise<void> {
   const group = await leading(context);
   propose(group, WINDOW);
@@ -210,6 +209,7 @@ async function rejectionEmptiesWindow(context: ScenarioContext): Promise<void> {
   await group.settle();
   const what =
     `Node 2 rejected ${quantity(rejected.length, 'append')} and then received none ` + `of ${PROPOSALS} proposals`;
+  // Each rejection may cause one probe, but the proposals must wait for a response.
   expectAtMost(appendsTo(group, 2, before), rejected.length, what);
   group.heal();
   const heartbeats = 2;
@@ -226,8 +226,8 @@ async function rejectionEmptiesWindow(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * The leader ignores a stale rejection of an index that the follower has since acknowledged: it neither probes nor
- * resends.
+ * A follower never loses entries that it has acknowledged in this term. So a rejection below its match index must be a
+ * delayed one, and the leader neither probes nor resends.
  */
 async function oldRefusalIsIgnored(context: ScenarioContext): Promise<void> {
   const group = await leading(context);
@@ -252,10 +252,7 @@ async function oldRefusalIsIgnored(context: ScenarioContext): Promise<void> {
   );
 }
 
-/**
- * The leader receives a stale rejection at node 2's match index, whose conflict hint points to earlier entries. It must
- * not resend entries that node 2 has acknowledged.
- */
+/** The leader receives a stale rejection at node 2's match index, whose conflict hint points to earlier entries. */
 async function refusalOfEarlierTerm(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 3, storage: () => storageWith([1, 1, 1]), ...ONE_ENTRY });
   await group.elect(1);
@@ -277,8 +274,8 @@ async function refusalOfEarlierTerm(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * A delayed rejection makes the leader probe. The probe is lost, but the response to a later append must end the
- * probing.
+ * The second append overtakes the first, so node 2 rejects it, and the leader probes. Then node 2 accepts all appends
+ * in order. Its last response tells the leader what the lost probe would have found out.
  */
 async function laterResponseEndsProbing(context: ScenarioContext): Promise<void> {
   const group = await leading(context);

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { APPEND_BYTES, INFLIGHT_APPENDS, MANY_ITEMS } from '#grader/scenarios/settings';
 import { thesis } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -18,7 +18,7 @@ const MISSED = [...repeated(40, 20), 500, 100, 0, 1, 99, 101, ...repeated(1, 300
 /** More than enough ticks to detect a lost message by heartbeats. */
 const ENOUGH = 60 * HEARTBEAT_TICKS;
 
-/** The limits of the parts that test them. One drawn value is above the usual limit of appends in flight. */
+/** The limits of the cases that test them. One drawn value is above the usual limit of appends in flight. */
 const BATCH_BYTES = { ...APPEND_BYTES, default: 100, values: [99, 600] };
 const WINDOW = { ...INFLIGHT_APPENDS, default: 4, values: [1, 70] };
 
@@ -29,10 +29,14 @@ export const pipelining = gradedTest('lab2ab', 'pipelining', {
   settings: [BATCH_BYTES, WINDOW, MANY_ITEMS],
   references: thesis('section 10.2.2'),
   docsAnchor: 'pipelining',
-  async run(context) {
-    for (const part of [batches, inFlight, oneLost, staleResponses]) await context.part(part);
-    for (const part of [sendsHugeLog, proposesHugeLog]) await context.partWith(MANY_ITEMS, part);
-  },
+  cases: () => [
+    testCase('A follower catches up through batches of at most maxAppendBytes, or of one entry', batches),
+    testCase('A leader keeps maxInflightAppends appends in flight to a follower, but no more', inFlight),
+    testCase('A follower catches up after one append or one response is lost', oneLost),
+    testCase('An old response does not make the leader resend acknowledged entries', staleResponses),
+    testCase('A leader sends 10,000 entries within the limits of its appends', sendsHugeLog, { onlyWith: MANY_ITEMS }),
+    testCase('A leader replicates and commits thousands of proposals', proposesHugeLog, { onlyWith: MANY_ITEMS }),
+  ],
 });
 
 async function leading(
@@ -50,6 +54,7 @@ function propose(group: ScriptedGroup, bytes: number): number {
   return group.propose(1, new Uint8Array(bytes).fill(0x78)).index;
 }
 
+/** Node 2 is cut off while the leader gets the proposals of `MISSED`. Then the network heals. */
 async function batches(context: ScenarioContext): Promise<void> {
   const maxAppendBytes = context.setting(BATCH_BYTES);
   const group = await leading(context, { maxAppendBytes });
@@ -63,6 +68,7 @@ async function batches(context: ScenarioContext): Promise<void> {
   expectNoGap(group.sent.slice(before));
   for (const message of group.sent) if (message.msgType === MessageType.MsgAppend) expectBatch(message, maxAppendBytes);
   const together = group.sent.some(({ msgType, entries }) => msgType === MessageType.MsgAppend && entries.length > 1);
+  // A shrunk run may have too few entries left for a batch.
   check(
     together || missed.length < MISSED.length,
     PROPERTY,
@@ -104,6 +110,7 @@ function expectBatch({ index, entries }: Message, max: number): void {
   );
 }
 
+/** Each append has one entry, and the leader gets more proposals than fit into the window before any response. */
 async function inFlight(context: ScenarioContext): Promise<void> {
   const limit = context.setting(WINDOW);
   const group = await leading(context, { maxInflightAppends: limit, maxAppendBytes: 1 });
@@ -141,7 +148,7 @@ function expectInFlightLimit(group: ScriptedGroup, limit: number): void {
   }
 }
 
-/** One append, or one response, is lost; others are delivered. */
+/** If no other append follows the lost message, only a heartbeat can reveal the loss. */
 async function oneLost(context: ScenarioContext): Promise<void> {
   for (const type of [MessageType.MsgAppend, MessageType.MsgAppendResponse]) {
     const group = await leading(context, {});

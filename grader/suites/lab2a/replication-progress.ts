@@ -20,6 +20,7 @@ import { mostUpToDate, randomLogs, storageOf } from './random-logs';
 const STEPS = 80;
 /** The number of random choices that are reserved for each step. */
 const STRIDE = 8;
+const STEP_WEIGHTS = { propose: 1, tick: 2, duplicate: 1, lose: 1, deliver: 7 };
 const COMMAND = bytesOf('x');
 
 export async function randomProgress(context: ScenarioContext, draws: Draws): Promise<void> {
@@ -43,6 +44,7 @@ export async function randomProgress(context: ScenarioContext, draws: Draws): Pr
   while (leader.leads) leader.tick();
 }
 
+/** The model of the leader. `expectProgress` has the rules for its record of a follower. */
 class CheckedLeader {
   /** Whether the node must still be the leader. */
   leads = true;
@@ -60,14 +62,13 @@ class CheckedLeader {
 
   step(draws: Draws): void {
     const { inFlight } = this.group;
-    const what = draws.below(12);
-    if (what === 0) return this.propose();
-    if (what <= 2 || inFlight.length === 0) return this.tick();
+    const action = draws.weighted(STEP_WEIGHTS);
+    if (action === 'propose') return this.propose();
+    if (action === 'tick' || inFlight.length === 0) return this.tick();
     const position = draws.oneIn(2) ? inFlight.length - 1 : draws.below(inFlight.length);
     const { message } = inFlight[position]!;
-    // One kind of step loses the message, and one duplicates it.
-    if (what !== 3) inFlight.splice(position, 1);
-    if (what !== 4) this.deliver(message);
+    if (action !== 'duplicate') inFlight.splice(position, 1);
+    if (action !== 'lose') this.deliver(message);
   }
 
   tick(): void {
@@ -106,16 +107,18 @@ class CheckedLeader {
   }
 
   private expectProgress(follower: number, progress: Progress | undefined, when: string): void {
+    const acknowledged = this.matches.get(follower) ?? 0;
+    const countsMissingCopy = (progress?.match ?? 0) > acknowledged;
     const expect = (holds: boolean, property: Property, expected: string): void =>
       check(
         holds,
         property,
         () => `${when}, expected ${expected} for node ${follower}. Found the progress ${JSON.stringify(progress)}.`,
-        () => ({ unsafe: (progress?.match ?? 0) > (this.matches.get(follower) ?? 0) }),
+        () => ({ unsafe: countsMissingCopy }),
       );
     expect(progress !== undefined, 'pipelining', 'a record');
     const { match, next, probing, inflight, active } = progress!;
-    const [isHeard, acknowledged] = [this.heard.has(follower), this.matches.get(follower) ?? 0];
+    const isHeard = this.heard.has(follower);
     const why = `it has ${isHeard ? '' : 'not '}responded in this period of the quorum check`;
     expect(active === isHeard, 'quorum check', `active ${isHeard} (${why})`);
     expect(match === acknowledged, 'pipelining', `match ${acknowledged} (its highest acceptance)`);

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardValues } from '#grader/scenarios/awkward-data';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -23,11 +23,15 @@ export const proposals = gradedTest('lab2ab', 'proposals', {
   points: 1,
   references: paper('section 8'),
   docsAnchor: 'proposals',
-  async run(context) {
-    for (const part of [commitsEarlierEntries, numbersEntries, rejections, transfers]) await context.part(part);
-  },
+  cases: () => [
+    testCase('A new leader appends a no-op entry, and commits the earlier entries with it', commitsEarlierEntries),
+    testCase('Each proposal becomes the next entry, and reaches the followers unchanged', numbersEntries),
+    testCase('A node that is not the leader rejects a proposal, and changes nothing', rejections),
+    testCase('A leader rejects proposals only while it transfers its leadership', transfers),
+  ],
 });
 
+/** A leader counts copies only for entries of its own term, so the earlier ones cannot commit without the no-op. */
 async function commitsEarlierEntries(context: ScenarioContext): Promise<void> {
   for (const size of [1, 3]) {
     const group = await ScriptedGroup.start(context, { size, storage: () => storageWith([1, 1, 2]) });
@@ -66,6 +70,8 @@ async function numbersEntries(context: ScenarioContext): Promise<void> {
     const entry = group.propose(1, data);
     const { term, lastIndex } = group.status(1);
     const good = entry.index === start + i + 1 && entry.term === term && lastIndex === entry.index;
+    const losesProposal = (): boolean =>
+      lacksEntry(group.driver(1).node.inspect().log.entries, [makeEntry(entry.term, entry.index, data)]);
     check(
       good,
       PROPERTY,
@@ -73,9 +79,7 @@ async function numbersEntries(context: ScenarioContext): Promise<void> {
         `Expected proposal ${i} to become the last entry ${start + i + 1}@${term}, found ` +
         `${entry.index}@${entry.term} and last ` +
         `index ${lastIndex}.`,
-      () => ({
-        unsafe: lacksEntry(group.driver(1).node.inspect().log.entries, [makeEntry(entry.term, entry.index, data)]),
-      }),
+      () => ({ unsafe: losesProposal() }),
     );
   });
   await group.run(10);
@@ -98,7 +102,10 @@ async function rejections(context: ScenarioContext): Promise<void> {
   await expectRejected(deposed, 'a deposed leader');
 }
 
-/** A leader that transfers its leadership refuses proposals, until the transfer or its leadership ends. */
+/**
+ * The target of a transfer must catch up with the leader's log, so that log must not grow. Transfers belong to part 3a,
+ * so the test sets `transferTarget` itself. A node that stops leading must reset it.
+ */
 async function transfers(context: ScenarioContext): Promise<void> {
   const group = await groupWith(context, 'leader', { size: 3 });
   const setTarget = (target: number): void =>
@@ -147,11 +154,12 @@ async function expectRejected(group: ScriptedGroup, who: string): Promise<void> 
   group.takeInFlight();
   const before = { ...group.status(1), members: [...group.status(1).members] };
   await checkRefused('NotLeader', PROPERTY, `a proposal to ${who}`, () => group.propose(1, bytesOf('refused')));
+  const keepsRejectedEntry = group.status(1).lastIndex > before.lastIndex;
   checkSame(group.status(1), before, PROPERTY, {
     print: describeStatus,
     message: (expected, found) =>
       `A proposal to ${who} was rejected. Expected the unchanged status ${expected}, found ${found}.`,
-    about: () => ({ unsafe: group.status(1).lastIndex > before.lastIndex }),
+    about: () => ({ unsafe: keepsRejectedEntry }),
   });
   check(
     group.inFlight.length === 0,

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CONGRUENT_NUMBERS } from '#grader/scenarios/raft/extremes';
 import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
@@ -15,6 +15,7 @@ import { appendRejection, appendResponse } from '#grader/scenarios/raft/fake-mes
 import { ELECTION_TICKS, ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 
 const PROPERTY = 'quorum';
+const SIZES = [1, 2, 3, 4, 5, 6];
 
 export const commitQuorum = gradedTest('lab2ab', 'commit-quorum', {
   title:
@@ -23,14 +24,20 @@ export const commitQuorum = gradedTest('lab2ab', 'commit-quorum', {
   settings: [CONGRUENT_NUMBERS, CLUSTER_INPUTS],
   references: paper('sections 5.3 and 6'),
   docsAnchor: 'commit',
-  async run(context) {
-    for (const size of [1, 2, 3, 4, 5, 6]) await context.part(() => moreThanHalf(context, size));
-    for (const part of [currentMembers, onlyMembers]) await context.part(part);
-    await context.partWith(CONGRUENT_NUMBERS, commitsWithCongruentMembers);
-    await context.partWith(CONGRUENT_NUMBERS, replicatesNearDuplicates);
-  },
+  cases: () => [
+    testCase('An entry is committed only when more than half of the members have it', moreThanHalf, { each: SIZES }),
+    testCase('The members in the storage make the majority, not those in the configuration', currentMembers),
+    testCase('A response of a non-member, such as a removed node, does not count', onlyMembers),
+    testCase('A leader counts each member once, even if their ids are equal modulo 2^32', commitsWithCongruentMembers, {
+      onlyWith: CONGRUENT_NUMBERS,
+    }),
+    testCase('Replication works with the largest numbers and nearly equal commands', replicatesNearDuplicates, {
+      onlyWith: CONGRUENT_NUMBERS,
+    }),
+  ],
 });
 
+/** The leader reaches one member too few, and then just enough. Half is too few: two halves need not overlap. */
 async function moreThanHalf(context: ScenarioContext, size: number): Promise<void> {
   const group = await ScriptedGroup.start(context, { size });
   await group.elect(1);
@@ -62,7 +69,7 @@ function expectCommit(group: ScriptedGroup, commit: number, why: string): void {
   );
 }
 
-/** The quorum is computed from the members in the storage, not from the initial members in the configuration. */
+/** The configuration names five initial members, but the storage has the result of later membership changes. */
 async function currentMembers(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 5, storage: () => withMembers([1, 2, 3]) });
   const { members } = group.status(1);
@@ -92,7 +99,6 @@ function withMembers(members: readonly number[]): MemoryRaftStorage {
   return storage;
 }
 
-/** Responses from non-members, such as a removed node, do not count towards the quorum. */
 async function onlyMembers(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 5, storage: () => withMembers([1, 2, 3, 4]) });
   await group.elect(1);

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { drawnRuns } from '#grader/scenarios/draws';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -25,15 +25,25 @@ export const responses = gradedTest('lab2ab', 'responses', {
   settings: [TICKS_BEFORE_RESTART],
   references: paper('section 5.3 and figure 2, matchIndex'),
   docsAnchor: 'pipelining',
-  async run(context) {
-    await expectRedraws(context, RESTARTS_BY_APPENDS);
-    for (const part of [acceptancesAreActive, rejectionsAreActive]) await context.part(part);
-    for (const late of LATE) await context.part(() => matchStays(context, late));
-    await drawnRuns(context, PROGRESS, RANDOM_RUNS, (draws) => randomProgress(context, draws));
-  },
+  cases: () => [
+    testCase('An append of the leader restarts the election timer', appendsRestartTimer, { isPart: false }),
+    testCase('A follower that accepts appends counts as active in the quorum check', acceptancesAreActive),
+    testCase('A follower that rejects appends counts as active in the quorum check', rejectionsAreActive),
+    testCase('A late response does not lower the match index', matchStays, { each: LATE }),
+    testCase("The leader's progress records are right after each random input", progressIsRight, { isPart: false }),
+  ],
 });
 
-/** A follower that accepts appends counts as active in the quorum check, even if its heartbeat responses are lost. */
+/** Otherwise a follower would campaign although its leader is alive. It may keep the length of its timeout. */
+async function appendsRestartTimer(context: ScenarioContext): Promise<void> {
+  await expectRedraws(context, RESTARTS_BY_APPENDS);
+}
+
+async function progressIsRight(context: ScenarioContext): Promise<void> {
+  await drawnRuns(context, PROGRESS, RANDOM_RUNS, (draws) => randomProgress(context, draws));
+}
+
+/** All heartbeat responses are lost, so only the responses to appends can keep the leader from stepping down. */
 async function acceptancesAreActive(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 3, checkQuorum: true });
   await group.elect(1);
@@ -44,8 +54,7 @@ async function acceptancesAreActive(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * A follower that rejects appends counts as active in the quorum check. Here node 2 rejects the leader's first append
- * several times.
+ * The leader's messages are all lost, but a rejection of node 2 arrives in every tick. It shows that node 2 is alive.
  */
 async function rejectionsAreActive(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, {
@@ -99,7 +108,7 @@ const LATE: readonly LateResponse[] = [
 
 /**
  * In a group of five, node 2 and then node 3 acknowledge an entry. Between the two acknowledgements, a late response of
- * node 2 arrives.
+ * node 2 arrives. The entry is committed only if the leader still counts the copy of node 2.
  */
 async function matchStays(context: ScenarioContext, { what, make }: LateResponse): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 5 });
@@ -114,6 +123,7 @@ async function matchStays(context: ScenarioContext, { what, make }: LateResponse
   expectCommit(group, index - 1, `Only node 2 acknowledged entry ${index}`);
   group.step(1, make(group, index));
   for (const message of later) group.step(3, message);
+  // Only nodes 1 and 3 can talk, so node 2 cannot acknowledge the entry again.
   group.isDropped = ({ from, to }) => from + to !== 4;
   await group.settle();
   expectCommit(

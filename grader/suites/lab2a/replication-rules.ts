@@ -3,9 +3,9 @@
  * replicates its log to followers with random logs, over a network that loses, duplicates and reorders messages. After
  * each step the nodes that took part are compared with a model.
  */
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
-import { returningLeaders } from '#grader/scenarios/raft/returning-leaders';
+import { returningLeadersCase } from '#grader/scenarios/raft/returning-leaders';
 import { APPEND_BYTES, CLUSTER_INPUTS, HEARTBEAT_INTERVAL, INFLIGHT_APPENDS } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import { equalValues } from '#harness/checkers/difference';
@@ -32,6 +32,7 @@ const STEPS = 200;
 const CLUSTER_STEPS = 150;
 /** The number of random choices that are reserved for each step. */
 const STRIDE = 16;
+const STEP_WEIGHTS = { propose: 1, tick: 2, lose: 1, duplicate: 1, deliver: 7 };
 /** A few entries fit into an append, with or without the prefix of their data. */
 const BATCH_BYTES = { ...APPEND_BYTES, default: 12, values: [100, 700] };
 
@@ -42,17 +43,32 @@ export const replicationRules = gradedTest('lab2ab', 'replication-rules', {
   settings: [HEARTBEAT_INTERVAL, BATCH_BYTES, INFLIGHT_APPENDS, ...LOG_SETTINGS, ID_OFFSET, CLUSTER_INPUTS],
   references: paper('figure 2, AppendEntries and rules for servers'),
   docsAnchor: 'appends',
-  async run(context) {
-    const draws = new Draws(context, RULES, 1);
-    const run = await ReplicationRun.start(context, draws);
-    for (const _ of draws.steps('inputs', STEPS, STRIDE)) run.step();
-    await run.converge();
-    await context.partWith(CLUSTER_INPUTS, clusterInputs);
-    await returningLeaders(context, 'lab2ab', { sizes: [5, 2], rounds: 6 });
-  },
+  cases: () => [
+    testCase('After each random input, all nodes agree with their models', randomInputs, { isPart: false }),
+    testCase('The rules hold when logs are compacted and members change', clusterInputs, { onlyWith: CLUSTER_INPUTS }),
+    returningLeadersCase('lab2ab', { sizes: [5, 2], rounds: 6 }),
+  ],
 });
 
-/** The nodes also compact their logs and change their members. Without snapshots, such a group need not converge. */
+/**
+ * One leader has up to four followers. Each step is a proposal, a tick of the leader, or a message that is delivered,
+ * lost or duplicated. The models in replication-model.ts follow figure 2 of the Raft paper: `LeaderModel` knows the
+ * leader's log, match indexes and commit index, and `FollowerModel` knows a follower's log and its correct response.
+ * The rules are in `expectLeaderRules` and `expectHandled` for the leader, and in `expectResponse` for a follower.
+ * A follower has two choices. It may answer an append that begins before its commit index with that index, and it may
+ * delete its last entry as soon as a rejected append shows that the entry conflicts.
+ */
+async function randomInputs(context: ScenarioContext): Promise<void> {
+  const draws = new Draws(context, RULES, 1);
+  const run = await ReplicationRun.start(context, draws);
+  for (const _ of draws.steps('inputs', STEPS, STRIDE)) run.step();
+  await run.converge();
+}
+
+/**
+ * As `randomInputs`, but the nodes also compact their logs and change their members. A follower's list of members can
+ * be out of date, so it must answer a leader that is not in it. Without snapshots, such a group need not converge.
+ */
 async function clusterInputs(context: ScenarioContext): Promise<void> {
   const draws = new Draws(context, RULES, 2);
   const run = await ReplicationRun.startInCluster(context, draws);
@@ -123,12 +139,12 @@ class ReplicationRun extends ReplicationChecks {
 
   step(): void {
     const { inFlight } = this.group;
-    const what = this.draws.below(12);
-    if (what === 0) return this.propose();
-    if (what <= 2 || inFlight.length === 0) return this.tick();
-    const position = this.draws.below(2) === 0 ? 0 : this.draws.below(inFlight.length);
-    if (what === 3) inFlight.splice(position, 1);
-    else if (what === 4) this.deliver(inFlight[position]!.message);
+    const action = this.draws.weighted(STEP_WEIGHTS);
+    if (action === 'propose') return this.propose();
+    if (action === 'tick' || inFlight.length === 0) return this.tick();
+    const position = this.draws.oneIn(2) ? 0 : this.draws.below(inFlight.length);
+    if (action === 'lose') inFlight.splice(position, 1);
+    else if (action === 'duplicate') this.deliver(inFlight[position]!.message);
     else this.deliver(inFlight.splice(position, 1)[0]!.message);
   }
 
@@ -210,6 +226,7 @@ class ReplicationRun extends ReplicationChecks {
     const due = Math.floor(this.ticks / this.group.heartbeatTicks);
     for (const [id, count] of this.leader.heartbeats) {
       const found = `${count}`;
+      // A new leader may send its first heartbeats early.
       this.check(
         count === due || count === due + 1,
         'heartbeats',
@@ -238,6 +255,7 @@ class ReplicationRun extends ReplicationChecks {
     return this.group.sent.slice(before);
   }
 
+  /** A heartbeat response makes the leader resend to a follower that lags, because its appends may have been lost. */
   private expectHandled(response: Message, sent: readonly Message[]): void {
     const { from, msgType } = response;
     this.leader.receive(response);
@@ -294,10 +312,8 @@ class ReplicationRun extends ReplicationChecks {
     const acknowledged = sent.map((response) => summarizeResponse(response).index ?? 0);
     const promised = Math.max(committed, leader.matchOf(id), ...acknowledged);
     if (leader.mayBeLost(committed) || promised > leader.lastIndex) return true;
-    return lacksEntry(
-      entries,
-      leader.log.filter(({ index }) => index <= promised),
-    );
+    const promisedEntries = leader.log.filter(({ index }) => index <= promised);
+    return lacksEntry(entries, promisedEntries);
   }
 
   private expectLeaderRules(sent: readonly Message[]): void {
@@ -331,6 +347,7 @@ class ReplicationRun extends ReplicationChecks {
     this.check(inflight.includes(end), 'pipelining', expected, inflight.join(', '));
   }
 
+  /** A heartbeat does not compare logs, so it may commit only entries that the follower has acknowledged. */
   private expectHeartbeat({ to, commit }: Message): void {
     const match = this.leader.matchOf(to);
     const expected = Math.min(match, this.leader.commit);

@@ -1,3 +1,8 @@
+/**
+ * Goal: Raft is safe under random faults, and makes progress when they end. Method: a client proposes entries to a
+ * simulated group while faults happen. The invariants in harness/checkers/raft/invariants/ are checked throughout the
+ * run. After the faults, the group must elect a leader and commit new proposals on every node.
+ */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { VALUE_PREFIX, withPrefix } from '#grader/scenarios/settings';
 import { RAFT_TACTICS, withFurtherFaults } from '#grader/scenarios/store/faults';
@@ -99,13 +104,14 @@ async function expectEverywhere(
   );
   for (const { id } of group.stores) {
     const disk = group.disk(id);
+    const storesOtherEntry = (): boolean => disk.termAt(index) !== undefined;
     check(
       disk.termAt(index) === term,
       'durability',
       () =>
         `Expected the committed entry ${index} of term ${term} in the storage of node ${id}, found one of term ` +
         `${disk.termAt(index)}.`,
-      () => ({ unsafe: disk.termAt(index) !== undefined }),
+      () => ({ unsafe: storesOtherEntry() }),
     );
     if (!group.applies) continue;
     const applied = disk.applied[index - 1];
