@@ -4,7 +4,7 @@
  * busy, and values, messages and membership changes repeat. Every message comes from a real node, so every history is
  * possible. The invariants and `TrueClaims` are checked after each event.
  */
-import { type TestCase, runCases, testCase } from '#grader/catalogue/test-case';
+import { type TestCase, testCase } from '#grader/catalogue/test-case';
 import { Draws } from '#grader/scenarios/draws';
 import { CLUSTER_INPUTS, raftSettings } from '#grader/scenarios/settings';
 import { GroupWatcher } from '#harness/checkers/raft/group-watcher';
@@ -48,10 +48,6 @@ export function returningLeadersCase(part: Part, { sizes, rounds }: Histories): 
   const each = sizes.map((size, i) => ({ part, size, rounds, stream: i + 1 }));
   const title = 'When a leader returns, no node relies on what a term in between has made false';
   return testCase(title, playRounds, { each, onlyWith: CLUSTER_INPUTS, isPart: true });
-}
-
-export async function returningLeaders(context: ScenarioContext, part: Part, histories: Histories): Promise<void> {
-  await runCases(context, { cases: () => [returningLeadersCase(part, histories)] });
 }
 
 /** Only in a group of five can a rival win without the leader and the witness, so a smaller one plays fewer rounds. */

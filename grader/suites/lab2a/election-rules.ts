@@ -8,7 +8,7 @@ import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
 import { APPEND_LIMITS, INDEX_OFFSET, TERM_OFFSET, TIMEOUTS } from '#grader/scenarios/raft/election-settings';
 import { answersOldRequest } from '#grader/scenarios/raft/old-requests';
-import { returningLeaders } from '#grader/scenarios/raft/returning-leaders';
+import { returningLeadersCase } from '#grader/scenarios/raft/returning-leaders';
 import { CLUSTER_INPUTS, ID_OFFSET } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import { equalValues, printBoth } from '#harness/checkers/difference';
@@ -84,7 +84,7 @@ export const electionRules = gradedTest('lab2aa', 'election-rules', {
       each: SITUATIONS,
       onlyWith: CLUSTER_INPUTS,
     }),
-    testCase('Elections stay safe when a deposed leader is elected again', leaderReturns, { isPart: false }),
+    returningLeadersCase('lab2aa', { sizes: [3, 2], rounds: 6 }),
   ],
 });
 
@@ -113,10 +113,6 @@ async function clusterInputs(context: ScenarioContext, situation: Situation): Pr
   const draws = new Draws(context, RULES, 1 + ROLES.length + SITUATIONS.indexOf(situation));
   const run = new ElectionRun(draws, group, situation);
   for (const _ of draws.steps('inputs', CLUSTER_STEPS, STRIDE)) await run.step();
-}
-
-async function leaderReturns(context: ScenarioContext): Promise<void> {
-  await returningLeaders(context, 'lab2aa', { sizes: [3, 2], rounds: 6 });
 }
 
 class ElectionRun {

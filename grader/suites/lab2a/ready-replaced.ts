@@ -1,5 +1,5 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
-import { returningLeaders } from '#grader/scenarios/raft/returning-leaders';
+import { returningLeadersCase } from '#grader/scenarios/raft/returning-leaders';
 import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -29,7 +29,7 @@ export const changesBeforeAdvance = gradedTest('lab2ac', 'changes-between-ready-
       onlyWith: CLUSTER_INPUTS,
       isPart: true,
     }),
-    testCase('Readies stay correct when a deposed leader is elected again', leaderReturns),
+    returningLeadersCase('lab2ac', { sizes: [3], rounds: 6 }),
     testCase('Replaced entries are in the next ready even if the term stays the same', replacedInSameTerm, {
       each: LAST_INDEXES,
       onlyWith: CLUSTER_INPUTS,
@@ -96,8 +96,4 @@ async function committed(context: ScenarioContext): Promise<void> {
 
 async function longLog(context: ScenarioContext): Promise<void> {
   checkLongReady(await ScriptedNode.start(context));
-}
-
-async function leaderReturns(context: ScenarioContext): Promise<void> {
-  await returningLeaders(context, 'lab2ac', { sizes: [3], rounds: 6 });
 }

@@ -1,6 +1,6 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { APPEND_LIMITS } from '#grader/scenarios/raft/election-settings';
-import { returningLeaders } from '#grader/scenarios/raft/returning-leaders';
+import { returningLeadersCase } from '#grader/scenarios/raft/returning-leaders';
 import { CLUSTER_INPUTS, MANY_ITEMS } from '#grader/scenarios/settings';
 import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
 import { thesis } from '#grader/suites/references';
@@ -44,10 +44,7 @@ export const campaignAfterApplying = gradedTest('lab3a', 'campaign-after-applyin
       each: SEARCHES,
       onlyWith: CLUSTER_INPUTS,
     }),
-    testCase('Raft stays safe when a deposed leader is elected again', leadersReturn, {
-      onlyWith: CLUSTER_INPUTS,
-      isPart: false,
-    }),
+    returningLeadersCase('lab3a', { sizes: [5, 3, 2], rounds: 15 }),
   ],
 });
 
@@ -222,8 +219,4 @@ async function commitComesWithNextChange(context: ScenarioContext): Promise<void
       `${second} has a commit index of at least ${first}, found an append to node ${early!.to} with ` +
       `${early!.commit}.`,
   );
-}
-
-async function leadersReturn(context: ScenarioContext): Promise<void> {
-  await returningLeaders(context, 'lab3a', { sizes: [5, 3, 2], rounds: 15 });
 }
