@@ -27,26 +27,29 @@ export interface KeyChange extends KeyValue {
   readonly kind: WriteKind;
 }
 
-/** The settings that `withExtremeData` reads. */
+/** The settings of the cases with `extremeChanges` and with `manyChanges`. */
 export const EXTREME_SETTINGS: readonly Setting[] = [EXTREME_KEYS, MANY_ITEMS];
+
+/** `extremeChanges` or `manyChanges`. The keys are in ascending order. */
+export type ChangesOf = (context: ScenarioContext) => readonly KeyChange[];
 
 type Case = (context: ScenarioContext, changes: readonly KeyChange[]) => Promise<void>;
 
 /** Runs a case for each list of changes that the run's settings ask for. The keys are in ascending order. */
 export async function withExtremeData(context: ScenarioContext, run: Case): Promise<void> {
   await withExtremeKeys(context, run);
-  await context.partWith(MANY_ITEMS, () => run(context, manyChanges(context.inputs.size('many keys', MANY_CHANGES))));
+  await context.partWith(MANY_ITEMS, () => run(context, manyChanges(context)));
 }
 
 export async function withExtremeKeys(context: ScenarioContext, run: Case): Promise<void> {
-  await context.partWith(EXTREME_KEYS, () => run(context, context.inputs.some('extreme keys', extremeChanges())));
+  await context.partWith(EXTREME_KEYS, () => run(context, extremeChanges(context)));
 }
 
 /** The position of the first of the extreme keys that have similar values. */
 const NEAR_FROM = 3;
 
 /** Runs of 0x00 and 0xff, long keys that differ in one byte, keys like the stored keys of "k", and similar values. */
-function extremeChanges(): KeyChange[] {
+export function extremeChanges(context: ScenarioContext): readonly KeyChange[] {
   const k = bytesOf('k');
   const runs = [0x00, 0xff].flatMap((byte) =>
     [0, 8, 17, MAX_TRANSACTION_KEY_BYTES].map((length) => new Uint8Array(length).fill(byte)),
@@ -55,11 +58,12 @@ function extremeChanges(): KeyChange[] {
   const stored = [lockKey(k), versionKey(k, START), versionKey(k, COMMIT)];
   const keys = sortedDistinct([...runs, almostLast, ...nearValues(MAX_TRANSACTION_KEY_BYTES), k, ...stored]);
   const near = nearValues(5_000);
-  return keys.map((key, i) => ({
+  const changes = keys.map((key, i) => ({
     key,
     value: near[i - NEAR_FROM] ?? (i % 2 === 0 ? key.slice() : numbered(i, 255 + i)),
     kind: WriteKind.Put,
   }));
+  return context.inputs.some('extreme keys', changes);
 }
 
 const MANY_CHANGES = 4_200;
@@ -67,12 +71,15 @@ const MANY_CHANGES = 4_200;
 /** The small values of so many changes exceed 1 MiB. That is enough for a function that reads a single key. */
 export const FIRST_CHANGES = 300;
 
+/** A step that would be slow with thousands of changes uses only so many. */
+export const FEW_CHANGES = 20;
+
 /** The lengths of the large values, by position. With them, a prewrite still stays below `MAX_BATCH_BYTES`. */
 const LARGE_VALUES: Readonly<Record<number, number>> = { 30: 70_000, 40: 4_200_000 };
 
 /** More than 4,096 puts, whose small values alone exceed 4 MiB, and some changes of the other kinds. */
-function manyChanges(count: number): KeyChange[] {
-  return Array.from({ length: count }, (_, i) => ({
+export function manyChanges(context: ScenarioContext): readonly KeyChange[] {
+  return Array.from({ length: context.inputs.size('many keys', MANY_CHANGES) }, (_, i) => ({
     key: numbered(i, 16),
     value: numbered(i, LARGE_VALUES[i] ?? (i < FIRST_CHANGES ? 4_000 : 820)),
     kind: [WriteKind.Delete, WriteKind.Lock][(i + 50) % 100] ?? WriteKind.Put,

@@ -118,7 +118,10 @@ export class CheckedRegion {
     );
   }
 
-  /** Expects the prewrite to return `errors` and to write nothing, or to make another choice that the page allows. */
+  /**
+   * Expects the prewrite to return `errors` and to write nothing. The page also accepts other errors, and for some
+   * records even a success: see `allowedErrors`. A case that has such a choice says so in a comment.
+   */
   async expectPrewriteRefused(
     request: PrewriteRequest,
     errors: readonly KeyError[],
@@ -136,7 +139,7 @@ export class CheckedRegion {
     await this.expect({ kind: 'commit', request }, { response: SUCCESS, disk: this.disk.apply(writes), property });
   }
 
-  /** The response has the error `abort`, and nothing is written. */
+  /** The response has the error `abort` or `retryable`, and nothing is written. */
   async expectCommitRefused(request: CommitRequest, property: Property = 'commit of a transaction'): Promise<void> {
     await this.expect({ kind: 'commit', request }, { response: ABORT, disk: this.disk, property });
   }

@@ -6,6 +6,7 @@ import type { KeyError, PrewriteRequest, PrewriteResponse } from '#kit/wire/kvrp
 
 import { comparedFields, sameFields, sameResponse } from './compare-responses';
 
+/** Each combination of the choices under "Also accepted" in the section "Write conflicts" of lab4b's page. */
 const CHECKS: readonly PrewriteChecks[] = [
   {},
   { isConflictFirst: true },
@@ -27,6 +28,7 @@ export function allowedErrors(
     const ordered = prewriteErrors(regionOf, request, checks);
     const all = overlooked.includes('order of errors') ? inOrderOf(found, ordered, overlooked) : ordered;
     const firstConflict = all.find(({ conflict }) => conflict !== undefined);
+    // A response may have all errors, only the first error, or only the first conflict.
     const lists = [all, all.slice(0, 1), ...(firstConflict === undefined ? [] : [[firstConflict]])];
     const chosen = lists.find((errors) => sameResponse('kvPrewrite', { errors }, found, overlooked));
     if (chosen !== undefined) return chosen;

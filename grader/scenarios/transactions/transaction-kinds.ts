@@ -100,6 +100,7 @@ const writeOneOfTwo: TransactionKind = {
   },
 };
 
+/** A kind that is listed twice is drawn twice as often. */
 export const ALL_KINDS: readonly TransactionKind[] = [
   transferMoney,
   transferMoney,

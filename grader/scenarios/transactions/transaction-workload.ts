@@ -32,6 +32,9 @@ const CRASHES = 2 * BESIDE_OPERATIONS;
 /** An upper bound for the random draws of one transaction. */
 const DRAWS_MAX = 1_000;
 
+/** A client that crashes does so at one of the first calls of its transaction. */
+const CRASH_CALL_MAX = 12;
+
 export interface TransactionWorkloadOptions {
   readonly clients: number;
   /** Virtual time after which clients begin no transaction. Default: the argument of `run`. */
@@ -118,7 +121,7 @@ export class TransactionWorkload {
     if (crashOneOf === 0 || this.choose(CRASH, session, number * 3, crashOneOf) !== 0) return undefined;
     if (!this.context.shouldRun(session.id, CRASHES + number)) return undefined;
     return {
-      atCall: 1 + this.choose(CRASH, session, number * 3 + 1, 12),
+      atCall: 1 + this.choose(CRASH, session, number * 3 + 1, CRASH_CALL_MAX),
       isSent: this.choose(CRASH, session, number * 3 + 2, 2) === 0,
     };
   }
