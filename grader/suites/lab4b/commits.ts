@@ -1,7 +1,7 @@
-import { CLUSTER_INPUTS, MANY_ITEMS } from '#grader/scenarios/settings';
-import { gradedTest } from '#grader/catalogue/define-test';
+import { CLUSTER_INPUTS, EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/scenarios/awkward-data';
-import { EXTREME_SETTINGS, withExtremeData } from '#grader/scenarios/mvcc/extreme-data';
+import { EXTREME_SETTINGS, extremeChanges, manyChanges } from '#grader/scenarios/mvcc/extreme-data';
 import {
   MANY_KEYS,
   committed,
@@ -12,7 +12,7 @@ import {
   unlocked,
 } from '#grader/scenarios/mvcc/records';
 import { DATA_SETTINGS, RunData } from '#grader/scenarios/mvcc/settings';
-import { LARGE } from '#grader/scenarios/mvcc/timestamps';
+import { BASES } from '#grader/scenarios/mvcc/timestamps';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
@@ -32,51 +32,58 @@ export const commitWrites = gradedTest('lab4b', 'commit-writes', {
   recordsName: true,
   references: REFERENCES,
   docsAnchor: 'commit',
-  async run(context) {
-    for (const base of [0n, LARGE]) {
-      const [start, commit] = [base + 7n, base + 9n];
-      const region = await CheckedRegion.start(context, [
-        ...committedPut('b', 'old', base + 2n, base + 4n),
-        lockedBy('a', start),
-        storedValue('a', 'new', start),
-        lockedBy('b', start, { primary: 'a', kind: WriteKind.Delete }),
-        lockedBy('c', start, { primary: 'a', kind: WriteKind.Lock }),
-        lockedBy('d', start, { primary: 'a' }),
-        storedValue('d', 'new', start),
-        lockedBy('slow', start + 1n, { ttlMs: 10 }),
-      ]);
-      await region.expectCommit(commitOf(start, commit, 'a'), [
-        unlocked('a'),
-        committed('a', WriteKind.Put, start, commit),
-      ]);
-      await region.expectCommit(commitOf(start, commit, 'b', 'c'), [
-        unlocked('b'),
-        committed('b', WriteKind.Delete, start, commit),
-        unlocked('c'),
-        committed('c', WriteKind.Lock, start, commit),
-      ]);
-      const late = start + composeTimestamp({ physicalMs: 1000, logical: 0 });
-      await region.expectCommit(commitOf(start + 1n, late, 'slow'), [
-        unlocked('slow'),
-        committed('slow', WriteKind.Put, start + 1n, late),
-      ]);
-      await region.expectGet(commit - 1n, 'a', undefined, 'commit of a transaction');
-      await region.expectGet(commit, 'a', 'new', 'commit of a transaction');
-      await region.expectGet(commit - 1n, 'b', 'old', 'commit of a transaction');
-      await region.expectGet(commit, 'b', undefined, 'commit of a transaction');
-    }
-    const names = context.inputs.first('keys', MANY_KEYS);
-    const many = await CheckedRegion.start(
-      context,
-      names.map((key) => lockedBy(key, 7n, { primary: 'p' })),
-    );
-    const writes = names.flatMap((key) => [unlocked(key), committed(key, WriteKind.Put, 7n, 9n)]);
-    await many.expectCommit(commitOf(7n, 9n, ...names), writes);
-    await context.part(() => anyBytes(context));
-    await withExtremeData(context, commitsEveryKey);
-    await context.partWith(MANY_ITEMS, writesNearVersions);
-  },
+  cases: () => [
+    testCase('kvCommit turns locks into records that readers see', commitsEachKind, { each: BASES, isPart: false }),
+    testCase('kvCommit commits many keys', manyKeys, { isPart: false }),
+    testCase('kvCommit commits each of several similar keys', anyBytes),
+    testCase('kvCommit commits extreme keys', commitsEveryKey, { each: [extremeChanges], onlyWith: EXTREME_KEYS }),
+    testCase('kvCommit commits thousands of keys', commitsEveryKey, { each: [manyChanges], onlyWith: MANY_ITEMS }),
+    testCase('Transactions work at the lowest and highest timestamps', writesNearVersions, { onlyWith: MANY_ITEMS }),
+  ],
 });
+
+async function commitsEachKind(context: ScenarioContext, base: bigint): Promise<void> {
+  const [start, commit] = [base + 7n, base + 9n];
+  const region = await CheckedRegion.start(context, [
+    ...committedPut('b', 'old', base + 2n, base + 4n),
+    lockedBy('a', start),
+    storedValue('a', 'new', start),
+    lockedBy('b', start, { primary: 'a', kind: WriteKind.Delete }),
+    lockedBy('c', start, { primary: 'a', kind: WriteKind.Lock }),
+    lockedBy('d', start, { primary: 'a' }),
+    storedValue('d', 'new', start),
+    lockedBy('slow', start + 1n, { ttlMs: 10 }),
+  ]);
+  // Each record gets the kind of its lock. No request names "d", so its lock must stay.
+  await region.expectCommit(commitOf(start, commit, 'a'), [
+    unlocked('a'),
+    committed('a', WriteKind.Put, start, commit),
+  ]);
+  await region.expectCommit(commitOf(start, commit, 'b', 'c'), [
+    unlocked('b'),
+    committed('b', WriteKind.Delete, start, commit),
+    unlocked('c'),
+    committed('c', WriteKind.Lock, start, commit),
+  ]);
+  // The TTL of this lock has passed. But nobody has rolled it back, so its transaction can still commit.
+  const late = start + composeTimestamp({ physicalMs: 1000, logical: 0 });
+  await region.expectCommit(commitOf(start + 1n, late, 'slow'), [
+    unlocked('slow'),
+    committed('slow', WriteKind.Put, start + 1n, late),
+  ]);
+  await region.expectGet(commit - 1n, 'a', undefined, 'commit of a transaction');
+  await region.expectGet(commit, 'a', 'new', 'commit of a transaction');
+  await region.expectGet(commit - 1n, 'b', 'old', 'commit of a transaction');
+  await region.expectGet(commit, 'b', undefined, 'commit of a transaction');
+}
+
+async function manyKeys(context: ScenarioContext): Promise<void> {
+  const names = context.inputs.first('keys', MANY_KEYS);
+  const locks = names.map((key) => lockedBy(key, 7n, { primary: 'p' }));
+  const many = await CheckedRegion.start(context, locks);
+  const writes = names.flatMap((key) => [unlocked(key), committed(key, WriteKind.Put, 7n, 9n)]);
+  await many.expectCommit(commitOf(7n, 9n, ...names), writes);
+}
 
 async function anyBytes(context: ScenarioContext): Promise<void> {
   const entries = context.inputs.some('similar keys', awkwardEntries());
@@ -98,39 +105,45 @@ export const commitRefused = gradedTest('lab4b', 'commit-refused', {
   recordsName: true,
   references: REFERENCES,
   docsAnchor: 'commit',
-  async run(context) {
-    for (const base of [0n, LARGE]) {
-      const region = await CheckedRegion.start(context, [
-        rolledBack('rolled back', base + 7n),
-        rolledBack('locked after the rollback', base + 7n),
-        lockedBy('locked after the rollback', base + 8n, { primary: 'written by others' }),
-        lockedBy('earlier lock', base + 6n),
-        lockedBy('later lock', base + 8n, { primary: 'written by others' }),
-        ...committedPut('written by others', 'v', base + 8n, base + 9n),
-        ...committedPut('committed at 7', 'v', base + 5n, base + 7n),
-      ]);
-      const keys = [
-        'rolled back',
-        'locked after the rollback',
-        'earlier lock',
-        'later lock',
-        'written by others',
-        'committed at 7',
-        'missing',
-      ];
-      for (const key of keys) await region.expectCommitRefused(commitOf(base + 7n, base + 10n, key));
-    }
-    await context.partWith(CLUSTER_INPUTS, async () => {
-      // The lock or the record of a neighbouring key says nothing about a key that has none.
-      const region = await CheckedRegion.start(context, [
-        ...committedPut('b', 'v', 7n, 9n),
-        lockedBy('d', 7n, { primary: bytesOf('b') }),
-        storedValue('d', 'v', 7n),
-      ]);
-      for (const key of ['a', 'c', 'e']) await region.expectCommitRefused(commitOf(7n, 9n, key));
-    });
-  },
+  cases: () => [
+    testCase('kvCommit fails without its own lock or commit record', withoutOwnLock, { each: BASES, isPart: false }),
+    testCase('kvCommit ignores the lock and records of a neighbour', betweenOwnKeys, { onlyWith: CLUSTER_INPUTS }),
+  ],
 });
+
+async function withoutOwnLock(context: ScenarioContext, base: bigint): Promise<void> {
+  const region = await CheckedRegion.start(context, [
+    rolledBack('rolled back', base + 7n),
+    rolledBack('locked after the rollback', base + 7n),
+    lockedBy('locked after the rollback', base + 8n, { primary: 'written by others' }),
+    lockedBy('earlier lock', base + 6n),
+    lockedBy('later lock', base + 8n, { primary: 'written by others' }),
+    ...committedPut('written by others', 'v', base + 8n, base + 9n),
+    ...committedPut('committed at 7', 'v', base + 5n, base + 7n),
+  ]);
+  const keys = [
+    'rolled back',
+    'locked after the rollback',
+    'earlier lock',
+    'later lock',
+    'written by others',
+    'committed at 7',
+    'missing',
+  ];
+  // Transaction 7 was rolled back on these keys, or has never locked them.
+  // Also accepted: the error `retryable` instead of `abort`.
+  for (const key of keys) await region.expectCommitRefused(commitOf(base + 7n, base + 10n, key));
+}
+
+async function betweenOwnKeys(context: ScenarioContext): Promise<void> {
+  const region = await CheckedRegion.start(context, [
+    ...committedPut('b', 'v', 7n, 9n),
+    lockedBy('d', 7n, { primary: bytesOf('b') }),
+    storedValue('d', 'v', 7n),
+  ]);
+  // Also accepted: the error `retryable` instead of `abort`.
+  for (const key of ['a', 'c', 'e']) await region.expectCommitRefused(commitOf(7n, 9n, key));
+}
 
 export const commitRepeated = gradedTest('lab4b', 'commit-repeated', {
   title:
@@ -153,6 +166,7 @@ export const commitRepeated = gradedTest('lab4b', 'commit-repeated', {
       rolledBack(c, commit + 3n),
       lockedBy(d, start, { primary: a }),
     ]);
+    // Each key has the transaction's commit record. On "b" and "c", later transactions have left a lock or records.
     for (const key of [a, b, c]) await region.expectCommit(commitOf(start, commit, key), [], 'repeated requests');
     // A repeated commit must finish key "d", although the first attempt has already committed the other keys.
     const rest = [unlocked(d), committed(d, WriteKind.Put, start, commit)];
@@ -175,6 +189,8 @@ export const commitAllOrNothing = gradedTest('lab4b', 'commit-all-or-nothing', {
       storedValue('c', 'v', 7n),
       rolledBack('d', 7n),
     ]);
+    // Only "a" and "c" have a lock of transaction 7, so each of these requests has a key that fails.
+    // Also accepted: the error `retryable` instead of `abort`.
     for (const keys of [
       ['a', 'b', 'c'],
       ['a', 'c', 'd'],

@@ -57,6 +57,7 @@ export const concurrentCommits = gradedTest('lab4b', 'concurrent-commits', {
         () => `${when} Expected ${COMMITTED} for both commits, found ${describeCommitResponse(response)}.`,
         harm,
       );
+    // The prewrite may fail or succeed, because it may run before or after the first commit. The disk must agree.
     const isLocked = errors.length === 0;
     if (isLocked) context.cover('the other transaction got the lock');
     const lock = isLocked ? [lockedBy('k', 7n), storedValue('k', 'by 7', 7n)] : [];

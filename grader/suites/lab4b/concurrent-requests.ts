@@ -2,7 +2,7 @@
  * Goal: each request is atomic. Method: clients send concurrent transaction requests on a few keys. The responses and
  * the final data on disk must match some sequential order of the same requests.
  */
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { indented } from '#grader/scenarios/describe';
 import { Draws } from '#grader/scenarios/draws';
 import { compareDisks } from '#grader/scenarios/mvcc/compare-records';
@@ -101,12 +101,16 @@ export const concurrentRequests = gradedTest('lab4b', 'concurrent-requests', {
   coveragePoints: ['a transaction committed', 'a prewrite was refused'],
   references: percolator('section 2.2'),
   docsAnchor: 'latches',
-  async run(context) {
-    await context.part(runClients);
-    await RACES.run(context);
-  },
+  cases: () => [
+    testCase('The responses to three clients and the disk match some order of the requests', runClients),
+    testCase('A request stays correct despite a pause, a failed call or another leader', RACES.run, {
+      onlyWith: RACES.setting,
+      isPart: false,
+    }),
+  ],
 });
 
+/** The model is `executeOnModel`. If the page lets a prewrite choose, it follows the solution's choice. */
 async function runClients(context: ScenarioContext): Promise<void> {
   const region = await MvccRegion.start(context);
   context.injectFaults([region.store], { untilMs: 20 });

@@ -1,9 +1,10 @@
 /** Cases with extreme keys, and with thousands of keys. */
 import {
   COMMIT,
+  type ChangesOf,
   EARLIER,
+  FEW_CHANGES,
   FIRST_CHANGES,
-  type KeyChange,
   LATER,
   START,
   TTL_MS,
@@ -23,10 +24,10 @@ import { WriteKind } from '#kit/mvcc/write';
 import { GetResponse, Op } from '#kit/wire/kvrpc';
 
 /** Checks the responses only after the last read, so that no read may change the response of an earlier one. */
-export async function readsEveryKey(context: ScenarioContext, all: readonly KeyChange[]): Promise<void> {
-  const changes = all.slice(0, FIRST_CHANGES);
+export async function readsEveryKey(context: ScenarioContext, changesOf: ChangesOf): Promise<void> {
+  const changes = changesOf(context).slice(0, FIRST_CHANGES);
   const region = await CheckedRegion.start(context, [...valuesOf(changes), ...commitsOf(changes)]);
-  const few = changes.slice(0, 20);
+  const few = changes.slice(0, FEW_CHANGES);
   await region.write(locksOf(few, LATER));
   const responses: GetResponse[] = [];
   for (const { key } of changes) responses.push(await region.region.requests.kvGet(getAt(COMMIT, key)));
@@ -47,10 +48,12 @@ export async function readsEveryKey(context: ScenarioContext, all: readonly KeyC
   for (const change of few) await region.expectLocked(LATER, change.key, lockFor(few, change, LATER));
 }
 
-/** At first, another transaction has locked the last key. Mutations that are not puts have a value too. */
-export async function prewritesEveryKey(context: ScenarioContext, all: readonly KeyChange[]): Promise<void> {
+/** While another transaction has locked the last key, nothing may be written. Only puts may store their values. */
+export async function prewritesEveryKey(context: ScenarioContext, changesOf: ChangesOf): Promise<void> {
   // Deletes take half the time of puts.
-  const changes = all.map((change, i) => (i < FIRST_CHANGES ? change : { ...change, kind: WriteKind.Delete }));
+  const changes = changesOf(context).map((change, i) =>
+    i < FIRST_CHANGES ? change : { ...change, kind: WriteKind.Delete },
+  );
   const last = changes.at(-1)!;
   const lock = lockFor(changes, last, EARLIER);
   const region = await CheckedRegion.start(context, [lockedBy(last.key, EARLIER, lock)]);
@@ -65,14 +68,15 @@ export async function prewritesEveryKey(context: ScenarioContext, all: readonly 
   await region.expectPrewrite(request, [...locksOf(changes), ...valuesOf(changes)]);
 }
 
-/** At first, another transaction has locked the last key. */
-export async function commitsEveryKey(context: ScenarioContext, changes: readonly KeyChange[]): Promise<void> {
+/** At first, another transaction has locked the last key, so the commit must fail with `abort` or `retryable`. */
+export async function commitsEveryKey(context: ScenarioContext, changesOf: ChangesOf): Promise<void> {
+  const changes = changesOf(context);
   const keys = changes.map(({ key }) => key);
   const locks = locksOf(changes);
   const region = await CheckedRegion.start(context, [...locks.slice(0, -1), lockedBy(keys.at(-1)!, EARLIER)]);
   const request = commitOf(START, COMMIT, ...keys);
   await region.expectCommitRefused(request, 'all or nothing');
-  await region.write([...locks.slice(-1), ...valuesOf(changes.slice(0, 20))]);
+  await region.write([...locks.slice(-1), ...valuesOf(changes.slice(0, FEW_CHANGES))]);
   await region.expectCommit(request, [...keys.map(unlocked), ...commitsOf(changes)]);
 }
 

@@ -1,8 +1,9 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries, awkwardUserKeys } from '#grader/scenarios/awkward-data';
-import { EXTREME_SETTINGS, withExtremeData } from '#grader/scenarios/mvcc/extreme-data';
+import { EXTREME_SETTINGS, extremeChanges, manyChanges } from '#grader/scenarios/mvcc/extreme-data';
 import { MANY_KEYS, committed, committedPut, lockedBy, rolledBack, storedValue } from '#grader/scenarios/mvcc/records';
-import { LARGE } from '#grader/scenarios/mvcc/timestamps';
+import { BASES } from '#grader/scenarios/mvcc/timestamps';
+import { EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
 import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -24,36 +25,35 @@ export const prewriteLocks = gradedTest('lab4b', 'prewrite-locks', {
   recordsName: true,
   references: REFERENCES,
   docsAnchor: 'prewrite',
-  async run(context) {
-    for (const base of [0n, LARGE]) {
-      await context.part(async () => {
-        const [start, primary] = [base + 7n, 'elsewhere'];
-        const region = await CheckedRegion.start(context, [
-          ...committedPut('a', 'old', base + 2n, base + 4n),
-          ...committedPut('b', 'old', base + 2n, base + 6n),
-        ]);
-        const request = prewriteOf(start, [put('a', 'new'), remove('b'), lockOnly('c'), put('', '')], {
-          primary,
-          ttlMs: 4321,
-        });
-        const lock = { primary, ttlMs: 4321 };
-        await region.expectPrewrite(request, [
-          lockedBy('a', start, lock),
-          storedValue('a', 'new', start),
-          lockedBy('b', start, { ...lock, kind: WriteKind.Delete }),
-          lockedBy('c', start, { ...lock, kind: WriteKind.Lock }),
-          lockedBy('', start, lock),
-          storedValue('', '', start),
-        ]);
-        await region.expectGet(base + 6n, 'a', 'old');
-        await region.expectGet(base + 6n, 'b', 'old');
-      });
-    }
-    await context.part(() => manyKeys(context));
-    await context.part(() => anyBytes(context));
-    await withExtremeData(context, prewritesEveryKey);
-  },
+  cases: () => [
+    testCase('kvPrewrite locks each key, and stores the values of puts', locksEachKind, { each: BASES }),
+    testCase('kvPrewrite locks many keys', manyKeys),
+    testCase('kvPrewrite locks similar keys, and stores any bytes unchanged', anyBytes),
+    testCase('kvPrewrite locks extreme keys', prewritesEveryKey, { each: [extremeChanges], onlyWith: EXTREME_KEYS }),
+    testCase('kvPrewrite locks thousands of keys', prewritesEveryKey, { each: [manyChanges], onlyWith: MANY_ITEMS }),
+  ],
 });
+
+async function locksEachKind(context: ScenarioContext, base: bigint): Promise<void> {
+  const [start, primary] = [base + 7n, 'elsewhere'];
+  const region = await CheckedRegion.start(context, [
+    ...committedPut('a', 'old', base + 2n, base + 4n),
+    ...committedPut('b', 'old', base + 2n, base + 6n),
+  ]);
+  const lock = { primary, ttlMs: 4321 };
+  const request = prewriteOf(start, [put('a', 'new'), remove('b'), lockOnly('c'), put('', '')], lock);
+  await region.expectPrewrite(request, [
+    lockedBy('a', start, lock),
+    storedValue('a', 'new', start),
+    lockedBy('b', start, { ...lock, kind: WriteKind.Delete }),
+    lockedBy('c', start, { ...lock, kind: WriteKind.Lock }),
+    lockedBy('', start, lock),
+    storedValue('', '', start),
+  ]);
+  // A reader that started before the prewrite's transaction still sees the old values.
+  await region.expectGet(base + 6n, 'a', 'old');
+  await region.expectGet(base + 6n, 'b', 'old');
+}
 
 async function anyBytes(context: ScenarioContext): Promise<void> {
   const entries = context.inputs.some('similar keys', awkwardEntries());
@@ -68,10 +68,8 @@ async function manyKeys(context: ScenarioContext): Promise<void> {
   const region = await CheckedRegion.start(context);
   const names = context.inputs.first('keys', MANY_KEYS);
   const request = prewriteOf(7n, names.map(remove), { primary: 'p' });
-  await region.expectPrewrite(
-    request,
-    names.map((key) => lockedBy(key, 7n, { primary: 'p', kind: WriteKind.Delete })),
-  );
+  const locks = names.map((key) => lockedBy(key, 7n, { primary: 'p', kind: WriteKind.Delete }));
+  await region.expectPrewrite(request, locks);
 }
 
 /** The conflict of transaction `start` with a record at `commit`. */
@@ -86,9 +84,7 @@ export const prewriteConflicts = gradedTest('lab4b', 'prewrite-conflicts', {
   recordsName: true,
   references: REFERENCES,
   docsAnchor: 'write-conflicts',
-  async run(context) {
-    for (const base of [0n, LARGE]) await context.part(() => conflicts(context, base));
-  },
+  cases: () => [testCase('A record is a conflict unless it predates the transaction', conflicts, { each: BASES })],
 });
 
 async function conflicts(context: ScenarioContext, base: bigint): Promise<void> {
@@ -106,8 +102,18 @@ async function conflicts(context: ScenarioContext, base: bigint): Promise<void> 
     rolledBack('older rollback', base + 6n),
   ]);
   const start = base + 7n;
-  const refused = { overlapping: 9n, 'at the start': 7n, 'just after': 8n, deleted: 10n, 'locked once': 11n };
-  for (const [key, commit] of Object.entries({ ...refused, 'rolled back': 7n, 'written after the rollback': 12n })) {
+  // Transaction 7 has not seen these records, so it could overwrite a change, or undo its own rollback.
+  const conflictTimestamps = {
+    overlapping: 9n,
+    // Also accepted: this prewrite succeeds. Timestamps are unique, so no real transaction commits exactly at 7.
+    'at the start': 7n,
+    'just after': 8n,
+    deleted: 10n,
+    'locked once': 11n,
+    'rolled back': 7n,
+    'written after the rollback': 12n,
+  };
+  for (const [key, commit] of Object.entries(conflictTimestamps)) {
     for (const mutation of [put(key, 'new'), remove(key), lockOnly(key)])
       await region.expectPrewriteRefused(
         prewriteOf(start, [mutation], { primary: 'older' }),
@@ -130,13 +136,14 @@ export const prewriteLocked = gradedTest('lab4b', 'prewrite-locked', {
   references: REFERENCES,
   docsAnchor: 'write-conflicts',
   async run(context) {
-    for (const base of [0n, LARGE]) {
+    for (const base of BASES) {
       const lock = { primary: 'p', ttlMs: 5000, kind: WriteKind.Lock };
       const region = await CheckedRegion.start(context, [
         lockedBy('earlier', base + 6n, lock),
         lockedBy('later', base + 8n, lock),
         ...committedPut('later', 'v', base + 2n, base + 3n),
       ]);
+      // The other transaction may still commit, and would then overlap with transaction 7.
       for (const [key, start] of [
         ['earlier', 6n],
         ['later', 8n],
@@ -155,44 +162,53 @@ export const prewriteAllOrNothing = gradedTest('lab4b', 'prewrite-all-or-nothing
   recordsName: true,
   references: REFERENCES,
   docsAnchor: 'all-or-nothing',
-  async run(context) {
-    const region = await CheckedRegion.start(context, [
-      lockedBy('b', 3n),
-      ...committedPut('d', 'v', 8n, 9n),
-      lockedBy('f', 7n, { primary: 'a' }),
-    ]);
-    const lock = { primary: bytesOf('b'), startTimestamp: 3n, ttlMs: 3000, kind: WriteKind.Put };
-    const errors = [locked(bytesOf('b'), lock), conflict('d', 7n, 9n)];
-    const all = ['a', 'b', 'c', 'd', 'e', 'f'].map((key) => put(key, 'new'));
-    await region.expectPrewriteRefused(prewriteOf(7n, all), errors, 'all or nothing');
-    await region.expectPrewriteRefused(
-      prewriteOf(7n, [...all].reverse(), { primary: 'a' }),
-      [...errors].reverse(),
-      'all or nothing',
-    );
-    await region.expectPrewriteRefused(prewriteOf(7n, all.slice(0, 2)), errors.slice(0, 1), 'all or nothing');
-    await region.expectPrewriteRefused(
-      prewriteOf(7n, all.slice(3), { primary: 'a' }),
-      errors.slice(1),
-      'all or nothing',
-    );
-    const names = context.inputs.first('keys', MANY_KEYS);
-    const many = await CheckedRegion.start(
-      context,
-      names.map((key) => rolledBack(key, 9n)),
-    );
-    const conflicts = names.map((key) => conflict(key, 7n, 9n));
-    await many.expectPrewriteRefused(prewriteOf(7n, names.map(remove)), conflicts, 'all or nothing');
-    // Each key conflicts at a different timestamp, so a failure message shows which key's error is missing.
-    const keys = context.inputs.some('similar keys', awkwardUserKeys());
-    const similar = await CheckedRegion.start(
-      context,
-      keys.map((key, i) => rolledBack(key, BigInt(10 + i))),
-    );
-    const ofEachKey = keys.map((key, i) => conflict(key, 7n, BigInt(10 + i)));
-    await similar.expectPrewriteRefused(prewriteOf(7n, keys.map(remove)), ofEachKey, 'all or nothing');
-  },
+  casesAreParts: false,
+  cases: () => [
+    testCase('A prewrite reports the keys that fail, and does not lock the others', someKeysFail),
+    testCase('A prewrite reports the conflicts of many keys', manyKeysFail),
+    testCase('A prewrite reports the conflict of each of several similar keys', similarKeysFail),
+  ],
 });
+
+async function someKeysFail(context: ScenarioContext): Promise<void> {
+  const region = await CheckedRegion.start(context, [
+    lockedBy('b', 3n),
+    ...committedPut('d', 'v', 8n, 9n),
+    lockedBy('f', 7n, { primary: 'a' }),
+  ]);
+  // "b" is locked by another transaction, and "d" has a newer record. The lock of "f" is the transaction's own.
+  const lock = { primary: bytesOf('b'), startTimestamp: 3n, ttlMs: 3000, kind: WriteKind.Put };
+  const errors = [locked(bytesOf('b'), lock), conflict('d', 7n, 9n)];
+  const all = ['a', 'b', 'c', 'd', 'e', 'f'].map((key) => put(key, 'new'));
+  // Also accepted, here and below: only the first error, or only the first conflict.
+  await region.expectPrewriteRefused(prewriteOf(7n, all), errors, 'all or nothing');
+  await region.expectPrewriteRefused(
+    prewriteOf(7n, [...all].reverse(), { primary: 'a' }),
+    [...errors].reverse(),
+    'all or nothing',
+  );
+  await region.expectPrewriteRefused(prewriteOf(7n, all.slice(0, 2)), errors.slice(0, 1), 'all or nothing');
+  await region.expectPrewriteRefused(prewriteOf(7n, all.slice(3), { primary: 'a' }), errors.slice(1), 'all or nothing');
+}
+
+async function manyKeysFail(context: ScenarioContext): Promise<void> {
+  const names = context.inputs.first('keys', MANY_KEYS);
+  const rollbacks = names.map((key) => rolledBack(key, 9n));
+  const many = await CheckedRegion.start(context, rollbacks);
+  const conflicts = names.map((key) => conflict(key, 7n, 9n));
+  // Also accepted: only the first error, or a success, because the records are rollbacks of other transactions.
+  await many.expectPrewriteRefused(prewriteOf(7n, names.map(remove)), conflicts, 'all or nothing');
+}
+
+async function similarKeysFail(context: ScenarioContext): Promise<void> {
+  // Each key conflicts at a different timestamp, so a failure message shows which key's error is missing.
+  const keys = context.inputs.some('similar keys', awkwardUserKeys());
+  const rollbacks = keys.map((key, i) => rolledBack(key, BigInt(10 + i)));
+  const similar = await CheckedRegion.start(context, rollbacks);
+  const ofEachKey = keys.map((key, i) => conflict(key, 7n, BigInt(10 + i)));
+  // Also accepted: only the first error, or a success, because the records are rollbacks of other transactions.
+  await similar.expectPrewriteRefused(prewriteOf(7n, keys.map(remove)), ofEachKey, 'all or nothing');
+}
 
 export const prewriteRepeated = gradedTest('lab4b', 'prewrite-repeated', {
   title:
@@ -210,11 +226,13 @@ export const prewriteRepeated = gradedTest('lab4b', 'prewrite-repeated', {
     ];
     const region = await CheckedRegion.start(context, records);
     const mutations = [put('a', 'v'), remove('b')];
+    // The lock of "a" has a longer TTL than the request, because its client has extended it. That TTL must stay.
     await region.expectPrewrite(prewriteOf(7n, mutations), [], 'repeated requests');
     // A repeated prewrite can have more keys than the first attempt, if regions were merged in between or the first
     // attempt was sent in several requests.
     const more = [lockedBy('c', 7n, { primary: 'a' }), storedValue('c', 'v', 7n)];
     await region.expectPrewrite(prewriteOf(7n, [...mutations, put('c', 'v')]), more, 'repeated requests');
+    // After the commit, the transaction's own record is a conflict. Otherwise it would lock the key again.
     const done = await CheckedRegion.start(context, committedPut('a', 'v', 7n, 9n));
     await done.expectPrewriteRefused(prewriteOf(7n, [put('a', 'v')]), [conflict('a', 7n, 9n)], 'repeated requests');
   },

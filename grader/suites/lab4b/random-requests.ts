@@ -2,8 +2,12 @@
  * Goal: after any sequence of requests, the next request responds and writes as Percolator specifies. Method: send
  * random requests, and compare each with a simple model of the region. The test rolls back some keys itself, because
  * the rollback request belongs to lab4c.
+ *
+ * `RandomTransactions` draws the gets, prewrites and commits of four open transactions, in any order. `executeOnModel`
+ * applies the contract of lab4b's page to plain lists of locks and records, and gives the expected response and disk.
+ * If the page lets a prewrite choose ("Also accepted"), the model follows the solution's choice.
  */
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
 import { removedValue, rolledBack, unlocked } from '#grader/scenarios/mvcc/records';
 import {
@@ -61,16 +65,21 @@ export const randomRequests = gradedTest('lab4b', 'random-requests', {
   coveragePoints: ['a read of a locked key', 'a write conflict', 'a prewrite after the rollback', 'a repeated commit'],
   references: percolator('figure 6'),
   docsAnchor: 'repeated-requests',
-  async run(context) {
-    const draws = new Draws(context, REQUESTS);
-    const data = new RunData(context);
-    const keys = KEYS.map((key) => data.key(key));
-    const transactions = new RandomTransactions(draws, keys, data.timestamp(draws.oneIn(2) ? SMALL : LARGE), data);
-    await sendRequests(context, draws, transactions, STEPS);
-    await context.partWith(UNFINISHED_TRANSACTIONS, sendWideTransactions);
-    await context.partWith(UNFINISHED_TRANSACTIONS, readUnfinished);
-  },
+  cases: () => [
+    testCase('Random requests respond and write as the model does', sendShortTransactions, { isPart: false }),
+    testCase('Requests with more keys match the model', sendWideTransactions, { onlyWith: UNFINISHED_TRANSACTIONS }),
+    testCase('Unfinished transactions behave as in the model', readUnfinished, { onlyWith: UNFINISHED_TRANSACTIONS }),
+  ],
 });
+
+/** Each transaction has one or two keys. */
+async function sendShortTransactions(context: ScenarioContext): Promise<void> {
+  const draws = new Draws(context, REQUESTS);
+  const data = new RunData(context);
+  const keys = KEYS.map((key) => data.key(key));
+  const transactions = new RandomTransactions(draws, keys, data.timestamp(draws.oneIn(2) ? SMALL : LARGE), data);
+  await sendRequests(context, draws, transactions, STEPS);
+}
 
 /**
  * Reads every key, because a random read rarely meets a lock whose transaction has ended on the next key.
@@ -101,12 +110,12 @@ async function expectAsModel(region: CheckedRegion, model: RegionModel, request:
 }
 
 /** Each transaction has all keys, and each of its requests names some of them. */
-function sendWideTransactions(context: ScenarioContext): Promise<void> {
+async function sendWideTransactions(context: ScenarioContext): Promise<void> {
   const draws = new Draws(context, REQUESTS, 1);
   const data = new RunData(context);
   const keys = NEIGHBOURS.map((key) => data.key(key));
   const transactions = new RandomTransactions(draws, keys, data.timestamp(SMALL), data, true);
-  return sendRequests(context, draws, transactions, STEPS / 4);
+  await sendRequests(context, draws, transactions, STEPS / 4);
 }
 
 async function sendRequests(

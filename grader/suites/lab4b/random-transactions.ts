@@ -47,21 +47,24 @@ export class RandomTransactions {
     if (this.draws.oneIn(6)) this.open.splice(this.draws.below(OPEN), 1, this.begin());
     const { start, mutations } = this.draws.oneOf(this.open);
     const some = this.draws.some(mutations, this.draws.between(1, mutations.length));
-    switch (this.draws.below(5)) {
-      case 0:
-        return { kind: 'get', request: getAt(this.now - BigInt(this.draws.below(6)), this.draws.oneOf(this.keys)) };
-      case 1:
-      case 2:
+    switch (this.draws.weighted({ get: 1, prewrite: 2, commit: 2 })) {
+      case 'get':
+        return { kind: 'get', request: getAt(this.recentTimestamp(), this.draws.oneOf(this.keys)) };
+      case 'prewrite':
         return {
           kind: 'prewrite',
           request: prewriteOf(start, some, { primary: mutations[0]!.key, ttlMs: this.ttlMs() }),
         };
-      default:
+      case 'commit':
         return {
           kind: 'commit',
           request: commitOf(start, this.commitTimestamp(region, start), ...some.map(({ key }) => key)),
         };
     }
+  }
+
+  private recentTimestamp(): bigint {
+    return this.now - BigInt(this.draws.between(0, 5));
   }
 
   private ttlMs(): number {

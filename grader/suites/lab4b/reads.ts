@@ -1,8 +1,9 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/scenarios/awkward-data';
-import { EXTREME_SETTINGS, withExtremeData } from '#grader/scenarios/mvcc/extreme-data';
+import { EXTREME_SETTINGS, extremeChanges, manyChanges } from '#grader/scenarios/mvcc/extreme-data';
 import { committed, committedPut, lockedBy, rolledBack } from '#grader/scenarios/mvcc/records';
-import { LARGE } from '#grader/scenarios/mvcc/timestamps';
+import { BASES } from '#grader/scenarios/mvcc/timestamps';
+import { EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
@@ -19,11 +20,12 @@ export const getVersions = gradedTest('lab4b', 'get-versions', {
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'reads',
-  async run(context) {
-    for (const base of [0n, LARGE]) await context.part(() => versions(context, base));
-    await context.part(() => anyBytes(context));
-    await withExtremeData(context, readsEveryKey);
-  },
+  cases: () => [
+    testCase('kvGet returns the newest put or delete that was committed by its timestamp', versions, { each: BASES }),
+    testCase('kvGet tells similar keys apart, and returns any bytes unchanged', anyBytes),
+    testCase('kvGet reads extreme keys', readsEveryKey, { each: [extremeChanges], onlyWith: EXTREME_KEYS }),
+    testCase('kvGet reads hundreds of large values', readsEveryKey, { each: [manyChanges], onlyWith: MANY_ITEMS }),
+  ],
 });
 
 async function anyBytes(context: ScenarioContext): Promise<void> {
@@ -45,7 +47,8 @@ async function versions(context: ScenarioContext, base: bigint): Promise<void> {
     committed('k', WriteKind.Lock, base + 16n, base + 17n),
     ...committedPut('kk', 'of another key', base + 1n, base + 2n),
   ]);
-  const expected: readonly (readonly [bigint, string | undefined])[] = [
+  // A value is visible from its commit timestamp on. The records of kind Rollback and Lock do not change it.
+  const expected: readonly (readonly [version: bigint, value: string | undefined])[] = [
     [1n, undefined],
     [3n, undefined],
     [4n, 'first'],
@@ -68,9 +71,7 @@ export const getLocked = gradedTest('lab4b', 'get-locked', {
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'reads-of-locked-keys',
-  async run(context) {
-    for (const base of [0n, LARGE]) await context.part(() => lockedReads(context, base));
-  },
+  cases: () => [testCase('kvGet reports a lock unless it started after the read', lockedReads, { each: BASES })],
 });
 
 async function lockedReads(context: ScenarioContext, base: bigint): Promise<void> {
@@ -81,11 +82,12 @@ async function lockedReads(context: ScenarioContext, base: bigint): Promise<void
     lockedBy('new', base + 7n, { ...lock, kind: WriteKind.Delete }),
     ...committedPut('n', 'not locked', base + 2n, base + 4n),
   ]);
-  // The lock also blocks a read at its own start timestamp.
+  // Transaction 7 may still commit before a later read. Its lock also blocks a read at its own start timestamp.
   for (const version of [7n, 8n, 99n]) {
     await region.expectLocked(base + version, 'k', lock);
     await region.expectLocked(base + version, 'new', lock);
   }
+  // Transaction 7 can only commit after 7, so its locks do not matter for an earlier read.
   for (const version of [4n, 6n]) {
     await region.expectGet(base + version, 'k', 'v', 'reads of locked keys');
     await region.expectGet(base + version, 'new', undefined, 'reads of locked keys');

@@ -31,13 +31,13 @@ const PAUSE_MS_MAX = 100;
 export interface Races {
   readonly seeds: number;
   readonly setting: Setting<number>;
-  /** Runs all cases of the request that the setting selects, each as a part. */
-  run(context: ScenarioContext): Promise<void>;
+  /** Runs all cases of the request that the setting selects, each as a part. The setting must not be 0. */
+  readonly run: (context: ScenarioContext) => Promise<void>;
 }
 
 /** Divides the cases among the seeds of a test, so that any `seeds` consecutive seeds run all of them. */
-export function races({ disturbed, handled }: RaceRequests, property: Property, seeds: number): Races {
-  const count = disturbed(0n).length;
+export function races(requests: RaceRequests, property: Property, seeds: number): Races {
+  const count = requests.disturbed(0n).length;
   const setting: Setting<number> = {
     name: 'disturbedRequest',
     meaning: 'Which request is disturbed: the test pauses it or lets it fail. With 0, there is none.',
@@ -46,26 +46,37 @@ export function races({ disturbed, handled }: RaceRequests, property: Property, 
     // Two of three seeds draw settings.
     values: Array.from({ length: Math.floor((2 * seeds) / 3) }, (_, i) => (i < count ? i + 1 : 0)),
   };
-  const run = async (context: ScenarioContext): Promise<void> => {
-    if (context.setting(setting) === 0) return;
-    const later = context.inputs.some('later requests', handled);
-    for (const { now, steps: history } of HISTORIES) {
-      const step = disturbed(now)[context.setting(setting) - 1]!;
-      const region = history.reduce(after, INITIAL);
-      if (!followsPrimary(after(region, step))) continue;
-      let callsMax: number | undefined;
-      // A skipped case gets its number too, because the numbers must not depend on the solution.
-      for (const race of racesOf(region, step, handled))
-        await context.part(async () => {
-          if (race.call > (callsMax ?? Infinity)) return;
-          const serial = await SerialCheck.create(context, property, INITIAL);
-          const calls = await new RaceRun(context, serial, handled, step, race).run(history, later);
-          // A failure can hide the later calls.
-          if (race.failure === undefined) callsMax = Math.max(callsMax ?? 1, calls);
-        });
-    }
-  };
-  return { seeds, setting, run };
+  return { seeds, setting, run: (context) => disturbRequest(context, requests, context.setting(setting), property) };
+}
+
+/**
+ * Transaction 20 writes the keys "a" and "b". After each of its `HISTORIES`, the test sends one request, and disturbs
+ * it in each way that `racesOf` lists. A failure begins with what the test has done. Each response and each write must
+ * be that of the model in recovery-model.ts, as if the request had run alone at one moment.
+ * @param number the position of the request in `disturbed`, from 1
+ */
+async function disturbRequest(
+  context: ScenarioContext,
+  { disturbed, handled }: RaceRequests,
+  number: number,
+  property: Property,
+): Promise<void> {
+  const later = context.inputs.some('later requests', handled);
+  for (const { now, steps: history } of HISTORIES) {
+    const step = disturbed(now)[number - 1]!;
+    const region = history.reduce(after, INITIAL);
+    if (!followsPrimary(after(region, step))) continue;
+    let callsMax: number | undefined;
+    // A skipped case gets its number too, because the numbers must not depend on the solution.
+    for (const race of racesOf(region, step, handled))
+      await context.part(async () => {
+        if (race.call > (callsMax ?? Infinity)) return;
+        const serial = await SerialCheck.create(context, property, INITIAL);
+        const calls = await new RaceRun(context, serial, handled, step, race).run(history, later);
+        // A failure can hide the later calls.
+        if (race.failure === undefined) callsMax = Math.max(callsMax ?? 1, calls);
+      });
+  }
 }
 
 function listNames(steps: readonly Step[]): string {
