@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { committed, committedPut, lockedBy, storedValue } from '#grader/scenarios/mvcc/records';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import { ABORT } from '#grader/scenarios/transactions/compare-responses';
@@ -16,9 +16,11 @@ export const committedStays = gradedTest('lab4c', 'committed-stays', {
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'committed-transactions',
-  async run(context) {
-    for (const part of [oneKey, newerRecords, severalKeys]) await context.part(part);
-  },
+  cases: () => [
+    testCase('A rollback of a committed key fails, whatever the kind of its record is', oneKey),
+    testCase('A rollback of a committed key fails, even if the key has newer records', newerRecords),
+    testCase('A rollback changes none of its keys if one of them is committed', severalKeys),
+  ],
 });
 
 /**

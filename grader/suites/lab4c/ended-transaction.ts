@@ -1,7 +1,8 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardUserKeys } from '#grader/scenarios/awkward-data';
 import { committed, committedPut, lockedBy, rolledBack, storedValue } from '#grader/scenarios/mvcc/records';
 import { DATA_SETTINGS, RunData } from '#grader/scenarios/mvcc/settings';
+import { MUCH_LATER } from '#grader/scenarios/mvcc/timestamps';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -16,7 +17,9 @@ const COMMITTED = statusWith({ commitVersion: 25n });
 const ROLLED_BACK = statusWith();
 const NEWER: WriteBatch = [...committedPut('a', 'a3', 30n, 35n), lockedBy('a', 40n), storedValue('a', 'a4', 40n)];
 
-const CASES: readonly (readonly [records: WriteBatch, response: object, why: string])[] = [
+type Ending = readonly [records: WriteBatch, response: object, why: string];
+
+const COMMITS: readonly Ending[] = [
   [committedPut('a', 'a1', 20n, 25n), COMMITTED, 'Transaction 20 has committed at 25.'],
   [[committed('a', WriteKind.Delete, 20n, 25n)], COMMITTED, 'Transaction 20 has deleted the key, and committed at 25.'],
   [
@@ -29,6 +32,9 @@ const CASES: readonly (readonly [records: WriteBatch, response: object, why: str
     COMMITTED,
     'Transaction 20 has committed at 25. Later, others have written and locked the key.',
   ],
+];
+
+const ROLLBACKS: readonly Ending[] = [
   [[rolledBack('a', 20n)], ROLLED_BACK, 'Transaction 20 was rolled back before, so this request does nothing.'],
   [
     [rolledBack('a', 20n), ...NEWER],
@@ -44,22 +50,21 @@ export const endedTransaction = gradedTest('lab4c', 'ended-transaction', {
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'the-status-of-a-transaction',
-  async run(context) {
-    for (const [records, response, why] of CASES)
-      await context.part(async () => {
-        const region = await CheckedRegion.start(context, records);
-        // The status must be the same whether the client asks right after the transaction or much later.
-        for (const currentTs of [26n, 1n << 40n])
-          await expectRequest(
-            region,
-            'kvCheckTxnStatus',
-            { primaryKey: bytesOf('a'), lockTs: 20n, currentTs },
-            { property: 'status of a transaction', response, why },
-          );
-      });
-    await context.part(() => anyPrimaryKey(context));
-  },
+  cases: () => [
+    testCase('A status check after a commit returns the commit timestamp', reportsEnding, { each: COMMITS }),
+    testCase('A status check reports an earlier rollback, and writes nothing', reportsEnding, { each: ROLLBACKS }),
+    testCase('A status check tells similar primary keys apart', anyPrimaryKey),
+  ],
 });
+
+async function reportsEnding(context: ScenarioContext, [records, response, why]: Ending): Promise<void> {
+  const region = await CheckedRegion.start(context, records);
+  // The status must be the same whether the client asks right after the transaction or much later.
+  for (const currentTs of [26n, MUCH_LATER]) {
+    const request = { primaryKey: bytesOf('a'), lockTs: 20n, currentTs };
+    await expectRequest(region, 'kvCheckTxnStatus', request, { property: 'status of a transaction', response, why });
+  }
+}
 
 /** Checks binary keys. Each is the primary key of a different transaction. */
 async function anyPrimaryKey(context: ScenarioContext): Promise<void> {

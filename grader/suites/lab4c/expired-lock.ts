@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { lockedBy, rolledBack, storedValue } from '#grader/scenarios/mvcc/records';
 import { RunData, TIMESTAMP_OFFSET, TTL_UNIT } from '#grader/scenarios/mvcc/settings';
 import { ALL_FIELDS } from '#grader/scenarios/settings';
@@ -23,15 +23,15 @@ export const expiredLock = gradedTest('lab4c', 'expired-lock', {
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'expired-locks',
-  async run(context) {
-    for (const startMs of [1000, NOW_MS + context.setting(TIMESTAMP_OFFSET)]) {
-      await context.part(() => aroundTheTtl(context, startMs));
-      await context.part(() => logicalParts(context, startMs));
-      await context.part(() => earlierCaller(context, startMs));
-    }
-    await context.partWith(ALL_FIELDS, distantCallers);
-    await context.partWith(ALL_FIELDS, endsOfTime);
-  },
+  cases: (context) => [
+    ...[1000, NOW_MS + context.setting(TIMESTAMP_OFFSET)].flatMap((startMs) => [
+      testCase('A lock expires when its age exceeds its TTL', () => aroundTheTtl(context, startMs)),
+      testCase('Expiry ignores the logical parts of timestamps', () => logicalParts(context, startMs)),
+      testCase('A lock whose age is negative has not expired', () => earlierCaller(context, startMs)),
+    ]),
+    testCase('A status check handles ages and TTLs beyond 32 bits', distantCallers, { onlyWith: ALL_FIELDS }),
+    testCase('A status check works at the first and the last millisecond', endsOfTime, { onlyWith: ALL_FIELDS }),
+  ],
 });
 
 interface Check {
@@ -43,16 +43,15 @@ interface Check {
 }
 
 async function aroundTheTtl(context: ScenarioContext, startMs: number): Promise<void> {
+  // Also accepted: a lock whose age equals its TTL has expired.
   for (const ttlMs of [new RunData(context).ttlMs(), 1])
     for (const passedMs of [0, ttlMs - 1, ttlMs, ttlMs + 1, 100 * ttlMs])
       await expectStatus(context, { startMs, ttlMs, passedMs });
 }
 
-/**
- * Expiry depends only on the physical parts of timestamps. Here the logical parts make the full timestamps differ by
- * more or by less.
- */
+/** The logical parts make the full timestamps differ by more or by less than their physical parts. */
 async function logicalParts(context: ScenarioContext, startMs: number): Promise<void> {
+  // The age equals the TTL, so both answers are accepted. One millisecond later, the lock must have expired.
   await expectStatus(context, { startMs, ttlMs: 10, passedMs: 10, logical: [0, LAST] });
   await expectStatus(context, { startMs, ttlMs: 10, passedMs: 11, logical: [LAST, 0] });
 }
@@ -85,6 +84,10 @@ async function endsOfTime(context: ScenarioContext): Promise<void> {
       await expectStatus(context, { startMs, ttlMs, passedMs, logical: [1, LAST] });
 }
 
+/**
+ * Locks "a" at `startMs`, and checks its status `passedMs` later. If the age exceeds the TTL, the lock must be rolled
+ * back. If the age is less, the lock must stay, and the response has its TTL. If they are equal, both are accepted.
+ */
 async function expectStatus(
   context: ScenarioContext,
   { startMs, ttlMs, passedMs, logical = [0, 0] }: Check,

@@ -2,6 +2,8 @@ import type { Program, Values } from '#harness/exploration/transactions/program'
 
 /** Two transactions that run at the same time. */
 export interface ExploredPair {
+  /** The sentence of the pair's case. */
+  readonly title: string;
   readonly programs: readonly [Program, Program];
   /** The keys of each region. */
   readonly keys: readonly (readonly string[])[];
@@ -23,10 +25,15 @@ const readAll: Program = { name: 'reads all keys', writes: () => ({}) };
  * Both transactions read and write the same keys. Only one may commit, unless the second has seen the writes of the
  * first.
  */
-export const transfers: ExploredPair = { ...TWO_KEYS, programs: [transfer, transfer] };
+export const transfers: ExploredPair = {
+  title: 'Two transfers between the same keys have snapshot isolation in every order',
+  ...TWO_KEYS,
+  programs: [transfer, transfer],
+};
 
 /** Each transaction writes a key that the other only reads, so write skew is possible. */
 export const skewed: ExploredPair = {
+  title: 'Two writers of different keys have snapshot isolation in every order',
   ...TWO_KEYS,
   programs: [
     { name: 'reads both keys and writes x', writes: ({ y }) => ({ x: `after ${y}` }) },
@@ -39,6 +46,7 @@ export const skewed: ExploredPair = {
  * resolved together.
  */
 export const readAndWrite: ExploredPair = {
+  title: 'A reader and a writer of all keys have snapshot isolation in every order',
   keys: [['x'], ['y', 'z']],
   before: { x: '1', y: '1', z: '1' },
   programs: [{ name: 'writes 2 to all keys', writes: () => ({ x: '2', y: '2', z: '2' }) }, readAll],
@@ -49,6 +57,7 @@ export const readAndWrite: ExploredPair = {
  * and must see the lock on z, although z's region has no other key.
  */
 export const scanAndMove: ExploredPair = {
+  title: 'A scan and the move of a value have snapshot isolation in every order',
   keys: [['x', 'y'], ['z']],
   before: { x: '1', y: '1', z: null },
   programs: [

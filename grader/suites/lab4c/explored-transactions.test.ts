@@ -39,7 +39,8 @@ async function explore(
 
 test('the number of states equals a count by hand', async () => {
   const program = { name: 'reads x', writes: () => ({}) };
-  const { states } = await explore({ programs: [program, program], keys: [['x']], before: { x: '1' } }, NOTHING);
+  const pair: ExploredPair = { title: 'Two reads', programs: [program, program], keys: [['x']], before: { x: '1' } };
+  const { states } = await explore(pair, NOTHING);
   // Each client is in one of three states: not started, has a timestamp, or has read x. The sum counts the states in
   // which neither, only the first, only the second, or both have started. If both have, either can have the earlier
   // timestamp.

@@ -2,7 +2,7 @@
  * Goal: two transactions have snapshot isolation in whatever order their steps happen, and wherever their clients
  * crash. Method: for each of the `PAIRS`, all orders are explored within the limits of `DISTURBANCES`.
  */
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { allStates } from '#grader/suites/all-states';
 import { percolator } from '#grader/suites/references';
 import {
@@ -52,11 +52,14 @@ export const exploredTransactions = gradedTest('lab4c', 'explored', {
   coveragePoints: ['write skew'],
   references: percolator('section 2.2'),
   docsAnchor: 'every-order-of-steps',
-  async run(context) {
-    for (const disturbances of DISTURBANCES) for (const pair of PAIRS) await check(context, pair, disturbances);
-  },
+  casesAreParts: false,
+  cases: () =>
+    DISTURBANCES.flatMap((disturbances) =>
+      PAIRS.map((pair) => testCase(pair.title, (context) => check(context, pair, disturbances))),
+    ),
 });
 
+/** Runs the pair's clients on the solution's handlers in every order, and reports the shortest order that fails. */
 async function check(context: ScenarioContext, pair: ExploredPair, disturbances: Disturbances): Promise<void> {
   const { failure, states, isComplete, ends } = await explorePair(context, pair, disturbances);
   context.simulation.record('world', 'explored', { states, complete: isComplete });

@@ -1,9 +1,10 @@
 /** Cases with extreme keys, and with thousands of keys. */
 import {
   COMMIT,
+  type ChangesOf,
   EARLIER,
+  FEW_CHANGES,
   FIRST_CHANGES,
-  type KeyChange,
   LATER,
   START,
   TTL_MS,
@@ -26,7 +27,8 @@ import { expectRequest, statusWith } from './expect-request';
 import { lockedPair, pair } from './pairs';
 
 /** Scans all keys when they are visible, when only the last one is, and when the first ones are locked. */
-export async function scansEveryKey(context: ScenarioContext, changes: readonly KeyChange[]): Promise<void> {
+export async function scansEveryKey(context: ScenarioContext, changesOf: ChangesOf): Promise<void> {
+  const changes = changesOf(context);
   const last = changes.at(-1)!.key;
   const region = await CheckedRegion.start(context, [
     ...valuesOf(changes),
@@ -49,20 +51,21 @@ export async function scansEveryKey(context: ScenarioContext, changes: readonly 
     return key === last && kind === WriteKind.Lock ? pair(key, 'old') : [];
   });
   await scan(COMMIT, EMPTY_BYTES, changes.length + 1, visible);
-  for (const [i, { key }] of visible.slice(0, 20).entries()) await scan(COMMIT, key, 2, visible.slice(i));
+  for (const [i, { key }] of visible.slice(0, FEW_CHANGES).entries()) await scan(COMMIT, key, 2, visible.slice(i));
   await scan(START, EMPTY_BYTES, 1, [pair(last, 'old')]);
   const first = changes.slice(0, FIRST_CHANGES);
   await region.write(locksOf(first, LATER));
   const locked = first.map((change) => lockedPair(change.key, LATER, lockFor(first, change)));
   await scan(LATER, EMPTY_BYTES, first.length, locked);
-  await scan(COMMIT, EMPTY_BYTES, 20, visible);
+  await scan(COMMIT, EMPTY_BYTES, FEW_CHANGES, visible);
 }
 
 /** The first request also names a key that is committed. The second names one that another transaction has locked. */
-export async function rollsBackEveryKey(context: ScenarioContext, changes: readonly KeyChange[]): Promise<void> {
+export async function rollsBackEveryKey(context: ScenarioContext, changesOf: ChangesOf): Promise<void> {
+  const changes = changesOf(context);
   const [done, other] = [Uint8Array.of(0xfe, 1), Uint8Array.of(0xfe, 2)];
   const stay = [...committedPut(done, 'v', START, COMMIT), lockedBy(other, EARLIER)];
-  const prewritten = changes.filter((_, i) => i < 20 || i >= changes.length - FIRST_CHANGES);
+  const prewritten = changes.filter((_, i) => i < FEW_CHANGES || i >= changes.length - FIRST_CHANGES);
   const region = await CheckedRegion.start(context, [...stay, ...locksOf(prewritten), ...valuesOf(prewritten)]);
   const keys = changes.map(({ key }) => key);
   await expectRequest(
@@ -85,7 +88,8 @@ export async function rollsBackEveryKey(context: ScenarioContext, changes: reado
 }
 
 /** Each key is the primary key of a transaction in each state. */
-export async function statusOfEveryKey(context: ScenarioContext, changes: readonly KeyChange[]): Promise<void> {
+export async function statusOfEveryKey(context: ScenarioContext, changesOf: ChangesOf): Promise<void> {
+  const changes = changesOf(context);
   for (const change of changes) {
     const [locks, values, commits] = [locksOf([change]), valuesOf([change]), commitsOf([change])];
     const [other, rollback] = [locksOf([change], EARLIER), rolledBack(change.key, START)];

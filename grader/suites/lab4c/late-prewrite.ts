@@ -1,5 +1,6 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { lockedBy, rolledBack } from '#grader/scenarios/mvcc/records';
+import { MUCH_LATER } from '#grader/scenarios/mvcc/timestamps';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import { ABORT } from '#grader/scenarios/transactions/compare-responses';
 import { prewriteOf, put } from '#grader/scenarios/transactions/requests';
@@ -19,9 +20,11 @@ export const latePrewrite = gradedTest('lab4c', 'late-prewrite', {
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'rollback',
-  async run(context) {
-    for (const part of [afterRollback, afterStatus, afterExpiry]) await context.part(part);
-  },
+  cases: () => [
+    testCase('A late prewrite and a late commit fail after kvBatchRollback', afterRollback),
+    testCase('A late prewrite and a late commit fail after a status check found no lock', afterStatus),
+    testCase('A late prewrite and a late commit fail after the lock was found expired', afterExpiry),
+  ],
 });
 
 async function afterRollback(context: ScenarioContext): Promise<void> {
@@ -41,11 +44,14 @@ async function afterStatus(context: ScenarioContext): Promise<void> {
 
 async function afterExpiry(context: ScenarioContext): Promise<void> {
   const region = await CheckedRegion.start(context, [lockedBy('a', 20n, { ttlMs: 1 })]);
-  await region.region.requests.kvCheckTxnStatus({ primaryKey: KEY, lockTs: 20n, currentTs: 1n << 40n });
+  await region.region.requests.kvCheckTxnStatus({ primaryKey: KEY, lockTs: 20n, currentTs: MUCH_LATER });
   await expectLate(region, 'kvCheckTxnStatus has rolled back transaction 20, because its lock was expired.');
 }
 
-/** Checks that a late prewrite of transaction 20 has no effect on the key. */
+/**
+ * Sends a prewrite and a commit of transaction 20. Its rollback record must make both fail, because others already rely
+ * on the rollback. The commit may have the error `abort` or `retryable`.
+ */
 async function expectLate(region: CheckedRegion, why: string): Promise<void> {
   const after: WriteBatch = [rolledBack('a', 20n)];
   const prewrite = prewriteOf(20n, [put(KEY, 'late')]);

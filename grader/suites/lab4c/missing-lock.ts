@@ -1,9 +1,10 @@
-import { gradedTest } from '#grader/catalogue/define-test';
-import { withExtremeKeys } from '#grader/scenarios/mvcc/extreme-data';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
+import { extremeChanges } from '#grader/scenarios/mvcc/extreme-data';
 import { committedPut, lockedBy, rolledBack, storedValue } from '#grader/scenarios/mvcc/records';
 import { EXTREME_KEYS } from '#grader/scenarios/settings';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import { percolator } from '#grader/suites/references';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
 import { Action } from '#kit/wire/kvrpc';
@@ -11,7 +12,9 @@ import { Action } from '#kit/wire/kvrpc';
 import { expectRequest, statusWith } from './expect-request';
 import { statusOfEveryKey } from './extreme-cases';
 
-const CASES: readonly (readonly [records: WriteBatch, why: string])[] = [
+type Situation = readonly [records: WriteBatch, why: string];
+
+const SITUATIONS: readonly Situation[] = [
   [[], 'The primary key has nothing of transaction 20: its prewrite was lost or is late.'],
   [committedPut('a', 'a1', 1n, 2n), 'The only record of "a" belongs to transaction 1.'],
   [committedPut('a', 'a3', 30n, 35n), 'The only record of "a" belongs to transaction 30.'],
@@ -37,26 +40,20 @@ export const missingLock = gradedTest('lab4c', 'missing-lock', {
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'the-status-of-a-transaction',
-  async run(context) {
-    for (const [records, why] of CASES)
-      await context.part(async () => {
-        const region = await CheckedRegion.start(context, records);
-        const request = { primaryKey: bytesOf('a'), lockTs: 20n, currentTs: 21n };
-        const after = [...records, rolledBack('a', 20n)];
-        const response = statusWith({ action: Action.LockNotExistRollback });
-        await expectRequest(region, 'kvCheckTxnStatus', request, {
-          property: 'status of a transaction',
-          response,
-          after,
-          why,
-        });
-        await expectRequest(region, 'kvCheckTxnStatus', request, {
-          property: 'status of a transaction',
-          response: statusWith(),
-          after,
-          why: 'The request was repeated. The first one has rolled back transaction 20, so there is nothing to do.',
-        });
-      });
-    await withExtremeKeys(context, statusOfEveryKey);
-  },
+  cases: () => [
+    testCase('A status check rolls back if it finds no lock and no record', rollsBackMissing, { each: SITUATIONS }),
+    testCase('A primary key can be extreme', statusOfEveryKey, { each: [extremeChanges], onlyWith: EXTREME_KEYS }),
+  ],
 });
+
+/** The prewrite may still be in flight. Without a rollback record, it could succeed after this answer, and commit. */
+async function rollsBackMissing(context: ScenarioContext, [records, why]: Situation): Promise<void> {
+  const region = await CheckedRegion.start(context, records);
+  const request = { primaryKey: bytesOf('a'), lockTs: 20n, currentTs: 21n };
+  const after = [...records, rolledBack('a', 20n)];
+  const expected = { property: 'status of a transaction', after } as const;
+  const response = statusWith({ action: Action.LockNotExistRollback });
+  await expectRequest(region, 'kvCheckTxnStatus', request, { ...expected, response, why });
+  const repeated = 'The request was repeated. The first one has rolled back transaction 20, so there is nothing to do.';
+  await expectRequest(region, 'kvCheckTxnStatus', request, { ...expected, response: statusWith(), why: repeated });
+}

@@ -1,4 +1,8 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+/**
+ * Goal: a scan is the same as a `kvGet` of each key. Method: write random records and locks, and scan with a random
+ * start key, limit and timestamp. The solution's own `kvGet` gives the expected pairs: see `compareScan`.
+ */
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
 import { committed, committedPut, lockedBy, rolledBack, storedValue } from '#grader/scenarios/mvcc/records';
 import { recordsOf } from '#grader/scenarios/mvcc/region-model';
@@ -31,18 +35,22 @@ export const randomScans = gradedTest('lab4c', 'random-scans', {
   coveragePoints: ['a scan had a locked key', 'a scan skipped a key'],
   references: percolator('section 2.2'),
   docsAnchor: 'keys-of-a-scan',
-  async run(context) {
-    const draws = new Draws(context, SCANS);
-    const data = new RunData(context);
-    const histories = KEYS.map((key) => randomHistory(context, draws, key));
-    const region = await CheckedRegion.start(context, context.inputs.some('keys', histories).flat());
-    for (const _ of draws.steps('scans', 10)) {
-      const version = data.timestamp(draws.between(1, TIMESTAMPS_PER_RECORD * context.setting(HISTORY_LENGTH)));
-      await compareScan(context, region, draws, version);
-    }
-    await context.partWith(UNFINISHED_TRANSACTIONS, scanUnfinished);
-  },
+  cases: () => [
+    testCase('A scan agrees with kvGet on keys with random histories', scanHistories, { isPart: false }),
+    testCase('Scans of unfinished transactions match kvGet', scanUnfinished, { onlyWith: UNFINISHED_TRANSACTIONS }),
+  ],
 });
+
+async function scanHistories(context: ScenarioContext): Promise<void> {
+  const draws = new Draws(context, SCANS);
+  const data = new RunData(context);
+  const histories = KEYS.map((key) => randomHistory(context, draws, key));
+  const region = await CheckedRegion.start(context, context.inputs.some('keys', histories).flat());
+  for (const _ of draws.steps('scans', 10)) {
+    const version = data.timestamp(draws.between(1, TIMESTAMPS_PER_RECORD * context.setting(HISTORY_LENGTH)));
+    await compareScan(context, region, draws, version);
+  }
+}
 
 async function scanUnfinished(context: ScenarioContext): Promise<void> {
   const draws = new Draws(context, SCANS, 1);
@@ -62,7 +70,7 @@ function randomHistory(context: ScenarioContext, draws: Draws, name: string): Wr
   const next = (): bigint => data.timestamp((now += draws.between(1, 9)));
   for (let i = draws.below(context.setting(HISTORY_LENGTH) + 1); i > 0; i--) {
     const start = next();
-    const kind = draws.oneOf([WriteKind.Put, WriteKind.Put, WriteKind.Delete, WriteKind.Rollback, WriteKind.Lock]);
+    const kind = WriteKind[draws.weighted({ Put: 2, Delete: 1, Rollback: 1, Lock: 1 })];
     if (kind === WriteKind.Put) batch.push(...committedPut(key, data.value(`at ${start}`), start, next()));
     else batch.push(kind === WriteKind.Rollback ? rolledBack(key, start) : committed(key, kind, start, next()));
   }
@@ -91,14 +99,7 @@ async function compareScan(
     else pairs.push({ key, value, error });
     if (error !== undefined) context.cover('a scan had a locked key');
   }
-  await expectRequest(
-    region,
-    'kvScan',
-    { startKey, limit, version },
-    {
-      property: 'keys of a scan',
-      response: { pairs: pairs.slice(0, limit) },
-      why: 'This is what kvGet returns for each key at this timestamp.',
-    },
-  );
+  const response = { pairs: pairs.slice(0, limit) };
+  const why = 'This is what kvGet returns for each key at this timestamp.';
+  await expectRequest(region, 'kvScan', { startKey, limit, version }, { property: 'keys of a scan', response, why });
 }

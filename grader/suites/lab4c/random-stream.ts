@@ -1,6 +1,7 @@
 import { Draws } from '#grader/scenarios/draws';
 import type { MvccRegion } from '#grader/scenarios/mvcc/mvcc-region';
 import { RunData } from '#grader/scenarios/mvcc/settings';
+import { MUCH_LATER } from '#grader/scenarios/mvcc/timestamps';
 import type { TransactionRequests } from '#grader/scenarios/mvcc/transaction-requests';
 import { lockOnly, prewriteOf, put, remove } from '#grader/scenarios/transactions/requests';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -58,16 +59,17 @@ class RandomRequest {
 
   async send(client: TransactionRequests): Promise<unknown> {
     const { draws, start: startVersion, commit: commitVersion } = this;
-    const kind = draws.below(14);
-    if (kind < 5)
+    const kind = draws.weighted({ prewrite: 5, commit: 2, rollback: 1, status: 2, resolve: 1, get: 1, scan: 2 });
+    if (kind === 'prewrite')
       return client.kvPrewrite(
         prewriteOf(startVersion, this.mutations(), { primary: this.primary(), ttlMs: this.data.ttlMs() }),
       );
-    if (kind < 7) return client.kvCommit({ startVersion, commitVersion, keys: this.keys() });
-    if (kind < 8) return client.kvBatchRollback({ startVersion, keys: this.keys() });
-    if (kind < 10) return this.askStatus(client);
-    if (kind < 11) return client.kvResolveLock({ startVersion, commitVersion: draws.oneIn(2) ? 0n : commitVersion });
-    if (kind < 12) return client.kvGet({ key: this.key(), version: this.version() });
+    if (kind === 'commit') return client.kvCommit({ startVersion, commitVersion, keys: this.keys() });
+    if (kind === 'rollback') return client.kvBatchRollback({ startVersion, keys: this.keys() });
+    if (kind === 'status') return this.askStatus(client);
+    if (kind === 'resolve')
+      return client.kvResolveLock({ startVersion, commitVersion: draws.oneIn(2) ? 0n : commitVersion });
+    if (kind === 'get') return client.kvGet({ key: this.key(), version: this.version() });
     return client.kvScan({
       startKey: this.key(),
       limit: draws.below(this.options.keys.length + 2),
@@ -77,7 +79,7 @@ class RandomRequest {
 
   /** Asks for the transaction's status, either at the current time or more than an hour later. */
   private async askStatus(client: TransactionRequests): Promise<void> {
-    const currentTs = this.draws.oneIn(2) ? this.start + 1n : this.data.timestamp(1n << 40n);
+    const currentTs = this.draws.oneIn(2) ? this.start + 1n : this.data.timestamp(MUCH_LATER);
     const { action } = await client.kvCheckTxnStatus({ primaryKey: this.primary(), lockTs: this.start, currentTs });
     if (action === Action.TTLExpireRollback) this.context.cover('an expired transaction was rolled back');
     if (action === Action.LockNotExistRollback) this.context.cover('a transaction without a lock was rolled back');
@@ -85,7 +87,10 @@ class RandomRequest {
 
   private mutations(): Mutation[] {
     const value = this.data.value(this.draws.oneIn(5) ? '' : `by ${this.start}`);
-    return this.keys().map((key) => this.draws.oneOf([put(key, value), put(key, value), remove(key), lockOnly(key)]));
+    return this.keys().map((key) => {
+      const mutations = { put: put(key, value), remove: remove(key), lockOnly: lockOnly(key) };
+      return mutations[this.draws.weighted({ put: 2, remove: 1, lockOnly: 1 })];
+    });
   }
 
   private primary(): Uint8Array {
@@ -102,6 +107,7 @@ class RandomRequest {
     return this.data.key(this.draws.oneOf(this.options.keys));
   }
 
+  /** A timestamp from just before the transaction's start until after the next three transactions have started. */
   private version(): bigint {
     return this.start + BigInt(this.draws.between(-5, 35));
   }

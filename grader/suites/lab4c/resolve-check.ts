@@ -49,7 +49,8 @@ export interface ResolveAnswer {
 export function checkResolved({ request, found, seen, property, fail }: ResolveAnswer): void {
   const { startVersion } = request;
   const isRefused = found === REFUSED || sameResponse('kvResolveLock', ABORT, found);
-  if (isRefused && seen.some((region) => isContradicted(region, request))) return;
+  // Also accepted: an error, if a key of the transaction already has the opposite outcome.
+  if (isRefused && seen.some((region) => hasOppositeOutcome(region, request))) return;
   const text = typeof found === 'string' ? found : describeAnswer('kvResolveLock', found);
   const succeeded = typeof found === 'string' ? found === COMMITTED : sameResponse('kvResolveLock', SUCCESS, found);
   check(succeeded, property, () => fail(`Expected ${COMMITTED}; found ${text}.`));
@@ -66,7 +67,10 @@ export function checkResolved({ request, found, seen, property, fail }: ResolveA
  * Whether another request has rolled back a key that this request should commit, or has committed a key that this
  * request should roll back.
  */
-function isContradicted({ writes }: RegionModel, { startVersion, commitVersion }: ResolveLockRequest): boolean {
+function hasOppositeOutcome({ writes }: RegionModel, { startVersion, commitVersion }: ResolveLockRequest): boolean {
   const own = writes.filter(({ startTimestamp }) => startTimestamp === startVersion);
-  return own.some(({ kind }) => (kind === WriteKind.Rollback) === (commitVersion !== 0n));
+  const hasRollback = own.some(({ kind }) => kind === WriteKind.Rollback);
+  const hasCommit = own.some(({ kind }) => kind !== WriteKind.Rollback);
+  const shouldRollBack = commitVersion === 0n;
+  return shouldRollBack ? hasCommit : hasRollback;
 }

@@ -1,16 +1,18 @@
-import { MANY_ITEMS } from '#grader/scenarios/settings';
-import { gradedTest } from '#grader/catalogue/define-test';
+import { EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/scenarios/awkward-data';
 import {
   COMMIT,
+  type ChangesOf,
   EARLIER,
   EXTREME_SETTINGS,
-  type KeyChange,
+  FEW_CHANGES,
   START,
   commitsOf,
+  extremeChanges,
   locksOf,
+  manyChanges,
   valuesOf,
-  withExtremeData,
 } from '#grader/scenarios/mvcc/extreme-data';
 import { MANY_KEYS, committed, committedPut, lockedBy, rolledBack, storedValue } from '#grader/scenarios/mvcc/records';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
@@ -65,14 +67,19 @@ export const resolveLocks = gradedTest('lab4c', 'resolve-locks', {
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'resolving-locks',
-  async run(context) {
-    for (const part of [commits, rollsBack, nothingLocked, manyLocks, anyBytes]) await context.part(part);
-    await withExtremeData(context, resolvesEveryKey);
-    await context.partWith(MANY_ITEMS, resolvesNearVersions);
-  },
+  cases: () => [
+    testCase('kvResolveLock with a commit timestamp commits all locks of its transaction', commits),
+    testCase('kvResolveLock with commitVersion 0 rolls back all locks of its transaction', rollsBack),
+    testCase('kvResolveLock succeeds and writes nothing if its transaction has no lock', nothingLocked),
+    testCase('kvResolveLock resolves many locks', manyLocks),
+    testCase('kvResolveLock resolves the lock of each of several similar keys', anyBytes),
+    testCase('Extreme keys can be resolved', resolvesEveryKey, { each: [extremeChanges], onlyWith: EXTREME_KEYS }),
+    testCase('Thousands of locks can be resolved', resolvesEveryKey, { each: [manyChanges], onlyWith: MANY_ITEMS }),
+    testCase('Recovery works at the lowest and highest timestamps', resolvesNearVersions, { onlyWith: MANY_ITEMS }),
+  ],
 });
 
-/** Resolves the locks of a transaction, twice. The repeated request writes nothing. */
+/** Starts a region with the records `before`, and sends `kvResolveLock` twice. Each must leave the records `after`. */
 async function expectResolved(
   context: ScenarioContext,
   before: WriteBatch,
@@ -97,10 +104,10 @@ async function expectResolved(
     );
 }
 
-function commits(context: ScenarioContext): Promise<void> {
+async function commits(context: ScenarioContext): Promise<void> {
   const why = 'All keys that transaction 20 has locked must be committed at 25, and nothing else may change.';
   const stay = [...OTHERS, ...PRIMARY_COMMITTED, ...VALUES];
-  return expectResolved(context, [...stay, ...LOCKS], 25n, [...stay, ...COMMITS], why);
+  await expectResolved(context, [...stay, ...LOCKS], 25n, [...stay, ...COMMITS], why);
 }
 
 async function rollsBack(context: ScenarioContext): Promise<void> {
@@ -134,13 +141,14 @@ async function anyBytes(context: ScenarioContext): Promise<void> {
   await expectResolved(context, before, 0n, rollbacks, why);
 }
 
-async function resolvesEveryKey(context: ScenarioContext, changes: readonly KeyChange[]): Promise<void> {
+async function resolvesEveryKey(context: ScenarioContext, changesOf: ChangesOf): Promise<void> {
+  const changes = changesOf(context);
   const other = lockedBy(Uint8Array.of(0xfe), EARLIER, { primary: changes.at(-1)!.key });
-  const [locks, values] = [locksOf(changes), valuesOf(changes.slice(0, 20))];
+  const [locks, values] = [locksOf(changes), valuesOf(changes.slice(0, FEW_CHANGES))];
   const before = [other, ...locks, ...values];
   const why = `All locks of transaction ${START} must be resolved, and no other one.`;
   await expectResolved(context, before, COMMIT, [other, ...values, ...commitsOf(changes)], why, START);
-  const few = changes.slice(0, 20);
+  const few = changes.slice(0, FEW_CHANGES);
   const rollbacks = few.map(({ key }) => rolledBack(key, START));
   await expectResolved(context, [other, ...locksOf(few), ...values], 0n, [other, ...rollbacks], why, START);
 }

@@ -2,7 +2,7 @@
  * Goal: a request that resolves locks changes only the locks that still exist when it writes.
  * Method: run a second request after the resolve request has read the locks, and before it acquires the latches.
  */
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { handlerTexts } from '#grader/scenarios/mvcc/transaction-requests';
 import {
   committed,
@@ -31,9 +31,7 @@ export const resolveMeanwhile = gradedTest('lab4c', 'resolve-meanwhile', {
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'between-reading-and-latching',
-  async run(context) {
-    for (const meanwhile of MEANWHILE) await context.part(() => runMeanwhile(context, meanwhile));
-  },
+  cases: () => [testCase('kvResolveLock skips a key that was just resolved', runMeanwhile, { each: MEANWHILE })],
 });
 
 interface Meanwhile {
@@ -74,6 +72,7 @@ const MEANWHILE: readonly Meanwhile[] = [
   },
 ];
 
+/** Transaction 20 has locked "a" and "b". The request has seen both locks, but that of "a" is gone when it writes. */
 async function runMeanwhile(context: ScenarioContext, { commitVersion, changes, why }: Meanwhile): Promise<void> {
   const region = await CheckedRegion.start(context, LOCKS);
   const request = { startVersion: 20n, commitVersion };

@@ -1,7 +1,8 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/scenarios/awkward-data';
-import { EXTREME_SETTINGS, withExtremeData } from '#grader/scenarios/mvcc/extreme-data';
+import { EXTREME_SETTINGS, extremeChanges, manyChanges } from '#grader/scenarios/mvcc/extreme-data';
 import { MANY_KEYS, committed, committedPut, lockedBy, rolledBack, storedValue } from '#grader/scenarios/mvcc/records';
+import { EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
 import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import { SUCCESS } from '#grader/scenarios/transactions/compare-responses';
@@ -20,11 +21,17 @@ export const rollback = gradedTest('lab4c', 'rollback', {
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'rollback',
-  async run(context) {
-    for (const part of [ownLocks, notLocked, lockOfAnother, severalKeys, manyKeys, anyBytes, repeated])
-      await context.part(part);
-    await withExtremeData(context, rollsBackEveryKey);
-  },
+  cases: () => [
+    testCase("A rollback replaces its transaction's lock and value with a rollback record", ownLocks),
+    testCase('A rollback writes its record even if the key has no lock', notLocked),
+    testCase("A rollback writes its record, and keeps another transaction's lock and value", lockOfAnother),
+    testCase('A rollback changes all keys of its request, and no others', severalKeys),
+    testCase('A rollback handles many keys', manyKeys),
+    testCase('A rollback handles each of several similar keys', anyBytes),
+    testCase('A repeated rollback succeeds and changes nothing', repeated),
+    testCase('A rollback handles extreme keys', rollsBackEveryKey, { each: [extremeChanges], onlyWith: EXTREME_KEYS }),
+    testCase('A rollback handles thousands of keys', rollsBackEveryKey, { each: [manyChanges], onlyWith: MANY_ITEMS }),
+  ],
 });
 
 interface Rollback {
@@ -34,7 +41,7 @@ interface Rollback {
   readonly why: string;
 }
 
-/** Rolls back transaction 20. */
+/** Starts a region with the records `before`, rolls back transaction 20 on `keys`, and expects the records `after`. */
 async function expectRollback(
   context: ScenarioContext,
   { before, keys, after, why }: Rollback,
@@ -57,13 +64,9 @@ async function ownLocks(context: ScenarioContext): Promise<void> {
     'start timestamp.';
   const before = [...OLD, storedValue('a', 'a2', 20n), lockedBy('a', 20n)];
   await expectRollback(context, { before, keys: ['a'], after: [...OLD, rolledBack('a', 20n)], why });
+  const after = [rolledBack('a', 20n)];
   for (const kind of [WriteKind.Delete, WriteKind.Lock])
-    await expectRollback(context, {
-      before: [lockedBy('a', 20n, { kind })],
-      keys: ['a'],
-      after: [rolledBack('a', 20n)],
-      why,
-    });
+    await expectRollback(context, { before: [lockedBy('a', 20n, { kind })], keys: ['a'], after, why });
 }
 
 async function notLocked(context: ScenarioContext): Promise<void> {
@@ -101,12 +104,8 @@ async function manyKeys(context: ScenarioContext): Promise<void> {
   const names = context.inputs.first('keys', MANY_KEYS);
   const before = names.map((key) => lockedBy(key, 20n, { primary: 'p', kind: WriteKind.Delete }));
   const after = names.map((key) => rolledBack(key, 20n));
-  await expectRollback(context, {
-    before,
-    keys: names,
-    after,
-    why: `All ${names.length} keys of the request must be rolled back.`,
-  });
+  const why = `All ${names.length} keys of the request must be rolled back.`;
+  await expectRollback(context, { before, keys: names, after, why });
 }
 
 async function anyBytes(context: ScenarioContext): Promise<void> {
@@ -124,20 +123,12 @@ async function anyBytes(context: ScenarioContext): Promise<void> {
 async function repeated(context: ScenarioContext): Promise<void> {
   const before = [lockedBy('a', 20n), storedValue('a', 'a2', 20n)];
   const after = [rolledBack('a', 20n), rolledBack('b', 20n)];
-  const region = await expectRollback(context, {
-    before,
-    keys: ['a', 'b'],
-    after,
-    why: 'Transaction 20 is rolled back.',
-  });
-  await repeat(region, {
-    keys: ['a', 'b'],
-    after,
-    why: 'The request was repeated: it must succeed again and change nothing.',
-  });
+  const keys = ['a', 'b'];
+  const region = await expectRollback(context, { before, keys, after, why: 'Transaction 20 is rolled back.' });
+  await repeat(region, { keys, after, why: 'The request was repeated: it must succeed again and change nothing.' });
   const next = [lockedBy('a', 30n), storedValue('a', 'a3', 30n), committed('b', WriteKind.Delete, 31n, 32n)];
   await region.write(next);
   const why =
     'The request was repeated after other transactions had written the keys: it must succeed and change nothing.';
-  await repeat(region, { keys: ['a', 'b'], after: [...after, ...next], why });
+  await repeat(region, { keys, after: [...after, ...next], why });
 }

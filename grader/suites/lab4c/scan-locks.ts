@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardUserKeys } from '#grader/scenarios/awkward-data';
 import { committed, committedPut, lockedBy, storedValue } from '#grader/scenarios/mvcc/records';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
@@ -95,19 +95,25 @@ export const scanLocks = gradedTest('lab4c', 'scan-locks', {
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'locks-in-a-scan',
-  async run(context) {
-    const region = await CheckedRegion.start(context, LOCKS);
-    for (const { version, limit, start, pairs, why } of SCANS) {
-      const request = { startKey: bytesOf(start), limit, version };
-      await expectRequest(region, 'kvScan', request, { property: 'locks in a scan', response: { pairs }, why });
-    }
-    for (const parity of [0, 1]) await context.part(() => similarKeysInOrder(context, parity));
-  },
+  cases: () => [
+    testCase('A scan reports each lock that blocks it, and continues after it', scanLockedKeys, { isPart: false }),
+    testCase('A scan returns locked and committed keys in key order', similarKeysInOrder, { each: [0, 1] }),
+  ],
 });
+
+/** Sends each of the `SCANS` to a region with the records `LOCKS`. Each has its reason in `why`. */
+async function scanLockedKeys(context: ScenarioContext): Promise<void> {
+  const region = await CheckedRegion.start(context, LOCKS);
+  for (const { version, limit, start, pairs, why } of SCANS) {
+    const request = { startKey: bytesOf(start), limit, version };
+    await expectRequest(region, 'kvScan', request, { property: 'locks in a scan', response: { pairs }, why });
+  }
+}
 
 /**
  * Scans keys that are easy to confuse. Every second key has only a lock, and the others have only a committed version,
  * so the scan has to merge two column families in key order.
+ * @param parity 0 locks the keys at even positions, and 1 those at odd positions
  */
 async function similarKeysInOrder(context: ScenarioContext, parity: number): Promise<void> {
   const all = awkwardUserKeys().map((key, i) => ({ key, isLocked: i % 2 === parity }));

@@ -1,6 +1,7 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/scenarios/awkward-data';
-import { EXTREME_SETTINGS, withExtremeData } from '#grader/scenarios/mvcc/extreme-data';
+import { EXTREME_SETTINGS, extremeChanges, manyChanges } from '#grader/scenarios/mvcc/extreme-data';
+import { EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
 import { dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 import { MANY_KEYS, committed, committedPut } from '#grader/scenarios/mvcc/records';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
@@ -26,21 +27,25 @@ export const scanRange = gradedTest('lab4c', 'scan-range', {
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'keys-of-a-scan',
-  async run(context) {
-    for (const part of [limits, starts, manyKeys]) await context.part(part);
-    await withExtremeData(context, scansEveryKey);
-  },
+  cases: () => [
+    testCase('A scan returns each key once, in ascending order, up to its limit', limits),
+    testCase('A scan begins at its start key, or at the next key if that does not exist', starts),
+    testCase('A scan skips many deleted keys, and returns many others', manyKeys),
+    testCase('A scan returns extreme keys', scansEveryKey, { each: [extremeChanges], onlyWith: EXTREME_KEYS }),
+    testCase('A scan returns thousands of keys', scansEveryKey, { each: [manyChanges], onlyWith: MANY_ITEMS }),
+  ],
 });
 
 async function limits(context: ScenarioContext): Promise<void> {
   const region = await start(context);
-  for (const limit of [0, 1, 2, KEYS.length - 1, KEYS.length, KEYS.length + 1, 1000]) await scan(region, '', limit);
+  for (const limit of [0, 1, 2, KEYS.length - 1, KEYS.length, KEYS.length + 1, 1000])
+    await expectScan(region, '', limit);
 }
 
 async function starts(context: ScenarioContext): Promise<void> {
   const region = await start(context);
-  for (const key of KEYS) for (const limit of [1, 2]) await scan(region, key, limit);
-  for (const key of OTHER_STARTS) for (const limit of [1, 2, 1000]) await scan(region, key, limit);
+  for (const key of KEYS) for (const limit of [1, 2]) await expectScan(region, key, limit);
+  for (const key of OTHER_STARTS) for (const limit of [1, 2, 1000]) await expectScan(region, key, limit);
 }
 
 /** Scans many existing keys that are preceded by as many deleted keys. */
@@ -51,18 +56,12 @@ async function manyKeys(context: ScenarioContext): Promise<void> {
     ...deleted,
     ...names.flatMap((key) => committedPut(key, 'v', 10n, 11n)),
   ]);
-  await expectRequest(
-    region,
-    'kvScan',
-    { startKey: EMPTY_BYTES, limit: 2 * names.length, version: 20n },
-    {
-      property: 'keys of a scan',
-      response: { pairs: names.map((key) => pair(key, 'v')) },
-      why:
-        `The region has ${names.length} deleted keys, and after them ${names.length} keys that exist. ` +
-        'The limit is greater.',
-    },
-  );
+  const request = { startKey: EMPTY_BYTES, limit: 2 * names.length, version: 20n };
+  const pairs = names.map((key) => pair(key, 'v'));
+  const why =
+    `The region has ${names.length} deleted keys, and after them ${names.length} keys that exist. ` +
+    'The limit is greater.';
+  await expectRequest(region, 'kvScan', request, { property: 'keys of a scan', response: { pairs }, why });
 }
 
 /** Starts a region in which each key has two versions. A scan must return each key only once. */
@@ -74,18 +73,12 @@ function start(context: ScenarioContext): Promise<CheckedRegion> {
   return CheckedRegion.start(context, records);
 }
 
-async function scan(region: CheckedRegion, from: string | Uint8Array, limit: number): Promise<void> {
+/** Expects the newest values of the first `limit` keys at or after `from`. */
+async function expectScan(region: CheckedRegion, from: string | Uint8Array, limit: number): Promise<void> {
   const startKey = dataBytes(from);
   const inRange = ENTRIES.filter(({ key }) => compareBytes(key, startKey) >= 0);
   const pairs = inRange.slice(0, limit);
-  await expectRequest(
-    region,
-    'kvScan',
-    { startKey, limit, version: 20n },
-    {
-      property: 'keys of a scan',
-      response: { pairs },
-      why: `The region has ${quantity(inRange.length, 'key')} from the start key on, and the limit is ${limit}.`,
-    },
-  );
+  const why = `The region has ${quantity(inRange.length, 'key')} from the start key on, and the limit is ${limit}.`;
+  const request = { startKey, limit, version: 20n };
+  await expectRequest(region, 'kvScan', request, { property: 'keys of a scan', response: { pairs }, why });
 }

@@ -2,7 +2,7 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { committed, committedPut, rolledBack } from '#grader/scenarios/mvcc/records';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import { percolator } from '#grader/suites/references';
-import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
+import { bytesOf } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
 
@@ -80,15 +80,10 @@ export const scanVersions = gradedTest('lab4c', 'scan-versions', {
   docsAnchor: 'keys-of-a-scan',
   async run(context) {
     const region = await CheckedRegion.start(context, HISTORY);
-    for (const { version, limit, start, values, why } of SCANS) {
-      const startKey = start === undefined ? EMPTY_BYTES : bytesOf(start);
+    for (const { version, limit, start = '', values, why } of SCANS) {
+      const request = { startKey: bytesOf(start), limit, version };
       const pairs = Object.entries(values).map(([key, value]) => pair(key, value));
-      await expectRequest(
-        region,
-        'kvScan',
-        { startKey, limit, version },
-        { property: 'keys of a scan', response: { pairs }, why },
-      );
+      await expectRequest(region, 'kvScan', request, { property: 'keys of a scan', response: { pairs }, why });
     }
   },
 });

@@ -1,3 +1,9 @@
+/**
+ * Goal: whole transactions have snapshot isolation. Method: the given client runs random transactions on replicated
+ * regions, whose stores call the solution's handlers. transaction-kinds.ts has the transactions, such as transfers,
+ * appends and scans. At the end, all faults stop and each client reads all keys, which resolves the remaining locks.
+ * Then each transaction must have read one snapshot, and no two overlapping writers of a key may both have committed.
+ */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { ALL_FAULTS, withFurtherFaults } from '#grader/scenarios/store/faults';
 import { ELECTION_TIMEOUT, HEARTBEAT_INTERVAL } from '#grader/scenarios/settings';
