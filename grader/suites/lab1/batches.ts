@@ -1,6 +1,6 @@
 import { printBoth } from '#harness/checkers/difference';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { MANY_ITEMS } from '#grader/scenarios/settings';
 import { manyItemsOnce } from '#grader/scenarios/store/extreme-data';
 import type { RawNode } from '#cluster/raw-node';
@@ -25,33 +25,42 @@ export const batchInOrder = gradedTest('lab1', 'batch-in-order', {
   settings: [manyItemsOnce(5)],
   references: '',
   docsAnchor: 'atomicity',
-  async run(context) {
+  casesAreParts: false,
+  async cases(context) {
     const { store, node } = await startedNode(context);
     const client = new AnsweredClient(context, store, 'changes of a batch');
-    await node.storage.write([]);
-    await node.storage.write([put('again', 'before')]);
-    await node.storage.write([
-      put('twice', 'first'),
-      put('gone', 'for a moment'),
-      put('twice', 'last'),
-      remove('again'),
-      put('gone', 'in another family', 'lock'),
-      remove('gone'),
-      put('again', 'after'),
-    ]);
-    await client.expectGet('twice', 'last');
-    await client.expectGet('gone', undefined);
-    await client.expectGet('again', 'after');
-    await client.expectGet('gone', 'in another family', 'lock');
-    await client.expectScan('', 10, [
-      ['again', 'after'],
-      ['twice', 'last'],
-    ]);
-    await changesSimilarKeys(node, client);
-    await changesManyKeys(context, node, client);
-    if (context.setting(MANY_ITEMS)) await handlesManyItems(context);
+    return [
+      testCase('If a batch changes a key twice, the last change wins', () => lastChangeWins(node, client)),
+      testCase('A batch keeps similar keys apart, in each column family', () => changesSimilarKeys(node, client)),
+      testCase('A batch can put or delete more than 1,000 keys', () => changesManyKeys(context, node, client)),
+      testCase('A huge batch is one synced write, and thousands of requests get right answers', handlesManyItems, {
+        onlyWith: MANY_ITEMS,
+      }),
+    ];
   },
 });
+
+async function lastChangeWins(node: RawNode, client: AnsweredClient): Promise<void> {
+  await node.storage.write([]);
+  await node.storage.write([put('again', 'before')]);
+  await node.storage.write([
+    put('twice', 'first'),
+    put('gone', 'for a moment'),
+    put('twice', 'last'),
+    remove('again'),
+    put('gone', 'in another family', 'lock'),
+    remove('gone'),
+    put('again', 'after'),
+  ]);
+  await client.expectGet('twice', 'last');
+  await client.expectGet('gone', undefined);
+  await client.expectGet('again', 'after');
+  await client.expectGet('gone', 'in another family', 'lock');
+  await client.expectScan('', 10, [
+    ['again', 'after'],
+    ['twice', 'last'],
+  ]);
+}
 
 const PAIRS = similarKeysUpTo(MAX_KEY_BYTES);
 const KEYS = sortedDistinct(PAIRS.flat());

@@ -1,7 +1,7 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { compareValues } from '#harness/checkers/compare';
 import { equalValues, printBoth } from '#harness/checkers/difference';
-import { chooseBetween, purpose } from '#harness/simulation/choices/choices';
+import { chooseBetween, chooseWeighted, purpose } from '#harness/simulation/choices/choices';
 import { check, printValue } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { alwaysUnsafe } from '#harness/verdict/cause';
@@ -22,9 +22,15 @@ const FAMILY = purpose('crash test: column family of a writer');
 const FAULTS_UNTIL_MS = 60;
 const CLIENTS_UNTIL_MS = 120;
 
+const REQUEST_WEIGHTS = { put: 1, batch: 1, delete: 1, get: 2 };
+
 const ACID = 'Haerder & Reuter, Principles of Transaction-Oriented Database Recovery (1983), section 1';
 const COVERAGE_POINTS = ['a store crashed', 'a batch in flight survived a crash'];
 
+/**
+ * Three clients each write and read a key of their own, while the store crashes and restarts. A get must return the
+ * last acknowledged write. It may also return a later write that was in flight at a crash: see `recordWrite`.
+ */
 export const acknowledgedSurvives = gradedTest('lab1', 'acknowledged-survives-crash', {
   title: 'An acknowledged write survives a crash. This holds for a put, a delete and a batch, in every column family',
   points: 10,
@@ -70,17 +76,20 @@ class SingleWriter {
   async run(): Promise<void> {
     while (this.context.simulation.now < CLIENTS_UNTIL_MS * 1000) {
       const { choices } = this.context.simulation;
-      const what = choices.choose(WHAT, this.client.id, ++this.requests, 5);
-      if (this.context.shouldRun(this.client.id, this.requests)) await this.request(what);
+      this.requests++;
+      const kind = chooseWeighted(REQUEST_WEIGHTS, (bound) =>
+        choices.choose(WHAT, this.client.id, this.requests, bound),
+      );
+      if (this.context.shouldRun(this.client.id, this.requests)) await this.request(kind);
       await this.context.simulation.sleep(chooseBetween(choices, PAUSE, this.client.id, this.requests, 0, 3));
     }
     for (const _ of this.context.inputs.steps(`last get of ${this.key}`, 1)) await this.get();
   }
 
-  private request(what: number): Promise<void> {
-    if (what === 0) return this.put();
-    if (what === 1) return this.writeBatch();
-    return what === 2 ? this.delete() : this.get();
+  private request(kind: keyof typeof REQUEST_WEIGHTS): Promise<void> {
+    if (kind === 'put') return this.put();
+    if (kind === 'batch') return this.writeBatch();
+    return kind === 'delete' ? this.delete() : this.get();
   }
 
   private async put(): Promise<void> {
@@ -153,6 +162,10 @@ function sameValue(expected: string | undefined, got: Uint8Array | null): boolea
   return expected === undefined ? got === null : got !== null && equalBytes(got, bytesOf(expected));
 }
 
+/**
+ * One client writes the same value to four keys in each batch, while the store crashes and restarts. Another client
+ * reads the four keys with one reader, so it must find the same value in all of them.
+ */
 export const batchAtomic = gradedTest('lab1', 'batch-atomic-in-crash', {
   title: 'A batch is visible completely or not at all, even after a crash. This also holds across column families',
   points: 10,

@@ -1,6 +1,7 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import type { RawNode } from '#cluster/raw-node';
 import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { printObject } from '#harness/scenario/print-object';
 import { bytesOf } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
@@ -12,79 +13,41 @@ import { withLastingResponses } from './lasting-responses';
 import { startedNode } from '#grader/scenarios/store/raw-store';
 import { valueIn } from '#grader/scenarios/store/simulated-raw-client';
 
-const REFERENCES = '';
-
 export const refusalsChangeNothing = gradedTest('lab1', 'refusals-change-nothing', {
   title: 'If the column family is unknown or the key is too large, a request returns an error and changes nothing',
   points: 4,
   seeds: 5,
-  references: REFERENCES,
+  references: '',
   docsAnchor: 'errors',
-  async run(context) {
+  casesAreParts: false,
+  async cases(context) {
     const { store, node } = await startedNode(context);
     const client = new AnsweredClient(context, store, PROPERTY);
     await client.put('kept', 'as it was');
     const long = new Uint8Array(MAX_KEY_BYTES + 1);
-    const overwrite = put('default', bytesOf('kept'));
-    const remove = { type: 'delete', cf: 'default', key: bytesOf('kept') } as const;
-    const refuse = (code: string, what: string, ...batch: WriteOperation[]): Promise<void> =>
-      checkRejected(code, what, () => node.storage.write(batch));
-    await expectReadsOfLongKeys(node, long);
-    await refuse(
-      'UnknownColumnFamily',
-      'a batch whose last operation names an unknown family',
-      overwrite,
-      put('nobody', bytesOf('k')),
-    );
-    await refuse('UnknownColumnFamily', 'a delete from an unknown family', remove, {
-      type: 'delete',
-      cf: 'Default',
-      key: bytesOf('k'),
-    });
-    await refuse('KeyTooLarge', 'a batch whose last key is too large', overwrite, put('default', long));
-    const many = Array.from({ length: context.inputs.size('operations', 1_100) }, () => overwrite);
-    await refuse(
-      'KeyTooLarge',
-      `a batch of ${many.length + 1} operations whose last key is too large`,
-      ...many,
-      put('default', long),
-    );
-    await refuse('KeyTooLarge', 'a delete of a key that is too large', remove, {
-      type: 'delete',
-      cf: 'default',
-      key: long,
-    });
-    await expectRefusals(withLastingResponses(node), long);
-    const refused = await node.rawGet({ key: bytesOf('kept'), cf: 'nobody' });
-    check(
-      refused.error !== '' && !refused.notFound,
-      'missing and empty',
-      () =>
-        'get from an unknown family: expected an error and notFound false, because only an answer says that a ' +
-        `key does not exist; found ${printObject(refused)}.`,
-    );
-    await client.expectScan('', 100, [['kept', 'as it was']]);
-    await client.put(long.subarray(1), 'the longest key');
-    await client.expectGet(long.subarray(1), 'the longest key');
-    // A get of the overlong key must not truncate it and return the value of its prefix.
-    await client.expectGet(long, undefined);
-    await client.expectScan(long, 1, [['kept', 'as it was']]);
-    await expectNeighboursDone(node, client, [put('nobody', bytesOf('k'))], 'UnknownColumnFamily');
-    await expectNeighboursDone(node, client, [put('default', long)], 'KeyTooLarge');
+    return [
+      testCase('A get or a scan accepts a key that is too large to write', () => readsLongKey(node, long)),
+      testCase('An invalid batch or request fails with its error code, and changes nothing', () =>
+        refusesInvalidInput(context, node, client, long),
+      ),
+      testCase('A key can have the maximum length, and a longer one is not cut', () => storesLongestKey(client, long)),
+      testCase('A refused write does not make concurrent writes fail', () => sparesOtherWrites(node, client, long)),
+    ];
   },
 });
 
 /** The limit on key length applies only to writes. Reading a longer key is not an error: the key does not exist. */
-async function expectReadsOfLongKeys(node: RawNode, long: Uint8Array): Promise<void> {
+async function readsLongKey(node: RawNode, long: Uint8Array): Promise<void> {
   const get = await node.rawGet({ key: long, cf: '' });
   if (get.error === '') valueIn(get, `get of a key of ${long.length} bytes`);
+  const inventsValue = get.error === '' && !get.notFound;
   check(
     get.error === '' && get.notFound,
     'answers',
     () =>
       `get of a key of ${long.length} bytes: expected notFound, because only writes limit the length of keys; ` +
       `found ${printObject(get)}.`,
-    () => ({ unsafe: get.error === '' }),
+    () => ({ unsafe: inventsValue }),
   );
   const scan = await node.rawScan({ startKey: long, limit: 1, cf: '' });
   check(
@@ -96,7 +59,51 @@ async function expectReadsOfLongKeys(node: RawNode, long: Uint8Array): Promise<v
   );
 }
 
-/** Checks that a rejected write does not make concurrent writes of other callers fail. */
+/** Each batch changes the key "kept" before its invalid operation. A batch is atomic, so "kept" must not change. */
+async function refusesInvalidInput(
+  context: ScenarioContext,
+  node: RawNode,
+  client: AnsweredClient,
+  long: Uint8Array,
+): Promise<void> {
+  const remove = (cf: string, key: Uint8Array): WriteOperation => ({ type: 'delete', cf, key });
+  const refuse = (code: string, what: string, ...batch: WriteOperation[]): Promise<void> =>
+    checkRejected(code, what, () => node.storage.write(batch));
+  const [putKept, removeKept] = [put('default', bytesOf('kept')), remove('default', bytesOf('kept'))];
+  const putUnknown = put('nobody', bytesOf('k'));
+  await refuse('UnknownColumnFamily', 'a batch whose last operation names an unknown family', putKept, putUnknown);
+  await refuse('UnknownColumnFamily', 'a delete from an unknown family', removeKept, remove('Default', bytesOf('k')));
+  await refuse('KeyTooLarge', 'a batch whose last key is too large', putKept, put('default', long));
+  const many = [...Array<WriteOperation>(context.inputs.size('operations', 1_100)).fill(putKept), put('default', long)];
+  await refuse('KeyTooLarge', `a batch of ${many.length} operations whose last key is too large`, ...many);
+  await refuse('KeyTooLarge', 'a delete of a key that is too large', removeKept, remove('default', long));
+  await expectRefusals(withLastingResponses(node), long);
+  const refused = await node.rawGet({ key: bytesOf('kept'), cf: 'nobody' });
+  check(
+    refused.error !== '' && !refused.notFound,
+    'missing and empty',
+    () =>
+      'get from an unknown family: expected an error and notFound false, because only an answer says that a ' +
+      `key does not exist; found ${printObject(refused)}.`,
+  );
+  // All batches and requests above were refused, so none of them may have changed "kept".
+  await client.expectScan('', 100, [['kept', 'as it was']]);
+}
+
+async function storesLongestKey(client: AnsweredClient, long: Uint8Array): Promise<void> {
+  await client.put(long.subarray(1), 'the longest key');
+  await client.expectGet(long.subarray(1), 'the longest key');
+  // A get of the overlong key must not truncate it and return the value of its prefix.
+  await client.expectGet(long, undefined);
+  await client.expectScan(long, 1, [['kept', 'as it was']]);
+}
+
+/** A solution may join concurrent writes into one batch, but their callers have nothing to do with each other. */
+async function sparesOtherWrites(node: RawNode, client: AnsweredClient, long: Uint8Array): Promise<void> {
+  await expectNeighboursDone(node, client, [put('nobody', bytesOf('k'))], 'UnknownColumnFamily');
+  await expectNeighboursDone(node, client, [put('default', long)], 'KeyTooLarge');
+}
+
 async function expectNeighboursDone(
   { storage }: RawNode,
   client: AnsweredClient,
@@ -138,22 +145,14 @@ const UNKNOWN_FAMILIES = [
 async function expectRefusals(node: RawNode, long: Uint8Array): Promise<void> {
   const [key, value] = [bytesOf('kept'), bytesOf('changed')];
   for (const cf of UNKNOWN_FAMILIES) {
-    await expectErrorResponse('UnknownColumnFamily', `get from the unknown family "${cf}"`, () =>
-      node.rawGet({ key, cf }),
-    );
-    await expectErrorResponse('UnknownColumnFamily', `get of a long key from the unknown family "${cf}"`, () =>
-      node.rawGet({ key: long, cf }),
-    );
-    await expectErrorResponse('UnknownColumnFamily', `put to the unknown family "${cf}"`, () =>
-      node.rawPut({ key, value, cf }),
-    );
-    await expectErrorResponse('UnknownColumnFamily', `delete from the unknown family "${cf}"`, () =>
-      node.rawDelete({ key, cf }),
-    );
+    const expectUnknown = (what: string, request: () => Promise<{ error: string }>): Promise<void> =>
+      expectErrorResponse('UnknownColumnFamily', `${what} the unknown family "${cf}"`, request);
+    await expectUnknown('get from', () => node.rawGet({ key, cf }));
+    await expectUnknown('get of a long key from', () => node.rawGet({ key: long, cf }));
+    await expectUnknown('put to', () => node.rawPut({ key, value, cf }));
+    await expectUnknown('delete from', () => node.rawDelete({ key, cf }));
     for (const limit of [3, 0])
-      await expectErrorResponse('UnknownColumnFamily', `scan with limit ${limit} of the unknown family "${cf}"`, () =>
-        node.rawScan({ startKey: key, limit, cf }),
-      );
+      await expectUnknown(`scan with limit ${limit} of`, () => node.rawScan({ startKey: key, limit, cf }));
   }
   await expectErrorResponse('KeyTooLarge', 'put of a key that is too large', () =>
     node.rawPut({ key: long, value, cf: '' }),

@@ -30,7 +30,7 @@ const DESCRIPTIONS: Readonly<Record<Point, string>> = {
   completion: 'The test holds a write of the engine after it has taken effect',
 };
 
-/** Replay files contain positions in this list and in `CASES`, so their order must stay. */
+/** Replay files contain positions in this list and in `INTERLEAVINGS`, so their order must stay. */
 const HOLDS: readonly (readonly [MapRequest, Point])[] = [
   [GET, 'read'],
   [SCAN, 'read'],
@@ -53,7 +53,7 @@ export const HELD_REQUEST: Setting<number> = {
 /** A request may wait for the held one. The next request is sent after this time, which is longer than any answer. */
 const PATIENCE_MS = 50;
 
-interface Case {
+interface Interleaving {
   /** These requests are answered before the held one arrives. */
   readonly before: readonly MapRequest[];
   /** This write begins before the held request, and takes effect while that is held. Default: none. */
@@ -61,16 +61,13 @@ interface Case {
   readonly meanwhile: readonly MapRequest[];
 }
 
-const CASES = [[put('2')], []].flatMap((before): Case[] => [
+export const INTERLEAVINGS = [[put('2')], []].flatMap((before): Interleaving[] => [
   ...MEANWHILE.map((meanwhile) => ({ before, meanwhile })),
   ...WRITES.map((overlapping) => ({ before, overlapping, meanwhile: [] })),
 ]);
 
-export async function holdRequests(context: ScenarioContext): Promise<void> {
-  for (const one of CASES) await context.partWith(HELD_REQUEST, () => runCase(context, one));
-}
-
-async function runCase(context: ScenarioContext, { before, overlapping, meanwhile }: Case): Promise<void> {
+export async function holdsOneRequest(context: ScenarioContext, interleaving: Interleaving): Promise<void> {
+  const { before, overlapping, meanwhile } = interleaving;
   const { simulation } = context;
   const [held, point] = HOLDS[context.setting(HELD_REQUEST) - 1]!;
   let next: { readonly point: Point; readonly released: Promise<void> } | undefined;
@@ -103,6 +100,7 @@ async function runCase(context: ScenarioContext, { before, overlapping, meanwhil
   const release = await sendAndHold(held, point);
   releaseOverlapping?.();
   await simulation.sleep(PATIENCE_MS);
+  // The same request in another column family must not share the work of the held one.
   if (meanwhile.length === 0) await ofOtherFamily.send(held, GET);
   await clients.send(...meanwhile, GET, SCAN);
   release();

@@ -76,12 +76,13 @@ async function writesAndScansMany(node: RawNode, engine: RecordedEngine, small: 
   const before = engine.writes.length;
   await node.storage.write([...putsOf('default', entries), ...small.slice(0, 3).map(({ key }) => put('lock', key))]);
   const writes = writesWithOperations(engine, before);
+  // A write of the whole batch is atomic, whatever other writes there are.
+  const splitsBatch = writes.every(({ batch }) => batch.length < entries.length);
   check(
     writes.length === 1,
     'changes of a batch',
     () => `${what}: expected one write of the engine, so that no crash leaves a part of it; found ${writes.length}.`,
-    // A write of the whole batch is atomic, whatever other writes there are.
-    () => ({ unsafe: writes.every(({ batch }) => batch.length < entries.length) }),
+    () => ({ unsafe: splitsBatch }),
   );
   const isSynced = engine.writes.slice(engine.writes.indexOf(writes[0]!)).some(({ sync }) => sync);
   check(isSynced, 'durability', () => `${what}: expected that it is synced before it completes.`, alwaysUnsafe);
@@ -146,7 +147,7 @@ export async function copiesLargeValues(context: ScenarioContext): Promise<void>
   if (!context.overlooked.includes('open handles')) expectReadersClosed(engine);
 }
 
-/** A request closes its reader, however much it has read. Other tests check the responses. */
+/** Other tests check the responses. */
 export async function closesAfterLargeReads(context: ScenarioContext): Promise<void> {
   const engine = new RecordedEngine(new MemEngine());
   const node = await start(context, engine.view());
@@ -162,7 +163,6 @@ function expectReadersClosed(engine: RecordedEngine): void {
   checkEqual(engine.openReaders, 0, 'closed reader', 'Large values were read. Expected as the number of open readers');
 }
 
-/** A large write gets the error of the engine, and a stop completes one that is in flight. */
 export async function stopsDuringLargeWrite(context: ScenarioContext): Promise<void> {
   const batch = putsOf('default', [largeEntry('large', MIB + 1), ...numberedEntries('s', 300)]);
   const [broken, engine] = [new RecordedEngine(new MemEngine()), new RecordedEngine(new MemEngine())];
@@ -172,6 +172,7 @@ export async function stopsDuringLargeWrite(context: ScenarioContext): Promise<v
   broken.onFailed = () => (hasFailed = true);
   const error = new TypeKVError('DiskError', 'injected by the test');
   broken.fail(error, (write) => write === writesWithOperations(broken, before)[0]);
+  // The write may succeed only if it has not reached the call of the engine that fails.
   await checkDiskError('a large write, when the engine fails', failing.storage.write(batch), {
     hasFailed: () => hasFailed,
     // This engine fails after the batch has taken effect.

@@ -1,9 +1,13 @@
+/**
+ * One client sends random puts, deletes, gets and scans, one after the other. The test applies each request to a model
+ * too, an `OrderedMapModel` per column family. Each get and scan must return the same as the model.
+ */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { type RawStore, makeRawNode, rawService, rawStore } from '#grader/scenarios/store/raw-store';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { chooseBetween, purpose } from '#harness/simulation/choices/choices';
-import { compareBytes, concatBytes, toHex } from '#kit/bytes';
+import { chooseBetween, chooseWeighted, purpose } from '#harness/simulation/choices/choices';
+import { bytesOf, compareBytes, concatBytes, toHex } from '#kit/bytes';
 import { TypeKVError } from '#kit/errors';
 import type { Storage } from '#kit/storage';
 
@@ -17,14 +21,18 @@ const PREFIX = purpose('ordered map: prefix of a key');
 const LIMIT = purpose('ordered map: limit');
 
 const OPERATIONS = 60;
+const OPERATION_WEIGHTS = { put: 2, delete: 1, get: 1, scan: 2 };
 const FAMILIES = ['', 'lock', 'write', 'raft'] as const;
 /**
  * The alphabet of keys, small so that keys repeat. It has the boundary bytes, their neighbours, and 0x11, which looks
  * like two bytes 0x01 if bytes are printed without leading zeros.
  */
 const KEY_BYTES = [0x00, 0x01, 0x11, 0x7f, 0x80, 0xff] as const;
-/** Some keys differ only after this number of equal bytes. */
-const PREFIX_LENGTHS = [0, 0, 0, 300] as const;
+/** A key ends with fewer random bytes than this. */
+const END_LENGTH_BOUND = 4;
+/** Some keys begin with the same long prefix, so they differ only after it. */
+const PREFIX_WEIGHTS = { none: 3, long: 1 };
+const PREFIXES = { none: bytesOf(''), long: bytesOf('a'.repeat(300)) };
 /** One in this many values is empty. */
 const EMPTY_EVERY = 5;
 
@@ -44,16 +52,29 @@ export const likeAnOrderedMap = gradedTest('lab1', 'like-an-ordered-map', {
       context.simulation.choices.choose(what, 0, ordinal, bound);
     for (let i = 0; i < OPERATIONS; i++) {
       const family = draw(FAMILY, i, FAMILIES.length);
-      const length = draw(KEY_LENGTH, i, 4);
-      const end = Uint8Array.from({ length }, (_, byte) => KEY_BYTES[draw(KEY, i * 4 + byte, KEY_BYTES.length)]!);
-      const key = concatBytes(new Uint8Array(PREFIX_LENGTHS[draw(PREFIX, i, PREFIX_LENGTHS.length)]!).fill(0x61), end);
+      const length = draw(KEY_LENGTH, i, END_LENGTH_BOUND);
+      const end = Uint8Array.from(
+        { length },
+        (_, byte) => KEY_BYTES[draw(KEY, i * END_LENGTH_BOUND + byte, KEY_BYTES.length)]!,
+      );
+      const prefix = chooseWeighted(PREFIX_WEIGHTS, (bound) => draw(PREFIX, i, bound));
+      const key = concatBytes(PREFIXES[prefix], end);
       const limit = chooseBetween(context.simulation.choices, LIMIT, 0, i, 0, 8);
       if (!context.shouldRun(1, i)) continue;
-      await step(
-        client,
-        { family, key, limit, operation: draw(OPERATION, i, 6), value: i % EMPTY_EVERY === 0 ? '' : `value ${i}` },
-        maps[family]!,
-      );
+      const operation = chooseWeighted(OPERATION_WEIGHTS, (bound) => draw(OPERATION, i, bound));
+      const value = i % EMPTY_EVERY === 0 ? '' : `value ${i}`;
+      const [cf, map] = [FAMILIES[family]!, maps[family]!];
+      if (operation === 'put') {
+        map.put(key, value);
+        await client.put(key, value, cf);
+      } else if (operation === 'delete') {
+        map.delete(key);
+        await client.delete(key, cf);
+      } else if (operation === 'get') {
+        await client.expectGet(key, map.get(key), cf, 'last put');
+      } else {
+        await client.expectScan(key, limit, map.scan(key, limit), cf);
+      }
     }
   },
 });
@@ -83,33 +104,6 @@ function restrict(storage: Storage, allowed: 'read' | 'write'): Storage {
       return storage.reader();
     },
   });
-}
-
-interface Step {
-  readonly operation: number;
-  readonly family: number;
-  readonly key: Uint8Array;
-  readonly limit: number;
-  readonly value: string;
-}
-
-async function step(
-  client: AnsweredClient,
-  { operation, family, key, limit, value }: Step,
-  map: OrderedMapModel,
-): Promise<void> {
-  const cf = FAMILIES[family]!;
-  if (operation <= 1) {
-    map.put(key, value);
-    await client.put(key, value, cf);
-  } else if (operation === 2) {
-    map.delete(key);
-    await client.delete(key, cf);
-  } else if (operation === 3) {
-    await client.expectGet(key, map.get(key), cf, 'last put');
-  } else {
-    await client.expectScan(key, limit, map.scan(key, limit), cf);
-  }
 }
 
 /** The model: a list of entries that is sorted for each scan. */

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { loadPerSubject } from '#harness/scenario/node-code';
 import { check } from '#harness/scenario/check';
@@ -19,22 +19,30 @@ export const otherErrorsPassThrough = gradedTest('lab1', 'other-errors-pass-thro
   seeds: 5,
   references: '',
   docsAnchor: 'errors',
-  async run(context) {
+  casesAreParts: false,
+  async cases(context) {
     const store = context.store(async (_, code) => loadPerSubject(code, '#labs/lab1/raw-api'));
     await store.start();
-    for (const failure of failures(store.service!)) {
-      await expectThrown(failure, new RangeError('injected by the test'));
-      await expectThrown(failure, Object.assign(new Error('no space left on device'), { code: 'ENOSPC' }));
-      await expectAnswered(failure, new TypeKVError('DiskError', 'injected by the test'));
-    }
-    await expectDiskErrorPassedOn(context);
+    return [
+      testCase('A request returns a TypeKVError, rethrows other errors, and closes its reader', meetsEachError, {
+        each: failures(store.service!),
+      }),
+      testCase('If the engine fails a write, the storage passes the DiskError to its caller', expectDiskErrorPassedOn),
+    ];
   },
 });
 
 /**
- * A disk error must reach the caller. After a failed write the state of the disk is unknown, so a retry could succeed
- * although earlier data was lost.
+ * A request may answer as usual if it never makes the call that fails. Instead of rethrowing an error, it may throw a
+ * new one whose `cause` is that error.
  */
+async function meetsEachError(_: ScenarioContext, failure: Failure): Promise<void> {
+  await expectThrown(failure, new RangeError('injected by the test'));
+  await expectThrown(failure, Object.assign(new Error('no space left on device'), { code: 'ENOSPC' }));
+  await expectAnswered(failure, new TypeKVError('DiskError', 'injected by the test'));
+}
+
+/** After a failed write the state of the disk is unknown, so a retry could succeed although earlier data was lost. */
 async function expectDiskErrorPassedOn(context: ScenarioContext): Promise<void> {
   let isStarted = false;
   let writes = 0;
@@ -58,6 +66,7 @@ async function expectDiskErrorPassedOn(context: ScenarioContext): Promise<void> 
   isStarted = true;
   const what = 'a write, when the first write of the engine fails';
   const writing = store.service!.write([put('default', bytesOf('k'))]);
+  // The write may succeed only if it has not reached the call of the engine that fails.
   await checkDiskError(what, writing, { hasFailed: () => writes > 0, hasStored: () => writes > 1 });
 }
 

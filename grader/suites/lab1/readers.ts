@@ -1,5 +1,5 @@
 import { manyItemsOnce } from '#grader/scenarios/store/extreme-data';
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { KEY_PREFIX, MANY_ITEMS, VALUE_PREFIX, withPrefix } from '#grader/scenarios/settings';
 import type { RawNode } from '#cluster/raw-node';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -71,44 +71,49 @@ export const closedReader = gradedTest('lab1', 'closed-reader', {
   settings: [manyItemsOnce(5)],
   references: '',
   docsAnchor: 'readers',
-  async run(context) {
-    const client = await answeredClient(context, 'closed reader');
-    const node = tracedNode(context, client.store);
-    for (let i = 0; i < 5; i++) await client.put(`k${i}`, 'v');
-    for (const limit of [0, 1, 3, 100]) await client.scan('', limit);
-    await client.get('k1');
-    await client.get('nobody');
-    await expectErrorResponse(
-      'UnknownColumnFamily',
-      'get from an unknown family',
-      () => node.rawGet({ key: bytesOf('k'), cf: 'no such family' }),
-      context.overlooked,
-    );
-    await expectErrorResponse(
-      'UnknownColumnFamily',
-      'scan of an unknown family',
-      () => node.rawScan({ startKey: bytesOf('k'), limit: 5, cf: 'no such family' }),
-      context.overlooked,
-    );
-    expectNoneOpen(client.store, 'after gets and scans, some of which failed');
-    const reader = node.storage.reader();
-    const iterator = reader.iterator('default');
-    await iterator.next();
-    reader.close();
-    reader.close();
-    await checkRefused('ReaderClosed', 'closed reader', 'a get on a closed reader', () =>
-      reader.get('default', bytesOf('k1')),
-    );
-    await checkRefused('ReaderClosed', 'closed reader', 'an iterator from a closed reader', () =>
-      reader.iterator('default'),
-    );
-    await checkRefused('ReaderClosed', 'closed reader', 'the next entry of an iterator of a closed reader', () =>
-      iterator.next(),
-    );
-    expectNoneOpen(client.store, 'after the reader was closed');
-    if (context.setting(MANY_ITEMS)) await closesAfterLargeReads(context);
-  },
+  casesAreParts: false,
+  cases: () => [
+    testCase('Requests close their readers, and a closed reader fails with ReaderClosed', closesReaders),
+    testCase('A request closes its reader, however much it has read', closesAfterLargeReads, { onlyWith: MANY_ITEMS }),
+  ],
 });
+
+async function closesReaders(context: ScenarioContext): Promise<void> {
+  const client = await answeredClient(context, 'closed reader');
+  const node = tracedNode(context, client.store);
+  for (let i = 0; i < 5; i++) await client.put(`k${i}`, 'v');
+  for (const limit of [0, 1, 3, 100]) await client.scan('', limit);
+  await client.get('k1');
+  await client.get('nobody');
+  await expectErrorResponse(
+    'UnknownColumnFamily',
+    'get from an unknown family',
+    () => node.rawGet({ key: bytesOf('k'), cf: 'no such family' }),
+    context.overlooked,
+  );
+  await expectErrorResponse(
+    'UnknownColumnFamily',
+    'scan of an unknown family',
+    () => node.rawScan({ startKey: bytesOf('k'), limit: 5, cf: 'no such family' }),
+    context.overlooked,
+  );
+  expectNoneOpen(client.store, 'after gets and scans, some of which failed');
+  const reader = node.storage.reader();
+  const iterator = reader.iterator('default');
+  await iterator.next();
+  reader.close();
+  reader.close();
+  await checkRefused('ReaderClosed', 'closed reader', 'a get on a closed reader', () =>
+    reader.get('default', bytesOf('k1')),
+  );
+  await checkRefused('ReaderClosed', 'closed reader', 'an iterator from a closed reader', () =>
+    reader.iterator('default'),
+  );
+  await checkRefused('ReaderClosed', 'closed reader', 'the next entry of an iterator of a closed reader', () =>
+    iterator.next(),
+  );
+  expectNoneOpen(client.store, 'after the reader was closed');
+}
 
 /**
  * Only the checks of returned buffers call a solution unsafe. Any `await` before the call of the engine fails a check
@@ -121,30 +126,40 @@ export const buffersAreCopies = gradedTest('lab1', 'buffers-are-copies', {
   settings: [manyItemsOnce(5)],
   references: '',
   docsAnchor: 'buffers',
-  async run(context) {
+  casesAreParts: false,
+  async cases(context) {
     const node = withLastingResponses((await startedNode(context)).node);
-    const key = bytesOf('key');
-    const value = bytesOf('value');
-    const writing = node.rawPut({ key, value, cf: '' });
-    key.fill(0x21);
-    value.fill(0x21);
-    await writing;
-    for (let i = 0; i < 2; i++) {
-      const got = await get(node, bytesOf('key'), 'get "key" after the caller changed the buffers of its put');
-      checkBytes(got.value, bytesOf('value'), 'buffers', got.what, () => ({ unsafe: i > 0 }));
-      got.value!.fill(0x3f);
-      const first = await scanFirst(node, bytesOf(''), 10, 'scan from ""');
-      checkBytes(first?.key, bytesOf('key'), 'buffers', 'the first key of a scan', alwaysUnsafe);
-      checkBytes(first?.value, bytesOf('value'), 'buffers', 'the first value of a scan', alwaysUnsafe);
-      first!.key.fill(0x3f);
-      first!.value.fill(0x3f);
-    }
-    await expectIndependentAnswers(node);
-    await expectBatchCopied(node);
-    await expectKeysCopied(node);
-    if (context.setting(MANY_ITEMS)) await copiesLargeValues(context);
+    return [
+      testCase('Overwriting the buffers of a put or of a response changes no stored data', () => expectPutCopied(node)),
+      testCase('An answer does not change when another request is answered', () => expectIndependentAnswers(node)),
+      testCase('Overwriting the buffers of a batch or a reader changes no data', () => expectBatchCopied(node)),
+      testCase('Overwriting the key of a request in flight does not change the request', () => expectKeysCopied(node)),
+      testCase('Large values and large batches are copied too', copiesLargeValues, {
+        onlyWith: MANY_ITEMS,
+      }),
+    ];
   },
 });
+
+/** The caller owns its buffers. It overwrites those of a put in flight, and then those of the responses. */
+async function expectPutCopied(node: RawNode): Promise<void> {
+  const key = bytesOf('key');
+  const value = bytesOf('value');
+  const writing = node.rawPut({ key, value, cf: '' });
+  key.fill(0x21);
+  value.fill(0x21);
+  await writing;
+  for (const hasOverwrittenResponses of [false, true]) {
+    const got = await get(node, bytesOf('key'), 'get "key" after the caller changed the buffers of its put');
+    checkBytes(got.value, bytesOf('value'), 'buffers', got.what, () => ({ unsafe: hasOverwrittenResponses }));
+    got.value!.fill(0x3f);
+    const first = await scanFirst(node, bytesOf(''), 10, 'scan from ""');
+    checkBytes(first?.key, bytesOf('key'), 'buffers', 'the first key of a scan', alwaysUnsafe);
+    checkBytes(first?.value, bytesOf('value'), 'buffers', 'the first value of a scan', alwaysUnsafe);
+    first!.key.fill(0x3f);
+    first!.value.fill(0x3f);
+  }
+}
 
 interface Got {
   readonly value: Uint8Array | undefined;
@@ -170,9 +185,6 @@ async function scanFirst(
   return entriesIn(response, what)[0];
 }
 
-/**
- * Checks that the storage copies bytes: the test overwrites the buffers of a batch, and those that a reader returned.
- */
 async function expectBatchCopied(node: RawNode): Promise<void> {
   const put = { type: 'put', cf: 'lock', key: bytesOf('key'), value: bytesOf('value') } as const;
   const remove = { type: 'delete', cf: 'default', key: bytesOf('other') } as const;
@@ -180,10 +192,11 @@ async function expectBatchCopied(node: RawNode): Promise<void> {
   for (const bytes of [put.key, put.value, remove.key]) bytes.fill(0x21);
   await writing;
   const reader = node.storage.reader();
-  for (const [i, when] of ['was changed by the caller', 'was returned and changed by the caller'].entries()) {
+  for (const hasOverwrittenResults of [false, true]) {
+    const when = hasOverwrittenResults ? 'was returned and changed by the caller' : 'was changed by the caller';
     const value = await reader.get('lock', bytesOf('key'));
     const what = `get lock/"key" by a reader after the buffer of its value ${when}`;
-    checkBytes(value, bytesOf('value'), 'buffers', what, () => ({ unsafe: i > 0 }));
+    checkBytes(value, bytesOf('value'), 'buffers', what, () => ({ unsafe: hasOverwrittenResults }));
     value!.fill(0x3f);
     const entry = await reader.iterator('lock').next();
     checkBytes(entry?.key, bytesOf('key'), 'buffers', 'the first key of an iterator', alwaysUnsafe);
@@ -196,32 +209,22 @@ async function expectBatchCopied(node: RawNode): Promise<void> {
   reader.close();
 }
 
-/** Checks that the node copies keys: the test overwrites the key of a request while the request is in flight. */
 async function expectKeysCopied(node: RawNode): Promise<void> {
   const [getKey, scanKey, deleteKey] = [bytesOf('key'), bytesOf('key'), bytesOf('key')];
   const getting = get(node, getKey, 'get "key", whose key the caller changed during the request');
-  const scanning = scanFirst(node, scanKey, 1, 'scan from "key", whose start key the caller changed meanwhile');
+  const scan = 'scan from "key", whose start key the caller changed meanwhile';
+  const scanning = scanFirst(node, scanKey, 1, scan);
   for (const bytes of [getKey, scanKey]) bytes.fill(0x7a);
   const got = await getting;
   checkBytes(got.value, bytesOf('value'), 'buffers', got.what);
-  checkBytes(
-    (await scanning)?.key,
-    bytesOf('key'),
-    'buffers',
-    'scan from "key", whose start key the caller changed meanwhile',
-  );
+  checkBytes((await scanning)?.key, bytesOf('key'), 'buffers', scan);
   const deleting = node.rawDelete({ key: deleteKey, cf: '' });
   deleteKey.fill(0x7a);
   await deleting;
-  const deleted = await get(
-    node,
-    bytesOf('key'),
-    'get "key" after a delete whose key the caller changed during the request',
-  );
-  checkBytes(deleted.value, undefined, 'buffers', deleted.what);
+  const what = 'get "key" after a delete whose key the caller changed during the request';
+  checkBytes((await get(node, bytesOf('key'), what)).value, undefined, 'buffers', what);
 }
 
-/** An answer does not change when another request is answered. */
 async function expectIndependentAnswers(node: RawNode): Promise<void> {
   await node.rawPut({ key: bytesOf('other'), value: bytesOf('VALUE'), cf: '' });
   const [first, second] = await Promise.all([

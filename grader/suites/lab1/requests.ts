@@ -1,10 +1,11 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/scenarios/awkward-data';
 import { EXTREME_KEYS } from '#grader/scenarios/settings';
 import { extremeKeys } from '#grader/scenarios/store/extreme-data';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { concatBytes } from '#kit/bytes';
 import { COLUMN_FAMILIES } from '#kit/column-family';
-import { type AnsweredClient, answeredClient } from './answered-client';
+import { answeredClient } from './answered-client';
 
 const REFERENCES = '';
 
@@ -74,29 +75,37 @@ export const binaryData = gradedTest('lab1', 'binary-data', {
   settings: [{ ...EXTREME_KEYS, values: [false, true] }],
   references: REFERENCES,
   docsAnchor: 'requests',
-  async run(context) {
-    const client = await answeredClient(context, 'binary data');
-    const everyByte = Uint8Array.from({ length: 256 }, (_, byte) => byte);
-    const entries = context.inputs.some('similar keys', awkwardEntries());
-    for (const { key, value } of entries) await client.put(key, value);
-    for (const { key, value } of entries) await client.expectGet(key, value);
-    const pairs = entries.map(({ key, value }) => [key, value] as const);
-    await client.expectScan('', pairs.length, pairs, '', 'scan');
-    for (const pair of pairs) await client.expectScan(pair[0], 1, [pair], '', 'scan');
-    await client.put(everyByte, everyByte);
-    await client.expectGet(everyByte, everyByte);
-    for (const length of VALUE_LENGTHS) {
-      const value = Uint8Array.from({ length }, (_, i) => i % 251);
-      await client.put('long value', value);
-      await client.expectGet('long value', value);
-      await client.expectScan('long value', 1, [['long value', value]], '', 'scan');
-    }
-    if (context.setting(EXTREME_KEYS)) await storesExtremeKeys(await answeredClient(context, 'binary data'));
-  },
+  casesAreParts: false,
+  cases: () => [
+    testCase('Keys and values of any bytes, and long values, are returned unchanged', storesAnyBytes),
+    testCase('Each family can store the least and greatest keys', storesExtremeKeys, {
+      onlyWith: EXTREME_KEYS,
+    }),
+  ],
 });
 
+async function storesAnyBytes(context: ScenarioContext): Promise<void> {
+  const client = await answeredClient(context, 'binary data');
+  const everyByte = Uint8Array.from({ length: 256 }, (_, byte) => byte);
+  const entries = context.inputs.some('similar keys', awkwardEntries());
+  for (const { key, value } of entries) await client.put(key, value);
+  for (const { key, value } of entries) await client.expectGet(key, value);
+  const pairs = entries.map(({ key, value }) => [key, value] as const);
+  await client.expectScan('', pairs.length, pairs, '', 'scan');
+  for (const pair of pairs) await client.expectScan(pair[0], 1, [pair], '', 'scan');
+  await client.put(everyByte, everyByte);
+  await client.expectGet(everyByte, everyByte);
+  for (const length of VALUE_LENGTHS) {
+    const value = Uint8Array.from({ length }, (_, i) => i % 251);
+    await client.put('long value', value);
+    await client.expectGet('long value', value);
+    await client.expectScan('long value', 1, [['long value', value]], '', 'scan');
+  }
+}
+
 /** Each family gets the same keys. Every second value equals its key. */
-async function storesExtremeKeys(client: AnsweredClient): Promise<void> {
+async function storesExtremeKeys(context: ScenarioContext): Promise<void> {
+  const client = await answeredClient(context, 'binary data');
   const pairsIn = (cf: string) => extremeKeys().map((key, i) => [key, i % 2 === 0 ? key : `${i} in ${cf}`] as const);
   for (const cf of COLUMN_FAMILIES) for (const [key, value] of pairsIn(cf)) await client.put(key, value, cf);
   for (const cf of COLUMN_FAMILIES) {
@@ -105,6 +114,7 @@ async function storesExtremeKeys(client: AnsweredClient): Promise<void> {
     for (const [i, [key, value]] of pairs.entries()) {
       await client.expectGet(key, value, cf);
       await client.expectScan(key, 1, [[key, value]], cf, 'scan');
+      // No key lies between a key and the same key with one more byte 0x00.
       await client.expectScan(concatBytes(key, Uint8Array.of(0)), 1, pairs.slice(i + 1, i + 2), cf, 'scan');
       await client.delete(key, cf);
       await client.expectGet(key, undefined, cf);

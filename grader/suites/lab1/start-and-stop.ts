@@ -1,7 +1,7 @@
 import { manyItemsOnce } from '#grader/scenarios/store/extreme-data';
 import { MANY_ITEMS } from '#grader/scenarios/settings';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import type { RawNode } from '#cluster/raw-node';
 import { check, checkRefused } from '#harness/scenario/check';
 import { leak, openedAt } from '#harness/simulation/disk/simulated-engine';
@@ -21,46 +21,57 @@ export const beforeStartAfterStop = gradedTest('lab1', 'before-start-after-stop'
   settings: [manyItemsOnce(5)],
   references: '',
   docsAnchor: 'errors',
-  async run(context) {
-    let engine: Engine | undefined;
-    const store = context.store(async (interfaces, code) => {
-      engine = interfaces.engine;
-      return rawService(makeRawNode(code, interfaces.engine));
-    });
-    await store.start();
-    const node = tracedNode(context, store);
-    // Wait long enough to detect a constructor that wrongly starts to open the engine.
-    await context.simulation.sleep(10);
-    await expectUnusable(context, node, 'NotStarted', 'before start');
-    const starting = node.start();
-    await expectStorageUnusable(node, 'NotStarted', 'before start has completed');
-    await starting;
-    await node.storage.write([put('default', bytesOf('k'))]);
-    let isWritten = false;
-    const last = node.storage.write([put('lock', bytesOf('k'))]).then(() => void (isWritten = true));
-    const reader = node.storage.reader();
-    const stopped = context.simulation.await(
-      () => 'stop() of the storage, called while a write was in flight and a reader was open',
-    );
-    const stopping = node.stop();
-    const second = expectWrittenAfter(
-      context,
-      node.stop(),
-      'a second stop, called while the first one waited,',
-      () => isWritten,
-    );
-    await expectStorageUnusable(node, 'Stopped', 'between the call of stop and its completion');
-    await Promise.all([expectWrittenAfter(context, stopping, 'stop', () => isWritten), second]);
-    stopped();
-    await expectDone('a write that was in flight at the stop', last);
-    await expectReleased(store, engine!);
-    await expectUnusable(context, node, 'Stopped', 'after stop');
-    await checkRefusedWith(['Stopped', 'ReaderClosed'], () => reader.get('default', bytesOf('k')));
-    await expectDone('a second stop', node.stop());
-    await expectBothWrites(store, new AnsweredClient(context, store, PROPERTY));
-    if (context.setting(MANY_ITEMS)) await stopsDuringLargeWrite(context);
-  },
+  casesAreParts: false,
+  cases: () => [
+    testCase('A storage works only between start() and stop(), which awaits writes in flight', startsAndStops),
+    testCase('A large write gets the error of the engine, and stop() waits for a large write', stopsDuringLargeWrite, {
+      onlyWith: MANY_ITEMS,
+    }),
+  ],
 });
+
+async function startsAndStops(context: ScenarioContext): Promise<void> {
+  let engine: Engine | undefined;
+  const store = context.store(async (interfaces, code) => {
+    engine = interfaces.engine;
+    return rawService(makeRawNode(code, interfaces.engine));
+  });
+  await store.start();
+  const node = tracedNode(context, store);
+  // Wait long enough to detect a constructor that wrongly starts to open the engine.
+  await context.simulation.sleep(10);
+  await expectUnusable(context, node, 'NotStarted', 'before start');
+  const starting = node.start();
+  await expectStorageUnusable(node, 'NotStarted', 'before start has completed');
+  await starting;
+  await node.storage.write([put('default', bytesOf('k'))]);
+
+  // Stop twice, while a write is in flight and a reader is open. Both calls must wait for the write.
+  let isWritten = false;
+  const last = node.storage.write([put('lock', bytesOf('k'))]).then(() => void (isWritten = true));
+  const reader = node.storage.reader();
+  const stopped = context.simulation.await(
+    () => 'stop() of the storage, called while a write was in flight and a reader was open',
+  );
+  const stopping = node.stop();
+  const second = expectWrittenAfter(
+    context,
+    node.stop(),
+    'a second stop, called while the first one waited,',
+    () => isWritten,
+  );
+  await expectStorageUnusable(node, 'Stopped', 'between the call of stop and its completion');
+  await Promise.all([expectWrittenAfter(context, stopping, 'stop', () => isWritten), second]);
+  stopped();
+  await expectDone('a write that was in flight at the stop', last);
+
+  // The stop has closed the engine and the reader, and a restart finds both writes.
+  await expectReleased(store, engine!);
+  await expectUnusable(context, node, 'Stopped', 'after stop');
+  await checkRefusedWith(['Stopped', 'ReaderClosed'], () => reader.get('default', bytesOf('k')));
+  await expectDone('a second stop', node.stop());
+  await expectBothWrites(store, new AnsweredClient(context, store, PROPERTY));
+}
 
 /** Checks that the storage rejects calls. The calls are made immediately, while `start` or `stop` is in progress. */
 async function expectStorageUnusable({ storage }: RawNode, code: string, when: string): Promise<void> {
