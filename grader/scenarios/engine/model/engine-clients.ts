@@ -115,9 +115,9 @@ export class EngineClients {
     return actions;
   }
 
-  /** Three of four writes begin during one of the first two calls of their step. */
+  /** Most writes begin during one of the first two calls of their step. */
   private drawWriteMoment(timing: Draws): Action['isDue'] {
-    if (timing.below(4) < 3) return afterCalls(timing.below(2));
+    if (timing.weighted({ firstCalls: 3, chosenCall: 1 }) === 'firstCalls') return afterCalls(timing.below(2));
     return this.atChosenCall(timing, 'write');
   }
 
@@ -217,9 +217,9 @@ export class EngineClients {
   private async readSome(snapshot: OpenSnapshot, draws: Draws, isLastChance: boolean): Promise<void> {
     const { shape, history } = this.options;
     const { reader, taken } = snapshot;
-    const way = isLastChance && !draws.oneIn(3) ? 0 : draws.below(5);
-    if (way === 0) await reader.scanAll(draws, ENTRIES_PER_READ_MAX);
-    else if (way <= 2) {
+    const way = isLastChance && !draws.oneIn(3) ? 'scanAll' : draws.weighted({ scanAll: 1, gets: 2, advanceScan: 2 });
+    if (way === 'scanAll') await reader.scanAll(draws, ENTRIES_PER_READ_MAX);
+    else if (way === 'gets') {
       const drawKey = (): Key => draws.oneOf(this.recent.length > 0 && draws.oneIn(2) ? this.recent : shape.keys);
       await Promise.all(Array.from({ length: draws.between(1, 5) }, () => reader.get(drawKey())));
     } else {

@@ -59,7 +59,8 @@ export class SnapshotReader {
     const { cf } = draws.oneOf(this.keys);
     const bound = (): Uint8Array | undefined => {
       const { bytes } = draws.oneOf(this.keys);
-      return draws.oneOf([undefined, bytes, bytes, Uint8Array.of(...bytes, 0), bytes.subarray(0, -1)]);
+      const bounds = { none: undefined, key: bytes, after: Uint8Array.of(...bytes, 0), before: bytes.subarray(0, -1) };
+      return bounds[draws.weighted({ none: 1, key: 2, after: 1, before: 1 })];
     };
     const [one, other] = [bound(), bound()];
     const swaps = one !== undefined && other !== undefined && compareBytes(one, other) > 0;
@@ -90,9 +91,8 @@ export class SnapshotReader {
         const key = printKey({ cf, bytes: entry!.key });
         return `In ${what}, the engine returns ${key}: out of order, twice, outside the range, or never written.`;
       };
-      check(entry === undefined || at >= 0, 'scan', message, () => ({
-        unsafe: !isSameValue(entry!.value, INVALID_BATCH_VALUE),
-      }));
+      const showsInvalidBatch = (): boolean => isSameValue(entry!.value, INVALID_BATCH_VALUE);
+      check(entry === undefined || at >= 0, 'scan', message, () => ({ unsafe: !showsInvalidBatch() }));
       if (got !== undefined) for (const key of due.splice(at + 1)) this.see(key, undefined, what);
       if (entry === undefined) {
         iterator.close();
