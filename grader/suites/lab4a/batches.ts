@@ -1,6 +1,7 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries, awkwardUserKeys } from '#grader/scenarios/awkward-data';
-import { EXTREME_SETTINGS, withExtremeData } from '#grader/scenarios/mvcc/extreme-data';
+import { EXTREME_SETTINGS, extremeChanges, manyChanges } from '#grader/scenarios/mvcc/extreme-data';
+import { EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf, printBytes } from '#kit/bytes';
@@ -108,28 +109,42 @@ export const bytesOnDisk = gradedTest('lab4a', 'bytes-on-disk', {
   recordsName: true,
   references: percolator('figure 4'),
   docsAnchor: 'records-on-disk',
-  async run(context) {
+  casesAreParts: false,
+  async cases(context) {
     const region = await MvccRegion.start(context);
-    for (const [name, call, cf, key, value] of CALLS) {
-      const scripted = new ScriptedTransaction(region, START);
-      call(scripted.functions, scripted.transaction);
-      const expected: WriteOperation =
-        value === undefined
-          ? { type: 'delete', cf, key: fromHex(key) }
-          : { type: 'put', cf, key: fromHex(key), value: fromHex(value) };
-      expectBatch(
-        scripted.transaction.batch,
-        [expected],
-        'records on disk',
-        `${name} in transaction ${START}, with an empty batch`,
-      );
-      scripted.end();
-    }
-    writesAnyBytes(context, region);
-    await withExtremeData(context, writesEveryKey);
-    if (context.setting(VARIED_FIELDS)) writesForAnother(region);
+    return [
+      testCase('A function adds exactly the documented bytes', (_, call) => writesBytes(region, call), { each: CALLS }),
+      testCase('A function writes any bytes, and changes no earlier operation', () => writesAnyBytes(context, region)),
+      testCase('The functions write extreme keys', () => writesEveryKey(context, extremeChanges(context)), {
+        onlyWith: EXTREME_KEYS,
+        isPart: true,
+      }),
+      testCase('A batch can hold thousands of keys', () => writesEveryKey(context, manyChanges(context)), {
+        onlyWith: MANY_ITEMS,
+        isPart: true,
+      }),
+      testCase('A record or lock of another transaction keeps its start timestamp', () => writesForAnother(region), {
+        onlyWith: VARIED_FIELDS,
+      }),
+    ];
   },
 });
+
+function writesBytes(region: MvccRegion, [name, call, cf, key, value]: Call): void {
+  const scripted = new ScriptedTransaction(region, START);
+  call(scripted.functions, scripted.transaction);
+  const expected: WriteOperation =
+    value === undefined
+      ? { type: 'delete', cf, key: fromHex(key) }
+      : { type: 'put', cf, key: fromHex(key), value: fromHex(value) };
+  expectBatch(
+    scripted.transaction.batch,
+    [expected],
+    'records on disk',
+    `${name} in transaction ${START}, with an empty batch`,
+  );
+  scripted.end();
+}
 
 function writesAnyBytes(context: ScenarioContext, region: MvccRegion): void {
   const data = new RunData(context);
@@ -165,7 +180,7 @@ function writesAnyBytes(context: ScenarioContext, region: MvccRegion): void {
   }
 }
 
-/** The lock and the record for the key at `position`. */
+/** The lock and the record for the key at `position`. With `VARIED_FIELDS`, each field cycles through its values. */
 function fieldsToWrite(
   context: ScenarioContext,
   key: Uint8Array,
@@ -200,7 +215,8 @@ function writesForAnother(region: MvccRegion): void {
   functions.putLock(transaction, key, { primary: key, startTimestamp: 10n, ttlMs: 3000, kind });
   const expected = [committed(key, kind, 8n, 9n), lockedBy(key, 10n, { kind })];
   const when = 'putWrite and putLock in transaction 7, with a record and a lock of other transactions';
-  expectBatch(transaction.batch, expected, 'records on disk', when, () => false);
+  const isHarmful = (): boolean => false;
+  expectBatch(transaction.batch, expected, 'records on disk', when, isHarmful);
   scripted.end();
 }
 
@@ -222,6 +238,7 @@ export const onlyTheBatch = gradedTest('lab4a', 'only-the-batch', {
     functions.putValue(transaction, k, bytesOf('new'));
     functions.putLock(transaction, other, lock);
     const batch = [...transaction.batch];
+    // The batch is not written yet, so each read must find the records with which the region has started.
     await scripted.expectLock('k', lock);
     await scripted.expectLock('other', undefined);
     await scripted.expectValue('k', 'v', 'batch of a request');

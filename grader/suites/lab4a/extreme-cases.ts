@@ -80,6 +80,7 @@ export async function readsEveryKey(context: ScenarioContext, all: readonly KeyC
     await writer.expectCurrentWrite(key, write);
     await writer.expectMostRecentWrite(key, write);
   }
+  // `START` is before the commit, so it sees no value. `EARLIER` has written nothing.
   for (const { key } of changes.slice(0, 20)) {
     await writer.expectValue(key, undefined);
     await earlier.expectCurrentWrite(key, undefined);

@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardUserKeys } from '#grader/scenarios/awkward-data';
 import type { Data } from '#grader/scenarios/store/simulated-raw-client';
 import { percolator } from '#grader/suites/references';
@@ -37,20 +37,24 @@ export const locks = gradedTest('lab4a', 'locks', {
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'locks',
-  async run(context) {
-    const region = await MvccRegion.start(context, [
-      ...LOCKS.map(([key, lock]) => lockedBy(key, lock.startTimestamp, lock)),
-      ...committedPut('written', 'v', 3n, 4n),
-    ]);
-    for (const startTimestamp of [1n, 7n, LARGE + 9n]) {
-      const transaction = new ScriptedTransaction(region, startTimestamp);
-      for (const [key, lock] of LOCKS) await transaction.expectLock(key, lock);
-      for (const key of ['a\0', 'abcdefg', 'written', 'z']) await transaction.expectLock(key, undefined);
-      transaction.end();
-    }
-    await context.part(() => anyBytes(context));
-  },
+  cases: () => [
+    testCase("getLock returns the key's own lock, whichever transaction holds it", findsLocks, { isPart: false }),
+    testCase('getLock returns all fields of the lock, for keys of any bytes', anyBytes),
+  ],
 });
+
+async function findsLocks(context: ScenarioContext): Promise<void> {
+  const region = await MvccRegion.start(context, [
+    ...LOCKS.map(([key, lock]) => lockedBy(key, lock.startTimestamp, lock)),
+    ...committedPut('written', 'v', 3n, 4n),
+  ]);
+  for (const startTimestamp of [1n, 7n, LARGE + 9n]) {
+    const transaction = new ScriptedTransaction(region, startTimestamp);
+    for (const [key, lock] of LOCKS) await transaction.expectLock(key, lock);
+    for (const key of ['a\0', 'abcdefg', 'written', 'z']) await transaction.expectLock(key, undefined);
+    transaction.end();
+  }
+}
 
 /** Locks of earlier and later transactions, on keys that are prefixes of each other. */
 const LOCKS: readonly (readonly [Data, Lock])[] = [
@@ -65,7 +69,7 @@ const LOCKS: readonly (readonly [Data, Lock])[] = [
   ],
 ];
 
-/** Checks locks on binary keys. Each key is locked by a different transaction. */
+/** Each key is locked by a different transaction. */
 async function anyBytes(context: ScenarioContext): Promise<void> {
   const all = context.inputs.some('similar keys', awkwardUserKeys()).map((key, i): Lock => {
     const lock = { primary: key, startTimestamp: BigInt(i + 1), ttlMs: 3000, kind: WriteKind.Put };

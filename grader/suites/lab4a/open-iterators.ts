@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { check } from '#harness/scenario/check';
 import { leak } from '#harness/simulation/disk/simulated-engine';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -20,43 +20,44 @@ export const openIterators = gradedTest('lab4a', 'open-iterators', {
   recordsName: true,
   references: '',
   docsAnchor: 'iterators',
-  async run(context) {
+  casesAreParts: false,
+  async cases(context) {
     const region = await MvccRegion.start(context, [
       ...committedPut('put', 'v', 3n, 5n),
       committed('delete', WriteKind.Delete, 3n, 5n),
       rolledBack('rollback', 3n),
     ]);
-    const scripted = new ScriptedTransaction(region, 3n);
-    const late = new ScriptedTransaction(region, 9n);
-    for (const { functions, transaction } of [scripted, late]) {
-      for (const name of ['getLock', 'getValue', 'currentWrite', 'mostRecentWrite'] as const) {
-        for (const key of ['put', 'delete', 'rollback', 'missing']) {
-          await functions[name](transaction, bytesOf(key));
-          const { snapshots, iterators, iteratorSite } = region.store.openHandles();
-          const call = `${name} "${key}" in transaction ${printTimestamp(transaction.startTimestamp)}`;
-          check(
-            iterators === 0,
-            'open iterators',
-            () => `${call}: expected that all iterators are closed, found ${iterators} open.`,
-            () => leak('open iterator', iteratorSite),
-          );
-          check(
-            snapshots === 2,
-            'open iterators',
-            () =>
-              `${call}: expected that it leaves the readers of 2 requests open, ` +
-              `found ${quantity(snapshots, 'open reader')}.`,
-          );
-        }
-      }
-    }
-    scripted.end();
-    late.end();
-    await readFails(context, region);
+    return [
+      testCase('A reading function closes its iterators, and leaves the reader open', () => readSucceeds(region)),
+      testCase('A function passes a disk error on, and closes its iterators', () => readFails(context, region)),
+    ];
   },
 });
 
-/** Checks that a function closes its iterators if a disk read fails. */
+async function readSucceeds(region: MvccRegion): Promise<void> {
+  const scripted = new ScriptedTransaction(region, 3n);
+  const late = new ScriptedTransaction(region, 9n);
+  for (const { functions, transaction } of [scripted, late]) {
+    for (const name of ['getLock', 'getValue', 'currentWrite', 'mostRecentWrite'] as const) {
+      for (const key of ['put', 'delete', 'rollback', 'missing']) {
+        await functions[name](transaction, bytesOf(key));
+        const { snapshots } = region.store.openHandles();
+        const call = `${name} "${key}" in transaction ${printTimestamp(transaction.startTimestamp)}`;
+        expectIteratorsClosed(region, call);
+        check(
+          snapshots === 2,
+          'open iterators',
+          () =>
+            `${call}: expected that it leaves the readers of 2 requests open, ` +
+            `found ${quantity(snapshots, 'open reader')}.`,
+        );
+      }
+    }
+  }
+  scripted.end();
+  late.end();
+}
+
 async function readFails({ simulation }: ScenarioContext, region: MvccRegion): Promise<void> {
   const error = new TypeKVError('DiskError', 'injected by the test');
   const { functions, transaction } = new ScriptedTransaction(region, 9n);
@@ -90,13 +91,13 @@ async function readFails({ simulation }: ScenarioContext, region: MvccRegion): P
       // The caller takes a result for the truth, although nothing could be read.
       () => ({ unsafe: hasReturned }),
     );
-    const { iterators, iteratorSite } = region.store.openHandles();
-    check(
-      iterators === 0,
-      'open iterators',
-      () => `${what}: expected that all iterators are closed, found ${iterators} open.`,
-      () => leak('open iterator', iteratorSite),
-    );
+    expectIteratorsClosed(region, what);
   }
   reader.close();
+}
+
+function expectIteratorsClosed(region: MvccRegion, call: string): void {
+  const { iterators, iteratorSite } = region.store.openHandles();
+  const message = (): string => `${call}: expected that all iterators are closed, found ${iterators} open.`;
+  check(iterators === 0, 'open iterators', message, () => leak('open iterator', iteratorSite));
 }

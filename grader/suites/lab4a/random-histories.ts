@@ -1,9 +1,10 @@
 /**
  * Goal: the reading functions are correct after any history. Method: run random transactions on a model of the region,
  * with commits, rollbacks and locks, and write the model's records to the disk. Then call each function for each key,
- * at timestamps before, between and after these transactions.
+ * at timestamps before, between and after these transactions. `expectReads` compares each result with that of the
+ * model, whose rules are in `scenarios/mvcc/region-model.ts`.
  */
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
 import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { percolator } from '#grader/suites/references';
@@ -37,6 +38,9 @@ import { LARGE } from '#grader/scenarios/mvcc/timestamps';
 const HISTORY = purpose('random histories');
 const TRANSACTIONS = 30;
 const READERS = 12;
+const OP_WEIGHTS = { Put: 3, Del: 1, Lock: 1 };
+/** Fewer transactions than this stay open after a step of the history. */
+const OPEN_BOUND = 4;
 
 /** Keys that are prefixes of each other, and keys whose lengths are near the group size of the key encoding. */
 const KEYS = [
@@ -58,35 +62,40 @@ export const randomHistories = gradedTest('lab4a', 'random-histories', {
   coveragePoints: ['a rollback between two commits', 'a key with five versions', 'timestamps beyond 2^53'],
   references: percolator('section 2.2'),
   docsAnchor: 'the-visible-version',
-  async run(context) {
-    const draws = new Draws(context, HISTORY);
-    const data = new RunData(context);
-    const allKeys = KEYS.map((key) => data.key(key));
-    const base = data.timestamp(draws.oneIn(2) ? 0n : LARGE);
-    if (base > 0n) context.cover('timestamps beyond 2^53');
-    const { model, end } = randomRegion(data, draws, allKeys, base);
-    for (const kinds of allKeys.map((key) => writesOf(model, key).map(({ kind }) => kind))) {
-      if (kinds.slice(1, -1).includes(WriteKind.Rollback)) context.cover('a rollback between two commits');
-      if (kinds.length >= 5) context.cover('a key with five versions');
-    }
-    const region = await MvccRegion.start(context, recordsOf(model));
-    const keys = context.inputs.some('keys', allKeys);
-    for (const _ of draws.steps('readers', READERS)) {
-      const startTimestamp = base + BigInt(draws.below(Number(end - base)));
-      await expectReads(region, model, keys, startTimestamp);
-    }
-    await context.partWith(UNFINISHED_TRANSACTIONS, () => readUnfinished(context, allKeys));
-    await context.partWith(CLUSTER_INPUTS, () => readWhileChanging(context, allKeys.slice(1, 4)));
-    await context.partWith(CLUSTER_INPUTS, () => readInAnyOrder(context, allKeys));
-  },
+  cases: () => [
+    testCase('After random transactions, all reads agree with the model', readAfterHistory, { isPart: false }),
+    testCase('Reads are correct beside unfinished transactions', readUnfinished, { onlyWith: UNFINISHED_TRANSACTIONS }),
+    testCase('A read uses its own snapshot, not remembered results', readWhileChanging, { onlyWith: CLUSTER_INPUTS }),
+    testCase('One transaction can read many keys in any order', readInAnyOrder, { onlyWith: CLUSTER_INPUTS }),
+  ],
 });
+
+async function readAfterHistory(context: ScenarioContext): Promise<void> {
+  const draws = new Draws(context, HISTORY);
+  const data = new RunData(context);
+  const allKeys = KEYS.map((key) => data.key(key));
+  const base = data.timestamp(draws.oneIn(2) ? 0n : LARGE);
+  if (base > 0n) context.cover('timestamps beyond 2^53');
+  const { model, end } = randomRegion(data, draws, allKeys, base);
+  for (const kinds of allKeys.map((key) => writesOf(model, key).map(({ kind }) => kind))) {
+    if (kinds.slice(1, -1).includes(WriteKind.Rollback)) context.cover('a rollback between two commits');
+    if (kinds.length >= 5) context.cover('a key with five versions');
+  }
+  const region = await MvccRegion.start(context, recordsOf(model));
+  const keys = context.inputs.some('keys', allKeys);
+  for (const _ of draws.steps('readers', READERS)) {
+    const startTimestamp = base + BigInt(draws.below(Number(end - base)));
+    await expectReads(region, model, keys, startTimestamp);
+  }
+}
 
 /**
  * Repeats the same reads on one store after each step of a history. The solution does not see these steps, as if
  * another leader had taken them, so whatever it remembers gets out of date.
  */
-async function readWhileChanging(context: ScenarioContext, allKeys: readonly Uint8Array[]): Promise<void> {
+async function readWhileChanging(context: ScenarioContext): Promise<void> {
   const data = new RunData(context);
+  const allKeys = KEYS.slice(1, 4).map((key) => data.key(key));
   const draws = new Draws(context, HISTORY, 2);
   const { stages } = randomRegion(data, draws, allKeys, data.timestamp(0), draws.steps('changes', 6));
   const region = await MvccRegion.start(context);
@@ -121,9 +130,10 @@ function loseBatches(region: MvccRegion, { locks, writes }: RegionModel): void {
   }
 }
 
-/** One transaction reads many keys, most of which have no records. The keys of a request can have any order. */
-async function readInAnyOrder(context: ScenarioContext, allKeys: readonly Uint8Array[]): Promise<void> {
+/** The keys of a request can have any order. Most of these keys have no records. */
+async function readInAnyOrder(context: ScenarioContext): Promise<void> {
   const data = new RunData(context);
+  const allKeys = KEYS.map((key) => data.key(key));
   const draws = new Draws(context, HISTORY, 3);
   const { model, timestamps } = unfinishedTransactions(data, draws, allKeys);
   const region = await MvccRegion.start(context, recordsOf(model));
@@ -132,8 +142,10 @@ async function readInAnyOrder(context: ScenarioContext, allKeys: readonly Uint8A
   await expectReads(region, model, keys, timestamps.at(-1)!);
 }
 
-async function readUnfinished(context: ScenarioContext, allKeys: readonly Uint8Array[]): Promise<void> {
-  const { model, timestamps } = unfinishedTransactions(new RunData(context), new Draws(context, HISTORY, 1), allKeys);
+async function readUnfinished(context: ScenarioContext): Promise<void> {
+  const data = new RunData(context);
+  const allKeys = KEYS.map((key) => data.key(key));
+  const { model, timestamps } = unfinishedTransactions(data, new Draws(context, HISTORY, 1), allKeys);
   const region = await MvccRegion.start(context, recordsOf(model));
   const keys = context.inputs.some('neighbouring keys', allKeys);
   for (const timestamp of context.inputs.some('timestamps', timestamps))
@@ -189,7 +201,7 @@ function randomRegion(
     const startTimestamp = ++now;
     const mutations = keys.map((key) => ({
       key,
-      op: draws.oneOf([Op.Put, Op.Put, Op.Put, Op.Del, Op.Lock]),
+      op: Op[draws.weighted(OP_WEIGHTS)],
       value: data.value(`v${i}`),
     }));
     const request = PrewriteRequest.create({
@@ -201,7 +213,7 @@ function randomRegion(
     model = prewrite(model, request).region;
     stages.push({ model, now });
     open.push({ keys, startTimestamp });
-    while (open.length > draws.below(4)) endOne();
+    while (open.length > draws.below(OPEN_BOUND)) endOne();
   }
   return { model, end: now + 2n, stages };
 }

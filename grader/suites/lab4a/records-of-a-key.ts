@@ -1,4 +1,4 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardUserKeys } from '#grader/scenarios/awkward-data';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -17,30 +17,37 @@ export const newestRecord = gradedTest('lab4a', 'newest-record', {
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'the-newest-record',
-  async run(context) {
-    const { Put, Rollback, Delete, Lock } = WriteKind;
-    const region = await MvccRegion.start(context, [
-      ...committedPut('put', 'v', 3n, 5n),
-      ...committedPut('put', 'v', LARGE, LARGE + 1n),
-      rolledBack('rollback', 8n),
-      committed('rollback', Lock, 2n, 7n),
-      committed('delete', Delete, 3n, 9n),
-      rolledBack('delete', 6n),
-      committed('lock', Lock, 3n, 4n),
-      lockedBy('locked', 5n),
-    ]);
-    for (const startTimestamp of [1n, 6n, LARGE + 9n]) {
-      const transaction = new ScriptedTransaction(region, startTimestamp);
-      await transaction.expectMostRecentWrite('put', { kind: Put, startTimestamp: LARGE, commitTimestamp: LARGE + 1n });
-      await transaction.expectMostRecentWrite('rollback', { kind: Rollback, startTimestamp: 8n, commitTimestamp: 8n });
-      await transaction.expectMostRecentWrite('delete', { kind: Delete, startTimestamp: 3n, commitTimestamp: 9n });
-      await transaction.expectMostRecentWrite('lock', { kind: Lock, startTimestamp: 3n, commitTimestamp: 4n });
-      for (const key of ['locked', 'pu', 'put\0', '']) await transaction.expectMostRecentWrite(key, undefined);
-      transaction.end();
-    }
-    await context.part(() => similarKeysApart(context, 'expectMostRecentWrite'));
-  },
+  cases: () => [
+    testCase('mostRecentWrite returns the newest record, whatever its kind', newestRecords, { isPart: false }),
+    testCase('mostRecentWrite does not return the record of a similar key', (context) =>
+      similarKeysApart(context, 'expectMostRecentWrite'),
+    ),
+  ],
 });
+
+/** The result is the same for each transaction, because a prewrite must also find the records after its own start. */
+async function newestRecords(context: ScenarioContext): Promise<void> {
+  const { Put, Rollback, Delete, Lock } = WriteKind;
+  const region = await MvccRegion.start(context, [
+    ...committedPut('put', 'v', 3n, 5n),
+    ...committedPut('put', 'v', LARGE, LARGE + 1n),
+    rolledBack('rollback', 8n),
+    committed('rollback', Lock, 2n, 7n),
+    committed('delete', Delete, 3n, 9n),
+    rolledBack('delete', 6n),
+    committed('lock', Lock, 3n, 4n),
+    lockedBy('locked', 5n),
+  ]);
+  for (const startTimestamp of [1n, 6n, LARGE + 9n]) {
+    const transaction = new ScriptedTransaction(region, startTimestamp);
+    await transaction.expectMostRecentWrite('put', { kind: Put, startTimestamp: LARGE, commitTimestamp: LARGE + 1n });
+    await transaction.expectMostRecentWrite('rollback', { kind: Rollback, startTimestamp: 8n, commitTimestamp: 8n });
+    await transaction.expectMostRecentWrite('delete', { kind: Delete, startTimestamp: 3n, commitTimestamp: 9n });
+    await transaction.expectMostRecentWrite('lock', { kind: Lock, startTimestamp: 3n, commitTimestamp: 4n });
+    for (const key of ['locked', 'pu', 'put\0', '']) await transaction.expectMostRecentWrite(key, undefined);
+    transaction.end();
+  }
+}
 
 export const ownRecord = gradedTest('lab4a', 'own-record', {
   title: "currentWrite returns only the transaction's own record. The record can have any kind",
@@ -48,12 +55,14 @@ export const ownRecord = gradedTest('lab4a', 'own-record', {
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'the-record-of-the-transaction',
-  async run(context) {
-    for (const base of [0n, LARGE]) await context.part(() => ownRecords(context, base));
-    await context.part(() => manyNewer(context));
-    await context.part(() => committedLongAfter(context));
-    await context.part(() => similarKeysApart(context, 'expectCurrentWrite'));
-  },
+  cases: () => [
+    testCase('currentWrite finds the record by its start timestamp', ownRecords, { each: [0n, LARGE] }),
+    testCase('currentWrite finds the record behind many newer ones', manyNewer),
+    testCase('currentWrite finds a commit that came long after the start', committedLongAfter),
+    testCase('currentWrite does not return the record of a similar key', (context) =>
+      similarKeysApart(context, 'expectCurrentWrite'),
+    ),
+  ],
 });
 
 /** Only every second key has a record, so each key without a record is next to a similar key with a record. */

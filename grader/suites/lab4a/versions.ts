@@ -1,10 +1,9 @@
-import { gradedTest } from '#grader/catalogue/define-test';
+import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/scenarios/awkward-data';
-import { EXTREME_SETTINGS, withExtremeData } from '#grader/scenarios/mvcc/extreme-data';
-import { MANY_ITEMS } from '#grader/scenarios/settings';
+import { EXTREME_SETTINGS, extremeChanges, manyChanges } from '#grader/scenarios/mvcc/extreme-data';
+import { EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import type { WriteBatch } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
 
 import { MvccRegion } from '#grader/scenarios/mvcc/mvcc-region';
@@ -20,37 +19,39 @@ export const readByTimestamp = gradedTest('lab4a', 'read-by-timestamp', {
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'the-visible-version',
-  async run(context) {
-    for (const base of [0n, LARGE]) {
-      const versions = [
-        ...committedPut('k', 'first', base + 3n, base + 5n),
-        // A second and a third version of the key. The third has an empty value.
-        ...committedPut('k', 'second', base + 7n, base + 10n),
-        ...committedPut('k', '', base + 11n, base + 12n),
-      ];
-      await context.part(() =>
-        expectValues(
-          context,
-          [...versions, lockedBy('k', base + 13n)],
-          [
-            [base + 1n, undefined],
-            [base + 4n, undefined],
-            [base + 5n, 'first'],
-            [base + 9n, 'first'],
-            [base + 10n, 'second'],
-            [base + 11n, 'second'],
-            [base + 12n, ''],
-            [base + 99n, ''],
-          ],
-        ),
-      );
-    }
-    await context.part(() => otherKeys(context));
-    await context.part(() => anyBytes(context));
-    await withExtremeData(context, readsEveryKey);
-    for (const part of [longHistory, readsNearVersions]) await context.partWith(MANY_ITEMS, part);
-  },
+  cases: () => [
+    testCase('getValue returns the newest version up to the start timestamp', threeVersions, { each: [0n, LARGE] }),
+    testCase('getValue does not return the version of a longer or shorter key', otherKeys),
+    testCase('getValue keeps similar keys of any bytes apart', anyBytes),
+    testCase('Reads find the records of extreme keys', (context) => readsEveryKey(context, extremeChanges(context)), {
+      onlyWith: EXTREME_KEYS,
+    }),
+    testCase('One transaction can read hundreds of keys', (context) => readsEveryKey(context, manyChanges(context)), {
+      onlyWith: MANY_ITEMS,
+    }),
+    testCase('Reads find a version behind thousands of newer records', longHistory, { onlyWith: MANY_ITEMS }),
+    testCase('Reads keep similar values apart, at extreme timestamps', readsNearVersions, { onlyWith: MANY_ITEMS }),
+  ],
 });
+
+/** A version is visible from its commit timestamp on, not from its start timestamp. */
+async function threeVersions(context: ScenarioContext, base: bigint): Promise<void> {
+  const region = await MvccRegion.start(context, [
+    ...committedPut('k', 'first', base + 3n, base + 5n),
+    ...committedPut('k', 'second', base + 7n, base + 10n),
+    ...committedPut('k', '', base + 11n, base + 12n),
+    lockedBy('k', base + 13n),
+  ]);
+  await expectValueAt(region, base + 1n, undefined);
+  await expectValueAt(region, base + 4n, undefined);
+  await expectValueAt(region, base + 5n, 'first');
+  await expectValueAt(region, base + 9n, 'first');
+  await expectValueAt(region, base + 10n, 'second');
+  await expectValueAt(region, base + 11n, 'second');
+  // An empty value is still a value, and getValue ignores the lock.
+  await expectValueAt(region, base + 12n, '');
+  await expectValueAt(region, base + 99n, '');
+}
 
 /** A key's versions must not be confused with those of adjacent keys that have it as a prefix. */
 async function otherKeys(context: ScenarioContext): Promise<void> {
@@ -61,6 +62,7 @@ async function otherKeys(context: ScenarioContext): Promise<void> {
   ]);
   const transaction = new ScriptedTransaction(region, 7n);
   await transaction.expectValue('', 'of the empty key');
+  // The only version of "ab" is committed at 9, after this transaction has started.
   for (const key of ['a', 'ab', 'abc']) await transaction.expectValue(key, undefined);
   await transaction.expectValue('a\0', 'of a longer key');
   transaction.end();
@@ -88,22 +90,19 @@ export const deletesAreVersions = gradedTest('lab4a', 'deletes-are-versions', {
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'the-visible-version',
-  run: (context) =>
-    expectValues(
-      context,
-      [
-        ...committedPut('k', 'old', 1n, 2n),
-        committed('k', WriteKind.Delete, 4n, 6n),
-        ...committedPut('k', 'new', 8n, 9n),
-      ],
-      [
-        [1n, undefined],
-        [5n, 'old'],
-        [6n, undefined],
-        [8n, undefined],
-        [9n, 'new'],
-      ],
-    ),
+  async run(context) {
+    const region = await MvccRegion.start(context, [
+      ...committedPut('k', 'old', 1n, 2n),
+      committed('k', WriteKind.Delete, 4n, 6n),
+      ...committedPut('k', 'new', 8n, 9n),
+    ]);
+    await expectValueAt(region, 1n, undefined);
+    await expectValueAt(region, 5n, 'old');
+    // The delete is the newest version from its commit at 6 until the next commit at 9.
+    await expectValueAt(region, 6n, undefined);
+    await expectValueAt(region, 8n, undefined);
+    await expectValueAt(region, 9n, 'new');
+  },
 });
 
 export const rollbacksAndLocks = gradedTest('lab4a', 'rollbacks-and-locks', {
@@ -112,46 +111,50 @@ export const rollbacksAndLocks = gradedTest('lab4a', 'rollbacks-and-locks', {
   recordsName: true,
   references: '',
   docsAnchor: 'the-visible-version',
-  async run(context) {
-    const unchanged = [
-      rolledBack('k', 7n),
-      committed('k', WriteKind.Lock, 8n, 10n),
-      rolledBack('k', 11n),
-      rolledBack('k', 12n),
-    ];
-    // A value outlasts its rollback if one prewrite has both put and deleted the key.
-    const leftOver = storedValue('k', 'never committed', 12n);
-    await context.part(() =>
-      expectValues(
-        context,
-        [...committedPut('k', 'v', 3n, 5n), ...unchanged, leftOver],
-        [
-          [7n, 'v'],
-          [10n, 'v'],
-          [12n, 'v'],
-        ],
-      ),
-    );
-    const deleted = [...committedPut('k', 'v', 1n, 2n), committed('k', WriteKind.Delete, 3n, 5n)];
-    await context.part(() => expectValues(context, [...deleted, ...unchanged], [[12n, undefined]]));
-    await context.part(() => expectValues(context, [...unchanged, leftOver], [[12n, undefined]]));
-    const many = Array.from({ length: context.inputs.size('records', MANY) }, (_, i) =>
-      rolledBack('k', BigInt(100 + i)),
-    );
-    await context.part(() => expectValues(context, [...committedPut('k', 'v', 3n, 5n), ...many], [[LARGE, 'v']]));
-  },
+  cases: () => [
+    testCase('getValue skips Rollback and Lock records, and finds the put before them', skipsToPut),
+    testCase('getValue skips Rollback and Lock records, and stops at the delete before them', skipsToDelete),
+    testCase('getValue finds no value if the key has only Rollback and Lock records', skipsAll),
+    testCase('getValue finds the put behind many rollbacks', skipsManyRollbacks),
+  ],
 });
 
-/** Checks the value of the key "k" that each transaction reads. */
-async function expectValues(
-  context: ScenarioContext,
-  records: WriteBatch,
-  values: readonly (readonly [startTimestamp: bigint, value: string | undefined])[],
-): Promise<void> {
-  const region = await MvccRegion.start(context, records);
-  for (const [startTimestamp, value] of values) {
-    const transaction = new ScriptedTransaction(region, startTimestamp);
-    await transaction.expectValue('k', value);
-    transaction.end();
-  }
+/** These records are not versions, because their transactions have not changed the value. */
+const NO_VERSIONS = [
+  rolledBack('k', 7n),
+  committed('k', WriteKind.Lock, 8n, 10n),
+  rolledBack('k', 11n),
+  rolledBack('k', 12n),
+];
+
+/** A value outlasts its rollback if one prewrite has both put and deleted the key. */
+const LEFT_OVER = storedValue('k', 'never committed', 12n);
+
+async function skipsToPut(context: ScenarioContext): Promise<void> {
+  const region = await MvccRegion.start(context, [...committedPut('k', 'v', 3n, 5n), ...NO_VERSIONS, LEFT_OVER]);
+  for (const startTimestamp of [7n, 10n, 12n]) await expectValueAt(region, startTimestamp, 'v');
+}
+
+async function skipsToDelete(context: ScenarioContext): Promise<void> {
+  const deleted = [...committedPut('k', 'v', 1n, 2n), committed('k', WriteKind.Delete, 3n, 5n)];
+  const region = await MvccRegion.start(context, [...deleted, ...NO_VERSIONS]);
+  await expectValueAt(region, 12n, undefined);
+}
+
+async function skipsAll(context: ScenarioContext): Promise<void> {
+  const region = await MvccRegion.start(context, [...NO_VERSIONS, LEFT_OVER]);
+  await expectValueAt(region, 12n, undefined);
+}
+
+async function skipsManyRollbacks(context: ScenarioContext): Promise<void> {
+  const many = Array.from({ length: context.inputs.size('records', MANY) }, (_, i) => rolledBack('k', BigInt(100 + i)));
+  const region = await MvccRegion.start(context, [...committedPut('k', 'v', 3n, 5n), ...many]);
+  await expectValueAt(region, LARGE, 'v');
+}
+
+/** Checks the value of the key "k" that a transaction with this start timestamp reads. */
+async function expectValueAt(region: MvccRegion, startTimestamp: bigint, value: string | undefined): Promise<void> {
+  const transaction = new ScriptedTransaction(region, startTimestamp);
+  await transaction.expectValue('k', value);
+  transaction.end();
 }
