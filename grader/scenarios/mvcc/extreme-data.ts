@@ -33,18 +33,6 @@ export const EXTREME_SETTINGS: readonly Setting[] = [EXTREME_KEYS, MANY_ITEMS];
 /** `extremeChanges` or `manyChanges`. The keys are in ascending order. */
 export type ChangesOf = (context: ScenarioContext) => readonly KeyChange[];
 
-type Case = (context: ScenarioContext, changes: readonly KeyChange[]) => Promise<void>;
-
-/** Runs a case for each list of changes that the run's settings ask for. The keys are in ascending order. */
-export async function withExtremeData(context: ScenarioContext, run: Case): Promise<void> {
-  await withExtremeKeys(context, run);
-  await context.partWith(MANY_ITEMS, () => run(context, manyChanges(context)));
-}
-
-export async function withExtremeKeys(context: ScenarioContext, run: Case): Promise<void> {
-  await context.partWith(EXTREME_KEYS, () => run(context, extremeChanges(context)));
-}
-
 /** The position of the first of the extreme keys that have similar values. */
 const NEAR_FROM = 3;
 
