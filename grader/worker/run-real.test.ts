@@ -13,7 +13,7 @@ test('a machine that allows no socket gives the verdict unknown with the cause, 
     process.nextTick(() => this.emit('error', new Error('listen EACCES')));
     return this;
   });
-  expect(await runReal(realGrpc, {} as CodeSource, () => undefined, new Int32Array(2))).toMatchObject({
+  expect((await runReal(realGrpc, {} as CodeSource, () => undefined, new Int32Array(2)))?.failure).toMatchObject({
     verdict: 'unknown',
     message: expect.stringContaining('listen EACCES'),
   });
@@ -25,7 +25,7 @@ test('a stub behind a socket is reported as a stub, and not as the error that th
     return Promise.reject(new Error(`12 UNIMPLEMENTED: ${inServer.message}`));
   };
   const code = { instance: () => ({}) } as unknown as CodeSource;
-  expect(await runReal({ ...realGrpc, run }, code, () => undefined, new Int32Array(2))).toMatchObject({
+  expect((await runReal({ ...realGrpc, run }, code, () => undefined, new Int32Array(2)))?.failure).toMatchObject({
     property: 'not implemented',
     cause: { kind: 'stub', name: 'rawGet' },
   });

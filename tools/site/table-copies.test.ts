@@ -17,7 +17,9 @@ test('a table is readable without the site', () => {
   expect(page).toContain(
     '\n\n| Title | Points | Seeds | Faults | Property |\n| --- | --- | --- | --- | --- |\n| A get returns',
   );
-  expect(page).toContain('<br>`put-then-get` | 3 | 5 |  | [requests](#requests) |\n');
+  expect(page).toContain(
+    '<br>`put-then-get` in `grader/suites/lab1/requests.ts` | 3 | 5 |  | [requests](#requests) |\n',
+  );
   expect(withTables(page)).toBe(page);
 });
 
