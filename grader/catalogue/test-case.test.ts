@@ -10,7 +10,7 @@ const code = { instance: () => ({ load: () => undefined as never }) };
 
 function run(cases: Cases, variation: RunVariation = {}) {
   const test = gradedTest('lab1', 'cases', { title: '', points: 1, references: '', docsAnchor: '', ...cases });
-  return runScenario(test, { seed: 1, code, keepEvents: false, variation });
+  return runScenario(test, { seed: 1, code, keepEvents: true, variation });
 }
 
 /** Runs the cases a, b (only with the option), c1, c2 and d, and returns those that have run. */
@@ -46,4 +46,11 @@ test('the first failing case ends the run', async () => {
   const cases = () => [testCase('a', () => check(false, 'log', () => 'Wrong.')), testCase('b', later)];
   expect((await run({ cases })).failure?.message).toBe('Wrong.');
   expect(later).not.toHaveBeenCalled();
+});
+
+test('the origin of a failure is plain data, so that it does not keep the run in memory', async () => {
+  const cases = () => [testCase('a', () => check(false, 'log', () => 'Wrong.'))];
+  const { origin } = await run({ cases });
+  expect(origin!.case!.title).toBe('a');
+  expect(JSON.parse(JSON.stringify(origin))).toEqual(origin);
 });

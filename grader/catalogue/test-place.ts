@@ -2,7 +2,8 @@
 import { join, relative, sep } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { type PrintedFrame, stackFramesIn } from '#harness/trace/stack-frame';
+import { framesOf } from '#harness/scenario/failure-origin';
+import type { PrintedFrame } from '#harness/trace/stack-frame';
 import type { TestPlace } from '#harness/verdict/verdict';
 import { withSlashes } from '#server/system/paths';
 
@@ -11,10 +12,6 @@ import type { GradedTest } from './graded-test';
 export type { TestPlace };
 
 const SUITES_FOLDER = join(PROJECT_ROOT, 'grader', 'suites') + sep;
-
-export function framesOf(error: Error | undefined): readonly PrintedFrame[] {
-  return stackFramesIn(error?.stack ?? '');
-}
 
 /** `undefined` unless the frame is in the source of tests: in that of the instructor or student, if `test` is theirs. */
 export function placeInTests({ origin }: GradedTest, frame: PrintedFrame): TestPlace | undefined {

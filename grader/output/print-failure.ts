@@ -47,15 +47,21 @@ export const SHORT_PRINTED = { count: 4, rowsEach: 1 };
 
 /** Each of these removes a piece that the report has too. The least useful piece comes first. */
 const DISPENSABLE: readonly ((view: FailureView) => FailureView)[] = [
-  (view) => ({ ...view, actions: view.actions.filter(({ label }) => label !== 'More') }),
-  (view) => ({ ...view, title: '' }),
+  (view) => withoutAction(view, 'More'),
+  // Without a clause, only the title says what was expected.
+  (view) => (view.clause === undefined ? view : { ...view, title: '' }),
   (view) => ({ ...view, clause: view.clause && { ...view.clause, given: undefined } }),
+  (view) => (view.actions.some(({ label }) => label === 'Report') ? withoutAction(view, 'Repeat') : view),
 ];
+
+function withoutAction(view: FailureView, unwanted: Action['label']): FailureView {
+  return { ...view, actions: view.actions.filter(({ label }) => label !== unwanted) };
+}
 
 /**
  * Prints a failure. If it needs more than `room` lines, it loses the context of its story, then its empty lines. A long
- * finding, and the functions that a check is about, take the room of further steps. Beside a clause, it then loses
- * the `DISPENSABLE` pieces.
+ * finding, and the functions that a check is about, take the room of further steps. It then loses the `DISPENSABLE`
+ * pieces.
  */
 export function printFailure(
   test: TestResult,
@@ -71,13 +77,14 @@ export function printFailure(
   const printDense = (view: FailureView): string[] => printSpaced(view).filter((line) => line !== '');
   const whole = failureView(facts);
   const dropsSteps = whole.clause === undefined && (hasLongFinding(whole) || namesFunctions(whole));
-  const dense = (dropsSteps ? fittedStrictly : fitted)(facts, room, printDense);
+  const fit = dropsSteps ? fittedStrictly : fitted;
+  const dense = fit(facts, room, printDense);
   if (dense.length <= room) return dense;
 
-  for (let count = 1; whole.clause !== undefined && count <= DISPENSABLE.length; count++) {
+  for (let count = 1; count <= DISPENSABLE.length; count++) {
     const trim = (view: FailureView): FailureView =>
       DISPENSABLE.slice(0, count).reduce((left, remove) => remove(left), view);
-    const trimmed = fitted(facts, room, (view) => printDense(trim(view)));
+    const trimmed = fit(facts, room, (view) => printDense(trim(view)));
     if (trimmed.length <= room) return trimmed;
   }
 

@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { type TestPlace, definitionOf, framesOf, placeInTests } from '#grader/catalogue/test-place';
+import { type TestPlace, definitionOf, placeInTests } from '#grader/catalogue/test-place';
 import { PROJECT_ROOT } from '#grader/root';
-import type { FailureOrigin } from '#harness/scenario/run-scenario';
+import type { FailureOrigin } from '#harness/scenario/failure-origin';
 import type { PrintedFrame } from '#harness/trace/stack-frame';
 import { decodeText } from '#kit/decode-text';
 
@@ -15,8 +15,8 @@ const RUNNER = /(?:catalogue[\\/](?:define-test|test-case)|worker[\\/]run-real)\
 /** The files that turn a false condition into a failure. */
 const ASSERTION = /harness[\\/]\w+[\\/](?:check|verdict)\.ts$/;
 
-/** The text before a call that is the whole body of an arrow function: `(draws) => new Model(draws).`. */
-const FORWARDING = /\) =>\s*(?:new \w+\(.*\)\.)?$/;
+/** The text up to a call that is the whole body of an arrow function: `(draws) => new Model(draws).run`. */
+const FORWARDING = /\) =>\s*(?:new \w+\(.*\)\.)?\w*$/;
 
 /** A frame in a file of tests. */
 interface TestFrame {
@@ -31,11 +31,9 @@ interface TestFrame {
  * The line of the failing case, or of a test without cases, that has made the check or has called a helper that made
  * it. If the stack does not show such a line, this is the place at which the case is listed or the test is defined.
  */
-export function placeInTest(test: GradedTest, { error, runningCase }: FailureOrigin): TestPlace | undefined {
-  const listing = framesOf(runningCase?.origin).flatMap((frame) => placeInTests(test, frame) ?? [])[0];
+export function placeInTest(test: GradedTest, { stacks, case: runningCase }: FailureOrigin): TestPlace | undefined {
+  const listing = runningCase?.listing.flatMap((frame) => placeInTests(test, frame) ?? [])[0];
   const definition = listing ?? definitionOf(test);
-  // An exception of the solution has its own stack, which continues in the test.
-  const stacks = [error.failure.stack ?? [], framesOf(error)];
   const frames = stacks.find((stack) => stack.some((frame) => placeInTests(test, frame)));
   if (definition === undefined || frames === undefined || isFailureOfChecker(test, frames)) return definition;
 

@@ -4,19 +4,14 @@ import { DecidedEvents } from '#harness/simulation/decisions/decided-events';
 import type { Fault } from '#harness/simulation/faults/kinds';
 import type { PlayedTactic } from '#harness/simulation/faults/tactics/player';
 import type { CodeSource, ModuleScope } from '#harness/simulation/code-source';
-import {
-  type NamedCase,
-  type RunVariation,
-  ScenarioContext,
-  type Timetable,
-  type UnawaitedCall,
-} from '#harness/scenario/context';
+import { type RunVariation, ScenarioContext, type Timetable, type UnawaitedCall } from '#harness/scenario/context';
+import { type FailureOrigin, originOf } from '#harness/scenario/failure-origin';
 import type { InputValues } from '#harness/scenario/inputs';
 import { type Scenario, furtherKindsOf } from '#harness/scenario/scenario';
 import { type SettingValues, drawSettings } from '#harness/scenario/settings';
 import { Trace, type TraceEvent } from '#harness/trace/trace';
 import { SIMULATION_ACTOR } from '#harness/trace/vocabulary';
-import { type Failure, type RunFailed, crash } from '#harness/verdict/verdict';
+import { type Failure, crash } from '#harness/verdict/verdict';
 import { catchFailure } from '#harness/simulation/failure-from';
 import type { EarlyAnswer } from '#harness/simulation/early-answers';
 import type { RefusedCall } from '#harness/simulation/refused-calls';
@@ -28,6 +23,8 @@ export interface RunOptions {
   readonly code: CodeSource;
   /** Keep the events of the run for a report. */
   readonly keepEvents: boolean;
+  /** Whether a failing run gets `RunResult.origin`, which takes time. Default: the value of `keepEvents`. */
+  readonly locatesFailure?: boolean;
   /** See `TraceOptions.keptMax`. */
   readonly keptMax?: number;
   /** See `SimulationOptions.linesFrom`, and `traceWithLines`. */
@@ -55,16 +52,11 @@ export interface RunOptions {
 /** Figures that do not depend on the machine, by name, in the order in which they were recorded. */
 export type FigureValues = Readonly<Record<string, number>>;
 
-/** Shows where in its scenario a run has failed. Formatting a stack is slow, so that is left to those who need it. */
-export interface FailureOrigin {
-  readonly error: RunFailed;
-  readonly runningCase?: NamedCase | undefined;
-}
-
 export interface RunResult {
   readonly seed: number;
   /** Why the run failed; `undefined` if it passed. */
   readonly failure: Failure | undefined;
+  /** Where the run has failed. See `RunOptions.locatesFailure`. */
   readonly origin?: FailureOrigin | undefined;
   readonly events: number;
   readonly virtualMs: number;
@@ -174,7 +166,7 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
   return {
     seed: options.seed,
     failure,
-    origin: error && { error, runningCase: context.runningCase },
+    origin: error && (options.locatesFailure ?? options.keepEvents) ? originOf(error, context.runningCase) : undefined,
     events: simulation.events,
     virtualMs: simulation.now / MICROSECONDS_PER_MILLISECOND,
     traceHash: trace.digest(),

@@ -163,8 +163,9 @@ type CaseRun = (context: ScenarioContext) => Promise<void>;
 /** Returns a function that lets cases run on the same store. The first of these cases starts it. */
 export function sharedStore(): (run: StoreCase) => CaseRun {
   let started: Promise<ScriptedStore> | undefined;
-  // With `then`, this function is not on the stack of a failure, which therefore names a line of the case.
-  return (run) => (context) => (started ??= ScriptedStore.start(context)).then(run);
+  return (run) => async (context) => {
+    await run(await (started ??= ScriptedStore.start(context)));
+  };
 }
 
 /** Lets a case run on a store of its own. */
