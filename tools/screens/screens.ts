@@ -134,9 +134,14 @@ function typekv(cwd: string, words: readonly string[]): Promise<string> {
     execFile(process.execPath, [join(PROJECT_ROOT, 'typekv'), ...words], { cwd, env }, (error, stdout, stderr) => {
       const hasFailed = stdout === '' || error?.code === EXIT.internalError;
       if (hasFailed) reject(new UsageError(`typekv ${words.join(' ')}: ${stderr}`));
-      else resolve(stdout);
+      else resolve(withStablePlace(stdout));
     }),
   );
+}
+
+/** The place in a test, without the checkout's folder, and without the line, which each edit of the test would move. */
+function withStablePlace(text: string): string {
+  return text.replace(/^(Test +)(?:.*\/(?=grader\/suites\/))?(.*):\d+$/m, '$1$2:…');
 }
 
 function read(file: string): string {
