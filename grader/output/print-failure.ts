@@ -51,8 +51,12 @@ const DISPENSABLE: readonly ((view: FailureView) => FailureView)[] = [
   // Without a clause, only the title says what was expected.
   (view) => (view.clause === undefined ? view : { ...view, title: '' }),
   (view) => ({ ...view, clause: view.clause && { ...view.clause, given: undefined } }),
-  (view) => (view.actions.some(({ label }) => label === 'Report') ? withoutAction(view, 'Repeat') : view),
+  (view) => (hasAction(view, 'Report') ? withoutAction(view, 'Repeat') : view),
 ];
+
+function hasAction(view: FailureView, wanted: Action['label']): boolean {
+  return view.actions.some(({ label }) => label === wanted);
+}
 
 function withoutAction(view: FailureView, unwanted: Action['label']): FailureView {
   return { ...view, actions: view.actions.filter(({ label }) => label !== unwanted) };
@@ -88,8 +92,8 @@ export function printFailure(
     if (trimmed.length <= room) return trimmed;
   }
 
-  // If the reader must scroll anyway, leaving out a step gains nothing.
-  return printDense(whole);
+  // If the reader must scroll anyway, leaving out a step gains nothing. One command that repeats the run is enough.
+  return printDense(hasAction(whole, 'Debug') ? withoutAction(whole, 'Repeat') : whole);
 }
 
 /** Prints one view of a failure, with empty lines between its paragraphs. */

@@ -260,6 +260,19 @@ describe('a project with a complete solution', () => {
     expect(stdout).toMatch(/at rawPut \(labs\/lab1\/raw-api\.ts:\d+/);
   });
 
+  test.each([
+    ['put-then-get', 'node_modules/typekv/grader/suites/lab1/requests.ts'],
+    ['large-value', 'node_modules/typekv/grader/extra-tests/tests/large-value.ts.txt'],
+  ])('a failure of %s names a line that the student can open', async (name, expected) => {
+    const code = project.read('labs/lab1/raw-api.ts');
+    project.write('labs/lab1/raw-api.ts', code.replace(/function rawPut\(.*\n/, "$&return { error: '' };\n"));
+    const { stdout } = await project.run(`npx typekv grade lab1 --test ${name} --no-type-check`);
+    project.write('labs/lab1/raw-api.ts', code);
+    const [, path, line] = /^Test +(.+):(\d+)$/m.exec(stdout) ?? [];
+    expect(path).toBe(expected);
+    expect(project.read(path!).split('\n')[Number(line) - 1]).toMatch(/expectGet|check/);
+  });
+
   test('a grade makes no guess, because the course file has switched guesses off', async () => {
     const code = project.read('labs/lab1/raw-api.ts');
     // `guesser.acceptance.test.ts` shows that this bug gets a guess.
