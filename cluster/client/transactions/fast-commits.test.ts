@@ -2,7 +2,6 @@
  * Goal: async commit and one-phase commit have the same outcomes as two-phase commit. Method: production stores in the
  * simulation, whose clients' messages can be lost or late.
  */
-import { FAST_COMMITS } from '#cluster/profiles';
 import { bytesOf } from '#kit/bytes';
 import type { PrewriteRequest } from '#kit/wire/kvrpc';
 import { type ClientCall, SteppedTransactions } from '#harness/scenario/testing/stepped-transactions';
@@ -160,8 +159,11 @@ test('a transaction with few keys and many bytes commits in two phases', async (
   ]);
 });
 
-test('a reader does not roll back an async commit that waits for a slow region', async () => {
-  const { cluster, begin, run, valueOf } = await begun(FAST_COMMITS, ['m']);
+test.each([
+  ['a reader does not roll back', {}, 'committed'],
+  ['with extendsAsyncLocks off, a reader rolls back', { extendsAsyncLocks: false }, 'aborted'],
+])('%s an async commit that waits for a slow region', async (_, options, kind) => {
+  const { cluster, begin, run, valueOf } = await begun({ usesAsyncCommit: true, ...options }, ['m']);
   const transaction = await begin();
   for (const key of 'az') transaction.put(bytesOf(key), bytesOf('1'));
   const slowUntil = cluster.clock.now() + 6_000;
@@ -171,7 +173,7 @@ test('a reader does not roll back an async commit that waits for a slow region',
   const outcome = transaction.commit();
   await run(() => cluster.clock.sleep(100));
   await valueOf('a');
-  expect(await run(() => outcome)).toMatchObject({ kind: 'committed' });
+  expect(await run(() => outcome)).toMatchObject({ kind });
 });
 
 test('the lock of a large primary value has time to be written', async () => {
