@@ -157,6 +157,13 @@ test('a new leader announces itself at once, by the entry that begins its term; 
   }
 });
 
+test('a node that has lost its log answers a heartbeat, and commits nothing that it lacks', () => {
+  const node = makeNode();
+  node.step(from(2, MessageType.MsgHeartbeat, { commit: 5 }));
+  expect(node.status()).toMatchObject({ leader: 2, commit: 0 });
+  expect(settle(node).map(({ msgType }) => msgType)).toEqual([MessageType.MsgHeartbeatResponse]);
+});
+
 test('a leader takes no append and no heartbeat of its own term, and a follower no answer to one', () => {
   const leader = makeLeader();
   leader.step(from(2, MessageType.MsgAppend, { index: 0, entries: [makeEntry(1, 1, bytesOf('other'))] }));

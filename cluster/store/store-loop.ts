@@ -4,7 +4,10 @@ import type { StorePolicies } from './policies';
 import type { StorePeers } from './store-peers';
 
 export interface LoopEnvironment {
+  /** The engine of the rounds. */
   readonly engine: Engine;
+  /** The engine below it, which adds no syncs. A restart repeats the deletion of a removed peer if a crash loses it. */
+  readonly disk: Engine;
   readonly peers: StorePeers;
   readonly policies: Pick<StorePolicies, 'rounds'>;
   readonly failed: (error: unknown) => void;
@@ -37,14 +40,14 @@ export class StoreLoop {
   }
 
   private async run(): Promise<void> {
-    const { engine, peers, policies, failed } = this.environment;
+    const { engine, disk, peers, policies, failed } = this.environment;
     const { rounds } = policies;
     this.running = true;
     try {
       for (;;) {
         const prepared = rounds.prepare();
         if (prepared !== undefined) await prepared;
-        if (peers.hasRemovals) await peers.finishRemovals(engine);
+        if (peers.hasRemovals) await peers.finishRemovals(disk);
         const busy = rounds.select();
         if (busy.length > 0) await rounds.process(engine, busy);
         for (const peer of busy) {

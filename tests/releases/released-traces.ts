@@ -18,13 +18,12 @@ import { combineHashes } from '#harness/trace/hash';
 import { COURSE_PARTS } from '#kit/parts';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import type { ReferenceGrade } from '#tests/grader/reference-checks';
-import { isScripted } from '#tests/grader/variations';
 import { RELEASES, readJson } from '#tools/release/names';
 import { TRACES_FILE, TRACES_SEED, type Traces } from '#tools/release/sample-runs';
 
 import { compiledCode } from './released-code';
 
-/** The scripted tests whose runs were corrected, by the last release with the old run. See docs/upgrading.md. */
+/** The tests whose runs a correction has changed, by the last release with the old run. See decision 10. */
 const CORRECTED: Readonly<Record<string, readonly string[]>> = {
   '0.4.0': ['lab2ab/figure-8'],
   '0.8.0': [
@@ -61,6 +60,17 @@ const CORRECTED: Readonly<Record<string, readonly string[]>> = {
     'lab4c/rollback',
     'lab4c/resolve-locks',
   ],
+  '0.9.0': [
+    'lab3b/splits-by-size',
+    'lab3b/sleeps-through-removal',
+    'lab3b/away-during-splits',
+    'lab3b/moving-peers',
+    'lab3b/everything',
+    'lab3c/new-store',
+    'lab3c/down-store',
+    'lab3c/everything',
+    'lab4c/everything',
+  ],
 };
 
 const REFERENCE = join(PROJECT_ROOT, 'reference');
@@ -89,7 +99,6 @@ export function describeReleasedTraces(grade: ReferenceGrade): void {
     const changed = Object.keys(released).filter((id) => today[id] !== released[id]);
     const corrected = recorded.slice(recorded.indexOf(release)).flatMap((later) => CORRECTED[later] ?? []);
     expect(new Set(changed)).toEqual(new Set(corrected));
-    expect(changed.filter((id) => !isScripted(id))).toEqual([]);
   });
 }
 

@@ -6,7 +6,7 @@ import type { Engine, EngineSnapshot, WriteBatch, WriteOperation, WriteOptions }
 import type { RaftState } from '#kit/raft/state';
 import { RAFT_COLUMN_FAMILY, parseRecordKey } from '#kit/store/layout';
 
-/** A round that only advances commit indexes skips the sync. A write that changes a region is always synced. */
+/** A round that only advances commit indexes skips the sync. */
 export function withUnsyncedRounds(disk: Engine, inner: StorePolicies): StorePolicies {
   // A solution may keep state per engine, so lab2b and lab2c always get this one object.
   const engine = new RoundEngine(disk);
@@ -58,10 +58,7 @@ class RoundEngine implements Engine {
   }
 
   write(batch: WriteBatch, options: WriteOptions): Promise<void> {
-    const isSyncDue = options.sync && (this.#needsSync === undefined || this.#needsSync());
-    // A split creates a log, and the new peer can acknowledge its start without another write. If a crash lost that log
-    // and a snapshot then skipped the split, the peer would stay empty, because its leader never lowers `match`.
-    const sync = isSyncDue || batch.some(isRegionState);
+    const sync = options.sync && (this.#needsSync === undefined || this.#needsSync());
     if (this.#needsSync === undefined) return this.#disk.write(batch, { sync });
     const all = [...this.#delayed, ...batch];
     this.#delayed = !sync && all.every(isRaftState) ? all : [];
@@ -106,8 +103,4 @@ function withDelayed(reader: EngineSnapshot, delayed: WriteBatch): EngineSnapsho
 
 function isRaftState({ cf, key }: WriteOperation): boolean {
   return cf === RAFT_COLUMN_FAMILY && parseRecordKey(key)?.kind === 'raft state';
-}
-
-function isRegionState({ cf, key }: WriteOperation): boolean {
-  return cf === RAFT_COLUMN_FAMILY && parseRecordKey(key)?.kind === 'region';
 }

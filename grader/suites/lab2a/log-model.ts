@@ -95,7 +95,7 @@ export class LogModel {
   }
 
   commitTo(index: number): void {
-    this.committed = Math.max(this.committed, Math.min(index, this.lastIndex));
+    this.committed = Math.max(this.committed, index);
   }
 
   compact(index: number): void {
