@@ -50,7 +50,10 @@ export const LAB1 = {
     { topic: 'written', headline: 'A saved write must survive a crash.' },
   ),
   gRPC: explainedAt('lab1#grpc'),
-  'last put': explainedAt('lab1#requests', { topic: 'written', headline: 'A get must return the last put.' }),
+  'last put': explainedAt('lab1#requests', {
+    topic: 'written',
+    headline: 'A get must return the last put of its key, or no value if there is none.',
+  }),
   'missing and empty': explainedAt('lab1#requests', { topic: 'read', concern: 'chore' }),
   'named errors': explainedAt('lab1#errors', { concern: 'chore' }),
   'changes of a batch': explainedAt('lab1#atomicity', { topic: 'written' }),

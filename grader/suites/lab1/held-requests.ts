@@ -30,7 +30,10 @@ const DESCRIPTIONS: Readonly<Record<Point, string>> = {
   completion: 'The test holds a write of the engine after it has taken effect',
 };
 
-/** Replay files contain positions in this list and in `INTERLEAVINGS`, so their order must stay. */
+/**
+ * The setting `heldRequest` chooses a row, counted from 1. Replay files contain positions in this list and in
+ * `INTERLEAVINGS`, so their order must stay.
+ */
 const HOLDS: readonly (readonly [MapRequest, Point])[] = [
   [GET, 'read'],
   [SCAN, 'read'],
@@ -44,7 +47,9 @@ const MEANWHILE = [[], ...WRITES.flatMap((first) => [[first], ...WRITES.map((sec
 
 export const HELD_REQUEST: Setting<number> = {
   name: 'heldRequest',
-  meaning: 'The number of a request that the engine holds while others arrive. 0 means none.',
+  meaning:
+    'The request that the engine delays, where 1 is a get, 2 a scan, 3 or 4 a put, and 5 or 6 a delete. ' +
+    'With 3 and 5, the write waits before it takes effect, and with 4 and 6 afterwards. 0 means none.',
   default: 0,
   // A case has no random choices that matter, so few seeds need to repeat it.
   values: [...HOLDS.map((_, i) => i + 1), ...Array<number>(24).fill(0)],
@@ -66,6 +71,7 @@ export const INTERLEAVINGS = [[put('2')], []].flatMap((before): Interleaving[] =
   ...WRITES.map((overlapping) => ({ before, overlapping, meanwhile: [] })),
 ]);
 
+/** Runs once for each of `INTERLEAVINGS`. The report of a failure shows only the failing one, with all its requests. */
 export async function holdsOneRequest(context: ScenarioContext, interleaving: Interleaving): Promise<void> {
   const { before, overlapping, meanwhile } = interleaving;
   const { simulation } = context;

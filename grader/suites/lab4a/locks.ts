@@ -52,6 +52,7 @@ async function findsLocks(context: ScenarioContext): Promise<void> {
     const transaction = new ScriptedTransaction(region, startTimestamp);
     for (const [key, lock] of LOCKS) await transaction.expectLock(key, lock);
     for (const key of ['a\0', 'abcdefg', 'written', 'z']) await transaction.expectLock(key, undefined);
+    // `end` checks all these results again, because a later call must not change a lock that was returned earlier.
     transaction.end();
   }
 }
