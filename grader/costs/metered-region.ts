@@ -8,10 +8,10 @@ import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 import type { DiskMeter } from './disk-meter';
 import { MeteredStore } from './metered-store';
 import type { Counts } from './units';
-import { VALUE, type WorkloadDefinition, numberedKeys, times } from './workload';
+import { VALUE, type WorkloadDefinition, numberedKeys, rowKey, times } from './workload';
 
 /** The measured keys. Each has a value that was committed at `COMMITTED`. */
-export const KEYS: readonly string[] = numberedKeys('k', 20);
+export const KEYS: readonly string[] = numberedKeys(rowKey('k'), 20);
 
 /** `KEYS`, divided between two requests. */
 export const HALVES = [KEYS.slice(0, 10), KEYS.slice(10)];
@@ -25,7 +25,7 @@ export const COMMITTED = 1_001n;
 export const START = 2_000n;
 
 /** A key that also has versions after `START`. It comes after `KEYS`. */
-export const REWRITTEN = 'm';
+export const REWRITTEN = rowKey('m');
 
 export const UNRELATED = 'older versions, other keys and other locks';
 
@@ -64,7 +64,10 @@ const histories = new Map<number, WriteBatch>();
 function historyOf(size: number): WriteBatch {
   const versions = (key: string, count: number, first: bigint): WriteBatch =>
     times(count, (i) => committedPut(key, 'old', first + BigInt(2 * i), first + BigInt(2 * i + 1))).flat();
-  const others = (count: number): string[] => [...numberedKeys('a', count), ...numberedKeys('z', count)];
+  const others = (count: number): string[] => [
+    ...numberedKeys(rowKey('a'), count),
+    ...numberedKeys(rowKey('z'), count),
+  ];
   const history = histories.get(size) ?? [
     ...[...KEYS, REWRITTEN].flatMap((key) => committedPut(key, VALUE, COMMITTED - 1n, COMMITTED)),
     ...versions(KEYS[0]!, size, 10n),

@@ -64,6 +64,14 @@ export function times<Item>(count: number, make: (index: number) => Item): Item[
   return Array.from({ length: count }, (_, i) => make(i));
 }
 
+/**
+ * Adds a prefix that all keys of a store share, as those of an SQL table do. It is longer than a group of the key
+ * encoding, so a search that is exact only in its first bytes reads many other keys.
+ */
+export function rowKey(name: string): string {
+  return `table_0001_row_${name}`;
+}
+
 /** Keys such as `k007`, in ascending order. */
 export function numberedKeys(prefix: string, count: number): string[] {
   return times(count, (i) => `${prefix}${String(i).padStart(3, '0')}`);

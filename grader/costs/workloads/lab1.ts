@@ -1,14 +1,14 @@
 import type { RawNode } from '#cluster/raw-node';
 import { DiskMeter } from '#grader/costs/disk-meter';
 import type { Counts } from '#grader/costs/units';
-import { VALUE, type Workload, defineWorkloads, numberedKeys } from '#grader/costs/workload';
+import { VALUE, type Workload, defineWorkloads, numberedKeys, rowKey } from '#grader/costs/workload';
 import { deleteOperation, putOperation } from '#grader/scenarios/store/commands';
 import { makeRawNode } from '#grader/scenarios/store/raw-store';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { bytesOf } from '#kit/bytes';
 
-const KEYS = numberedKeys('k', 20);
+const KEYS = numberedKeys(rowKey('k'), 20);
 
 interface MeteredStore {
   readonly store: SimulatedNode<RawNode>;
@@ -29,8 +29,10 @@ function onStore(use: (store: MeteredStore) => Promise<Counts>) {
     const node = store.service!;
     await node.storage.write([
       ...KEYS.map((key) => putOperation(key, VALUE)),
-      ...[...numberedKeys('a', size), ...numberedKeys('z', size)].map((key) => putOperation(key, 'other')),
-      ...numberedKeys('k', size).map((key) => putOperation(key, 'other', 'write')),
+      ...[...numberedKeys(rowKey('a'), size), ...numberedKeys(rowKey('z'), size)].map((key) =>
+        putOperation(key, 'other'),
+      ),
+      ...numberedKeys(rowKey('k'), size).map((key) => putOperation(key, 'other', 'write')),
     ]);
     return use({ store, node, meter });
   };
@@ -121,7 +123,7 @@ export const workloads: readonly Workload[] = defineWorkloads('lab1', {
     work: 'a scan of 1 entry',
     unrelated,
     docs: SCANS,
-    run: onStore(({ node, meter }) => meter.count(() => scan(node, 'k', 1))),
+    run: onStore(({ node, meter }) => meter.count(() => scan(node, rowKey('k'), 1))),
   },
   'long-scan': {
     function: 'rawScan',
@@ -129,7 +131,7 @@ export const workloads: readonly Workload[] = defineWorkloads('lab1', {
     unrelated,
     docs: SCANS,
     factors: EACH_ONCE,
-    run: onStore(({ node, meter }) => meter.count(() => scan(node, 'k', 20))),
+    run: onStore(({ node, meter }) => meter.count(() => scan(node, rowKey('k'), 20))),
   },
   'empty-scans': {
     function: 'rawScan',
@@ -139,7 +141,7 @@ export const workloads: readonly Workload[] = defineWorkloads('lab1', {
     run: onStore(({ node, meter }) =>
       meter.count(
         () => scan(node, '', 0),
-        () => scan(node, 'zz', 100),
+        () => scan(node, rowKey('zz'), 100),
         () => scan(node, '', 100, 'lock'),
       ),
     ),
@@ -166,7 +168,7 @@ export const workloads: readonly Workload[] = defineWorkloads('lab1', {
     docs: REQUESTS,
     run: onStore(({ node, meter }) =>
       meter.countWaits(
-        () => put(node, 'a'),
+        () => put(node, rowKey('a')),
         () => get(node, KEYS[0]!),
       ),
     ),
@@ -177,8 +179,8 @@ export const workloads: readonly Workload[] = defineWorkloads('lab1', {
     docs: SCANS,
     run: onStore(({ node, meter }) =>
       meter.countWaits(
-        () => put(node, 'a'),
-        () => scan(node, 'k', 2),
+        () => put(node, rowKey('a')),
+        () => scan(node, rowKey('k'), 2),
       ),
     ),
   },

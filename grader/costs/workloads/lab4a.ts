@@ -1,11 +1,11 @@
 import { COMMITTED, KEYS, REWRITTEN, START, UNRELATED, onRegion, prewritten } from '#grader/costs/metered-region';
-import { type Workload, type WorkloadDefinition, defineWorkloads } from '#grader/costs/workload';
+import { type Workload, type WorkloadDefinition, defineWorkloads, rowKey } from '#grader/costs/workload';
 import { committed, rolledBack } from '#grader/scenarios/mvcc/records';
 import { bytesOf } from '#kit/bytes';
 import { WriteKind } from '#kit/mvcc/write';
 
 const [KEY, DELETED] = [KEYS[0]!, KEYS[1]!];
-const MISSING = 'j';
+const MISSING = rowKey('j');
 const RECORDS = [...prewritten([KEY]), rolledBack(KEY, 1_500n), committed(DELETED, WriteKind.Delete, 1_500n, 1_501n)];
 
 /** Calls a function that reads, once for each pair of a key and a start timestamp. */

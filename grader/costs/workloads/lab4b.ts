@@ -10,7 +10,7 @@ import {
   onRegion,
   prewritten,
 } from '#grader/costs/metered-region';
-import { VALUE, type Workload, defineWorkloads } from '#grader/costs/workload';
+import { VALUE, type Workload, defineWorkloads, rowKey } from '#grader/costs/workload';
 import { bytesOf } from '#kit/bytes';
 import { CommitRequest, GetRequest, Op, PrewriteRequest } from '#kit/wire/kvrpc';
 
@@ -42,7 +42,7 @@ export const workloads: readonly Workload[] = defineWorkloads('lab4b', {
     unrelated,
     docs: READS,
     run: onRegion(prewritten([KEYS[1]!], START - 1n), (region) =>
-      region.meter.count(...[KEYS[0]!, KEYS[1]!, REWRITTEN, 'j'].map((key) => () => get(region, key))),
+      region.meter.count(...[KEYS[0]!, KEYS[1]!, REWRITTEN, rowKey('j')].map((key) => () => get(region, key))),
     ),
   },
   prewrite: {

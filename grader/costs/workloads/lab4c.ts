@@ -10,7 +10,7 @@ import {
   onRegion,
   prewritten,
 } from '#grader/costs/metered-region';
-import { type Workload, defineWorkloads } from '#grader/costs/workload';
+import { type Workload, defineWorkloads, rowKey } from '#grader/costs/workload';
 import { rolledBack } from '#grader/scenarios/mvcc/records';
 import { bytesOf } from '#kit/bytes';
 import { composeTimestamp } from '#kit/timestamp';
@@ -59,7 +59,7 @@ export const workloads: readonly Workload[] = defineWorkloads('lab4c', {
     run: onRegion([], ({ code, meter, transaction }) => {
       const { nextKey } = code.load('#labs/lab4c/scanner');
       const reading = transaction(START);
-      return meter.count(...['', 'k', 'zz'].map((start) => () => nextKey(reading, bytesOf(start))));
+      return meter.count(...['', rowKey('k'), rowKey('zz')].map((start) => () => nextKey(reading, bytesOf(start))));
     }),
   },
   'short-scan': {
@@ -68,7 +68,7 @@ export const workloads: readonly Workload[] = defineWorkloads('lab4c', {
     unrelated,
     docs: SCANS,
     factors: KEY_BY_KEY,
-    run: onRegion([], (region) => region.meter.count(() => scan(region, 'k', 2))),
+    run: onRegion([], (region) => region.meter.count(() => scan(region, rowKey('k'), 2))),
   },
   'long-scan': {
     function: 'kvScan',
@@ -76,7 +76,7 @@ export const workloads: readonly Workload[] = defineWorkloads('lab4c', {
     unrelated,
     docs: SCANS,
     factors: { ...KEY_BY_KEY, 'bytes read': 1.8 },
-    run: onRegion([], (region) => region.meter.count(() => scan(region, 'k', [...KEYS, REWRITTEN].length))),
+    run: onRegion([], (region) => region.meter.count(() => scan(region, rowKey('k'), [...KEYS, REWRITTEN].length))),
   },
   rollback: {
     function: 'kvBatchRollback',
@@ -150,7 +150,7 @@ export const workloads: readonly Workload[] = defineWorkloads('lab4c', {
     function: 'kvScan',
     work: 'scans of the same keys',
     docs: LATCHES,
-    run: onRegion([], (region) => region.meter.countConcurrent(() => scan(region, 'k', 2))),
+    run: onRegion([], (region) => region.meter.countConcurrent(() => scan(region, rowKey('k'), 2))),
   },
   'concurrent-rollbacks': {
     function: 'kvBatchRollback',

@@ -179,6 +179,20 @@ test.each<[name: string, unit: CostUnit, part: string, change: Change]>([
       const write = decodeWrite(record.value);`,
     ],
   ],
+  [
+    'getValue',
+    'records read',
+    'lab4a',
+    [
+      'lab4a/mvcc',
+      "reader.iterator('write', range)",
+      "reader.iterator('write', timestamps.newest === undefined ? range : { ...range, start: key })",
+      'const write = decodeWrite(record.value);',
+      `const { userKey, timestamp } = decodeVersionKey(record.key);
+      if (userKey.join() !== key.join() || timestamp > (timestamps.newest ?? timestamp)) continue;
+      const write = decodeWrite(record.value);`,
+    ],
+  ],
   ['currentWrite', 'records read', 'lab4a', ['lab4a/mvcc', '{ oldest: startTimestamp }', '{}']],
   ['kvPrewrite', 'requests at once', 'lab4b', ['lab4b/prewrite', ...ONE_LATCH]],
   ['kvCommit', 'requests at once', 'lab4b', ['lab4b/commit', ...ONE_LATCH]],
