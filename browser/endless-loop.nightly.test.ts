@@ -13,7 +13,7 @@ describeInBrowser('the grader', () => {
     const solution = inDelete(`    ${loop}`);
     const { node, browser } = await hosts.grade(solution.folder, [{ id: 'lab1/delete', firstSeed: 1, seeds: 1 }]);
     solution.discard();
-    expect(node[0]).toHaveProperty('loop', expect.stringMatching(/^raw-api\.ts:\d+ does not end$/));
+    expect(node[0]).toHaveProperty('loop', expect.stringMatching(/^raw-api\.ts:\d+$/));
     expect(browser).toEqual(node);
   });
 });

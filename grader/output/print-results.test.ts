@@ -211,7 +211,7 @@ test('a loop that reaches the limit of events is not called endless', () => {
 });
 
 test.each<[CauseKind, string]>([
-  ['endless loop', 'The code runs in an endless loop'],
+  ['endless loop', 'The code runs in a very slow or endless loop'],
   ['endless messages', 'The nodes send too many messages'],
   ['endless run', 'The run does not finish within its limits'],
 ])('the cause "%s" has a title of its own, and no paper to read', (kind, title) => {

@@ -190,6 +190,8 @@ test.each([
   const { verdict, property, message, other } = await grade(inDelete(`    ${loop}`));
   expect([verdict, property, other]).toEqual(['crash', 'spinning', 'pass']);
   expect(message).toMatch(/rawDelete \(.*raw-api\.ts:\d+\)/);
+  // The watchdog cannot know whether a loop would have ended.
+  expect(message).toMatch(/the loop that begins at .*raw-api\.ts:\d+, which is very slow or endless/);
   expect([...askedLimits]).toEqual([SPIN_CPU_SECONDS]);
 });
 

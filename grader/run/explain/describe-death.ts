@@ -144,9 +144,9 @@ function describeSpin(stack: readonly StackFrame[], { isSolution, spinCpuSeconds
   }
   const known = `\nAnother test used ${SPIN_CPU_SECONDS} s in the same function, so this test was stopped early.`;
   const loop = findOwnLoop(own);
+  const where = loop === undefined ? '' : ` It was in the loop that begins at ${loop}, which is very slow or endless.`;
   const message =
-    `${what}${loop === undefined ? '' : ` The loop that begins at ${loop} does not end.`} Stack:\n    at ` +
-    `${frames.join('\n    at ')}${spinCpuSeconds < SPIN_CPU_SECONDS ? known : ''}`;
+    `${what}${where} Stack:\n    at ` + `${frames.join('\n    at ')}${spinCpuSeconds < SPIN_CPU_SECONDS ? known : ''}`;
   const cause = { kind: 'endless loop' as const, ...(loop !== undefined && { name: loop }) };
   return {
     verdict: 'crash',

@@ -23,7 +23,7 @@ export function chooseHeading(facts: FailureFacts): Heading {
 }
 
 const ENDLESS = new Map<CauseKind, string>([
-  ['endless loop', 'The code runs in an endless loop'],
+  ['endless loop', 'The code runs in a very slow or endless loop'],
   ['endless messages', 'The nodes send too many messages'],
   ['endless run', 'The run does not finish within its limits'],
 ]);
@@ -36,7 +36,7 @@ export function isEndless({ cause }: Pick<Diagnosis, 'cause'>): boolean {
 function titleOfCause({ cause, property }: FailureFacts): string | undefined {
   if (property === 'does not load') return 'The code does not load';
   if (cause?.kind === 'missing export') return `The solution does not export ${cause.name}`;
-  // A loop that has reached a limit of the run may be finite. Only one that never waits is taken to be endless.
+  // A loop that has reached a limit of the run has waited for many events, and each of them may be fast.
   if (cause?.kind === 'endless loop' && property === 'liveness') return 'The code does too much work';
   return cause && ENDLESS.get(cause.kind);
 }

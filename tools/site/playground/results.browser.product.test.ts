@@ -124,7 +124,7 @@ describeInBrowser('the results in the playground', () => {
     expect(await place.isVisible()).toBe(true);
     await crosses.first().waitFor();
     expect(await page.getByRole('region', { name: 'Test', exact: true }).textContent()).toMatch(
-      /endless loop.*storage\.ts:3 does not end/s,
+      /endless loop.*storage\.ts:3, which is very slow or endless/s,
     );
 
     await page.getByLabel('Part', { exact: true }).selectOption('lab2aa');
