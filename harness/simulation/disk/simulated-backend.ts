@@ -1,4 +1,4 @@
-import { copyBytes } from '#kit/bytes';
+import { copyBytes, keyId } from '#kit/bytes';
 import { columnFamilyIndex } from '#kit/column-family-index';
 import type { IteratorRange, KeyValue, WriteBatch } from '#kit/engine';
 import type { BackendCursor, BackendView, EngineBackend } from '#kit/engines/engine-backend';
@@ -11,10 +11,14 @@ import type { DiskTiming } from './disk-timing';
 import type { Incarnation } from '#harness/simulation/incarnation';
 import { ownBatch } from '#harness/simulation/own-data';
 
+type EntryFields = Pick<EventData['next'], 'record' | 'stored'>;
+
 /** One incarnation's access to the store's disk. Every operation takes virtual time and is recorded in the trace. */
 export class SimulatedBackend implements EngineBackend {
   /** When the last write ends, in virtual microseconds. */
   private busyUntil = 0;
+  /** By column family and key. It stays empty unless the run keeps its events. */
+  private readonly described = new Map<string, { version: Uint8Array | undefined; fields: EntryFields }>();
 
   constructor(
     private readonly incarnation: Incarnation,
@@ -80,13 +84,22 @@ export class SimulatedBackend implements EngineBackend {
     const next = (): Promise<KeyValue | undefined> => {
       const entry = cursor.next();
       this.record('next', { cf, key: entry === undefined ? END_OF_RANGE : copyBytes(entry.key) }, () => ({
-        record: entry === undefined ? `${cf}: no more` : this.printers.record(cf, entry.key, entry.value),
-        stored: entry && this.printers.recordFacts(cf, entry.key, entry.value),
+        ...(entry === undefined ? { record: `${cf}: no more`, stored: undefined } : this.describe(tree, cf, entry)),
         ...this.incarnation.simulation.runningLine(),
       }));
       return this.read(cf, entry);
     };
     return { next, close: () => undefined };
+  }
+
+  /** Describing an entry costs more than reading it, and a wasteful search reads the same entries again and again. */
+  private describe(tree: MemTree, cf: string, { key, value }: KeyValue): EntryFields {
+    const [id, version] = [`${cf} ${keyId(key)}`, tree.shared(cf, key)];
+    const known = this.described.get(id);
+    if (known !== undefined && known.version === version) return known.fields;
+    const fields = { record: this.printers.record(cf, key, value), stored: this.printers.recordFacts(cf, key, value) };
+    this.described.set(id, { version, fields });
+    return fields;
   }
 
   private read<Result>(cf: string, result: Result): Promise<Result> {

@@ -1,6 +1,8 @@
+import { bytesOf } from '#kit/bytes';
 import { describeEngine } from '#kit/engines/conformance';
 import { SeededChoices } from '#harness/simulation/choices/seeded';
-import { Trace } from '#harness/trace/trace';
+import { PLAIN_PRINTERS } from '#harness/trace/printers';
+import { Trace, ofKind } from '#harness/trace/trace';
 
 import { SimulatedDisk } from './disk';
 import { DiskTiming } from './disk-timing';
@@ -34,4 +36,23 @@ describeEngine<SimulatedEngine>('SimulatedEngine', {
     });
     return simulation.run(body);
   },
+});
+
+test('an entry that iterators read again and again is described once per value', async () => {
+  const printed = jest.spyOn(PLAIN_PRINTERS, 'record');
+  const trace = new Trace({ keepEvents: true });
+  simulation = new Simulation({ choices: new SeededChoices(1), trace, maxEvents: 100, maxMilliseconds: 1_000 });
+  await simulation.run(async () => {
+    const engine = engineOn(new SimulatedDisk(simulation.choices, 1));
+    await engine.open();
+    for (const value of ['1', '2']) {
+      await engine.write([{ type: 'put', cf: 'lock', key: bytesOf('k'), value: bytesOf(value) }], { sync: true });
+      printed.mockClear();
+      for (let i = 0; i < 2; i++) await engine.snapshot().iterator('lock').next();
+      expect(printed).toHaveBeenCalledTimes(1);
+    }
+  });
+  printed.mockRestore();
+  const records = ofKind(trace.events(), 'next').map(({ data }) => data.record);
+  expect(records).toEqual(['lock/"k"="1"', 'lock/"k"="1"', 'lock/"k"="2"', 'lock/"k"="2"']);
 });
