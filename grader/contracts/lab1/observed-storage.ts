@@ -92,6 +92,8 @@ interface Request {
   readonly refusals?: readonly ErrorCode[];
   /** The fields that a response with an error must have. */
   readonly afterError: Readonly<Record<string, unknown>>;
+  /** Whether the request has read all that its answer needs, so that it may ignore a failed read. Default: false. */
+  hasReadEnough?(): boolean;
 }
 
 export class ObservedStorage<Response extends { error: string }> {
@@ -124,6 +126,7 @@ export class ObservedStorage<Response extends { error: string }> {
     call.given(request.given);
     call.onReturn((response) => {
       blame(call, findNoResponse(response, request.given));
+      if (response?.error === '' && request.hasReadEnough?.()) this.failures.length = 0;
       this.checkError(response);
       this.checkReadersClosed();
     });

@@ -1,4 +1,5 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
+import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { loadPerSubject } from '#harness/scenario/node-code';
 import { check } from '#harness/scenario/check';
@@ -11,12 +12,14 @@ import type { Storage } from '#kit/storage';
 
 import { BrokenStorage, type Place } from './broken-storage';
 import { PROPERTY, checkDiskError, put } from './expect-error';
+import { FAILING_LAYERS, failsEachRead, failsOneOfManyWrites } from './failed-calls';
 
 export const otherErrorsPassThrough = gradedTest('lab1', 'other-errors-pass-through', {
   title:
     'A request reports a TypeKVError in its response, and rethrows any other error. A request always closes its reader',
   points: 2,
   seeds: 5,
+  settings: [CLUSTER_INPUTS],
   references: '',
   docsAnchor: 'errors',
   casesAreParts: false,
@@ -28,6 +31,16 @@ export const otherErrorsPassThrough = gradedTest('lab1', 'other-errors-pass-thro
         each: failures(store.service!),
       }),
       testCase('If the engine fails a write, the storage passes the DiskError to its caller', expectDiskErrorPassedOn),
+      testCase('Whichever read fails, a request reports the error or gives the right answer', failsEachRead, {
+        each: FAILING_LAYERS,
+        onlyWith: CLUSTER_INPUTS,
+        isPart: true,
+      }),
+      testCase('If a write fails among concurrent puts, each acknowledged put is stored', failsOneOfManyWrites, {
+        each: [1, 2],
+        onlyWith: CLUSTER_INPUTS,
+        isPart: true,
+      }),
     ];
   },
 });

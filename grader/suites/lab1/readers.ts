@@ -273,7 +273,7 @@ class Texts {
 }
 
 /** Closing a reader releases its snapshot and its iterators. */
-function expectNoneOpen(store: RawStore, when: string): void {
+export function expectNoneOpen(store: RawStore, when: string): void {
   const { snapshots, iterators, snapshotSite } = store.openHandles();
   const found = `${quantity(snapshots, 'snapshot')} and ${quantity(iterators, 'iterator')}`;
   const message = (): string =>
