@@ -3,7 +3,7 @@ import { blame } from '#grader/contracts/breach';
 import type { Call, Clause, Effect, Ending } from '#grader/contracts/contract';
 import { equalValues } from '#harness/checkers/difference';
 import { type PeekedReader, peekReader } from '#harness/simulation/disk/peek';
-import type { EngineIterator, IteratorRange } from '#kit/engine';
+import type { EngineIterator, IteratorRange, KeyValue } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
 import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 import type { StorageReader } from '#kit/storage';
@@ -36,9 +36,15 @@ interface Snapshot {
 /** The snapshot behind each reader, and behind each of its stand-ins. */
 const snapshots = new WeakMap<StorageReader, Snapshot>();
 
+export interface ReadEntry extends KeyValue {
+  readonly cf: string;
+}
+
 export class ObservedReads {
   /** The error of a read that the disk has failed. */
   diskError: TypeKVError | undefined;
+  /** The stored entries that the iterators of this call have returned. */
+  readonly entries: ReadEntry[] = [];
   private closing: Effect | undefined;
   /** The error of a read from an iterator that this call had closed, and the call that closed it. */
   private lateRead: { readonly error: unknown; readonly closing: Effect } | undefined;
@@ -128,7 +134,9 @@ export class ObservedReads {
           if (closing) this.lateRead = { error, closing };
         });
         effect.onReturn((entry) => {
-          if (!equalValues(entry?.key, stored?.next()?.key)) this.snapshot.data = undefined;
+          const expected = stored?.next();
+          if (!equalValues(entry?.key, expected?.key)) this.snapshot.data = undefined;
+          if (expected !== undefined) this.entries.push({ ...expected, cf });
         });
       },
       close: (effect) => {

@@ -23,7 +23,8 @@ export const VARIED_FIELDS: Setting<boolean> = {
 /** The fields that only given code sets in a lock. Consecutive positions have each combination of them. */
 export function optionalFields(key: Uint8Array, { primary, startTimestamp }: Lock, position: number): Partial<Lock> {
   const hasSecondaries = equalBytes(key, primary) && position % 8 < 4;
-  const secondaries = hasSecondaries ? awkwardUserKeys().filter((other) => !equalBytes(other, key)) : [];
+  const others = hasSecondaries ? awkwardUserKeys().filter((other) => !equalBytes(other, key)) : [];
+  const secondaries = position % 3 === 0 ? others.slice(0, 1) : others;
   return {
     ...(position % 2 === 1 && { asyncCommit: { minCommitTimestamp: startTimestamp + LARGE, secondaries } }),
     ...(position % 4 >= 2 && { origin: 255 - (position % 255) }),

@@ -9,14 +9,16 @@ import { WriteKind } from '#kit/mvcc/write';
 import { printTimestamp } from '#kit/timestamp';
 
 import { MvccRegion } from '#grader/scenarios/mvcc/mvcc-region';
-import { committed, committedPut, rolledBack } from '#grader/scenarios/mvcc/records';
+import { committed, committedPut, lockedBy, rolledBack } from '#grader/scenarios/mvcc/records';
+import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
+import { ReadFault } from '#grader/scenarios/store/read-fault';
 import { quantity } from '#kit/quantity';
 import { ScriptedTransaction } from './scripted-transaction';
 
 export const openIterators = gradedTest('lab4a', 'open-iterators', {
   title: "Every function closes its iterators, and leaves the request's reader open",
   points: 1,
-  seeds: 1,
+  settings: [CLUSTER_INPUTS],
   recordsName: true,
   references: '',
   docsAnchor: 'iterators',
@@ -30,6 +32,11 @@ export const openIterators = gradedTest('lab4a', 'open-iterators', {
     return [
       testCase('A reading function closes its iterators, and leaves the reader open', () => readSucceeds(region)),
       testCase('A function passes a disk error on, and closes its iterators', () => readFails(context, region)),
+      testCase('Whichever read fails, a function throws the error or returns the right result', failsEachRead, {
+        each: READS,
+        onlyWith: CLUSTER_INPUTS,
+        isPart: true,
+      }),
     ];
   },
 });
@@ -94,6 +101,49 @@ async function readFails({ simulation }: ScenarioContext, region: MvccRegion): P
     expectIteratorsClosed(region, what);
   }
   reader.close();
+}
+
+/** The put is behind two other records, so a search for it needs several reads. */
+const HISTORY = [
+  ...committedPut('k', 'old', 1n, 2n),
+  ...committedPut('k', 'v', 3n, 5n),
+  rolledBack('k', 6n),
+  committed('k', WriteKind.Lock, 7n, 8n),
+  lockedBy('k', 9n),
+];
+
+/** A call with its start timestamp, and its result if no read fails. */
+interface Read {
+  readonly start: bigint;
+  expect(transaction: ScriptedTransaction): Promise<void>;
+}
+
+const LOCK = { primary: bytesOf('k'), startTimestamp: 9n, ttlMs: 3000, kind: WriteKind.Put };
+const OWN = { kind: WriteKind.Put, startTimestamp: 3n, commitTimestamp: 5n };
+const NEWEST = { kind: WriteKind.Lock, startTimestamp: 7n, commitTimestamp: 8n };
+
+const READS: readonly Read[] = [
+  { start: 10n, expect: (transaction) => transaction.expectLock('k', LOCK) },
+  { start: 10n, expect: (transaction) => transaction.expectValue('k', 'v') },
+  { start: 3n, expect: (transaction) => transaction.expectCurrentWrite('k', OWN) },
+  { start: 4n, expect: (transaction) => transaction.expectMostRecentWrite('k', NEWEST) },
+];
+
+async function failsEachRead(context: ScenarioContext, { start, expect }: Read): Promise<void> {
+  const region = await MvccRegion.start(context, HISTORY);
+  const error = new TypeKVError('DiskError', 'injected by the test');
+  const fault = new ReadFault(context, region.store.actor, error);
+  await fault.atEachRead('the call', async () => {
+    const transaction = new ScriptedTransaction(region, start, fault);
+    try {
+      await expect(transaction);
+    } catch (thrown) {
+      // The function may throw the error instead of returning the right result.
+      if (thrown !== error || fault.failed === undefined) throw thrown;
+    }
+    expectIteratorsClosed(region, `The call, ${fault.describe()}`);
+    transaction.end();
+  });
 }
 
 function expectIteratorsClosed(region: MvccRegion, call: string): void {

@@ -10,12 +10,14 @@ import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
-import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
+import { EMPTY_BYTES, bytesOf, printBytes } from '#kit/bytes';
+import { MAX_TIMESTAMP } from '#kit/mvcc/keys';
 import { WriteKind } from '#kit/mvcc/write';
 import { describeBatch } from '#kit/store/describe-record';
 import { Op, PrewriteRequest } from '#kit/wire/kvrpc';
 
 import { MvccRegion } from '#grader/scenarios/mvcc/mvcc-region';
+import { lockedBy, removedValue, rolledBack, storedValue, unlocked } from '#grader/scenarios/mvcc/records';
 import {
   EMPTY_REGION,
   type RegionModel,
@@ -32,6 +34,7 @@ import {
 } from '#grader/scenarios/mvcc/region-model';
 import { DATA_SETTINGS, RunData, UNFINISHED_TRANSACTIONS } from '#grader/scenarios/mvcc/settings';
 import { unfinishedTransactions } from '#grader/scenarios/mvcc/unfinished-transactions';
+import { expectBatch } from './expect-batch';
 import { ScriptedTransaction } from './scripted-transaction';
 import { LARGE } from '#grader/scenarios/mvcc/timestamps';
 
@@ -64,7 +67,9 @@ export const randomHistories = gradedTest('lab4a', 'random-histories', {
   docsAnchor: 'the-visible-version',
   cases: () => [
     testCase('After random transactions, all reads agree with the model', readAfterHistory, { isPart: false }),
-    testCase('Reads are correct beside unfinished transactions', readUnfinished, { onlyWith: UNFINISHED_TRANSACTIONS }),
+    testCase('The functions are correct beside unfinished transactions', readUnfinished, {
+      onlyWith: UNFINISHED_TRANSACTIONS,
+    }),
     testCase('A read uses its own snapshot, not remembered results', readWhileChanging, { onlyWith: CLUSTER_INPUTS }),
     testCase('One transaction can read many keys in any order', readInAnyOrder, { onlyWith: CLUSTER_INPUTS }),
   ],
@@ -87,6 +92,7 @@ async function readAfterHistory(context: ScenarioContext): Promise<void> {
     const startTimestamp = base + BigInt(draws.below(Number(end - base)));
     await expectReads(region, model, keys, startTimestamp);
   }
+  if (data.hasClusterInputs) await readNewest(region, model, keys);
 }
 
 /**
@@ -148,8 +154,47 @@ async function readUnfinished(context: ScenarioContext): Promise<void> {
   const { model, timestamps } = unfinishedTransactions(data, new Draws(context, HISTORY, 1), allKeys);
   const region = await MvccRegion.start(context, recordsOf(model));
   const keys = context.inputs.some('neighbouring keys', allKeys);
-  for (const timestamp of context.inputs.some('timestamps', timestamps))
-    await expectReads(region, model, keys, timestamp);
+  for (const timestamp of context.inputs.some('timestamps', timestamps)) {
+    const transaction = new ScriptedTransaction(region, timestamp);
+    for (const key of keys) await expectReadsOf(transaction, model, key);
+    if (data.hasClusterInputs) for (const key of keys) expectWrites(transaction, model, key);
+    transaction.end();
+  }
+  if (data.hasClusterInputs) await readNewest(region, model, keys);
+}
+
+/** Whatever the transaction has read of the key, each function that writes must add its operation. */
+function expectWrites({ functions, transaction }: ScriptedTransaction, model: RegionModel, key: Uint8Array): void {
+  const { startTimestamp: start, batch } = transaction;
+  const held = lockOf(model, key);
+  const own = held?.startTimestamp === start ? held : { primary: key, startTimestamp: start, kind: WriteKind.Put };
+  // If the transaction has the lock already, it extends the TTL.
+  const lock = { ...own, ttlMs: (held?.ttlMs ?? 0) + 1 };
+  const value = valueAt(model, key, start) ?? EMPTY_BYTES;
+  functions.putLock(transaction, key, lock);
+  functions.putValue(transaction, key, value.slice());
+  functions.deleteValue(transaction, key);
+  functions.deleteLock(transaction, key);
+  functions.putWrite(transaction, key, start, { kind: WriteKind.Rollback, startTimestamp: start });
+  const expected = [
+    lockedBy(key, start, lock),
+    storedValue(key, value, start),
+    removedValue(key, start),
+    unlocked(key),
+    rolledBack(key, start),
+  ];
+  const when = `After reading ${printBytes(key)}, the transaction has locked it and rolled it back`;
+  expectBatch(batch.splice(0), expected, 'batch of a request', when);
+}
+
+/** A client reads the newest version of a key at `MAX_TIMESTAMP`. */
+async function readNewest(region: MvccRegion, model: RegionModel, keys: readonly Uint8Array[]): Promise<void> {
+  const transaction = new ScriptedTransaction(region, MAX_TIMESTAMP);
+  for (const key of keys) {
+    await transaction.expectLock(key, lockOf(model, key));
+    await transaction.expectValue(key, valueAt(model, key, MAX_TIMESTAMP));
+  }
+  transaction.end();
 }
 
 async function expectReads(
@@ -159,13 +204,16 @@ async function expectReads(
   startTimestamp: bigint,
 ): Promise<void> {
   const transaction = new ScriptedTransaction(region, startTimestamp);
-  for (const key of keys) {
-    await transaction.expectLock(key, lockOf(model, key));
-    await transaction.expectValue(key, valueAt(model, key, startTimestamp));
-    await transaction.expectCurrentWrite(key, writeOf(model, key, startTimestamp));
-    await transaction.expectMostRecentWrite(key, writesOf(model, key)[0]);
-  }
+  for (const key of keys) await expectReadsOf(transaction, model, key);
   transaction.end();
+}
+
+async function expectReadsOf(scripted: ScriptedTransaction, model: RegionModel, key: Uint8Array): Promise<void> {
+  const { startTimestamp } = scripted.transaction;
+  await scripted.expectLock(key, lockOf(model, key));
+  await scripted.expectValue(key, valueAt(model, key, startTimestamp));
+  await scripted.expectCurrentWrite(key, writeOf(model, key, startTimestamp));
+  await scripted.expectMostRecentWrite(key, writesOf(model, key)[0]);
 }
 
 /** The region after one step of a history, and the newest timestamp at that time. */

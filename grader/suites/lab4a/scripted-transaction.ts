@@ -1,3 +1,4 @@
+import type { ReadFault } from '#grader/scenarios/store/read-fault';
 import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 import { indented } from '#grader/scenarios/describe';
 import { printFields, sameFields } from '#grader/scenarios/transactions/compare-responses';
@@ -30,11 +31,14 @@ export class ScriptedTransaction {
   /** Each checks that a result is still the same. */
   private readonly rechecks: (() => void)[] = [];
 
+  /** @param fault makes reads of the transaction fail. Default: all succeed */
   constructor(
     private readonly region: MvccRegion,
     startTimestamp: bigint,
+    private readonly fault?: ReadFault,
   ) {
-    this.transaction = region.transaction(startTimestamp);
+    const transaction = region.transaction(startTimestamp);
+    this.transaction = { ...transaction, reader: fault?.wrap(transaction.reader) ?? transaction.reader };
     const notes = region.subject(`transaction ${printTimestamp(startTimestamp)}`, 'transaction');
     const state = (): { batch: string } => ({
       batch: this.transaction.batch.length === 0 ? '' : describeBatch(this.transaction.batch),
@@ -84,8 +88,10 @@ export class ScriptedTransaction {
           const records = this.region.recordsOf(dataBytes(key)).join('\n') || 'nothing';
           const call =
             `${name} ${printBytes(dataBytes(key))} in transaction ` + printTimestamp(this.transaction.startTimestamp);
+          const when = this.fault === undefined ? '' : `, ${this.fault.describe()}`;
+          const orError = this.fault?.failed === undefined ? '' : 'the error of the disk, or ';
           return (
-            `${call}: expected ${texts().join(', found ')}.${remark} ` +
+            `${call}${when}: expected ${orError}${texts().join(', found ')}.${remark} ` +
             `The region has of this key:\n${indented(records)}`
           );
         },
