@@ -160,7 +160,7 @@ export class ElectionModel {
   }
 
   decide({ from }: Message, grants: boolean): ExpectedResponse {
-    // Granting the same vote again may or may not reset the election timer.
+    // Granting the same vote again must restart the timer too. The model leaves that check to `election-timer`.
     if (grants && this.vote === from) this.ticksMax = 0;
     else if (grants) this.restartTimer();
     if (grants) this.vote = from;

@@ -98,6 +98,7 @@ async function randomInputs(context: ScenarioContext, role: Role): Promise<void>
   });
   const draws = new Draws(context, RULES, 1 + ROLES.indexOf(role));
   const run = new ElectionRun(draws, group);
+  // Each step gives the node one input, and then compares it with `ElectionModel`.
   for (const _ of draws.steps('inputs', STEPS, STRIDE)) await run.step();
 }
 
@@ -112,6 +113,7 @@ async function clusterInputs(context: ScenarioContext, situation: Situation): Pr
   const group = await (isMember ? groupWith(context, situation, options) : ScriptedGroup.start(context, options));
   const draws = new Draws(context, RULES, 1 + ROLES.length + SITUATIONS.indexOf(situation));
   const run = new ElectionRun(draws, group, situation);
+  // Each step gives the node one input, and then compares it with `ElectionModel`.
   for (const _ of draws.steps('inputs', CLUSTER_STEPS, STRIDE)) await run.step();
 }
 
@@ -365,11 +367,11 @@ class ElectionRun {
       () => {
         const recent = this.inputs.slice(-SHOWN).map((input) => `  ${input}`);
         const { index, logTerm } = this.ownEnd;
-        const { members } = this.before;
+        const { members, term } = this.before;
         const place = members.includes(this.id) ? `of ${members.length}` : `(members: ${members.join(', ') || 'none'})`;
         return (
-          `Node ${this.id} ${place}, in term ${this.model.term}, whose log ends with ` +
-          `${index}@${logTerm}. Expected ${expected()}, found ${found}. Its last inputs:\n` +
+          `Node ${this.id} ${place}, whose log ends with ${index}@${logTerm}, was in term ${term} ` +
+          `before its last input. Expected ${expected()}, found ${found}. Its last inputs:\n` +
           `${recent.join('\n')}`
         );
       },

@@ -58,8 +58,9 @@ export const higherTerm = gradedTest('lab2aa', 'higher-term', {
 });
 
 async function followsHigherTerm(context: ScenarioContext, { role, make }: Delivery): Promise<void> {
-  // A node adopts a later term even with `checkQuorum`: a leader has no lease during which it could ignore later terms.
+  // The setup holds elections until node 1 has the role. If a failure names this line, one of them has gone wrong.
   const group = await groupWith(context, role, { size: 3, replicates: false, checkQuorum: true });
+  // A node adopts a later term even with `checkQuorum`: a leader has no lease during which it could ignore later terms.
   const message = make({ from: 3, to: 1, term: group.status(1).term + 3 });
   group.step(1, message);
   const { role: now, term, vote: voted, leader } = group.status(1);

@@ -1,3 +1,7 @@
+/**
+ * How to read these cases: `entries(1, 3, 4)` are the entries of term 1 from index 3 to index 4. With
+ * `node.append(2, [4, 1], …, 5)`, the leader of term 2 sends entries that follow entry 4@1, and the commit index 5.
+ */
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';

@@ -5,7 +5,10 @@ import { type GroupOptions, ScriptedGroup } from '#grader/scenarios/raft/scripte
 
 export const ROLES: readonly Role[] = ['follower', 'candidate', 'leader'];
 
-/** Starts a group whose first node has the given role, in a term above 1, with no message in flight. */
+/**
+ * Starts a group whose first node has the given role, in a term above 1, with no message in flight. To get there, your
+ * code must elect the first node and then the second, so a test can already fail in this setup.
+ */
 export async function groupWith(context: ScenarioContext, role: Role, options: GroupOptions): Promise<ScriptedGroup> {
   const group = await ScriptedGroup.start(context, options);
   const [first, second] = [group.ids[0]!, group.ids[1]!];
