@@ -11,6 +11,7 @@ import { GroupWatcher } from '#harness/checkers/raft/group-watcher';
 import { MembersFromLog } from '#harness/checkers/raft/invariants/members-from-log';
 import { PendingChanges } from '#harness/checkers/raft/invariants/pending-changes';
 import { checkApplied, checkContents } from '#harness/checkers/raft/invariants/ready-order';
+import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { RaftDriver } from '#harness/scenario/raft/raft-driver';
 import { purpose } from '#harness/simulation/choices/choices';
@@ -293,9 +294,14 @@ class WatchedGroup extends MemberGroup {
     });
 
     const missing = driver.unpersisted()?.entries[0];
-    checkNode(config.id, missing === undefined, 'ready', () => {
-      return `has no more readies. Expected its whole log on the disk, found no ${missing!.index}@${missing!.term}.`;
-    });
+    check(
+      missing === undefined,
+      'ready',
+      () =>
+        `Node ${config.id} has no more readies. ` +
+        `Expected its whole log on the disk, found no ${missing!.index}@${missing!.term}.`,
+      () => ({ actors: [`node ${config.id}`], unsafe: driver.skipsWrite() }),
+    );
     return [held, ...readies].flatMap((ready) => ready?.messages ?? []);
   }
 

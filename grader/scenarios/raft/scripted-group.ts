@@ -60,7 +60,7 @@ const MESSAGES_MAX = 20_000;
  */
 export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
   /** Messages that are dropped instead of delivered. */
-  isDropped: (message: Message) => boolean = () => false;
+  isDropped: (message: Message) => boolean = dropsNothing;
   /** The nodes whose hosts are busy: their outgoing messages stay queued in the node. */
   readonly busy = new Set<number>();
   private readonly shown = new Map<number, string>();
@@ -203,7 +203,8 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
   }
 
   heal(): void {
-    this.isDropped = () => false;
+    if (this.isDropped === dropsNothing) return;
+    this.isDropped = dropsNothing;
     this.noteFault(() => 'all nodes can reach each other');
   }
 
@@ -441,6 +442,10 @@ function dataOf(message: Message, entry: Entry): Uint8Array {
 function copySnapshot({ data, metadata }: Snapshot): Snapshot {
   const { index, term, confState } = metadata!;
   return { data: data.slice(), metadata: { index, term, confState: ConfState.fromPartial(confState!) } };
+}
+
+function dropsNothing(): boolean {
+  return false;
 }
 
 function namesOf(ids: readonly number[]): string {

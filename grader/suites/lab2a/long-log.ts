@@ -99,6 +99,7 @@ export function checkLongReady(node: ScriptedNode): void {
     checkSame(found, expected, READY, {
       print: summary,
       message: (wanted, yours) => `${what}: expected ${wanted}; found ${yours}.`,
+      about: () => ({ unsafe: node.skipsWrite() }),
     });
   node.append(1, [0, 0], first);
   const ready = node.ready();

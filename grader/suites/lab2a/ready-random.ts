@@ -162,7 +162,11 @@ class ReadyRun {
     const { entries, appliedMin } = model.expected();
     const isNew = model.unanswered > 0 || entries.length > 0 || appliedMin > model.applied || hardState !== undefined;
     const hasReady = node.node.hasReady();
-    this.check(hasReady === isNew, `hasReady to be ${isNew}`, `${hasReady}`);
+    const skipsWrite = node.node.inspect().log.stable > model.stable;
+    withSubject(
+      () => ({ unsafe: skipsWrite }),
+      () => this.check(hasReady === isNew, `hasReady to be ${isNew}`, `${hasReady}`),
+    );
     if (!isNew) return;
     const messages = node.node.inspect().messages.map((message) => ({ ...message }));
     const ready = node.ready();

@@ -49,11 +49,8 @@ async function moreEntries(context: ScenarioContext): Promise<void> {
   node.append(1, [2, 1], entries(1, 3, 4));
   node.finish(first);
   const second = node.finishNext();
-  expectEntries(
-    second.entries,
-    entries(1, 3, 4),
-    'Entries 3 and 4 were appended before entries 1 and 2 were persisted. To persist then',
-  );
+  const what = 'Entries 3 and 4 were appended before entries 1 and 2 were persisted. To persist then';
+  expectEntries(second.entries, entries(1, 3, 4), what, READY, () => ({ unsafe: node.skipsWrite() }));
   check(
     second.messages.length > 0,
     READY,
@@ -77,7 +74,7 @@ async function replaced(context: ScenarioContext, last: number, { knowsLeader = 
   const what =
     'A ready had entries 1 to 3 of term 1; before advance a new leader replaced the entries from 2 on by others, ' +
     `up to ${last}. To persist then`;
-  expectEntries(node.finishNext().entries, entries(2, 2, last), what);
+  expectEntries(node.finishNext().entries, entries(2, 2, last), what, READY, () => ({ unsafe: node.skipsWrite() }));
   node.expectNothing('After advance without changes');
 }
 

@@ -11,7 +11,13 @@ import { MessageType } from '#kit/wire/raft';
 
 import { receivesHugeLog } from './replication-huge-log';
 import { appendsCongruentEntries } from './congruent-numbers';
-import { appendMessage, entriesOf, heartbeat, storageWith } from '#grader/scenarios/raft/fake-messages';
+import {
+  type AppendFields,
+  appendMessage,
+  entriesOf,
+  heartbeat,
+  storageWith,
+} from '#grader/scenarios/raft/fake-messages';
 import { ELECTION_TICKS, HEARTBEAT_TICKS, ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 
 const PROPERTY = 'commit';
@@ -40,43 +46,47 @@ export const commitBounds = gradedTest('lab2ab', 'commit-bounds', {
  */
 async function boundedByMatch(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 3 });
-  const append = (fields: Parameters<typeof appendMessage>[1]): void =>
+  let leaderCommit = 0;
+  const append = (fields: AppendFields): void => {
+    leaderCommit = Math.max(leaderCommit, fields.commit ?? 0);
     group.step(3, appendMessage({ from: 1, to: 3, term: 1 }, fields));
+  };
+  const expectCommit = (commit: number, input: string): void => checkCommit(group, { commit, leaderCommit }, input);
   append({ index: 0, logTerm: 0, entries: entriesOf([1, 1, 1, 1, 1, 1]), commit: 3 });
-  expectCommit(group, 3, 'six entries, with commit index 3');
+  expectCommit(3, 'an append of six entries, with commit index 3');
   append({ index: 3, logTerm: 1, commit: 2 });
-  expectCommit(group, 3, 'then an append with commit index 2, which is delayed');
+  expectCommit(3, 'an append with commit index 2, which is delayed');
   append({ index: 0, logTerm: 0, entries: entriesOf([1]), commit: 0 });
-  expectCommit(group, 3, 'then the first append again, with commit index 0');
+  expectCommit(3, 'the first append again, with commit index 0');
   group.step(3, heartbeat({ from: 1, to: 3, term: 1 }, 1));
-  expectCommit(group, 3, 'then a heartbeat with commit index 1, which is delayed');
+  expectCommit(3, 'a heartbeat with commit index 1, which is delayed');
   append({ index: 2, logTerm: 1, commit: 6 });
-  expectCommit(
-    group,
-    3,
-    'then an append without entries after 2, with commit index 6: it does not cover the entries after 2',
-  );
+  expectCommit(3, 'an append without entries after 2, with commit index 6: it does not cover the entries after 2');
   append({ index: 2, logTerm: 1, entries: entriesOf([1, 1], 3), commit: 6 });
   // A follower may skip an append that begins before its commit index. The leader then continues after that index.
   if (group.status(3).commit === 3) append({ index: 3, logTerm: 1, entries: entriesOf([1], 4), commit: 6 });
-  expectCommit(group, 4, 'then an append of the entries 3 and 4, with commit index 6');
+  expectCommit(4, 'an append of the entries 3 and 4, with commit index 6');
   append({ index: 8, logTerm: 1, entries: entriesOf([1], 9), commit: 9 });
-  expectCommit(group, 4, 'then an append after a gap, with commit index 9: it is rejected');
+  expectCommit(4, 'an append after a gap, with commit index 9: it is rejected');
   append({ index: 6, logTerm: 1, commit: 99 });
-  expectCommit(group, 6, 'then an append without entries after the last one, with commit index 99');
+  expectCommit(6, 'an append without entries after the last one, with commit index 99');
   group.step(3, heartbeat({ from: 2, to: 3, term: 2 }, 0));
-  expectCommit(group, 6, "then a new leader's heartbeat with commit index 0");
+  expectCommit(6, "a new leader's heartbeat with commit index 0");
 }
 
-/** Checks the commit index of follower 3. An index that is too high violates the property `appends`. */
-function expectCommit(group: ScriptedGroup, commit: number, after: string): void {
+/**
+ * Checks the commit index of follower 3. An index that is too high violates the property `appends`. All of its entries
+ * are the leader's, so the index is unsafe only if it is beyond them, or beyond the leader's commit index.
+ */
+function checkCommit(group: ScriptedGroup, expected: { commit: number; leaderCommit: number }, input: string): void {
   group.takeInFlight();
-  const actual = group.status(3).commit;
+  const { commit, lastIndex } = group.status(3);
+  const isUncommitted = commit > Math.min(expected.leaderCommit, lastIndex);
   check(
-    actual === commit,
-    actual > commit ? 'appends' : PROPERTY,
-    () => `A follower received ${after}. Expected commit index ${commit}, found ${actual}.`,
-    () => ({ unsafe: commitsTooMuch({ commit }, group.status(3)) }),
+    commit === expected.commit,
+    commit > expected.commit ? 'appends' : PROPERTY,
+    () => `A follower has just received ${input}. Expected commit index ${expected.commit}, found ${commit}.`,
+    () => ({ unsafe: isUncommitted }),
   );
 }
 

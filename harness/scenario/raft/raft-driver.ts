@@ -60,6 +60,12 @@ export class RaftDriver {
     return { hardState: isSame ? undefined : hardState, entries: first < 0 ? [] : entries.slice(first) };
   }
 
+  /** Whether the node counts an entry as stable that the disk lacks. No ready will ever write that entry. */
+  skipsWrite(): boolean {
+    const missing = this.unpersisted()?.entries[0];
+    return missing !== undefined && missing.index <= this.node.inspect().log.stable;
+  }
+
   persistState(): void {
     const unpersisted = this.unpersisted();
     if (unpersisted !== undefined) this.disk.persist(unpersisted);
