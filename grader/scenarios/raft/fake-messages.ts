@@ -50,8 +50,8 @@ export function appendMessage({ from, to, term }: Envelope, fields: AppendFields
   return makeMessage(MessageType.MsgAppend, to, content);
 }
 
-export function snapshot({ from, to, term }: Envelope, index: number): Message {
-  const metadata = { index, term, confState: { nodes: [from, to] } };
+export function snapshot({ from, to, term }: Envelope, index: number, logTerm = term): Message {
+  const metadata = { index, term: logTerm, confState: { nodes: [from, to] } };
   return makeMessage(MessageType.MsgSnapshot, to, { from, term, snapshot: { data: EMPTY_BYTES, metadata } });
 }
 

@@ -19,7 +19,7 @@ import { compactedStorage, storageWithOffsets, withOffsets } from './election-lo
 export const LATER_PARTS: Setting<boolean> = {
   name: 'actsAsLaterParts',
   meaning:
-    'Whether a test also does what later parts will do: it sets the commit index, `match`, `inflight` and ' +
+    'Whether a test also does what later parts will do: it sets the indexes of the log, `match`, `inflight` and ' +
     '`transferTarget` of a leader, and calls `becomeFollower` with the current term.',
   default: false,
   values: [true],
@@ -56,6 +56,10 @@ function win(node: NodeAmongFakes): void {
 export async function heartbeatsOfLeader(context: ScenarioContext): Promise<void> {
   const node = await startNode(context);
   const { commit: first, lastIndex } = node.status(node.id);
+  const indexes = { applied: first + 1, committed: first + 2, stable: first + 3 };
+  change(node, `the test commits entry ${first + 2}, and makes those after ${first + 3} unstable`, ({ log }) =>
+    Object.assign(log, indexes),
+  );
   win(node);
   // A solution with a pre-vote of its own does not understand the fake answers.
   if (node.state.role === 'follower') return;

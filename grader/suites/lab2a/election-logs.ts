@@ -1,6 +1,8 @@
 /** The logs of the election tests, moved by the offsets of a run. */
+import type { Draws } from '#grader/scenarios/draws';
 import { INDEX_OFFSET, TERM_OFFSET } from '#grader/scenarios/raft/election-settings';
 import { entriesOf } from '#grader/scenarios/raft/fake-messages';
+import type { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { MemoryRaftStorage } from '#kit/raft/storage';
 
@@ -33,4 +35,26 @@ export function compactedStorage({ index, logTerm }: LogEnd, members: readonly n
   storage.reset(index, logTerm, members);
   storage.setHardState({ term: logTerm + 4, vote: 0, commit: index });
   return storage;
+}
+
+/**
+ * Draws the indexes that later parts move: how far a node's log is stable, committed and applied, and the
+ * `pendingConfIndex` that stays from its last leadership. An election depends on none of them.
+ * @returns a description for failure messages
+ */
+export function drawIndexes(draws: Draws, group: ScriptedGroup, id: number): string {
+  const { snapshotIndex } = group.driver(id).node.inspect().log;
+  const { lastIndex } = group.status(id);
+  const applied = draws.between(snapshotIndex, lastIndex - 1);
+  const stable = draws.between(applied, lastIndex);
+  const committed = draws.between(applied, lastIndex);
+  const pendingConfIndex = draws.oneOf([0, applied, lastIndex]);
+  const indexes = `stable ${stable}, committed ${committed}, applied ${applied}, pendingConfIndex ${pendingConfIndex}`;
+  const what = `the test sets ${indexes}`;
+  group.onState(id, what, (state) => {
+    Object.assign(state.log, { stable, committed, applied });
+    state.persisted = { ...state.persisted, commit: Math.min(committed, stable) };
+    state.pendingConfIndex = pendingConfIndex;
+  });
+  return what;
 }

@@ -2,7 +2,7 @@
  * Goal: whatever a node receives, its state (term, role, vote and leader), its responses and its election timer follow
  * the contract. Method: `ElectionRun.step` gives a node of each role random messages, ticks and restarts. After each
  * input, it compares the node with `ElectionModel` in election-model.ts, which has the rules: `receive` for a message,
- * and `mayStartElection` and `isOverdue` for the timer.
+ * and `mayStartElection` and `isOverdue` for the timer. No input may change the log.
  */
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/scenarios/draws';
@@ -16,20 +16,22 @@ import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
-import { forgetsVote } from '#harness/checkers/raft/harm';
+import { forgetsVote, harmsLog } from '#harness/checkers/raft/harm';
 import { describeMessage, makeMessage } from '#kit/raft/message';
-import type { RaftStatus, Role } from '#kit/raft/state';
+import type { LogState, RaftStatus, Role } from '#kit/raft/state';
 import { type Message, MessageType } from '#kit/wire/raft';
 
-import { type LogEnd, compactedStorage, storageWithOffsets, withOffsets } from './election-logs';
+import { type LogEnd, compactedStorage, drawIndexes, storageWithOffsets, withOffsets } from './election-logs';
 import { ElectionModel, type ExpectedResponse, provesLeader, standingOf } from './election-model';
 import {
   appendMessage,
   appendRejection,
   appendResponse,
+  entriesOf,
   type Envelope,
   heartbeat,
   heartbeatResponse,
+  repeated,
   snapshot,
   vote,
   voteRequest,
@@ -135,6 +137,8 @@ class ElectionRun {
   private before: RaftStatus;
   /** The vote that the node has granted in response to the last input. */
   private granted: Message | undefined;
+  /** The log that the node must keep. */
+  private log: LogState;
 
   constructor(
     private readonly draws: Draws,
@@ -152,6 +156,16 @@ class ElectionRun {
     const { index, logTerm: term } = this.ownEnd;
     this.model = new ElectionModel(status, { index, term }, group.electionTicks);
     if (status.leader !== 0) this.leaders.set(status.term, status.leader);
+    this.log = this.prepareLog();
+  }
+
+  /** In a cluster, the end of a log can be unstable, and a part of it is committed or applied. @returns a copy */
+  private prepareLog(): LogState {
+    const { draws, group, id } = this;
+    const { log } = group.driver(id).node.inspect();
+    if (group.context.setting(CLUSTER_INPUTS) && log.entries.length > 0)
+      this.inputs.push(drawIndexes(draws, group, id));
+    return { ...log, entries: [...log.entries] };
   }
 
   async step(): Promise<void> {
@@ -161,13 +175,15 @@ class ElectionRun {
     if (what === 'restart') await this.restart();
     else if (what === 'campaign' && isMember) this.campaign();
     else if (what === 'tick' && isMember) this.tick();
-    else this.receive(this.anyMessage());
+    else this.receive(this.withContents(this.anyMessage()));
+    this.expectSameLog();
   }
 
   private async restart(): Promise<void> {
     this.input('a restart');
     await this.group.restart(this.id);
     this.model.restart();
+    this.log = this.prepareLog();
     this.expectStatus();
   }
 
@@ -280,6 +296,19 @@ class ElectionRun {
     return this.situation === 'new' && isResponse(message) ? heartbeat(envelope) : message;
   }
 
+  /** In a cluster, `checkTerm` also sees entries, commit indexes, and snapshots that end in an earlier term. */
+  private withContents(message: Message): Message {
+    const { draws, group } = this;
+    if (!group.context.setting(CLUSTER_INPUTS)) return message;
+    const { msgType, term } = message;
+    if (msgType !== MessageType.MsgAppend && msgType !== MessageType.MsgSnapshot) return message;
+    const end = this.logEnds[0]!;
+    const { index, logTerm } = draws.oneOf([end, { index: end.index + 1, logTerm: term }]);
+    if (msgType === MessageType.MsgSnapshot) return snapshot(message, index, logTerm);
+    const entries = entriesOf(repeated(term, draws.below(3)), index + 1);
+    return appendMessage(message, { index, logTerm, entries, commit: index + draws.between(-2, 2) });
+  }
+
   private responsesTo(message: Message): readonly Message[] {
     if (message.msgType !== MessageType.MsgPreVoteResp) return this.group.responsesTo(this.id, message);
     // Without lab5a, the host drops this type.
@@ -344,6 +373,12 @@ class ElectionRun {
     this.check(equalValues(wanted, actual), () => expected, found);
   }
 
+  private expectSameLog(): void {
+    const { log } = this.group.driver(this.id).node.inspect();
+    const [expected, found] = [describeIndexes(this.log), describeIndexes(log)];
+    this.check(found === expected, () => `an unchanged log (${expected})`, found);
+  }
+
   private input(what: string, property: Property = 'elections'): void {
     this.inputs.push(what);
     this.property = property;
@@ -358,6 +393,10 @@ class ElectionRun {
     const isNewLeader = now.role === 'leader' && (before.role !== 'leader' || before.term !== now.term);
     const isWrongGrant = granted !== undefined && (granted.to !== model.vote || granted.to !== now.vote);
     return forgetsVote(before, now) || isWrongGrant || (isNewLeader && model.role !== 'leader');
+  }
+
+  private hasHarmedLog(): boolean {
+    return harmsLog(this.group.driver(this.id).node.inspect().log, this.log);
   }
 
   private check(isRight: boolean, expected: () => string, found: string): void {
@@ -375,9 +414,13 @@ class ElectionRun {
           `${recent.join('\n')}`
         );
       },
-      () => ({ actors: [`node ${this.id}`], unsafe: this.allowsWrongLeader() }),
+      () => ({ actors: [`node ${this.id}`], unsafe: this.allowsWrongLeader() || this.hasHarmedLog() }),
     );
   }
+}
+
+function describeIndexes({ snapshotIndex, entries, stable, committed, applied }: LogState): string {
+  return `last index ${snapshotIndex + entries.length}, stable ${stable}, committed ${committed}, applied ${applied}`;
 }
 
 function isResponse({ msgType }: Message): boolean {

@@ -5,12 +5,13 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { returningLeadersCase } from '#grader/scenarios/raft/returning-leaders';
 import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
-import { check } from '#harness/scenario/check';
+import { check, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { makeEntry } from '#kit/raft/message';
 
 import { ID_OFFSET, LOG_SETTINGS } from './log-settings';
 import { checkLongReady } from './long-log';
-import { READY_TEST, READY, entries, expectEntries } from './ready-expectations';
+import { READY_TEST, READY, entries, expectEntries, toApply } from './ready-expectations';
 import { randomReadies, readiesOfNonMembers } from './ready-random';
 import { ScriptedNode } from '#grader/scenarios/raft/scripted-node';
 
@@ -36,6 +37,10 @@ export const changesBeforeAdvance = gradedTest('lab2ac', 'changes-between-ready-
     returningLeadersCase('lab2ac', { sizes: [3], rounds: 6 }),
     testCase('Replaced entries are in the next ready even if the term stays the same', replacedInSameTerm, {
       each: LAST_INDEXES,
+      onlyWith: CLUSTER_INPUTS,
+      isPart: true,
+    }),
+    testCase("A leader's readies neither depend on pendingConfIndex nor change it", pendingChange, {
       onlyWith: CLUSTER_INPUTS,
       isPart: true,
     }),
@@ -97,4 +102,23 @@ async function committed(context: ScenarioContext): Promise<void> {
 
 async function longLog(context: ScenarioContext): Promise<void> {
   checkLongReady(await ScriptedNode.start(context));
+}
+
+/** lab3a sets `pendingConfIndex` of a new leader to its last index, and refuses changes until that entry is applied. */
+async function pendingChange(context: ScenarioContext): Promise<void> {
+  const node = await ScriptedNode.start(context);
+  node.append(1, [0, 0], entries(1, 1, 3), 1);
+  const readies = [...node.settle()];
+  node.append(1, [3, 1], [], 2);
+  node.win();
+  // A solution with a pre-vote of its own may not understand the fake answers.
+  if (node.status.role !== 'leader') return;
+  const state = Object.assign(node.node.inspect(), { pendingConfIndex: 3 });
+  const what = 'The test has set pendingConfIndex of a new leader to 3';
+  readies.push(...node.settle());
+  checkEqual(state.pendingConfIndex, 3, READY, `${what}, and entry 3 is not applied yet. Expected it to stay`);
+  node.acknowledge(2, 4);
+  readies.push(...node.settle());
+  const committed = [...entries(1, 1, 3), makeEntry(node.status.term, 4)];
+  expectEntries(toApply(readies), committed, `${what}. Then its no-op was committed. To apply in total`);
 }

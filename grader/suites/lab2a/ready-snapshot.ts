@@ -9,11 +9,12 @@ import { describeLog, logFacts } from '#harness/trace/describe-state';
 import type { MethodTexts } from '#harness/scenario/traced-calls';
 import type { StateNote } from '#harness/trace/vocabulary';
 import { equalValues } from '#harness/checkers/difference';
+import { forgetsVote } from '#harness/checkers/raft/harm';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf } from '#kit/bytes';
 import { makeMessage } from '#kit/raft/message';
 import type { RaftState } from '#kit/raft/state';
-import { type Entry, type Message, MessageType, type Snapshot } from '#kit/wire/raft';
+import { type Entry, type HardState, type Message, MessageType, type Snapshot } from '#kit/wire/raft';
 
 import {
   type LoadFunctions,
@@ -27,7 +28,14 @@ import {
 } from './ready-extremes';
 import { ALL_ENTRY_TYPES, ID_OFFSET, INDEX_OFFSET, TERM_OFFSET, drawnEntry, logOrigin } from './log-settings';
 import { printPosition } from './read-log';
-import { READY, READY_TEST, entries, expectEntries as expectEntriesOf, toApply } from './ready-expectations';
+import {
+  READY,
+  READY_TEST,
+  entries,
+  expectEntries as expectEntriesOf,
+  expectHardState,
+  toApply,
+} from './ready-expectations';
 import { loadCode } from '#grader/scenarios/raft/scripted-node';
 import { returns } from '#harness/trace/facts';
 import { breaksCourseRule } from '#harness/verdict/course-rules';
@@ -40,6 +48,8 @@ import { withSubject } from '#harness/verdict/subject';
 const INDEX = 10;
 const TERM = 3;
 const PROPERTY = 'pending snapshot';
+/** A snapshot can end in an earlier term than its receiver's, and the receiver may have voted. */
+const TERMS_AND_VOTES = [TERM, TERM + 2].flatMap((term) => [0, 2].map((vote) => ({ term, vote })));
 
 export const snapshotInReady = gradedTest('lab2ac', 'ready-with-snapshot', {
   ...READY_TEST,
@@ -77,6 +87,10 @@ export const snapshotInReady = gradedTest('lab2ac', 'ready-with-snapshot', {
         onlyWith: MANY_ITEMS,
       }),
       testCase('A ready keeps near-duplicates apart', () => handsOutNearDuplicates(load), { onlyWith: ALL_FIELDS }),
+      testCase("A ready with a snapshot has the node's own term and vote", (_, node) => keepsTermAndVote(load, node), {
+        each: TERMS_AND_VOTES,
+        onlyWith: ALL_FIELDS,
+      }),
     ];
   },
 });
@@ -207,6 +221,22 @@ function includesEntriesOfReady(load: LoadFunctions): void {
   const second = ready(state);
   checkSnapshotKept(state, second.snapshot?.metadata?.index === INDEX, missing);
   expectEntries([...second.entries, ...second.committedEntries], [], `${what}. To persist or apply`);
+}
+
+/** The term and the vote are durable before the snapshot arrives, so it changes only the commit index. */
+function keepsTermAndVote(load: LoadFunctions, { term, vote }: Pick<HardState, 'term' | 'vote'>): void {
+  const state = stateAfterSnapshot();
+  Object.assign(state, { term, vote, persisted: { term, vote, commit: 0 } });
+  const { ready, advance } = load(state);
+  const expected = { term, vote, commit: INDEX };
+  const what = `A node in term ${term} with vote ${vote} has a pending snapshot as of ${INDEX}@${TERM}`;
+  const done = ready(state);
+  withSubject(
+    () => ({ unsafe: forgetsVote(expected, done.hardState ?? expected) }),
+    () => expectHardState(done.hardState, expected, what),
+  );
+  advance(state, done);
+  expectHardState(ready(state).hardState, undefined, `${what}, and that ready is done`);
 }
 
 /** Enough messages to exceed any limit that a solution is likely to have. */

@@ -1,6 +1,6 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CONGRUENT_NUMBERS } from '#grader/scenarios/raft/extremes';
-import { MANY_ITEMS } from '#grader/scenarios/settings';
+import { CLUSTER_INPUTS, MANY_ITEMS } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check } from '#harness/scenario/check';
@@ -9,6 +9,7 @@ import type { MemoryRaftStorage } from '#kit/raft/storage';
 import { bytesOf } from '#kit/bytes';
 import { MessageType } from '#kit/wire/raft';
 
+import { hasRestartedTimer } from './election-ticks';
 import { receivesHugeLog } from './replication-huge-log';
 import { appendsCongruentEntries } from './congruent-numbers';
 import {
@@ -27,7 +28,7 @@ export const commitBounds = gradedTest('lab2ab', 'commit-bounds', {
     "A follower's commit index never decreases. A follower commits an entry only if it knows that the " +
     'leader has the same entry',
   points: 1,
-  settings: [CONGRUENT_NUMBERS, MANY_ITEMS],
+  settings: [CONGRUENT_NUMBERS, MANY_ITEMS, CLUSTER_INPUTS],
   references: paper('section 5.3 and figure 2, AppendEntries, rule 5'),
   docsAnchor: 'commit',
   cases: () => [
@@ -37,6 +38,10 @@ export const commitBounds = gradedTest('lab2ab', 'commit-bounds', {
       onlyWith: CONGRUENT_NUMBERS,
     }),
     testCase('A follower accepts and commits a huge append', receivesHugeLog, { onlyWith: MANY_ITEMS }),
+    testCase('With any commit index, a heartbeat names the leader and restarts the timer', followsHeartbeat, {
+      each: [1, 2, 4],
+      onlyWith: CLUSTER_INPUTS,
+    }),
   ],
 });
 
@@ -132,6 +137,17 @@ async function heartbeatsDoNotCommit(context: ScenarioContext): Promise<void> {
       `${follower.commit} on ` +
       `the follower and ${leader.commit} on the leader.`,
   );
+}
+
+/** A follower has acknowledged five entries, and committed two. It has just restarted, so it knows no leader. */
+async function followsHeartbeat(context: ScenarioContext, commit: number): Promise<void> {
+  const storage = (): MemoryRaftStorage => storageWith([1, 1, 1, 2, 2], { commit: 2 });
+  const group = await ScriptedGroup.start(context, { size: 2, storage });
+  group.tick(1);
+  group.step(1, heartbeat({ from: 2, to: 1, term: 2 }, commit));
+  const what = `A follower with commit index 2 received a heartbeat with commit index ${commit}`;
+  group.expect(1, { leader: 2, commit: Math.max(2, commit) }, 'heartbeats', what);
+  check(hasRestartedTimer(group), 'election timeout', () => `${what}. Expected it to restart its election timer.`);
 }
 
 /**

@@ -11,7 +11,7 @@ import type { Property } from '#harness/verdict/property';
 import { bytesOf } from '#kit/bytes';
 import { type Message, MessageType } from '#kit/wire/raft';
 
-import { appendRejection, repeated, storageWith } from '#grader/scenarios/raft/fake-messages';
+import { appendRejection, heartbeatResponse, repeated, storageWith } from '#grader/scenarios/raft/fake-messages';
 import { HEARTBEAT_TICKS, ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 import { quantity } from '#kit/quantity';
 
@@ -292,4 +292,21 @@ async function laterResponseEndsProbing(context: ScenarioContext): Promise<void>
     group,
     `Node 2 refused an append, and later acknowledged all ${WINDOW} appends in flight, but the leader's probe was lost`,
   );
+}
+
+/** The probes were lost. The host is busy, so the leader's heartbeats are still queued when two responses arrive. */
+export async function resumesWhileBusy(context: ScenarioContext): Promise<void> {
+  const group = await ScriptedGroup.start(context, { size: 3 });
+  group.isDropped = ({ msgType }) => msgType === MessageType.MsgAppend;
+  await group.elect(1);
+  group.tick(1, group.heartbeatTicks);
+  const since = group.sent.length;
+  group.together(1, () => {
+    group.tick(1, group.heartbeatTicks);
+    for (const from of [2, 3]) group.step(1, heartbeatResponse({ from, to: 1, term: group.status(1).term }));
+  });
+  for (const id of [2, 3]) {
+    const what = `Node ${id} has acknowledged nothing, and responded to a heartbeat while other messages were queued`;
+    check(appendsTo(group, id, since) > 0, PROPERTY, () => `${what}. Expected an append to it, found none.`);
+  }
 }

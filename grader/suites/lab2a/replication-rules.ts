@@ -16,7 +16,7 @@ import { hasWrongEntry, lacksEntry } from '#harness/checkers/raft/harm';
 import { withSubject } from '#harness/verdict/subject';
 import { describeMessage, makeEntry } from '#kit/raft/message';
 import { MemoryRaftStorage } from '#kit/raft/storage';
-import { type Entry, type Message, MessageType } from '#kit/wire/raft';
+import { type Entry, EntryType, type Message, MessageType } from '#kit/wire/raft';
 import { quantity } from '#kit/quantity';
 
 import { ID_OFFSET, LOG_SETTINGS, NO_ENTRY, drawnEntry, logOrigin } from './log-settings';
@@ -24,6 +24,7 @@ import { changeMembers, proposeEntry, startDrawnGroup } from './drawn-group';
 import { mostUpToDate, randomLogs, storageOf } from './random-logs';
 import { copyEntries, printEntries, printEntry, printPosition } from './read-log';
 import { ReplicationChecks } from './replication-checks';
+import { resumesWhileBusy } from './replication-losses';
 import { FollowerModel, LeaderModel, describeResponse, summarizeResponse } from './replication-model';
 import { ELECTION_TICKS, type ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 
@@ -47,6 +48,9 @@ export const replicationRules = gradedTest('lab2ab', 'replication-rules', {
     testCase('After each random input, all nodes agree with their models', randomInputs, { isPart: false }),
     testCase('The rules hold when logs are compacted and members change', clusterInputs, { onlyWith: CLUSTER_INPUTS }),
     returningLeadersCase('lab2ab', { sizes: [5, 2], rounds: 6 }),
+    testCase('A leader resends lost entries even while other messages are queued', resumesWhileBusy, {
+      onlyWith: CLUSTER_INPUTS,
+    }),
   ],
 });
 
@@ -56,12 +60,16 @@ export const replicationRules = gradedTest('lab2ab', 'replication-rules', {
  * leader's log, match indexes and commit index, and `FollowerModel` knows a follower's log and its correct response.
  * The rules are in `expectLeaderRules` and `expectHandled` for the leader, and in `expectResponse` for a follower.
  * A follower has two choices. It may answer an append that begins before its commit index with that index, and it may
- * delete its last entry as soon as a rejected append shows that the entry conflicts.
+ * delete its last entry as soon as a rejected append shows that the entry conflicts. With `clusterInputs`, the nodes
+ * also apply entries. That changes no rule, because an applied entry stays in the log until it is compacted.
  */
 async function randomInputs(context: ScenarioContext): Promise<void> {
   const draws = new Draws(context, RULES, 1);
   const run = await ReplicationRun.start(context, draws);
-  for (const _ of draws.steps('inputs', STEPS, STRIDE)) run.step();
+  for (const _ of draws.steps('inputs', STEPS, STRIDE)) {
+    run.step();
+    if (context.setting(CLUSTER_INPUTS)) run.maybeApply();
+  }
   await run.converge();
 }
 
@@ -73,6 +81,11 @@ async function clusterInputs(context: ScenarioContext): Promise<void> {
   const draws = new Draws(context, RULES, 2);
   const run = await ReplicationRun.startInCluster(context, draws);
   for (const _ of draws.steps('inputs', CLUSTER_STEPS, STRIDE)) run.stepInCluster();
+}
+
+/** lab3a does this when a node becomes leader. It must not hold back ordinary proposals. */
+function setPendingConfIndex(group: ScriptedGroup, id: number, index: number): void {
+  group.onState(id, `the test sets pendingConfIndex to ${index}`, (state) => (state.pendingConfIndex = index));
 }
 
 class ReplicationRun extends ReplicationChecks {
@@ -133,6 +146,7 @@ class ReplicationRun extends ReplicationChecks {
     await group.elect(id);
     group.heal();
     const { term } = group.status(id);
+    if (group.context.setting(CLUSTER_INPUTS)) setPendingConfIndex(group, id, origin.index + logs[best]!.length);
     const log = [...logs[best]!, makeEntry(term, origin.index + logs[best]!.length + 1)];
     return new ReplicationRun(draws, group, new LeaderModel(id, group.ids.slice(0, logs.length), log, origin), logs);
   }
@@ -162,14 +176,33 @@ class ReplicationRun extends ReplicationChecks {
     for (const { id, commit } of before) if (group.status(id).commit > commit && draws.oneIn(2)) this.compact(id);
   }
 
-  private compact(id: number): void {
-    const { commit, lastIndex } = this.group.status(id);
-    this.inputs.push(`node ${id} compacts its log up to ${commit}`);
-    this.followers.get(id)?.compact(commit);
-    this.group.onState(id, `compact ${commit}`, ({ log }, code) => {
-      Object.assign(log, { stable: lastIndex, applied: commit });
-      code.load('#labs/lab2a/log').compact(log, commit);
+  /** The hosts are often behind, so a step lets only one of them apply entries. */
+  maybeApply(): void {
+    const { id, applied, commit } = this.group.status(this.draws.oneOf(this.group.ids));
+    if (applied < commit) this.apply(id, this.draws.between(applied + 1, commit));
+  }
+
+  /** Moves `applied`, `stable` and `persisted`, as part 2ac will. */
+  private apply(id: number, applied: number): void {
+    const { term, vote, lastIndex } = this.group.status(id);
+    const { log } = this.group.driver(id).node.inspect();
+    const stable = this.draws.between(Math.max(log.stable, applied), lastIndex);
+    this.inputs.push(`node ${id} applies its log up to ${applied}`);
+    this.group.onState(id, `the test sets applied to ${applied}, and stable to ${stable}`, (state) => {
+      Object.assign(state.log, { stable, applied });
+      state.persisted = { term, vote, commit: applied };
     });
+  }
+
+  /** Half of the compactions discard all committed entries. */
+  private compact(id: number): void {
+    const { commit } = this.group.status(id);
+    const { snapshotIndex } = this.group.driver(id).node.inspect().log;
+    this.apply(id, commit);
+    const index = this.draws.oneIn(2) ? commit : this.draws.between(snapshotIndex + 1, commit);
+    this.inputs.push(`node ${id} compacts its log up to ${index}`);
+    this.followers.get(id)?.compact(index);
+    this.group.onState(id, `compact ${index}`, ({ log }, code) => code.load('#labs/lab2a/log').compact(log, index));
   }
 
   /** The leader stays a member: only some solutions of lab3a call `maybeCommit` after its removal. */
@@ -208,7 +241,10 @@ class ReplicationRun extends ReplicationChecks {
     const { id, log, term, lastIndex } = this.leader;
     const position = { index: lastIndex + 1, term };
     const data = new Uint8Array(this.draws.below(BATCH_BYTES.default + 3)).fill(this.draws.below(256));
-    const entry = drawnEntry(this.group.context, position, data);
+    const drawn = drawnEntry(this.group.context, position, data);
+    // lab3a proposes no membership change while an earlier one may be unapplied.
+    const { pendingConfIndex, log: own } = this.group.driver(id).node.inspect();
+    const entry = pendingConfIndex > own.applied ? { ...drawn, entryType: EntryType.EntryNormal } : drawn;
     this.inputs.push(`a proposal of ${quantity(entry.data.length, 'byte')}`);
     log.push(...copyEntries([entry]));
     const sent = this.sentBy(() => {
@@ -258,8 +294,10 @@ class ReplicationRun extends ReplicationChecks {
   /** A heartbeat response makes the leader resend to a follower that lags, because its appends may have been lost. */
   private expectHandled(response: Message, sent: readonly Message[]): void {
     const { from, msgType } = response;
+    const matchBefore = this.leader.matchOf(from);
     this.leader.receive(response);
     this.expectLeader(sent);
+    if (this.leader.matchOf(from) > matchBefore) this.expectAllSent(from);
     if (msgType !== MessageType.MsgHeartbeatResponse || !this.leader.members.includes(from)) return;
     const [last, match] = [this.leader.lastIndex, this.leader.matchOf(from)];
     const appends = sent.filter((message) => message.msgType === MessageType.MsgAppend && message.to === from);
@@ -282,6 +320,19 @@ class ReplicationRun extends ReplicationChecks {
         `an append to node ${from} after its heartbeat response, because it has confirmed ${match} of ` +
         `${quantity(last, 'entry', 'entries')}`,
       found,
+    );
+  }
+
+  /** After an acceptance, entries wait only if the follower has too many appends in flight, or needs a snapshot. */
+  private expectAllSent(to: number): void {
+    const { config, log, progress } = this.group.driver(this.leader.id).node.inspect();
+    const { next, inflight } = progress.get(to)!;
+    const mustWait = inflight.length >= config.maxInflightAppends || next <= log.snapshotIndex;
+    this.check(
+      next > this.leader.lastIndex || mustWait,
+      'pipelining',
+      () => `it to send node ${to} the entries up to ${this.leader.lastIndex} after its acceptance`,
+      `next ${next} and ${quantity(inflight.length, 'append')} in flight`,
     );
   }
 
