@@ -229,7 +229,7 @@ class ElectionRun {
       this.expectRequests(sent);
       return this.expectStatus();
     }
-    const isPreVote = term === this.model.term && role !== 'leader';
+    const isPreVote = term === this.model.term && role !== 'leader' && sent.length > 0;
     this.check(isPreVote, () => `a candidate of term ${this.model.term + 1}`, `a ${role} in term ${term}`);
     this.model.startPreVote(this.group.status(this.id));
     this.expectStatus();
@@ -375,8 +375,10 @@ class ElectionRun {
 
   private expectSameLog(): void {
     const { log } = this.group.driver(this.id).node.inspect();
-    const [expected, found] = [describeIndexes(this.log), describeIndexes(log)];
-    this.check(found === expected, () => `an unchanged log (${expected})`, found);
+    const expectSame = (name: string, before: number, now: number): void =>
+      this.check(now === before, () => `${name} to stay ${before}`, `${now}`);
+    expectSame('the number of entries', this.log.entries.length, log.entries.length);
+    for (const field of ['committed', 'applied', 'stable'] as const) expectSame(field, this.log[field], log[field]);
   }
 
   private input(what: string, property: Property = 'elections'): void {
@@ -417,10 +419,6 @@ class ElectionRun {
       () => ({ actors: [`node ${this.id}`], unsafe: this.allowsWrongLeader() || this.hasHarmedLog() }),
     );
   }
-}
-
-function describeIndexes({ snapshotIndex, entries, stable, committed, applied }: LogState): string {
-  return `last index ${snapshotIndex + entries.length}, stable ${stable}, committed ${committed}, applied ${applied}`;
 }
 
 function isResponse({ msgType }: Message): boolean {
