@@ -139,6 +139,18 @@ async function heartbeatsDoNotCommit(context: ScenarioContext): Promise<void> {
   );
 }
 
+/**
+ * The leader's log is 1@1 2@1 3@1 4@2 5@2, and all of it is committed. Only entry 3 fits into its append, so nothing
+ * replaces the follower's 4@1 and 5@1 yet.
+ */
+export async function keepsStaleEntriesUncommitted(context: ScenarioContext): Promise<void> {
+  const group = await ScriptedGroup.start(context, { size: 2, storage: () => storageWith([1, 1, 1, 1, 1]) });
+  const fields = { index: 2, logTerm: 1, entries: entriesOf([1], 3), commit: 5 };
+  group.step(1, appendMessage({ from: 2, to: 1, term: 2 }, fields));
+  const what = 'A follower has 4@1 and its leader 4@2. It received an append that ends at 3@1, with commit index 5';
+  group.expect(1, { commit: 3 }, 'appends', what, () => ({ unsafe: commitsTooMuch({ commit: 3 }, group.status(1)) }));
+}
+
 /** A follower has acknowledged five entries, and committed two. It has just restarted, so it knows no leader. */
 async function followsHeartbeat(context: ScenarioContext, commit: number): Promise<void> {
   const storage = (): MemoryRaftStorage => storageWith([1, 1, 1, 2, 2], { commit: 2 });

@@ -24,6 +24,7 @@ import { changeMembers, proposeEntry, startDrawnGroup } from './drawn-group';
 import { mostUpToDate, randomLogs, storageOf } from './random-logs';
 import { copyEntries, printEntries, printEntry, printPosition } from './read-log';
 import { ReplicationChecks } from './replication-checks';
+import { keepsStaleEntriesUncommitted } from './replication-commit';
 import { resumesWhileBusy } from './replication-losses';
 import { FollowerModel, LeaderModel, describeResponse, summarizeResponse } from './replication-model';
 import { ELECTION_TICKS, type ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
@@ -49,6 +50,9 @@ export const replicationRules = gradedTest('lab2ab', 'replication-rules', {
     testCase('The rules hold when logs are compacted and members change', clusterInputs, { onlyWith: CLUSTER_INPUTS }),
     returningLeadersCase('lab2ab', { sizes: [5, 2], rounds: 6 }),
     testCase('A leader resends lost entries even while other messages are queued', resumesWhileBusy, {
+      onlyWith: CLUSTER_INPUTS,
+    }),
+    testCase("A short append does not commit a follower's entries of an old leader", keepsStaleEntriesUncommitted, {
       onlyWith: CLUSTER_INPUTS,
     }),
   ],
