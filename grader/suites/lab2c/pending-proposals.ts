@@ -10,7 +10,11 @@ interface Pending {
   readonly callback: FakeCallback;
 }
 
-/** Proposals of a former leader around the index of a snapshot that will be installed. */
+/**
+ * Proposals of a former leader around the index of a snapshot that will be installed. The snapshot covers a proposal if
+ * the proposal's index is at most the snapshot's, whatever its term is. The peer will never apply an entry at such an
+ * index, so the installation must answer the proposal.
+ */
 export class PendingProposals {
   private readonly pending: readonly Pending[];
   private readonly answered = new Set<FakeCallback>();
@@ -31,9 +35,8 @@ export class PendingProposals {
     };
     const first = peer.applyState.appliedIndex + 1;
     const earlier = Array.from({ length: Math.max(0, index - 2 - first) }, (_, i) => first + i);
-    // The proposal at `index + 2` is certainly lost: this peer's log was truncated after it was made, which is why
-    // later proposals have lower indexes. The snapshot may include the other ones of its term, since only the
-    // snapshot's last entry is known to have `term`.
+    // The peer has led three terms. Its log was truncated in between, so a later proposal can have a lower index.
+    // The one at `index + 2` of `term - 1` is not covered, but it is lost: it cannot follow an entry of `term`.
     this.pending = [
       ...[...earlier, index - 2, index + 2].map((at) => pending(at, term - 1)),
       ...[index - 1, index, ...this.laterIndexes()].map((at) => pending(at, term)),
@@ -77,8 +80,8 @@ export class PendingProposals {
 }
 
 /**
- * The snapshot's last entry has an earlier term than the command, so the snapshot cannot include it. A definite
- * rejection is therefore correct, too.
+ * The snapshot covers this proposal, so it needs an answer. But its command has not taken effect, because the
+ * snapshot's last entry has an earlier term. So a refusal is accepted as well as `outcomeUnknown`.
  */
 function expectLost({ callback }: Pending, isAnswered: boolean, what: string): void {
   callback.expectNotDone(`${what}, and its last entry has an earlier term`);
