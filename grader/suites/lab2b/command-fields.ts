@@ -8,9 +8,11 @@ import { makeEntry } from '#kit/raft/message';
 import { adminCommand, decodeCommand, encodeCommand, readCommand, writeCommand } from '#kit/store/command';
 import { epochNotMatch } from '#kit/store/region-errors';
 import type { RegionError } from '#kit/wire/error';
+import type { Peer } from '#kit/wire/meta';
 import { ConfChangeType, EntryType } from '#kit/wire/raft';
 import { AdminCmdType, type AdminRequest, type AdminResponse, type RaftCmdRequest } from '#kit/wire/raft-command';
 
+import { COMPACT } from '#grader/scenarios/store/commands';
 import { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { readData, readRegion } from '#grader/scenarios/store/read-disk';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -28,20 +30,40 @@ export async function refusesWithEveryField(context: ScenarioContext): Promise<v
   const named = { regionId, leader: leader && { id: leader.id, storeId: leader.storeId } };
   const expected = { regionId: peer.regionId, leader: { id: other.id, storeId: other.storeId } };
   test.expect('In the answer of a follower, notLeader', named, expected);
+  // The store checks the header's peer only on a leader. So a follower also gets commands for a peer that was removed.
+  refusesEachCommand(test, 'a follower', { id: test.id(70), storeId: 1 });
   peer.raft.lead(term(12));
   const toLeader = (sent: number): FakeCallback =>
     propose(sent, `A read for term ${sent}, to the leader of term ${term(12)}`);
   // The last two look like the current term and like "any term" in 32 bits.
   for (const earlier of [term(11), term(9), term(12) - 2 ** 32, 2 ** 32])
     if (earlier > 0 && earlier < term(12)) toLeader(earlier).expectStale(`term ${earlier} has ended`);
-  for (const sent of [term(12), term(13)])
-    toLeader(sent).expectNothingYet('only a command for an earlier term is stale');
+  const waiting = [term(12), term(13)].map(toLeader);
+  for (const callback of waiting) callback.expectNothingYet('only a command for an earlier term is stale');
   await test.handle();
   peer.raft.isTransferring = true;
   const refused = propose(0, 'A read during a transfer');
   const refusal = refused.expectNotLeader('propose threw NotLeader');
   test.expect('In the answer during a transfer, notLeader.regionId', refusal.regionId, peer.regionId);
   test.expect('In the answer during a transfer, the term', refused.last!.response.header?.currentTerm, term(12));
+  refusesEachCommand(test, 'a leader during a transfer', peer.self);
+  peer.raft.commit();
+  await test.handle();
+  for (const callback of waiting) callback.expectDone('it was proposed before the transfer, and is now committed');
+}
+
+/** The commands name the current term, so they are not stale. */
+function refusesEachCommand(test: FieldCase, who: string, addressee: Peer): void {
+  const header = { ...test.header(), peer: addressee };
+  const write = writeCommand(header, [
+    { type: 'put', cf: 'write', key: test.key('c'), value: test.value('v') },
+    { type: 'delete', cf: 'lock', key: test.key('b') },
+  ]);
+  const commands = { 'A write': write, 'A read': readCommand(header), 'A compaction': adminCommand(header, COMPACT) };
+  for (const [kind, command] of Object.entries(commands)) {
+    const what = `${kind} for peer ${addressee.id} and the current term, to ${who}`;
+    test.store.propose(test.peer, command, what, 'not leader').expectNotLeader('this peer cannot propose');
+  }
 }
 
 /** Each kind of command, from its proposal to its answer. */

@@ -1,13 +1,23 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
+import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import { makeEntry } from '#kit/raft/message';
+import { adminCommand, encodeCommand } from '#kit/store/command';
 import type { Entry } from '#kit/wire/raft';
+import { AdminCmdType } from '#kit/wire/raft-command';
 
-import { encodeWriteCommand, putOperation, readRequest, writeRequest } from '#grader/scenarios/store/commands';
+import {
+  COMPACT,
+  encodeWriteCommand,
+  header,
+  putOperation,
+  readRequest,
+  writeRequest,
+} from '#grader/scenarios/store/commands';
 import type { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import { answerLikeTheModel } from './random-proposals';
-import { type ScriptedStore, sharedStore } from '#grader/scenarios/store/scripted-store';
+import { type ScriptedStore, onNewStore, sharedStore } from '#grader/scenarios/store/scripted-store';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 
 export const deposedLeader = gradedTest('lab2b', 'deposed-leader-waits', {
@@ -16,6 +26,7 @@ export const deposedLeader = gradedTest('lab2b', 'deposed-leader-waits', {
     'When a leader steps down, each of its proposals keeps waiting until an applied entry decides ' +
     "the proposal's outcome",
   points: 1,
+  settings: [CLUSTER_INPUTS],
   references: paper('sections 5.3 and 5.4.2, figure 8'),
   docsAnchor: 'callbacks',
   casesAreParts: false,
@@ -28,6 +39,9 @@ export const deposedLeader = gradedTest('lab2b', 'deposed-leader-waits', {
       testCase('A lost proposal is refused while older proposals still wait', onStore(lostBehindOthersThatWait)),
       testCase("A proposal after a snapshot's index waits until an entry decides it", onStore(followsSnapshot)),
       testCase('While leaders change at random, only applied entries decide proposals', answerLikeTheModel),
+      testCase('An admin command decides proposals like any other entry', onNewStore(decidedByAdminCommands), {
+        onlyWith: CLUSTER_INPUTS,
+      }),
     ];
   },
 });
@@ -156,4 +170,28 @@ async function followsSnapshot(store: ScriptedStore): Promise<void> {
   peer.raft.commit();
   await store.handle(peer);
   fifth!.expectStale('entry 5 is of term 2');
+}
+
+/** This peer leads term 3, but the entries that are committed in the end are those of term 2. */
+async function decidedByAdminCommands(store: ScriptedStore): Promise<void> {
+  const peer = new FakePeer(1);
+  const compaction = adminCommand(header(), COMPACT);
+  const compactionAt = (index: number): Entry => makeEntry(2, index, encodeCommand(compaction));
+  peer.onAdmin = () => ({ response: { cmdType: AdminCmdType.CompactLog, compactLog: {} } });
+  peer.raft.follow(peer.on(2), 2, [makeEntry(2, 1), compactionAt(2)]);
+  peer.raft.lead(3);
+  const put = propose(store, peer);
+  const admin = store.propose(peer, compaction, 'The compaction that was proposed as entry 5 of term 3');
+  await store.handle(peer);
+  peer.raft.follow(peer.on(2), 4, [compactionAt(3), compactionAt(4), compactionAt(5), makeEntry(4, 6)]);
+  peer.raft.commit(3);
+  await store.handle(peer);
+  for (const callback of [put, admin]) callback.expectNothingYet('only entries 1 to 3 of term 2 are applied');
+  peer.raft.commit(4);
+  await store.handle(peer);
+  put.expectStale('entry 4 is a compaction of term 2');
+  admin.expectNothingYet('only entries 1 to 4 of term 2 are applied');
+  peer.raft.commit(5);
+  await store.handle(peer);
+  admin.expectStale('entry 5 is a compaction of term 2');
 }

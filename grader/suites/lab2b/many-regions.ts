@@ -1,4 +1,5 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
+import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { check, checkBytes } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
@@ -15,6 +16,8 @@ import { readRegion } from '#grader/scenarios/store/read-disk';
 import { changesData } from '#grader/scenarios/store/recorded-engine';
 import { SCRIPTED_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 import { alwaysUnsafe } from '#harness/verdict/cause';
+
+import { handlesMixedRounds } from './mixed-rounds';
 
 const PROPERTY = 'group commit';
 const REGIONS = 50;
@@ -38,6 +41,7 @@ export const manyRegions = gradedTest('lab2b', 'many-regions', {
   ...SCRIPTED_DEFAULTS,
   title: 'A store needs just two disk writes for a round with fifty regions. Each command gets its own answer',
   points: 1,
+  settings: [CLUSTER_INPUTS],
   references: '',
   docsAnchor: 'group-commit',
   casesAreParts: false,
@@ -45,6 +49,7 @@ export const manyRegions = gradedTest('lab2b', 'many-regions', {
     testCase('A round of fifty regions takes at most two writes, and answers each command', handlesRegionsTogether),
     testCase('An entry that is committed during a write waits for the next round', proposeDuringWrites),
     testCase('One round handles all readies and messages, however many there are', handleMany),
+    testCase('The peers of a round can have any mix of work', handlesMixedRounds, { onlyWith: CLUSTER_INPUTS }),
   ],
 });
 

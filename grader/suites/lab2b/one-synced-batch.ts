@@ -143,6 +143,7 @@ async function commitsWithEntries(context: ScenarioContext): Promise<void> {
     checkEqual(commit, 1, PROPERTY, 'A ready had entry 2 and the commit index 1. Expected as the durable commit index');
   };
   await store.handle(peer);
+  expectSent(peer);
 }
 
 function expectNotWritten(writes: readonly RecordedWrite[], { regionId }: FakePeer): void {

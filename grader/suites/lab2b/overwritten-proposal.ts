@@ -103,7 +103,6 @@ async function overwrittenByAnotherLeader(store: ScriptedStore): Promise<void> {
   const [first, second, third] = proposals;
   const fourth = proposeAt(store, peer);
   const reading = proposeAt(store, peer, 'read');
-  const isReadInLog = peer.raft.entries.length === 5;
   await store.handle(peer);
   for (const proposal of [...proposals, fourth, reading]) proposal.expectNothingYet('nothing is committed yet');
   peer.raft.commit(1);
@@ -117,11 +116,10 @@ async function overwrittenByAnotherLeader(store: ScriptedStore): Promise<void> {
   fourth.expectStale('entry 4 is now of term 2');
   peer.raft.commit(5);
   await store.handle(peer);
-  // A read may share the entry of the command before it. Then any answer to it is accepted here.
-  if (isReadInLog)
-    reading.expectStale(
-      'entry 5 is now of term 2, and another leader may have accepted writes that this one does not know',
-    );
+  // A read may share the entry of the command before it, but that entry is lost too.
+  reading.expectStale(
+    'its entry was replaced, and another leader may have accepted writes that this one does not know',
+  );
   for (const done of [first!, second!]) done.expectDone('it was answered already');
   third!.expectStale('it was answered already');
 }

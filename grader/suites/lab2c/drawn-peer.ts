@@ -1,6 +1,7 @@
 /**
  * Goal: compaction and installation work for any ids, indexes, terms and keys. Method: a peer whose numbers all differ
- * from each other and follow the run's settings compacts its log, or installs a snapshot.
+ * from each other and follow the run's settings compacts its log, or installs a snapshot. As in a real round, the
+ * batch already has operations, and the Raft node is ahead of the disk.
  */
 import type { Peer } from '#cluster/store/peer';
 import type { ScriptedCode } from '#grader/scenarios/raft/scripted-node';
@@ -10,15 +11,19 @@ import { readEngine } from '#grader/scenarios/store/read-disk';
 import type { RecordedEngine } from '#grader/scenarios/store/recorded-engine';
 import { ID_OFFSET, INDEX_OFFSET, type Position, TERM_OFFSET } from '#grader/suites/lab2a/log-settings';
 import { printPosition } from '#grader/suites/lab2a/read-log';
-import { checkEqual } from '#harness/scenario/check';
+import { check, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Setting } from '#harness/scenario/settings';
 import { describePeer } from '#harness/scenario/store/describe-peer';
-import { bytesOf, concatBytes } from '#kit/bytes';
+import { equalValues } from '#harness/checkers/difference';
+import { alwaysUnsafe } from '#harness/verdict/cause';
+import type { Property } from '#harness/verdict/property';
+import { bytesOf, concatBytes, equalBytes } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
-import type { WriteOperation } from '#kit/engine';
+import type { WriteBatch, WriteOperation } from '#kit/engine';
 import { makeEntry } from '#kit/raft/message';
-import { putApplyState, putEntry, putRaftState, putRegion } from '#kit/store/records';
+import { describeKey } from '#kit/store/describe-record';
+import { deleteEntry, putApplyState, putEntry, putRaftState, putRegion } from '#kit/store/records';
 import { type SnapshotEntry, encodeSnapshotEntries, encodeSnapshotRegion } from '#kit/store/snapshot-data';
 import { PeerRole, type Region } from '#kit/wire/meta';
 import { addsToBatch } from '#harness/trace/record-facts';
@@ -77,6 +82,21 @@ class DrawnPeer {
     return withPrefix(this.context, KEY_PREFIX, bytesOf(text));
   }
 
+  /** What the region before this one adds to a batch: it installs a snapshot with the key "a", and stores an entry. */
+  neighbourOperations(): WriteOperation[] {
+    const [id, { index, term }] = [this.id(8), this.position(3)];
+    const data = this.data(['a'], 'old');
+    return [
+      ...data.map(deletion),
+      ...data.map(put),
+      ...[index, index + 1, index + 2].map((old) => deleteEntry(id, old)),
+      putRegion({ ...this.region('a', 'b', 13, 3), id }),
+      putApplyState(id, { appliedIndex: index, truncatedIndex: index, truncatedTerm: term }),
+      putEntry(id, makeEntry(term, index + 1)),
+      putRaftState(id, { hardState: { term, vote: 0, commit: index }, lastIndex: index + 1, lastTerm: term }),
+    ];
+  }
+
   async load(code: ScriptedCode): Promise<{ engine: RecordedEngine; peer: Peer }> {
     const region = this.region('b', 'm', 13, 3);
     const [truncated, ...kept] = TERMS.map((_, i) => this.position(i + 1));
@@ -94,25 +114,50 @@ class DrawnPeer {
         truncatedTerm: truncated!.term,
       }),
       ...kept.map((entry) => putEntry(region.id, makeEntry(entry.term, entry.index))),
-      ...this.data(['a', 'b', 'c', 'l', 'm'], 'old').map((entry) => ({ type: 'put' as const, ...entry })),
+      ...this.data(['a', 'b', 'c', 'l', 'm'], 'old').map(put),
     ]);
     return { engine, peer: await loadPeer(code, engine.view()) };
   }
 }
 
-/** Runs a call that fills a batch, and shows it in the report. */
+function put(entry: SnapshotEntry): WriteOperation {
+  return { type: 'put', ...entry };
+}
+
+function deletion({ cf, key }: SnapshotEntry): WriteOperation {
+  return { type: 'delete', cf, key };
+}
+
+/** The Raft node accepts one more entry, which is not on disk yet, and commits its log. */
+function acceptEntry(peer: Peer): void {
+  const { log, term } = peer.inspect();
+  const index = peer.status().lastIndex + 1;
+  log.entries.push(makeEntry(term, index));
+  log.committed = index;
+}
+
+/** Runs a call that adds to a batch, and shows it in the report. The `earlier` operations must keep their effect. */
 async function fillBatch(
   code: ScriptedCode,
   peer: Peer,
-  call: string,
+  { call, earlier, property }: { call: string; earlier: WriteBatch; property: Property },
   fill: (batch: WriteOperation[]) => unknown,
 ): Promise<WriteOperation[]> {
-  const [notes, batch] = [code.subject('peer on store 1'), [] as WriteOperation[]];
+  const [notes, batch] = [code.subject('peer on store 1'), [...earlier]];
   notes.show(() => describePeer(peer));
   notes.call(() => call);
   await fill(batch);
-  notes.result(() => addsToBatch(batch));
+  notes.result(() => addsToBatch(batch.filter((operation) => !earlier.includes(operation))));
   notes.show(() => describePeer(peer));
+  for (const { cf, key } of earlier) {
+    const [expected, found] = [earlier, batch].map((operations) =>
+      operations.findLast((operation) => operation.cf === cf && equalBytes(operation.key, key)),
+    );
+    const message = (): string =>
+      `The batch had ${earlier.length} operations before ${call}. Expected that its ${expected!.type} of ` +
+      `${describeKey(cf, key)} still takes effect, found that it is ${found === undefined ? 'gone' : 'overridden'}.`;
+    check(equalValues(found, expected), property, message, alwaysUnsafe);
+  }
   return batch;
 }
 
@@ -121,8 +166,11 @@ export async function compactsDrawnLog(context: ScenarioContext, code: ScriptedC
   const { engine, peer } = await drawn.load(code);
   const { applyCompactLog } = code.load('#labs/lab2c/compact-log');
   let expected = readRecords(await readEngine(engine), peer.regionId);
+  acceptEntry(peer);
+  // The entries before the command have put two keys, and deleted one of them again.
+  const writes = [...drawn.data(['c', 'd'], 'new').map(put), ...drawn.data(['c'], 'new').map(deletion)];
   // The third command is out of date.
-  for (const { index, term } of [2, 5, 2].map((number) => drawn.position(number))) {
+  for (const { index, term } of [2, 5, 2, 6].map((number) => drawn.position(number))) {
     const { appliedIndex, truncatedIndex } = expected.applyState;
     const what =
       `The log of region ${peer.regionId} begins after ${truncatedIndex} and is applied up to ${appliedIndex}, and a ` +
@@ -131,7 +179,10 @@ export async function compactsDrawnLog(context: ScenarioContext, code: ScriptedC
       const entries = expected.entries.filter((entry) => entry.index > index);
       expected = { ...expected, entries, applyState: { appliedIndex, truncatedIndex: index, truncatedTerm: term } };
     }
-    const batch = await fillBatch(code, peer, `applyCompactLog to ${index}`, (into) =>
+    // The previous compaction can be in the same batch.
+    const earlier = [...drawn.neighbourOperations(), deleteEntry(peer.regionId, truncatedIndex), ...writes];
+    const call = `applyCompactLog to ${index}`;
+    const batch = await fillBatch(code, peer, { call, earlier, property: 'compaction' }, (into) =>
       applyCompactLog(peer, { compactIndex: index, compactTerm: term }, into),
     );
     await engine.write([...batch, putApplyState(peer.regionId, peer.applyState)], { sync: false });
@@ -156,8 +207,13 @@ export async function installsDrawnSnapshot(context: ScenarioContext, code: Scri
   const [snapshot, entries] = [drawn.position(18, 8), drawn.data(['c', 'd'], 'new')];
   const data = concatBytes(encodeSnapshotRegion(region), encodeSnapshotEntries(entries));
   const proposals = new PendingProposals(peer, snapshot, LATER_PROPOSALS);
-  const batch = await fillBatch(code, peer, `installSnapshot as of ${printPosition(snapshot)}`, (into) =>
-    peer.installSnapshot(restoreRaft(peer, snapshot, region, data), into),
+  const toInstall = restoreRaft(peer, snapshot, region, data);
+  // While the neighbour was installed, a newer snapshot and an entry have arrived. They belong to the next ready.
+  restoreRaft(peer, drawn.position(21, 10), region, data);
+  acceptEntry(peer);
+  const [call, earlier] = [`installSnapshot as of ${printPosition(snapshot)}`, drawn.neighbourOperations()];
+  const batch = await fillBatch(code, peer, { call, earlier, property: 'installing a snapshot' }, (into) =>
+    peer.installSnapshot(toInstall, into),
   );
   await engine.write(batch, { sync: true });
   const tree = await readEngine(engine);

@@ -30,12 +30,13 @@ import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import { ascending } from '#kit/raft/conf-state';
 import { makeEntry, makeMessage } from '#kit/raft/message';
 import { newRaftState } from '#kit/raft/new-state';
-import type { RaftState } from '#kit/raft/state';
+import type { LogState, RaftState } from '#kit/raft/state';
 import { MemoryRaftStorage } from '#kit/raft/storage';
 import { type Message, MessageType, type Snapshot } from '#kit/wire/raft';
 import type { Diagnosis } from '#harness/verdict/cause';
 import type { DescribeSubject } from '#harness/verdict/subject';
 import { quantity } from '#kit/quantity';
+import { snapshotAt } from './compacted-log';
 import { isHarmfulReceipt } from './snapshot-harm';
 
 /** The limits of appends must not affect snapshots. */
@@ -128,14 +129,35 @@ const SENDING = 'sending snapshots';
 /** The last applied entry is in the log, or it is the last discarded one. */
 export async function sendsDrawnSnapshots(context: ScenarioContext): Promise<void> {
   const code = await loadCode(context);
-  for (const appliedIndex of [APPLIED, DISCARDED]) sendsAsOf(context, code, appliedIndex);
+  for (const appliedIndex of [APPLIED, DISCARDED]) {
+    sendsAsOf(context, code, appliedIndex, { isBusy: false });
+    if (context.setting(CLUSTER_INPUTS)) sendsAsOf(context, code, appliedIndex, { isBusy: true });
+  }
+}
+
+/**
+ * The leader's own entry is neither on disk nor acknowledged, and a change of members may be pending. It also wants to
+ * hand its role to `target`, which needs a snapshot first.
+ */
+function makeBusy(state: RaftState, target: number): void {
+  const { log, progress, config } = state;
+  const last = log.entries.at(-1)!.index;
+  log.stable = state.pendingConfIndex = last - 1;
+  state.transferTarget = target;
+  for (const [id, follower] of progress)
+    if (id !== config.id && !follower.probing) Object.assign(follower, { match: log.committed, inflight: [last] });
 }
 
 /**
  * Most followers need discarded entries. Each must get one snapshot of the last applied entry and the current members,
  * and another one only after the first is lost. Its progress must not advance, because the snapshot may never arrive.
  */
-function sendsAsOf(context: ScenarioContext, code: NodeCode, appliedIndex: number): void {
+function sendsAsOf(
+  context: ScenarioContext,
+  code: NodeCode,
+  appliedIndex: number,
+  { isBusy }: { isBusy: boolean },
+): void {
   const state = newState(context, appliedIndex);
   const { sendSnapshots } = load(context, code, state);
   const { config, members, log, progress } = state;
@@ -148,6 +170,8 @@ function sendsAsOf(context: ScenarioContext, code: NodeCode, appliedIndex: numbe
     const next = probing ? log.snapshotIndex - (id % 2) : position(context, TERMS.length).index + 1;
     progress.set(id, { match: probing ? matchOf(id) : next - 1, next, probing, inflight: [], active: true });
   }
+  if (isBusy) makeBusy(state, behind[1]!);
+  const busy = isBusy ? ` A transfer to node ${behind[1]} and a change of members are pending.` : '';
   const send = (): Message[] => {
     sendSnapshots(state);
     return state.messages.splice(0);
@@ -159,7 +183,7 @@ function sendsAsOf(context: ScenarioContext, code: NodeCode, appliedIndex: numbe
     what: string,
     nodes = ids(context, 1, MEMBERS),
   ): void => {
-    const lead = `The leader's log is ${describeLog(log)}, applied up to ${applied.index}. ${what}. Expected`;
+    const lead = `The leader's log is ${describeLog(log)}, applied up to ${applied.index}.${busy} ${what}. Expected`;
     expectSame(ascending(sent.map(({ to }) => to)), receivers, SENDING, `${lead} snapshots for the nodes`, printIds);
     const expected = { data: EMPTY_BYTES, metadata: { ...applied, confState: { nodes } } };
     for (const { msgType, snapshot } of sent) {
@@ -219,13 +243,25 @@ function fullSnapshot(context: ScenarioContext, last: Position): Snapshot {
   return { data: withPrefix(context, VALUE_PREFIX, bytesOf('everything')), metadata: { ...last, confState } };
 }
 
-/** A follower's log has the entries of `TERMS`, and is committed up to `COMMITTED`. */
+/** A snapshot's last entry, and the last entry that the follower has on disk. The offsets are not added yet. */
+interface Arrival extends Position {
+  readonly stable: number;
+}
+
+/**
+ * A follower's log has the entries of `TERMS`, and is committed up to `COMMITTED`. Each snapshot meets this log with
+ * all, some and none of its entries on disk.
+ */
 export function drawnSnapshotCases(code: NodeCode): TestCase[] {
-  const receives = (title: string, ...each: Position[]): TestCase =>
-    testCase(title, (context, last: Position) => receivesSnapshot(context, code, last), { each, onlyWith: ALL_FIELDS });
+  const receives = (title: string, ...lasts: Position[]): TestCase => {
+    const each = [TERMS.length, APPLIED, DISCARDED, 7].flatMap((stable) => lasts.map((last) => ({ ...last, stable })));
+    const run = (context: ScenarioContext, arrival: Arrival): void => receivesSnapshot(context, code, arrival);
+    return testCase(title, run, { each, onlyWith: ALL_FIELDS });
+  };
+  const inLog = (...indexes: number[]): Position[] => indexes.map((index) => ({ index, term: TERMS[index - 1]! }));
   return [
-    receives('A stale snapshot changes neither the log nor the members', { index: 1, term: 1 }, { index: 3, term: 2 }),
-    receives('A snapshot that ends with an entry of the log only commits that entry', { index: 7, term: 6 }),
+    receives('A stale snapshot changes neither the log nor the members', ...inLog(1, 3, COMMITTED)),
+    receives('A snapshot that ends with an entry of the log only commits that entry', ...inLog(7, 8)),
     receives('A snapshot that conflicts with the log replaces it', { index: 7, term: 8 }),
     receives('A snapshot beyond the log replaces it', { index: 20, term: 8 }, { index: 20, term: TERM }),
     receives('Terms that differ by 2^32 are different terms', { index: 7, term: MODULUS + 6 }),
@@ -234,23 +270,46 @@ export function drawnSnapshotCases(code: NodeCode): TestCase[] {
   ];
 }
 
+/** The follower at the moment when the snapshot arrives. */
+function newFollower(context: ScenarioContext, { index, term, stable }: Arrival): RaftState {
+  const state = newState(context, Math.min(APPLIED, stable));
+  const { log, members } = state;
+  state.term = Math.max(state.term, position(context, index, term).term);
+  if (stable === TERMS.length) return state;
+  log.stable = position(context, stable).index;
+  // If the logs agree, the snapshot comes from the leader that has just sent the last entry.
+  if (term === TERMS[index - 1]) Object.assign(state, { term: log.entries.at(-1)!.term, leader: state.vote });
+  state.persisted = { term: state.term, vote: state.vote, commit: log.applied };
+  // If no entry is on disk, the log begins with an earlier snapshot that is not installed yet.
+  if (stable === DISCARDED) state.pendingSnapshot = snapshotAt({ ...position(context, DISCARDED), members });
+  return state;
+}
+
+/** Whether the node will never write a snapshot or an entry that it has acknowledged. */
+function skipsWrite(before: RaftState, { log, pendingSnapshot }: RaftState): boolean {
+  const losesSnapshot = before.pendingSnapshot !== undefined && pendingSnapshot?.metadata?.index !== log.snapshotIndex;
+  return losesSnapshot || log.stable > Math.max(before.log.stable, log.snapshotIndex);
+}
+
+function printLog(log: LogState): string {
+  return `${describeLog(log)}, committed to ${log.committed} and on disk up to ${log.stable}`;
+}
+
 /** Calls `handleSnapshot` with a snapshot that ends with this entry, and compares the node's state with `expected`. */
-function receivesSnapshot(context: ScenarioContext, code: NodeCode, { index, term }: Position): void {
-  const [state, expected, last] = [newState(context), newState(context), position(context, index, term)];
-  state.term = expected.term = Math.max(state.term, last.term);
+function receivesSnapshot(context: ScenarioContext, code: NodeCode, arrival: Arrival): void {
+  const { index, term } = arrival;
+  const [state, expected] = [newFollower(context, arrival), newFollower(context, arrival)];
+  const last = position(context, index, term);
   const { handleSnapshot } = load(context, code, state);
   const leader = state.vote;
-  const what =
-    `The log is ${describeLog(state.log)}, committed to ${state.log.committed}, and a snapshot as of ` +
-    `${printPosition(last)} arrived from node ${leader}. Expected`;
+  const what = `The log is ${printLog(state.log)}. A snapshot as of ${printPosition(last)} arrived from node ${leader}. Expected`;
   const fields = { from: leader, term: state.term, snapshot: fullSnapshot(context, last) };
   handleSnapshot(state, makeMessage(MessageType.MsgSnapshot, state.config.id, fields));
   const harm = (): Diagnosis => {
-    const before = { ...newState(context), term: expected.term };
+    const before = newFollower(context, arrival);
     const output = { messages: state.messages, installed: state.pendingSnapshot?.metadata?.index };
-    return {
-      unsafe: isHarmfulReceipt({ snapshot: fullSnapshot(context, last).metadata!, before, after: state, ...output }),
-    };
+    const receipt = { snapshot: fullSnapshot(context, last).metadata!, before, after: state, ...output };
+    return { unsafe: isHarmfulReceipt(receipt) || skipsWrite(before, state) };
   };
   const commit = Math.max(expected.log.committed, last.index);
   expected.log.committed = commit;
@@ -268,14 +327,7 @@ function receivesSnapshot(context: ScenarioContext, code: NodeCode, { index, ter
       pendingSnapshot: sorted(fullSnapshot(context, last)),
     });
   }
-  expectSame(
-    state.log,
-    expected.log,
-    RECEIVING,
-    `${what} the log`,
-    (log) => `${describeLog(log)}, committed to ${log.committed}`,
-    harm,
-  );
+  expectSame(state.log, expected.log, RECEIVING, `${what} the log`, printLog, harm);
   expectSame(state.members, expected.members, RECEIVING, `${what} the members`, printIds, harm);
   const pending = state.pendingSnapshot && sorted(state.pendingSnapshot);
   expectSame(pending, expected.pendingSnapshot, RECEIVING, `${what} in pendingSnapshot:`, printSnapshot, harm);
