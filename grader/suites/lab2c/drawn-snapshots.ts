@@ -302,7 +302,9 @@ function receivesSnapshot(context: ScenarioContext, code: NodeCode, arrival: Arr
   const last = position(context, index, term);
   const { handleSnapshot } = load(context, code, state);
   const leader = state.vote;
-  const what = `The log is ${printLog(state.log)}. A snapshot as of ${printPosition(last)} arrived from node ${leader}. Expected`;
+  const what =
+    `The log is ${printLog(state.log)}. ` +
+    `A snapshot as of ${printPosition(last)} arrived from node ${leader}. Expected`;
   const fields = { from: leader, term: state.term, snapshot: fullSnapshot(context, last) };
   handleSnapshot(state, makeMessage(MessageType.MsgSnapshot, state.config.id, fields));
   const harm = (): Diagnosis => {
