@@ -135,8 +135,9 @@ export class CheckedRegion {
     request: CommitRequest,
     writes: WriteBatch,
     property: Property = 'commit of a transaction',
+    why?: string,
   ): Promise<void> {
-    await this.expect({ kind: 'commit', request }, { response: SUCCESS, disk: this.disk.apply(writes), property });
+    await this.expect({ kind: 'commit', request }, { response: SUCCESS, disk: this.disk.apply(writes), property, why });
   }
 
   /** The response has the error `abort` or `retryable`, and nothing is written. */
@@ -226,11 +227,7 @@ export class CheckedRegion {
     { disk, property, ofRecords = property, why, keys }: Expectation,
   ): void {
     const what = shortened(text);
-    const reason = (): string => {
-      const had = keys === undefined ? describeRecords(before) : keys.flatMap((key) => describeRecordsOf(before, key));
-      const whose = keys === undefined ? '' : ' of these keys';
-      return `${why === undefined ? '' : `${why}\n`}Before, the region had${whose}:\n${indentedSome(had)}`;
-    };
+    const reason = (): string => `${why === undefined ? '' : `${why}\n`}${describeStart(before, keys)}`;
     check(
       isRight(),
       property,
@@ -256,6 +253,14 @@ export class CheckedRegion {
       () => ({ rejects: 'answer' }),
     );
   }
+}
+
+/** Describes the records that a request has met: those of `keys`, or else all. */
+function describeStart(disk: MemTree, keys: readonly Uint8Array[] | undefined): string {
+  const records = keys === undefined ? describeRecords(disk) : keys.flatMap((key) => describeRecordsOf(disk, key));
+  const itsKeys = keys?.length === 1 ? 'its key' : 'its keys';
+  const start = `When the request was sent, ${keys === undefined ? 'the region' : itsKeys} had`;
+  return records.length === 0 ? `${start} no lock and no record.` : `${start}:\n${indentedSome(records)}`;
 }
 
 /** The response and the disk of the choice that a prewrite has made; `undefined` if the page does not allow it. */

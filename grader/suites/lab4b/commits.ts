@@ -65,12 +65,13 @@ async function commitsEachKind(context: ScenarioContext, base: bigint): Promise<
     unlocked('c'),
     committed('c', WriteKind.Lock, start, commit),
   ]);
-  // The TTL of this lock has passed. But nobody has rolled it back, so its transaction can still commit.
   const late = start + composeTimestamp({ physicalMs: 1000, logical: 0 });
-  await region.expectCommit(commitOf(start + 1n, late, 'slow'), [
-    unlocked('slow'),
-    committed('slow', WriteKind.Put, start + 1n, late),
-  ]);
+  await region.expectCommit(
+    commitOf(start + 1n, late, 'slow'),
+    [unlocked('slow'), committed('slow', WriteKind.Put, start + 1n, late)],
+    'commit of a transaction',
+    "The lock's TTL has passed. But nobody has rolled it back, so it can commit.",
+  );
   await region.expectGet(commit - 1n, 'a', undefined, 'commit of a transaction');
   await region.expectGet(commit, 'a', 'new', 'commit of a transaction');
   await region.expectGet(commit - 1n, 'b', 'old', 'commit of a transaction');
