@@ -28,6 +28,8 @@ const READS_BEFORE_CLOSING: Clause = {
 interface Snapshot {
   readonly reader: StorageReader;
   data: PeekedReader | undefined;
+  /** `data`, as it was when the disk failed a read. */
+  unread?: PeekedReader | undefined;
   /** What its failed reads have thrown. */
   readonly errors: Set<unknown>;
   readonly inFlight: Set<Effect>;
@@ -87,6 +89,11 @@ export class ObservedReads {
    */
   get data(): PeekedReader | undefined {
     return this.snapshot.data;
+  }
+
+  /** The data behind the reader if the disk has failed one of its reads, in whichever call. */
+  get unreadData(): PeekedReader | undefined {
+    return this.snapshot.unread;
   }
 
   /** The number of the snapshot's reads that have not ended, in whichever call. */
@@ -157,9 +164,12 @@ export class ObservedReads {
   }
 
   private failed(error: unknown): void {
+    if (error instanceof TypeKVError && error.code === 'DiskError') {
+      this.diskError = error;
+      this.snapshot.unread ??= this.snapshot.data;
+    }
     this.snapshot.data = undefined;
     this.snapshot.errors.add(error);
-    if (error instanceof TypeKVError && error.code === 'DiskError') this.diskError = error;
   }
 }
 

@@ -49,7 +49,10 @@ export function firstKeyIn({ tree, range }: PeekedReader, start: Uint8Array): Ui
 /** `"k" has no lock and the records (at 9: Put by 7), (at 5: Rollback by 5).` */
 export function describeKey(tree: MemTree, key: Uint8Array): string {
   const [lock, records] = [lockIn(tree, key), recordsIn(tree, key)];
-  const locked = lock === undefined ? 'no lock' : `a lock (${showWrite(lock)})`;
+  const minimum = lock?.asyncCommit
+    ? `, minCommitTimestamp ${printTimestamp(lock.asyncCommit.minCommitTimestamp)}`
+    : '';
+  const locked = lock === undefined ? 'no lock' : `a lock (${showWrite(lock)}${minimum})`;
   const listed = showList(records.map((record) => `(${showRecord(record)})`));
   const recorded = records.length === 0 ? 'no record' : `the record${records.length === 1 ? '' : 's'} ${listed}`;
   return `${printBytes(key)} has ${locked} and ${recorded}.`;

@@ -16,6 +16,8 @@ import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 import { type CommittedWrite, WriteKind } from '#kit/mvcc/write';
 import type { CommitResponse, KeyError } from '#kit/wire/kvrpc';
 
+import { PASSES_READ_ERRORS } from './requests';
+
 const WRITES_ONLY_CHANGES: Clause = {
   broken: 'added an operation to the batch that does not change the stored data',
   hint: 'A request can arrive twice. What does the region have already, and what is left to write?',
@@ -160,7 +162,7 @@ export function checkKeyEnding(
   for (const other of others) other.isAlone = false;
   writers.set(transaction.batch, others.add(writer));
   call.onReturn(() => others.delete(writer));
-  checkReads(call, transaction, given, (error, { tree }) => {
+  const reads = checkReads(call, transaction, given, (error, { tree }) => {
     const { batch } = transaction;
     const isKept = earlier.every((operation, i) => operation === batch[i]);
     const own = writer.isAlone && isKept ? batch.slice(earlier.length) : batch.filter((each) => isOfKey(each, encoded));
@@ -174,5 +176,11 @@ export function checkKeyEnding(
     const kept = earlier.filter((operation) => present.has(operation));
     call.given(given);
     if (writer.isAlone && !error) call.expect(KEEPS_BATCH, { 'earlier operations': [earlier.length, kept.length] });
+  });
+  call.onReturn((error) => {
+    if (reads.unreadData === undefined) return;
+    const batch = transaction.batch.filter((each) => isOfKey(each, encoded));
+    const breach = judge({ tree: reads.unreadData.tree, batch, overlooked: call.overlooked, given }, { error });
+    blame(call, breach && { ...breach, clause: PASSES_READ_ERRORS });
   });
 }

@@ -37,6 +37,11 @@ const PASSES_ERRORS: Clause = {
   hint: 'If the store throws, what do you know about the batch? What will the client conclude from your response?',
 };
 
+export const PASSES_READ_ERRORS: Clause = {
+  broken: 'continued after a read had failed, and its outcome is wrong',
+  hint: 'If `get` or `next` rejects, what do you know about the key? Where does your code catch this error?',
+};
+
 const READS_INSIDE: Clause = {
   broken: 'used an `MvccTransaction` after the call of `store.read` or `store.update` had ended',
   hint: 'For how long is the snapshot of a transaction open?',
@@ -110,7 +115,7 @@ export function checkRequest<Response>(
       call,
       findMisuse(contract, accesses) ??
         findNoResponse(response, contract.given) ??
-        findWrongOutcome(contract, accesses, response),
+        blameFailedRead(findWrongOutcome(contract, accesses, response), accesses),
     ),
   );
   call.onThrow((error) => {
@@ -193,13 +198,21 @@ function findMisuse(
     : undefined;
 }
 
+/** After a failed read, a request need not answer at all, so its mistake is that it has continued. */
+function blameFailedRead(breach: Breach | undefined, accesses: readonly Access[]): Breach | undefined {
+  const hasFailed = accesses.some(({ reads }) => reads?.unreadData !== undefined);
+  return breach && hasFailed ? { ...breach, clause: PASSES_READ_ERRORS } : breach;
+}
+
 /** A request that writes must be right for the snapshot of that update. Another one may choose among its snapshots. */
 function findWrongOutcome<Response>(
   { judge, judgeParts }: RequestContract<Response>,
   accesses: readonly Access[],
   response: Response,
 ): Breach | undefined {
-  const snapshots = accesses.flatMap(({ reads, ending }) => (ending === 'passed on' && reads?.data) || []);
+  const snapshots = accesses.flatMap(
+    ({ reads, ending }) => (ending === 'passed on' && (reads?.data ?? reads?.unreadData)) || [],
+  );
   if (snapshots.length < accesses.length) return undefined;
   if (judgeParts && accesses.filter(({ effect }) => effect.method === 'update').length > 1)
     return judgeParts(

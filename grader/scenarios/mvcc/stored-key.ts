@@ -63,10 +63,18 @@ export class StoredKey {
     return !this.mayChange(version) && isSame(value, visible && this.storedValue(visible));
   }
 
-  /** Whether the lock can still change the value at `version`. The page lists the locks that TiKV safely ignores. */
-  private mayChange(version: bigint): boolean {
+  /** Whether the key has a lock that TiKV safely ignores in a read at `version`. lab4b's page lists these shortcuts. */
+  hasShortcut(version: bigint): boolean {
     const { lock } = this;
-    if (lock === undefined || lock.kind === WriteKind.Lock) return false;
-    return lock.startTimestamp < version && !(version === MAX_TIMESTAMP && isSame(lock.primary, this.key));
+    if (lock === undefined) return false;
+    const commitsLater = lock.asyncCommit !== undefined && version < lock.asyncCommit.minCommitTimestamp;
+    return (
+      lock.kind === WriteKind.Lock || commitsLater || (version === MAX_TIMESTAMP && isSame(lock.primary, this.key))
+    );
+  }
+
+  /** Whether the lock can still change the value at `version`. */
+  private mayChange(version: bigint): boolean {
+    return this.lock !== undefined && this.lock.startTimestamp < version && !this.hasShortcut(version);
   }
 }

@@ -1,6 +1,7 @@
 import { CLUSTER_INPUTS, EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/scenarios/awkward-data';
+import { EACH_LOCK } from '#grader/scenarios/mvcc/each-lock';
 import { EXTREME_SETTINGS, extremeChanges, manyChanges } from '#grader/scenarios/mvcc/extreme-data';
 import {
   MANY_KEYS,
@@ -21,6 +22,7 @@ import { composeTimestamp } from '#kit/timestamp';
 
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import { commitOf } from '#grader/scenarios/transactions/requests';
+import { commitsEachLock } from './each-lock';
 import { commitsEveryKey, writesNearVersions } from './extreme-cases';
 
 const REFERENCES = percolator('figure 6');
@@ -28,7 +30,7 @@ const REFERENCES = percolator('figure 6');
 export const commitWrites = gradedTest('lab4b', 'commit-writes', {
   title: 'kvCommit replaces each lock with a record. The write is then visible at the commit timestamp and later',
   points: 3,
-  settings: EXTREME_SETTINGS,
+  settings: [...EXTREME_SETTINGS, CLUSTER_INPUTS],
   recordsName: true,
   references: REFERENCES,
   docsAnchor: 'commit',
@@ -39,6 +41,7 @@ export const commitWrites = gradedTest('lab4b', 'commit-writes', {
     testCase('kvCommit commits extreme keys', commitsEveryKey, { each: [extremeChanges], onlyWith: EXTREME_KEYS }),
     testCase('kvCommit commits thousands of keys', commitsEveryKey, { each: [manyChanges], onlyWith: MANY_ITEMS }),
     testCase('Transactions work at the lowest and highest timestamps', writesNearVersions, { onlyWith: MANY_ITEMS }),
+    testCase('kvCommit commits each kind of lock', commitsEachLock, { each: EACH_LOCK, onlyWith: CLUSTER_INPUTS }),
   ],
 });
 

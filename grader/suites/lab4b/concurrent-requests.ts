@@ -107,6 +107,10 @@ export const concurrentRequests = gradedTest('lab4b', 'concurrent-requests', {
       onlyWith: RACES.setting,
       isPart: false,
     }),
+    testCase('A failed read makes a request fail, or does not change its outcome', RACES.failReads, {
+      onlyWith: RACES.setting,
+      isPart: false,
+    }),
   ],
 });
 

@@ -1,19 +1,22 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries, awkwardUserKeys } from '#grader/scenarios/awkward-data';
+import { EACH_LOCK } from '#grader/scenarios/mvcc/each-lock';
 import { EXTREME_SETTINGS, extremeChanges, manyChanges } from '#grader/scenarios/mvcc/extreme-data';
 import { MANY_KEYS, committed, committedPut, lockedBy, rolledBack, storedValue } from '#grader/scenarios/mvcc/records';
 import { BASES } from '#grader/scenarios/mvcc/timestamps';
-import { EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
+import { CLUSTER_INPUTS, EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
 import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import { locked, writeConflict } from '#kit/mvcc/key-errors';
+import { lockKey } from '#kit/mvcc/keys';
 import { WriteKind } from '#kit/mvcc/write';
 import type { KeyError } from '#kit/wire/kvrpc';
 
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import { lockOnly, prewriteOf, put, remove } from '#grader/scenarios/transactions/requests';
+import { prewritesEachLock } from './each-lock';
 import { prewritesEveryKey } from './extreme-cases';
 
 const REFERENCES = percolator('figure 6');
@@ -21,7 +24,7 @@ const REFERENCES = percolator('figure 6');
 export const prewriteLocks = gradedTest('lab4b', 'prewrite-locks', {
   title: 'kvPrewrite locks all its keys and stores the values. A reader does not see the new values yet',
   points: 3,
-  settings: EXTREME_SETTINGS,
+  settings: [...EXTREME_SETTINGS, CLUSTER_INPUTS],
   recordsName: true,
   references: REFERENCES,
   docsAnchor: 'prewrite',
@@ -31,6 +34,7 @@ export const prewriteLocks = gradedTest('lab4b', 'prewrite-locks', {
     testCase('kvPrewrite locks similar keys, and stores any bytes unchanged', anyBytes),
     testCase('kvPrewrite locks extreme keys', prewritesEveryKey, { each: [extremeChanges], onlyWith: EXTREME_KEYS }),
     testCase('kvPrewrite locks thousands of keys', prewritesEveryKey, { each: [manyChanges], onlyWith: MANY_ITEMS }),
+    testCase('kvPrewrite needs no other region', prewritesEachLock, { each: EACH_LOCK, onlyWith: CLUSTER_INPUTS }),
   ],
 });
 
@@ -114,12 +118,14 @@ async function conflicts(context: ScenarioContext, base: bigint): Promise<void> 
     'written after the rollback': 12n,
   };
   for (const [key, commit] of Object.entries(conflictTimestamps)) {
-    for (const mutation of [put(key, 'new'), remove(key), lockOnly(key)])
-      await region.expectPrewriteRefused(
-        prewriteOf(start, [mutation], { primary: 'older' }),
-        [conflict(key, start, base + commit)],
-        'write conflicts',
-      );
+    for (const mutation of [put(key, 'new'), remove(key), lockOnly(key)]) {
+      const request = prewriteOf(start, [mutation], { primary: 'older' });
+      await region.expectPrewriteRefused(request, [conflict(key, start, base + commit)], 'write conflicts');
+      if (region.disk.get('lock', lockKey(bytesOf(key))) === undefined) continue;
+      // The prewrite has chosen to succeed. From now on its own lock decides, and not the record.
+      await region.expectPrewrite(request, [], 'repeated requests');
+      break;
+    }
   }
   for (const key of ['older', 'older rollback', 'new'])
     await region.expectPrewrite(
@@ -159,6 +165,7 @@ export const prewriteLocked = gradedTest('lab4b', 'prewrite-locked', {
 export const prewriteAllOrNothing = gradedTest('lab4b', 'prewrite-all-or-nothing', {
   title: 'If kvPrewrite fails on some keys, it reports the errors of those keys and writes nothing',
   points: 2,
+  settings: [CLUSTER_INPUTS],
   recordsName: true,
   references: REFERENCES,
   docsAnchor: 'all-or-nothing',
@@ -167,6 +174,8 @@ export const prewriteAllOrNothing = gradedTest('lab4b', 'prewrite-all-or-nothing
     testCase('A prewrite reports the keys that fail, and does not lock the others', someKeysFail),
     testCase('A prewrite reports the conflicts of many keys', manyKeysFail),
     testCase('A prewrite reports the conflict of each of several similar keys', similarKeysFail),
+    testCase('A prewrite finds a commit on the last of many keys', lastKeyFails, { onlyWith: CLUSTER_INPUTS }),
+    testCase('A prewrite finds a commit on any of several similar keys', anyKeyFails, { onlyWith: CLUSTER_INPUTS }),
   ],
 });
 
@@ -208,6 +217,25 @@ async function similarKeysFail(context: ScenarioContext): Promise<void> {
   const ofEachKey = keys.map((key, i) => conflict(key, 7n, BigInt(10 + i)));
   // Also accepted: only the first error, or a success, because the records are rollbacks of other transactions.
   await similar.expectPrewriteRefused(prewriteOf(7n, keys.map(remove)), ofEachKey, 'all or nothing');
+}
+
+async function lastKeyFails(context: ScenarioContext): Promise<void> {
+  const names = context.inputs.first('keys', MANY_KEYS);
+  const last = names.at(-1)!;
+  const region = await CheckedRegion.start(context, committedPut(last, 'v', 8n, 9n));
+  await region.expectPrewriteRefused(prewriteOf(7n, names.map(remove)), [conflict(last, 7n, 9n)], 'all or nothing');
+}
+
+async function anyKeyFails(context: ScenarioContext): Promise<void> {
+  const keys = context.inputs.some('similar keys', awkwardUserKeys());
+  const region = await CheckedRegion.start(context);
+  // In each round, only one key has a commit that is newer than the prewrite's transaction.
+  for (const [i, key] of keys.entries()) {
+    const start = BigInt(10 * i + 7);
+    await region.write([committed(key, WriteKind.Delete, start + 1n, start + 2n)]);
+    const errors = [conflict(key, start, start + 2n)];
+    await region.expectPrewriteRefused(prewriteOf(start, keys.map(remove)), errors, 'all or nothing');
+  }
 }
 
 export const prewriteRepeated = gradedTest('lab4b', 'prewrite-repeated', {

@@ -1,9 +1,10 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/scenarios/awkward-data';
+import { EACH_LOCK } from '#grader/scenarios/mvcc/each-lock';
 import { EXTREME_SETTINGS, extremeChanges, manyChanges } from '#grader/scenarios/mvcc/extreme-data';
 import { committed, committedPut, lockedBy, rolledBack } from '#grader/scenarios/mvcc/records';
 import { BASES } from '#grader/scenarios/mvcc/timestamps';
-import { EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
+import { CLUSTER_INPUTS, EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
@@ -11,6 +12,7 @@ import { MAX_TIMESTAMP } from '#kit/mvcc/keys';
 import { WriteKind } from '#kit/mvcc/write';
 
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
+import { readsEachLock } from './each-lock';
 import { readsEveryKey } from './extreme-cases';
 
 export const getVersions = gradedTest('lab4b', 'get-versions', {
@@ -68,10 +70,14 @@ async function versions(context: ScenarioContext, base: bigint): Promise<void> {
 export const getLocked = gradedTest('lab4b', 'get-locked', {
   title: "kvGet reports a lock that started at or before the read's timestamp. It ignores a lock that started later",
   points: 3,
+  settings: [CLUSTER_INPUTS],
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'reads-of-locked-keys',
-  cases: () => [testCase('kvGet reports a lock unless it started after the read', lockedReads, { each: BASES })],
+  cases: () => [
+    testCase('kvGet reports a lock unless it started after the read', lockedReads, { each: BASES }),
+    testCase('No kind of lock lets a later read pass', readsEachLock, { each: EACH_LOCK, onlyWith: CLUSTER_INPUTS }),
+  ],
 });
 
 async function lockedReads(context: ScenarioContext, base: bigint): Promise<void> {

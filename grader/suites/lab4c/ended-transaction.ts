@@ -1,8 +1,10 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardUserKeys } from '#grader/scenarios/awkward-data';
+import { EACH_LOCK } from '#grader/scenarios/mvcc/each-lock';
 import { committed, committedPut, lockedBy, rolledBack, storedValue } from '#grader/scenarios/mvcc/records';
 import { DATA_SETTINGS, RunData } from '#grader/scenarios/mvcc/settings';
 import { MUCH_LATER } from '#grader/scenarios/mvcc/timestamps';
+import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -11,6 +13,7 @@ import type { WriteBatch } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
 import { printTimestamp } from '#kit/timestamp';
 
+import { checksEachPrimary } from './each-lock';
 import { expectRequest, statusWith } from './expect-request';
 
 const COMMITTED = statusWith({ commitVersion: 25n });
@@ -46,7 +49,7 @@ const ROLLBACKS: readonly Ending[] = [
 export const endedTransaction = gradedTest('lab4c', 'ended-transaction', {
   title: 'After a commit or a rollback, a status check reports that outcome and changes nothing',
   points: 2,
-  settings: DATA_SETTINGS,
+  settings: [...DATA_SETTINGS, CLUSTER_INPUTS],
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'the-status-of-a-transaction',
@@ -54,6 +57,10 @@ export const endedTransaction = gradedTest('lab4c', 'ended-transaction', {
     testCase('A status check after a commit returns the commit timestamp', reportsEnding, { each: COMMITS }),
     testCase('A status check reports an earlier rollback, and writes nothing', reportsEnding, { each: ROLLBACKS }),
     testCase('A status check tells similar primary keys apart', anyPrimaryKey),
+    testCase('A status check follows each kind of primary lock to its end', checksEachPrimary, {
+      each: EACH_LOCK.filter(({ hasPrimary }) => hasPrimary),
+      onlyWith: CLUSTER_INPUTS,
+    }),
   ],
 });
 

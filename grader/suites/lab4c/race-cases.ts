@@ -53,6 +53,17 @@ export const HISTORIES: readonly { readonly now: bigint; readonly steps: readonl
   { now: 27n, steps: [prewrite(20n, KEYS), rollback([A])] },
 ];
 
+const COMMITTED = [prewrite(20n, KEYS), commit(20n, KEYS)];
+const ROLLED_BACK = [prewrite(20n, KEYS), rollback(KEYS)];
+
+/** Histories in which transaction 30 has used the keys too, so that a request must look past its lock or record. */
+export const RIVAL_HISTORIES: typeof HISTORIES = [
+  { now: 40n, steps: [prewrite(30n, KEYS)] },
+  { now: 40n, steps: [...COMMITTED, prewrite(30n, [B])] },
+  { now: 40n, steps: [...COMMITTED, prewrite(30n, [A]), commit(30n, [A])] },
+  { now: 32n, steps: [...ROLLED_BACK, prewrite(30n, KEYS), commit(30n, KEYS)] },
+];
+
 const SUBSETS = [[A], [B], KEYS];
 const TWO_PHASES = SUBSETS.flatMap((keys) => [prewrite(20n, keys), commit(20n, keys)]);
 const RECOVERY = [...SUBSETS.map(rollback), status(20n, LATE), resolve(25n), resolve(0n)];

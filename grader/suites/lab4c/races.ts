@@ -12,10 +12,12 @@ import { RunFailed } from '#harness/verdict/verdict';
 import { TypeKVError } from '#kit/errors';
 import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 
+import { failEachRead } from './failed-reads';
 import {
   HISTORIES,
   INITIAL,
   KEYS,
+  RIVAL_HISTORIES,
   type Race,
   type RaceRequests,
   type Step,
@@ -33,6 +35,8 @@ export interface Races {
   readonly setting: Setting<number>;
   /** Runs all cases of the request that the setting selects, each as a part. The setting must not be 0. */
   readonly run: (context: ScenarioContext) => Promise<void>;
+  /** Like `run`, but the cases let the reads of the request fail. */
+  readonly failReads: (context: ScenarioContext) => Promise<void>;
 }
 
 /** Divides the cases among the seeds of a test, so that any `seeds` consecutive seeds run all of them. */
@@ -46,7 +50,21 @@ export function races(requests: RaceRequests, property: Property, seeds: number)
     // Two of three seeds draw settings.
     values: Array.from({ length: Math.floor((2 * seeds) / 3) }, (_, i) => (i < count ? i + 1 : 0)),
   };
-  return { seeds, setting, run: (context) => disturbRequest(context, requests, context.setting(setting), property) };
+  return {
+    seeds,
+    setting,
+    run: (context) => disturbRequest(context, requests, context.setting(setting), property),
+    failReads: (context) => failReads(context, requests, context.setting(setting)),
+  };
+}
+
+/** After each history of the keys "a" and "b", the test lets each read of one request fail in turn. */
+async function failReads(context: ScenarioContext, { disturbed }: RaceRequests, number: number): Promise<void> {
+  for (const { now, steps: history } of [...HISTORIES, ...RIVAL_HISTORIES]) {
+    const step = disturbed(now)[number - 1]!;
+    const region = history.reduce(after, INITIAL);
+    if (followsPrimary(after(region, step))) await context.part(() => failEachRead(context, region, step));
+  }
 }
 
 /**

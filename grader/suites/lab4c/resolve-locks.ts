@@ -1,6 +1,7 @@
-import { EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
+import { CLUSTER_INPUTS, EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/scenarios/awkward-data';
+import { EACH_LOCK } from '#grader/scenarios/mvcc/each-lock';
 import {
   COMMIT,
   type ChangesOf,
@@ -22,6 +23,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import type { WriteBatch } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
 
+import { resolvesEachLock } from './each-lock';
 import { expectRequest } from './expect-request';
 import { resolvesNearVersions } from './extreme-cases';
 
@@ -63,7 +65,7 @@ export const resolveLocks = gradedTest('lab4c', 'resolve-locks', {
     'kvResolveLock commits or rolls back all locks of one transaction in the region. ' +
     'Other transactions keep their locks',
   points: 2,
-  settings: EXTREME_SETTINGS,
+  settings: [...EXTREME_SETTINGS, CLUSTER_INPUTS],
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'resolving-locks',
@@ -76,6 +78,7 @@ export const resolveLocks = gradedTest('lab4c', 'resolve-locks', {
     testCase('Extreme keys can be resolved', resolvesEveryKey, { each: [extremeChanges], onlyWith: EXTREME_KEYS }),
     testCase('Thousands of locks can be resolved', resolvesEveryKey, { each: [manyChanges], onlyWith: MANY_ITEMS }),
     testCase('Recovery works at the lowest and highest timestamps', resolvesNearVersions, { onlyWith: MANY_ITEMS }),
+    testCase('Each kind of lock can be resolved', resolvesEachLock, { each: EACH_LOCK, onlyWith: CLUSTER_INPUTS }),
   ],
 });
 

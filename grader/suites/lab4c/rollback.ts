@@ -1,8 +1,9 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/scenarios/awkward-data';
+import { EACH_LOCK } from '#grader/scenarios/mvcc/each-lock';
 import { EXTREME_SETTINGS, extremeChanges, manyChanges } from '#grader/scenarios/mvcc/extreme-data';
 import { MANY_KEYS, committed, committedPut, lockedBy, rolledBack, storedValue } from '#grader/scenarios/mvcc/records';
-import { EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
+import { CLUSTER_INPUTS, EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
 import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import { SUCCESS } from '#grader/scenarios/transactions/compare-responses';
@@ -11,13 +12,14 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import type { WriteBatch } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
 
+import { rollsBackEachLock } from './each-lock';
 import { expectRequest } from './expect-request';
 import { rollsBackEveryKey } from './extreme-cases';
 
 export const rollback = gradedTest('lab4c', 'rollback', {
   title: "A rollback deletes only its own transaction's lock and value. It also writes a rollback record",
   points: 2,
-  settings: EXTREME_SETTINGS,
+  settings: [...EXTREME_SETTINGS, CLUSTER_INPUTS],
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'rollback',
@@ -31,6 +33,7 @@ export const rollback = gradedTest('lab4c', 'rollback', {
     testCase('A repeated rollback succeeds and changes nothing', repeated),
     testCase('A rollback handles extreme keys', rollsBackEveryKey, { each: [extremeChanges], onlyWith: EXTREME_KEYS }),
     testCase('A rollback handles thousands of keys', rollsBackEveryKey, { each: [manyChanges], onlyWith: MANY_ITEMS }),
+    testCase('A rollback removes each kind of lock', rollsBackEachLock, { each: EACH_LOCK, onlyWith: CLUSTER_INPUTS }),
   ],
 });
 

@@ -1,6 +1,8 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardUserKeys } from '#grader/scenarios/awkward-data';
+import { EACH_LOCK } from '#grader/scenarios/mvcc/each-lock';
 import { committed, committedPut, lockedBy, storedValue } from '#grader/scenarios/mvcc/records';
+import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -9,6 +11,7 @@ import type { WriteBatch } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
 import type { KvPair } from '#kit/wire/kvrpc';
 
+import { scansEachLock } from './each-lock';
 import { expectRequest } from './expect-request';
 import { lockedPair, pair } from './pairs';
 
@@ -92,12 +95,14 @@ const SCANS: readonly Scan[] = [
 export const scanLocks = gradedTest('lab4c', 'scan-locks', {
   title: 'A scan reports the same locks as kvGet, and continues after a locked key',
   points: 2,
+  settings: [CLUSTER_INPUTS],
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'locks-in-a-scan',
   cases: () => [
     testCase('A scan reports each lock that blocks it, and continues after it', scanLockedKeys, { isPart: false }),
     testCase('A scan returns locked and committed keys in key order', similarKeysInOrder, { each: [0, 1] }),
+    testCase('No kind of lock lets a later scan pass', scansEachLock, { each: EACH_LOCK, onlyWith: CLUSTER_INPUTS }),
   ],
 });
 
