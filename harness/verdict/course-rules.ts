@@ -21,7 +21,7 @@ export const COURSE_RULES = {
   changeNeedsVersion: ['lab3b', 'a change of peers depends on the version too'],
   sortedPeers: ['lab3b', 'a change of peers sorts the peers by id'],
   leftKeepsId: ['lab3b', "the left half keeps the region's id"],
-  everyLockStops: ['lab4b', 'a read also stops at the locks that TiKV ignores'],
+  everyLockStops: ['lab4b', 'every kind of lock stops a read'],
   latePrewriteFails: ['lab4b', 'a prewrite fails if its transaction has already committed'],
   scanLimit: ['lab4c', 'a locked key counts toward the limit, and a limit of 0 returns nothing'],
 } as const satisfies Record<string, readonly [page: string, requirement: string]>;

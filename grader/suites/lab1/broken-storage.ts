@@ -11,8 +11,8 @@ export type Place = 'write' | 'reader' | 'read' | 'second entry';
  * A storage that throws a given error at one kind of operation, and tracks its open readers. Its one entry is "k"="v".
  */
 export class BrokenStorage {
-  /** Whether a request has reached the operation that fails. */
-  hasFailed = false;
+  /** How often a request has reached the operation that fails. */
+  failures = 0;
   /** The open readers, each with the stack trace of the call that opened it. */
   private readonly open = new Map<StorageReader, Error>();
 
@@ -40,7 +40,7 @@ export class BrokenStorage {
   }
 
   private failsAt(place: Place): boolean {
-    this.hasFailed ||= place === this.place;
+    if (place === this.place) this.failures++;
     return place === this.place;
   }
 

@@ -9,6 +9,7 @@ import { bytesOf } from '#kit/bytes';
 import type { Engine } from '#kit/engine';
 import { TypeKVError, errorText } from '#kit/errors';
 import type { Storage } from '#kit/storage';
+import { Unavailable } from '#kit/unavailable';
 
 import { BrokenStorage, type Place } from './broken-storage';
 import { PROPERTY, checkDiskError, put } from './expect-error';
@@ -41,6 +42,11 @@ export const otherErrorsPassThrough = gradedTest('lab1', 'other-errors-pass-thro
         onlyWith: CLUSTER_INPUTS,
         isPart: true,
       }),
+      testCase('A request does not repeat a write that has failed', writesOnce, {
+        each: failures(store.service!).filter(({ place }) => place === 'write'),
+        onlyWith: CLUSTER_INPUTS,
+        isPart: true,
+      }),
     ];
   },
 });
@@ -53,6 +59,22 @@ async function meetsEachError(_: ScenarioContext, failure: Failure): Promise<voi
   await expectThrown(failure, new RangeError('injected by the test'));
   await expectThrown(failure, Object.assign(new Error('no space left on device'), { code: 'ENOSPC' }));
   await expectAnswered(failure, new TypeKVError('DiskError', 'injected by the test'));
+}
+
+/**
+ * In a cluster, a write that rejects with `Unavailable` may have taken effect. A second attempt could then overwrite
+ * the newer value of another client.
+ */
+async function writesOnce(_: ScenarioContext, { what, send }: Failure): Promise<void> {
+  for (const error of [new Unavailable('injected by the test'), new TypeKVError('DiskError', 'injected by the test')]) {
+    const broken = new BrokenStorage('write', error);
+    await Promise.allSettled([send(broken.view())]);
+    check(
+      broken.failures <= 1,
+      PROPERTY,
+      () => `${what} with "${String(error)}": expected one call of write, found ${broken.failures}.`,
+    );
+  }
 }
 
 /** After a failed write the state of the disk is unknown, so a retry could succeed although earlier data was lost. */
@@ -128,7 +150,7 @@ async function expectThrown({ what, place, send }: Failure, bug: Error): Promise
   try {
     const answer = await send(broken.view());
     check(
-      !broken.hasFailed,
+      broken.failures === 0,
       PROPERTY,
       () => `${where}: expected that the request throws the same error, found the answer ${printObject(answer)}.`,
       () => ({ unsafe: isSuccess(answer) }),
@@ -155,7 +177,7 @@ async function expectAnswered({ what, place, fields, send }: Failure, error: Typ
   const request = async (): Promise<object> => send(broken.view());
   const answer = (await request().catch(thrown)) as Readonly<Record<string, unknown>>;
   check(
-    !broken.hasFailed || answer?.['error'] === expected,
+    broken.failures === 0 || answer?.['error'] === expected,
     PROPERTY,
     () => `${where}: expected an answer with this error, found ${printObject(answer)}.`,
     () => ({ unsafe: isSuccess(answer) }),
