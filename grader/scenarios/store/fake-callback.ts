@@ -156,7 +156,7 @@ function describeAnswer(answer: Answer): string {
   if (answer === 'done') return 'done';
   if (answer === 'unknown') return 'a call of outcomeUnknown';
   const field = nameOf(answer);
-  return `${field === undefined ? 'an error without a name' : errorName(field)} (${answer.message})`;
+  return `${field === undefined ? 'adminRefused' : errorName(field)} (${answer.message})`;
 }
 
 function answerData(answer: Answer): AnswerData {

@@ -22,7 +22,7 @@ export function expectRegion(found: Region | undefined, expected: Region, proper
   check(
     found !== undefined,
     property,
-    () => `${what}. Expected region ${printRegion(expected)}; found that the field with the region is missing.`,
+    () => `${what}. Expected region ${printRegion(expected)}; found no region.`,
     () => ({ region: expected.id }),
   );
   const differing = FIELDS.filter(({ read }) => !equalValues(read(expected), read(found)));
