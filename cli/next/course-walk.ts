@@ -45,6 +45,12 @@ export class CourseWalk {
     return first;
   }
 
+  /** Whether all tasks of this part passed when the walk last moved. */
+  isBeyond(part: CoursePart): boolean {
+    const last = this.tasks.findLastIndex((task) => task.part === part);
+    return this.current === undefined || this.tasks.indexOf(this.current) > last;
+  }
+
   private async findTask(grader: TaskGrader): Promise<Task | undefined> {
     for (const part of new Set(this.tasks.map((task) => task.part))) {
       const fingerprint = grader.fingerprint(part);

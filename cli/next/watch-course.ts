@@ -1,4 +1,5 @@
 /** `next --watch`: connects the saves, the grades, the screen and the keys. */
+import type { CoursePart } from '#grader/catalogue/course-part';
 import { styleFor } from '#grader/output/terminal';
 import { optional } from '#grader/run/explain/omissions';
 import type { TestTexts } from '#grader/run/plan/plan';
@@ -60,6 +61,8 @@ class CourseWatch implements RoundListener {
   private screen: Screen = {};
   /** The task of the last failure that was shown in full. */
   private shownTask: Task | undefined;
+  /** The part of the last completed task, until its costs are measured. */
+  private unmeasured: CoursePart | undefined;
   private readonly corrections = new Corrections();
   /** Whether the last round has ended, so that nothing runs until the next save. */
   private isIdle = false;
@@ -118,9 +121,21 @@ class CourseWatch implements RoundListener {
     this.isIdle = false;
     const round = new WatchRound(this.watched, this.pool.nextRound(), this, signal);
     await round.run(this.walk);
+    if (!signal.aborted) await this.addCosts(round);
     if (signal.aborted) return;
     this.isIdle = true;
     this.draw();
+  }
+
+  /** This is the last work of a round, so it delays no result. If a save interrupts it, the next round repeats it. */
+  private async addCosts(round: WatchRound): Promise<void> {
+    const part = this.unmeasured;
+    const isPartial = this.options.text !== undefined;
+    if (part === undefined || isPartial || !this.walk.isBeyond(part)) return;
+    if (hasSyntaxError(this.screen.syntaxError ?? this.screen.failing)) return;
+    const advice = await round.measure(part);
+    this.unmeasured = undefined;
+    if (advice !== undefined) this.update({ costs: { part: part.name, advice } });
   }
 
   get markedTest(): string | undefined {
@@ -160,6 +175,7 @@ class CourseWatch implements RoundListener {
 
     // A syntax error leads the walk to a task that the student has never seen fail. That task is not reported.
     const completed = passed === this.shownTask ? passed : undefined;
+    if (completed !== undefined) this.unmeasured = completed.part;
     if (failing === undefined) this.corrections.next(undefined, this.watched.course.help);
     if (failing === undefined) this.screen = { completed, text: this.allPass() };
     else this.screen = { completed, ...this.failureFields(failing), note: this.noteAbout(failing.task) };

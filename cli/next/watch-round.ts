@@ -6,6 +6,7 @@
 import { dirname, join } from 'node:path';
 
 import type { CoursePart } from '#grader/catalogue/course-part';
+import { measureCosts } from '#grader/costs/measure-costs';
 import { guesser } from '#grader/guess/guesser';
 import type { Explanation } from '#grader/output/failure-facts';
 import { OldReports } from '#grader/output/old-reports';
@@ -24,7 +25,7 @@ import type { GradePool } from '#grader/run/make-pool';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
-import type { TestResult } from '#grader/run/results';
+import type { CostAdvice, TestResult } from '#grader/run/results';
 import type { TestRun } from '#grader/run/test-run';
 import { tryTypeCheck } from '#grader/run/type-check';
 import { Witness, hasWitness } from '#grader/run/witness';
@@ -138,6 +139,16 @@ export class WatchRound {
     if (hasSyntaxError(this.failing)) return;
     const earlier = await walk.goBack(grader);
     if (earlier !== undefined) await this.showFailure(earlier, undefined);
+  }
+
+  /** The advice about the costs of a part that passes, if there is any. */
+  async measure(part: CoursePart): Promise<CostAdvice | undefined> {
+    const { pool, watched: code } = this;
+    const { remembered } = this.search;
+    const folders = foldersFor(code.solution, [part], code.assumed);
+    const advice = await measureCosts([part.name], { pool, folders, code, known: remembered, cache: remembered });
+    this.throwIfEnded();
+    return advice.get(part.name);
   }
 
   private async showFailure(task: Task, completed: Task | undefined): Promise<void> {

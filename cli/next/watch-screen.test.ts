@@ -105,6 +105,18 @@ test.each(SIZES)('a terminal of $rows rows and $width columns shows the verdict,
   expect(print(screen, size).text).toMatch(/last$/m);
 });
 
+test('advice about costs fits below a long failure in 24 rows, and the key m shows it in fewer', () => {
+  const growth = { unrelated: 'other keys', from: 23 };
+  const about = { function: 'rawScan', work: 'a scan', unit: 'records read', docs: 'docs/lab1.md#scans' } as const;
+  const costs = { part: 'lab1', advice: { ...about, value: 221, reference: 1, growth } };
+  const screen = { ...failing({ clause: CLAUSE }), completed: tasks[0], costs };
+  const { text, rows } = print(screen, { rows: 24 });
+  expect(rows).toBeLessThanOrEqual(24);
+  expect(text).toMatch(/Done[^]*FAILED[^]*WRONG[^]*lab1 passes, but rawScan is expensive[^]*lab1.md#scans/);
+  const { pages } = print(screen, { rows: 10 });
+  expect(print({ ...screen, page: pages }, { rows: 10 }).text).toContain('lab1.md#scans');
+});
+
 test('without a clause, a hint does not displace the lines of the message, and a tab takes no more room', () => {
   const screen = {
     ...failing({ message: 'one\ntwo\nthree\nExpected\t1, found 2.' }, { hints: ['Why?\n'.repeat(9)] }),

@@ -8,9 +8,11 @@ import { describeOmissions, optional } from '#grader/run/explain/omissions';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import { type FailureStyle, printFailure } from '#grader/output/print-failure';
 import { describeOthers } from '#grader/output/other-failures';
+import { printCostsOfPart } from '#grader/output/print-costs';
 import { printPlainFailure } from '#grader/output/print-reasons';
 import { printFindings } from '#grader/output/print-results';
 import type { TextStyle } from '#grader/output/terminal';
+import type { CostAdvice } from '#grader/run/results';
 import { wrap, wrapCell } from '#harness/report/text/wrap';
 import { quantity } from '#kit/quantity';
 import { visibleText, visibleTexts } from '#kit/visible-text';
@@ -44,6 +46,8 @@ export interface Screen {
   readonly next?: NextTest | undefined;
   /** The task that the last save has completed. */
   readonly completed?: Task | undefined;
+  /** The advice about the costs of the part that the student has just finished. */
+  readonly costs?: { readonly part: string; readonly advice: CostAdvice } | undefined;
   /** Says that the last save has corrected a mistake, although its test still fails. */
   readonly correction?: string | undefined;
   /** Is shown if no task fails: the end of the course, or why nothing could be graded. */
@@ -144,6 +148,7 @@ function printBody(screen: Screen, room: number, style: Style): string[] {
   const spaced = (lines: readonly string[]): string[] => (lines.length === 0 ? [] : [...lines, '']);
   const above = spaced(printDone(screen, style));
   const below = [
+    ...spaced(printCosts(screen, style)),
     ...spaced(printDeleted(screen, style)),
     ...spaced(printHint(screen, style)),
     ...spaced(printNote(screen)),
@@ -185,6 +190,10 @@ function printDone({ completed, correction }: Screen, { colors, columns }: Style
   return [...wrap(`Done: ${completed.title}`, columns).map(colors.green), ...later];
 }
 
+function printCosts({ costs }: Screen, { course, columns }: Style): string[] {
+  return costs === undefined ? [] : printCostsOfPart(costs.part, costs.advice, course, columns);
+}
+
 function printDeleted({ failing, hasEnded }: Screen, { columns, withoutKeys }: Style): string[] {
   if (hasEnded === true) return [];
   const offer = `To restore the stub, ${withoutKeys === undefined ? '' : 'run this in a terminal, and '}press s.`;
@@ -216,6 +225,7 @@ function shortBody(screen: Screen, given: Style): readonly Block[] {
   return [
     growing(printDone(screen, narrower), () => (screen.correction === undefined ? RANK.done : RANK.asked)),
     ...(short === undefined ? [text()] : [...short, growing(printOmissions(narrower), () => RANK.cause)]),
+    growing(printCosts(screen, narrower), () => RANK.done),
     [{ lines: printDeleted(screen, style), rank: RANK.sentence }],
     growing(printHint(screen, narrower), () => RANK.asked),
     growing(printNote(screen), () => RANK.asked),
@@ -229,7 +239,7 @@ function printPages(screen: Screen, room: number, style: Style): string[][] {
   const { failing, next } = screen;
   const asked = [...printNote(screen), ...printHint(screen, style)];
   const whole = printResult(screen, Infinity, { ...style, printed: { count: Infinity, rowsEach: Infinity } });
-  const lines = [...asked, '', ...whole, ...printDeleted(screen, style)];
+  const lines = [...asked, '', ...whole, ...printCosts(screen, style), ...printDeleted(screen, style)];
   const verdict = failing === undefined || next?.stub !== undefined ? [] : verdictLines(failing, style);
   const beginsWithVerdict = failing !== undefined && asked.length + printFindings(failing, style).length === 0;
   return pagesOf(lines, room - rowsOf(verdict, style.width), style.width).map((page, i) =>

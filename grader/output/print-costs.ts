@@ -9,12 +9,13 @@ const INDENT = '    ';
 
 /** The lines of each part's advice about costs. */
 export function printCosts({ parts }: GradeResults, course: Course, columns: number): string[] {
-  return parts.flatMap(({ part, costs }) => {
-    if (costs === undefined) return [];
-    const [title, ...details] = describeCosts(part, costs);
-    const lines = [...details.flatMap((text) => wrap(text, columns - INDENT.length)), readLine(costs, course)];
-    return [...wrap(title!, columns), ...lines.map((line) => `${INDENT}${line}`), ''];
-  });
+  return parts.flatMap(({ part, costs }) => (costs ? [...printCostsOfPart(part, costs, course, columns), ''] : []));
+}
+
+export function printCostsOfPart(part: string, costs: CostAdvice, course: Course, columns: number): string[] {
+  const [title, ...details] = describeCosts(part, costs);
+  const lines = [...details.flatMap((text) => wrap(text, columns - INDENT.length)), readLine(costs, course)];
+  return [...wrap(title!, columns), ...lines.map((line) => `${INDENT}${line}`)];
 }
 
 /** The same advice for a file, in paragraphs that are not wrapped. */

@@ -1,9 +1,10 @@
 /**
- * Goal: a watch says when it has ended, and when a save has broken an earlier task.
+ * Goal: a watch says when it has ended, when a save has broken an earlier task, and what a finished part costs.
  * Method: run it with pipes, and send it saves and signals.
  */
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
 import { WATCH_ENDED } from '#cli/watch-solution';
@@ -62,6 +63,27 @@ test.each(['next', 'grade'])('%s --watch names the test of an endless loop, and 
   try {
     const output = await reader(child)(/Waiting for a change/);
     expect(output).toMatch(/Still running: lab1\/delete[^]*FAILED[^]*raw-api\.ts:\d+/);
+  } finally {
+    child.kill();
+    solution.discard();
+  }
+});
+
+test('the save that finishes a part gets its advice about costs, after its result', async () => {
+  const solution = withReplacements([
+    ['lab4b/commit.ts', 'update(startVersion, keys,', 'update(startVersion, [new Uint8Array(0), ...keys],'],
+  ]);
+  const file = join(solution.folder, 'lab4b/commit.ts');
+  const wasteful = readFileSync(file, 'utf8');
+  writeFileSync(file, wasteful.replace('update(startVersion,', 'update(startVersion + 1,'));
+  const child = startTypekv('next', 'lab4b', '--watch', '--solution', solution.folder, '--workers', '1');
+  const until = reader(child);
+  try {
+    expect(await until(/FAILED[^]*Waiting for a change/)).not.toContain('passes, but');
+    writeFileSync(file, wasteful);
+    expect(await until(/Waiting for a change/)).toMatch(
+      /Done: lab4b[^]*lab4b passes, but kvCommit makes requests wait/,
+    );
   } finally {
     child.kill();
     solution.discard();
