@@ -3,7 +3,7 @@ import { nearValues } from '#grader/scenarios/near-duplicates';
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardKeys, awkwardRanges, printDistinctly } from '#grader/scenarios/awkward-data';
 import { extremeTriples } from '#grader/scenarios/regions/extreme-bounds';
-import { EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
+import { CLUSTER_INPUTS, EXTREME_KEYS, MANY_ITEMS } from '#grader/scenarios/settings';
 import { deleteOperation, putOperation } from '#grader/scenarios/store/commands';
 import { type Data, dataBytes } from '#grader/scenarios/store/simulated-raw-client';
 import { compareValues } from '#harness/checkers/compare';
@@ -17,6 +17,7 @@ import type { Region } from '#kit/wire/meta';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
 import { adminFor, compactTo, headerFor, makeRegion, readFor, splitAt, writeFor } from './regions';
+import { has } from './region-model';
 import { RegionStore } from './region-store';
 import { VARIED_DEFAULTS } from './region-values';
 
@@ -26,7 +27,7 @@ const MANY = 2_000;
 
 export const keysInRegion = gradedTest('lab3b', 'keys-in-region', {
   ...VARIED_DEFAULTS,
-  settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, MANY_ITEMS],
+  settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, MANY_ITEMS, CLUSTER_INPUTS],
   title: 'A put, a delete or a split is refused if its key is outside the region',
   points: 2,
   references: '',
@@ -42,6 +43,7 @@ export const keysInRegion = gradedTest('lab3b', 'keys-in-region', {
     testCase('Extreme keys and bounds are compared like all others', extremeKeys, { onlyWith: EXTREME_KEYS }),
     testCase('Even the last byte of a long key is compared', nearDuplicates, { onlyWith: EXTREME_KEYS }),
     testCase('Even the last key of a very large command is checked', manyLargePuts, { onlyWith: MANY_ITEMS }),
+    testCase('Puts and deletes are checked alike, in any order', mixedRequests, { onlyWith: CLUSTER_INPUTS }),
   ],
 });
 
@@ -139,11 +141,25 @@ async function severalKeys(context: ScenarioContext): Promise<void> {
   expectInOrder(store, region, 'y', [put('e'), deleteOperation('f'), deleteOperation('y', 'lock'), put('x')]);
 }
 
+/** Each of three requests is a put or a delete, with a key inside or outside the region from "d" to "m". */
+async function mixedRequests(context: ScenarioContext): Promise<void> {
+  const store = await RegionStore.start(context);
+  const region = makeRegion();
+  const requests = (...keys: string[]): WriteOperation[] =>
+    keys.flatMap((key) => [putOperation(key, '1'), deleteOperation(key)]);
+  for (const first of requests('f', 'x'))
+    for (const second of requests('g', 'z'))
+      for (const third of requests('e', 'a')) {
+        const batch = [first, second, third];
+        expectInOrder(store, region, batch.find(({ key }) => !has(region, key))?.key, batch);
+      }
+}
+
 /** @param first the first key that is not in the region; `undefined`: all are */
 function expectInOrder(
   store: RegionStore,
   region: Region,
-  first: string | undefined,
+  first: Data | undefined,
   batch: readonly WriteOperation[],
 ): void {
   const requests = batch.map(({ type, key }) => `${type} ${printBytes(key)}`).join(', ');

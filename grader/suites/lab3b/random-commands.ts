@@ -38,6 +38,9 @@ const PROPERTY = 'region changes';
 
 const KIND = purpose('regions: kind');
 const EPOCH = purpose('regions: epoch');
+const BEHIND = purpose('regions: entries behind');
+const SECOND_KEY = purpose('regions: second key');
+const REQUESTS = purpose('regions: kinds of requests');
 const DETAIL = purpose('regions: detail');
 const HANDLE = purpose('regions: handle');
 const COMMIT = purpose('regions: commit');
@@ -160,7 +163,9 @@ class RandomCommands {
 
   private commandOf(draw: (what: Purpose, bound: number) => number): RaftCmdRequest {
     const view = chooseWeighted({ old: 1, current: 3 }, (bound) => draw(EPOCH, bound));
-    const back = view === 'old' ? 1 + draw(EPOCH, ENTRIES_BEHIND_MAX) : 0;
+    const isVaried = this.context.setting(CLUSTER_INPUTS);
+    // A second draw of `EPOCH` depends on the first, and gives only 1 or 2 entries.
+    const back = view === 'old' ? 1 + draw(isVaried ? BEHIND : EPOCH, ENTRIES_BEHIND_MAX) : 0;
     const { region } = this.states[Math.max(0, this.states.length - 1 - back)]!;
     // One large number decides all details of the command, by its remainders.
     const detail = draw(DETAIL, 1 << 20);
@@ -170,6 +175,7 @@ class RandomCommands {
       case 'put':
         return writeFor(region, putOperation(key, String(id)));
       case 'put and delete':
+        if (isVaried) return writeFor(region, ...twoRequests(draw, key, String(id)));
         return writeFor(region, putOperation(key, String(id), 'lock'), deleteOperation(key));
       case 'add peer':
         return adminFor(region, addPeer({ id, storeId: 1 + (detail % STORES_MAX) }));
@@ -326,6 +332,18 @@ class RandomCommands {
     expectHostCalls(restarted, { started: all.slice(before).map(({ id }) => id) }, PROPERTY, when);
     if (before < all.length) this.context.cover('a restart applied a split');
   }
+}
+
+/** Draws two puts, two deletes, or one of each in either order. The second request has a key of its own. */
+function twoRequests(draw: (what: Purpose, bound: number) => number, key: string, value: string): WriteOperation[] {
+  const otherKey = KEYS[draw(SECOND_KEY, KEYS.length)]!;
+  const pairs = [
+    [putOperation(key, value), putOperation(otherKey, value, 'lock')],
+    [putOperation(key, value, 'lock'), deleteOperation(otherKey)],
+    [deleteOperation(key, 'lock'), putOperation(otherKey, value)],
+    [deleteOperation(key), deleteOperation(otherKey, 'lock')],
+  ];
+  return pairs[draw(REQUESTS, pairs.length)]!;
 }
 
 function epochText(epoch: Region['regionEpoch']): string {
