@@ -208,6 +208,7 @@ const NODE_CALLS: MethodTexts<RaftNode> = {
     result: ({ index, term }) => returns(`${index}@${term}`),
   },
   applyConfChange: { call: (change) => `applyConfChange: ${describeConfChange(change)}` },
+  learnCommitted: { call: ({ index, term }) => `learnCommitted: entry ${index}@${term}` },
   transferLeader: { call: (target) => `transferLeader to node ${target}` },
   hasReady: { call: () => 'hasReady', result: returns },
   ready: { call: () => 'ready', result: returnsReady },

@@ -13,6 +13,7 @@ import { ascending } from '#kit/raft/conf-state';
 import { makeEntry } from '#kit/raft/message';
 import { ConfChange, type Entry, EntryType, MessageType } from '#kit/wire/raft';
 
+import { needsRemainingMembers } from './candidate-removes';
 import { findsChangeInHugeLog } from './extremes';
 import { addNode, foundersStorage, logStart } from '#grader/scenarios/raft/changes';
 import { MemberNode } from './member-node';
@@ -45,6 +46,9 @@ export const campaignAfterApplying = gradedTest('lab3a', 'campaign-after-applyin
       onlyWith: CLUSTER_INPUTS,
     }),
     returningLeadersCase('lab3a', { sizes: [5, 3, 2], rounds: 15 }),
+    testCase('A candidate that applies a removal needs a majority of the remaining members', needsRemainingMembers, {
+      onlyWith: CLUSTER_INPUTS,
+    }),
   ],
 });
 

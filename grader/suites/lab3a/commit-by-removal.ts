@@ -45,6 +45,8 @@ async function removesLagging(context: ScenarioContext, size: number): Promise<v
   const removal = node.node.proposeConfChange(change, ConfChange.encode(change).finish()).index;
   const { index } = node.node.propose(bytesOf('x'));
   const half = founders.slice(1, founders.length / 2);
+  // If the proposal has already removed the member, as in the thesis, half of the founders are a majority.
+  const commitsWithoutMajority = node.status.members.length === size;
   for (const id of half) node.acknowledge(id, index);
   node.settled();
   const all = `Half of ${founders.length} members have entry ${index}`;
@@ -52,6 +54,7 @@ async function removesLagging(context: ScenarioContext, size: number): Promise<v
     node.status.commit < removal,
     PROPERTY,
     () => `${all}. Expected that it is not committed, found commit index ${node.status.commit}.`,
+    () => ({ unsafe: commitsWithoutMajority }),
   );
   for (const id of founders.slice(founders.length / 2, -1)) node.acknowledge(id, removal);
   node.settled();

@@ -1,7 +1,7 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CONGRUENT_NUMBERS, patternedBytes } from '#grader/scenarios/raft/extremes';
 import { awkwardValues } from '#grader/scenarios/awkward-data';
-import { ID_OFFSET, MANY_ITEMS } from '#grader/scenarios/settings';
+import { CLUSTER_INPUTS, ID_OFFSET, MANY_ITEMS } from '#grader/scenarios/settings';
 import { thesis } from '#grader/suites/references';
 import { equalValues } from '#harness/checkers/difference';
 import { check, checkBytes } from '#harness/scenario/check';
@@ -9,7 +9,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf } from '#kit/bytes';
 import { MAX_BATCH_BYTES } from '#kit/limits';
-import { EntryType } from '#kit/wire/raft';
+import { type ConfChange, EntryType } from '#kit/wire/raft';
 
 import { proposesCongruentIds } from './extremes';
 import { addNode, removeNode } from '#grader/scenarios/raft/changes';
@@ -26,7 +26,7 @@ export const proposing = gradedTest('lab3a', 'propose-change', {
     "Only a leader appends a membership change, and the entry holds the host's data. A change without effect is " +
     'refused',
   points: 2,
-  settings: [...GROUP_SETTINGS, ID_OFFSET, CONGRUENT_NUMBERS, MANY_ITEMS],
+  settings: [...GROUP_SETTINGS, ID_OFFSET, CONGRUENT_NUMBERS, MANY_ITEMS, CLUSTER_INPUTS],
   references: thesis('section 4.1'),
   docsAnchor: 'proposing-a-change',
   cases: () => [
@@ -41,6 +41,10 @@ export const proposing = gradedTest('lab3a', 'propose-change', {
     testCase('The rules for changes also hold for very large ids', proposesLargeIds, { onlyWith: ID_OFFSET }),
     testCase('Ids that differ by 2^32 name different nodes', proposesCongruentIds, { onlyWith: CONGRUENT_NUMBERS }),
     testCase('The entry of a change holds even very large data', entryOfLargeChange, { onlyWith: MANY_ITEMS }),
+    testCase('A leader accepts a change even if a follower is far behind', followerBehind, {
+      each: [addNode(5), removeNode(2), removeNode(4)],
+      onlyWith: CLUSTER_INPUTS,
+    }),
   ],
 });
 
@@ -136,4 +140,14 @@ async function possibleChanges(context: ScenarioContext): Promise<void> {
     PROPERTY,
     'The changes remove 4, add 4, add 7, remove 7, remove 3, remove 1 were applied',
   );
+}
+
+/** This is the usual reason for a change: a member has been down for so long that it needs a snapshot. */
+async function followerBehind(context: ScenarioContext, change: ConfChange): Promise<void> {
+  const group = await MemberGroup.led(context, { founders: [1, 2, 3, 4] });
+  group.isolate(4);
+  for (const text of ['x', 'y']) group.propose(1, bytesOf(text));
+  await group.settle();
+  group.compact(1);
+  expectChangeAccepted(group, 1, change, PROPERTY, 'Node 4 is cut off, and lacks entries that node 1 has compacted');
 }

@@ -1,12 +1,13 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CONGRUENT_NUMBERS } from '#grader/scenarios/raft/extremes';
 import { appendResponse, heartbeatResponse, vote } from '#grader/scenarios/raft/fake-messages';
-import { ID_OFFSET } from '#grader/scenarios/settings';
+import { CLUSTER_INPUTS, ID_OFFSET } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import { check, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 
+import { waitsForResponse } from './candidate-removes';
 import { appliesCongruentIds } from './extremes';
 import { removeNode } from '#grader/scenarios/raft/changes';
 import { MemberGroup } from '#grader/scenarios/raft/member-group';
@@ -18,7 +19,7 @@ const PROPERTY = 'membership';
 export const removing = gradedTest('lab3a', 'remove-member', {
   title: 'A removed member gets no messages, and does not count for commits, elections or quorum checks',
   points: 2,
-  settings: [...GROUP_SETTINGS, ID_OFFSET, CONGRUENT_NUMBERS],
+  settings: [...GROUP_SETTINGS, ID_OFFSET, CONGRUENT_NUMBERS, CLUSTER_INPUTS],
   references: paper('section 6'),
   docsAnchor: 'applying-a-change',
   cases: () => [
@@ -29,6 +30,7 @@ export const removing = gradedTest('lab3a', 'remove-member', {
     testCase('Applying the removal of a non-member changes nothing', sameChangeTwice),
     testCase('A member with a very large id is removed like any other', removesLargeIds, { onlyWith: ID_OFFSET }),
     testCase('Ids that differ by 2^32 name different nodes', appliesCongruentIds, { onlyWith: CONGRUENT_NUMBERS }),
+    testCase('Applying a removal does not make a candidate the leader', waitsForResponse, { onlyWith: CLUSTER_INPUTS }),
   ],
 });
 
@@ -102,7 +104,10 @@ async function election(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** Node 5 has voted for node 1, and is removed during the election. */
+/**
+ * Node 5 has voted for node 1, and is removed during the election. Counting its vote does no harm here, because the
+ * three votes are a majority of the old members.
+ */
 async function votesBeforeRemoval(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.found(context, { founders: [1, 2, 3, 4, 5] });
   group.becomeCandidate(1);

@@ -1,4 +1,5 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
+import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { thesis } from '#grader/suites/references';
 import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
@@ -20,21 +21,48 @@ export const timeoutNow = gradedTest('lab3a', 'timeout-now', {
     'A follower starts an election at once on MsgTimeoutNow, unless the message is stale. Leaders and non-members ' +
     'ignore the message',
   points: 2,
-  settings: GROUP_SETTINGS,
+  settings: [...GROUP_SETTINGS, CLUSTER_INPUTS],
   references: thesis('section 3.10'),
   docsAnchor: 'timeout-now',
   cases: () => [
     testCase('A follower starts an election at once on MsgTimeoutNow', memberCampaigns),
     testCase('A leader, a follower of a later term and a non-member ignore MsgTimeoutNow', ignored),
+    testCase('A restarted follower, which knows no leader, also starts an election', afterRestart, {
+      onlyWith: CLUSTER_INPUTS,
+    }),
+    testCase('A follower also starts an election if the sender is no longer a member', afterRemovalOfSender, {
+      onlyWith: CLUSTER_INPUTS,
+    }),
   ],
 });
 
 async function memberCampaigns(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.led(context, { founders: [1, 2, 3] });
+  expectElection(group, [1, 3], 'a follower');
+}
+
+async function afterRestart(context: ScenarioContext): Promise<void> {
+  const group = await MemberGroup.led(context, { founders: [1, 2, 3] });
+  await group.restart(2);
+  expectElection(group, [1, 3], 'a follower that has just restarted');
+}
+
+/** The leader has begun a transfer while its own removal was in its log, and its MsgTimeoutNow arrives late. */
+async function afterRemovalOfSender(context: ScenarioContext): Promise<void> {
+  const group = await MemberGroup.led(context, { founders: [1, 2, 3, 4] });
+  group.isolate(4);
+  group.removeMember(1, 1);
+  await group.settle();
+  group.expectMembers(2, [2, 3, 4], 'removed leader', 'Node 1 has removed itself, with an entry that node 2 has');
+  expectElection(group, [3, 4], 'a follower that has applied the removal of node 1');
+}
+
+/** Node 1 sends MsgTimeoutNow to node 2, which must ask `voters` for their votes. */
+function expectElection(group: MemberGroup, voters: readonly number[], who: string): void {
   const { term } = group.status(2);
   const sent = group.responsesTo(2, message(2, term));
   const requests = sent.filter(({ msgType }) => msgType === MessageType.MsgRequestVote);
-  const what = `Node 2, a follower, received a MsgTimeoutNow of term ${term}`;
+  const what = `Node 2, ${who}, received a MsgTimeoutNow of term ${term}`;
   const { role, term: found } = group.status(2);
   check(
     role === 'candidate' && found === term + 1,
@@ -45,9 +73,11 @@ async function memberCampaigns(context: ScenarioContext): Promise<void> {
   );
   const receivers = ascending(requests.map(({ to }) => to));
   check(
-    equalValues(receivers, [1, 3]),
+    equalValues(receivers, voters),
     PROPERTY,
-    () => `${what}. Expected vote requests to nodes 1 and 3, found requests to ${receivers.join() || 'none'}.`,
+    () =>
+      `${what}. Expected vote requests to nodes ${voters.join(' and ')}, ` +
+      `found requests to ${receivers.join() || 'none'}.`,
   );
 }
 

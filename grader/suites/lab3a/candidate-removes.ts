@@ -1,0 +1,48 @@
+/** A candidate can apply a change, because a store also learns of commits from peers that do not lead. */
+import { removeNode } from '#grader/scenarios/raft/changes';
+import { changeEntry } from '#grader/scenarios/raft/drawn-storage';
+import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
+import { alwaysUnsafe } from '#harness/verdict/cause';
+import { MessageType } from '#kit/wire/raft';
+
+import { MemberNode } from './member-node';
+
+/** The host starts no term after `applyConfChange`, so this leader would have no no-op. */
+export async function waitsForResponse(context: ScenarioContext): Promise<void> {
+  const node = await removeNode4AfterVote(context, 2);
+  check(
+    node.status.role !== 'leader',
+    'membership',
+    () =>
+      'Node 2 voted for node 1, which then applied the removal of node 4. Expected that applyConfChange leaves the ' +
+      'counting of votes to the next response, found that node 1 leads, without startTerm and without a no-op.',
+  );
+}
+
+export async function needsRemainingMembers(context: ScenarioContext): Promise<void> {
+  const node = await removeNode4AfterVote(context, 4);
+  node.answer(MessageType.MsgRequestVoteResponse, 3, { reject: true });
+  check(
+    node.status.role !== 'leader',
+    'membership',
+    () =>
+      'Node 4 voted for node 1 and was removed, and node 3 refused its vote. Expected that node 1 does not lead ' +
+      'the members 1, 2 and 3 with only its own vote, found a leader.',
+    alwaysUnsafe,
+  );
+}
+
+/** Node 1 campaigns among the members 1 to 4, gets one vote, and then learns that "remove 4" is committed. */
+async function removeNode4AfterVote(context: ScenarioContext, voter: number): Promise<MemberNode> {
+  const node = await MemberNode.found(context, [1, 2, 3, 4]);
+  const removal = changeEntry(node.status.term + 1, node.status.lastIndex + 1, removeNode(4));
+  node.receive(removal.term, [removal], removal.index - 1);
+  node.settle();
+  node.becomeCandidate();
+  node.settle();
+  node.answer(MessageType.MsgRequestVoteResponse, voter);
+  node.node.learnCommitted(removal);
+  node.settle();
+  return node;
+}
