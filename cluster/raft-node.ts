@@ -226,11 +226,14 @@ export class RaftNode {
 
   /**
    * Applies a membership change. A leader that removes or demotes itself steps down. Its pending reads are then
-   * dropped, because they must not be confirmed in a later term.
+   * dropped, because they must not be confirmed in a later term. A candidate may win its election by a removal.
    */
   private reconfigure(apply: () => void): void {
     const wasLeader = this.#state.role === 'leader';
-    this.committed(apply);
+    this.committed(() => {
+      apply();
+      if (!wasLeader && this.#state.role === 'leader') this.startTerm();
+    });
     if (wasLeader && this.#state.role !== 'leader' && this.#state.config.readsWithoutLog) dropReads(this.#state);
   }
 

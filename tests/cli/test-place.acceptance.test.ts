@@ -175,7 +175,7 @@ test('a failure names the case and its line, unless the test is hidden', async (
     results.tests.filter(({ hidden = false }) => hidden === isHidden).map(({ failure }) => failure!);
 
   const named = failures(false).map((failure) => [failure.case, lineOf(failure).split('// ')[1]]);
-  expect(named.sort()).toEqual(['caught', 'helper', 'model', 'stuck'].map((name) => [name, name]));
+  expect(new Set(named)).toEqual(new Set(['caught', 'helper', 'model', 'stuck'].map((name) => [name, name])));
   expect(results.stdout).not.toContain('A long title');
 
   expect(failures(true).map((failure) => [failure.case, failure.testPlace])).toEqual(

@@ -8,20 +8,17 @@ import { MessageType } from '#kit/wire/raft';
 
 import { MemberNode } from './member-node';
 
-/** The host starts no term after `applyConfChange`, so this leader would have no no-op. */
-export async function waitsForResponse(context: ScenarioContext): Promise<void> {
-  const node = await removeNode4AfterVote(context, 2);
-  check(
-    node.status.role !== 'leader',
-    'membership',
-    () =>
-      'Node 2 voted for node 1, which then applied the removal of node 4. Expected that applyConfChange leaves the ' +
-      'counting of votes to the next response, found that node 1 leads, without startTerm and without a no-op.',
-  );
-}
-
+/** Node 1 campaigns among the members 1 to 4, gets the vote of node 4, and then learns that its removal is committed. */
 export async function needsRemainingMembers(context: ScenarioContext): Promise<void> {
-  const node = await removeNode4AfterVote(context, 4);
+  const node = await MemberNode.found(context, [1, 2, 3, 4]);
+  const removal = changeEntry(node.status.term + 1, node.status.lastIndex + 1, removeNode(4));
+  node.receive(removal.term, [removal], removal.index - 1);
+  node.settle();
+  node.becomeCandidate();
+  node.settle();
+  node.answer(MessageType.MsgRequestVoteResponse, 4);
+  node.node.learnCommitted(removal);
+  node.settle();
   node.answer(MessageType.MsgRequestVoteResponse, 3, { reject: true });
   check(
     node.status.role !== 'leader',
@@ -31,18 +28,4 @@ export async function needsRemainingMembers(context: ScenarioContext): Promise<v
       'the members 1, 2 and 3 with only its own vote, found a leader.',
     alwaysUnsafe,
   );
-}
-
-/** Node 1 campaigns among the members 1 to 4, gets one vote, and then learns that "remove 4" is committed. */
-async function removeNode4AfterVote(context: ScenarioContext, voter: number): Promise<MemberNode> {
-  const node = await MemberNode.found(context, [1, 2, 3, 4]);
-  const removal = changeEntry(node.status.term + 1, node.status.lastIndex + 1, removeNode(4));
-  node.receive(removal.term, [removal], removal.index - 1);
-  node.settle();
-  node.becomeCandidate();
-  node.settle();
-  node.answer(MessageType.MsgRequestVoteResponse, voter);
-  node.node.learnCommitted(removal);
-  node.settle();
-  return node;
 }

@@ -1,13 +1,12 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CONGRUENT_NUMBERS } from '#grader/scenarios/raft/extremes';
 import { appendResponse, heartbeatResponse, vote } from '#grader/scenarios/raft/fake-messages';
-import { CLUSTER_INPUTS, ID_OFFSET } from '#grader/scenarios/settings';
+import { ID_OFFSET } from '#grader/scenarios/settings';
 import { paper } from '#grader/suites/references';
 import { check, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 
-import { waitsForResponse } from './candidate-removes';
 import { appliesCongruentIds } from './extremes';
 import { removeNode } from '#grader/scenarios/raft/changes';
 import { MemberGroup } from '#grader/scenarios/raft/member-group';
@@ -19,7 +18,7 @@ const PROPERTY = 'membership';
 export const removing = gradedTest('lab3a', 'remove-member', {
   title: 'A removed member gets no messages, and does not count for commits, elections or quorum checks',
   points: 2,
-  settings: [...GROUP_SETTINGS, ID_OFFSET, CONGRUENT_NUMBERS, CLUSTER_INPUTS],
+  settings: [...GROUP_SETTINGS, ID_OFFSET, CONGRUENT_NUMBERS],
   references: paper('section 6'),
   docsAnchor: 'applying-a-change',
   cases: () => [
@@ -30,7 +29,6 @@ export const removing = gradedTest('lab3a', 'remove-member', {
     testCase('Applying the removal of a non-member changes nothing', sameChangeTwice),
     testCase('A member with a very large id is removed like any other', removesLargeIds, { onlyWith: ID_OFFSET }),
     testCase('Ids that differ by 2^32 name different nodes', appliesCongruentIds, { onlyWith: CONGRUENT_NUMBERS }),
-    testCase('Applying a removal does not make a candidate the leader', waitsForResponse, { onlyWith: CLUSTER_INPUTS }),
   ],
 });
 
