@@ -54,6 +54,7 @@ export const earlyRightHalf = gradedTest('lab3b', 'early-right-half', {
   cases: () => [
     testCase("The right half's peer keeps its term and vote, and gets the initial log", keepsVote),
     testCase('The peer keeps its vote in a region of two peers too', keepsVoteOfTwo, { onlyWith: CLUSTER_INPUTS }),
+    testCase('A new peer does not get the vote of an earlier one', splitsTwice, { onlyWith: CLUSTER_INPUTS }),
   ],
 });
 
@@ -98,4 +99,15 @@ async function keepsVote(context: ScenarioContext, stores = [1, 2, 3], earlyPeer
 async function keepsVoteOfTwo(context: ScenarioContext): Promise<void> {
   const possible = EARLY_PEERS.filter(({ early }) => [0, 82].includes(early.vote));
   await keepsVote(context, [1, 2], possible);
+}
+
+/** One region splits twice. Only the peer of the first right half has voted. */
+async function splitsTwice(context: ScenarioContext): Promise<void> {
+  const store = await RegionStore.start(context);
+  const peer = await store.peer(makeRegion());
+  peer.hardStates.set(8, { term: 60, vote: 83, commit: 0 });
+  await store.apply(peer, splitAt('h', 8)).finish();
+  const { tree } = store.apply(peer, splitAt('f', 9));
+  const when = 'A split has created region 8, whose peer had voted. Another one creates region 9, without a hard state';
+  expectInitialLog(tree, 9, { term: INITIAL.term, vote: 0 }, PROPERTY, when);
 }
