@@ -9,11 +9,13 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf } from '#kit/bytes';
 import { MAX_BATCH_BYTES } from '#kit/limits';
-import { type ConfChange, EntryType } from '#kit/wire/raft';
+import { describeConfChange } from '#kit/raft/message';
+import { ConfChange, EntryType } from '#kit/wire/raft';
 
+import { SITUATIONS, type Situation, addBacklog, busyLeader, describeSituation, replicate } from './busy-leader';
 import { proposesCongruentIds } from './extremes';
 import { addNode, removeNode } from '#grader/scenarios/raft/changes';
-import { catchUp, expectChangeAccepted, expectChangeRefused } from './expectations';
+import { catchUp, expectAccepted, expectChangeAccepted, expectChangeRefused } from './expectations';
 import { MemberGroup } from '#grader/scenarios/raft/member-group';
 import { MemberNode } from './member-node';
 import { proposesLargeIds } from './large-ids';
@@ -41,8 +43,8 @@ export const proposing = gradedTest('lab3a', 'propose-change', {
     testCase('The rules for changes also hold for very large ids', proposesLargeIds, { onlyWith: ID_OFFSET }),
     testCase('Ids that differ by 2^32 name different nodes', proposesCongruentIds, { onlyWith: CONGRUENT_NUMBERS }),
     testCase('The entry of a change holds even very large data', entryOfLargeChange, { onlyWith: MANY_ITEMS }),
-    testCase('A leader accepts a change even if a follower is far behind', followerBehind, {
-      each: [addNode(5), removeNode(2), removeNode(4)],
+    testCase('A leader accepts a change even if it is busy and followers are down', whileBusy, {
+      each: SITUATIONS,
       onlyWith: CLUSTER_INPUTS,
     }),
   ],
@@ -142,12 +144,17 @@ async function possibleChanges(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** This is the usual reason for a change: a member has been down for so long that it needs a snapshot. */
-async function followerBehind(context: ScenarioContext, change: ConfChange): Promise<void> {
-  const group = await MemberGroup.led(context, { founders: [1, 2, 3, 4] });
-  group.isolate(4);
-  for (const text of ['x', 'y']) group.propose(1, bytesOf(text));
-  await group.settle();
-  group.compact(1);
-  expectChangeAccepted(group, 1, change, PROPERTY, 'Node 4 is cut off, and lacks entries that node 1 has compacted');
+/** A member that is down is the usual reason for a change, and clients keep writing meanwhile. */
+async function whileBusy(context: ScenarioContext, situation: Situation): Promise<void> {
+  const node = await busyLeader(context, situation);
+  // The order keeps nodes 1 to 3 a majority. The last change removes one of them: a follower, or the leader.
+  const last = removeNode(situation.haveAnswered ? 2 : 1);
+  for (const change of [removeNode(5), addNode(6), last]) {
+    const what = `${describeSituation(node, situation)}: a proposal to ${describeConfChange(change)}`;
+    const data = ConfChange.encode(change).finish();
+    expectAccepted(PROPERTY, what, () => node.node.proposeConfChange(change, data).index);
+    if (change === last) return;
+    replicate(node, [2, 3]);
+    addBacklog(node, situation);
+  }
 }

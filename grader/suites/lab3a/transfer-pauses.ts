@@ -1,14 +1,17 @@
-import { ALL_FIELDS } from '#grader/scenarios/settings';
+import { ALL_FIELDS, CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { thesis } from '#grader/suites/references';
-import { check } from '#harness/scenario/check';
+import { check, checkRefused } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import { MessageType } from '#kit/wire/raft';
 
 import { addNode } from '#grader/scenarios/raft/changes';
+import { ELECTION_TICKS } from '#grader/scenarios/raft/scripted-group';
+import { SITUATIONS, type Situation, busyLeader, describeSituation } from './busy-leader';
 import {
   awaitEndWithinTwoTimeouts,
+  expectAccepted,
   expectChangeAccepted,
   expectChangeRefused,
   expectProposalAccepted,
@@ -34,7 +37,7 @@ const STARTS = [false, true].flatMap((checkQuorum) => [0, 7].map((ticksAsLeader)
 export const transferPauses = gradedTest('lab3a', 'transfer-pauses-proposals', {
   title: 'A leader refuses proposals during a transfer, and accepts proposals again if the transfer fails',
   points: 2,
-  settings: [...GROUP_SETTINGS, { ...ALL_FIELDS, values: [true, false] }],
+  settings: [...GROUP_SETTINGS, { ...ALL_FIELDS, values: [true, false] }, CLUSTER_INPUTS],
   references: thesis('section 3.10'),
   docsAnchor: 'the-end-of-a-transfer',
   cases: () => [
@@ -45,6 +48,10 @@ export const transferPauses = gradedTest('lab3a', 'transfer-pauses-proposals', {
     testCase('A re-elected leader has no transfer, and its next one gets the full time', nextTerm),
     testCase('A change that was refused during a transfer does not block later changes', changeAfterTransfer),
     testCase('The time limit follows electionTicks', endsTransferWithExtremeTimeouts, { onlyWith: ALL_FIELDS }),
+    testCase('The time limit is the same if the leader is busy and the target is down', whileBusy, {
+      each: SITUATIONS,
+      onlyWith: CLUSTER_INPUTS,
+    }),
   ],
 });
 
@@ -201,4 +208,17 @@ async function nextTerm(context: ScenarioContext): Promise<void> {
   await group.run(1, [1]);
   const ticks = await awaitEndWithinTwoTimeouts(group);
   expectProposalAccepted(group, 1, PROPERTY, `${when}. Its next transfer began ${quantity(ticks, 'tick')} ago`);
+}
+
+async function whileBusy(context: ScenarioContext, situation: Situation): Promise<void> {
+  const node = await busyLeader(context, situation);
+  const when = (ticks: number): string =>
+    `${describeSituation(node, situation)}. A transfer to node 5 began ${ticks} ticks ago: a proposal`;
+  const propose = (): number => node.node.propose(bytesOf('y')).index;
+  node.node.transferLeader(5);
+  node.tick(ELECTION_TICKS - 1);
+  await checkRefused('NotLeader', PROPERTY, when(ELECTION_TICKS - 1), propose);
+  // A transfer may last up to two election timeouts.
+  node.tick(ELECTION_TICKS + 1);
+  expectAccepted(PROPERTY, when(2 * ELECTION_TICKS), propose);
 }

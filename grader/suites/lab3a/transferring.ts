@@ -9,6 +9,7 @@ import { bytesOf } from '#kit/bytes';
 import { makeMessage } from '#kit/raft/message';
 import { MessageType } from '#kit/wire/raft';
 
+import { SITUATIONS, type Situation, busyLeader, describeSituation } from './busy-leader';
 import { transfersHugeLog } from './extremes';
 import { catchUp, sentTo } from './expectations';
 import { MemberGroup } from '#grader/scenarios/raft/member-group';
@@ -34,6 +35,10 @@ export const transferring = gradedTest('lab3a', 'transfer-leader', {
     testCase('A member with a very large id can be the target', transfersToLargeId, { onlyWith: ID_OFFSET }),
     testCase('A target that lacks a huge log must get all of it first', transfersHugeLog, { onlyWith: MANY_ITEMS }),
     testCase('A transfer works when all entries are compacted', afterCompaction, { onlyWith: CLUSTER_INPUTS }),
+    testCase("A busy leader waits for the target's log, and for nothing else", whileBusy, {
+      each: SITUATIONS,
+      onlyWith: CLUSTER_INPUTS,
+    }),
   ],
 });
 
@@ -189,4 +194,21 @@ async function askedByTarget(context: ScenarioContext): Promise<void> {
   request(1);
   await group.settle();
   group.expectLeader(3, PROPERTY, 'Node 3 asked node 1, the leader, for the leadership', term + 1);
+}
+
+/** The first target is down. The second has the whole log at once, or as soon as it acknowledges the last entries. */
+async function whileBusy(context: ScenarioContext, situation: Situation): Promise<void> {
+  const node = await busyLeader(context, situation);
+  const when = describeSituation(node, situation);
+  for (const target of [5, 2]) node.node.transferLeader(target);
+  if (situation.uncommitted > 0) node.acknowledge(2, node.status.lastIndex);
+  const prompts = node.settled().filter(({ msgType }) => msgType === MessageType.MsgTimeoutNow);
+  const found = [...new Set(prompts.map(({ to }) => to))];
+  check(
+    equalValues(found, [2]),
+    PROPERTY,
+    () =>
+      `${when}. It was asked for a transfer to node 5, and then to node 2, which has acknowledged the whole log. ` +
+      `Expected a MsgTimeoutNow only to node 2, found one to: ${found.join(', ') || 'no node'}.`,
+  );
 }

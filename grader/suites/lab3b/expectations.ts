@@ -158,14 +158,12 @@ export function expectRecords(batch: WriteBatch, expected: readonly string[], pr
   );
 }
 
-/** Checks that a command was rejected or answered without proposing an entry. */
-export function expectNothingProposed(
-  peer: FakeRegionPeer,
-  entriesBefore: number,
-  property: Property,
-  what: string,
-): void {
-  const [entries, proposals] = [peer.raft.entries.length - entriesBefore, peer.proposals.length];
+/**
+ * Checks that a command was rejected or answered without proposing an entry.
+ * @param waiting the number of earlier commands, each of which has an entry and a proposal
+ */
+export function expectNothingProposed(peer: FakeRegionPeer, waiting: number, property: Property, what: string): void {
+  const [entries, proposals] = [peer.raft.entries.length - waiting, peer.proposals.length - waiting];
   const appliesRefusedCommand = entries > 0;
   check(
     entries === 0 && proposals === 0,

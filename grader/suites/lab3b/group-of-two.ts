@@ -1,9 +1,10 @@
 import { gradedTest } from '#grader/catalogue/define-test';
+import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { thesis } from '#grader/suites/references';
 import { check, checkSame } from '#harness/scenario/check';
 
 import { expectNothingProposed } from './expectations';
-import { makeRegion, peerOf, removePeer } from './regions';
+import { addPeer, makeRegion, peerOf, removePeer } from './regions';
 import { RegionStore } from './region-store';
 import { VARIED_DEFAULTS } from './region-values';
 
@@ -15,6 +16,7 @@ const PROPERTY = 'leader of two peers';
  */
 export const groupOfTwo = gradedTest('lab3b', 'leader-of-two', {
   ...VARIED_DEFAULTS,
+  settings: [...VARIED_DEFAULTS.settings, CLUSTER_INPUTS],
   title:
     'In a region with two peers, a leader that is asked to remove itself transfers the leadership to the other ' +
     'peer instead',
@@ -22,17 +24,20 @@ export const groupOfTwo = gradedTest('lab3b', 'leader-of-two', {
   references: thesis('section 4.2.2'),
   docsAnchor: 'the-leader-of-two-peers',
   async run(context) {
-    for (const stores of [
-      [1, 2],
-      [1, 5],
-      [4, 1],
-    ]) {
+    for (const [stores, stage] of [
+      [[1, 2], undefined],
+      [[1, 5], 'appended'],
+      [[4, 1], 'committed'],
+    ] as const) {
       const store = await RegionStore.start(context);
       // Extra peers would make the group larger than two.
       const peer = await store.variedPeer(store.values.region(makeRegion({ stores }), []));
       const { id } = peer.self;
       const other = peer.region.peers.find((each) => each.id !== id)!;
-      const what = `The removal of peer ${id}, which leads the peers ${id} and ${other.id}`;
+      const isBusy = stage !== undefined && context.setting(CLUSTER_INPUTS);
+      if (isBusy) await store.leavePending(peer, store.values.request(addPeer(peerOf(7, 9))), stage);
+      const pending = isBusy ? `, while an addition is ${stage} but not applied` : '';
+      const what = `The removal of peer ${id}, which leads the peers ${id} and ${other.id}${pending}`;
       const command = store.variedCommand(peer, removePeer(peerOf(7, 1)));
       const callback = store.proposeChangePeer(peer, command, what, PROPERTY);
       const { leader } = callback.expectNotLeader('the other peer can remove this one when it leads');
@@ -48,7 +53,7 @@ export const groupOfTwo = gradedTest('lab3b', 'leader-of-two', {
         message: (wanted, found) =>
           `${what}. Expected one call of raft.transferLeader, to ${wanted}; found calls to ${found}.`,
       });
-      expectNothingProposed(peer, 0, PROPERTY, what);
+      expectNothingProposed(peer, isBusy ? 1 : 0, PROPERTY, what);
     }
   },
 });

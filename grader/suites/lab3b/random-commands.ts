@@ -44,6 +44,7 @@ const REQUESTS = purpose('regions: kinds of requests');
 const DETAIL = purpose('regions: detail');
 const HANDLE = purpose('regions: handle');
 const COMMIT = purpose('regions: commit');
+const APPLY = purpose('regions: apply');
 const CRASH = purpose('regions: crash');
 const REPEAT = purpose('regions: repeat');
 const EARLIER = purpose('regions: earlier command');
@@ -140,13 +141,16 @@ class RandomCommands {
     const draw = (what: Purpose, bound: number): number =>
       this.context.simulation.choices.choose(what, number, 0, bound);
     this.request(this.commandOf(draw));
-    if (this.context.setting(CLUSTER_INPUTS)) this.repeat(draw);
+    const isVaried = this.context.setting(CLUSTER_INPUTS);
+    if (isVaried) this.repeat(draw);
     if (chooseWeighted({ commit: 1, wait: 2 }, (bound) => draw(HANDLE, bound)) === 'wait') return;
     await this.store.handle(this.peer);
     const { raft } = this.peer;
     const { commit } = raft.hardState;
     raft.commit(commit + draw(COMMIT, raft.entries.length - commit + 1));
-    await this.store.handle(this.peer);
+    // In a store, commands also arrive between the commit of an entry and the round that applies it.
+    const next = isVaried ? chooseWeighted({ round: 1, command: 1 }, (bound) => draw(APPLY, bound)) : 'round';
+    if (next === 'round') await this.store.handle(this.peer);
     this.expectApplied();
   }
 

@@ -16,7 +16,7 @@ import type { RegionPeer } from '#kit/store/region-peer';
 import type { AppliedAdmin } from '#kit/store/store-peer';
 import type { RegionError } from '#kit/wire/error';
 import type { Region } from '#kit/wire/meta';
-import { type Entry, EntryType } from '#kit/wire/raft';
+import { ConfChange, type Entry, EntryType } from '#kit/wire/raft';
 import { AdminCmdType, type AdminRequest, type AdminResponse, type RaftCmdRequest } from '#kit/wire/raft-command';
 import { addsToBatch, commandFacts } from '#harness/trace/record-facts';
 
@@ -26,6 +26,10 @@ import { RegionValues } from './region-values';
 import { adminFor, copyRegion } from './regions';
 
 type Propose = (peer: RegionPeer, command: RaftCmdRequest, callback: Callback) => void;
+
+/** How far an entry can have come before it is applied. */
+export const STAGES = ['appended', 'committed'] as const;
+export type Stage = (typeof STAGES)[number];
 
 /** The effects of a solution's function that applies an admin command. */
 export interface Applied {
@@ -214,6 +218,16 @@ export class RegionStore {
   /** Runs one round of readies, which appends the proposed entries. */
   handle(...peers: readonly FakeRegionPeer[]): Promise<void> {
     return this.scripted.handle(...peers);
+  }
+
+  /** Gets a change of peers as far as `stage`, without the solution's `proposeChangePeer`. */
+  async leavePending(peer: FakeRegionPeer, request: AdminRequest, stage: Stage): Promise<void> {
+    const { changeType, peer: target } = request.changePeer!;
+    const change = ConfChange.fromPartial({ changeType, nodeId: target!.id });
+    const { index, term } = peer.raft.proposeConfChange(change, encodeCommand(adminFor(peer.region, request)));
+    peer.proposals.push({ index, term, callback: new FakeCallback('The earlier change of peers').view() });
+    await this.handle(peer);
+    if (stage === 'committed') peer.raft.commit();
   }
 
   /** Runs two rounds of readies, which commit and apply the proposed entries. */

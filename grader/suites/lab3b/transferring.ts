@@ -1,4 +1,5 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
+import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
 import { thesis } from '#grader/suites/references';
 import { check, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -7,14 +8,15 @@ import { AdminCmdType } from '#kit/wire/raft-command';
 
 import type { FakeRegionPeer } from './fake-region-peer';
 import { expectNothingProposed } from './expectations';
-import { adminFor, makeRegion, peerOf, putFor, transferTo } from './regions';
-import { RegionStore } from './region-store';
+import { addPeer, adminFor, makeRegion, peerOf, putFor, transferTo } from './regions';
+import { RegionStore, STAGES, type Stage } from './region-store';
 import { VARIED_DEFAULTS } from './region-values';
 
 const PROPERTY = 'transfer command';
 
 export const transferring = gradedTest('lab3b', 'transfer-command', {
   ...VARIED_DEFAULTS,
+  settings: [...VARIED_DEFAULTS.settings, CLUSTER_INPUTS],
   title:
     'A transfer command is answered at once, without a proposal. If the target is unknown, the leader does not change',
   points: 1,
@@ -23,6 +25,10 @@ export const transferring = gradedTest('lab3b', 'transfer-command', {
   cases: () => [
     testCase('A transfer starts and is answered at once, without a proposal', starts),
     testCase('A transfer to an unknown peer starts no transfer to another peer', unknownPeers),
+    testCase('A transfer starts even if an earlier command is not applied yet', behindChange, {
+      each: STAGES,
+      onlyWith: CLUSTER_INPUTS,
+    }),
   ],
 });
 
@@ -89,4 +95,14 @@ async function unknownPeers(context: ScenarioContext): Promise<void> {
     );
     expectNothingProposed(peer, 0, PROPERTY, what);
   }
+}
+
+async function behindChange(context: ScenarioContext, stage: Stage): Promise<void> {
+  const store = await RegionStore.start(context);
+  const peer = await store.peer(makeRegion());
+  await store.leavePending(peer, addPeer(peerOf(7, 4)), stage);
+  const what = `A transfer to peer 72, while an addition is ${stage} but not applied`;
+  const callback = store.transferLeader(peer, adminFor(peer.region, transferTo(peerOf(7, 2))), what, PROPERTY);
+  callback.expectDone('a transfer does not wait for other commands');
+  expectTransfers(peer, [72], what);
 }
