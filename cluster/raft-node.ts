@@ -44,7 +44,7 @@ export class RaftNode {
   /** The index up to which the log will be compacted as soon as it is applied; 0 for none. */
   private pendingCompactIndex = 0;
   /** The ready that was handed out and not advanced yet. */
-  private readyInFlight: Ready | undefined;
+  protected readyInFlight: Ready | undefined;
 
   /** @throws TypeKVError `InvalidArgument` for an invalid configuration */
   constructor(config: RaftConfig, storage: RaftStorage) {

@@ -107,6 +107,11 @@ export class JointRaftNode extends RaftNode {
       committedEntries: ready.committedEntries.map((entry) => (isChange(entry) ? asCommand(entry) : entry)),
     };
   }
+
+  /** lab2ac is promised the same ready that it has returned, so it must not get the copy. */
+  override advance(done: Ready): void {
+    super.advance(this.readyInFlight ?? done);
+  }
 }
 
 function isChange({ entryType }: Entry): boolean {
