@@ -102,6 +102,9 @@ export function handsOutHugeLog(context: ScenarioContext, load: LoadFunctions): 
   checkManyEntries(sent, written, READY, `${what}, and each waits in an append of its own. To send`);
   const replacement = `${what}. Before advance, a new leader replaced those after ${HUGE_MIDDLE}. To persist then`;
   expectToPersist(second.entries, replaced.slice(HUGE_MIDDLE), replacement);
+  // A ready may leave committed entries for the next one, but its hard state has the whole commit index.
+  const hardState = { term: 2, vote: 0, commit: HUGE_LENGTH };
+  expectHardState(third.hardState, hardState, `${what}, and all of them became committed at once`);
   expectToApply(toApply, replaced, `${what}, all stable and committed. To apply`);
   checkEqual(applied, HUGE_LENGTH, READY, `${what}, and all were applied. Expected the applied index`);
   const data = snapshot?.data ?? EMPTY_BYTES;
