@@ -48,6 +48,9 @@ export const oneSyncedBatch = gradedTest('lab2b', 'one-synced-batch', {
     testCase('A commit index is durable with the entries of its ready', commitsWithEntries, {
       onlyWith: CLUSTER_INPUTS,
     }),
+    testCase('A term, a vote, an entry or a snapshot needs a sync even if it comes alone', syncsEachChange, {
+      onlyWith: CLUSTER_INPUTS,
+    }),
   ],
 });
 
@@ -144,6 +147,42 @@ async function commitsWithEntries(context: ScenarioContext): Promise<void> {
   };
   await store.handle(peer);
   expectSent(peer);
+}
+
+/** Each round has just one reason for a sync. The peers before and after the changed one have only a message. */
+async function syncsEachChange(context: ScenarioContext): Promise<void> {
+  const store = await ScriptedStore.start(context);
+  const peers = makePeers().slice(0, 3);
+  const peer = peers[1]!;
+  const [{ raft }, leader] = [peer, peer.on(2)];
+  const respondsTo = async (what: string, type: MessageType): Promise<void> => {
+    for (const each of peers) each.raft.queue(message(each, 2, each === peer ? type : MessageType.MsgHeartbeat));
+    peer.onSend = (sent) => expectSynced(store, peer, sent, `The only change in a round was ${what}`);
+    await store.handle(...peers);
+    expectSent(peer);
+  };
+  raft.follow(0, 2);
+  await store.handle(...peers);
+
+  raft.follow(0, 3);
+  await respondsTo('a new term', MessageType.MsgHeartbeatResponse);
+  raft.vote = leader;
+  await respondsTo('a vote', MessageType.MsgRequestVoteResponse);
+  raft.follow(leader, 3, [makeEntry(2, 1)]);
+  await respondsTo('a new entry', MessageType.MsgAppendResponse);
+  raft.restore(leader, 3, { index: 9, term: 3 });
+  await respondsTo('a snapshot with its commit index', MessageType.MsgAppendResponse);
+}
+
+function expectSynced({ disk }: ScriptedStore, { regionId, raft }: FakePeer, sent: Message, what: string): void {
+  const { hardState, lastIndex } = readRegion(disk.durableTree, regionId).raftState;
+  const durable = { term: hardState.term, vote: hardState.vote, lastIndex };
+  checkSame(durable, { term: raft.term, vote: raft.vote, lastIndex: raft.entries.length }, PROPERTY, {
+    print: (state) => `term ${state.term}, vote ${state.vote} and last index ${state.lastIndex}`,
+    message: (expected, found) =>
+      `${what}. Expected ${expected} to be durable before "${describeMessage(sent)}" was sent, found ${found}.`,
+    about: () => ({ actors: ['store 1'], region: regionId, rejects: 'message', unsafe: isPromise(sent) }),
+  });
 }
 
 function expectNotWritten(writes: readonly RecordedWrite[], { regionId }: FakePeer): void {
