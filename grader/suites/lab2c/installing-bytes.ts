@@ -23,6 +23,7 @@ import { type SnapshotEntry, encodeSnapshotEntries, encodeSnapshotRegion, rangeO
 import { alwaysUnsafe } from '#harness/verdict/cause';
 
 import { installsExtremeKeys, installsMany, installsNearDuplicates, replacesLaterTerm } from './extreme-peers';
+import { installsHugeRegion } from './huge-region';
 import { engineWith, loadPeer } from './load-peer';
 import { checkData } from './peer-records';
 import { SNAPSHOT_DEFAULTS } from './snapshot-defaults';
@@ -57,6 +58,9 @@ export const installBytes = gradedTest('lab2c', 'install-any-bytes', {
       testCase('A snapshot can have thousands of keys', () => installsMany(context, code), { onlyWith: MANY_ITEMS }),
       testCase('A value that hardly differs is replaced', () => installsNearDuplicates(code), { onlyWith: MANY_ITEMS }),
       testCase('An entry of a later term is replaced, too', () => replacesLaterTerm(code), { onlyWith: EXTREME_KEYS }),
+      testCase('A region can have more keys than a call can have arguments', () => installsHugeRegion(code), {
+        onlyWith: MANY_ITEMS,
+      }),
     ];
   },
 });
