@@ -9,21 +9,24 @@ import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import { WriteKind } from '#kit/mvcc/write';
 import { composeTimestamp } from '#kit/timestamp';
 
-import { execute } from './recovery-model';
+import { execute, extendTtl } from './recovery-model';
 
-export interface Step {
-  readonly name: RequestName;
+export interface Step<Name = RequestName> {
+  readonly name: Name;
   readonly request: never;
 }
 
-/** At this timestamp, all locks have expired. */
+/** A request of the labs, or a heartbeat, which given code answers. */
+export type AnyStep = Step<RequestName | 'kvTxnHeartBeat'>;
+
+/** At this timestamp, all locks have expired, unless a heartbeat has extended them. */
 const LATE = composeTimestamp({ physicalMs: 5000, logical: 0 });
 const [A, B] = [bytesOf('a'), bytesOf('b')];
 export const KEYS = [A, B];
 /** A solution may take a shortcut only for a large request. */
 const MANY_KEYS = Array.from('abcdefghijkl', (key) => bytesOf(key));
 
-const step = (name: RequestName, request: object): Step => ({ name, request: request as never });
+const step = <Name extends string>(name: Name, request: object): Step<Name> => ({ name, request: request as never });
 const get = (version: bigint, key: Uint8Array): Step => step('kvGet', getAt(version, key));
 const scan = (version: bigint): Step => step('kvScan', { startKey: EMPTY_BYTES, limit: 9, version });
 const commit = (start: bigint, keys: Uint8Array[]): Step => step('kvCommit', commitOf(start, start + 5n, ...keys));
@@ -37,8 +40,8 @@ function prewrite(start: bigint, keys: Uint8Array[]): Step {
   return step('kvPrewrite', prewriteOf(start, mutations, { primary: A }));
 }
 
-export function after(region: RegionModel, { name, request }: Step): RegionModel {
-  return execute(region, name, request).region;
+export function after(region: RegionModel, { name, request }: AnyStep): RegionModel {
+  return name === 'kvTxnHeartBeat' ? extendTtl(region, request) : execute(region, name, request).region;
 }
 
 /** "a" has an old value, and "b" is new. */
@@ -72,6 +75,8 @@ const RECOVERY = [...SUBSETS.map(rollback), status(20n, LATE), resolve(25n), res
 const WRITERS = [...TWO_PHASES, ...RECOVERY, ...KEYS.flatMap((key) => [prewrite(30n, [key]), commit(30n, [key])])];
 const QUERIES = [get(LATE, A), get(LATE, B), get(12n, A), scan(LATE), status(20n, 28n), status(10n, 28n)];
 const ALL = [...QUERIES, ...WRITERS, prewrite(LATE, KEYS)];
+/** After this heartbeat, the lock of "a" has not expired at `LATE`. */
+const HEARTBEAT = step('kvTxnHeartBeat', { primaryLock: A, startVersion: 20n, adviseLockTtl: 9000 });
 
 export interface RaceRequests {
   /** The requests to disturb. Reads get the timestamp `now`. */
@@ -97,7 +102,9 @@ export interface Race {
   readonly pause?: 'before' | 'in';
   /** When the call rejects. */
   readonly failure?: 'at once' | 'after its reads' | 'after its write';
-  readonly others: readonly Step[];
+  readonly others: readonly AnyStep[];
+  /** Whether `others` change the data during the pause without a call of the solution. */
+  readonly isElsewhere?: boolean;
   /** Whether the test then sends all requests that must change nothing. They reveal what the solution remembers. */
   readonly probes?: boolean;
 }
@@ -125,6 +132,19 @@ export function* racesOf(region: RegionModel, disturbed: Step, handled: readonly
     yield { call, pause: 'in', failure: 'after its reads', others: [disturbed] };
   }
   for (const others of sequencesFrom(next, writes || isQuery ? 2 : 1)) yield { call: 0, others, probes: writes };
+}
+
+/**
+ * The cases in which a key changes without a call of the solution. Given code does that: a heartbeat extends a TTL,
+ * one-phase commit adds a record without `kvCommit`, and the check of secondary locks rolls back a key without
+ * `kvBatchRollback`. The last two leave the same data as requests of the labs on another leader.
+ */
+export function* unseenRacesOf(region: RegionModel, disturbed: Step): Generator<Race> {
+  const heartbeats = (state: RegionModel): AnyStep[][] => (after(state, HEARTBEAT) === state ? [] : [[HEARTBEAT]]);
+  for (const others of heartbeats(after(region, disturbed))) yield { call: 0, others };
+  const gaps = [...heartbeats(region), ...sequencesFrom(region, 3)];
+  for (let call = 2; call <= CALLS_MAX; call++)
+    for (const others of gaps) yield { call, pause: 'before', others, isElsewhere: true };
 }
 
 function isProgress(region: RegionModel, next: RegionModel): boolean {

@@ -14,6 +14,7 @@ import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 
 import { failEachRead } from './failed-reads';
 import {
+  type AnyStep,
   HISTORIES,
   INITIAL,
   KEYS,
@@ -24,6 +25,7 @@ import {
   after,
   followsPrimary,
   racesOf,
+  unseenRacesOf,
 } from './race-cases';
 import { SerialCheck } from './serial-check';
 
@@ -69,8 +71,8 @@ async function failReads(context: ScenarioContext, { disturbed }: RaceRequests, 
 
 /**
  * Transaction 20 writes the keys "a" and "b". After each of its `HISTORIES`, the test sends one request, and disturbs
- * it in each way that `racesOf` lists. A failure begins with what the test has done. Each response and each write must
- * be that of the model in recovery-model.ts, as if the request had run alone at one moment.
+ * it in each way that `racesOf` and `unseenRacesOf` list. A failure begins with what the test has done. Each response
+ * and each write must be that of the model in recovery-model.ts, as if the request had run alone at one moment.
  * @param number the position of the request in `disturbed`, from 1
  */
 async function disturbRequest(
@@ -80,24 +82,25 @@ async function disturbRequest(
   property: Property,
 ): Promise<void> {
   const later = context.inputs.some('later requests', handled);
-  for (const { now, steps: history } of HISTORIES) {
-    const step = disturbed(now)[number - 1]!;
-    const region = history.reduce(after, INITIAL);
-    if (!followsPrimary(after(region, step))) continue;
-    let callsMax: number | undefined;
-    // A skipped case gets its number too, because the numbers must not depend on the solution.
-    for (const race of racesOf(region, step, handled))
-      await context.part(async () => {
-        if (race.call > (callsMax ?? Infinity)) return;
-        const serial = await SerialCheck.create(context, property, INITIAL);
-        const calls = await new RaceRun(context, serial, handled, step, race).run(history, later);
-        // A failure can hide the later calls.
-        if (race.failure === undefined) callsMax = Math.max(callsMax ?? 1, calls);
-      });
-  }
+  const callsMax = new Map<readonly Step[], number>();
+  for (const listRaces of [racesOf, unseenRacesOf])
+    for (const { now, steps: history } of HISTORIES) {
+      const step = disturbed(now)[number - 1]!;
+      const region = history.reduce(after, INITIAL);
+      if (!followsPrimary(after(region, step))) continue;
+      // A skipped case gets its number too, because the numbers must not depend on the solution.
+      for (const race of listRaces(region, step, handled))
+        await context.part(async () => {
+          if (race.call > (callsMax.get(history) ?? Infinity)) return;
+          const serial = await SerialCheck.create(context, property, INITIAL);
+          const calls = await new RaceRun(context, serial, handled, step, race).run(history, later);
+          // A failure can hide the later calls.
+          if (race.failure === undefined) callsMax.set(history, Math.max(callsMax.get(history) ?? 1, calls));
+        });
+    }
 }
 
-function listNames(steps: readonly Step[]): string {
+function listNames(steps: readonly AnyStep[]): string {
   return [...new Set(steps.map(({ name }) => name))].join(', then ');
 }
 
@@ -135,18 +138,19 @@ class RaceRun {
     return this.calls.length;
   }
 
-  private async send(steps: readonly Step[]): Promise<void> {
+  private async send(steps: readonly AnyStep[], isElsewhere = false): Promise<void> {
     for (const step of steps) {
-      if (this.handled.some(({ name }) => name === step.name)) await this.serial.region.send(step.name, step.request);
-      else await this.runElsewhere(step);
+      const name = this.handled.find((each) => each.name === step.name)?.name;
+      if (name === undefined || isElsewhere) await this.runElsewhere(step);
+      else await this.serial.region.send(name, step.request);
     }
   }
 
-  private async runElsewhere({ name, request }: Step): Promise<void> {
-    await this.serial.runOnModel(name, request, KEYS);
+  private async runElsewhere(step: AnyStep): Promise<void> {
+    await this.serial.runOnModel((region) => after(region, step), KEYS);
     this.serial.region
       .subject('another leader')
-      .tell(() => `Another leader runs \`${describeRequest(name, request)}\``);
+      .tell(() => `Another leader runs \`${describeRequest(step.name, step.request)}\``);
   }
 
   private async handle(handler: Handler, store: MvccStore, request: never): Promise<unknown> {
@@ -197,9 +201,11 @@ class RaceRun {
   }
 
   private async pause(where: string): Promise<void> {
-    this.tell(`The test paused ${this.step.name} ${where}, and sent ${listNames(this.race.others)}`);
+    const { others, isElsewhere } = this.race;
+    const action = isElsewhere ? 'another leader ran' : 'sent';
+    this.tell(`The test paused ${this.step.name} ${where}, and ${action} ${listNames(others)}`);
     // An equal request may share the result of the paused one, and so its error.
-    this.others = this.send(this.race.others).catch(this.ignoreInjected);
+    this.others = this.send(others, isElsewhere).catch(this.ignoreInjected);
     await Promise.race([this.others, this.context.simulation.sleep(PAUSE_MS_MAX)]);
   }
 

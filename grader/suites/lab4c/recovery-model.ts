@@ -15,6 +15,7 @@ import {
   type KvPair,
   type ResolveLockRequest,
   type ScanRequest,
+  type TxnHeartBeatRequest,
 } from '#kit/wire/kvrpc';
 
 import { statusWith } from './expect-request';
@@ -87,6 +88,14 @@ function checkStatus(region: RegionModel, { primaryKey: key, lockTs, currentTs }
   return respond(rollback(region, key, lockTs), {
     action: isOwn ? Action.TTLExpireRollback : Action.LockNotExistRollback,
   });
+}
+
+/** The region after a heartbeat. */
+export function extendTtl(region: RegionModel, request: TxnHeartBeatRequest): RegionModel {
+  const { primaryLock, startVersion, adviseLockTtl: ttlMs } = request;
+  const primary = lockOf(region, primaryLock);
+  if (primary?.startTimestamp !== startVersion || primary.ttlMs >= ttlMs) return region;
+  return { ...region, locks: region.locks.map((lock) => (lock === primary ? { ...lock, ttlMs } : lock)) };
 }
 
 /** The keys that have a lock of the transaction. */
