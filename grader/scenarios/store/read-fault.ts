@@ -24,13 +24,17 @@ export class ReadFault {
    * @param name identifies these attempts, so that a shrunk run has only the failing one
    */
   async atEachRead(name: string, attempt: () => Promise<void>): Promise<void> {
+    let lastReadAt = 0;
     for (const i of this.context.inputs.steps(`failing reads of ${name} on ${this.actor}`, 2 * READS_MAX)) {
-      this.failed = undefined;
       this.position = Math.floor(i / 2) + 1;
+      // If no read followed the failed one in the first attempt, the second attempt would be the same.
+      if (this.position === lastReadAt) continue;
+      this.failed = undefined;
       this.isLasting = i % 2 === 1;
       this.readsLeft = this.position;
       await attempt();
       if (this.failed === undefined) break;
+      if (this.readsLeft === 0) lastReadAt = this.position;
     }
     this.readsLeft = Infinity;
   }
