@@ -40,7 +40,7 @@ export function newState(limits: Partial<RaftConfig> = {}): RaftState {
 
 /** Changes the state as lab2c does when it receives a snapshot: it is pending, and the log begins after it. */
 export function setPendingSnapshot(state: RaftState, snapshot: Snapshot): void {
-  const { index, term } = snapshot.metadata!;
+  const { term, index } = snapshot.metadata!;
   const indexes = { snapshotIndex: index, committed: index, applied: index, stable: index };
   Object.assign(state.log, { ...indexes, snapshotTerm: term, entries: [] });
   Object.assign(state, { term, pendingSnapshot: snapshot });

@@ -188,9 +188,9 @@ class DrawnRegion {
       this.data = this.data.apply([this.effectOf('admin command', index)]);
       this.afterWrites.due.push(index);
     }
-    for (const { put, delete: remove } of command.requests) {
-      if (put !== undefined) this.data = this.data.apply([{ type: 'put', ...put }]);
-      if (remove !== undefined) this.data = this.data.apply([{ type: 'delete', ...remove }]);
+    for (const request of command.requests) {
+      if (request.put !== undefined) this.data = this.data.apply([{ type: 'put', ...request.put }]);
+      if (request.delete !== undefined) this.data = this.data.apply([{ type: 'delete', ...request.delete }]);
     }
   }
 
