@@ -13,7 +13,7 @@ export type { TestPlace };
 
 const SUITES_FOLDER = join(PROJECT_ROOT, 'grader', 'suites') + sep;
 
-/** `undefined` unless the frame is in the source of tests: in that of the instructor or student, if `test` is theirs. */
+/** `undefined` unless the frame is in the source of tests. For an own test, that is the source of its author. */
 export function placeInTests({ origin }: GradedTest, frame: PrintedFrame): TestPlace | undefined {
   if (origin !== undefined) {
     const [, file, line] = /^(.*):(\d+)$/.exec(origin.placeOf(frame) ?? '') ?? [];

@@ -42,7 +42,7 @@ async function gradeMutant(id: string, ...words: string[]) {
   return { stdout, failure: tests[0]!.failure! };
 }
 
-test('the terminal and both reports have the place of the results, and the editor gets only that of the solution', async () => {
+test('the terminal and both reports name the place in the test, and the editor gets only the solution's', async () => {
   const { stdout, failure } = await gradeMutant('lab1/empty-put-deletes', '--problems');
   expect(lineOf(failure).trim()).toBe("await client.expectGet('empty', '');");
   const place = `${failure.testPlace!.file}:${failure.testPlace!.line}`;
@@ -143,14 +143,20 @@ class Model {
 }
 const DRAWS = purpose('draws');
 
-export const helper = gradedTest('lab1', '${prefix}-helper', { ...about, cases: () => [passes, testCase('helper', checksInHelper)] });
-export const caught = gradedTest('lab1', '${prefix}-caught', { ...about, cases: () => [testCase('caught', catchesFailure), passes] });
+export const helper = gradedTest('lab1', '${prefix}-helper', { ...about, cases: () => [
+  passes, testCase('helper', checksInHelper),
+] });
+export const caught = gradedTest('lab1', '${prefix}-caught', { ...about, cases: () => [
+  testCase('caught', catchesFailure), passes,
+] });
 export const stuck = gradedTest('lab1', '${prefix}-stuck', { ...about, cases: () => [
   passes,
   testCase('stuck', waits), // stuck
 ] });
 const drawsRuns = (context) => drawnRuns(context, DRAWS, 2, new Model(context).run.bind(new Model(context)));
-export const model = gradedTest('lab1', '${prefix}-model', { ...about, casesAreParts: false, cases: () => [testCase('model', drawsRuns)] });
+export const model = gradedTest('lab1', '${prefix}-model', { ...about, casesAreParts: false, cases: () => [
+  testCase('model', drawsRuns),
+] });
 `;
 
 test('a failure names the case and its line, unless the test is hidden', async () => {

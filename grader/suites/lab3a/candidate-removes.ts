@@ -8,7 +8,7 @@ import { MessageType } from '#kit/wire/raft';
 
 import { MemberNode } from './member-node';
 
-/** Node 1 campaigns among the members 1 to 4, gets the vote of node 4, and then learns that its removal is committed. */
+/** Node 1 campaigns among the members 1 to 4, gets the vote of node 4, and then learns that node 4 is removed. */
 export async function needsRemainingMembers(context: ScenarioContext): Promise<void> {
   const node = await MemberNode.found(context, [1, 2, 3, 4]);
   const removal = changeEntry(node.status.term + 1, node.status.lastIndex + 1, removeNode(4));

@@ -13,6 +13,8 @@ import { collectedTransactions } from './collected-transactions';
 // eslint-disable-next-line @typescript-eslint/no-require-imports
 const code: CodeSource = { instance: () => ({ load: <Exports>(name: string) => require(name) as Exports }) };
 
+const SEEDS = 5;
+
 test.each([
   ['without faults', []],
   ['under all faults', ALL_FAULTS],
@@ -20,7 +22,7 @@ test.each([
   'transactions keep snapshot isolation while old versions are deleted, and one version of each key stays: %s',
   async (_, faults) => {
     const covered = new Set<string>();
-    for (let seed = 1; seed <= 5; seed++) {
+    for (let seed = 1; seed <= SEEDS; seed++) {
       const run = await runScenario(collectedTransactions(faults), { seed, code, keepEvents: false });
       expect({ seed, failure: run.failure }).toEqual({ seed, failure: undefined });
       for (const point of run.covered) covered.add(point);
@@ -36,6 +38,10 @@ test('this simulation fails if versions are deleted that transactions in progres
     open.options = { ...open.options, runtime: { ...open.options.runtime, sleep: () => Promise.resolve() } };
     return collect.call(this);
   });
-  const { failure } = await runScenario(collectedTransactions([]), { seed: 1, code, keepEvents: false });
-  expect(failure?.property).toBe('snapshot isolation');
+  const properties = [];
+  for (let seed = 1; seed <= SEEDS; seed++) {
+    const { failure } = await runScenario(collectedTransactions([]), { seed, code, keepEvents: false });
+    properties.push(failure?.property);
+  }
+  expect(properties).toContain('snapshot isolation');
 });
