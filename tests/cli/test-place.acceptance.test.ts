@@ -42,7 +42,7 @@ async function gradeMutant(id: string, ...words: string[]) {
   return { stdout, failure: tests[0]!.failure! };
 }
 
-test('the terminal and both reports name the place in the test, and the editor gets only the solution's', async () => {
+test('the terminal and both reports name the place in the test, but the editor does not get it', async () => {
   const { stdout, failure } = await gradeMutant('lab1/empty-put-deletes', '--problems');
   expect(lineOf(failure).trim()).toBe("await client.expectGet('empty', '');");
   const place = `${failure.testPlace!.file}:${failure.testPlace!.line}`;

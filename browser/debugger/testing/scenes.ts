@@ -82,9 +82,9 @@ export const SCENES: readonly HandMadeScene[] = [
     async make(byHand) {
       await byHand.until({ kind: 'answer' });
       const away = byHand.leader === 3 ? 2 : 3;
+      // The store votes for the leader of the right half. It applies the split only after its return.
+      await byHand.happen(`store ${away}: vote`);
       await byHand.fault(away, 'isolate');
-      await byHand.happen('client 2 request');
-      await byHand.until({ kind: 'answer' });
       await byHand.until({ kind: 'answer' });
       await byHand.heal();
       await byHand.until({ kind: 'answer' });
