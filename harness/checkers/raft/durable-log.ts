@@ -1,13 +1,17 @@
 import type { HardState } from '#kit/wire/raft';
 
+export interface CreatingSplit {
+  /** `the split in entry 9 of region 7` */
+  readonly description: string;
+  /** The term that the store had for the new node. The split's batch has overwritten it. */
+  readonly termBefore: number;
+}
+
 /** The hard state and the log of a node that survive a crash. */
 export interface DurableLog {
   hardState(): HardState;
-  /**
-   * If a split created the node, and the node has written nothing since, a description of that split:
-   * `the split in entry 9 of region 7`.
-   */
-  readonly split?: string | undefined;
+  /** The split that created the node, if the node has written nothing since. */
+  readonly split?: CreatingSplit | undefined;
   readonly lastIndex: number;
   /** The term of the entry at `index`, if it is in the log or is the last compacted entry; otherwise `undefined`. */
   termAt(index: number): number | undefined;

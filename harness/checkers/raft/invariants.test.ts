@@ -374,8 +374,10 @@ test('other voters at the same applied index are unsafe, and another order or ot
   expect(isUnsafeWith({ members: [1, 2, 3, 4] })).toBe(false);
 });
 
+const SPLIT = { description: 'the split in entry 9 of region 7', termBefore: 6 };
+
 test('a term that goes back because of a split is not called a restart', () => {
-  const durable = { hardState: () => ({ term: 6, vote: 0, commit: 0 }), split: 'the split in entry 9 of region 7' };
+  const durable = { hardState: () => ({ term: 5, vote: 0, commit: 5 }), split: SPLIT };
   const after = { node: 1, term: 5, commit: 5 } as NodeView;
   const check = (): void =>
     new Monotonic(() => durable).check({ before: undefined, after, firstChanged: 1, isSameIncarnation: false });
@@ -412,7 +414,7 @@ describe('persisted before sent', () => {
 
   test('the message names the split that has written the durable term of a new peer', () => {
     const message = makeMessage(MessageType.MsgHeartbeat, 2, { from: 1, term: 4 });
-    const ofSplit = { ...durable, split: 'the split in entry 9 of region 7' };
+    const ofSplit = { ...durable, split: SPLIT };
     expect(() => checkPersisted(message, { term: 4, vote: 2, matchTerm: undefined }, ofSplit)).toThrow(
       /the durable term is 3\. That term was written by the split in entry 9 of region 7, which has created node 1\./,
     );

@@ -3,6 +3,7 @@ import { PeerRole, type Region } from '#kit/wire/meta';
 import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/checkers/check';
 import { equalValues, printBoth } from '#harness/checkers/difference';
+import type { CreatingSplit } from '#harness/checkers/raft/durable-log';
 import { breaksCourseRule } from '#harness/verdict/course-rules';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { isHarmfulRegion, keepsRightHalf } from '#harness/checkers/store/harm';
@@ -16,10 +17,12 @@ export class RecordCheck {
   /** Caches the last successful comparison per region id: the record on disk, and the expected region. */
   private readonly verified = new Map<number, { readonly found: Region; readonly region: Region }>();
   /**
-   * For each region that a split has created on this store, a description of that split. It is kept until the region's
-   * peer first writes to the disk. Keyed by region id.
+   * For each region that a split has created on this store, that split. It is kept until the region's peer
+   * first writes to the disk. Keyed by region id.
    */
-  private readonly splits = new Map<number, string>();
+  private readonly splits = new Map<number, CreatingSplit>();
+  /** The term of each region on the disk, before the last batch that wrote to the region. */
+  private readonly termsBefore = new Map<number, number>();
 
   constructor(
     private readonly storeId: number,
@@ -27,13 +30,14 @@ export class RecordCheck {
     private readonly records: StoreRecords,
   ) {}
 
-  /** Describes the split that created the region. `undefined` once the region's peer has written to the disk. */
-  splitOf(regionId: number): string | undefined {
+  /** The split that created the region. `undefined` once the region's peer has written to the disk. */
+  splitOf(regionId: number): CreatingSplit | undefined {
     return this.splits.get(regionId);
   }
 
   /** Records that the peer of a region has written to the disk. */
-  written(regionId: number): void {
+  written({ regionId, before }: RegionStep): void {
+    this.termsBefore.set(regionId, before.raftState.hardState.term);
     this.splits.delete(regionId);
   }
 
@@ -73,7 +77,10 @@ export class RecordCheck {
     who: string,
   ): void {
     if (created === undefined) return;
-    this.splits.set(created.id, `the split in entry ${index} of region ${regionId}`);
+    this.splits.set(created.id, {
+      description: `the split in entry ${index} of region ${regionId}`,
+      termBefore: this.termsBefore.get(created.id) ?? 0,
+    });
     check(
       this.records.get(created.id) !== undefined,
       'splitting',

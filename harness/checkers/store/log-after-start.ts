@@ -1,6 +1,6 @@
 import { initialLog } from '#kit/store/initial-peer';
 import type { HardState } from '#kit/wire/raft';
-import type { DurableLog } from '#harness/checkers/raft/durable-log';
+import type { CreatingSplit, DurableLog } from '#harness/checkers/raft/durable-log';
 
 const { raftState: FIRST } = initialLog();
 
@@ -11,7 +11,7 @@ const { raftState: FIRST } = initialLog();
 export class LogAfterStart implements DurableLog {
   constructor(private readonly log: DurableLog) {}
 
-  get split(): string | undefined {
+  get split(): CreatingSplit | undefined {
     return this.log.split;
   }
 

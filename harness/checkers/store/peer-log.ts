@@ -1,4 +1,4 @@
-import type { DurableLog } from '#harness/checkers/raft/durable-log';
+import type { CreatingSplit, DurableLog } from '#harness/checkers/raft/durable-log';
 import type { HardState } from '#kit/wire/raft';
 
 /**
@@ -15,10 +15,10 @@ export class PeerLog implements DurableLog {
     private readonly log: DurableLog,
     private readonly isOwn: () => boolean,
     private readonly isHardStateDropped: () => boolean,
-    private readonly splitOf: () => string | undefined,
+    private readonly splitOf: () => CreatingSplit | undefined,
   ) {}
 
-  get split(): string | undefined {
+  get split(): CreatingSplit | undefined {
     return this.splitOf();
   }
 

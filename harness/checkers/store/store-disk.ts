@@ -171,7 +171,7 @@ export class StoreDisk {
       });
     }
     this.tree = tree;
-    for (const { regionId } of steps) this.recordCheck.written(regionId);
+    for (const step of steps) this.recordCheck.written(step);
     for (const step of steps) this.noteDeletedLog(step);
     for (const step of steps) this.checkLog(step, tree, who);
     this.dataCheck.checkBatch(steps, data, tree, who);

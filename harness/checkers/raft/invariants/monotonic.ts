@@ -11,7 +11,8 @@ export class Monotonic implements RaftInvariant {
 
   check({ before, after, isSameIncarnation }: NodeChange): void {
     const min = isSameIncarnation ? before! : this.durable(after.node).hardState();
-    const since = isSameIncarnation ? '' : ` ${whyOnDisk(this.durable(after.node).split)}`;
+    const split = isSameIncarnation ? undefined : this.durable(after.node).split;
+    const since = isSameIncarnation ? '' : ` ${whyOnDisk(split?.description)}`;
     const compare = (what: 'term' | 'commit index', from: number, to: number, section: string): void => {
       if (to >= from) return;
       throw violated(
@@ -22,7 +23,7 @@ export class Monotonic implements RaftInvariant {
         () => ({ unsafe: what === 'term' }),
       );
     };
-    compare('term', min.term, after.term, 'section 5.1');
+    compare('term', Math.max(min.term, split?.termBefore ?? 0), after.term, 'section 5.1');
     compare('commit index', min.commit, after.commit, 'figure 2; section 5.3');
   }
 }

@@ -33,7 +33,7 @@ export function checkPersisted(message: Message, basis: Basis, durable: DurableL
     const writer =
       durable.split === undefined
         ? ''
-        : ` That term was written by ${durable.split}, which has created node ${message.from}.`;
+        : ` That term was written by ${durable.split.description}, which has created node ${message.from}.`;
     throw violated(
       PROPERTY,
       SECTION,
