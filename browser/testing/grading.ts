@@ -30,6 +30,8 @@ export function resultOf(run: TestRun): object {
     message: '',
     cause: cause?.kind,
     stack: [],
+    // A page has the tests only as a bundle, so it cannot name a line of their files.
+    testPlace: undefined,
     clue: undefined,
     checked: explanation.checked.clues.map((clue) => ({ ...clue, place: [clue.place.function, clue.place.line] })),
     part: explanation.part.events.map(withoutStacks),
