@@ -61,6 +61,7 @@ const CORRECTED: Readonly<Record<string, readonly string[]>> = {
     'lab4c/resolve-locks',
   ],
   '0.9.0': [
+    'lab3b/random-commands',
     'lab3b/splits-by-size',
     'lab3b/sleeps-through-removal',
     'lab3b/away-during-splits',

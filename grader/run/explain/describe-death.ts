@@ -145,8 +145,8 @@ function describeSpin(stack: readonly StackFrame[], { isSolution, spinCpuSeconds
   const known = `\nAnother test used ${SPIN_CPU_SECONDS} s in the same function, so this test was stopped early.`;
   const loop = findOwnLoop(own);
   const where = loop === undefined ? '' : ` It was in the loop that begins at ${loop}, which is very slow or endless.`;
-  const message =
-    `${what}${where} Stack:\n    at ` + `${frames.join('\n    at ')}${spinCpuSeconds < SPIN_CPU_SECONDS ? known : ''}`;
+  const early = spinCpuSeconds < SPIN_CPU_SECONDS ? known : '';
+  const message = `${what}${where} Stack:\n    at ${frames.join('\n    at ')}${early}`;
   const cause = { kind: 'endless loop' as const, ...(loop !== undefined && { name: loop }) };
   return {
     verdict: 'crash',

@@ -162,9 +162,8 @@ class ReadyRun {
     const { entries, appliedMin } = model.expected();
     const isNew = model.unanswered > 0 || entries.length > 0 || appliedMin > model.applied || hardState !== undefined;
     const hasReady = node.node.hasReady();
-    const skipsWrite = node.node.inspect().log.stable > model.stable;
     withSubject(
-      () => ({ unsafe: skipsWrite }),
+      () => ({ unsafe: node.skipsWrite() }),
       () => this.check(hasReady === isNew, `hasReady to be ${isNew}`, `${hasReady}`),
     );
     if (!isNew) return;

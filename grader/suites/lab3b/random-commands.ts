@@ -168,8 +168,7 @@ class RandomCommands {
   private commandOf(draw: (what: Purpose, bound: number) => number): RaftCmdRequest {
     const view = chooseWeighted({ old: 1, current: 3 }, (bound) => draw(EPOCH, bound));
     const isVaried = this.context.setting(CLUSTER_INPUTS);
-    // A second draw of `EPOCH` depends on the first, and gives only 1 or 2 entries.
-    const back = view === 'old' ? 1 + draw(isVaried ? BEHIND : EPOCH, ENTRIES_BEHIND_MAX) : 0;
+    const back = view === 'old' ? 1 + draw(BEHIND, ENTRIES_BEHIND_MAX) : 0;
     const { region } = this.states[Math.max(0, this.states.length - 1 - back)]!;
     // One large number decides all details of the command, by its remainders.
     const detail = draw(DETAIL, 1 << 20);
