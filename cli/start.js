@@ -6,7 +6,6 @@
 const path = require('path');
 
 const ROOT = path.dirname(__dirname);
-const IS_INSTALLED = ROOT.split(path.sep).includes('node_modules');
 
 /** An uncaught error would give the exit code 1, which means that points were lost. */
 const INTERNAL_ERROR = 3;
@@ -29,11 +28,12 @@ function checkNode() {
 function start(words) {
   const { checkBuild, checkPackages, describeInstallationError } = require('#harness/typescript/installation');
   try {
-    if (IS_INSTALLED) checkBuild(ROOT);
+    const isInstalled = require('#harness/typescript/project').isInstalled(ROOT);
+    if (isInstalled) checkBuild(ROOT);
     // `update` installs the right TypeKV itself.
     if (words[0] !== 'update') require('#harness/typescript/pending-install').warnAboutPendingInstall(ROOT);
     // People wait for `kv`, so it runs as one compiled file.
-    const kv = words[0] === 'kv' ? compiledKv() : undefined;
+    const kv = words[0] === 'kv' ? compiledKv(isInstalled) : undefined;
     if (kv !== undefined) {
       require('#harness/typescript/bundled-program').runBundle(ROOT, 'kv.js', kv);
     } else {
@@ -50,9 +50,12 @@ function start(words) {
   }
 }
 
-/** The npm package has this file. A checkout makes it at first use, if its development tools work. */
-function compiledKv() {
-  if (IS_INSTALLED) return require('node:fs').readFileSync(`${ROOT}/dist/kv.js`, 'utf8');
+/**
+ * The npm package has this file. A checkout makes it at first use, if its development tools work.
+ * @param {boolean} isInstalled
+ */
+function compiledKv(isInstalled) {
+  if (isInstalled) return require('node:fs').readFileSync(`${ROOT}/dist/kv.js`, 'utf8');
   try {
     return require('#harness/typescript/bundled-program').bundleProgram(ROOT, 'operations/kv/main.ts').code;
   } catch {

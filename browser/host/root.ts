@@ -2,3 +2,7 @@
 export const PROJECT_ROOT = process.cwd();
 
 export const IS_INSTALLED = false;
+
+export function userProject(): undefined {
+  return undefined;
+}

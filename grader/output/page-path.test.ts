@@ -14,19 +14,15 @@ test('in a project, a page is named by the command that opens it', () => {
   expect(pagePaths(text, EDITION, { isInstalled: false })).toBe(text);
 });
 
-test.each([
-  ['npm', 'node_modules/typekv'],
-  ['pnpm', 'node_modules/.pnpm/typekv@1/node_modules/typekv'],
-])("in VS Code's terminal, a page of a project of %s is a link to its section", (_, installed) => {
+test("in VS Code's terminal, a page of a project is a link to its section", () => {
   const project = join(process.cwd(), 'my kv');
-  const linked = linkedPages(join(project, installed), { isTTY: true }, { TERM_PROGRAM: 'vscode' });
+  const linked = linkedPages(project, { isTTY: true }, { TERM_PROGRAM: 'vscode' });
   expect(pagePaths(text, EDITION, { isInstalled: true, linked })).toBe(
     `${pathToFileURL(project).href}/node_modules/typekv/${text}`,
   );
 });
 
 test('other terminals and pipes get no link', () => {
-  const root = join(process.cwd(), 'node_modules', 'typekv');
-  expect(linkedPages(root, { isTTY: true }, { TERM_PROGRAM: 'iTerm.app' })).toBeUndefined();
-  expect(linkedPages(root, { isTTY: false }, { TERM_PROGRAM: 'vscode' })).toBeUndefined();
+  expect(linkedPages(process.cwd(), { isTTY: true }, { TERM_PROGRAM: 'iTerm.app' })).toBeUndefined();
+  expect(linkedPages(process.cwd(), { isTTY: false }, { TERM_PROGRAM: 'vscode' })).toBeUndefined();
 });

@@ -1,8 +1,8 @@
-import { join, relative, sep } from 'node:path';
+import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 import type { Course } from '#grader/catalogue/course';
-import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
+import { IS_INSTALLED, userProject } from '#grader/root';
 import { withSlashes } from '#server/system/paths';
 
 import type { TextOutput } from './terminal';
@@ -17,7 +17,7 @@ export interface PageReader {
 export const FILE_READER: PageReader = { isInstalled: IS_INSTALLED };
 
 const OUTPUT_READER: PageReader = IS_INSTALLED
-  ? { isInstalled: true, linked: linkedPages(PROJECT_ROOT, process.stdout, process.env) }
+  ? { isInstalled: true, linked: linkedPages(userProject(), process.stdout, process.env) }
   : FILE_READER;
 
 /**
@@ -37,12 +37,13 @@ export function pagePaths(text: string, course: Course, { isInstalled, linked } 
 /**
  * The URL of the folder with the pages, if the output goes to VS Code's terminal. Only a URL opens a rendered page at a
  * section: VS Code ignores the line after a path, and cannot follow a terminal's hyperlink on a remote machine.
- *
- * @param root the folder of the installed package
  */
-export function linkedPages(root: string, out: TextOutput, { TERM_PROGRAM }: NodeJS.ProcessEnv): string | undefined {
-  if (out.isTTY !== true || TERM_PROGRAM !== 'vscode') return undefined;
-  // pnpm keeps the package in a deeper folder, from which the links of the pages would not reach the student's files.
-  const [project] = root.split(`${sep}node_modules${sep}.pnpm${sep}`);
-  return pathToFileURL(join(project === root ? root : join(project!, 'node_modules', 'typekv'), 'docs')).href;
+export function linkedPages(
+  project: string | undefined,
+  out: TextOutput,
+  { TERM_PROGRAM }: NodeJS.ProcessEnv,
+): string | undefined {
+  if (project === undefined || out.isTTY !== true || TERM_PROGRAM !== 'vscode') return undefined;
+  // From the real path of a linked package, the links of the pages would not reach the student's files.
+  return pathToFileURL(join(project, 'node_modules', 'typekv', 'docs')).href;
 }

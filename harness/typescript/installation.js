@@ -44,6 +44,8 @@ function checkPackages(folder, checked = new Set()) {
   const find = (wanted) => findPackage(folder, wanted);
   for (const wanted of Object.keys(dependencies).filter((each) => !(each in optionalDependencies))) {
     const found = find(wanted);
+    if (found === undefined && existsSync(path.join(folder, '..', wanted, 'package.json')))
+      throw notFound(`Node finds no packages in ${path.dirname(folder)}, whose name is not node_modules`);
     if (found === undefined) throw notFound(`the package ${wanted} is missing`);
     // pnpm links each package, and puts its dependencies beside the target of the link.
     checkPackages(realpathSync(found), checked);

@@ -1,18 +1,47 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-import { checkBuild, howToReinstall } from '#harness/typescript/installation';
+import { checkBuild, checkPackages, howToReinstall } from '#harness/typescript/installation';
 import { pendingInstall } from '#harness/typescript/pending-install';
+import { findProject, isInstalled } from '#harness/typescript/project';
 
 let folder: string;
-beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'typekv-test-'))));
+beforeEach(() => void (folder = realpathSync.native(mkdtempSync(join(tmpdir(), 'typekv-test-')))));
 afterEach(() => rmSync(folder, { recursive: true }));
 
 function write(path: string, text: string): void {
   mkdirSync(dirname(join(folder, path)), { recursive: true });
   writeFileSync(join(folder, path), text);
 }
+
+function link(path: string, target: string): void {
+  mkdirSync(dirname(join(folder, path)), { recursive: true });
+  symlinkSync(join(folder, target), join(folder, path), 'junction');
+}
+
+test.each([
+  ['kv/node_modules', 'kv/node_modules.nosync', 'typekv'],
+  ['kv/node_modules', 'outside/node_modules', 'typekv'],
+  ['kv/node_modules/typekv', 'unpacked', '.'],
+])('if %s is a link to %s, TypeKV is the package of that project', (path, target, inner) => {
+  for (const file of ['kv/package.json', 'outside/package.json', `${target}/${inner}/dist/version.txt`])
+    write(file, '');
+  link(path, target);
+  const root = join(folder, target, inner);
+  expect([isInstalled(root), findProject(root, [join(folder, 'kv', 'labs')])]).toEqual([true, join(folder, 'kv')]);
+});
+
+test('a checkout is no package, even after a build', () => {
+  for (const file of ['package.json', 'jest.config.js', 'dist/version.txt']) write(file, '');
+  expect([isInstalled(folder), findProject(folder, [folder])]).toEqual([false, undefined]);
+});
+
+test('packages that Node cannot find behind a link are not called missing', () => {
+  write('packages/typekv/package.json', '{ "dependencies": { "beside": "1" } }');
+  write('packages/beside/package.json', '{}');
+  expect(() => checkPackages(join(folder, 'packages', 'typekv'))).toThrow('whose name is not node_modules');
+});
 
 test('a package without a build of its own version is refused', () => {
   write('package.json', '{ "version": "2.0.0" }');
@@ -34,6 +63,8 @@ test.each([
   ['npm', 'typekv', '.package-lock.json', `"resolved": "${OLD}"`],
   ['pnpm', '.pnpm/typekv@file+aa/node_modules/typekv', '.pnpm/lock.yaml', `specifier: ${OLD}`],
 ])('%s install is due only if the project names another archive', (manager, place, record, line) => {
+  write(`node_modules/${place}/package.json`, '{}');
+  if (manager === 'pnpm') link('node_modules/typekv', `node_modules/${place}`);
   const pendingWith = (typekv: string): unknown => {
     write('package.json', `\ufeff${JSON.stringify({ dependencies: { typekv } })}`);
     return pendingInstall(join(folder, 'node_modules', place));

@@ -1,13 +1,12 @@
 'use strict';
 /** Notices that a project names another TypeKV than the installed one, as after a pull of a teammate's update. */
-const { readFileSync, realpathSync } = require('node:fs');
-const { join } = require('node:path');
+const { readFileSync } = require('node:fs');
+const { join, sep } = require('node:path');
+
+const { findProject } = require('./project.js');
 
 /** The archive in a project. Its name has a hash of its content, so it also tells the editions of a version apart. */
 const ARCHIVE = /(?<=file:(?:\.\/)?\.typekv[\\/]+)typekv-[\w.-]+\.tgz/;
-
-/** The end of the folder in which npm or pnpm installs TypeKV. */
-const PLACE = /[\\/]node_modules[\\/](\.pnpm[\\/][^\\/]+[\\/]node_modules[\\/])?typekv$/;
 
 /** The files in `node_modules` in which the package managers record what they have installed. */
 const RECORDS = { npm: '.package-lock.json', pnpm: '.pnpm/lock.yaml' };
@@ -20,11 +19,10 @@ const RECORDS = { npm: '.package-lock.json', pnpm: '.pnpm/lock.yaml' };
  *   installed, and the archive that it names instead. `undefined` if they agree, or if that is unknown.
  */
 function pendingInstall(root) {
-  const place = PLACE.exec(root);
-  if (place === null) return undefined;
-  const manager = place[1] === undefined ? 'npm' : 'pnpm';
+  const manager = root.split(sep).includes('.pnpm') ? 'pnpm' : 'npm';
   try {
-    const project = realpathSync.native(root.slice(0, place.index + 1));
+    const project = findProject(root);
+    if (project === undefined) return undefined;
     // The decoder drops a byte-order mark.
     /** @type {{ dependencies?: { typekv?: string } }} */
     const { dependencies } = JSON.parse(new TextDecoder().decode(readFileSync(join(project, 'package.json'))));

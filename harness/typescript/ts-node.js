@@ -14,15 +14,17 @@ const { join, sep } = require('node:path');
 
 require('#harness/language/polyfills');
 
+const { findProject, isInstalled } = require('./project.js');
+
 /** @import { Resolver } from './find-own-file.js' */
 
 const Module = /** @type {typeof import('node:module') & Resolver} */ (require('node:module'));
 
 const ROOT = join(__dirname, '..', '..');
-const IS_INSTALLED = ROOT.split(sep).includes('node_modules');
+const IS_INSTALLED = isInstalled(ROOT);
 
 /** Resolves imports from the point of view of the project that has installed this package. */
-const project = Module.createRequire(join(...ROOT.split(`${sep}node_modules${sep}`, 1), 'package.json'));
+const project = Module.createRequire(join(findProject(ROOT) ?? process.cwd(), 'package.json'));
 
 /**
  * @param {string} name

@@ -2,7 +2,16 @@
  * Goal: what a student gets works. Method: pack the edition for a class, install it outside of the checkout with npm,
  * copy a complete solution into the project, and type the commands of the pages.
  */
-import { appendFileSync, existsSync, readFileSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+} from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -218,6 +227,27 @@ describe('a project with a complete solution', () => {
   test('npm run grade prints all points of a part', async () => {
     expect(await project.output('npm run grade lab4a')).toMatch(/^20 of 20 points/m);
   });
+
+  test.each([join(project.path, 'node_modules.nosync'), join(student.path, 'outside', 'node_modules')])(
+    'if node_modules is a link, grade and scripts run the files of the project: %#',
+    async (target) => {
+      const packages = join(project.path, 'node_modules');
+      mkdirSync(dirname(target), { recursive: true });
+      renameSync(packages, target);
+      symlinkSync(target, packages, 'junction');
+      const script =
+        "console.log(require('./node_modules/typekv/cluster/raft-node.ts') && Object.keys(require.cache));";
+      try {
+        expect(await project.output('npx typekv grade lab1 --test put-then-get --seeds 1')).toContain('points');
+        project.write('linked.ts', script);
+        expect(await project.output('npx ts-node linked.ts')).not.toContain(join('typekv', 'labs'));
+      } finally {
+        rmSync(join(project.path, 'linked.ts'), { force: true });
+        rmSync(packages);
+        renameSync(target, packages);
+      }
+    },
+  );
 
   test('exam --practice writes a sheet and a key, and exam alone recommends it', async () => {
     expect((await project.run('npx typekv exam')).stderr).toContain('run: npx typekv exam --practice');

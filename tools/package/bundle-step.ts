@@ -11,7 +11,9 @@ const INSTALLED_ROOT: Plugin = {
   name: 'installed-root',
   setup(bundler) {
     bundler.onLoad({ filter: /[/\\]grader[/\\]root\.ts$/ }, () => ({
-      contents: "export const PROJECT_ROOT = __dirname + '/node_modules/typekv', IS_INSTALLED = true;",
+      contents:
+        "export const PROJECT_ROOT = __dirname + '/node_modules/typekv', IS_INSTALLED = true;" +
+        'export const userProject = () => __dirname;',
     }));
   },
 };

@@ -7,7 +7,7 @@ import { hasReferenceOf, thisEdition } from '#grader/edition';
 import { hasStubs } from '#grader/next/find-stub';
 import { findFile } from '#harness/workers/loader/find-file';
 import { UsageError } from '#grader/usage-error';
-import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
+import { IS_INSTALLED, PROJECT_ROOT, userProject } from '#grader/root';
 import type { PartFolders } from '#grader/worker/task';
 import { spelledLike } from '#server/system/paths';
 
@@ -26,14 +26,15 @@ const WHOSE_CODE =
   "To run your own solution, add --solution reference. To run a student's code, name the project with --solution.";
 
 /**
- * Finds the solution that `--solution` names. With the npm package, `labs` is a folder of the user's project.
+ * Finds the solution that `--solution` names. `labs` is a folder of the user's project, or else of the checkout.
  *
  * @param name `labs`, `reference`, or the path of a folder with a folder for each part, or of a checkout that has
  *   `labs/`
  * @throws UsageError if there is no such folder
  */
 export function findSolution(name: string, course: Course): Solution {
-  if (name === 'labs' && !IS_INSTALLED) return { name, folder: join(PROJECT_ROOT, name) };
+  if (name === 'labs' && !IS_INSTALLED && userProject() === undefined)
+    return { name, folder: join(PROJECT_ROOT, name) };
   if (name === 'reference')
     return { name, folder: referenceFolder('--solution reference', 'For your own code, use --solution labs.') };
   const path = spelledLike(PROJECT_ROOT, name);

@@ -110,7 +110,8 @@ function sharedMounts(): readonly string[] {
   if (isInSystem(PROJECT_ROOT)) words.push('--tmpfs', PROJECT_ROOT);
   for (const path of filesOfNode()) if (!isInSystem(path)) words.push(...readOnly(path));
   for (const path of OWN) words.push(...readOnly(join(PROJECT_ROOT, path)));
-  if (IS_INSTALLED) words.push(...hoistedPackages());
+  // The version of the build tells `isInstalled` that this is a package.
+  if (IS_INSTALLED) words.push(...readOnly(join(PROJECT_ROOT, 'dist', 'version.txt')), ...hoistedPackages());
   return words;
 }
 
