@@ -7,10 +7,13 @@ import type { TreeNode } from './file-tree';
 import type { HandInOptions, LastChange, RepositoryCommit } from './hand-in';
 import { FILE_BYTES_MAX, decodeSource } from './part-files';
 import type { Branch, GitRepository, LoggedCommit } from './repository';
+import { type CommitFiles, FileComparison } from './same-files';
 import { ownFiles } from './used-files';
 
-/** Each commit that changes only comments costs several processes, so we look through this many in a row. */
-const COMMENT_COMMITS_MAX = 100;
+/** Each commit that changes no code costs several processes, so we look through this many in a row. */
+const SKIPPED_COMMITS_MAX = 100;
+/** The commits without the files through which we look for an earlier version. */
+const EMPTY_COMMITS_MAX = 10;
 
 /** A commit that changes a graded file, and does not count. */
 export interface LaterChange {
@@ -21,6 +24,8 @@ export interface LaterChange {
 }
 
 export class GradedCommit {
+  private readonly comparison: FileComparison;
+
   /**
    * @param root the path of the commit's top folder in the hand-in
    * @param others the last commits of the branches that could have counted instead, the default branch first
@@ -28,15 +33,16 @@ export class GradedCommit {
   constructor(
     private readonly git: GitRepository,
     private readonly repository: RepositoryCommit,
-    private readonly root: string,
+    readonly root: string,
     private readonly others: readonly Branch[],
     private readonly options: Pick<HandInOptions, 'course' | 'isSameCode'>,
-  ) {}
+  ) {
+    this.comparison = new FileComparison(git, options);
+  }
 
   /** @param files those that the part uses, at least one */
   async lastChange(part: CoursePart, files: readonly TreeNode[]): Promise<LastChange> {
-    const paths = this.pathsOf(files);
-    const changes = await this.codeChanges(paths);
+    const { changes, paths } = await this.codeChanges(this.pathsOf(files));
     const { commit, time } = changes[0]!;
     const before = await this.git.find(`${commit}^`);
     // A merge brings work that was committed before it, and so does the squashed copy of a branch.
@@ -54,41 +60,39 @@ export class GradedCommit {
   }
 
   /** The history of some files, the last commit first. It begins with the last change of their code. */
-  private async codeChanges(paths: readonly string[]): Promise<readonly LoggedCommit[]> {
+  private async codeChanges(
+    graded: readonly string[],
+  ): Promise<{ readonly changes: readonly LoggedCommit[]; readonly paths: readonly string[] }> {
+    let paths = graded;
     let changes = await this.git.changes(this.repository.commit, paths);
-    for (let skipped = 0; skipped < COMMENT_COMMITS_MAX; skipped++) {
-      const parent = await this.parentWithSameCode(changes[0]!, paths);
-      if (parent === undefined) break;
-      changes = await this.git.changes(parent, paths);
+    for (let skipped = 0; skipped < SKIPPED_COMMITS_MAX; skipped++) {
+      const earlier = await this.sameCodeBefore(changes[0]!, paths);
+      if (earlier === undefined) break;
+      ({ paths } = earlier);
+      changes = await this.git.changes(earlier.commit, paths);
     }
-    return changes;
+    return { changes, paths };
   }
 
-  private async parentWithSameCode(
+  private async sameCodeBefore(
     { commit, parents }: LoggedCommit,
     paths: readonly string[],
-  ): Promise<string | undefined> {
-    for (const parent of parents) if (await this.haveSameCode([parent, commit], paths)) return parent;
+  ): Promise<CommitFiles | undefined> {
+    for (const parent of parents) {
+      const found = await this.comparison.findSameCode({ commit, paths }, await this.lastWithFiles(parent, paths));
+      if (found !== undefined) return found;
+    }
     return undefined;
   }
 
-  private async haveSameCode(commits: readonly [string, string], paths: readonly string[]): Promise<boolean> {
-    const { isSameCode } = this.options;
-    if (isSameCode === undefined) return false;
-    const wanted = new Set(paths);
-    const filesIn = async (commit: string) =>
-      (await this.git.entries(commit)).filter(({ names }) => wanted.has(names.join('/')));
-    const [before, after] = [await filesIn(commits[0]), await filesIn(commits[1])];
-    if (before.length !== after.length) return false;
-    for (const [i, file] of after.entries()) {
-      const old = before[i]!;
-      if (old.path !== file.path || old.kind !== file.kind) return false;
-      if (old.id === file.id) continue;
-      if (Math.max(old.size, file.size) > FILE_BYTES_MAX) return false;
-      const [left, right] = [decodeSource(await old.read()), decodeSource(await file.read())];
-      if (left === undefined || right === undefined || !isSameCode(left, right)) return false;
+  /** On a website, students move a project by deleting it in one commit, and uploading it in another. */
+  private async lastWithFiles(start: string, paths: readonly string[]): Promise<string> {
+    let commit: string | undefined = start;
+    for (let steps = 0; commit !== undefined && steps < EMPTY_COMMITS_MAX; steps++) {
+      if ((await this.comparison.placesIn(commit, paths)).length > 0) return commit;
+      commit = (await this.git.find(`${commit}^`))?.commit;
     }
-    return true;
+    return start;
   }
 
   /** The last change on another branch that has some files exactly as the commit `copy` has them. */
@@ -109,19 +113,25 @@ export class GradedCommit {
     if (files.length === 0 || this.others.length === 0) return [];
     const { commit } = this.repository;
     const paths = this.pathsOf(files);
-    const graded = Date.parse((await this.codeChanges(paths))[0]!.written);
+    const graded = Date.parse((await this.codeChanges(paths)).changes[0]!.written);
     const found: LaterChange[] = [];
     for (const branch of this.others) {
       const all = await this.git.changes(branch.commit, paths, commit);
+      if (all.length === 0 || (await this.hasOnlyMoved({ commit, paths }, branch.commit))) continue;
       const changes = all.filter(({ written }) => branch.isDefault || Date.parse(written) >= graded);
-      // Leave out the oldest commits, as long as they change only comments.
-      for (let skipped = 0; skipped < COMMENT_COMMITS_MAX && changes.length > 0; skipped++) {
-        if ((await this.parentWithSameCode(changes.at(-1)!, paths)) === undefined) break;
+      // Leave out the oldest commits, as long as they change no code.
+      for (let skipped = 0; skipped < SKIPPED_COMMITS_MAX && changes.length > 0; skipped++) {
+        if ((await this.sameCodeBefore(changes.at(-1)!, paths))?.paths !== paths) break;
         changes.pop();
       }
       for (const change of changes) found.push({ ...change, branch });
     }
     return found;
+  }
+
+  private async hasOnlyMoved(files: CommitFiles, later: string): Promise<boolean> {
+    const found = await this.comparison.findSameCode(files, later);
+    return found !== undefined && found.paths !== files.paths;
   }
 
   /** The first branch that has work on a part in a file that the graded commit does not have in this form. */

@@ -50,7 +50,7 @@ export interface Branch extends Commit {
   readonly isDefault: boolean;
 }
 
-interface CommitEntry extends ArchiveEntry {
+export interface CommitEntry extends ArchiveEntry {
   /** The hash of the content. */
   readonly id: string;
   /** The path as git has it, without the normalization of `names`. */

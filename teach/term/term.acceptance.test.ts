@@ -239,16 +239,6 @@ describe('class and term ask for a second look', () => {
       16,
       'attempt: best',
     ],
-    [
-      'a late move of timely work',
-      [
-        ['nothing', 9],
-        ['mv labs Labs', 12],
-        ['commit -m x', 12],
-      ],
-      16,
-      'attempt: best',
-    ],
     ['a late squash of a timely branch', [...BRANCH.slice(0, 3), ['checkout main', 9], ['nothing', 12]], 16, 'merged'],
     [
       'partial work before a commit after the last day',

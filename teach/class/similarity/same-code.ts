@@ -2,11 +2,14 @@ import * as ts from 'typescript';
 
 import { syntaxTree, unlessTooComplex } from './syntax-tree';
 
+const Kind = ts.SyntaxKind;
+
 /** Matches the comments that are instructions for the compiler. */
 const DIRECTIVE = /@ts-(?:ignore|expect-error|nocheck|check)\b|\/\/\/[ \t]*<.*/g;
 
 /**
- * Whether two texts differ only in comments and white space. Texts that cannot be parsed must be equal.
+ * Whether two texts differ only in what a formatter changes: comments, white space, quotes, the spelling of numbers,
+ * and optional punctuation. Texts that cannot be parsed must be equal.
  *
  * We compare syntax trees and not only tokens, because a line end can end a statement, even inside a comment.
  */
@@ -16,19 +19,68 @@ export function isSameCode(left: string, right: string): boolean {
   return one !== undefined && one === other;
 }
 
-/** The nodes of the syntax tree, with the text of each token; `undefined` after a syntax error. */
+/** The nodes of the syntax tree, with the value of each token; `undefined` after a syntax error. */
 function codeIn(text: string): string | undefined {
   const file = syntaxTree(text);
   const code: (string | number)[] = [];
-  const unvisited: ts.Node[] = [file];
-  for (let node = unvisited.pop(); node !== undefined; node = unvisited.pop()) {
-    if ((node.flags & ts.NodeFlags.ThisNodeHasError) !== 0) return undefined;
-    const children = node.getChildren(file);
-    code.push(node.kind, children.length);
-    for (const child of children) unvisited.push(child);
-    if (!ts.isToken(node)) continue;
-    const start = node.getStart(file);
-    code.push(text.slice(start, node.end), text.slice(node.pos, start).match(DIRECTIVE)?.join() ?? '');
+  const unvisited: { node: ts.Node; parent: ts.Node }[] = [{ node: file, parent: file }];
+  let directivesUntil = -1;
+  for (let next = unvisited.pop(); next !== undefined; next = unvisited.pop()) {
+    const { node, parent } = next;
+    if (hasError(node)) return undefined;
+    // The comments before a token belong to the outermost node that begins with it.
+    if (node.pos > directivesUntil && node.end > node.pos) {
+      directivesUntil = node.pos;
+      code.push(...(text.slice(node.pos, node.getStart(file)).match(DIRECTIVE) ?? []));
+    }
+    const all = node.getChildren(file);
+    if (all.some(hasError)) return undefined;
+    const children = all.filter((child, i) => !isOptional(child, node, i === 0, i === all.length - 1));
+    for (const child of children.toReversed()) unvisited.push({ node: child, parent: node });
+    if (ts.isToken(node)) code.push(valueOf(node, parent, file));
+    // The tree shows what parentheses have grouped, except that they end an optional chain.
+    else if (!isParenthesized(node)) code.push(node.kind, children.length, Number(ts.isOptionalChain(node)));
   }
   return JSON.stringify(code);
+}
+
+function hasError({ flags }: ts.Node): boolean {
+  return (flags & ts.NodeFlags.ThisNodeHasError) !== 0;
+}
+
+function isParenthesized(node: ts.Node): boolean {
+  return ts.isParenthesizedExpression(node) || ts.isParenthesizedTypeNode(node);
+}
+
+/** Whether the code means the same without this child. */
+function isOptional(child: ts.Node, parent: ts.Node, isFirst: boolean, isLast: boolean): boolean {
+  const isInList = parent.kind === Kind.SyntaxList;
+  switch (child.kind) {
+    case Kind.CommaToken:
+    case Kind.SemicolonToken:
+      return isLast;
+    case Kind.BarToken:
+    case Kind.AmpersandToken:
+      return isInList && isFirst;
+    case Kind.EmptyStatement:
+    case Kind.SemicolonClassElement:
+      return isInList;
+    case Kind.OpenParenToken:
+    case Kind.CloseParenToken:
+      return isParenthesized(parent) || ts.isArrowFunction(parent) || ts.isNewExpression(parent);
+    case Kind.SyntaxList:
+      return ts.isNewExpression(parent) && child.getChildCount() === 0;
+    default:
+      return false;
+  }
+}
+
+/** A token without its spelling. The name of a property is the same with and without quotes. */
+function valueOf(token: ts.Node, parent: ts.Node, file: ts.SourceFile): string {
+  const isMember = ts.isPropertyAssignment(parent) || ts.isTypeElement(parent) || ts.isClassElement(parent);
+  if (ts.isIdentifier(token) && isMember && parent.name === token) return `string ${token.text}`;
+  // The function of a tagged template can read the spelling.
+  if (ts.isStringLiteralLike(token) && !ts.isTaggedTemplateExpression(parent)) return `string ${token.text}`;
+  if (ts.isNumericLiteral(token) || ts.isBigIntLiteral(token)) return `number ${token.text}`;
+  return `token ${token.getText(file)}`;
 }
