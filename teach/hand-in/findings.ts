@@ -39,7 +39,6 @@ export interface Obstacle {
 }
 
 export class HandInFindings {
-  readonly allowances = new HandInAllowances();
   readonly candidates: Candidate[] = [];
   readonly obstacles: Obstacle[] = [];
   readonly notes: string[] = [];
@@ -53,7 +52,10 @@ export class HandInFindings {
   readonly skipped = new Set<TreeNode>();
   private readonly marks = new Map<TreeNode, Omit<FileAccount, 'path'>>();
 
-  constructor(readonly course: Course) {}
+  constructor(
+    readonly course: Course,
+    readonly allowances = new HandInAllowances(),
+  ) {}
 
   /** A file can belong to several candidates. It is used if one of them uses it. */
   mark(node: TreeNode, use: FileAccount['use'], reason: string): void {

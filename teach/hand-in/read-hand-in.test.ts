@@ -10,6 +10,7 @@ import { findSolution } from '#grader/run/plan/solution';
 import { decodeText } from '#kit/decode-text';
 import { treeFiles } from '#server/system/list-files';
 
+import { standardFiles } from './part-files';
 import { readHandIn } from './read-hand-in';
 import {
   API,
@@ -41,6 +42,7 @@ test.each<[string, Files]>([
     'a project with backups',
     { ...mine, ...lab1('my-kv/old/labs/lab1', 'old'), ...lab1('my-kv/labs/lab1 copy', 'old'), 'my-kv/b.zip': '' },
   ],
+  ['a project with a hidden copy', { ...mine, ...project('my-kv/.trees/a', 'old'), 'my-kv/.b.zip': '' }],
   ['a project with a copy of a file', { ...mine, 'my-kv/labs/lab1/raw-api (1).ts': work('old') }],
   ['a project with the reference', { ...mine, ...lab1('my-kv/reference/lab1', 'reference') }],
   ['a project with packages', { ...mine, ...project('node_modules/typekv', 'old'), '__MACOSX/lab1/._raw-api.ts': '' }],
@@ -60,6 +62,10 @@ test.each<[string, Files, string]>([
   ['two loose versions', { ...lab1('.', 'new'), 'raw-api (1).ts': work('old') }, API],
   ['a corrected file', { 'a.zip': zip({ ...mine, [`my-kv/labs/lab1/${API}`]: work('old') }), [API]: work('new') }, API],
   ['stubs in labs/ and work beside it', { ...project('kv', 'stubs'), ...lab1('kv/lab1', 'new') }, 'kv/lab1'],
+  ['stubs and a hidden worktree', { ...project('kv', 'stubs'), ...project('kv/.trees/a', 'new') }, 'kv/.trees/a/labs'],
+  ['stubs and a hidden part', { ...project('kv', 'stubs'), ...lab1('kv/labs/.mine', 'new') }, 'kv/labs/.mine'],
+  ['stubs and a hidden archive', { 'a.zip': zip({ ...project('kv', 'stubs'), '.b.zip': zip(mine) }) }, '.b.zip'],
+  ['nested hidden folders', { 'a.zip': zip({ ...project('kv', 'stubs'), ...project('.a/.b', 'new') }) }, '.a/.b'],
   ['a project and a damaged archive', { ...mine, 'final.zip': zip(mine).subarray(0, 99) }, 'my-kv/'],
 ])('%s: there is no grade until the instructor chooses', async (_, files, use) => {
   const { problem, files: none, account } = await folder.handIn(files);
@@ -72,6 +78,34 @@ test.each<[string, Files, string]>([
 
 test.each([`kv/${API}`, 'kv'])('with work beside labs/ and stubs in it, choosing %s grades no stub', async (use) => {
   expect(outcome(await folder.handIn({ ...project('kv', 'stubs'), ...lab1('kv', 'new') }, { use }))).toBe('new,new');
+});
+
+describe('if the work on only one part of a folder is elsewhere', () => {
+  const raft = (home: string, ...written: string[]): Files =>
+    Object.fromEntries(
+      standardFiles('lab2a', EDITION).map((name) => [
+        `${home}/labs/lab2a/${name}`,
+        written.includes(name) ? work('new') : readFileSync(join(PROJECT_ROOT, 'labs', 'lab2a', name)),
+      ]),
+    );
+  const visible = { 'kv/package.json': '{}', ...raft('kv', 'election.ts') };
+  const options = (part: string) => ({ parts: ['lab2a'], graded: EDITION.partsNamed(part) });
+
+  test.each<[string, Files]>([
+    ['a hidden folder', raft('kv/.trees/a', 'election.ts', 'replication.ts')],
+    ['a backup folder', raft('kv/backup', 'election.ts', 'replication.ts')],
+    ['an archive in the project', { 'kv/backup.zip': zip(raft('kv', 'election.ts', 'replication.ts')) }],
+  ])('in %s, only a grade of that part needs the instructor', async (_, files) => {
+    expect((await folder.handIn({ ...visible, ...files }, options('lab2ab'))).problem?.state).toBe('ambiguous');
+    expect((await folder.read(['kv'], options('lab2aa'))).problem).toBeUndefined();
+  });
+});
+
+test('hidden stubs change nothing, and a student gets a note about hidden work', async () => {
+  const stubs = { ...project('kv', 'stubs'), ...project('kv/.old', 'stubs'), 'kv/.damaged.zip': 'x' };
+  expect(outcome(await folder.handIn(stubs))).toBe('stubs,stubs');
+  const { notes } = await folder.handIn(project('kv/.new', 'new'), { audience: 'student' });
+  expect(notes).toContainEqual(expect.stringContaining('kv/.new/labs/lab1'));
 });
 
 test('the example test of a new project is no work of the student', async () => {

@@ -11,11 +11,12 @@ import { type TreeFolder, type TreeNode, diskNode, filesOf, foldersOf } from './
 import type { Candidate, HandInFindings, Obstacle } from './findings';
 import type { FileAccount, HandIn, HandInOptions, HandedItem } from './hand-in';
 import { standardFiles, whyNotWritable } from './part-files';
-import { isOf, readHistory } from './read-history';
+import { readHistory } from './read-history';
 import { isRemoteAddress, isRepositoryAddress, repositoryOf, withoutCredentials } from './git-addresses';
 import { HandInSearch } from './search-hand-in';
 import { reasonOf } from './unreadable';
-import { gradedParts, usedParts } from './used-files';
+import { gradedParts, isOf, untouchedParts, usedParts } from './used-files';
+import { findWorkElsewhere } from './work-elsewhere';
 
 /** What to do about a problem. */
 const ADVICE = {
@@ -42,7 +43,7 @@ export async function readHandIn(items: readonly HandedItem[], options: HandInOp
   const search = new HandInSearch(options);
   try {
     const nodes = await searchAll(items, search, options);
-    const decision = await decide(search.findings, options, items);
+    const decision = await decide(search, options, items);
     const account = nodes.flatMap((node) => search.findings.accountOf(node));
     const { skipped, candidates, obstacles, notes } = search.findings;
     const isUnknown = skipped.size > 0 && candidates.length + obstacles.length === 0;
@@ -139,10 +140,11 @@ async function searchAll(
 }
 
 async function decide(
-  findings: HandInFindings,
+  search: HandInSearch,
   options: HandInOptions,
   items: readonly HandedItem[],
 ): Promise<Omit<HandIn, 'account'>> {
+  const { findings } = search;
   const { use, audience = 'instructor' } = options;
   const paths = use === undefined ? [] : pathsMeant(use, items);
   const chosen = chosenCandidates(findings.candidates, paths);
@@ -173,7 +175,8 @@ async function decide(
   }
   if (use !== undefined && chosen.length === 0) {
     const found = places.length > 0 ? [`It has ${list(places)}.`] : [];
-    return refuse(found.length > 0 ? 'ambiguous' : 'unreadable', `The hand-in has no part in '${use}'.`, ...found);
+    const state = found.length > 0 ? 'ambiguous' : 'unreadable';
+    return { ...refuse(state, `The hand-in has no part in '${use}'.`, ...found), lacksChoice: true };
   }
   const open = parts.filter(({ rivals }) => rivals.length > 0);
   if (open.length > 0)
@@ -188,12 +191,15 @@ async function decide(
   if (unwritable !== undefined) return refuse('unreadable', unwritable);
   const history = await readHistory(findings.commits, taken, options).catch(reasonOf);
   if (typeof history === 'string') return refuse('unreadable', history);
+  const elsewhere = use === undefined ? await findWorkElsewhere(search, untouchedParts(options, taken)) : undefined;
   // A student sees the notes at once and can hand in again. An instructor would only see 0 points among many rows.
   if (audience === 'instructor' && use === undefined) {
     if (history.workElsewhere !== undefined) return withProblem('ambiguous', history.workElsewhere);
+    if (elsewhere !== undefined) return refuse('ambiguous', elsewhere);
     const missing = parts.flatMap(({ part, taken: files }) => missingFiles(part, files, findings.course));
     if (missing.length > 0) return refuse('unreadable', `It is incomplete: there is no ${list(missing)}.`);
   }
+  if (elsewhere !== undefined) findings.notes.push(elsewhere);
   if (taken.length === 0) return refuse('unreadable', ...whyNothing(findings, options.parts));
   const used = new Set(gradedParts(options).flatMap((part) => usedParts(part).map(({ folder }) => folder)));
   const notes = [

@@ -3,6 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
+import { create } from 'tar';
+
 import { EDITION } from '#grader/catalogue/course';
 import { countingWork, latenessOf } from '#teach/course/counting-work';
 import { DUE, LATE, assignmentWith } from '#teach/course/testing/sample-assignment';
@@ -79,6 +81,50 @@ test('late code stays late, also before a commit of comments or together with th
     (await read(repository([EARLY, SOLVED], ...steps))).timing.daysLate;
   expect(await days([DAY_2, commented('new')])).toBe(2);
   expect(await days([DAY_2, project('.', 'new')], [at('03-30'), commented('new')])).toBe(2);
+});
+
+describe('a project that moves', () => {
+  const OLD = { ...project('my-kv', 'old'), README: '' };
+
+  test.each<[string, ...([string, Files] | string)[]]>([
+    ['to the top', 'mv my-kv/labs my-kv/package.json .', 'commit -m move'],
+    ['twice', 'mv my-kv kv', 'commit -m move', 'mv kv other', 'commit -m move'],
+    [
+      'and gets other comments',
+      'mv my-kv/labs my-kv/package.json .',
+      [DAY_2, { 'labs/lab1/raw-api.ts': `${work('old')}// new\n` }],
+    ],
+    ['by a deletion and an upload', 'rm -r my-kv', 'commit -m delete', [DAY_2, project('.', 'old')]],
+    ['over the stubs of a template', [ON_TIME, project('.', 'stubs')], 'rm -r my-kv', [DAY_2, project('.', 'old')]],
+  ])('%s is not late', async (_, ...steps) => {
+    const handIn = await read(repository([ON_TIME, OLD], ...steps));
+    expect([outcome(handIn), handIn.timing.daysLate]).toEqual(['old,old', 0]);
+  });
+
+  test.each<[string, ...([string, Files] | string)[]]>([
+    ['with other code', 'rm -r my-kv', [DAY_2, project('.', 'new')]],
+    ['after a late change', [DAY_2, project('my-kv', 'new')], 'mv my-kv kv', 'commit -m move'],
+    ['over other work', [ON_TIME, project('.', 'new')], 'rm -r my-kv', [DAY_2, project('.', 'old')]],
+  ])('%s is late', async (_, ...steps) => {
+    expect((await read(repository([ON_TIME, OLD], ...steps))).timing.daysLate).toBe(2);
+  });
+
+  test('after the last day is not reported as work that is left out', async () => {
+    const handIn = await read(repository([ON_TIME, OLD], 'mv my-kv kv', [TOO_LATE, {}]));
+    expect([handIn.notes, handIn.repository?.leftOut]).toEqual([[], undefined]);
+  });
+});
+
+test.each([
+  ['its last commit', [], undefined],
+  ['a branch', ['checkout -b solution'], { revision: 'solution' }],
+])('an archive with stubs, whose .git has the work in %s, needs the instructor', async (_, words, commit) => {
+  const name = repository([EARLY, project('.', 'stubs')], ...words, [ON_TIME, project('.', 'new')], 'checkout main');
+  folder.write(project(name, 'stubs'));
+  create({ file: join(folder.path, `${name}.tar`), cwd: folder.path, sync: true }, [name]);
+  const { problem } = await folder.read([`${name}.tar`]);
+  expect(problem).toEqual({ state: 'ambiguous', reason: expect.stringContaining(`${name}/.git`) });
+  expect(outcome(await folder.read([`${name}.tar`], { use: `${name}/.git`, commit }))).toBe('new,new');
 });
 
 test('a merge of timely code with late comments is not late', async () => {

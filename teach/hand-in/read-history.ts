@@ -5,7 +5,7 @@ import type { Version } from './choose-files';
 import type { GradedCommit, LaterChange } from './graded-commit';
 import type { HandInOptions, LastChange, RepositoryCommit } from './hand-in';
 import { type Branch, isoTime } from './repository';
-import { gradedParts, ownFiles, usedFiles } from './used-files';
+import { gradedParts, untouchedParts, usedFiles } from './used-files';
 
 export interface History {
   /** See `RepositoryCommit.lastChanges`. */
@@ -48,19 +48,13 @@ export async function readHistory(commits: Commits, taken: readonly Taken[], opt
       if (!(Date.parse(lastChanges[name]?.time ?? '') > Date.parse(change.time))) lastChanges[name] = change;
     }
   }
-  const untouched = parts.filter((part) => !taken.some(({ key, isWork }) => isWork && isOf(part, key)));
   return {
     ...(Object.keys(lastChanges).length > 0 && { lastChanges }),
     ...(isLatest && { isLatest }),
     ...describeLeftOut(later, options),
-    workElsewhere: await findWork(commits, untouched, options),
+    workElsewhere: await findWork(commits, untouchedParts(options, taken), options),
     notes,
   };
-}
-
-/** Whether a file belongs to a part. Parts that share a folder have only their standard files. */
-export function isOf(part: CoursePart, key: string): boolean {
-  return part.files === undefined ? key.startsWith(`${part.folder}/`) : ownFiles(part).includes(key);
 }
 
 function limitOf(commit: HandInOptions['commit']): Date | undefined {

@@ -7,7 +7,7 @@ import { homeIn } from '#grader/run/plan/parts-home';
 import { findName, folded } from '#harness/workers/loader/find-file';
 import { isSimilar } from '#harness/workers/loader/similar-names';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
-import { isForeign } from '#server/system/list-files';
+import { isForeign, isLitter } from '#server/system/list-files';
 
 import type { Origin } from './add-candidate';
 import { SIGNATURE_BYTES, formatOf, hasArchiveEnding } from './archives/formats';
@@ -49,12 +49,19 @@ export class HandInSearch {
   readonly findings: HandInFindings;
   private temporary: string | undefined;
   private readonly spool = new Spool(() => this.newPath());
-  private archives = 0;
+  private archives: number;
   /** The files outside of projects and of the folders of parts. */
   private readonly looseFiles: TreeFile[] = [];
+  /** What usually has only old copies: hidden folders and files, and the archives and the history of a project. */
+  private readonly skipped = new Map<TreeNode, Pick<Scope, 'depth'>>();
 
-  constructor(private readonly options: HandInOptions) {
-    this.findings = new HandInFindings(options.course);
+  /** @param first the search whose skipped places this one searches. Both share the limits */
+  constructor(
+    private readonly options: HandInOptions,
+    private readonly first?: HandInSearch,
+  ) {
+    this.findings = new HandInFindings(options.course, first?.findings.allowances);
+    this.archives = first?.archives ?? 0;
   }
 
   /** @param items a folder with the files and folders that were handed in */
@@ -80,6 +87,20 @@ export class HandInSearch {
     });
   }
 
+  /** Searches the skipped places. What it finds there is never graded, and is valid only during `inspect`. */
+  async searchSkipped<Result>(inspect: (findings: HandInFindings) => Promise<Result>): Promise<Result> {
+    const search = new HandInSearch({ ...this.options, commit: undefined }, this);
+    try {
+      for (const [node, { depth }] of this.skipped)
+        await search.attempt(node, () =>
+          node.kind === 'folder' ? search.searchFolder(node, { depth }) : search.searchFile(node, { depth }),
+        );
+      return await inspect(search.findings);
+    } finally {
+      search.discard();
+    }
+  }
+
   /** Deletes the temporary files. */
   discard(): void {
     this.spool.close();
@@ -98,6 +119,7 @@ export class HandInSearch {
     const { findings } = this;
     const home = homeIn(folder, foldersOf, findings.course);
     findings.searched.add(folder);
+    for (const node of folder.children()) if (isHidden(node)) this.skipped.set(node, outer);
     const labs = home === folder ? undefined : home;
     let scope = outer;
     if (labs !== undefined) {
@@ -115,7 +137,8 @@ export class HandInSearch {
       for (const file of filesOf(folder)) if (isSource(file.name)) this.looseFiles.push(file);
     for (const node of folder.children()) {
       if (node === labs) continue;
-      if (isForeign(node.name)) this.ignoreForeign(node);
+      const isWanted = isHidden(node) && (this.first !== undefined || this.isChosen(node));
+      if (isForeign(node.name) && !isWanted) this.ignoreForeign(node);
       else if (node.kind !== 'folder') await this.attempt(node, () => this.searchFile(node, scope));
       else if (labs !== undefined && folded(node.name) === 'reference')
         findings.mark(node, 'ignored', 'It is the folder of the reference solution.');
@@ -145,10 +168,11 @@ export class HandInSearch {
     const isNamed = hasArchiveEnding(file.name);
     const isHandedIn = scope.depth === 0 && scope.shadowedBy === undefined;
     if (!isNamed && ((NO_ARCHIVE.test(file.name) && !isHandedIn) || file.size > ARCHIVE_BYTES_MAX)) return;
-    if (scope.isSettled === true && !this.isChosen(file))
-      return isNamed
-        ? findings.mark(file, 'ignored', `'npx typekv grade' in the project takes ${scope.shadowedBy}.`)
-        : undefined;
+    if (scope.isSettled === true && !this.isChosen(file)) {
+      if (!isNamed) return;
+      this.skipped.set(file, scope);
+      return findings.mark(file, 'ignored', `'npx typekv grade' in the project takes ${scope.shadowedBy}.`);
+    }
     if (file.size > ARCHIVE_BYTES_MAX) throw new Unreadable(`It has more than ${ARCHIVE_BYTES_MAX / 1e6} MB.`);
     const start = await file.read(PACKAGE_START_BYTES);
     const format = formatOf(start);
@@ -208,12 +232,14 @@ export class HandInSearch {
     if (folder.diskPath === undefined) {
       if (commit !== undefined && 'revision' in commit)
         notes.push(`The files in ${folder.path} were graded, not '${commit.revision}' of ${history.path}.`);
+      this.skipped.set(history, scope);
       return;
     }
     const last = await unlessUnreadable(this.lastCommit(folder, history, before));
     if (last === undefined) {
       notes.push(`${folder.path} has files that are not committed.`);
-      if (commit !== undefined) await searchHistory();
+      if (commit === undefined) this.skipped.set(history, scope);
+      else await searchHistory();
     } else if (commit === undefined || ('before' in commit && new Date(last.time) <= commit.before)) {
       const repository = await this.record(last.git, last, { address, root: folder.path }, scope);
       this.findings.mark(history, 'ignored', 'Its last commit has the same files as the working tree.');
@@ -324,6 +350,11 @@ export class HandInSearch {
     this.temporary ??= makeTemporaryFolder('typekv-hand-in-');
     return join(makeTemporaryFolder('git-', this.temporary), 'repository');
   }
+}
+
+/** Whether a student may have hidden work in it. The history in `.git` has its own rules. */
+function isHidden({ name }: TreeNode): boolean {
+  return name.startsWith('.') && name !== '.git' && !isLitter(name);
 }
 
 function originOf(part: string, { shadowedBy, repository }: Scope): Origin {

@@ -26,6 +26,19 @@ export function ownFiles(part: CoursePart): readonly string[] {
   return (part.files ?? part.givenFiles().filter(isSource)).map((name) => `${part.folder}/${name}`);
 }
 
+/** Whether a file belongs to a part. Parts that share a folder have only their standard files. */
+export function isOf(part: CoursePart, key: string): boolean {
+  return part.files === undefined ? key.startsWith(`${part.folder}/`) : ownFiles(part).includes(key);
+}
+
+/** The graded parts on which none of these files has work. */
+export function untouchedParts(
+  options: HandInOptions,
+  files: readonly { readonly key: string; readonly isWork: boolean }[],
+): readonly CoursePart[] {
+  return gradedParts(options).filter((part) => !files.some(({ key, isWork }) => isWork && isOf(part, key)));
+}
+
 /** The part itself, and the earlier parts whose code its tests run. */
 export function usedParts(part: CoursePart): readonly CoursePart[] {
   if (part.needs !== undefined) return [...new Set([...part.needs.flatMap(usedParts), part])];
