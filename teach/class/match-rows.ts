@@ -40,6 +40,7 @@ export function platformId({ id, account, source }: Row): string | undefined {
 }
 
 function areDifferentPeople(one: Row, other: Row): boolean {
+  if (one.isGroup !== other.isGroup && one.name !== other.name) return true;
   const [oneId, otherId] = [platformId(one), platformId(other)];
   if (oneId !== undefined && otherId !== undefined) return oneId !== otherId;
   return one.login !== undefined && other.login !== undefined && one.login.toLowerCase() !== other.login.toLowerCase();

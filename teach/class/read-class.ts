@@ -1,6 +1,6 @@
 /** The steps of `class` before the grade: find the students, choose the attempt of each, and take its files. */
 import type { Selection } from '#grader/run/plan/plan';
-import { type CountingWork, type RowSettings, countingWorks, isNamedBy } from '#teach/course/counting-work';
+import { type CountingWork, type RowSettings, countingWork, countingWorks } from '#teach/course/counting-work';
 import type { Assignment } from '#teach/course/course';
 import { knownGroup } from '#teach/course/group-members';
 import { type KnownRow, matchSettings, undatedProblems } from '#teach/course/match-settings';
@@ -18,6 +18,7 @@ import { readCommits, standIn } from './best-attempt';
 import { readDownloads } from './downloads/read-downloads';
 import type { Attempt, Student } from './downloads/student';
 import { studentKeys } from './downloads/student-keys';
+import { attemptsNamedBy, withEarlierCode } from './other-attempts';
 import { personalGrades } from './personal-grades';
 import type { Regrade } from './regrade/regrade';
 import { isSameCode } from './similarity/same-code';
@@ -51,7 +52,7 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
     const { roster, column, regrade } = options;
     const all = regrade?.withKept(download) ?? download.students;
     const gradebook = new Gradebook(all, { roster, column, title: columnTitle(options) });
-    const { known: students, missing } = withRoster(all, roster, gradebook.match);
+    const { known: students, missing } = withRoster(all, roster, gradebook.match, options.assignment);
     const proposed = studentKeys([...all, ...missing]);
     const keys = regrade?.keys(proposed) ?? proposed;
     const identities = [...students.map((student) => student.identities), ...missing.map(identitiesOf)];
@@ -103,12 +104,16 @@ export async function submissionOf(
   settings: RowSettings = {},
 ): Promise<Submission> {
   const { assignment } = options;
-  if (assignment === undefined) return readAttempt(student, key, options);
+  const read = (attempt: Attempt, work?: CountingWork): Promise<HandIn> => readWork(attempt, options, work);
+  if (assignment === undefined) return withEarlierCode(await readAttempt(student, key, options), student, read);
+  const usual = countingWork(assignment, student.attempts, settings);
+  const named = await attemptsNamedBy(settings.use, student, (attempt) => read(attempt, usual));
+  const works = countingWorks(assignment, student.attempts, settings, (attempt) => named.includes(attempt));
+  const readOne = (work: CountingWork): Promise<Submission> => readAttempt(student, key, options, { work, named });
   const attempts: Submission[] = [];
-  const works = countingWorks(assignment, student.attempts, settings);
-  for (const work of works)
-    attempts.push(...(await readCommits(assignment, work, (each) => readAttempt(student, key, options, each))));
-  if (attempts.length === 1) return attempts[0]!;
+  for (const work of works) attempts.push(...(await readCommits(assignment, work, readOne)));
+  if (attempts.length === 1 && settings.use !== undefined) return attempts[0]!;
+  if (attempts.length === 1) return withEarlierCode(attempts[0]!, student, (attempt) => read(attempt, usual));
   return { ...standIn(attempts, works), rivals: { assignment, attempts } };
 }
 
@@ -116,9 +121,9 @@ async function readAttempt(
   student: Student,
   key: string,
   options: ReadClassOptions,
-  work?: CountingWork,
+  { work, named = [] }: { readonly work?: CountingWork; readonly named?: readonly Attempt[] } = {},
 ): Promise<Submission> {
-  const { name, id, email, login, platform, members, attempts, ambiguity } = student;
+  const { name, id, email, login, platform, members, isGroup, attempts, ambiguity } = student;
   const attempt = work?.attempt ?? attempts.at(-1)!;
   const { files, notes, account, repository, isUntouched, problem, timing } = await readWork(attempt, options, work);
   const { source, time, isLate } = attempt;
@@ -137,6 +142,7 @@ async function readAttempt(
     login,
     platform,
     members,
+    isGroup,
     source,
     repository,
     isUntouched,
@@ -146,7 +152,9 @@ async function readAttempt(
       attempts: attempts.map((each) => ({
         time: each.time,
         isLate: each.isLate,
-        ...(isNamedBy(work.options.use, each) && { isNamed: true as const }),
+        extension: each.extension,
+        unclearDeadline: each.unclearDeadline,
+        ...(named.includes(each) && { isNamed: true as const }),
       })),
       commit: work.commitRule,
       use: work.options.use,

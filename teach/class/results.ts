@@ -7,7 +7,7 @@ import type { CourseProblem, HandPoints } from '#teach/course/course';
 import type { FileAccount, RepositoryCommit } from '#teach/hand-in/hand-in';
 import type { RosterEntry } from '#teach/term/roster-entry';
 
-import type { Identity, Platform } from './downloads/student';
+import type { Identity, Platform, PlatformDeadline } from './downloads/student';
 
 /**
  * The results of a class, as `npx typekv class` writes them to `class.json` in its output folder. Within schema 1,
@@ -100,6 +100,8 @@ export interface SubmissionOrigin extends Identity {
   readonly platform?: Platform;
   /** The members of a group, if the platform lists several. */
   readonly members?: readonly Identity[];
+  /** Present if the download shows that `id` is a group's. A student can have the same number. */
+  readonly isGroup?: true;
   /** Why the student, or a member of the group, was not found on the roster. */
   readonly rosterProblem?: string;
   /** The people of the roster who get the grade. Empty if the roster assigns another hand-in to the author. */
@@ -143,12 +145,17 @@ export interface CountedAttempt {
 
 /** With these facts, `term` sees whether a changed course file would choose other work. */
 export interface WorkChoice {
-  /** All attempts, the oldest first. `isNamed` marks those that `use` names. */
-  readonly attempts: readonly { readonly time?: string; readonly isLate?: boolean; readonly isNamed?: true }[];
+  /** All attempts, the oldest first. */
+  readonly attempts: readonly RecordedAttempt[];
   /** The rule for a repository, such as `last`, `until TIME` or `revision NAME`. */
   readonly commit: string;
   /** The student's setting `use`. */
   readonly use?: string;
+}
+
+export interface RecordedAttempt extends PlatformDeadline, Pick<CountedAttempt, 'time' | 'isLate'> {
+  /** Present if `use` names a path in this attempt. */
+  readonly isNamed?: true;
 }
 
 /** One of the attempts of which the best counts. An attempt with a repository can occur with several commits. */

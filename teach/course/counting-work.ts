@@ -1,12 +1,13 @@
 /** Which attempt and which commit of a student count, and how late they are. */
 import { basename, isAbsolute } from 'node:path';
 
-import type { Attempt } from '#teach/class/downloads/student';
+import type { Attempt, PlatformDeadline } from '#teach/class/downloads/student';
+import { repositoryOf, withoutCredentials } from '#teach/hand-in/git-addresses';
 import type { HandInOptions, LastChange, RepositoryCommit } from '#teach/hand-in/hand-in';
 
 import type { Assignment, PersonalSettings, StudentSettings } from './course';
 import { type Timeliness, ON_TIME, latenessAt } from './score';
-import { instantsOf, plusDays, timeText } from './times';
+import { endOfMinute, instantsOf, latestInstantOf, plusDays, timeText } from './times';
 
 /** The settings of one row. Its `byHand` is for all members of a group. */
 export interface RowSettings extends Omit<StudentSettings, 'id' | 'place' | 'excuse'> {
@@ -43,10 +44,11 @@ export interface CountingWork {
 export function countingWorks(
   assignment: Assignment,
   attempts: readonly Attempt[],
-  row: RowSettings,
-  isNamed = (attempt: Attempt): boolean => isNamedBy(row.use, attempt),
+  settings: RowSettings,
+  isNamed = (attempt: Attempt): boolean => isNamedBy(settings.use, attempt),
 ): readonly CountingWork[] {
   const { zone, late } = assignment;
+  const row = withPlatformExtension(assignment, settings, attempts.at(-1)!);
   const commit = row.revision === undefined ? assignment.commit : { revision: row.revision };
   const deadline = row.extension ?? assignment.deadline;
   const closing = deadline === undefined ? undefined : plusDays(deadline, late.lastDay, zone);
@@ -92,6 +94,17 @@ export function countingWorks(
   });
 }
 
+/** Of an extension on the platform and one in the course file, the later counts. */
+function withPlatformExtension(
+  { zone, deadline, late }: Assignment,
+  row: RowSettings,
+  { extension }: PlatformDeadline,
+): RowSettings {
+  if (extension === undefined || deadline === undefined) return row;
+  const granted = endOfMinute(latestInstantOf(extension, zone)) + (late.graceMinutes ?? 0) * 60_000;
+  return granted > (row.extension ?? deadline) ? { ...row, extension: granted } : row;
+}
+
 /** The last of `countingWorks`. It is the only one, except with `attempt: best`. */
 export function countingWork(assignment: Assignment, attempts: readonly Attempt[], row: RowSettings): CountingWork {
   return countingWorks(assignment, attempts, row).at(-1)!;
@@ -118,12 +131,14 @@ export function earlierWork({ zone }: Assignment, work: CountingWork, days: numb
   return { ...work, options: { ...options, commit: { before: new Date(plusDays(competesFrom, days - 1, zone)) } } };
 }
 
-/** Whether the path `use` contains the name of a file of an attempt, as the student or the download calls it. */
+/** Whether `use` has the name of a file of an attempt, as the student or the download calls it, or its address. */
 export function isNamedBy(use: string | undefined, { items }: Attempt): boolean {
   if (use === undefined || isAbsolute(use)) return false;
   const names = use.normalize('NFC').split(/[/\\]/);
-  return items.some(
-    (item) => item.kind === 'path' && [item.name, basename(item.source)].some((name) => names.includes(name)),
+  return items.some((item) =>
+    item.kind === 'path'
+      ? [item.name, basename(item.source)].some((name) => names.includes(name))
+      : withoutCredentials(item.address) === repositoryOf(use).address,
   );
 }
 

@@ -21,7 +21,12 @@ export interface ScoredWork extends WorkScore {
  */
 export function reasonsToCheck(row: SubmissionResult, work?: ScoredWork, score = work?.score): string | undefined {
   const isZero = work === undefined ? row.earned === 0 : work.score === 0 || score === 0;
-  const reasons = [aboutBrokenPart(row), aboutLeftOut(row, work), work && aboutDelay(work)];
+  const reasons = [
+    aboutBrokenPart(row),
+    aboutLeftOut(row, work),
+    work && aboutDeadline(row, work),
+    work && aboutDelay(work),
+  ];
   const known = reasons.filter((reason) => reason !== undefined).join(' ');
   // An attempt that does not count may have work, even if the graded one has only stubs.
   const hasWork = row.isUntouched !== true || (row.gradedAttempts?.length ?? row.attempt?.count ?? 1) > 1;
@@ -67,6 +72,14 @@ function aboutBrokenPart({ repository, tests }: SubmissionResult): string | unde
     `After the commit ${change.commit.slice(0, 12)}, ${part} does not load or always crashes. ` +
       "An earlier commit has other work on it, which 'revision' can choose."
   );
+}
+
+/** The student may have an extension. That matters if the work is late, or if later work was left out. */
+function aboutDeadline({ choice, attempt, repository }: SubmissionResult, work: ScoredWork): string | undefined {
+  const unclear = choice?.attempts.at(-1)?.unclearDeadline;
+  const hasLaterWork = attempt?.number !== attempt?.count || repository?.leftOut !== undefined;
+  if (unclear === undefined || (work.timing.daysLate === 0 && !hasLaterWork)) return undefined;
+  return `Moodle's worksheet shows ${unclear} for this student. If that is an extension, enter it with 'extension'.`;
 }
 
 /** Commits whose two dates differ by more were merged, rebased or amended. */

@@ -23,6 +23,12 @@ export function instantsOf(text: string, zone: string): readonly number[] | unde
     .sort((left, right) => left - right);
 }
 
+/** The latest instant that a time of a platform can mean, even if the clocks skip or repeat it. */
+export function latestInstantOf(iso: string, zone: string): number {
+  const times = DateTime.fromISO(iso, { zone }).getPossibleOffsets();
+  return Math.max(...times.map((time) => time.toMillis()));
+}
+
 /** The last millisecond of the minute or the second that `text` names: a deadline of 23:59 includes 23:59:59. */
 export function endOf(instant: number, text: string): number {
   const hasSeconds = TIME.exec(text)?.[3] !== undefined;

@@ -1,19 +1,19 @@
 /** Connects the roster and the gradebook to `class`: the rows before the grade, and the file after it. */
 import { EXIT } from '#cli/exit-codes';
 import type { Selection } from '#grader/run/plan/plan';
-import type { Identity, Student } from '#teach/class/downloads/student';
+import type { Identity, PlatformDeadline, Student } from '#teach/class/downloads/student';
 import { gradeOf } from '#teach/class/personal-grades';
 import type { ClassResults } from '#teach/class/results';
 import type { FoundClass, Submission } from '#teach/class/submission';
 import { type Summary, withRemarks } from '#teach/class/summary';
 import type { Assignment } from '#teach/course/course';
 import { rounded, weighted } from '#teach/course/score';
-import { worksheetTime } from '#teach/course/worksheet-time';
 
 import { writeFeedback } from './feedback';
 import type { Grade } from './gradebook';
 import { type RosterMatch, isReplaced } from './match-roster';
 import type { Person, Roster } from './roster';
+import { WorksheetDeadlines, worksheetTime } from './worksheet-dates';
 
 /** A student of the download, completed by the roster. */
 export interface KnownStudent extends Student {
@@ -30,7 +30,9 @@ export function withRoster(
   students: readonly Student[],
   roster: Roster | undefined,
   match: RosterMatch | undefined,
-): { known: KnownStudent[]; missing: Person[] } {
+  assignment?: Assignment,
+): { known: KnownStudent[]; missing: (Person & PlatformDeadline)[] } {
+  const deadlines = roster && new WorksheetDeadlines(roster, assignment);
   const known = students.map((student, i): KnownStudent => {
     const { people = [], notes = [], problem } = match?.students[i] ?? {};
     // A student's settings are for the hand-in that counts.
@@ -42,7 +44,7 @@ export function withRoster(
       ...student,
       ...completed(student, people),
       identities,
-      attempts: [...student.attempts.slice(0, -1), { ...last, time: last.time ?? time }],
+      attempts: [...student.attempts.slice(0, -1), { ...last, time: last.time ?? time, ...deadlines?.find(people) }],
       notes: [
         ...student.notes,
         ...notes,
@@ -58,7 +60,11 @@ export function withRoster(
     const people = match?.students[i]!.people ?? [];
     return people.length === 1 && id !== people[0]!.id;
   });
-  const missing = (match?.missing ?? []).map((person) => (hasOtherIds ? { ...person, id: undefined } : person));
+  const missing = (match?.missing ?? []).map((person) => ({
+    ...person,
+    ...deadlines?.find([person]),
+    ...(hasOtherIds && { id: undefined }),
+  }));
   return { known, missing };
 }
 
@@ -80,7 +86,9 @@ export function identitiesOf(person: Person): Identity[] {
   return [person, ...person.ids.map((id) => ({ name: person.name, id }))];
 }
 
-export function missingRow({ name, id, email, login, line, repository }: Person, key: string): Submission {
+export function missingRow(person: Person & PlatformDeadline, key: string): Submission {
+  const { name, id, email, login, line, repository, extension } = person;
+  const extended = extension === undefined ? '' : ` Moodle shows an extension until ${extension.replace('T', ' ')}.`;
   const hint = repository === undefined ? '' : ' The roster names a repository: give it to the command as an argument.';
   return {
     key,
@@ -91,7 +99,7 @@ export function missingRow({ name, id, email, login, line, repository }: Person,
     source: `line ${line} of the roster`,
     notes: [],
     files: new Map(),
-    problem: { state: 'missing', reason: `Nothing was handed in.${hint}` },
+    problem: { state: 'missing', reason: `Nothing was handed in.${extended}${hint}` },
   };
 }
 

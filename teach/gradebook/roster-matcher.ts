@@ -21,7 +21,7 @@ export interface Found {
   readonly absent?: string;
 }
 
-type Author = Identity & Pick<Student, 'platform'>;
+type Author = Identity & Pick<Student, 'platform' | 'isGroup'>;
 
 const AS_GROUP = { isGroup: true, note: 'Matched to the roster as a group.' };
 
@@ -148,8 +148,8 @@ export class RosterMatcher {
     return platform !== undefined && platform === PLATFORM_OF_IDS[this.roster.format];
   }
 
-  private byId({ id, platform }: Author): Person[] {
-    if (id === undefined) return [];
+  private byId({ id, platform, isGroup }: Author): Person[] {
+    if (id === undefined || isGroup === true) return [];
     if (this.isOwnPlatform(platform)) return this.withId(id, (person) => (person.id === undefined ? [] : [person.id]));
     // These numbers exist only inside their platform. Moodle's even differ from assignment to assignment.
     const isInternal = platform === 'moodle' || platform === 'canvas' || platform === 'brightspace';

@@ -119,12 +119,14 @@ const grade = {
 };
 
 const attemptTime = { time: maybeText, isLate: maybeFlag };
+const platformDeadline = { extension: optional(time), unclearDeadline: maybeText };
 const origin: Record<keyof Results.SubmissionOrigin, Check> = {
   ...identity,
   key: ROW_KEY,
   source: text,
   platform,
   members,
+  isGroup: mark,
   rosterProblem: maybeText,
   isUntouched: mark,
   repository,
@@ -133,7 +135,11 @@ const origin: Record<keyof Results.SubmissionOrigin, Check> = {
   people: optional(list(fields<RosterEntry>({ ...identity, platform, ids: optional(texts), isExcused: mark }))),
   choice: optional(
     fields<Results.WorkChoice>({
-      attempts: list(fields({ ...attemptTime, isNamed: mark }), Infinity, 1),
+      attempts: list(
+        fields<Results.RecordedAttempt>({ ...attemptTime, ...platformDeadline, isNamed: mark }),
+        Infinity,
+        1,
+      ),
       commit: text,
       use: maybeText,
     }),
@@ -230,6 +236,7 @@ const pathItem = fields({ kind: oneOf('path'), path: text, name: text, source: t
 const repositoryItem = fields({ kind: oneOf('repository'), address: text, branch: maybeText, source: text });
 const attempt = fields<Attempt>({
   ...attemptTime,
+  ...platformDeadline,
   source: text,
   notes: optional(texts),
   damage: maybeText,
@@ -241,6 +248,7 @@ export const STUDENT = fields<Student>({
   ...identity,
   platform,
   members,
+  isGroup: mark,
   attempts: list(attempt, Infinity, 1),
   notes: texts,
   ambiguity: maybeText,

@@ -28,8 +28,9 @@ function forRows(roster: Roster, rows: readonly SubmissionResult[]): Roster {
   return { ...roster, people };
 }
 
-function studentOf({ name, id, email, login, platform, members, source, repository }: SubmissionResult): Student {
+function studentOf(row: SubmissionResult): Student {
+  const { name, id, email, login, platform, members, isGroup, source, repository } = row;
   const address = repository?.address;
   const items = address === undefined ? [] : [{ kind: 'repository' as const, address, source, isFromStudent: false }];
-  return { name, id, email, login, platform, members, notes: [], attempts: [{ items, source }] };
+  return { name, id, email, login, platform, members, isGroup, notes: [], attempts: [{ items, source }] };
 }

@@ -141,7 +141,8 @@ function authorsIn({ path, results }: GradedFolder, roster: Roster | undefined, 
 }
 
 /** An id that `class` has copied from its roster is not an id of the download's platform. */
-function ownEntry({ key, name, id, email, login, platform, people }: SubmissionResult): PersonFacts {
+function ownEntry({ key, name, id, email, login, platform, people, isGroup }: SubmissionResult): PersonFacts {
+  if (isGroup === true) return { key, name, id: `group ${id}`, platform };
   const isCopied = people?.[0]?.id === id && people?.[0]?.platform !== undefined;
   return { key, name, id, email, login, platform: isCopied ? people[0]!.platform : platform };
 }

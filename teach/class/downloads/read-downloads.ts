@@ -11,6 +11,7 @@ import { attemptAt } from './addresses';
 import type { Entry } from './entries';
 import { findAttempts } from './find-attempts';
 import { type FoundAttempt, groupsOf } from './findings';
+import { joinRenamed } from './platforms/moodle';
 import type { Download, Student } from './student';
 
 /**
@@ -25,8 +26,8 @@ export async function readDownloads(paths: readonly string[], course: Course): P
   const discard = (): void => discardFiles(scratch);
   try {
     const { attempts, account } = await findAttempts(entries, scratch, course);
-    const found = groupsOf([...attempts, ...repositories.map(([first]) => first)], ({ owner }) => owner);
-    return { students: withNamesakes(found.map(studentOf)), account, discard };
+    const found = groupsOf([...joinRenamed(attempts), ...repositories.map(([first]) => first)], ({ owner }) => owner);
+    return { students: withSharedIds(withNamesakes(found.map(studentOf))), account, discard };
   } catch (error) {
     discard();
     throw error;
@@ -58,7 +59,7 @@ function studentOf(found: readonly FoundAttempt[]): Student {
   ];
   const order = orders.find((each) => found.every((attempt) => each(attempt) !== undefined))!;
   const sorted = [...found].sort((left, right) => order(left)! - order(right)!);
-  const { id, email, login, platform, members, ambiguity } = sorted.at(-1)!;
+  const { id, email, login, platform, members, isGroup, ambiguity } = sorted.at(-1)!;
   // An attempt without Blackboard's receipt has only the id as its name.
   const { name } = sorted.findLast((each) => each.name !== id) ?? sorted.at(-1)!;
   const earlier = [...new Set(found.map((each) => each.name))].filter((other) => other !== name && other !== id);
@@ -74,6 +75,7 @@ function studentOf(found: readonly FoundAttempt[]): Student {
     login,
     platform,
     members,
+    isGroup,
     notes,
     ambiguity: ambiguity ?? (doubt && `The order of the attempts is unknown. ${doubt}`),
     attempts: sorted.map(({ attempt }) => attempt),
@@ -97,6 +99,17 @@ function withNamesakes(students: readonly Student[]): readonly Student[] {
     const others = unidentified.filter((other) => other !== student && other.name === student.name);
     if (others.length === 0 || !unidentified.includes(student)) return student;
     const note = `Another row has the same name. This one is ${student.attempts[0]!.source}.`;
+    return { ...student, notes: [...student.notes, note] };
+  });
+}
+
+/** On Moodle, two rows with one number are a student and a group, or a student whose whole name has changed. */
+function withSharedIds(students: readonly Student[]): readonly Student[] {
+  const numbered = students.filter(({ platform, id }) => platform === 'moodle' && id !== undefined);
+  return students.map((student) => {
+    const other = numbered.find((each) => each !== student && each.id === student.id);
+    if (other === undefined || !numbered.includes(student)) return student;
+    const note = `${other.name} has the same id. If this is one student, give both the same name in the downloads.`;
     return { ...student, notes: [...student.notes, note] };
   });
 }

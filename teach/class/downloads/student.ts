@@ -15,7 +15,15 @@ export interface Identity {
   readonly login?: string;
 }
 
-export interface Attempt {
+/** What the platform says about a student's own deadline. Only the last attempt has it. */
+export interface PlatformDeadline {
+  /** A due date that is later than the platform's date for the class, in ISO 8601 without an offset. */
+  readonly extension?: string;
+  /** What the platform shows for the student, if that may be an extension, but is unclear or cannot be read. */
+  readonly unclearDeadline?: string;
+}
+
+export interface Attempt extends PlatformDeadline {
   readonly items: readonly HandedItem[];
   /** Where it was found, as a path that starts at the argument of the command. */
   readonly source: string;
@@ -36,6 +44,8 @@ export interface Student extends Identity {
   readonly platform?: Platform;
   /** The members, if the platform lists several. */
   readonly members?: readonly Identity[];
+  /** Present if the download shows that `id` is a group's. A student can have the same number. */
+  readonly isGroup?: true;
   /** At least one, the oldest first. */
   readonly attempts: readonly Attempt[];
   readonly notes: readonly string[];

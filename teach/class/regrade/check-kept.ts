@@ -6,6 +6,7 @@ import { VERSION } from '#grader/version';
 import { visibleText } from '#kit/visible-text';
 import { writtenFiles } from '#teach/class/class-folder';
 import { classOptions, fromStored } from '#teach/class/jobs/class-options';
+import type { RecordedAttempt } from '#teach/class/results';
 import type { Assignment } from '#teach/course/course';
 import type { Submission } from '#teach/class/submission';
 import type { KnownStudent } from '#teach/gradebook/class-gradebook';
@@ -73,7 +74,11 @@ export function checkKept(
     const { ambiguity, rosterProblem } = now.get(result.key)!.student;
     return roster === undefined && (ambiguity ?? rosterProblem) !== result.rosterProblem && result.state === 'graded';
   });
-  refuse([...rematched, ...unmatched], 'The roster now matches them differently.', regrade);
+  refuse(
+    [...rematched, ...unmatched],
+    'The roster now matches them differently, or has other dates for them.',
+    regrade,
+  );
   // Versions up to 0.7.0 replaced a student's files before the commit.
   const overwritten = kept.filter(({ result }) => {
     const written = writtenFiles(run.out!, result.key);
@@ -99,8 +104,8 @@ export function checkNotTooLate(submission: Submission, row: SavedRow | undefine
   if (row?.result.state !== 'graded' || !isTooLate(submission.timing?.daysLate)) return;
   const { key, source, lateness, choice } = row.result;
   // With the same attempts, it is the course file that has made the work late.
-  const times = (attempts: readonly object[] = [{}]): string =>
-    JSON.stringify(attempts.map((each) => ({ ...each, isNamed: undefined })));
+  const times = (attempts: readonly RecordedAttempt[] = [{}]): string =>
+    JSON.stringify(attempts.map(({ time, isLate }) => [time, isLate]));
   if (isTooLate(lateness?.days) || times(choice?.attempts) === times(submission.choice?.attempts)) return;
   throw new UsageError(
     visibleText(

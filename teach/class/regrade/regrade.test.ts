@@ -276,3 +276,15 @@ describe('a download from Canvas with a roster', () => {
     await expect(run(['101'], rosterOf(people.slice(0, 2)))).rejects.toThrow('The roster now matches them');
   });
 });
+
+test('a row is not kept if the worksheet has given its student an extension since', async () => {
+  handIn('moodle/Ada_1_assignsubmission_file', 1);
+  handIn('moodle/Ben_2_assignsubmission_file', 2);
+  const headers = 'Identifier,Full name,Status,Grade,Maximum grade,Last modified (grade)';
+  const sheet = (status: string): Options => ({
+    roster: write('sheet.csv', `${headers}\nParticipant 1,Ada,"${status}",,100,-\nParticipant 2,Ben,Submitted,,100,-`),
+  });
+  await run(['moodle'], sheet('Submitted'));
+  const extended = sheet('Submitted - Extension granted until: Friday, 12 March 2027, 11:59 PM');
+  await expect(run(['moodle/Ben_2_assignsubmission_file'], extended)).rejects.toThrow('other dates');
+});

@@ -239,15 +239,17 @@ export class Regrade {
 
   private differences(row: SavedRow, after: SubmissionResult, { options }: ClassResults): ChangeCauses {
     const earlier = this.saved!.results.options;
-    const { courseChange, roster } = this.current.get(after.key)!;
+    const { courseChange, roster, student } = this.current.get(after.key)!;
+    const isUpgrade = row.typekv !== this.run.typekv;
+    const hashes = [undefined, roster, ...(isUpgrade ? [rosterHash(student, false)] : [])];
     return {
       hasOtherOptions:
         String(earlier.parts) !== String(options.parts) ||
         differentOptions(fromStored(earlier), fromStored(options)).length > 0,
       hasOtherCourse: courseChange !== undefined,
       // The hash includes the time of the hand-in and its notes, which other files change, too.
-      hasOtherRoster: (row.roster ?? roster) !== roster && row.result.filesHash === after.filesHash,
-      typekv: row.typekv === this.run.typekv ? undefined : { version: row.version },
+      hasOtherRoster: !hashes.includes(row.roster) && row.result.filesHash === after.filesHash,
+      typekv: isUpgrade ? { version: row.version } : undefined,
     };
   }
 
@@ -275,9 +277,14 @@ function rootOf(source: string): string | undefined {
   return isRepositoryAddress(source) ? undefined : source.split('/')[0];
 }
 
-/** Folders of results store this hash, so its fields and their order never change. */
-function rosterHash(student: KnownStudent): string {
+/**
+ * Folders of results store this hash, so its fields and their order never change.
+ * @param withDeadline false for the hash that versions up to 0.9.0 have stored
+ */
+function rosterHash(student: KnownStudent, withDeadline = true): string {
   const { name, id, email, login, members, notes, ambiguity, rosterProblem, attempts } = student;
-  const facts = [name, id, email, login, members, notes, ambiguity, rosterProblem, attempts.at(-1)!.time];
+  const { time, extension, unclearDeadline } = attempts.at(-1)!;
+  const facts = [name, id, email, login, members, notes, ambiguity, rosterProblem, time];
+  if (withDeadline && (extension ?? unclearDeadline) !== undefined) facts.push(extension, unclearDeadline);
   return createHash('sha256').update(JSON.stringify(facts)).digest('hex');
 }

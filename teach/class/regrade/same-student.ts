@@ -73,6 +73,8 @@ function marksOf(student: Student): Marks {
 }
 
 function areDifferent(one: Student, other: Student): boolean {
+  // Versions up to 0.9.0 did not record `isGroup`, so the names must differ, too.
+  if (one.isGroup !== other.isGroup && one.id === other.id && one.name !== other.name) return true;
   const isOnePlatform = one.platform === other.platform || other.platform === undefined;
   if (one.id !== undefined && other.id !== undefined && isOnePlatform) return one.id !== other.id;
   return one.email !== undefined && other.email !== undefined && one.email.toLowerCase() !== other.email.toLowerCase();

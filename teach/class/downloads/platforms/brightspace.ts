@@ -20,6 +20,7 @@ interface BrightspaceName {
   readonly entry: Entry;
   readonly id: string;
   readonly name: string;
+  readonly isGroup: boolean;
   /** The time as it is written. */
   readonly when: string;
   /** The name without the file, which is the same for all files of an attempt. */
@@ -48,11 +49,11 @@ function nameOf(entry: Entry): readonly BrightspaceName[] {
   if (id === undefined || place < 0) return [];
   const when = withoutEnding(parts[place]!).replace(/\.html$/, '');
   const [head, file] = [[...parts.slice(0, place), when].join(' - '), parts.slice(place + 1).join(' - ')];
-  return [{ entry, id, name: parts[1]!.trim(), when, head, file }];
+  return [{ entry, id, name: parts[1]!.trim(), isGroup: place > 2, when, head, file }];
 }
 
 function attemptOf(names: readonly [BrightspaceName, ...BrightspaceName[]]): Findings {
-  const [{ entry, id, name, when, head }] = names;
+  const [{ entry, id, name, isGroup, when, head }] = names;
   const isPage = (each: Entry): boolean => each.kind === 'file' && each.name.endsWith('.html');
   // A typed text is a page. In a folder with other files, a page is more likely a part of the project.
   const pagesOf = (each: Entry): readonly Entry[] => {
@@ -74,10 +75,11 @@ function attemptOf(names: readonly [BrightspaceName, ...BrightspaceName[]]): Fin
     feedbackPath: `${head}/feedback.zip`,
   };
   const doubtOfOrder = time === undefined ? unread : undefined;
-  // The name is part of the owner, because groups and students are numbered independently.
-  const owner = `brightspace ${id} ${name}`;
+  // Groups and students are numbered independently.
+  const owner = `brightspace ${isGroup ? 'group' : 'student'} ${id}`;
   const label = head.slice(0, -when.length);
-  return { attempts: [{ owner, platform: 'brightspace', name, id, attempt, label, doubtOfOrder }], account };
+  const identity = { owner, name, id, ...(isGroup && { isGroup }) };
+  return { attempts: [{ ...identity, platform: 'brightspace', attempt, label, doubtOfOrder }], account };
 }
 
 function accountOfIndex(entry: Entry): FileAccount {

@@ -103,8 +103,8 @@ function chooseReadings(all: readonly (readonly CanvasName[])[]): readonly Canva
 }
 
 /**
- * Leaves out the names that would merge students. In Canvas, a user id has one name, and two archives do not share a
- * file id. If most names contradict this, only those with a word of Canvas count.
+ * Leaves out the names that would merge students. In Canvas, two archives do not share a file id, and a user id has
+ * one name, except for the few who were renamed. If most names contradict this, only those with a word of Canvas count.
  */
 function consistent(names: readonly CanvasName[]): readonly CanvasName[] {
   const differ = (values: readonly string[]): boolean => new Set(values).size > 1;
@@ -113,8 +113,9 @@ function consistent(names: readonly CanvasName[]): readonly CanvasName[] {
     names.filter(({ entry }) => isContainer(entry)),
     ({ name, fileId }) => `${fileId} ${name}`,
   ).filter((group) => differ(group.map(({ file }) => withoutEnding(file).replace(/ ?\(\d+\)/, ''))));
-  const wrong = new Set([...byUser, ...byFile].flat());
-  return names.filter((name) => name.isMarked || (!wrong.has(name) && wrong.size * 2 <= names.length));
+  const wrong = new Set(byFile.flat());
+  const isMostlyRight = new Set([...wrong, ...byUser.flat()]).size * 2 <= names.length;
+  return names.filter((name) => name.isMarked || (!wrong.has(name) && isMostlyRight));
 }
 
 /** @param isAlone whether no other attempt in the folder confirms that the names are from Canvas */

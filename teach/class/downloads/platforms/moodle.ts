@@ -11,9 +11,13 @@
  * Default group_assignsubmission_file/               the students without a group
  * ```
  */
+import { posix } from 'node:path';
+
+import { wordsOf } from '#teach/gradebook/headers';
+
 import { withTexts } from '../addresses';
 import { type Entry, entriesIn, itemOf } from '../entries';
-import { type Findings, type PlatformFindings, groupsOf, joinFindings, restOf } from '../findings';
+import { type Findings, type FoundAttempt, type PlatformFindings, groupsOf, joinFindings, restOf } from '../findings';
 
 interface MoodleName {
   readonly entry: Entry;
@@ -33,6 +37,31 @@ export function readMoodle(entries: readonly Entry[]): PlatformFindings {
     return plugin === undefined ? [] : [{ entry, name, id, plugin, file }];
   });
   return { ...joinFindings(groupsOf(names, ownerOf).map(attemptOf)), rest: restOf(entries, names) };
+}
+
+const ONE_FOLDER = 'One folder has this id with two names. Give each download as its own argument, the older first.';
+
+/**
+ * Gives one owner to the attempts of a student whose name has changed between two downloads. A name does not tell
+ * whether its number is a group's, so the names must be related, or the downloads must be of one assignment.
+ */
+export function joinRenamed(all: readonly FoundAttempt[]): readonly FoundAttempt[] {
+  const numbered = all.filter(({ platform, id }) => platform === 'moodle' && id !== undefined);
+  const folderOf = ({ attempt }: FoundAttempt): string => posix.dirname(attempt.source);
+  const foldersOfOwners = groupsOf(numbered, ({ owner }) => owner).map((attempts) => attempts.map(folderOf));
+  const isRenamed = (one: FoundAttempt, other: FoundAttempt): boolean => {
+    if (wordsOf(one.name).some((word) => /\D\D/.test(word) && wordsOf(other.name).includes(word))) return true;
+    if (folderOf(one) === folderOf(other)) return false;
+    const isBlind = [one.name, other.name].includes('Participant');
+    return isBlind || foldersOfOwners.some((each) => each.includes(folderOf(one)) && each.includes(folderOf(other)));
+  };
+  const changed = new Map<FoundAttempt, FoundAttempt>();
+  for (const [first, ...others] of groupsOf(numbered, ({ id }) => id!))
+    for (const other of others.filter(({ owner }) => owner !== first.owner)) {
+      const doubtOfOrder = folderOf(first) === folderOf(other) ? ONE_FOLDER : undefined;
+      if (isRenamed(first, other)) changed.set(other, { ...other, owner: first.owner, doubtOfOrder });
+    }
+  return all.map((attempt) => changed.get(attempt) ?? attempt);
 }
 
 /** The name is part of it, because groups and participants are numbered independently. */

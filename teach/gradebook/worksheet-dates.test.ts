@@ -1,4 +1,4 @@
-import { worksheetTime } from './worksheet-time';
+import { worksheetTime } from './worksheet-dates';
 
 test.each([
   ['Monday, 1 March 2027, 11:59 PM', '2027-03-01T23:59:00'],
