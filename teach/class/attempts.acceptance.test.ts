@@ -63,14 +63,14 @@ test.each<[string, Files]>([
 
 const moodle = (download: string, ...owners: string[]): string[] =>
   owners.map((owner) => `${download}/${owner}_assignsubmission_file_kv.zip`);
+const CANVAS = ['a/bob_102_901_kv.zip', 'a/cy_103_902_kv.zip'];
 const withArchives = (paths: string[]): Files => Object.fromEntries(paths.map((path) => [path, archive('new')]));
 
 test.each([
   ['Brightspace', [`${FIRST} - kv.zip`, 'a/101-55 - Ada Lovelace - Mar 8, 2027 924 PM - kv.zip']],
   ['Moodle', [...moodle('a', 'Ada Byron_101'), ...moodle('b', 'Ada Lovelace_101')]],
   ['Moodle with blind marking', [...moodle('a', 'Participant_101'), ...moodle('b', 'Ada Lovelace_101')]],
-  ['Moodle with other students', [...moodle('a', 'Augusta_101', 'Bob_102'), ...moodle('b', 'Ada_101', 'Bob_102')]],
-  ['Canvas', ['byron_101_900', 'lovelace_101_950', 'bob_102_901', 'cy_103_902'].map((start) => `a/${start}_kv.zip`)],
+  ['Canvas', ['byronada_101_900', 'kingada_101_950'].map((start) => `a/${start}_kv.zip`).concat(CANVAS)],
 ])('on %s, an id with two names is one row with a note', async (_, paths) => {
   const rows = (await read(withArchives(paths))).filter(({ id }) => id === '101');
   expect(rows).toMatchObject([{ attempt: { count: 2 }, outcome: 'new,new' }]);
@@ -85,9 +85,22 @@ test('two names for one id in one folder of Moodle give no grade, because the or
 test.each([
   [[`${FIRST} - kv.zip`, 'a/101-55 - Team A - Ada Byron - Mar 8, 2027 924 PM - kv.zip']],
   [moodle('a', 'Team A_101', 'Ada Byron_101', 'Bob_102')],
-  [[...moodle('a', 'Team A_101'), ...moodle('b', 'Ada Byron_101')]],
+  [[...moodle('a', 'Team A_101', 'Team B_102'), ...moodle('b', 'Ada Byron_101', 'Team B_102')]],
 ])('a group and a student with one number are two rows: %j', async (paths) => {
   expect((await read(withArchives(paths))).filter(({ id }) => id === '101')).toHaveLength(2);
+});
+
+test('unrelated names with one number among the files of Canvas are two rows', async () => {
+  expect(await read(withArchives(['a/ada_451_500_kv.zip', 'a/ben_451_501_kv.zip', ...CANVAS]))).toHaveLength(4);
+});
+
+test('a part that only an earlier attempt has gets no 0 without the instructor', async () => {
+  sample.write({
+    'course.yml': 'timezone: UTC\nassignments: { a: { parts: [lab1, lab2aa] } }',
+    ...solution(FIRST!),
+    ...project(SECOND!, 'fails nothing'),
+  });
+  expect((await sample.grade('a')).submissions).toMatchObject([{ state: 'ambiguous' }]);
 });
 
 test("a group's number matches no student of the roster, and no student of another assignment", async () => {

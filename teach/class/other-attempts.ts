@@ -26,20 +26,30 @@ export async function attemptsNamedBy(
   return byName;
 }
 
-/** A student who uploads only a report after the project, or the wrong copy, gets no 0 without the instructor. */
+/**
+ * A student who uploads only a report after the project, or an old copy, gets no 0 without the instructor.
+ * @param partCount the number of graded parts
+ */
 export async function withEarlierCode(
   submission: Submission,
   { attempts }: Student,
+  partCount: number,
   read: ReadAttempt,
 ): Promise<Submission> {
-  const { problem, isUntouched, attempt: counted } = submission;
-  if (problem?.state !== 'unreadable' && (problem !== undefined || isUntouched !== true)) return submission;
-  for (let number = counted!.number - 1; number >= 1; number--) {
+  const { problem, attempt: counted } = submission;
+  if (problem?.state === 'ambiguous' || counted!.number === 1) return submission;
+  const { partsWithWork: own = [] } = problem === undefined ? await read(attempts[counted!.number - 1]!) : {};
+  for (let number = counted!.number - 1; number >= 1 && own.length < partCount; number--) {
     const attempt = attempts[number - 1]!;
-    const path = pathOfCode(attempt, await read(attempt));
+    const earlier = await read(attempt);
+    const part = earlier.partsWithWork?.find((name) => !own.includes(name));
+    // It is not known on which parts an ambiguous attempt has work.
+    const hasMore = part !== undefined || (own.length === 0 && earlier.problem?.state === 'ambiguous');
+    const path = hasMore ? pathOfCode(attempt, earlier) : undefined;
     if (path === undefined) continue;
+    const lack = problem?.reason ?? `Attempt ${counted!.number} has no work on ${part ?? 'the graded parts'}.`;
     const reason =
-      `${problem?.reason ?? `Attempt ${counted!.number} has only untouched stubs.`} Attempt ${number} has code. ` +
+      `${lack} Attempt ${number} has work. ` +
       `To grade it, add this to the student's entry in the course file: use: ${JSON.stringify(path)}`;
     return {
       ...submission,
@@ -52,9 +62,9 @@ export async function withEarlierCode(
 }
 
 /** What `use` must say to choose the code of an attempt; `undefined` if it has none. */
-function pathOfCode({ items }: Attempt, { account, isUntouched }: HandIn): string | undefined {
+function pathOfCode({ items }: Attempt, { account }: HandIn): string | undefined {
   const paths = account.filter(({ use }) => use !== 'ignored').map(({ path }) => `${path}/`);
   const item = items.find(({ source }) => paths.some((path) => path.startsWith(`${source.normalize('NFC')}/`)));
-  if (item === undefined || isUntouched === true) return undefined;
+  if (item === undefined) return undefined;
   return item.kind === 'path' ? item.source : withoutCredentials(item.address);
 }

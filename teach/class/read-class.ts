@@ -104,8 +104,10 @@ export async function submissionOf(
   settings: RowSettings = {},
 ): Promise<Submission> {
   const { assignment } = options;
+  const partCount = gradedIn(options.selection).length;
   const read = (attempt: Attempt, work?: CountingWork): Promise<HandIn> => readWork(attempt, options, work);
-  if (assignment === undefined) return withEarlierCode(await readAttempt(student, key, options), student, read);
+  if (assignment === undefined)
+    return withEarlierCode(await readAttempt(student, key, options), student, partCount, read);
   const usual = countingWork(assignment, student.attempts, settings);
   const named = await attemptsNamedBy(settings.use, student, (attempt) => read(attempt, usual));
   const works = countingWorks(assignment, student.attempts, settings, (attempt) => named.includes(attempt));
@@ -113,7 +115,8 @@ export async function submissionOf(
   const attempts: Submission[] = [];
   for (const work of works) attempts.push(...(await readCommits(assignment, work, readOne)));
   if (attempts.length === 1 && settings.use !== undefined) return attempts[0]!;
-  if (attempts.length === 1) return withEarlierCode(attempts[0]!, student, (attempt) => read(attempt, usual));
+  if (attempts.length === 1)
+    return withEarlierCode(attempts[0]!, student, partCount, (attempt) => read(attempt, usual));
   return { ...standIn(attempts, works), rivals: { assignment, attempts } };
 }
 
@@ -176,7 +179,7 @@ async function readWork(
     const handIn = await readHandIn(attempt.items, {
       course: selection.course,
       parts: neededFolders(selection),
-      graded: selection.parts.filter((part) => !selection.assumed.has(part.name)),
+      graded: gradedIn(selection),
       skipsRemote,
       isSameCode,
       ...work?.options,
@@ -194,9 +197,13 @@ async function readWork(
 
 /** The name of a new column of the gradebook, such as `TypeKV lab1`. */
 function columnTitle({ assignment, selection }: ReadClassOptions): string {
-  const graded = selection.parts.filter(({ name }) => !selection.assumed.has(name));
+  const graded = gradedIn(selection);
   const isWhole = (lab: string): boolean =>
     selection.course.parts.every((part) => part.lab !== lab || graded.includes(part));
   const names = new Set(graded.map(({ lab, name }) => (isWhole(lab) ? lab : name)));
   return `TypeKV ${assignment?.name ?? [...names].join(' ')}`;
+}
+
+function gradedIn({ parts, assumed }: Selection): Selection['parts'] {
+  return parts.filter(({ name }) => !assumed.has(name));
 }

@@ -153,7 +153,7 @@ export interface WorkChoice {
   readonly use?: string;
 }
 
-export interface RecordedAttempt extends PlatformDeadline, Pick<CountedAttempt, 'time' | 'isLate'> {
+export interface RecordedAttempt extends PlatformDeadline, Omit<CountedAttempt, 'number' | 'count'> {
   /** Present if `use` names a path in this attempt. */
   readonly isNamed?: true;
 }

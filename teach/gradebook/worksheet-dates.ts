@@ -56,7 +56,9 @@ export class WorksheetDeadlines {
     this.classDue = latest((this.usual.get(this.dueColumn) ?? []).map(parseTime)) ?? '';
     const { deadline, zone } = assignment ?? {};
     const ours = deadline === undefined ? undefined : DateTime.fromMillis(deadline, { zone }).toISO(WITHOUT_OFFSET)!;
-    this.earliestDue = latest([ours, this.classDue === '' ? undefined : dates.sort()[0]]) ?? '';
+    // The column exists because of an override. If all dates are equal, the worksheet may list only those who have it.
+    const hasClassDate = this.classDue !== '' && new Set(dates).size > 1;
+    this.earliestDue = latest([ours, hasClassDate ? dates.sort()[0] : undefined]) ?? '';
   }
 
   /** @param people the student, or the members of the group, who share the latest extension */

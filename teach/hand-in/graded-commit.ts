@@ -134,10 +134,12 @@ export class GradedCommit {
     return found !== undefined && found.paths !== files.paths;
   }
 
-  /** The first branch that has work on a part in a file that the graded commit does not have in this form. */
+  /** The first branch or stash with work on a part, in a file that the graded commit does not have in this form. */
   async branchWithWork(part: CoursePart): Promise<Branch | undefined> {
     const graded = new Set((await this.git.entries(this.repository.commit)).map(({ id }) => id));
-    for (const branch of this.others) if (await this.hasWork(branch.commit, part, graded)) return branch;
+    const stash = await this.git.find('refs/stash');
+    const branches = [...this.others, ...(stash ? [{ ...stash, name: 'stash', isDefault: false }] : [])];
+    for (const branch of branches) if (await this.hasWork(branch.commit, part, graded)) return branch;
     return undefined;
   }
 

@@ -99,6 +99,8 @@ export interface HandIn {
   readonly repository?: RepositoryCommit;
   /** Present if the graded parts have only untouched stubs. */
   readonly isUntouched?: true;
+  /** The names of the graded parts that have work. Missing after a problem. */
+  readonly partsWithWork?: readonly string[];
   /** Present if the hand-in has nothing at the path `use`. */
   readonly lacksChoice?: true;
   /** Why the hand-in cannot be graded. The reason says what to do. */

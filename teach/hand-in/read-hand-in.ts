@@ -191,7 +191,8 @@ async function decide(
   if (unwritable !== undefined) return refuse('unreadable', unwritable);
   const history = await readHistory(findings.commits, taken, options).catch(reasonOf);
   if (typeof history === 'string') return refuse('unreadable', history);
-  const elsewhere = use === undefined ? await findWorkElsewhere(search, untouchedParts(options, taken)) : undefined;
+  const untouched = untouchedParts(options, taken);
+  const elsewhere = use === undefined ? await findWorkElsewhere(search, untouched) : undefined;
   // A student sees the notes at once and can hand in again. An instructor would only see 0 points among many rows.
   if (audience === 'instructor' && use === undefined) {
     if (history.workElsewhere !== undefined) return withProblem('ambiguous', history.workElsewhere);
@@ -216,6 +217,7 @@ async function decide(
   return {
     files: new Map(files),
     notes: [...new Set(notes)],
+    partsWithWork: gradedParts(options).flatMap((part) => (untouched.includes(part) ? [] : part.name)),
     ...(graded.length > 0 && !graded.some(({ isWork }) => isWork) && { isUntouched: true }),
     ...(repository && {
       repository: {

@@ -84,10 +84,15 @@ test('late code stays late, also before a commit of comments or together with th
 });
 
 describe('a project that moves', () => {
+  const moveFile = (name: string): ([string, Files] | string)[] => [
+    `rm my-kv/labs/lab1/${name}`,
+    [DAY_2, { [`labs/lab1/${name}`]: work('old') }],
+  ];
   const OLD = { ...project('my-kv', 'old'), README: '' };
 
   test.each<[string, ...([string, Files] | string)[]]>([
     ['to the top', 'mv my-kv/labs my-kv/package.json .', 'commit -m move'],
+    ['file by file', ...standardFiles('lab1', EDITION).flatMap(moveFile)],
     ['twice', 'mv my-kv kv', 'commit -m move', 'mv kv other', 'commit -m move'],
     [
       'and gets other comments',
@@ -125,6 +130,14 @@ test.each([
   const { problem } = await folder.read([`${name}.tar`]);
   expect(problem).toEqual({ state: 'ambiguous', reason: expect.stringContaining(`${name}/.git`) });
   expect(outcome(await folder.read([`${name}.tar`], { use: `${name}/.git`, commit }))).toBe('new,new');
+});
+
+test('stubs with the work in the stash need the instructor, who can name it', async () => {
+  const name = repository([EARLY, project('.', 'stubs')]);
+  folder.write(project(name, 'new'));
+  folder.git(name, 'stash', ON_TIME);
+  expect((await read(name)).problem?.reason).toContain('stash');
+  expect(outcome(await folder.read([name], { commit: { revision: 'stash' } }))).toBe('new,new');
 });
 
 test('a merge of timely code with late comments is not late', async () => {

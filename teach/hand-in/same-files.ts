@@ -20,27 +20,31 @@ export class FileComparison {
     private readonly options: Pick<HandInOptions, 'course' | 'isSameCode'>,
   ) {}
 
-  /** Finds the same code in another commit. It may be in another folder only if there is no work at its own paths. */
+  /** Finds the same code in another commit. A file may be elsewhere only if there is no work at its own path. */
   async findSameCode(files: CommitFiles, commit: string): Promise<CommitFiles | undefined> {
     const inPlace = { commit, paths: files.paths };
     if (await this.haveSameCode(files, inPlace)) return inPlace;
-    if (await this.hasWork(inPlace)) return undefined;
-    for (const place of await this.placesIn(commit, files.paths))
-      if (await this.haveSameCode(files, place)) return place;
+    const moved = await this.pathsWithoutWork(inPlace);
+    for (const place of moved.length === 0 ? [] : await this.placesIn(commit, moved)) {
+      const found = { commit, paths: files.paths.map((path) => place[moved.indexOf(path)] ?? path) };
+      if (await this.haveSameCode(files, found)) return found;
+    }
     return undefined;
   }
 
-  /** The folders of a commit that may have these files, each with the paths that they would have there. */
-  async placesIn(commit: string, paths: readonly string[]): Promise<readonly CommitFiles[]> {
+  /** For each folder of a commit that may have these files, the paths that they have there. Case does not matter. */
+  async placesIn(commit: string, paths: readonly string[]): Promise<readonly (readonly string[])[]> {
     let folder = paths[0]!;
     do folder = folder.replace(/[^/]*\/?$/, '');
     while (!paths.every((path) => path.startsWith(folder)));
-    const inFolder = paths.map((path) => path.slice(folder.length));
-    const others = (await this.git.entries(commit))
-      .map(({ names }) => names.join('/'))
+    const inFolder = paths.map((path) => path.slice(folder.length).toLowerCase());
+    const all = (await this.git.entries(commit)).map(({ names }) => names.join('/'));
+    const spellings = new Map(all.map((path) => [path.toLowerCase(), path]));
+    return [...spellings.keys()]
       .filter((path) => `/${path}`.endsWith(`/${inFolder[0]}`) && !/(?:^|\/)reference\//.test(path))
-      .map((path) => path.slice(0, -inFolder[0]!.length));
-    return others.slice(0, PLACES_MAX).map((other) => ({ commit, paths: inFolder.map((path) => other + path) }));
+      .slice(0, PLACES_MAX)
+      .map((path) => path.slice(0, -inFolder[0]!.length))
+      .map((other) => inFolder.map((path) => spellings.get(other + path) ?? other + path));
   }
 
   private async haveSameCode(one: CommitFiles, other: CommitFiles): Promise<boolean> {
@@ -57,10 +61,12 @@ export class FileComparison {
     return true;
   }
 
-  private async hasWork(files: CommitFiles): Promise<boolean> {
-    for (const entry of await this.entriesOf(files))
-      if (entry !== undefined && !isStub((await readText(entry)) ?? '', this.options.course)) return true;
-    return false;
+  private async pathsWithoutWork(files: CommitFiles): Promise<readonly string[]> {
+    const paths: string[] = [];
+    for (const [i, entry] of (await this.entriesOf(files)).entries())
+      if (entry === undefined || isStub((await readText(entry)) ?? '', this.options.course))
+        paths.push(files.paths[i]!);
+    return paths;
   }
 
   /** In the order of the paths. */

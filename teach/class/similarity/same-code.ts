@@ -33,7 +33,7 @@ function codeIn(text: string): string | undefined {
       directivesUntil = node.pos;
       code.push(...(text.slice(node.pos, node.getStart(file)).match(DIRECTIVE) ?? []));
     }
-    const all = node.getChildren(file);
+    const all = isLogical(node) ? chainOf(node, node.operatorToken) : node.getChildren(file);
     if (all.some(hasError)) return undefined;
     const children = all.filter((child, i) => !isOptional(child, node, i === 0, i === all.length - 1));
     for (const child of children.toReversed()) unvisited.push({ node: child, parent: node });
@@ -52,13 +52,26 @@ function isParenthesized(node: ts.Node): boolean {
   return ts.isParenthesizedExpression(node) || ts.isParenthesizedTypeNode(node);
 }
 
+function isLogical(node: ts.Node): node is ts.BinaryExpression {
+  const operators = [Kind.AmpersandAmpersandToken, Kind.BarBarToken, Kind.QuestionQuestionToken];
+  return ts.isBinaryExpression(node) && operators.includes(node.operatorToken.kind);
+}
+
+/** The operands and operators of `a && (b && c)`, which formatters write as `a && b && c`. */
+function chainOf(node: ts.Node, operator: ts.Node): readonly ts.Node[] {
+  let inner = node;
+  while (ts.isParenthesizedExpression(inner) && !hasError(inner)) inner = inner.expression;
+  if (!isLogical(inner) || inner.operatorToken.kind !== operator.kind || hasError(inner)) return [node];
+  return [...chainOf(inner.left, operator), inner.operatorToken, ...chainOf(inner.right, operator)];
+}
+
 /** Whether the code means the same without this child. */
 function isOptional(child: ts.Node, parent: ts.Node, isFirst: boolean, isLast: boolean): boolean {
   const isInList = parent.kind === Kind.SyntaxList;
   switch (child.kind) {
     case Kind.CommaToken:
     case Kind.SemicolonToken:
-      return isLast;
+      return isLast || ts.isMappedTypeNode(parent);
     case Kind.BarToken:
     case Kind.AmpersandToken:
       return isInList && isFirst;
@@ -77,10 +90,16 @@ function isOptional(child: ts.Node, parent: ts.Node, isFirst: boolean, isLast: b
 
 /** A token without its spelling. The name of a property is the same with and without quotes. */
 function valueOf(token: ts.Node, parent: ts.Node, file: ts.SourceFile): string {
-  const isMember = ts.isPropertyAssignment(parent) || ts.isTypeElement(parent) || ts.isClassElement(parent);
-  if (ts.isIdentifier(token) && isMember && parent.name === token) return `string ${token.text}`;
+  if (ts.isIdentifier(token) && token === propertyNameOf(parent)) return `string ${token.text}`;
+  if (ts.isRegularExpressionLiteral(token)) return token.text.replace(/\w*$/, (flags) => [...flags].sort().join(''));
   // The function of a tagged template can read the spelling.
   if (ts.isStringLiteralLike(token) && !ts.isTaggedTemplateExpression(parent)) return `string ${token.text}`;
   if (ts.isNumericLiteral(token) || ts.isBigIntLiteral(token)) return `number ${token.text}`;
   return `token ${token.getText(file)}`;
+}
+
+function propertyNameOf(node: ts.Node): ts.Node | undefined {
+  if (ts.isBindingElement(node)) return node.propertyName;
+  if (ts.isPropertyAssignment(node) || ts.isEnumMember(node)) return node.name;
+  return ts.isTypeElement(node) || ts.isClassElement(node) ? node.name : undefined;
 }

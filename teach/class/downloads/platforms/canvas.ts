@@ -113,7 +113,10 @@ function consistent(names: readonly CanvasName[]): readonly CanvasName[] {
     names.filter(({ entry }) => isContainer(entry)),
     ({ name, fileId }) => `${fileId} ${name}`,
   ).filter((group) => differ(group.map(({ file }) => withoutEnding(file).replace(/ ?\(\d+\)/, ''))));
-  const wrong = new Set(byFile.flat());
+  // A name is the last name and the first name without a space. Usually only one of the two changes.
+  const areUnrelated = (group: readonly CanvasName[]): boolean =>
+    differ(group.map(({ name }) => name.slice(0, 3))) && differ(group.map(({ name }) => name.slice(-3)));
+  const wrong = new Set([...byFile, ...byUser.filter(areUnrelated)].flat());
   const isMostlyRight = new Set([...wrong, ...byUser.flat()]).size * 2 <= names.length;
   return names.filter((name) => name.isMarked || (!wrong.has(name) && isMostlyRight));
 }

@@ -43,17 +43,14 @@ const ONE_FOLDER = 'One folder has this id with two names. Give each download as
 
 /**
  * Gives one owner to the attempts of a student whose name has changed between two downloads. A name does not tell
- * whether its number is a group's, so the names must be related, or the downloads must be of one assignment.
+ * whether its number is a group's, so the names must share a word, or one must be that of blind marking.
  */
 export function joinRenamed(all: readonly FoundAttempt[]): readonly FoundAttempt[] {
   const numbered = all.filter(({ platform, id }) => platform === 'moodle' && id !== undefined);
   const folderOf = ({ attempt }: FoundAttempt): string => posix.dirname(attempt.source);
-  const foldersOfOwners = groupsOf(numbered, ({ owner }) => owner).map((attempts) => attempts.map(folderOf));
   const isRenamed = (one: FoundAttempt, other: FoundAttempt): boolean => {
     if (wordsOf(one.name).some((word) => /\D\D/.test(word) && wordsOf(other.name).includes(word))) return true;
-    if (folderOf(one) === folderOf(other)) return false;
-    const isBlind = [one.name, other.name].includes('Participant');
-    return isBlind || foldersOfOwners.some((each) => each.includes(folderOf(one)) && each.includes(folderOf(other)));
+    return folderOf(one) !== folderOf(other) && [one.name, other.name].includes('Participant');
   };
   const changed = new Map<FoundAttempt, FoundAttempt>();
   for (const [first, ...others] of groupsOf(numbered, ({ id }) => id!))
