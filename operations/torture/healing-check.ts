@@ -26,6 +26,8 @@ export interface HealingCheckOptions {
   readonly client: ClusterClient;
   readonly load: Load;
   readonly feed: FeedCheck | undefined;
+  /** Prints a line for the user. */
+  readonly report: (line: string) => void;
   readonly log: (line: string) => void;
 }
 
@@ -41,16 +43,25 @@ export interface Condition {
  * @returns the problems that remain, one sentence each
  */
 export async function checkHealing(options: HealingCheckOptions): Promise<string[]> {
-  const { machines, network, log } = options;
+  const { machines, network, report, log } = options;
   const healedAt = performance.now();
-  // A replica behind a lost connection looks healthy until the load writes to its region. And the next fault must not
-  // meet connections whose loss nobody could notice yet, because its checks allow for one fault at a time.
-  while (network.lostConnections > 0 && performance.now() < healedAt + NOTICE_MS) await sleep(POLL_MS);
-  const replicas = replicasCatchUp(async () => (await machines.all.at(-1)!.status()).regions);
-  const conditions = [replicas, schedulerReplicates(machines), ...clientsWork(options)];
-  const problems = await unmet(conditions, healedAt + HEALING_MS_MAX - performance.now());
-  const seconds = ((performance.now() - healedAt) / 1000).toFixed(1);
-  log(`checked the healing for ${seconds} s; lost connections that their opener keeps: ${network.lostConnections}`);
+  const check = (): Promise<string[]> => {
+    const replicas = replicasCatchUp(async () => (await machines.all.at(-1)!.status()).regions);
+    const conditions = [replicas, schedulerReplicates(machines), ...clientsWork(options)];
+    return unmet(conditions, Math.max(NOTICE_MS, healedAt + HEALING_MS_MAX - performance.now()));
+  };
+  const secondsSince = (): string => ((performance.now() - healedAt) / 1000).toFixed(1);
+  let problems = await check();
+  if (problems.length === 0) {
+    report(`all replicas have caught up, and all clients work, after ${secondsSince()} s`);
+    // A replica behind a lost connection looks healthy until the load writes to its region. And the next fault must not
+    // meet connections whose loss nobody could notice yet, because its checks allow for one fault at a time.
+    while (network.lostConnections > 0 && performance.now() < healedAt + NOTICE_MS) await sleep(POLL_MS);
+    problems = await check();
+  }
+  log(
+    `checked the healing for ${secondsSince()} s; lost connections that their opener keeps: ${network.lostConnections}`,
+  );
   return problems.map((problem) => `${problem}, ${HEALING_MS_MAX / 1000} s after the network has healed`);
 }
 

@@ -208,7 +208,8 @@ export class Torture {
     const { network } = this.places;
     const feed = this.options.hasFeed ? this.feed : undefined;
     const log = (line: string): void => this.log(line);
-    const problems = await checkHealing({ machines: this.machines, network, client, load, feed, log });
+    const report = (line: string): void => this.report(line);
+    const problems = await checkHealing({ machines: this.machines, network, client, load, feed, report, log });
     if (problems.length === 0) return;
     // The last checks need working connections to find out whether the data are intact.
     network.closeLost();
