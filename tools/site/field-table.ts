@@ -8,6 +8,8 @@ import { PROJECT_ROOT } from '#grader/root';
 import { escapeMarkup } from '#harness/story/html/escape';
 import { cell, codeCell, htmlTable } from '#teach/markdown/html-table';
 
+import { withValues } from './type-values';
+
 /** A field or method of an interface, with its documentation. */
 export interface Field {
   readonly name: string;
@@ -37,7 +39,7 @@ export function fieldOf(member: ts.TypeElement, source: ts.SourceFile): Field {
     : '';
   return {
     name: `${member.name?.getText(source) ?? ''}${parameters}`,
-    type,
+    type: withValues(type, source),
     comment: comment.replace(/\s+/g, ' ').trim(),
   };
 }

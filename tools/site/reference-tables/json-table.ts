@@ -1,13 +1,12 @@
 /** Makes the table of a JSON format from its type: one row per field, including the fields of nested objects. */
-import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 
 import * as ts from 'typescript';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 
 import { type Field, fieldOf, tableOfFields } from '../field-table';
+import { findDeclaration, withValues } from '../type-values';
 
 type Declaration = ts.InterfaceDeclaration | ts.TypeAliasDeclaration;
 
@@ -56,7 +55,9 @@ const TYPE_NAME = /\b[A-Z]\w+/g;
 
 /** A type for a reader who does not know our types: each alias is replaced with its definition. */
 function plainType(type: string, source: ts.SourceFile): string {
-  const plain = type.replace(/^Readonly<(.*)>$/, '$1').replaceAll('readonly ', '');
+  const plain = withValues(type, source)
+    .replace(/^Readonly<(.*)>$/, '$1')
+    .replaceAll('readonly ', '');
   return plain.replace(TYPE_NAME, (name) => {
     const declaration = findDeclaration(source.fileName, name);
     if (declaration === undefined) return name;
@@ -65,18 +66,4 @@ function plainType(type: string, source: ts.SourceFile): string {
     const definition = declaration.type.getText().replace(/\s+/g, ' ').replace(/^\| /, '');
     return plainType(definition, declaration.getSourceFile());
   });
-}
-
-/** Finds a type that a file declares or imports. It only parses files, because the type checker needs seconds. */
-function findDeclaration(path: string, name: string): Declaration | undefined {
-  if (!existsSync(path)) return undefined;
-  const { statements } = ts.createSourceFile(path, decodeText(readFileSync(path)), ts.ScriptTarget.ES2022, true);
-  for (const node of statements) {
-    if ((ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node)) && node.name.text === name) return node;
-    if (!ts.isImportDeclaration(node) || node.importClause?.getText().match(/\w+/g)?.includes(name) !== true) continue;
-    const { text } = node.moduleSpecifier as ts.StringLiteral;
-    const module = text.startsWith('#') ? join(PROJECT_ROOT, text.slice(1)) : join(dirname(path), text);
-    return findDeclaration(`${module}.ts`, name);
-  }
-  return undefined;
 }

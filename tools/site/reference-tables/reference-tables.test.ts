@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { commandsIn } from '#cli/commands';
@@ -49,4 +49,19 @@ test('each field of a documented format has a comment', () => {
   );
   expect(fields.length).toBeGreaterThan(100);
   expect(fields.filter(({ comment }) => comment === '').map(({ name }) => name)).toEqual([]);
+});
+
+const PAGES = readdirSync(join(PROJECT_ROOT, 'docs')).flatMap((name) => /^(.*)\.md$/.exec(name)?.[1] ?? []);
+
+test('a table of fields shows values, and no type that is derived from a constant or from another type', () => {
+  const types = PAGES.flatMap((page) => read(page).match(/^\| `[^`]+` \| `[^`]+` \|/gm) ?? []);
+  expect(types.filter((row) => /\b(?:typeof|keyof)\b|\w\['/.test(row))).toEqual([]);
+});
+
+test('the start page calls each lesson as the sidebar does', () => {
+  const links = [...read('index').matchAll(/^- \[(.*)\]\((lab\w+)\.md\)$/gm)];
+  expect(links.length).toBeGreaterThan(0);
+  expect(links.map(([, text, page]) => `# ${page}: ${text}`)).toEqual(
+    links.map(([, , page]) => read(page!).split('\n')[0]),
+  );
 });

@@ -67,7 +67,7 @@ export interface JudgedClue {
   /** Also true for a broken clause if the mutant has changed a private helper of the function, in the same file. */
   readonly isRight: boolean;
   /** What the mark rests on: a broken `clause`, a `fact` of the run, or a `guess`. */
-  readonly kind: Clue['kind'];
+  readonly kind: 'clause' | 'fact' | 'guess';
 }
 
 export interface ExplainOptions {
