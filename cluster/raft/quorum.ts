@@ -12,8 +12,8 @@ import { JOINT_QUORUM } from './joint/joint-consensus';
  */
 export interface Quorum {
   /**
-   * Whether the node may start an election. Always true if membership changes are off, because `campaign` then makes
-   * all necessary checks.
+   * Whether the node may start an election. Always true if membership changes are off, because each node then stays
+   * a member.
    */
   mayCampaign(state: RaftState): boolean;
   /** Whether the node may start an election on `MsgTimeoutNow`. */

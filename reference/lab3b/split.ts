@@ -112,6 +112,15 @@ function halves(
   ];
 }
 
+/**
+ * The first state of this store's peer of the right half.
+ *
+ * Other stores may have split earlier, and held an election in the right half. This store then
+ * already has an empty peer there, which may have voted. If the split reset its term and vote, the
+ * peer could vote again in that term, and the term could get two leaders. So both are kept.
+ *
+ * @param early the hard state of that empty peer
+ */
 function initialPeer(region: Region, early: HardState): InitialPeer {
   const { raftState, applyState } = initialLog();
   const { term, commit } = raftState.hardState;
