@@ -188,7 +188,7 @@ describe('a new project', () => {
         await figure.getByText('Kill the leader', { exact: true }).click();
         await figure.locator('.story-now', { hasText: 'The leader is dead' }).waitFor();
 
-        await page.getByRole('main').getByRole('link', { name: 'a store on one machine' }).click();
+        await page.getByRole('main').getByRole('link', { name: 'StandaloneKV', exact: true }).click();
         await page.locator('details.hint').first().waitFor();
         expect(await page.locator('details.hint[open]').count()).toBe(0);
         await page.getByRole('link', { name: 'raw-api.ts' }).first().click();
