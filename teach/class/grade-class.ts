@@ -165,7 +165,7 @@ class ClassGrading {
 
   /** @returns the row before its grade, and a hash of everything that the grade depends on */
   private describe(submission: Submission): { head: SubmissionHead; inputs: string } {
-    const { files, problem: _problem, timing: _timing, rivals: _rivals, ...origin } = submission;
+    const { files, partsWithWork: _parts, problem: _problem, timing: _timing, rivals: _rivals, ...origin } = submission;
     const filesHash = files.size === 0 ? null : hashOfFiles(files);
     const inputs = createHash('sha256')
       .update(

@@ -36,9 +36,8 @@ export async function withEarlierCode(
   partCount: number,
   read: ReadAttempt,
 ): Promise<Submission> {
-  const { problem, attempt: counted } = submission;
-  if (problem?.state === 'ambiguous' || counted!.number === 1) return submission;
-  const { partsWithWork: own = [] } = problem === undefined ? await read(attempts[counted!.number - 1]!) : {};
+  const { problem, attempt: counted, partsWithWork: own = [] } = submission;
+  if (problem?.state === 'ambiguous') return submission;
   for (let number = counted!.number - 1; number >= 1 && own.length < partCount; number--) {
     const attempt = attempts[number - 1]!;
     const earlier = await read(attempt);
@@ -54,6 +53,7 @@ export async function withEarlierCode(
     return {
       ...submission,
       files: new Map(),
+      partsWithWork: undefined,
       timing: undefined,
       problem: { state: problem?.state ?? 'ambiguous', reason },
     };

@@ -128,7 +128,8 @@ async function readAttempt(
 ): Promise<Submission> {
   const { name, id, email, login, platform, members, isGroup, attempts, ambiguity } = student;
   const attempt = work?.attempt ?? attempts.at(-1)!;
-  const { files, notes, account, repository, isUntouched, problem, timing } = await readWork(attempt, options, work);
+  const handIn = await readWork(attempt, options, work);
+  const { files, partsWithWork, notes, account, repository, isUntouched, problem, timing } = handIn;
   const { source, time, isLate } = attempt;
   // The instructor's choice of files replaces an incomplete attempt.
   const damage = work?.options.use === undefined ? attempt.damage : undefined;
@@ -165,6 +166,7 @@ async function readAttempt(
     account: [...account, ...others],
     notes: [...student.notes, ...(attempt.notes ?? []), ...(work?.notes ?? []), ...notes, ...(timing?.notes ?? [])],
     files: obstacle === undefined ? files : new Map(),
+    partsWithWork: obstacle === undefined ? partsWithWork : undefined,
     problem: obstacle ?? problem,
   };
 }

@@ -9,6 +9,8 @@ import type { SubmissionOrigin, SubmissionState } from './results';
 export interface Submission extends SubmissionOrigin {
   /** Keyed and sorted by paths such as `lab1/raw-api.ts`. Empty if there is a problem. */
   readonly files: ReadonlyMap<string, Uint8Array>;
+  /** The names of the graded parts on which the files have work. */
+  readonly partsWithWork?: readonly string[];
   /** Why it cannot be graded. The reason says what to do. */
   readonly problem?: { readonly state: Exclude<SubmissionState, 'graded' | 'no verdict'>; readonly reason: string };
   /** How late it is by the course file. Only with a course file. */
