@@ -1,4 +1,5 @@
 /** Finds the same student in two runs. A key is not enough: it can change when a namesake appears. */
+import { areGroupAndStudent } from './downloads/student';
 import type { SubmissionResult } from './results';
 
 type Row = SubmissionResult;
@@ -40,7 +41,7 @@ export function platformId({ id, account, source }: Row): string | undefined {
 }
 
 function areDifferentPeople(one: Row, other: Row): boolean {
-  if (one.isGroup !== other.isGroup && one.name !== other.name) return true;
+  if (areGroupAndStudent(one, other)) return true;
   const [oneId, otherId] = [platformId(one), platformId(other)];
   if (oneId !== undefined && otherId !== undefined) return oneId !== otherId;
   return one.login !== undefined && other.login !== undefined && one.login.toLowerCase() !== other.login.toLowerCase();

@@ -53,6 +53,14 @@ export interface Student extends Identity {
   readonly ambiguity?: string;
 }
 
+/** Versions up to 0.9.0 did not record `isGroup`, so the names must differ, too. */
+export function areGroupAndStudent(
+  one: Pick<Student, 'name' | 'isGroup'>,
+  other: Pick<Student, 'name' | 'isGroup'>,
+): boolean {
+  return one.isGroup !== other.isGroup && one.name !== other.name;
+}
+
 export interface Download {
   readonly students: readonly Student[];
   /** The files that are in no attempt. Those that may be someone's work are ambiguous. */

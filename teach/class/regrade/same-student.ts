@@ -1,7 +1,7 @@
 /** Finds the row that a folder of results already has for each student of a run. */
 import { UsageError } from '#grader/usage-error';
 import { visibleText } from '#kit/visible-text';
-import type { Student } from '#teach/class/downloads/student';
+import { type Student, areGroupAndStudent } from '#teach/class/downloads/student';
 import { wordsOf } from '#teach/gradebook/headers';
 
 import type { SavedRow } from './saved-class';
@@ -73,8 +73,7 @@ function marksOf(student: Student): Marks {
 }
 
 function areDifferent(one: Student, other: Student): boolean {
-  // Versions up to 0.9.0 did not record `isGroup`, so the names must differ, too.
-  if (one.isGroup !== other.isGroup && one.id === other.id && one.name !== other.name) return true;
+  if (one.id === other.id && areGroupAndStudent(one, other)) return true;
   const isOnePlatform = one.platform === other.platform || other.platform === undefined;
   if (one.id !== undefined && other.id !== undefined && isOnePlatform) return one.id !== other.id;
   return one.email !== undefined && other.email !== undefined && one.email.toLowerCase() !== other.email.toLowerCase();
