@@ -55,15 +55,14 @@ const TYPE_NAME = /\b[A-Z]\w+/g;
 
 /** A type for a reader who does not know our types: each alias is replaced with its definition. */
 function plainType(type: string, source: ts.SourceFile): string {
-  const plain = withValues(type, source)
-    .replace(/^Readonly<(.*)>$/, '$1')
-    .replaceAll('readonly ', '');
+  const plain = type.replace(/^Readonly<(.*)>$/, '$1').replaceAll('readonly ', '');
   return plain.replace(TYPE_NAME, (name) => {
     const declaration = findDeclaration(source.fileName, name);
     if (declaration === undefined) return name;
     if (ts.isInterfaceDeclaration(declaration)) return 'object';
     // A row of a table has one line, also if the definition has several.
     const definition = declaration.type.getText().replace(/\s+/g, ' ').replace(/^\| /, '');
-    return plainType(definition, declaration.getSourceFile());
+    const file = declaration.getSourceFile();
+    return plainType(withValues(definition, file), file);
   });
 }
